@@ -15,7 +15,7 @@ import {
   withBigrams,
   wordsOf,
 } from '../common/index.ts'
-import { type Item, millisOf, type Revision, revisionId } from '../knowledge/index.ts'
+import { type Item, millisOf, type Revision } from '../knowledge/index.ts'
 import { type BrowsePage, type BrowseQuery, isInRange, isVersion, timeFacets, toDocument } from '../resolve/index.ts'
 import { authorsCalled, type ItemState } from '../knowledge/trust/index.ts'
 import { catchUp, LAG_TICKS_MAX } from './catch-up.ts'
@@ -23,6 +23,7 @@ import { byItem, type ItemView, judgedView, readItem } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import { withLag } from './resolve.ts'
 import type { TrustService } from './trust-service.ts'
+import { lastText } from './versions.ts'
 
 /** Filters of a list; an item must match all of them. */
 export interface ListInput {
@@ -173,11 +174,10 @@ function* browseDeleted(node: RequestContext, after: string | undefined, since =
 
 /** Returns the last text of a deleted item, with the author and time of the deletion; undefined unless it matches. */
 function* deletedView(node: RequestContext, deletion: Revision, query: BrowseQuery): Steps<ItemView | undefined> {
-  const { follows = [], hlc, item: id, origin } = deletion
+  const { hlc, item: id, origin } = deletion
   if (!isItemId(id)) return undefined
   const { authors, now } = node.trust
-  const texts = (yield* node.versions(id)).filter(({ deleted }) => !deleted)
-  const last = texts.find((one) => revisionId(one) === follows[0]) ?? texts[0]
+  const last = lastText(deletion, yield* node.versions(id), node.trust)
   const item = last && readItem(last.body)
   const view = item && judgedView({ row: 0, revision: last }, node.trust)
   if (!view || view.newer) return undefined

@@ -129,8 +129,23 @@ export function* itemHistory(node: RequestContext, id: ItemId) {
   const why = history.isNewest
     ? 'it is the newest'
     : 'newer versions are proposals of guests, or their authors are blocked, withdrawn or revoked'
+  const { present, revisions } = history
+  const last = present.deleted ? lastText(present, revisions, node.trust) : undefined
   /** `why`: the reason why `present` is the present version, in words. */
-  return { id, present: revisionId(history.present), why, versions: headsOf(history, node.trust) }
+  const reply = { id, present: revisionId(present), why, versions: headsOf(history, node.trust) }
+  return { ...reply, last_text: last && revisionId(last) }
+}
+
+/**
+ * Returns the text that was current before a deletion, passing over those of blocked, withdrawn and revoked authors.
+ * Proposals and conflicting versions were never current, although a deletion replaces them too.
+ */
+export function lastText(deletion: Revision, all: readonly Revision[], trust: TrustService): Revision | undefined {
+  const { authors, now } = trust
+  const byId = new Map(all.map((one) => [revisionId(one), one]))
+  let last: Revision | undefined = deletion
+  while (last && (last.deleted || authors.isShutOut(authors.of(last), now))) last = byId.get(last.follows?.[0] ?? '')
+  return last
 }
 
 /** Shows one version of an item. */

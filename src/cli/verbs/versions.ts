@@ -22,7 +22,7 @@ type Version = History['versions'][number]
 type FullVersion = Reply<'GET /v1/items/:id/versions/:version'>
 type Conflict = Reply<'GET /v1/conflicts'>['conflicts'][number]
 
-const getHistory = (id: string, flags: Common): Promise<History> =>
+export const getHistory = (id: string, flags: Common): Promise<History> =>
   call(flags, 'GET /v1/items/:id/versions', { params: { id } })
 
 const getVersion = (id: string, version: string, flags: Common): Promise<FullVersion> =>
@@ -50,7 +50,7 @@ const changeText = ({ change: what, folded_into: into }: Pick<Version, 'change' 
   into === undefined ? what : `folded into ${into}`
 
 /** Returns a text such as `edited by alpha (member), 2 min ago`. */
-const aboutText = ({ at, by, ...what }: Version): string =>
+export const aboutText = ({ at, by, ...what }: Version): string =>
   `${changeText(what)} by ${plain(by.name ?? by.node)} (${standingText(by.standing)}), ${ageText(at)}`
 
 const STATES = { present: 'current', other: 'conflicting', past: '' } as const
@@ -156,17 +156,14 @@ function withContext(lines: readonly DiffLine[]): readonly string[] {
 /** Writes the text of an earlier version again, replacing all current ones. It also undoes a deletion. */
 export async function knowledgeRestore(id: string, name: string | undefined, flags: Common): Promise<number> {
   const history = await getHistory(id, flags)
-  const version = name === undefined ? deletedVersion(history) : versionCalled(history, name)
+  const version = name === undefined ? history.last_text : versionCalled(history, name)
+  if (version === undefined)
+    throw wrongUsage(
+      'a version is needed: the item is not deleted, or its author is blocked or removed',
+      `List them: mcp-swarm knowledge history ${id}`,
+    )
   const reply = await change(flags, 'POST /v1/items/:id/restore', id, { body: { version } })
   return showChanged(`restored ${version.slice(0, 8)} of`, reply, flags)
-}
-
-function deletedVersion({ id, versions }: History): string {
-  const present = versions.find(({ state }) => state === 'present')
-  const texts = versions.filter((one) => one.change !== 'deleted')
-  const last = texts.find(({ version }) => version === present?.follows[0]) ?? texts[0]
-  if (last && present?.change === 'deleted') return last.version
-  throw wrongUsage('the item is not deleted, so a version is needed', `List them: mcp-swarm knowledge history ${id}`)
 }
 
 /** Keeps the current text, and removes the other version from the conflict. */

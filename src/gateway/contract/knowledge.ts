@@ -125,6 +125,7 @@ export const knowledgeContracts = {
     present: version,
     why: z.string(),
     versions: z.array(VersionHead),
+    last_text: version.optional().describe('Of a deleted item: the version that undoes the deletion.'),
   }),
   'GET /v1/items/:id/versions/:version': returns(
     'Get one version with its text.',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { realGateway } from '../../support/real-gateway.ts'
+import { asker, realGateway } from '../../support/real-gateway.ts'
 
 interface Diff {
   readonly from: string | null
@@ -62,6 +62,30 @@ test('deleted items are listed, the latest first, with the version that restores
   assert.equal(await titles(), 'plum,apple')
   await send('DELETE', `/v1/items/${ids['pear']}`)
   assert.equal(await titles(), 'pear,plum,apple')
+})
+
+test('the last text of a deleted item is no dismissed version, and none of a blocked author', async () => {
+  const { send, world } = realGateway({ nodes: 2 })
+  const { id } = world.share('a', { title: 'first', text: 'apple tree' })
+  const other = world.share('b', { title: 'other', text: 'pear tree' })
+  const edit = (title: string) => asker(world, 'b')('edit', { id, patch: { title }, source: 'api' })
+  const titles = async (): Promise<string> => {
+    const { items } = (await send('GET', '/v1/items?status=gone')).json<{ items: Record<string, string>[] }>()
+    assert.equal((await send('GET', `/v1/items/${id}/versions`)).json().last_text, items.at(-1)?.['version'])
+    return items.map(({ title }) => title).join()
+  }
+  world.run(50)
+  await edit('second')
+  world.run(50).cut(['b'])
+  const { version } = await edit('dismissed')
+  world.run(5)
+  await send('DELETE', `/v1/items/${id}`)
+  world.heal().run(200)
+  assert.equal((await send('POST', `/v1/items/${id}/dismiss`, { version })).statusCode, 200)
+  await send('DELETE', `/v1/items/${other.id}`)
+  assert.equal(await titles(), 'other,second')
+  await send('POST', '/v1/blocks', { author: 'b', blocked: true })
+  assert.equal(await titles(), 'first')
 })
 
 interface Events {
