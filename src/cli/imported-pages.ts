@@ -14,7 +14,7 @@ import type { PageItem } from './markdown-items.ts'
 
 /** A section at an import. Only hashes are stored, because the page may contain secrets. */
 interface Section {
-  /** Empty once `--prune` has deleted its item, so that the section counts as changed if it returns. */
+  /** Empty once `--prune` deletes its item, so that the section counts as changed if it returns. */
   readonly text: string
   /** Kind and heading. */
   readonly name: string
@@ -99,15 +99,15 @@ export function leftItems(folder: string, source: string, pages: readonly PageIm
   const left = new Set<string>()
   const used = new Set<string>()
   for (const file of namesIn(folder).map((name) => join(folder, name)))
-    for (const { id, isGone, source: from, text } of sectionsIn(file)) {
-      if (id === undefined || text === '') continue
+    for (const { id, isGone, source: from } of sectionsIn(file)) {
+      if (id === undefined) continue
       if (present.has(file) ? isGone : from === source) left.add(id)
       else if (!isGone) used.add(id)
     }
   return left.difference(used)
 }
 
-/** Records that `--prune` has deleted these items. */
+/** Records that `--prune` deletes these items. */
 export function markPruned(folder: string, ids: ReadonlySet<unknown>): void {
   for (const file of namesIn(folder).map((name) => join(folder, name))) {
     const sections = sectionsIn(file)

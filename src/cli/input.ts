@@ -119,7 +119,7 @@ export async function readInput(named: string | undefined, kind: 'console' | 'do
   return { text: kind === 'console' ? asText(bytes) : asDocument(bytes, file ?? 'the input'), droppedBytes }
 }
 
-const unreadable = (what: string, error: unknown): SwarmError => {
+export const unreadable = (what: string, error: unknown): SwarmError => {
   const code = codeOf(error) || String(error)
   return code === 'EISDIR'
     ? new SwarmError('SWARM_BAD_INPUT', `${what} is a folder`, 'Name a file.')

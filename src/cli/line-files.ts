@@ -1,8 +1,11 @@
 import {
+  accessSync,
+  constants,
   createReadStream,
   createWriteStream,
   existsSync,
   globSync,
+  lstatSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -15,7 +18,7 @@ import { type CallOptions, type Common, runningNode, send } from './client.ts'
 import { counted, wrongUsage } from './print.ts'
 import { fileToWrite, outputError } from '../common/files/index.ts'
 import { asUtf8, decodeConsole, type Fields, isObject, readJson, SwarmError, ITEM_LIMITS } from '../common/index.ts'
-import { isBinary } from './input.ts'
+import { isBinary, unreadable } from './input.ts'
 import { itemsOfPage, type PageItem } from './markdown-items.ts'
 
 /* Streams JSON lines between a node and a file or pipe. */
@@ -257,15 +260,23 @@ function unit({ domains, insight }: Fields): object {
 export const itemsIn = (file: string | undefined): Readable =>
   Readable.from(withForeignItems(linesIn(file, { from: 'export', to: 'import' })), { objectMode: false })
 
-/** Returns the Markdown files at a path; undefined if it is neither a folder nor a Markdown file. */
-export function markdownFiles(path: string): readonly string[] | undefined {
+/**
+ * Returns the Markdown files at a path; undefined if it is neither a folder nor a Markdown file. Unreadable subfolders
+ * and broken links are skipped, or with `needsAll` are an error.
+ */
+export function markdownFiles(path: string, needsAll = false): readonly string[] | undefined {
   const found = statSync(path, { throwIfNoEntry: false })
   if (!found?.isDirectory()) return found && MARKDOWN.test(path) ? [path] : undefined
-  return globSync('**/*', { cwd: path, exclude: (inner) => basename(inner) === 'node_modules' })
-    .filter((name) => MARKDOWN.test(name))
+  const all = globSync('**/*', { cwd: path, exclude: (inner) => basename(inner) === 'node_modules' })
     .toSorted()
     .map((name) => join(path, name))
-    .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile())
+  for (const file of needsAll ? all : [])
+    try {
+      if (MARKDOWN.test(file) || lstatSync(file).isDirectory()) accessSync(file, constants.R_OK)
+    } catch (error) {
+      throw unreadable(file, error)
+    }
+  return all.filter((file) => MARKDOWN.test(file) && statSync(file, { throwIfNoEntry: false })?.isFile())
 }
 
 /**

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { Home } from '../support/cli.ts'
+import { Home, until } from '../support/cli.ts'
 
 interface Listed {
   readonly id: string
@@ -153,4 +153,33 @@ test('--prune deletes the items of removed sections and pages, unless they were 
   write('docs/a.md', 'dns', 'ssh')
   write('docs/b.md', 'smtp')
   assert.equal(await pruned(), 'dns,ftp,http,imap,ldap,ntp,smtp,ssh')
+})
+
+test('--prune keeps what another node wrote or was published, and an import undoes an interrupted run', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  await home.start('beta')
+  const ports = Array.from({ length: 40 }, (_, at) => `p${at}`)
+  const imported = (page: string, names: readonly string[], ...flags: string[]): string[] => {
+    writeFileSync(join(home.dir, page), names.map((port) => fix(port, port).replace('Port', port)).join(''))
+    return ['import', join(home.dir, page), '--name', page === 'b.md' ? 'beta' : 'alpha', ...flags]
+  }
+  const listed = async (): Promise<readonly Listed[]> =>
+    (await home.json<{ items: Listed[] }>(['knowledge', 'list', '--limit', '100', '--name', 'alpha'])).items
+  await home.cli(imported('p.md', ['dns', 'ftp'], '--visibility', 'private'))
+  const ftp = (await listed()).find((one) => one.solution?.action === 'ftp')
+  await home.cli(['knowledge', 'publish', ftp?.id ?? '', '--name', 'alpha'])
+  const { stderr } = await home.cli(imported('p.md', ['dns'], '--visibility', 'private', '--prune'))
+  assert.match(stderr, /stays because it was published/)
+
+  await home.cli(imported('b.md', ['ssh']))
+  await until('alpha has it', async () => (await listed()).length === 3)
+  await home.cli(imported('a.md', ['ntp', 'ssh', ...ports]))
+  const pruning = home.spawn(imported('a.md', ['ntp'], '--prune'))
+  await until('it deletes', () => pruning.output().includes('deleted'))
+  pruning.kill('SIGINT')
+  assert.match(pruning.output(), /stays because it was created by beta/)
+  await until('it has ended', () => (pruning.exitCode ?? pruning.signalCode) !== null)
+  await home.cli(imported('a.md', ['ntp', 'ssh', ...ports]))
+  assert.equal((await listed()).length, 44)
 })

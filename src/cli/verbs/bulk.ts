@@ -40,7 +40,7 @@ import {
   writeLines,
 } from '../line-files.ts'
 import { counted, outJson, plain, say, show, wrongUsage } from '../print.ts'
-import { allConflicts } from './versions.ts'
+import { aboutText, allConflicts, getHistory } from './versions.ts'
 
 type ImportResult = Reply<'POST /v1/knowledge'>
 
@@ -84,7 +84,7 @@ export async function importItems(file: string | undefined, flags: ImportFlags):
   const project = flags.project ? await requireProject() : visibility === 'project' ? await projectHere() : undefined
   const query = { visibility, project, restore: flags.restore }
   const { imports } = pickNode(flags).paths
-  const files = file === undefined ? undefined : markdownFiles(file)
+  const files = file === undefined ? undefined : markdownFiles(file, flags.prune)
   if (flags.prune && !files)
     throw wrongUsage('--prune needs Markdown pages', 'Name a page, or a folder of pages, that exists.')
   const elsewhere = files ? importedPages(imports) : new Map()
@@ -134,30 +134,32 @@ export async function importItems(file: string | undefined, flags: ImportFlags):
   return code
 }
 
-/** Deletes the items of removed sections and pages, unless someone has edited or confirmed them. Returns their ids. */
+/** Deletes the items of removed sections and pages, unless they have worked or came another way. Returns their ids. */
 async function prune(folder: string, source: string, pages: readonly PageImport[], flags: Common): Promise<string[]> {
-  const deleted: string[] = []
-  try {
-    for (const id of leftItems(folder, source, pages)) {
-      const item = await getItem(id, flags).catch((error: unknown) => {
-        if (asSwarmError(error).code !== 'SWARM_NOT_FOUND') throw error
-      })
-      if (!item) continue
-      const title = `"${plain(item.title).slice(0, 100)}"`
-      const isEdited = item.newer || item.provenance.source !== 'import' || item.copies > 0
-      if (isEdited || item.trust.evidence.worked > 0) {
-        const why = isEdited ? 'it was edited' : 'it has worked'
-        say(`  ${title} has left the pages, but stays because ${why}; to delete it: mcp-swarm knowledge delete ${id}`)
-        continue
-      }
-      const { counts } = await change(flags, 'DELETE /v1/items/:id', id, { expected: item.version })
-      deleted.push(id)
-      say(`  ${counts ? 'deleted' : 'proposed to delete'} ${title}; undo: mcp-swarm knowledge restore ${id}`)
-    }
-  } finally {
-    markPruned(folder, new Set(deleted))
+  const unused = new Map<string, { readonly title: string; readonly version: string }>()
+  for (const id of leftItems(folder, source, pages)) {
+    const item = await getItem(id, flags).catch((error: unknown) => {
+      if (asSwarmError(error).code !== 'SWARM_NOT_FOUND') throw error
+    })
+    if (!item) continue
+    const title = `"${plain(item.title).slice(0, 100)}"`
+    const other = (await getHistory(id, flags)).versions.find(
+      (one) =>
+        one.state !== 'past' &&
+        (one.by.standing !== 'local' || one.source !== 'import' || one.change === 'published'),
+    )
+    const why = other ? `it was ${aboutText(other)}` : item.trust.evidence.worked > 0 && 'it has worked'
+    if (why)
+      say(`  ${title} has left the pages, but stays because ${why}; to delete it: mcp-swarm knowledge delete ${id}`)
+    else unused.set(id, { title, version: item.version })
   }
-  return deleted
+  // Recorded first, so that the next import also undoes an interrupted run.
+  markPruned(folder, new Set(unused.keys()))
+  for (const [id, { title, version }] of unused) {
+    const { counts } = await change(flags, 'DELETE /v1/items/:id', id, { expected: version })
+    say(`  ${counts ? 'deleted' : 'proposed to delete'} ${title}; undo: mcp-swarm knowledge restore ${id}`)
+  }
+  return [...unused.keys()]
 }
 
 const memories = (count: number): string => counted(count, 'memory', 'memories')

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -153,6 +153,9 @@ test('the pages of a folder include MDX', (t) => {
   t.after(() => rmSync(folder, { recursive: true }))
   for (const name of ['a.md', 'b.mdx', 'c.txt']) writeFileSync(join(folder, name), 'Welcome.')
   assert.deepEqual(markdownFiles(folder), [join(folder, 'a.md'), join(folder, 'b.mdx')])
+  symlinkSync('missing.md', join(folder, 'd.md'))
+  assert.equal(markdownFiles(folder)?.length, 2)
+  assert.throws(() => markdownFiles(folder, true), /d\.md cannot be read/)
 })
 
 test('long lines take time in proportion to their length', () => {
