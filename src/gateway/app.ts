@@ -78,7 +78,9 @@ export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: Fast
     const thrown = error instanceof SwarmError ? error : fromFastify(error as Parameters<typeof fromFastify>[0])
     // Parts of the program are loaded from the state directory too, so almost anything can fail without it.
     const cause = thrown.http === 500 && parts.unreadable?.()
-    const coded = cause ? new SwarmError('SWARM_STATE_DIR', cause, RESTORE_FOLDER) : thrown
+    // The cause has a file name, which is not for callers without a key.
+    const why = cause && (request.caller.scopes.length > 0 ? cause : "the node's folder cannot be read")
+    const coded = why ? new SwarmError('SWARM_STATE_DIR', why, RESTORE_FOLDER) : thrown
     if (coded.code === 'SWARM_INTERNAL') logFault(parts, request, coded.cause ?? coded.why)
     else parts.log('debug', refusalText(request, coded))
     return sendProblem(request, reply, coded)

@@ -37,8 +37,11 @@ test('a node outlasts an unreadable state directory, and says so', { skip: whyNo
   const [mcp] = await Promise.all([post('/mcp', TOOLS), post('/v1/resolve', FIX)])
   const get = async (path: string): Promise<string> => (await fetch(url + path, { headers })).text()
   const durable = await post('/v1/requests', { kind: 'resolve', input: FIX })
-  for (const answer of [mcp, durable, ...(await Promise.all(['/', '/v1/logs', '/v1/audit'].map(get)))])
+  for (const answer of [mcp, durable, ...(await Promise.all(['/v1/logs', '/v1/audit'].map(get)))])
     assert.match(answer, /SWARM_STATE_DIR.*alpha cannot be read: you have no read access/)
+  const page = await (await fetch(url)).text()
+  assert.match(page, /SWARM_STATE_DIR/)
+  assert.ok(!page.includes(home.dir), page)
   // The threads of the stores look at their files 5 s after the last write.
   const until7s = performance.now() + 7_000
   await until('the stores were idle', () => performance.now() > until7s)
