@@ -11,7 +11,7 @@ const namesOf = (params: readonly Param[] = []): readonly string[] =>
   params.flatMap(({ kind, value }) => (NAMING.has(kind) && isName(value) ? [unversioned(value)] : []))
 /** Returns false for quoted data, `[MCP] Sta`, and for generated names: `stmt_1`, `7c3f90ab41de`. */
 const isName = (value: string): boolean => (NAME.test(value) || TRAIT_BOUND.test(value)) && !GENERATED.test(value)
-const NAME = /^[\w@$./:#\\=*-]{2,}$/
+const NAME = /^[\w@$./:#\\=*+-]{2,}$/
 /** A type with a trait that it lacks: `Uuid: Serialize`. */
 const TRAIT_BOUND = /^\S+: (?:\w+::)*[A-Z]\S*$/
 const GENERATED = /^(?=.*\d)[\da-f]{7,}$|^(?!x86_64$)(?:[a-z]|[a-z_]+_)\d+_*$/

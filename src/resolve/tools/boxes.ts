@@ -101,9 +101,11 @@ const readTerraformError: ContextReader = (draft, lines, at) => {
     )
   if (!isTerraform && !isLikely) return undefined
   const firstSentence = /^.{10,400}?[.!:](?= [A-Z]|$)/.exec(paragraph)?.[0] ?? paragraph.slice(0, 400)
+  // A sentence that ends in a colon introduces details, unless it has a reason of its own before them.
+  const isReason = !/^(?:[^:]*:)?$/.test(firstSentence)
   return {
     ...draft,
-    message: /^$|:$/.test(firstSentence) ? draft.message : `${draft.message}: ${firstSentence}`,
+    message: isReason ? `${draft.message}: ${firstSentence.replace(/:$/, '')}` : draft.message,
     ...(place?.[2] === undefined ? {} : { file: place[1], line: Number(place[2]) }),
     weight: draft.message.startsWith('Terraform encountered problems') ? 40 : 90,
     end,

@@ -5,7 +5,12 @@ const readCmakeMessage: ContextReader = (draft, lines, at) => {
   const rest = lines.slice(at + 1, at + 13)
   const end = rest.findIndex((line) => /^\s*(?:--|See also|CMake (?:Error|Warning)\b.*:) |^\S/.test(line))
   const below = end < 0 ? rest : rest.slice(0, end)
-  const message = [draft.message, ...below.map((line) => line.trim())].filter((line) => line !== '').join(' ')
+  const text = [draft.message, ...below.map((line) => line.trim())].filter((line) => line !== '').join(' ')
+  // Older versions name the package only above the error.
+  const missing =
+    text === 'A required package was not found' &&
+    findBelow(lines, Math.max(0, at - 3), /^[- ]{0,8}(?:No p|P)ackage '([^']{1,80})'/, 3)?.[1]
+  const message = missing ? `The following required packages were not found: - ${missing}` : text
   // This message is a consequence of an earlier error.
   const weight = /^CMAKE_\w+ not set, after/.test(message) ? 40 : 90
   return continued({ ...draft, message, weight, end: at + 1 + below.length }, lines, at + below.length)
@@ -108,5 +113,6 @@ export const native: readonly Tool[] = [
         readCmakeMessage,
       ],
     ],
+    wording: [[/(packages were not found:) - (\S{1,80})/, "$1 '$2'"]],
   },
 ]

@@ -98,6 +98,10 @@ const alike: readonly (readonly [string, string])[] = [
     'permission denied while trying to connect to the Docker daemon socket at unix:///var/run/docker.sock',
   ],
   ['curl: (7) Failed to connect to localhost port 80', 'curl: (28) Operation timed out after 1000 milliseconds'],
+  [
+    'CMake Error at FindPkgConfig.cmake:619 (message):\n  The following required packages were not found:\n\n   - libzstd',
+    'CMake Error at FindPkgConfig.cmake:619 (message):\n  The following required packages were not found:\n\n   - gtk+-3.0',
+  ],
 ]
 for (const [known, other] of alike) {
   test(`does not take "${other.slice(0, 60)}" for its look-alike`, () => {
