@@ -78,8 +78,8 @@ const DRIVER = /(find driver \(Connection: \w{1,40}), .*/
 
 /** Wrappings around the message, which is the first group. */
 const ENCLOSING = [
-  // Python's drivers for MySQL and ODBC print a tuple.
-  /^\((?:\d{4}|'\w{5}'), ["'](.+)["']\)$/,
+  // Python's drivers for MySQL, ODBC and RabbitMQ print a tuple.
+  /^\((?:\d{3,4}|'\w{5}'), ["'](.+)["']\)$/,
   // Hibernate, MongoDB in Java, and Redis in JavaScript
   /^(?:could not (?:execute|prepare) \w{1,20}|Unable to open JDBC Connection for DDL execution) \[(.+?)\] \[/,
   /^Command (?:execution )?failed (?:on MongoDB server )?with error \d{1,6}(?: \(\w{1,60}\))?: '(.+)' on server /,

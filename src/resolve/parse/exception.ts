@@ -20,7 +20,7 @@ const TYPE = String.raw`(?:[\w$]+\.)*[\w$]*(?:Error|Exception|Rejection|Warning)
 const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled [Ee]xception[.:] |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |\[cause \d\]: |Caused by: |---> ){0,3})`
 /** First line of an exception: `TypeError [ERR_INVALID_ARG_TYPE]: message`. */
 const HEAD = new RegExp(
-  String.raw`^\s*${LEAD}(?<bracket>\[)?(?!driverError: )(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|: (?<message>.*)|(?= \{$))`,
+  String.raw`^\s*${LEAD}(?<bracket>\[)?(?!driver(?:Adapter)?Error: )(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|: (?<message>.*)|(?= \{$))`,
 )
 /** Like `HEAD`, but with any capitalized type name. Accepted only when a stack frame follows. */
 const LOOSE_HEAD = new RegExp(
