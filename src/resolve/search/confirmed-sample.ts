@@ -55,6 +55,7 @@ export const updated = (sample: ConfirmedSample): ConfirmedSample => ({
     .replace(RUBY_ADDRESS, '$1 - connect(<n>) for <host>')
     .replaceAll(SPLIT_VERSION, '<version>')
     .replace(/^Cannot read property <q> of (undefined|null)$/, 'Cannot read properties of $1 (reading <q>)')
+    .replace(/\(from versions: (?!none).*/, '(from other versions)')
     .replace(/\.$/, ''),
 })
 /** A version after a hyphen, of which only the start was masked: `rails-<n>.4`. */

@@ -65,8 +65,8 @@ const readThrownValue: ContextReader = (draft, lines, at) => {
 /** Reads the message below a Jest `●` heading, unless it is an exception or a TypeScript error. */
 const readJestFailure: ContextReader = (draft, lines, at) => {
   // Other programs, such as Nuxt, list their steps with this bullet, directly below each other.
-  if (lines[at]?.startsWith('●') && /^● .*\n● /m.test(lines.slice(Math.max(0, at - 20), at + 20).join('\n')))
-    return undefined
+  const mayBeStep = /^● (?!Test suite |.* › )/.test(lines[at] ?? '')
+  if (mayBeStep && /^● .*\n● /m.test(lines.slice(Math.max(0, at - 20), at + 20).join('\n'))) return undefined
   const next = lines.findIndex((line, row) => row > at && row < at + 9 && line.trim() !== '' && !/^\s*● /.test(line))
   // A sentence may go on in the next lines.
   const goesOn = /^ +(?!at )[a-z]+ [a-z]+ [a-z]/.test(lines[next + 1] ?? '')
@@ -141,7 +141,7 @@ export const javascript: readonly Tool[] = [
   {
     ...compiler,
     names: 'commitlint',
-    errors: [/^✖ {3}(?!found \d)(?<message>\S.{3,400}?)(?: \[(?<code>[a-z]+(?:-[a-z]+)+)\])?$/],
+    errors: [/^✖ {3}(?=Please add rules|.*[a-z]\]$)(?<message>\S.{3,400}?)(?: \[(?<code>[a-z]+(?:-[a-z]+)+)\])?$/],
   },
   {
     ...compiler,

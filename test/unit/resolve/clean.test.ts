@@ -217,3 +217,11 @@ test('joins a word that the terminal split before its colon, if it wrapped other
   for (const own of ['bash: mkdocs: command not found', 'docker: invalid reference format'])
     assert.equal(clean(`${rows(progress)}\n${error.slice(0, 80)}\n${own}`).lines.at(-1), own)
 })
+
+test('does not join a row of a frame to the longest one if no other row was wrapped', () => {
+  const step = 'Loaded the configuration from this directory and from nine other places'
+  assert.equal(
+    shown(`┌  setup\n◇  ${step}\n│  fatal: not a git repository`),
+    `setup\n${step}\nfatal: not a git repository`,
+  )
+})

@@ -48,3 +48,12 @@ test('an error with another code is found after hundreds with the same words', (
   const text = [...Array.from({ length: 310 }, (_, at) => line(2304, at + 1)), line(2552, 400), ''].join('\n')
   assert.ok(understand({ text }).occurrences.some(({ code }) => code === 'TS2552'))
 })
+
+test('tells apart programs that start their lines with the same symbol', () => {
+  for (const [text, tool] of [
+    ['● Cart › adds\n● Cart › adds\n\nexpect(received).toBe(expected)', 'jest'],
+    ['┌  Building storybook\n└  Done\n● Validation Error:\n\n  Preset ts-jest not found.', 'jest'],
+    ["✖   Compiling\na.ts(3,1): error TS2304: Cannot find name 'x'.", 'tsc'],
+  ] as const)
+    assert.equal(understand({ text }).primary?.tool, tool, text)
+})

@@ -151,3 +151,15 @@ test('a reason in the standard output of an Ansible task is read, but no progres
     'No module named six',
   )
 })
+
+test('an outcome with the versions that pip listed has the template without them', () => {
+  const start = 'Could not find a version that satisfies the requirement'
+  for (const [masked, listed] of [
+    ['<n>, <version>', '1.0, 2.0.1'],
+    ['none', 'none'],
+  ])
+    assert.equal(
+      updated({ tool: 'pip', template: `${start} <q> (from versions: ${masked})`, fingerprints: [] }).template,
+      primaryOf(`ERROR: ${start} axle==7 (from versions: ${listed})`)?.template,
+    )
+})
