@@ -177,6 +177,25 @@ test('a fix is known by its phrase if the names are not quoted, unless a special
       )
 })
 
+test('names, phrases and words near a message select its cause, not that of a look-alike', () => {
+  const crypto = "Module not found: Error: Can't resolve 'crypto' in '/app/node_modules/ethers/lib'"
+  const socket = 'Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?'
+  const any = "a.cpp:1:1: error: 'any' in namespace 'std' does not name a type"
+  for (const [text, id] of [
+    [crypto, 'webpack5-polyfill'],
+    [`$ docker pull registry.gitlab.com/a/b\n${socket}`, 'docker-daemon'],
+    [`${any}\na.cpp:1:1: note: 'std::any' is only available from C++17 onwards`, 'cpp-standard-flag'],
+    ["AttributeError: module 'collections' has no attribute 'Sized'", 'py-collections-abc'],
+    ["FileNotFoundError: [Errno 2] No such file or directory: 'arm-none-eabi-gcc'", 'py-subprocess-args'],
+    ['❯ node a.js\nReferenceError: it is not defined\n    at Object.<anonymous> (/app/a.js:1:1)', 'node-not-defined'],
+    ["a.rb:3:in '<main>': private method 'total' called for an instance of Cart (NoMethodError)", undefined],
+    ['Error: invalid signature', undefined],
+  ] as const) {
+    const fix = firstOf(text)
+    assert.equal(entries.find(({ title }) => fix?.band === 'known' && title === fix.title)?.id, id, text)
+  }
+})
+
 test('beside a good match, fixes that only share a word are left out', () => {
   const { fixes } = starter.answer(understand({ text: "Error: Cannot find module 'dotenv'" }), 3)
   assert.deepEqual(
