@@ -267,6 +267,7 @@ export const javascript: readonly Tool[] = [
     ...js,
     names: 'yarn yarnpkg corepack',
     aside: /^An unexpected error occurred: "|"\.$/g,
+    wording: [[/^(\S{1,200})@unknown(?= can't)/, "'$1'"]],
     errors: [
       // These codes are headings and progress. The details of a failed request do not name the package.
       /➤ (?<code>YN(?!0000|0007|0013|0050)\d{4}): (?![│ ]*(?:Request |Response |Package not found$))(?:[│└┌] )?(?<message>.*)$/,
