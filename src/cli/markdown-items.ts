@@ -189,6 +189,9 @@ const SPECIFIC = /\w: +\S|\s(['"]).+\1/
 /** A heading that is a message itself: "ValueError: unknown locale". "Error: the build fails" only describes one. */
 const HEADING_MESSAGE =
   /^(?:(?:Issue|Problem): )?((?:[A-Z]\w+(?:Error|Exception)|fatal|panic): .+|[^:]+: (?:unable to|cannot|could not|failed to) .+)/
+/** A heading with a program's label. After "Error:", only a code of the system or a quoted name shows that it is one. */
+const LABELLED_HEADING =
+  /^(?:FATAL|ERROR|error(?:\[\w+\])?): \S+ \S+ \S|^Error: (?:.*\bE[A-Z]{4,}\b|\w.* (['"])\S+\1)/
 /** A message with a prefix that the author labels as an error, so it needs no word such as "failed". */
 const LABELLED_CODE = /^Error: `([\w.-]+: [^\s`]+(?: [^\s`]+){2,})`$/
 /** A quote of seven words in a heading is specific enough. */
@@ -258,6 +261,7 @@ function problemOf(section: Section): { readonly error: string | undefined; read
     if (block.text.trim() !== '') before = block
   }
   error ??= quotedIn(heading) ?? (HEADING_MESSAGE.exec(heading) ?? LABELLED_CODE.exec(heading))?.[1]
+  if (LABELLED_HEADING.test(heading) || SYSTEM_LINE.test(heading)) error ??= heading
   if (FAILURE.test(heading)) error ??= LONG_QUOTE.exec(heading)?.[1]
   return { error, advice }
 }

@@ -71,6 +71,12 @@ test('general phrases, scripts, source code and advice are no errors', () => {
 test('an error is found in a heading, in a quote that is announced, and behind the prompt of root', () => {
   const session = '# zork push\nthe peer speaks another protocol'
   for (const [section, error] of [
+    ...[
+      'Error: listen EADDRINUSE: address already in use :::4100',
+      "Error: Cannot find module 'zork'",
+      'FATAL: role "billing" does not exist',
+      'bash: zork: command not found',
+    ].map((message) => [message, message] as const),
     ['Issue: KeyError: no such zone', 'KeyError: no such zone'],
     ['TLS problem: unable to read the chain', 'TLS problem: unable to read the chain'],
     ['"The pool cannot hand out another slot" (Linux)', 'The pool cannot hand out another slot'],
