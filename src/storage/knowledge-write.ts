@@ -26,10 +26,10 @@ export function knowledgeWrites(db: Database) {
   const known = db.prepare<[string, number], RevisionRow>('SELECT * FROM revisions WHERE origin = ? AND seq = ?')
   const insert = db.prepare('INSERT INTO revisions VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
   const addHash = db.prepare('INSERT OR IGNORE INTO versions VALUES (?, ?)')
-  // The order of `isNewer` as a row value; a test compares both.
+  // The order of `isNewer` as a row value; a test compares both. Without the `+`, SQLite plans a join at each call.
   const headBefore = db.prepare<unknown[], { live: number; older: number }>(
     `SELECT h.live, (r.hlc, r.priority, r.origin, r.seq) < (?, ?, ?, ?) AS older
-     FROM heads h JOIN revisions r ON r.row = h.row WHERE h.item = ?`,
+     FROM heads h JOIN revisions r ON r.row = h.row WHERE h.item = +?`,
   )
   const setHead = db.prepare(
     `INSERT INTO heads (item, row, kind, live) VALUES (?, ?, ?, ?)

@@ -59,10 +59,10 @@ export function searchFinder(
   writer: SearchWriter,
   vectors: SearchVectors,
 ): (query: SearchQuery) => readonly Candidate[] {
-  // With a bare parameter as its limit, SQLite would plan a statement again at each call.
+  // With a bare parameter as its key or limit, SQLite would plan this statement again at each call.
   const sharing = db
     .prepare<[string, number, Filter], number>(
-      `SELECT doc FROM fp WHERE hash = ? AND ${isWanted('fp.doc')} ORDER BY doc DESC LIMIT ? + 0`,
+      `SELECT doc FROM fp WHERE hash = +? AND ${isWanted('fp.doc')} ORDER BY doc DESC LIMIT ? + 0`,
     )
     .pluck()
   // One pass over the postings scores the given documents (a JSON list) and the best others.
