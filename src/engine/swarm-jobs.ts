@@ -57,9 +57,17 @@ function groupErrors(read: readonly ReadError[]) {
 
 /** Maximum number of items that a job reads, newest first. */
 const ITEMS_MAX = 5_000
-const PAGE = 50
+/** Items read in one tick if a caller has asked. Otherwise fewer: no request is answered while a page is screened. */
+const PAGE = { asked: 50, unprompted: 4 }
 const TOOLS_MAX = 5
 const GROUPS_MAX = 100
+
+/** The state of a scan of the items. */
+export interface Scan {
+  /** Items that the current job has read. */
+  read: number
+  isAsked: boolean
+}
 
 /** dayBefore returns the last day that has ended. */
 const dayBefore = (now: number): string => dayText(Math.floor(now / DAY_MS) * DAY_MS - DAY_MS)
@@ -68,11 +76,11 @@ const dayBefore = (now: number): string => dayText(Math.floor(now / DAY_MS) * DA
 export function* makeDigest(
   node: RequestContext,
   { conflicts, now }: { readonly conflicts: number; readonly now: number },
-  onProgress: (items: number) => void,
+  scan: Scan,
 ) {
   const until = Math.floor(now / DAY_MS) * DAY_MS
   const items: ItemView[] = []
-  const read = yield* readItems(node, { since: until - DAY_MS, until }, (item) => items.push(item), onProgress)
+  yield* readItems(node, { since: until - DAY_MS, until }, (item) => items.push(item), scan)
   const kinds = Map.groupBy(items, ({ kind }) => kind)
   const tools = Map.groupBy(items, (item) => ('error' in item ? item.error?.tool : undefined) ?? '')
   tools.delete('')
@@ -98,7 +106,7 @@ export function* makeDigest(
     /** Items that currently have conflicting versions. */
     conflicts,
     /** There were more items than were counted. */
-    isPart: read >= ITEMS_MAX,
+    isPart: scan.read >= ITEMS_MAX,
   }
 }
 
@@ -114,12 +122,9 @@ export function digestText({ conflicts, day, isPart, items, outcomes }: Digest):
 }
 
 /** Finds fixes with similar errors. A user decides whether they are duplicates. */
-export function* findSimilarErrors(
-  node: RequestContext,
-  onProgress: (items: number) => void,
-): Steps<readonly SimilarGroup[]> {
+export function* findSimilarErrors(node: RequestContext, scan: Scan): Steps<readonly SimilarGroup[]> {
   const errors: ReadError[] = []
-  yield* readItems(node, { kind: 'fix' }, (item) => errors.push(...readError(item)), onProgress)
+  yield* readItems(node, { kind: 'fix' }, (item) => errors.push(...readError(item)), scan)
   return groupErrors(errors).slice(0, GROUPS_MAX)
 }
 
@@ -128,24 +133,23 @@ export const similarText = (groups: readonly SimilarGroup[]): string =>
     ? 'no similar errors'
     : `groups of possible duplicates: ${groups.length}; see \`mcp-swarm knowledge alike\``
 
-/** Passes the newest items to `take`, page by page and skipping private ones. Returns how many were read. */
+/** Passes the newest items to `take`, page by page and skipping private ones. */
 function* readItems(
   node: RequestContext,
   filter: Omit<ListInput, 'cursor' | 'limit'>,
   take: (item: ItemView) => void,
-  onProgress: (items: number) => void,
-): Steps<number> {
-  let read = 0
-  for (let cursor: string | null | undefined; cursor !== null && read < ITEMS_MAX;) {
-    const page = yield* listItems(node, { ...filter, limit: PAGE, cursor, complete: cursor === undefined })
+  scan: Scan,
+): Steps<void> {
+  scan.read = 0
+  for (let cursor: string | null | undefined; cursor !== null && scan.read < ITEMS_MAX;) {
+    const limit = Math.min(scan.isAsked ? PAGE.asked : PAGE.unprompted, ITEMS_MAX - scan.read)
+    const page = yield* listItems(node, { ...filter, limit, cursor, complete: cursor === undefined })
     for (const item of page.items) if (item.scope?.visibility !== 'private') take(item)
     cursor = page.next
-    read += page.items.length
-    onProgress(read)
+    scan.read += page.items.length
     // Yields the CPU to requests.
     if (cursor !== null) yield* node.pause(1)
   }
-  return read
 }
 
 /** A job started or stopped on this node, or produced a result. */
@@ -174,7 +178,7 @@ const DIFFERS_S = 60
 /** Minimum interval between scans of the items, and the delay before the first unprompted one. Seconds. */
 const SCAN_S = 60
 /**
- * Longest time that a caller waits for the scan it started, ticks. A longer scan continues and reports its progress.
+ * Longest time that the first caller waits for a scan, ticks. A longer scan continues and reports its progress.
  */
 const WAIT_TICKS = 10
 
@@ -188,8 +192,8 @@ export class SwarmJobs {
   /** Null while another node has the job. */
   #horizon: GcWatermarkJob | null = null
   #results: Pick<JobsReport, 'digest' | 'fold'> & { readonly version?: number } = {}
-  /** Items read so far; null between two runs. */
-  #scanned: number | null = null
+  /** Null between two runs. */
+  #scan: Scan | null = null
   #nextScanSecond = 0
   #tick = 0
 
@@ -206,11 +210,14 @@ export class SwarmJobs {
   /** Returns the state of the jobs, after starting a scan if the last results are stale. */
   *report(): Steps<JobsReport> {
     const { coordinator, name, nameOf, pause, self } = this.#node
-    if ((this.#isNewDay || this.#results.version !== this.#parts.version()) && this.#startScan())
-      for (let tick = 0; tick < WAIT_TICKS && this.#scanned !== null; tick++) yield* pause(1)
+    if (this.#isNewDay || this.#results.version !== this.#parts.version()) this.#startScan()
+    if (this.#scan?.isAsked === false) {
+      this.#scan.isAsked = true
+      for (let tick = 0; tick < WAIT_TICKS && this.#scan !== null; tick++) yield* pause(1)
+    }
     const id = coordinator.state?.jobs['horizon']?.node
     const holder = id === undefined ? null : { id, name: id === self ? name : nameOf(id) }
-    return { ...this.#results, audit: this.#audit, holder, done: this.#scanned }
+    return { ...this.#results, audit: this.#audit, holder, done: this.#scan?.read ?? null }
   }
 
   tick(): void {
@@ -273,23 +280,21 @@ export class SwarmJobs {
     }
   }
 
-  /** Starts a scan for `digest` and `fold`. Returns false if one is running or has just finished. */
-  #startScan(): boolean {
-    if (this.#scanned !== null || this.#second < this.#nextScanSecond) return false
-    this.#scanned = 0
-    this.#parts.run(this.#makeResults(), () => {
-      this.#scanned = null
+  /** Starts a scan for `digest` and `fold`, unless one is running or has just finished. */
+  #startScan(): void {
+    if (this.#scan !== null || this.#second < this.#nextScanSecond) return
+    this.#scan = { read: 0, isAsked: false }
+    this.#parts.run(this.#makeResults(this.#scan), () => {
+      this.#scan = null
       this.#nextScanSecond = this.#second + SCAN_S
     })
-    return true
   }
 
-  *#makeResults(): Steps<void> {
+  *#makeResults(scan: Scan): Steps<void> {
     const { now, onEvent, replica } = this.#parts
     const version = this.#parts.version()
-    const onProgress = (items: number): void => void (this.#scanned = items)
-    const digest = yield* makeDigest(this.#node, { conflicts: replica.conflicts, now: now() }, onProgress)
-    const groups = yield* findSimilarErrors(this.#node, onProgress)
+    const digest = yield* makeDigest(this.#node, { conflicts: replica.conflicts, now: now() }, scan)
+    const groups = yield* findSimilarErrors(this.#node, scan)
     const made = { digest: { text: digestText(digest), digest }, fold: { text: similarText(groups), groups } }
     this.#results = { ...made, version }
     for (const job of ['digest', 'fold'] as const) onEvent({ type: 'job', job, state: 'done', text: made[job].text })

@@ -66,14 +66,25 @@ test('errors that read alike are grouped, without private items', () => {
     revisionOf(500, { error: 'tsc error TS2307: Cannot find module' }),
     revisionOf(502, { error: notFound('mine'), scope: { visibility: 'private' } }),
   ])
-  const progress: number[] = []
-  const groups = finish(findSimilarErrors(node, (items) => progress.push(items)))
+  const groups = finish(findSimilarErrors(node, { read: 0, isAsked: true }))
   assert.deepEqual(
     groups.map(({ items, tool }) => [tool, items.length]),
     [['npm', 90]],
   )
-  assert.deepEqual(progress, [50, 92])
   assert.match(similarText(groups), /possible duplicates: 1/)
+})
+
+test('a scan reads few items in a tick until a caller asks for its result', () => {
+  const node = nodeWith(Array.from({ length: 120 }, (_, number) => revisionOf(number, { error: notFound('a') })))
+  const scan = { read: 0, isAsked: false }
+  const atPauses: number[] = []
+  const pause = () => {
+    scan.isAsked = atPauses.push(scan.read) >= 2
+    return steps(undefined)
+  }
+  const [group] = finish(findSimilarErrors({ ...node, pause }, scan))
+  assert.deepEqual(atPauses, [4, 8, 58, 108])
+  assert.equal(group?.items.length, 120)
 })
 
 test('a digest sums up the last day that has ended', () => {
@@ -82,7 +93,7 @@ test('a digest sums up the last day that has ended', () => {
     revisionOf(203, { error: notFound('b') }),
     revisionOf(204, { kind: 'note', text: 'a note', solution: undefined }),
   ])
-  const digest = finish(makeDigest(node, { conflicts: 4, now: NOON }, () => {}))
+  const digest = finish(makeDigest(node, { conflicts: 4, now: NOON }, { read: 0, isAsked: true }))
   assert.deepEqual(digest, {
     day: '2026-11-22',
     items: { fix: 2, note: 1 },
