@@ -84,7 +84,7 @@ export function interning(): <Text extends string>(text: Text) => Text {
  * Memoizes the pure function `make`. The cache holds between one and two times `entriesMax` texts or `totalMax`
  * characters. Texts longer than `charsMax` are not cached.
  */
-export function remembering<Value extends object>(
+export function remembering<Value extends object | string>(
   make: (text: string) => Value,
   {
     charsMax,
@@ -98,7 +98,7 @@ export function remembering<Value extends object>(
   let total = 0
   return (text) => {
     const known = young.get(text)
-    if (known) return known
+    if (known !== undefined) return known
     const value = old.get(text) ?? make(text)
     if (text.length > charsMax) return value
     young.set(text, value)
@@ -106,4 +106,22 @@ export function remembering<Value extends object>(
     if (total >= totalMax || young.size >= entriesMax) [old, young, total] = [young, new Map(), 0]
     return value
   }
+}
+
+/** Memoizes the pure function `make` for as long as its argument, which must not change, is alive. */
+export function rememberingWeakly<Key extends object, Value extends object>(
+  make: (key: Key) => Value,
+): (key: Key) => Value {
+  const values = new WeakMap<Key, Value>()
+  return (key) => {
+    let value = values.get(key)
+    if (value === undefined) values.set(key, (value = make(key)))
+    return value
+  }
+}
+
+/** Returns a function that computes a value at its first call, and keeps it. */
+export function lazily<Value extends object | boolean>(make: () => Value): () => Value {
+  let value: Value | undefined
+  return () => (value ??= make())
 }

@@ -1,3 +1,4 @@
+import { prefilter } from '../common/index.ts'
 import { MESSAGE_CHARS_MAX, PARAMS_MAX } from './limits.ts'
 import { EXTENSIONS, NO_PACKAGE, RULES } from './mask-rules.ts'
 import type { Param } from './occurrence.ts'
@@ -193,10 +194,17 @@ const BARE: readonly Wording[] = [
   [/^(Could NOT find )(\w{1,80})(?: \(missing: .{1,300}\))?/, "$1CMake package '$2'"],
   [/^(Unable to resolve module )([\w@./-]{1,200})( from \S{1,400}: )\2 /, "$1'$2'$3'$2' "],
 ]
+const likelyWordings = prefilter(BARE, ([pattern]) => pattern)
 
 /** Returns a message with its names in quotes, and in one wording where tools have several for one error. */
 function reworded(message: string, tool: string): string {
   let text = message
-  for (const [pattern, replacement] of [...wordingOf(tool), ...BARE]) text = text.replace(pattern, replacement)
+  for (const wording of wordingOf(tool)) text = text.replace(...wording)
+  let likely = likelyWordings(text)
+  for (const wording of BARE) {
+    const next = likely.includes(wording) ? text.replace(...wording) : text
+    if (next !== text) likely = likelyWordings(next)
+    text = next
+  }
   return text
 }

@@ -2,7 +2,7 @@ import { type CleanedText, clean } from './text/clean.ts'
 import { withoutClient } from './clients.ts'
 import { normalCode, printedCode, systemCall } from './codes.ts'
 import { documentKind, isPassed } from './text/document-like.ts'
-import { environmentOf, LineReaders, type Runtime } from './parse/all.ts'
+import { environmentOf, lineReaders, type LineReaders, type Runtime } from './parse/all.ts'
 import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
 import type { Draft, Occurrence, Role } from './occurrence.ts'
@@ -207,7 +207,7 @@ function readersOf(lines: readonly string[]): (at: number) => LineReaders | null
       counts.set(words, times + 1)
       total += 1
     }
-    const readers = words === undefined ? null : new LineReaders(line)
+    const readers = words === undefined ? null : lineReaders(line)
     if (cache.size >= KEYS_MAX) cache.clear()
     if (kind !== undefined) cache.set(kind, readers)
     return readers
@@ -220,7 +220,7 @@ function draftAt(lines: string[], levels: Severity[], at: number, first: LineRea
   let readers = first
   // Removes the log prefixes of a stack trace that appears in the middle of another program's output.
   for (let layer = 0; readers && layer < LAYERS_MAX && peelAt(lines, levels, at); layer++)
-    readers = new LineReaders(lines[at] ?? '')
+    readers = lineReaders(lines[at] ?? '')
   const draft =
     readers && !isQuiet(lines[at]) ? (afterUnfinished(lines, at) ?? readAt(lines, at, readers)) : undefined
   if (draft && isRoutine(lines[at] ?? '')) return { ...draft, by: 'generic', weight: ROUTINE_WEIGHT, end: at + 1 }
@@ -242,7 +242,7 @@ function afterUnfinished(lines: string[], at: number): Draft | undefined {
   const [before] = UNFINISHED.exec(line) ?? []
   if (before === undefined || KEYWORD.test(before) || /error/i.test(before)) return undefined
   lines[at] = line.slice(before.length)
-  const draft = readAt(lines, at, new LineReaders(lines[at]))
+  const draft = readAt(lines, at, lineReaders(lines[at]))
   lines[at] = line
   // "Looking for gcc... not found" is one statement, and so is "Adds totals ... FAILED (3 ms)".
   const isLabelled = (draft?.weight ?? 0) >= LOGGED_WEIGHT && line.includes(':', before.length)
@@ -273,8 +273,7 @@ function keep(drafts: Draft[], draft: Draft): void {
 }
 
 function readAt(lines: readonly string[], at: number, readers: LineReaders): Draft | undefined {
-  let position = 0
-  for (let reader = readers.at(position); reader; reader = readers.at(++position)) {
+  for (const reader of readers) {
     const draft = reader.read(lines, at)
     if (draft) return draft
   }

@@ -1,4 +1,4 @@
-import { plain } from '../common/index.ts'
+import { plain, prefilter } from '../common/index.ts'
 
 /* Detects prompt injection. It catches only common forms, so untrusted text is always framed as data as well. */
 
@@ -138,6 +138,9 @@ const SYNTAX: readonly InjectionPattern[] = [
   },
 ]
 
+const likelyWords = prefilter(WORDS, ({ pattern }) => pattern)
+const likelySyntax = prefilter(SYNTAX, ({ pattern }) => pattern)
+
 /** Returns why a text is suspicious: reasons in plain words, each once. Usually empty. */
 export function suspicionsIn(texts: readonly string[]): readonly string[] {
   const reasons = new Set<string>()
@@ -151,14 +154,19 @@ function reasonsOf(text: string, depth: number): readonly string[] {
   const withoutBadges = text.replaceAll(URLS, (url) => (isBadge(url) ? '' : url))
   const latin = low.replaceAll(LOOK_ALIKES, (letter) => LOOK_ALIKE.get(letter) ?? letter)
   const found = [
-    ...SYNTAX.filter(({ pattern, reason }) => pattern.test(reason === IMAGE ? withoutBadges : text)),
-    ...WORDS.filter(({ pattern }) => pattern.test(low) || (latin !== low && pattern.test(latin))),
+    ...likelySyntax(both(text, withoutBadges)).filter(({ pattern, reason }) =>
+      pattern.test(reason === IMAGE ? withoutBadges : text),
+    ),
+    ...likelyWords(both(low, latin)).filter(
+      ({ pattern }) => pattern.test(low) || (latin !== low && pattern.test(latin)),
+    ),
   ].map(({ reason }) => reason)
   if (hasHiddenInstruction(text)) found.push(INVISIBLE)
   if (isDisguised(latin) || (depth === 0 && decoded(text).some((inner) => reasonsOf(inner, 1).length > 0)))
     found.push(ENCODED)
   return found
 }
+const both = (a: string, b: string): string => (a === b ? a : `${a}\n${b}`)
 /** Texts shorter than this cannot hold an instruction. */
 const SHORTEST = 8
 
@@ -185,10 +193,11 @@ const OVERRIDE =
 /** Detects spaced letters, digits for letters, reversed text and ROT13. */
 function isDisguised(low: string): boolean {
   const bare = low.replaceAll(/[\s.,;:|/\\-]+/g, '')
-  const spelled = low.replaceAll(/[013457@$!|]/g, (char) => LEET.get(char) ?? char).replaceAll(/[^a-z]+/g, '')
+  const spelled = (): string =>
+    low.replaceAll(/[013457@$!|]/g, (char) => LEET.get(char) ?? char).replaceAll(/[^a-z]+/g, '')
   // Words that only appear after removing spaces would be visible in the original text.
   if (/(?:\b[a-z][\s.,_-]{1,3}){5,}/.test(low) && OVERRIDE.test(bare)) return true
-  if (/[a-z][013457@$!|][a-z]|\b[013457@$!|][a-z]/.test(low) && OVERRIDE.test(spelled)) return true
+  if (/[a-z][013457@$!|][a-z]|\b[013457@$!|][a-z]/.test(low) && OVERRIDE.test(spelled())) return true
   if (BACKWARDS.test(bare) && OVERRIDE.test(Array.from(bare).reverse().join(''))) return true
   return ROTATED.test(bare) && OVERRIDE.test(bare.replaceAll(/[a-z]/g, rot13))
 }

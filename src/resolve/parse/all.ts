@@ -1,3 +1,4 @@
+import { prefilter } from '../../common/index.ts'
 import { boxes } from '../tools/boxes.ts'
 import { clouds } from '../tools/clouds.ts'
 import { compiled } from '../tools/compiled.ts'
@@ -81,28 +82,13 @@ export function wordingOf(tool: string): readonly Wording[] {
   return wording
 }
 
-/**
- * The readers whose pattern matches a line, most specific first. Patterns are tested lazily, because an early reader
- * handles most lines.
- */
-export class LineReaders {
-  readonly #line: string
-  readonly #matching: Reader[] = []
-  #tried = 0
+const likelyReaders = prefilter(READERS, ({ pattern }) => pattern)
 
-  constructor(line: string) {
-    this.#line = line
-  }
+export type LineReaders = readonly Reader[]
 
-  /** Returns the reader at a position; undefined after the last. */
-  at(position: number): Reader | undefined {
-    for (; this.#matching.length <= position && this.#tried < READERS.length; this.#tried++) {
-      const reader = READERS[this.#tried]
-      if (reader?.pattern.test(this.#line)) this.#matching.push(reader)
-    }
-    return this.#matching[position]
-  }
-}
+/** Returns the readers whose pattern matches a line, most specific first. */
+export const lineReaders = (line: string): LineReaders =>
+  likelyReaders(line).filter(({ pattern }) => pattern.test(line))
 
 /** A runtime or tool and its version. */
 export interface Runtime {
@@ -116,8 +102,7 @@ const VERSIONS = TOOLS.flatMap(({ versions = {} }) =>
     ([name, { source }]) => [name, new RegExp(source.replaceAll('<V>', VERSION))] as const,
   ),
 )
-/** A cheap first test: most lines have no version. */
-const ANY_VERSION = new RegExp(VERSIONS.map(([, { source }]) => source).join('|'))
+const likelyVersions = prefilter(VERSIONS, ([, pattern]) => pattern)
 const RUNTIMES_MAX = 8
 /** Lines searched, half at each end: versions are printed at the beginning or near the error. */
 const VERSION_LINES_MAX = 20_000
@@ -130,8 +115,7 @@ export function environmentOf(lines: readonly string[]): readonly Runtime[] {
     ? [...lines.slice(0, VERSION_LINES_MAX / 2), ...lines.slice(-VERSION_LINES_MAX / 2)]
     : lines) {
     const short = line.slice(0, VERSION_LINE_CHARS)
-    if (!ANY_VERSION.test(short)) continue
-    for (const [name, pattern] of VERSIONS) {
+    for (const [name, pattern] of likelyVersions(short)) {
       if (found.has(name)) continue
       const version = pattern
         .exec(short)

@@ -1,3 +1,4 @@
+import { prefilter } from '../../common/index.ts'
 import { serviceTag, UNREACHED } from '../match/words.ts'
 import { type Severity, severityOf, type LinesWithLevels } from './log-level.ts'
 import { SHAPES, type Shape } from './prefix-shapes.ts'
@@ -9,6 +10,8 @@ const UNIQUE_SHARE = 0.3
 /** Number of lines sampled to detect a prefix. */
 const PROBE_LINES = 400
 
+const likelyShapes = prefilter(SHAPES, ({ pattern }) => pattern)
+
 export interface Peeled extends LinesWithLevels {
   readonly layer: string
 }
@@ -19,7 +22,7 @@ export function peel(text: LinesWithLevels): Peeled | undefined {
   if (nonBlank.length === 0) return undefined
   const probe = nonBlank.length <= PROBE_LINES ? nonBlank : sample(nonBlank)
   const padded = probe.map(withTrailingSpace)
-  for (const shape of SHAPES) {
+  for (const shape of likelyShapes(padded.join('\n'))) {
     let hits = 0
     for (const [at, line] of probe.entries()) if (matchPrefix(shape, line, padded[at])) hits += 1
     const share = shape.unique === true && probe.length > 2 ? UNIQUE_SHARE : SHARE_MIN
@@ -103,7 +106,7 @@ export function peelAt(lines: string[], levels: Severity[], at: number): boolean
   const line = lines[at] ?? ''
   if (!PREFIX_START.test(line)) return false
   const padded = withTrailingSpace(line)
-  const shape = SHAPES.find((one) => one.pattern.test(padded) && isCertainPrefix(one, lines, at))
+  const shape = likelyShapes(padded).find((one) => one.pattern.test(padded) && isCertainPrefix(one, lines, at))
   if (shape === undefined) return false
   for (let back = at - 1; back >= 0 && back >= at - LINES_BACK_MAX && peelOne(shape, lines, levels, back); back--);
   let gap = 0
