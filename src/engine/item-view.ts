@@ -8,6 +8,7 @@ import {
   reach,
   readJson,
   remembering,
+  rememberingWeakly,
   sha256,
   SwarmError,
   type Visibility,
@@ -158,7 +159,7 @@ export function viewOf(
   // Slots are filled before the item is screened, so that commands are judged as they will run.
   const parsed = read && shown.as ? shown.as(read) : read
   if (parsed === undefined) return undefined
-  const { destructive, item, suspicious } = screen(parsed, shown)
+  const { destructive, item, suspicious } = shown.error ? screenWhole(parsed) : screenWithoutError(parsed)
   const { item: id, origin } = revision
   // Fields set by this node override any of the same name in the item.
   return Object.assign({ id }, item, { id, newer: undefined, writtenBy: nodeOf(origin), destructive, suspicious })
@@ -258,18 +259,11 @@ export function readItem(body: string): Item | undefined {
   return read.is === 'item' ? read.item : undefined
 }
 
-const screened = { true: new WeakMap<Item, ScreenedItem>(), false: new WeakMap<Item, ScreenedItem>() }
+const screenWhole = rememberingWeakly(screen)
+const screenWithoutError = rememberingWeakly((foreign: Item) => screen({ ...foreign, error: undefined }))
 
-/** screen returns the cached screening of an item. With `error: false`, the item's error is left out. */
-function screen(foreign: Item, { error }: { readonly error: boolean }): ScreenedItem {
-  const known = screened[`${error}`].get(foreign) ?? screenNow(error ? foreign : { ...foreign, error: undefined })
-  screened[`${error}`].set(foreign, known)
-  return known
-}
-
-/** An item that is safe to show: redacted and risk-rated by this node's own rules. */
-type ScreenedItem = Readonly<ReturnType<typeof screenNow>>
-function screenNow(foreign: Item) {
+/** Makes an item safe to show: redacted and risk-rated by this node's own rules. */
+function screen(foreign: Item) {
   const item = withRisks(redactDeep(plainDeep(foreign)).value)
   const found = [
     ...commandsIn(item).flatMap(({ risk, run }) => (risk === 'destructive' ? [run] : [])),

@@ -1,4 +1,4 @@
-import { sha256 } from '../common/index.ts'
+import { rememberingWeakly, sha256 } from '../common/index.ts'
 import type { Occurrence } from './occurrence.ts'
 
 /** Version of the fingerprint scheme. Increase it with any change that alters the hashes of common errors. */
@@ -29,27 +29,23 @@ export function levelOf(fingerprint: string): Level | undefined {
 export const hasContent = (template: string): boolean =>
   template.replaceAll(/<[a-z]+>|[^\p{L}]/gu, '').length >= CONTENT_LETTERS_MIN
 
-export function fingerprints(occurrence: Occurrence): ReadonlyMap<Level, string> {
-  const known = cache.get(occurrence) ?? computeFingerprints(occurrence)
-  cache.set(occurrence, known)
-  return known
-}
-const cache = new WeakMap<Occurrence, ReadonlyMap<Level, string>>()
+export const fingerprints = rememberingWeakly(computeFingerprints)
 
 function computeFingerprints(occurrence: Occurrence): ReadonlyMap<Level, string> {
   const { type = '', code = '', template, message, params } = occurrence
   const out = new Map<Level, string>()
   const kind = normalised(`${type}|${code}`)
+  const wording = normalised(template)
   // Some errors have only a type: `StackOverflowError`.
   if (template === '' && type.length >= TYPE_CHARS_MIN) out.set('template', hashed('template', [kind, '']))
   if (message !== '') out.set('exact', hashed('exact', [kind, normalised(message).slice(0, 4096)]))
   if (hasContent(template)) {
-    out.set('template', hashed('template', [kind, normalised(template)]))
-    out.set('message', hashed('message', [normalised(template)]))
+    out.set('template', hashed('template', [kind, wording]))
+    out.set('message', hashed('message', [wording]))
     const salient = params.filter(({ kind }) => kind === 'name' || kind === 'package' || kind === 'port')
     if (salient.length > 0) {
       const values = salient.slice(0, 4).map(({ value }) => normalised(value))
-      out.set('param', hashed('param', [kind, normalised(template), ...values]))
+      out.set('param', hashed('param', [kind, wording, ...values]))
     }
   }
   const codeKey = codeKeyOf(occurrence)

@@ -67,8 +67,9 @@ export const asPrinted = (text: string): string =>
 /** Returns the search words of a short question: none if they are too common, undefined for program output. */
 export function plainWords(excerpt: string): readonly string[] | undefined {
   const text = excerpt.trim()
-  const words = distinctTerms(text.slice(0, CHARS_MAX)).filter((word) => !STOP_WORDS.has(word))
-  if (text.length > CHARS_MAX || text.includes('\n') || words.length > WORDS_MAX) return undefined
+  if (text.length > CHARS_MAX || text.includes('\n')) return undefined
+  const words = distinctTerms(text).filter((word) => !STOP_WORDS.has(word))
+  if (words.length > WORDS_MAX) return undefined
   return weightOf(hashesOf(words)) >= WEIGHT_MIN ? words : []
 }
 

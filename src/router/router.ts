@@ -7,6 +7,7 @@ import {
   type ItemId,
   type NodeId,
   ok,
+  remembering,
   type Result,
   SharedWork,
   type Steps,
@@ -563,8 +564,13 @@ const sanitised = (part: Part): Part => ({
   ...part,
   found: part.found.map((one) => ({ ...one, why: sanitise(one.why), differs: sanitise(one.differs) })),
 })
-const sanitise = (texts: readonly string[]): readonly string[] =>
-  texts.map((text) => redact(plain(text)).text).filter((text) => suspicionsIn([text]).length === 0)
+const sanitise = (texts: readonly string[]): readonly string[] => texts.flatMap((text) => safeReason(text))
+
+/** Returns a reason as it may be shown, or nothing. Cached, because nearly all findings give the same few. */
+const safeReason = remembering(
+  (text) => [redact(plain(text)).text].filter((safe) => suspicionsIn([safe]).length === 0),
+  { charsMax: REASON_CHARS_MAX, totalMax: 20_000 },
+)
 
 const onWire = ({
   band,

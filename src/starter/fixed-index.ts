@@ -74,9 +74,7 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
     const prints = new Map<number, string[]>()
     for (const print of fingerprints)
       for (const at of withPrint.get(print) ?? []) prints.set(at, [...(prints.get(at) ?? []), print])
-    const threshold = Math.max(1, scores.toSorted().at(-limit) ?? 0)
-    const places = new Set(prints.keys())
-    scores.forEach((score, at) => score >= threshold && places.add(at))
+    const places = new Set([...prints.keys(), ...bestPlaces(scores, limit)])
     const rarity = ({ fingerprints: shared }: Candidate): number =>
       shared.reduce((sum, print) => sum + 1 / (withPrint.get(print)?.length ?? 1), 0)
     return [...places]
@@ -95,4 +93,22 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
       )
       .slice(0, limit)
   }
+}
+
+/** Returns the positions of the `limit` greatest scores above 0, and of any that equal the last of them. */
+function bestPlaces(scores: Uint32Array, limit: number): readonly number[] {
+  let places: number[] = []
+  let threshold = 1
+  const prune = (): void => {
+    threshold =
+      Uint32Array.from(places, (at) => scores[at] ?? 0)
+        .sort()
+        .at(-limit) ?? threshold
+    places = places.filter((at) => (scores[at] ?? 0) >= threshold)
+  }
+  // Sorting all scores would take longer than computing them.
+  for (let at = 0; at < scores.length; at++)
+    if ((scores[at] ?? 0) >= threshold && places.push(at) % (4 * limit) === 0) prune()
+  prune()
+  return places
 }

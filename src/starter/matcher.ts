@@ -22,7 +22,7 @@ import { generalFingerprints } from './general-fixes.ts'
 import type { Pack } from './pack.ts'
 import { hasKeywords, isBroad, isQuestion, preference, shareInTitle } from './questions.ts'
 import { fittingRefusal } from './refusals.ts'
-import { caseOf } from './special-cases.ts'
+import { caseOf, specialFinder } from './special-cases.ts'
 import { wordOrderSimilarity } from './word-order.ts'
 
 /** Threshold for a known fix. Higher than for shared fixes, because these were written for anyone, not for this project. */
@@ -67,7 +67,7 @@ export class Matcher {
   readonly #find: Find
   readonly #general: ReadonlyMap<string, readonly ItemId[]>
   readonly #forAnyNames: ReadonlySet<ItemId>
-  readonly #special: Pack['special']
+  readonly #specialFor: ReturnType<typeof specialFinder>
   readonly #phrases: ReadonlyMap<ItemId, string>
   readonly #rarities: ReadonlyMap<ItemId, number>
   readonly verified: ReadonlySet<ItemId>
@@ -77,7 +77,7 @@ export class Matcher {
     this.#find = finderOf(pack.index)
     this.#general = new Map(pack.general)
     this.#forAnyNames = new Set(pack.general.flatMap(([, ids]) => ids))
-    this.#special = pack.special
+    this.#specialFor = specialFinder(pack.special)
     this.#phrases = new Map(pack.phrases)
     this.#rarities = new Map(pack.items.map(([id], at) => [id, pack.rarities[at] ?? 0]))
     this.verified = new Set(pack.verified)
@@ -101,7 +101,7 @@ export class Matcher {
       problem,
       this.#find({ ...problem.query, fingerprints, limit: limitFor(problem) }),
     )
-    const cases = Object.groupBy(this.#special, ([, special]) => caseOf(problem, special))
+    const cases = Object.groupBy(this.#specialFor(problem, candidates), ([, special]) => caseOf(problem, special))
     const idsOf = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
     const [named, open, others] = [idsOf('named'), idsOf('open'), idsOf('other')]
     const best = ranked(problem, candidates, others)

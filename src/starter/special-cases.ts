@@ -1,4 +1,5 @@
-import { type Problem, understand } from '../resolve/index.ts'
+import type { ItemId } from '../common/index.ts'
+import { type Candidate, type Problem, understand } from '../resolve/index.ts'
 import { generalFingerprints } from './general-fixes.ts'
 
 /*
@@ -25,6 +26,19 @@ export function specialCaseOf({
 }: Conditions & { readonly errors: readonly string[] }): SpecialCase {
   const named = errors.map((text) => understand({ text })).filter((problem) => hasName(problem, names))
   return { names, near, prints: [...new Set(named.flatMap(templatesOf))] }
+}
+
+/** Returns a function that lists the special cases among the candidates, and those of the error's message. */
+export function specialFinder(all: readonly (readonly [id: ItemId, SpecialCase])[]) {
+  const byKey = Map.groupBy(
+    all.flatMap(([id, { prints }], at) => [id, ...prints].map((key) => ({ at, key }))),
+    ({ key }) => key,
+  )
+  return ({ detail }: Problem, candidates: readonly Candidate[]): typeof all => {
+    const keys = [...candidates.map(({ item }) => item), ...detail.prints.keys(), detail.primary?.type ?? '']
+    const places = new Set(keys.flatMap((key) => byKey.get(key) ?? []).map(({ at }) => at))
+    return all.filter((_, at) => places.has(at))
+  }
 }
 
 /**

@@ -12,6 +12,7 @@ import { decidingParams, hasNames, namesChecksum, namesDiffer, phrasesDiffer, sy
 import { asksOtherNumber, unreachedService } from './numbers.ts'
 import {
   areSameTemplate,
+  byTemplate,
   hashesOf,
   isDistinctive,
   shareIn,
@@ -106,20 +107,28 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   // A name, a distinctive message, or the standard port of a service identifies the problem.
   const service = primary === null ? undefined : unreachedService(primary)
   const isSpecific = hasNames(params) || isDistinctiveMessage || (service !== undefined && service !== 'web')
+  // A page about `Vec::retain` is not about `str::repeat`, unless its code or its message identifies the problem.
+  const isOtherName = ({ params: theirs }: Variant): boolean =>
+    key === undefined &&
+    !isDistinctiveMessage &&
+    ((hasNames(theirs) && namesDiffer(params, theirs)) || symbolsDiffer(primary, params, theirs))
+  const hasSameReason = (variant: Variant): boolean =>
+    haveSameReason(primary?.template ?? '', variant.template, hasNames(params) && hasNames(variant.params)) &&
+    !phrasesDiffer(params, variant.params) &&
+    !(namesDiffer(params, variant.params) && namesDiffer(variant.params, params))
   return candidates.map((candidate, at) => {
     const { message, meta, title, words } = unpacked(candidate.meta)
     const { shown } = meta
     const isUntitled = shown?.isUntitled === true
     const hasFailed = meta.failed?.includes(hash) === true
-    const hits = hitLevels(problem, candidate)
-    const { levels } = hits
+    const { levels, secondaryLevels } = hitLevels(problem, candidate)
     const around = shareIn(detail.hashes, words)
     const libraries = shareIn(detail.libraries, words)
     const isAround =
       weightOf(own.filter((word) => words.has(word))) < Math.min(SHARED_WEIGHT_MIN, weightOf(template) / 2)
     const [{ code, tool } = { tool: '' }] = meta.faces
     const isLong = shown === undefined && code === undefined && tool === '' && words.size >= LONG_NOTE_WORDS
-    const isByWords = levels.size + hits.secondaryLevels.size === 0 && (candidate.meaning ?? 0) < MEANING_MIN
+    const isByWords = levels.size + secondaryLevels.size === 0 && (candidate.meaning ?? 0) < MEANING_MIN
     const standsOut = isLong && (shareIn(own, words) >= STANDS_OUT_SHARE || (ahead[at] ?? 0) >= STANDS_OUT_LEAD)
     return meta.faces.map((variant, nth): Comparison => {
       const isSample = nth === 0 && shown !== undefined
@@ -130,24 +139,18 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       const { confirmed = [], isForAnyName = false } = variant
       const isConfirmed = isSameTemplate && (isForAnyName || confirmed.some((one) => one === names))
       const isRenamed = isSample && isRenamedFrom(variant, shown)
-      // A page about `Vec::retain` is not about `str::repeat`, unless its code or its message identifies the problem.
-      const isOtherName =
-        key === undefined &&
-        !isDistinctiveMessage &&
-        ((hasNames(variant.params) && namesDiffer(params, variant.params)) ||
-          symbolsDiffer(primary, params, variant.params))
       const isLookAlike =
         hasFailed ||
-        (shown === undefined && nth === 0 && isSameTemplate && (isOtherName || asksOtherNumber(params, variant))) ||
+        (shown === undefined &&
+          nth === 0 &&
+          isSameTemplate &&
+          (isOtherName(variant) || asksOtherNumber(params, variant))) ||
         (shown !== undefined &&
           looksAlike({ variant, own: meta.faces[0], shown, words, around, isExact, isConfirmed, isRenamed }))
-      const hasSameReason =
-        haveSameReason(primary?.template ?? '', variant.template, hasNames(params) && hasNames(variant.params)) &&
-        !phrasesDiffer(params, variant.params) &&
-        !(namesDiffer(params, variant.params) && namesDiffer(variant.params, params))
       const isSame =
         isExact ||
-        (!isLookAlike && (isSameTemplate ? isConfirmed || isRenamed || isSpecific : isSample && hasSameReason))
+        (!isLookAlike &&
+          (isSameTemplate ? isConfirmed || isRenamed || isSpecific : isSample && hasSameReason(variant)))
       const stated = isSame ? 1 : shareIn(message, vocabulary)
       // Among few items one always has the best score, so another error that the item solved counts only if it
       // resembles this one.
@@ -159,7 +162,8 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       // Each client has its own code for a message of a server: 1146 and ER_NO_SUCH_TABLE.
       const isOtherClient = isSameTemplate && differ(primary?.tool, variant.tool)
       return {
-        ...hits,
+        levels,
+        secondaryLevels,
         asked: primary,
         variant,
         isSample,
@@ -315,8 +319,8 @@ function conflicts(primary: Occurrence | null, { template: theirs }: Variant): b
   return quoted(ours) !== quoted(theirs) || bare(ours) === bare(theirs)
 }
 /** Returns quoted words that identify the problem, in order. */
-const quoted = (template: string): string => (template.match(/'\w+'/g) ?? []).join(' ')
-const bare = (template: string): string => template.replaceAll(/<[a-z]+>/g, '').toLowerCase()
+const quoted = byTemplate((template) => (template.match(/'\w+'/g) ?? []).join(' '))
+const bare = byTemplate((template) => template.replaceAll(/<[a-z]+>/g, '').toLowerCase())
 
 /** Minimum weight of the repeated words (about three rare ones), and their minimum share of the template. */
 const QUOTE_WEIGHT_MIN = 12
@@ -329,30 +333,28 @@ const QUOTE_CHARS_MIN = 50
  * only as part of a bigram that the template has too.
  */
 function quoteTest({ excerpt, primary, vague }: Detail): (template: string) => boolean {
-  const tokens = terms(withBigrams(primary === null || vague ? excerpt : primary.message))
-  const bigrams = new Set(tokens.map((word, at) => `${word} ${tokens[at + 1]}`))
+  const tokens = hashesOf(terms(withBigrams(primary === null || vague ? excerpt : primary.message)))
+  const bigrams = new Set(bigramsOf(tokens).map(({ hash }) => hash))
   return (template) => {
-    const { isLong, threshold, phrases } = phrasesOf(template)
+    const { isLong, pairs, threshold } = phrasesOf(template)
     // Placeholders may leave few bigrams.
     if (isLong && primary?.template.includes(template)) return true
-    const repeated = phrases.flatMap((words) =>
-      words.filter((word, at) => bigrams.has(`${words[at - 1]} ${word}`) || bigrams.has(`${word} ${words[at + 1]}`)),
-    )
-    return distinctWeight(repeated) >= threshold
+    const repeated = pairs.filter(({ hash }) => bigrams.has(hash))
+    return repeated.length > 0 && distinctWeight(repeated.flatMap(({ words }) => words)) >= threshold
   }
 }
 
-const phrasesOf = remembering(
-  (template) => {
-    const phrases = template.split(/<[a-z]+>/).map((phrase) => terms(withBigrams(phrase)))
-    const isLong = template.replaceAll(/<[a-z]+>/g, '').length >= QUOTE_CHARS_MIN
-    return {
-      isLong,
-      phrases,
-      threshold: Math.max(QUOTE_WEIGHT_MIN, QUOTE_SHARE_MIN * distinctWeight(phrases.flat())),
-    }
-  },
-  { charsMax: 1_000, totalMax: 50_000 },
-)
+/** Pairs each word with the next one, and the last with the end. */
+const bigramsOf = (words: readonly number[]): readonly { readonly hash: number; readonly words: number[] }[] =>
+  words.map((word, at) => ({ hash: Math.imul(word, 31) ^ (words[at + 1] ?? 0), words: words.slice(at, at + 2) }))
 
-const distinctWeight = (words: readonly string[]): number => weightOf(hashesOf([...new Set(words)]))
+const phrasesOf = byTemplate((template) => {
+  const phrases = template.split(/<[a-z]+>/).map((phrase) => hashesOf(terms(withBigrams(phrase))))
+  return {
+    isLong: template.replaceAll(/<[a-z]+>/g, '').length >= QUOTE_CHARS_MIN,
+    pairs: phrases.flatMap(bigramsOf),
+    threshold: Math.max(QUOTE_WEIGHT_MIN, QUOTE_SHARE_MIN * distinctWeight(phrases.flat())),
+  }
+})
+
+const distinctWeight = (words: readonly number[]): number => weightOf([...new Set(words)])

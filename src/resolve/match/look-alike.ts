@@ -1,4 +1,4 @@
-import { clausesDiffer } from '../../common/index.ts'
+import { clausesDiffer, lazily } from '../../common/index.ts'
 import type { Param } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
 import { isExit } from '../primary.ts'
@@ -81,10 +81,11 @@ const SHARED_END_CHARS = 16
 export function haveSameReason(ours: string, theirs: string, areNamed: boolean): boolean {
   const inner = contained(ours, theirs) ?? contained(theirs, ours)
   const reason = inner ?? sharedEnd(ours, theirs)
+  if (reason === '') return false
   const weight = weightOf(templateWords(reason))
   const isStart = inner?.includes('<q>') && ours.startsWith(inner) && theirs.startsWith(inner)
   if (areNamed && isStart && !REASON.test(reason) && !VERDICT.test(reason)) return weight >= TOOL_WEIGHT_MIN
-  return isAboutAnyPlace(reason) && weight >= SHARED_REASON_WEIGHT_MIN
+  return weight >= SHARED_REASON_WEIGHT_MIN && isAboutAnyPlace(reason)
 }
 
 /** Punctuation or a place before a message. After a word it would be part of another sentence: `No MESSAGE`. */
@@ -174,7 +175,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const [comparison, stage] = [comparisonOf({ params, template }), stageOf(params)]
   const isSummary = SUMMARY.test(template)
   // Without a file, only the text around a generic message tells which problem it is.
-  const needsContext = thrower === undefined && isGeneric({ message, tool, type })
+  const needsContext = lazily(() => thrower === undefined && isGeneric({ message, tool, type }))
   const hasContext = weightOf([...vocabulary]) - weightOf(hashesOf(detail.message)) >= DISTINCTIVE_WEIGHT_MIN
 
   // The text shows the statement that spells the message out, so it is the same one after lines have moved.
@@ -207,7 +208,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     ((isBareReason && !isExact) ||
       (target !== undefined && !isConfirmed && differ(target, targetOf(variant.params))) ||
       ((isVerdict || VERDICT.test(variant.template) || (isFault && thrower === undefined)) && around < AROUND_MIN) ||
-      (shown.fix === 'seen' && needsContext && (!hasContext || around < AROUND_MIN)) ||
+      (shown.fix === 'seen' && (!hasContext || around < AROUND_MIN) && needsContext()) ||
       hasOtherLocation(shown))
 
   /** The fix is meant for another value, or the same message has other names or detail lines. */
@@ -215,12 +216,11 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     const isSame = areSameTemplate(variant.template, template)
     // Errors that others reported are stored without names, so the names of the item's own error are compared.
     if (variant !== own) return isSame && !isConfirmed && !sharesName(deciding, own?.params)
-    const theirNotes = unpackWords(shown.notes)
     return (
       shown.bound.some((value) => !hasWord(text, value)) ||
-      (isSame && differ(comparison, comparisonOf(variant))) ||
+      (isSame && comparison !== undefined && differ(comparison, comparisonOf(variant))) ||
       differ(number, shown.number) ||
-      (!isConfirmed && differ(stage, stageOf(variant.params))) ||
+      (!isConfirmed && stage !== undefined && differ(stage, stageOf(variant.params))) ||
       (isSame &&
         !isConfirmed &&
         ((!isRenamed && namesDiffer(deciding, variant.params)) ||
@@ -228,8 +228,8 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
           symbolsDiffer(primary, deciding, variant.params))) ||
       ((message.endsWith(':') || !hasNames(params)) &&
         notes.length > 0 &&
-        theirNotes.length > 0 &&
-        shareIn(theirNotes, withNotes) < NOTES_MIN)
+        shown.notes !== '' &&
+        shareIn(unpackWords(shown.notes), withNotes) < NOTES_MIN)
     )
   }
 
@@ -245,7 +245,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherPeer(compared) ||
       (compared.variant === compared.own && differ(isLocal, isLocalLookup(compared.variant))) ||
       (service !== undefined && differ(service, unreachedService(compared.own ?? compared.variant))) ||
-      differ(mark, markOf(compared.variant.template)) ||
+      (mark !== undefined && differ(mark, markOf(compared.variant.template))) ||
       hasOtherSubject(compared) ||
       hasOtherCause(compared) ||
       hasOtherValues(compared) ||

@@ -1,4 +1,4 @@
-import { shortHash } from '../../common/index.ts'
+import { rememberingWeakly, shortHash } from '../../common/index.ts'
 import { mask } from '../mask.ts'
 import type { Occurrence, Param } from '../occurrence.ts'
 import { similarity, templateWords, weightOf } from './words.ts'
@@ -7,8 +7,9 @@ import { similarity, templateWords, weightOf } from './words.ts'
 
 /** Kinds of values that name something; paths, addresses and numbers differ on every machine. */
 export const NAMING: ReadonlySet<Param['kind']> = new Set(['name', 'function', 'package'])
-const namesOf = (params: readonly Param[] = []): readonly string[] =>
-  params.flatMap(({ kind, value }) => (NAMING.has(kind) && isName(value) ? [unversioned(value)] : []))
+const namesOf = rememberingWeakly((params: readonly Param[]): readonly string[] =>
+  params.flatMap(({ kind, value }) => (NAMING.has(kind) && isName(value) ? [unversioned(value)] : [])),
+)
 /** Returns false for quoted data, `[MCP] Sta`, and for generated names: `stmt_1`, `7c3f90ab41de`. */
 const isName = (value: string): boolean => (NAME.test(value) || TRAIT_BOUND.test(value)) && !GENERATED.test(value)
 const NAME = /^[\w@$./:#\\=*+-]{2,}$/
@@ -73,7 +74,7 @@ export function symbolsDiffer(
 }
 
 /** Returns whether two messages have a name in common, or one has none. */
-export function sharesName(ours: readonly Param[], theirs: readonly Param[] | undefined): boolean {
+export function sharesName(ours: readonly Param[], theirs: readonly Param[] = []): boolean {
   const [asked, known] = [namesOf(ours), new Set(namesOf(theirs))]
   return asked.length === 0 || known.size === 0 || asked.some((name) => known.has(name))
 }

@@ -92,19 +92,23 @@ export function similarity(a: readonly number[], b: readonly number[]): number {
   return all === 0 ? 0 : (2 * weightOf(a.filter((word) => theirs.has(word)))) / all
 }
 
-/** Returns the words of a template, without placeholders. Candidates for one question share most templates. */
-export const templateWords = remembering(
-  (template): readonly number[] => hashesOf(distinctTerms(template.replaceAll(/<[a-z]+>/g, ' '))),
-  { charsMax: 1_000, totalMax: 50_000 },
+/** Memoizes a function of a template. That of a question is compared with many, and candidates share most of theirs. */
+export const byTemplate = <Value extends object | string>(make: (template: string) => Value): typeof make =>
+  remembering(make, { charsMax: 1_000, totalMax: 50_000 })
+
+/** Returns the words of a template, without placeholders. */
+export const templateWords = byTemplate((template): readonly number[] =>
+  hashesOf(distinctTerms(template.replaceAll(/<[a-z]+>/g, ' '))),
 )
 
 /** Returns whether two templates differ only in capitals and punctuation. A version such as `8.0` is a number. */
-export const areSameTemplate = (a: string, b: string): boolean => a !== '' && folded(a) === folded(b)
-const folded = (template: string): string =>
+export const areSameTemplate = (a: string, b: string): boolean => a !== '' && (a === b || folded(a) === folded(b))
+const folded = byTemplate((template) =>
   template
     .replaceAll('<version>', '<n>')
     .replaceAll(/(?<=\S)[,:;] /g, ' ')
-    .toLowerCase()
+    .toLowerCase(),
+)
 
 /** Messages about a service that cannot be reached. */
 export const UNREACHED = /refused|timed? ?out|(?:not|n't|failed to|unable to) (?:connect|reach)/i
@@ -150,12 +154,10 @@ const WORD = /\p{Lu}[\p{L}\p{N}]*(?: \p{Lu}[\p{L}\p{N}]*)*|[\p{L}\p{N}_]+/gu
 const IDENTIFIER = /_|^[A-Za-z][a-z]+(?:[A-Z][a-z]+)+$/
 
 /** Returns the words of a template with their terms: `MySQL` has three. */
-const spelledWords = remembering(
-  (template) =>
-    (template.replaceAll(/<[a-z]+>/g, ' ').match(WORD) ?? [])
-      .map((word) => ({ word, terms: hashesOf(distinctTerms(word)) }))
-      .filter(({ terms }) => terms.length > 0),
-  { charsMax: 1_000, totalMax: 50_000 },
+const spelledWords = byTemplate((template) =>
+  (template.replaceAll(/<[a-z]+>/g, ' ').match(WORD) ?? [])
+    .map((word) => ({ word, terms: hashesOf(distinctTerms(word)) }))
+    .filter(({ terms }) => terms.length > 0),
 )
 
 /**
@@ -169,10 +171,11 @@ export function differInOneWord(
   ourText: ReadonlySet<number>,
   theirText: ReadonlySet<number>,
 ): boolean {
+  if (ourTemplate === theirTemplate) return false
   const [a, b] = [spelledWords(ourTemplate), spelledWords(theirTemplate)]
   const first = a.findIndex(({ terms }, at) => terms[0] !== b[at]?.terms[0])
   const [ours, theirs] = [a[first], b[first]]
-  if (!ours || !theirs) return false
+  if (!ours || !theirs || (first === 0 && a.length !== b.length)) return false
   if (first > 0 && (IDENTIFIER.test(ours.word) || IDENTIFIER.test(theirs.word))) return false
   const [ourKeys, theirKeys] = [a, b].map((words) => words.slice(first).map(({ terms }) => terms[0]))
   const [short = [], long = []] = a.length < b.length ? [ourKeys, theirKeys] : [theirKeys, ourKeys]
@@ -180,9 +183,7 @@ export function differInOneWord(
     a.length === b.length
       ? // A message may repeat the word.
         short.every((key, at) => key === long[at] || key === short[0])
-      : first > 0 &&
-        !long.includes(short[0]) &&
-        short.slice(1).every((key, at) => key === long.at(at + 1 - short.length))
+      : !long.includes(short[0]) && short.slice(1).every((key, at) => key === long.at(at + 1 - short.length))
   return isOne && (ours.terms.some((term) => !theirText.has(term)) || theirs.terms.some((term) => !ourText.has(term)))
 }
 

@@ -63,7 +63,7 @@ export function toDocument(
   const { detail } = problem
   const code = normalCode(error.code, error.tool ?? detail.primary?.tool ?? '')
   const primary =
-    detail.primary && (detail.primary.code === undefined ? { ...detail.primary, ...code } : detail.primary)
+    code && detail.primary && detail.primary.code === undefined ? { ...detail.primary, ...code } : detail.primary
   const text = proseOf(item)
   const question = item.kind === 'qa' ? item.qa?.question : undefined
   const quotes = sample === '' ? quotedTemplates(text ?? '') : []
@@ -153,6 +153,7 @@ function withNames(
   helped: readonly ConfirmedSample[] = [],
   failed: readonly ConfirmedSample[] = [],
 ): Variant {
+  if (helped.length === 0) return variant
   const own = namesChecksum(variant.params)
   const confirmed = [...new Set(helped.flatMap(({ names }) => (names === undefined || names === own ? [] : names)))]
   if (confirmed.length === 0) return variant
