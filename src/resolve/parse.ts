@@ -2,7 +2,7 @@ import { type CleanedText, clean } from './text/clean.ts'
 import { withoutClient } from './clients.ts'
 import { normalCode, printedCode, systemCall } from './codes.ts'
 import { documentKind, isPassed } from './text/document-like.ts'
-import { environmentOf, lineReaders, type LineReaders, type Runtime } from './parse/all.ts'
+import { environmentOf, lineReader, type LineReader, type Runtime } from './parse/all.ts'
 import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
 import type { Draft, Occurrence, Role } from './occurrence.ts'
@@ -122,22 +122,22 @@ interface Found {
 function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>): Found {
   const drafts: Draft[] = []
   const counts = new Map<string, number>()
-  const readersAt = readersOf(lines)
+  const readerAt = readersOf(lines)
   const skips = new Map(passedFiles(lines).map(({ start, exit }) => [start, exit]))
   let count = 0
-  const repeated = new Map<LineReaders | null, { times: number; draft: Draft | undefined }>()
+  const repeated = new Map<LineReader | null, { times: number; draft: Draft | undefined }>()
   for (let at = 0; at < lines.length;) {
     while (skips.has(at)) at = skips.get(at) as number
     at = afterScript(lines, at)
     const [line = '', next = ''] = [lines[at], lines[at + 1]]
-    const readers = isQuiet(line) ? null : readersAt(at)
-    const before = repeated.get(readers)
+    const reader = isQuiet(line) ? null : readerAt(at)
+    const before = repeated.get(reader)
     // Reading is slow, so the draft of a frequent line is counted again, unless details may follow it.
     const mayGoOn = next !== line && (line.endsWith(':') || /^(?:\s|at )/.test(next))
     const isFrequent =
       before !== undefined && before.times >= SAME_READS_MAX && !mayGoOn && line.includes(before.draft?.code ?? '')
-    const draft = isFrequent ? before.draft : isQuiet(line) ? undefined : draftAt(lines, levels, at, readers)
-    if (readers && (draft?.end ?? at) <= at + 1) repeated.set(readers, { times: (before?.times ?? 0) + 1, draft })
+    const draft = isFrequent ? before.draft : isQuiet(line) ? undefined : draftAt(lines, levels, at, reader)
+    if (reader && (draft?.end ?? at) <= at + 1) repeated.set(reader, { times: (before?.times ?? 0) + 1, draft })
     if (draft && draft.weight > 0) {
       count += 1
       const key = repeatKey(draft)
@@ -186,11 +186,11 @@ const READ_LINES_MAX = 15_000
 const LAST_LINES = 1000
 
 /**
- * Returns a function that gives the readers for a line; null if it has no trigger word, or too many like it were read.
- * Lines that differ only in numbers share their readers and count once: a long log has a few dozen kinds.
+ * Returns a function that gives the reader for a line; null if it has no trigger word, or too many like it were read.
+ * Lines that differ only in numbers share their reader and count once: a long log has a few dozen kinds.
  */
-function readersOf(lines: readonly string[]): (at: number) => LineReaders | null {
-  const cache = new Map<string, LineReaders | null>()
+function readersOf(lines: readonly string[]): (at: number) => LineReader | null {
+  const cache = new Map<string, LineReader | null>()
   const counts = new Map<string, number>()
   let total = 0
   return (at) => {
@@ -207,22 +207,21 @@ function readersOf(lines: readonly string[]): (at: number) => LineReaders | null
       counts.set(words, times + 1)
       total += 1
     }
-    const readers = words === undefined ? null : lineReaders(line)
+    const reader = words === undefined ? null : lineReader(line)
     if (cache.size >= KEYS_MAX) cache.clear()
-    if (kind !== undefined) cache.set(kind, readers)
-    return readers
+    if (kind !== undefined) cache.set(kind, reader)
+    return reader
   }
 }
 /** Longest line that is cached. UTF-16 units. */
 const KIND_CHARS_MAX = 240
 
-function draftAt(lines: string[], levels: Severity[], at: number, first: LineReaders | null): Draft | undefined {
-  let readers = first
+function draftAt(lines: string[], levels: Severity[], at: number, first: LineReader | null): Draft | undefined {
+  let reader = first
   // Removes the log prefixes of a stack trace that appears in the middle of another program's output.
-  for (let layer = 0; readers && layer < LAYERS_MAX && peelAt(lines, levels, at); layer++)
-    readers = lineReaders(lines[at] ?? '')
-  const draft =
-    readers && !isQuiet(lines[at]) ? (afterUnfinished(lines, at) ?? readAt(lines, at, readers)) : undefined
+  for (let layer = 0; reader && layer < LAYERS_MAX && peelAt(lines, levels, at); layer++)
+    reader = lineReader(lines[at] ?? '')
+  const draft = reader && !isQuiet(lines[at]) ? (afterUnfinished(lines, at) ?? reader(lines, at)) : undefined
   if (draft && isRoutine(lines[at] ?? '')) return { ...draft, by: 'generic', weight: ROUTINE_WEIGHT, end: at + 1 }
   const level = levels[at]
   if (level === 'warn' && draft) return { ...draft, weight: Math.min(draft.weight, WARNING_WEIGHT_MAX) }
@@ -242,7 +241,7 @@ function afterUnfinished(lines: string[], at: number): Draft | undefined {
   const [before] = UNFINISHED.exec(line) ?? []
   if (before === undefined || KEYWORD.test(before) || /error/i.test(before)) return undefined
   lines[at] = line.slice(before.length)
-  const draft = readAt(lines, at, lineReaders(lines[at]))
+  const draft = lineReader(lines[at])(lines, at)
   lines[at] = line
   // "Looking for gcc... not found" is one statement, and so is "Adds totals ... FAILED (3 ms)".
   const isLabelled = (draft?.weight ?? 0) >= LOGGED_WEIGHT && line.includes(':', before.length)
@@ -270,14 +269,6 @@ function keep(drafts: Draft[], draft: Draft): void {
     const weakest = drafts.reduce((least, other, at) => (other.weight < (drafts[least]?.weight ?? 0) ? at : least), 0)
     if ((drafts[weakest]?.weight ?? 0) < draft.weight) drafts.splice(weakest, 1, draft)
   }
-}
-
-function readAt(lines: readonly string[], at: number, readers: LineReaders): Draft | undefined {
-  for (const reader of readers) {
-    const draft = reader.read(lines, at)
-    if (draft) return draft
-  }
-  return undefined
 }
 
 /** Completes a draft: redacts its message, and adds code, template and parameters. */

@@ -1,4 +1,4 @@
-import { prefilter } from '../../common/index.ts'
+import { lazily, prefilter } from '../../common/index.ts'
 import { boxes } from '../tools/boxes.ts'
 import { clouds } from '../tools/clouds.ts'
 import { compiled } from '../tools/compiled.ts'
@@ -43,11 +43,9 @@ export const TOOLS: readonly Tool[] = [
   ...programs,
   ...shells,
 ]
-const READERS: readonly Reader[] = [
+const STACK_READERS: readonly Reader[] = [
   { pattern: /Traceback \(most recent call last\)/, read: traceback },
   { pattern: /(?:)/, read: exception },
-  ...TOOLS.flatMap(readersOf),
-  generic,
 ]
 
 /** A tool that is in several records keeps its family: records with one come last. */
@@ -82,13 +80,23 @@ export function wordingOf(tool: string): readonly Wording[] {
   return wording
 }
 
-const likelyReaders = prefilter(READERS, ({ pattern }) => pattern)
+const likelyReaders = prefilter([...TOOLS.flatMap(readersOf), generic], ({ pattern }) => pattern)
 
-export type LineReaders = readonly Reader[]
+export type LineReader = Reader['read']
 
-/** Returns the readers whose pattern matches a line, most specific first. */
-export const lineReaders = (line: string): LineReaders =>
-  likelyReaders(line).filter(({ pattern }) => pattern.test(line))
+/** Returns a function that reads the error at this line, or at one like it, with the first reader that accepts it. */
+export function lineReader(line: string): LineReader {
+  const matches = ({ pattern }: Reader): boolean => pattern.test(line)
+  const groups = [() => STACK_READERS.filter(matches), lazily(() => likelyReaders(line).filter(matches))]
+  return (lines, at) => {
+    for (const readers of groups)
+      for (const { read } of readers()) {
+        const draft = read(lines, at)
+        if (draft) return draft
+      }
+    return undefined
+  }
+}
 
 /** A runtime or tool and its version. */
 export interface Runtime {
