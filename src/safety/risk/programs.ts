@@ -105,7 +105,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
     ],
     [/\sstash (?:drop|clear)\s|\sreflog (?:expire|delete)\s|\sgc\s.*--prune|\sprune\s|\supdate-ref\s.*-d\s/, D],
     [
-      /\s(?:filter-branch|filter-repo|lfs prune|replace|fast-import)\s|\sworktree (?:remove|prune)\s|^\s(?:-C \S+ )?rm\s(?!.*--cached)/,
+      /\s(?:filter-branch|filter-repo|lfs prune|lfs migrate (?:import|export)|replace|fast-import)\s|\sworktree (?:remove|prune)\s|^\s(?:-C \S+ )?rm\s(?!.*--cached)/,
       D,
     ],
     [
@@ -142,7 +142,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   netlify: CLOUD,
   wrangler: CLOUD,
   firebase: CLOUD,
-  supabase: CLOUD,
+  supabase: [[any('--no-backup'), D], ...CLOUD],
   railway: CLOUD,
   etcdctl: [[/\s(?:del|rm|rmdir|defrag|compaction|snapshot restore|member remove)\s/, D]],
   consul: [[/\s(?:delete|leave|force-leave)\s/, D]],
@@ -150,6 +150,8 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   kubectl: [
     [any('delete drain replace cordon taint evict --prune --force --grace-period=0'), D],
     [/\s--replicas=0\s|\srollout undo\s|\sdebug\s/, D],
+    // Without its finalizers, an object is deleted before its cleanup.
+    [/\spatch\s.*\bfinalizers\b/, D],
     [/^\skustomize .*(?:-o|--output|--enable-)/, W],
     [/^\s(?:version --client|config (?:view|get-contexts|current-context)|explain|completion|kustomize)\s/, O],
   ],
@@ -331,6 +333,8 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   php: [
     [CODE_LOSS, D],
     [/\sartisan (?:migrate:(?:fresh|reset|refresh|rollback)|db:wipe|cache:clear --all)/, D],
+    // A new key makes encrypted data unreadable.
+    [/\sartisan key:generate\s(?!.*--show)/, D],
     [/\sdoctrine:(?:(?:database|schema):drop|fixtures:load(?!.*--append))\s/, D],
     ...READS,
   ],
@@ -529,6 +533,8 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   'drizzle-kit': [[/\spush\s.*--force\s/, D]],
   mc: [[first('rm|rb'), D]],
   emulator: [[any('-wipe-data'), D]],
+  // Deletes android/ and ios/, since SDK 57 also without --clean.
+  expo: [[/^\sprebuild\s(?!.*--no-clean)/, D]],
   dvc: [[first('gc'), D]],
   gradle: [[any('flywayClean'), D]],
   gradlew: [[any('flywayClean'), D]],

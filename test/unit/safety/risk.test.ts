@@ -63,6 +63,7 @@ terraform validate
 unzip -t app.jar
 `,
   writes: String.raw`
+php artisan key:generate --show
 nx reset
 shopctl cache purge
 shopctl build reset.css
@@ -134,6 +135,10 @@ pip install requests
 pip3 install -r requirements.txt
 python -m venv .venv
 uv sync
+supabase stop
+npx expo prebuild --no-clean
+git lfs migrate info
+kubectl get pvc/data -o 'jsonpath={.metadata.finalizers}'
 poetry install
 cargo build
 cargo add serde
@@ -182,6 +187,12 @@ micromamba env remove -n shop -y
 ansible all -m file -a "path=/srv state=absent"
 emulator -avd pixel -wipe-data
 dvc gc -w
+supabase stop --no-backup
+npx expo prebuild
+npx expo prebuild --clean
+git lfs migrate import --include='*.bin'
+kubectl patch pvc/data --type=merge -p '{"metadata":{"finalizers":null}}'
+php artisan key:generate
 eksctl delete cluster shop
 kafka-topics.sh --bootstrap-server k:9092 --delete --topic orders
 mix ecto.reset
