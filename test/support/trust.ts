@@ -33,6 +33,7 @@ export interface Reported {
   readonly id?: RecordId
   readonly met?: Outcome['met']
   readonly os?: string
+  readonly solution?: string
 }
 
 const hlcOf = (at: number): number => at * 1024
@@ -71,10 +72,21 @@ export class Office {
   item(
     name: string,
     by: string,
-    { at = NOW - 50 * DAY_MS, deleted = false, from = [] as readonly ItemId[], text = '', isPrivate = false } = {},
+    {
+      at = NOW - 50 * DAY_MS,
+      deleted = false,
+      from = [] as readonly ItemId[],
+      text = '',
+      isPrivate = false,
+      solution = '',
+    } = {},
   ): ItemId {
     const item = itemId(`k_${shortHash(name, 16)}`)
-    const provenance = { node: by, ...(from.length > 0 ? { derived_from: from } : {}) }
+    const provenance = {
+      node: by,
+      ...(from.length > 0 ? { derived_from: from } : {}),
+      solution_id: solution || undefined,
+    }
     this.#write(item, by, at, deleted ? '' : JSON.stringify({ text, provenance }), deleted, isPrivate)
     return item
   }
@@ -89,6 +101,7 @@ export class Office {
       verified,
       principal: anonymous ? 'anonymous' : 'owner',
       ...(met ? { met } : {}),
+      ...(said.solution ? { solution: said.solution } : {}),
       ...(os ? { env: { os } } : {}),
     }
     this.#write(said.id ?? recordId(`o_${shortHash(`${by} ${this.#seq}`, 16)}`), by, at, JSON.stringify(body), false)

@@ -5,6 +5,15 @@ import type { Claim } from '../index.ts'
 export interface AuthorClaim extends Claim {
   /** Stamp of the first version of the item by that node. */
   readonly first: number
+  /** Stamp of that node's first version with each solution, except the item's first solution. */
+  readonly solutions?: Map<string, number>
+}
+
+/** Returns the stamp at which a node first wrote a solution; undefined if it did not. */
+export function firstWrote({ deleted, first, hlc, solutions }: AuthorClaim, solution?: string): number | undefined {
+  if (solution !== undefined) return solutions?.get(solution)
+  const beganWithOther = (deleted && hlc === first) || solutions?.values().some((at) => at === first)
+  return beganWithOther ? undefined : first
 }
 
 /** The fields that many items have in common. */
@@ -51,13 +60,7 @@ export class Claims {
   set(item: ItemId, writings: readonly AuthorClaim[]): void {
     const [only] = writings
     const held = this.#items.get(item) ?? this.#rows.length
-    if (
-      !only ||
-      writings.length > 1 ||
-      only.derived.length > 0 ||
-      only.solution !== undefined ||
-      typeof held !== 'number'
-    ) {
+    if (!only || writings.length > 1 || only.derived.length > 0 || only.solutions || typeof held !== 'number') {
       this.#items.set(item, writings)
       return
     }

@@ -3,7 +3,7 @@ import { CONFIRMED_MIN, SHOWN_MIN, type Standing, TRUST } from './policy.ts'
 import { type Count, type Tally, tally, type Weight } from './tally.ts'
 import { type Claim, isNewer } from '../index.ts'
 import type { Authors } from './authors.ts'
-import type { AuthorClaim } from './claims.ts'
+import { type AuthorClaim, firstWrote } from './claims.ts'
 import { type DecisionRecord, HOUR_WRITES_MAX, type Ledger } from './ledger.ts'
 
 export interface Bounds {
@@ -167,16 +167,21 @@ export class Judge {
     return newestOf(first ? allowed.filter((one) => this.authors.of(one) === this.authors.of(first)) : all)
   }
 
-  /** The member who first wrote the solution counts as its author, so that an edit that keeps it keeps its evidence. */
   #tally(item: ItemId, claim: AuthorClaim | undefined, now: number): Tally {
+    const writer = claim && this.writerOf(claim, now)
+    return tally(this.authors, item, writer, now, { os: this.#os, solution: claim?.solution })
+  }
+
+  /** Returns the member who first wrote a version's solution, or else its author. An edit thus keeps the evidence. */
+  writerOf(claim: AuthorClaim, now: number): NodeId {
     const { authors } = this
     const isMember = (node: NodeId): boolean => !authors.isGuest(node, now) && !authors.isShutOut(node, now)
+    const since = (one: AuthorClaim): number => firstWrote(one, claim.solution) ?? Infinity
     const [first = claim] = this.ledger
-      .claims(item)
-      .filter((one) => claim && one.first < claim.first && one.solution === claim.solution)
-      .filter((one) => !one.deleted && isMember(authors.of(one)))
-      .sort((a, b) => a.first - b.first || (a.origin < b.origin ? -1 : 1))
-    return tally(authors, item, first && authors.of(first), now, { os: this.#os, solution: claim?.solution })
+      .claims(claim.item)
+      .filter((one) => since(one) < since(claim) && isMember(authors.of(one)))
+      .sort((a, b) => since(a) - since(b) || (a.origin < b.origin ? -1 : 1))
+    return authors.of(first)
   }
 
   /** Each source is checked once, so the work is bounded even when sources overlap. */

@@ -164,8 +164,13 @@ export class Ledger {
     this.#noteWrite(node, claim)
     const first = Math.min(claim.hlc, own?.first ?? Infinity)
     const newest = own && !isNewer(claim, own) ? own : claim
-    if (own === newest && own.first === first) return
-    const claims = [...held.filter((one) => one !== own), { ...newest, first }]
+    let solutions = own?.solutions
+    if (claim.solution !== undefined) {
+      solutions ??= new Map()
+      solutions.set(claim.solution, Math.min(claim.hlc, solutions.get(claim.solution) ?? Infinity))
+    }
+    if (own === newest && own.first === first && own.solutions === solutions) return
+    const claims = [...held.filter((one) => one !== own), { ...newest, first, ...(solutions && { solutions }) }]
     this.#claims.set(claim.item, claims)
     if (claims.length > 1)
       for (const { origin } of claims)

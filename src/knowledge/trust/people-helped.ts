@@ -1,4 +1,4 @@
-import { type ItemId, nodeOf } from '../../common/index.ts'
+import type { ItemId } from '../../common/index.ts'
 import { MET_MAX, type Outcome } from '../index.ts'
 import type { Authors } from './authors.ts'
 import type { Report } from './ledger.ts'
@@ -120,7 +120,7 @@ export function peopleHelped(judge: Judge, since: number, now: number): PeopleHe
   let most: PeopleHelped | undefined
   for (const item of ledger.outcomes.itemsWith(({ at }) => at >= since)) {
     const claim = judge.standingClaim(item, now)
-    if (!claim || claim.deleted || !authors.isOwn(nodeOf(claim.origin), now)) continue
+    if (!claim || claim.deleted || !authors.isOwn(judge.writerOf(claim, now), now)) continue
     const owners = ownersHelped(authors, item, since, now)
     for (const owner of owners) everyone.add(owner)
     const people = owners.length

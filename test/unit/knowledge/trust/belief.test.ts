@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { DAY_MS, HOUR_MS, nodeId, recordId } from '../../../../src/common/index.ts'
 import { OutcomeBook, type Report } from '../../../../src/knowledge/trust/ledger.ts'
-import { CONFIRMED_MIN, evidenceText, SHOWN_MIN } from '../../../../src/knowledge/trust/index.ts'
+import { CONFIRMED_MIN, evidenceText, peopleHelped, SHOWN_MIN } from '../../../../src/knowledge/trust/index.ts'
 import { ITEM, NOW, Office, type Reported } from '../../../support/trust.ts'
 
 test('without outcomes an item is believed like its author', () => {
@@ -120,6 +120,43 @@ test('an edit that keeps the solution keeps the evidence', () => {
   for (const day of [3, 2]) office.report('ben', { item, at: NOW - day * DAY_MS })
   office.item('own', 'ben', { at: NOW - DAY_MS })
   assert.equal(evidenceText(office.verdict(item)), 'worked 2 of 2 times for one person')
+})
+
+test('the writer of a solution cannot confirm it, whoever edits or restores it', () => {
+  // Each version is an author and a solution. Ben is the first to write the last solution.
+  for (const story of [
+    'ana, ben b, ana b',
+    'ana, ben b, ana b, ben b',
+    'ana, ben b, ben c, ana b',
+    'ana, ben b, ben deleted, ana b',
+    'ben, ben b, ana',
+    'ben, ben deleted, ana',
+    'guest, ana b, ben',
+    'guest, ana deleted, ben',
+  ]) {
+    const office = new Office().let('ana').let('ben').guest('guest')
+    const versions = story.split(', ').map((version, day) => {
+      const [by = '', solution = ''] = version.split(' ')
+      const at = NOW - (20 - day) * DAY_MS
+      return { solution, item: office.item('own', by, { at, solution, deleted: solution === 'deleted' }) }
+    })
+    const last = versions.at(-1) ?? assert.fail()
+    office.report('ben', last).report('ana', { ...last, result: 'partly' })
+    for (const order of ['as written', 'reversed']) {
+      assert.equal(evidenceText(office.verdict(last.item)), 'worked partly for one person', `${story}; ${order}`)
+      office.revisions.reverse()
+    }
+  }
+})
+
+test('the writer of a solution is thanked for it, and its editor is not', () => {
+  const helped = (writer: string, editor: string): number | undefined => {
+    const office = new Office().let('ana')
+    const item = office.item('own', writer)
+    office.report('ana', { item }).item('own', editor, { at: NOW - DAY_MS })
+    return peopleHelped(office.judged().judge, 0, NOW)?.people
+  }
+  assert.deepEqual([helped('me', 'ana'), helped('ana', 'me')], [1, undefined])
 })
 
 test('one member alone neither confirms nor removes an item', () => {
