@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process'
-import { realpathSync, statSync } from 'node:fs'
+import { existsSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { namesIn, projectHere, readText, replaceSecret, runGit } from '../common/files/index.ts'
 import { readJson, shortHash } from '../common/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
+import { MARKDOWN } from './line-files.ts'
 import type { PageItem } from './markdown-items.ts'
 
 /*
@@ -65,6 +66,17 @@ export async function pageAddresses(path: string): Promise<((page: string) => st
   return (page) => `${project} ${prefix.trim()}${relative(folder, page).replaceAll('\\', '/')}`
 }
 
+/** Returns a page or submodule of this folder that is in Git, but not checked out; undefined if there is none. */
+export async function notCheckedOut(folder: string): Promise<string | undefined> {
+  const index = await runGit(folder, ['ls-files', '-z', '-t', '--stage'], { maxBuffer: Infinity }).catch(() => '')
+  // A sparse checkout has the tag S on the files that it lacks, and 160000 is the mode of a submodule.
+  for (const [, submodule, name = ''] of index.matchAll(/(?:^|\0)(?:. (160000)|S) [^\t]+\t([^\0]+)/g)) {
+    const isImported = (submodule || MARKDOWN.test(name)) && !/(?:^|\/)(?:\.|node_modules\/)/.test(name)
+    if (isImported && !existsSync(join(folder, name, submodule ? '.git' : ''))) return name
+  }
+  return undefined
+}
+
 /** Returns the time of a page's last commit, or the present time if it has uncommitted changes or is not in Git. */
 function timeOf(page: string): number {
   const git = (...args: string[]): string =>
@@ -93,8 +105,11 @@ export function importedPages(folder: string): ReadonlyMap<string, readonly Sect
 export const sourceOf = (path: string, scope: readonly unknown[], address?: string): string =>
   hashOf(address ?? realpathSync(path), scope)
 
-/** Returns the items of sections and pages that a source had, and that no page has any more. Call it after `save`. */
-export function leftItems(folder: string, source: string, pages: readonly PageImport[]): ReadonlySet<string> {
+/**
+ * Returns the items of sections and pages that a source had, and that no page has any more. Without a source, no page
+ * counts as removed. Call it after `save`.
+ */
+export function leftItems(folder: string, source: string | null, pages: readonly PageImport[]): ReadonlySet<string> {
   const present = new Set(pages.map(({ file }) => file))
   const left = new Set<string>()
   const used = new Set<string>()

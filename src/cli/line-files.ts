@@ -217,7 +217,7 @@ const FOREIGN = /"(?:entityType|relationType|insight)"\s*:/
 const text = (value: unknown): string => (typeof value === 'string' ? value.trim() : '')
 const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(text).filter(Boolean) : [])
 
-const MARKDOWN = /\.(?:mdx?|markdown)$/i
+export const MARKDOWN = /\.(?:mdx?|markdown)$/i
 
 /** Returns the items of a Markdown file. */
 export function pageItems(file: string): readonly PageItem[] {

@@ -155,6 +155,43 @@ test('--prune deletes the items of removed sections and pages, unless they were 
   assert.equal(await pruned(), 'dns,ftp,http,imap,ldap,ntp,smtp,ssh')
 })
 
+test('--prune keeps the pages that a sparse checkout or an empty submodule lacks', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  const cwd = join(home.dir, 'repo')
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd, stdio: 'pipe' })
+  const write = (folder: string, ...ports: string[]): void => {
+    mkdirSync(join(cwd, folder), { recursive: true })
+    writeFileSync(join(cwd, folder, 'ports.md'), ports.map((port) => fix(port, port).replace('Port', port)).join(''))
+  }
+  const pruned = async (): Promise<string> => {
+    const { code, stderr } = await home.cli(['import', 'repo/docs', '--prune'])
+    assert.equal(code, 0, stderr)
+    return stderr.match(/deleted "\w+"|lacks [^,]+/g)?.join() ?? ''
+  }
+  write('docs/a', 'dns', 'ftp')
+  write('docs/ü', 'smtp')
+  write('docs/.hidden', 'imap')
+  write('other', 'ntp')
+  git('init')
+  git('add', '.')
+  git('commit', '-m', 'pages')
+  await pruned()
+
+  git('sparse-checkout', 'set', '--sparse-index', 'docs/a')
+  write('docs/a', 'dns')
+  assert.equal(await pruned(), 'lacks ü/ports.md,deleted "ftp"')
+
+  git('sparse-checkout', 'add', 'docs/ü')
+  git('rm', '-r', 'docs/ü')
+  git('update-index', '--add', '--cacheinfo', `160000,${'1'.repeat(40)},docs/ü`)
+  mkdirSync(join(cwd, 'docs/ü'))
+  assert.equal(await pruned(), 'lacks ü')
+  git('update-index', '--force-remove', 'docs/ü')
+  assert.equal(await pruned(), 'deleted "smtp"')
+})
+
 test('--prune keeps what another node wrote or was published, and an import undoes an interrupted run', async (t) => {
   const home = new Home(t)
   await home.start('alpha')

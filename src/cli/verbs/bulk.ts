@@ -22,6 +22,7 @@ import {
   leftItems,
   linesOf,
   markPruned,
+  notCheckedOut,
   pageAddresses,
   PageImport,
   sourceOf,
@@ -117,7 +118,14 @@ export async function importItems(file: string | undefined, flags: ImportFlags):
     if (flags.prune) throw error
     say(`  a section that changes will become a second item: ${asSwarmError(error).why}`)
   }
-  const pruned = flags.prune && source && pages && { pruned: await prune(imports, source, pages, flags) }
+  const lacking = flags.prune && file && (await notCheckedOut(file))
+  if (lacking)
+    say(
+      `  this checkout lacks ${plain(lacking)}, so the items of all missing pages stay; prune them in a full checkout`,
+    )
+  const pruned = flags.prune &&
+    source &&
+    pages && { pruned: await prune(imports, lacking ? null : source, pages, flags) }
   const code = showImported({ ...taken, ...pruned }, flags, (count) => counted(count, 'new item'), 'import')
   const used = new Set<unknown>(Object.values(sections))
   for (const { id } of pages?.flatMap(({ gone }) => gone) ?? [])
@@ -135,7 +143,12 @@ export async function importItems(file: string | undefined, flags: ImportFlags):
 }
 
 /** Deletes the items of removed sections and pages, unless they have worked or came another way. Returns their ids. */
-async function prune(folder: string, source: string, pages: readonly PageImport[], flags: Common): Promise<string[]> {
+async function prune(
+  folder: string,
+  source: string | null,
+  pages: readonly PageImport[],
+  flags: Common,
+): Promise<string[]> {
   const unused = new Map<string, { readonly title: string; readonly version: string }>()
   for (const id of leftItems(folder, source, pages)) {
     const item = await getItem(id, flags).catch((error: unknown) => {
