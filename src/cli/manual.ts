@@ -121,7 +121,7 @@ $ mcp-swarm knowledge alike --tool npm`,
   'knowledge history': `The newest 16 versions and all conflicting ones are kept.
 $ mcp-swarm knowledge history k_hgiypcu65rixvxuc`,
   'knowledge diff': `$ mcp-swarm knowledge diff k_hgiypcu65rixvxuc 93a2`,
-  'knowledge restore': `"knowledge list --status gone" lists the deleted items. Exit code 6: that version was private, but the item has been shared since.
+  'knowledge restore': `"knowledge list --status gone" lists the deleted items. Conflicting versions are replaced too; they are named, and stay in "knowledge history". Exit code 6: that version was private, but the item has been shared since.
 $ mcp-swarm knowledge restore k_hgiypcu65rixvxuc 37bc`,
   'knowledge conflicts': `The newer version is shown everywhere until you choose. Changes that guests propose are listed too.
 $ mcp-swarm knowledge conflicts k_hgiypcu65rixvxuc

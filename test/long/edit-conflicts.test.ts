@@ -93,6 +93,17 @@ test('a deletion and an edit at the same time lose nothing, and taking the edit 
   for (const name of ['alpha', 'beta']) assert.equal((await get(home, name, id)).title, 'better', name)
 })
 
+test('restoring a deleted item names the conflicting edit that it replaces', async (t) => {
+  const { home, id } = await office(t)
+  await apart(
+    home,
+    () => edit(home, 'alpha', id, '--title', 'better'),
+    () => home.cli(['knowledge', 'delete', id, '--name', 'beta', '--yes']),
+  )
+  const { stderr } = await home.cli(['knowledge', 'restore', id, '--name', 'beta'])
+  assert.match(stderr, /^ {2}replaces the version edited by alpha .*knowledge diff k_\w+ \w{16}\n$/)
+})
+
 for (const isCollected of [false, true])
   test(`the history says why a deleted item is back${isCollected ? ', also after its removal for good' : ''}`, async (t) => {
     const { home, id } = await office(t)

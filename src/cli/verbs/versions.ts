@@ -163,8 +163,13 @@ export async function knowledgeRestore(id: string, name: string | undefined, fla
       `List them: mcp-swarm knowledge history ${id}`,
     )
   const reply = await change(flags, 'POST /v1/items/:id/restore', id, { body: { version } })
-  return showChanged(`restored ${version.slice(0, 8)} of`, reply, flags)
+  const code = showChanged(`restored ${version.slice(0, 8)} of`, reply, flags)
+  for (const one of history.versions) if (one.state === 'other' && one.version !== version) sayReplaced(id, one)
+  return code
 }
+
+const sayReplaced = (id: string, one: Version): void =>
+  say(`  replaces the version ${aboutText(one)}; compare: mcp-swarm knowledge diff ${id} ${one.version}`)
 
 /** Keeps the current text, and removes the other version from the conflict. */
 export async function knowledgeDismiss(id: string, name: string, flags: Common): Promise<number> {
@@ -283,7 +288,7 @@ export async function knowledgeMerge(
     const code = await send(json)
     // A file does not tell which of the other versions its author has seen.
     for (const one of versions.slice(0, SETTLED_MAX).filter(({ version }) => version !== json['version']))
-      say(`  replaces the version ${aboutText(one)}; compare: mcp-swarm knowledge diff ${id} ${one.version}`)
+      sayReplaced(id, one)
     return code
   }
   requireTerminal(
