@@ -7,6 +7,25 @@ import type { Item, Reply, Version } from './types.ts'
 
 const isPrivate = ({ scope }: Item): boolean => scope?.visibility === 'private'
 
+/** Restores a version of an item. Throws if `present` is outdated, or if the result is only a guest's proposal. */
+async function restore(id: string, version: string, present: string): Promise<void> {
+  const request = { body: { version }, headers: { 'if-match': `"${present}"` } }
+  const { counts, note } = await api<Reply<'POST /v1/items/:id/restore'>>('POST', `/v1/items/${id}/restore`, request)
+  if (!counts) throw new Error(`Not restored yet: ${note}`)
+}
+
+/** Undoes the deletion of an item, unless that would replace an edit. */
+export async function undelete(id: string): Promise<void> {
+  const { last_text, present, versions } = await api<Reply<'GET /v1/items/:id/versions'>>(
+    'GET',
+    `/v1/items/${id}/versions`,
+  )
+  if (last_text === undefined) throw new Error('This item was changed meanwhile. Open it to see its versions.')
+  if (versions.some(({ state }) => state === 'other'))
+    throw new Error('This item has a conflicting version. Open it and choose a version.')
+  await restore(id, last_text, present)
+}
+
 /** Shows one item with its outcomes and versions, and a form to edit it. */
 export function ItemPage({ id }: { readonly id: string }): JSX.Element {
   const path = `/v1/items/${encodeURIComponent(id)}`
@@ -22,7 +41,7 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
     reloadItem()
     reloadHistory()
   }
-  // The page stays open, because a deleted item is in no list and can be restored only here.
+  // The page stays open, so that the deletion can be undone at once.
   const remove = (): Promise<unknown> =>
     api('DELETE', path, { headers: { 'if-match': `"${item?.version}"` } }).finally(reload)
   const isDeleted =
@@ -81,7 +100,7 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
                 <Action
                   kind="danger"
                   run={remove}
-                  confirm={`Delete "${item.title}"${isPrivate(item) ? '' : ' on every node'}? You can restore it from its versions for a limited time (deletes.keep, a day by default).`}
+                  confirm={`Delete "${item.title}"${isPrivate(item) ? '' : ' on every node'}? You can restore it under Deleted for a limited time (deletes.keep, a day by default).`}
                 >
                   Delete
                 </Action>
@@ -94,7 +113,12 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
       {history && <h2>Versions</h2>}
       <ul class="plain">
         {history?.versions.map((version) => (
-          <VersionLine key={version.version} id={id} version={version} onRestored={reload} />
+          <VersionLine
+            key={version.version}
+            id={id}
+            version={version}
+            onRestore={() => restore(id, version.version, history.present).finally(reload)}
+          />
         ))}
       </ul>
     </>
@@ -103,26 +127,28 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
 
 function VersionLine({
   id,
-  onRestored,
+  onRestore,
   version,
 }: {
   readonly id: string
   readonly version: Version
-  readonly onRestored: () => void
+  readonly onRestore: () => Promise<unknown>
 }): JSX.Element {
   const [isOpen, setOpen] = useState(false)
   const { data, error } = useApi<Reply<'GET /v1/items/:id/diff'>>(
     isOpen ? `/v1/items/${id}/diff?to=${version.version}` : null,
     null,
   )
-  const restore = (): Promise<unknown> =>
-    api('POST', `/v1/items/${id}/restore`, { body: { version: version.version } }).then(onRestored)
   const text = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value))
   return (
     <li>
       <span class="row">
         <VersionOrigin {...version} />
-        {version.state === 'present' ? <Badge kind="">current</Badge> : <Action run={restore}>Restore</Action>}
+        {version.state === 'present' ? (
+          <Badge kind="">current</Badge>
+        ) : (
+          version.change !== 'deleted' && <Action run={onRestore}>Restore</Action>
+        )}
         {version.change !== 'created' && (
           <button type="button" class="small" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
             Show changes

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { api, send } from './api.ts'
-import { ItemPage } from './item.tsx'
+import { ItemPage, undelete } from './item.tsx'
 import { ItemText, VersionOrigin } from './item-text.tsx'
 import { Action, Badge, Empty, fieldsOf, Problem, Table, Tabs, Time, useApi, useTask } from './parts.tsx'
 import { go, route } from './route.ts'
@@ -22,6 +22,7 @@ export function Knowledge(): JSX.Element {
           ['#/knowledge', 'All'],
           ['#/knowledge/conflicts', count > 0 ? `Conflicts (${count}${data?.next ? '+' : ''})` : 'Conflicts'],
           ['#/knowledge/review', 'Review'],
+          ['#/knowledge/deleted', 'Deleted'],
           ['#/knowledge/transfer', 'Import and export'],
         ]}
       />
@@ -32,20 +33,24 @@ export function Knowledge(): JSX.Element {
       ) : part === 'transfer' ? (
         <Transfer />
       ) : (
-        <Search />
+        <Search key={part} isDeleted={part === 'deleted'} />
       )}
     </>
   )
 }
 
-function Search(): JSX.Element {
+function Search({ isDeleted }: { readonly isDeleted: boolean }): JSX.Element {
+  const screen = isDeleted ? '/knowledge/deleted' : '/knowledge'
+  const [restored, setRestored] = useState<Pick<Item, 'id' | 'title'>>()
   const { query } = route.value
   // The cursors of all pages so far are in the URL, so that the back button returns to the same page.
   const cursors = query.getAll('cursor')
   const filters = [...query].filter(([name, value]) => name !== 'cursor' && value !== '')
   const withCursors = (some: readonly string[]): URLSearchParams =>
     new URLSearchParams([...filters, ...some.map((cursor) => ['cursor', cursor])])
-  const { data, error, reload } = useApi<Page<Item>>(`/v1/items?limit=30&${withCursors(cursors.slice(-1))}`)
+  const { data, error, reload } = useApi<Page<Item>>(
+    `/v1/items?limit=30&${isDeleted ? 'status=gone&' : ''}${withCursors(cursors.slice(-1))}`,
+  )
   const form = useRef<HTMLFormElement>(null)
   // The fields follow the URL, which the back button also changes.
   useLayoutEffect(() => {
@@ -54,7 +59,12 @@ function Search(): JSX.Element {
   }, [query])
   const search = (event: SubmitEvent): void => {
     event.preventDefault()
-    go(`/knowledge?${new URLSearchParams(fieldsOf(event))}`)
+    go(`${screen}?${new URLSearchParams(fieldsOf(event))}`)
+    reload()
+  }
+  const restore = (id: string, title: string) => async (): Promise<void> => {
+    await undelete(id)
+    setRestored({ id, title })
     reload()
   }
   return (
@@ -72,13 +82,15 @@ function Search(): JSX.Element {
             ))}
           </select>
         </label>
-        <label>
-          From{' '}
-          <select name="starter">
-            <option value="">this swarm</option>
-            <option value="true">built in</option>
-          </select>
-        </label>
+        {!isDeleted && (
+          <label>
+            From{' '}
+            <select name="starter">
+              <option value="">this swarm</option>
+              <option value="true">built in</option>
+            </select>
+          </label>
+        )}
         <label>
           Tool <input name="tool" size={10} />
         </label>
@@ -88,10 +100,17 @@ function Search(): JSX.Element {
         <button type="submit">Search</button>
       </form>
       <Problem error={error} />
+      {restored && (
+        <p class="notice good" role="status">
+          Restored: <a href={`#/knowledge/${restored.id}`}>{restored.title}</a>
+        </p>
+      )}
       {data?.items.length === 0 && (
         <Empty>
           {filters.length > 0 ? (
             'No item matches. Try fewer words or filters.'
+          ) : isDeleted ? (
+            'No deleted items. They can be restored here for a limited time (deletes.keep, a day by default).'
           ) : (
             <>
               No items yet. Save one with <code>mcp-swarm share</code>, or see the{' '}
@@ -106,8 +125,8 @@ function Search(): JSX.Element {
             <tr>
               <th>Title</th>
               <th>Kind</th>
-              <th>From</th>
-              <th>Outcomes</th>
+              <th>{isDeleted ? 'Deleted by' : 'From'}</th>
+              <th>{isDeleted ? 'Action' : 'Outcomes'}</th>
             </tr>
           </thead>
           <tbody>
@@ -126,15 +145,17 @@ function Search(): JSX.Element {
                     </>
                   )}
                 </td>
-                <td>{trust?.evidence.text ?? '–'}</td>
+                <td>
+                  {isDeleted ? <Action run={restore(id, title)}>Restore</Action> : (trust?.evidence.text ?? '–')}
+                </td>
               </tr>
             ))}
           </tbody>
         </Table>
       )}
       <p class="row">
-        {cursors.length > 0 && <a href={`#/knowledge?${withCursors(cursors.slice(0, -1))}`}>Previous page</a>}
-        {data?.next && <a href={`#/knowledge?${withCursors([...cursors, data.next])}`}>Next page</a>}
+        {cursors.length > 0 && <a href={`#${screen}?${withCursors(cursors.slice(0, -1))}`}>Previous page</a>}
+        {data?.next && <a href={`#${screen}?${withCursors([...cursors, data.next])}`}>Next page</a>}
       </p>
     </>
   )

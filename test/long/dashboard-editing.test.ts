@@ -89,6 +89,35 @@ test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }
     await page.getByRole('article').getByText('mine').waitFor()
   })
 
+  await t.test('deleted items are listed, searched and restored', async () => {
+    const [id, other] = [await share({ title: 'Numbat', text: 'a' }), await share({ title: 'Quoll', text: 'b' })]
+    for (const one of [id, other]) await call('DELETE', `/v1/items/${one}`)
+    await open('knowledge')
+    await page.getByRole('link', { name: 'Deleted' }).click()
+    await sees('Quoll')
+    assert.deepEqual(await barriersOf(page), [])
+    await page.getByLabel('Words').fill('numbat')
+    await button('Search').click()
+    await page.getByText('Quoll').waitFor({ state: 'detached' })
+    await button('Restore').click()
+    await sees('No item matches')
+    await page.getByRole('status').getByRole('link', { name: 'Numbat' }).click()
+    await button('Edit').waitFor()
+    await sees('Versions')
+    assert.equal(await button('Restore').count(), 1, 'a deletion cannot be restored')
+  })
+
+  await t.test('restoring a version does not replace an edit that the page has not shown', async () => {
+    const id = await share({ title: 'Bilby', text: 'first' })
+    await call('PATCH', `/v1/items/${id}`, { text: 'second' })
+    await open(`knowledge/${id}`)
+    await button('Restore').waitFor()
+    await call('PATCH', `/v1/items/${id}`, { text: 'third' })
+    await button('Restore').click()
+    await sees('changed meanwhile')
+    await page.getByRole('article').getByText('third').waitFor()
+  })
+
   await t.test('the back button restores the page and the fields of a search', async () => {
     await Promise.all(
       Array.from({ length: 32 }, (_, n) => share({ title: `Wombat ${n}`, text: `${n}`, tags: ['zoo'] })),
