@@ -37,7 +37,7 @@ const TWO_FILES = /(?:\s[^\s\d-]\S*(?:\s-\S+|\s\d+)*){2}\s$/
 
 const SQL: readonly Rule[] = [
   [SQL_LOSS, D],
-  [/\s(?:-f|-i|--file|<|\.read)/, D],
+  [/\s(?:-f|-i|--file|<(?![>=])|\.read)/, D],
   [/^\s(?:(?:-[hpUu]) \S+ )*(?:-l|--list|--version)\s$/, O],
 ]
 const CLOUD: readonly Rule[] = [

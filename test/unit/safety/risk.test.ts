@@ -169,6 +169,7 @@ wget https://example.com/x
 ssh host uptime
 ping -c 1 example.com
 psql -c "select 1"
+psql -c "select pid from pg_stat_activity where pid <> 1"
 docker exec db psql -c "select 1"
 nvm install 24
 rustup update
