@@ -89,7 +89,8 @@ export const databases: readonly Tool[] = [
     language: 'sql',
     errors: [
       [
-        /^(?<tool>psql|createdb|dropdb|createuser|pg_\w{1,20}|vacuumdb|reindexdb|pgbench)(?::[^:\n]{1,200}:\d{1,7})?: error: (?:\\connect: )?(?:connection to (?:server|database) .{1,300}? failed: )?(?<message>(?!\w+ \w+ failed: ERROR).*)$/,
+        // The address stays if the reason is the system's, which is the same for every service.
+        /^(?<tool>psql|createdb|dropdb|createuser|pg_\w{1,20}|vacuumdb|reindexdb|pgbench)(?::[^:\n]{1,200}:\d{1,7})?: error: (?:\\connect: )?(?:connection to (?:server|database) .{1,300}? failed: (?!Connection (?:refused|timed out)|No route))?(?<message>(?!\w+ \w+ failed: ERROR).*)$/,
         // In `pg_dump | pg_restore`, the second error follows from the first.
         (draft, lines, at) =>
           stripLevelAndPosition({ ...draft, weight: draft.tool === 'pg_dump' ? 91 : 90 }, lines, at),
