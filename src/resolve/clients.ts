@@ -1,3 +1,5 @@
+import { bodyIn } from './text/response-body.ts'
+
 /*
  * Each client library wraps the message of a database or a service in its own way. Without the wrapping, a fix that was
  * found with one client is found with all, and two messages of one client do not share a template.
@@ -120,14 +122,13 @@ const ENCLOSING = [
   /^<?Task .{1,400}?(?:raised unexpected: |exception=)\w{1,80}\(["'](.{12,})["']\)>?$/,
 ]
 
-/** A response body printed in full: `400 - {'error': {'message': 'no such model'}}`. */
-const BODY = /\{.{0,300}?["'](?:message|errorMessage|detail)["']: ?(["'])((?:\\.|(?!\1)[^\\]){12,1500})/
-
-/** The start of a message that has only a status before such a body. */
-const RESPONSE = /^[^{]{0,120}?\b[45]\d\d\b[^{]{0,120}\{|^\{/
+/** The start of a message that has only a status before a response body: `400 - {'error': …}`. */
+const RESPONSE = /^[^{]{0,120}?\b[45]\d\d\b[^{]{0,120}\{|^\[?\{/
+/** A message that introduces a body, unlike an assertion that compares one. */
+const INTRODUCED = /^[^{]{1,300}: (?:b')?[{<]/
 
 /** Returns the message in a response body, or the text if it has none. */
-export const withoutBody = (text: string): string => unescaped(BODY.exec(text)?.[2]) ?? text
+export const withoutBody = (text: string): string => bodyIn(text)?.reason ?? text
 
 const unescaped = (quoted: string | undefined): string | undefined => quoted?.replaceAll(/\\+(?=["'])/g, '')
 
@@ -145,7 +146,8 @@ const SUFFIX = new RegExp(SUFFIXES.map(({ source }) => source).join('|'))
 
 /** Returns the message of the server without the text that a client has put around it. */
 export function withoutClient(message: string): string {
-  const outer = (RESPONSE.test(message) ? withoutBody(message) : (firstIssue(message) ?? message)).replace(PREFIX, '')
+  const hasBody = RESPONSE.test(message) || (INTRODUCED.test(message) && bodyIn(message)?.isFailure)
+  const outer = (hasBody ? withoutBody(message) : (firstIssue(message) ?? message)).replace(PREFIX, '')
   const inner = unescaped(ENCLOSING.map((pattern) => pattern.exec(outer)?.[1]).find(Boolean))
   return (inner?.replace(PREFIX, '') ?? outer).replace(SUFFIX, '').replace(DRIVER, '$1)')
 }

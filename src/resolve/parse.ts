@@ -6,7 +6,16 @@ import { environmentOf, lineReader, type LineReader, type Runtime } from './pars
 import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
 import type { Draft, Occurrence, Role } from './occurrence.ts'
-import { isHeading, isRoutine, KEYWORD, lastLinesOf, ROUTINE_WEIGHT, whole, withReason } from './parse/generic.ts'
+import {
+  isHeading,
+  isRoutine,
+  KEYWORD,
+  lastLinesOf,
+  ROUTINE_WEIGHT,
+  whole,
+  withBody,
+  withReason,
+} from './parse/generic.ts'
 import { languageOf, placeOf } from './parse/place.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
@@ -24,7 +33,7 @@ import { redact } from '../safety/index.ts'
 
 /** Text that every line with an error contains: skips most of a log. */
 const TRIGGER =
-  /err|^usage|^(?:e|go): |^qt\.|warning|exce|fail|fatal|panic|trace|abort|cann|n't|could|unable|not |denied|refus|invalid|no such|unknown|missing|unexp|undef|already|time|unsup|too |must|requir|no space|kill|fault|mism|conflict|expir|ambig|reject|corrupt|did you|unrec|illegal|exceed|reset|unreach|pending|unused|drift|[✘❌✗⛔]|✖ {2}|TS\d|ts\(|File "|line |: \(|\.(?:go|lua):|\.rb|:in |E  |free|malloc|\[[A-Z]|YN\d|duplicate|multiple|ld: |library|@ |● |\*\*\* |\*\* \(|wrong|leak|data race|runtime|lost in|conditional|heap|option|no go files|circular|assert|thrown|terminat|gemfile|manifest|redecl|relocation|stack|overflow|expected|\.erl:|problem [\do]|swift:|unmet|━━|exit|tests?:? |backoff|node\.js v|::test|[×╭] |^ {1,8}x |notfound|changed|issues found|found issues|___|===|no module|no match|matches no|has no|bad |GET |because|certificate|lookup|toomany|reformat|whitespace|at EOF|read-only|CategoryInfo|are ignored|no tracking|sdks were|uninitiali|sh: \d|\.tex:\d|incompat|is a dir|constraints ex|found packages|[a-z]::[A-Z]\w+: |\d: [A-Z]{1,4}\d{3}|no xcode|no package|closed by|^sed: |only (?:works|supports)|deny\(|^Diff in |^[A-Z]{1,4}\d{3,4} |- SC\d|^ ?NX |^! |^Der Befehl /i
+  /err|\{"|^usage|^(?:e|go): |^qt\.|warning|exce|fail|fatal|panic|trace|abort|cann|n't|could|unable|not |denied|refus|invalid|no such|unknown|missing|unexp|undef|already|time|unsup|too |must|requir|no space|kill|fault|mism|conflict|expir|ambig|reject|corrupt|did you|unrec|illegal|exceed|reset|unreach|pending|unused|drift|[✘❌✗⛔]|✖ {2}|TS\d|ts\(|File "|line |: \(|\.(?:go|lua):|\.rb|:in |E  |free|malloc|\[[A-Z]|YN\d|duplicate|multiple|ld: |library|@ |● |\*\*\* |\*\* \(|wrong|leak|data race|runtime|lost in|conditional|heap|option|no go files|circular|assert|thrown|terminat|gemfile|manifest|redecl|relocation|stack|overflow|expected|\.erl:|problem [\do]|swift:|unmet|━━|exit|tests?:? |backoff|node\.js v|::test|[×╭] |^ {1,8}x |notfound|changed|issues found|found issues|___|===|no module|no match|matches no|has no|bad |GET |because|certificate|lookup|toomany|reformat|whitespace|at EOF|read-only|CategoryInfo|are ignored|no tracking|sdks were|uninitiali|sh: \d|\.tex:\d|incompat|is a dir|constraints ex|found packages|[a-z]::[A-Z]\w+: |\d: [A-Z]{1,4}\d{3}|no xcode|no package|closed by|^sed: |only (?:works|supports)|deny\(|^Diff in |^[A-Z]{1,4}\d{3,4} |- SC\d|^ ?NX |^! |^Der Befehl /i
 
 export interface Parsed {
   readonly cleaned: CleanedText
@@ -83,7 +92,7 @@ export function parse(text: string, exitCode?: number): Parsed {
   return {
     cleaned,
     occurrences: chosen.map(({ draft, role }) =>
-      occurrenceOf(located(withReason(draft, cleaned.lines), cleaned.lines), role),
+      occurrenceOf(located(withBody(withReason(draft, cleaned.lines), cleaned.lines), cleaned.lines), role),
     ),
     outer: chosen[0]?.outer,
     hasCause: chosen[0]?.draft.cause !== undefined,

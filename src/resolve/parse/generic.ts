@@ -1,6 +1,7 @@
 import { withoutBody } from '../clients.ts'
 import type { Draft } from '../occurrence.ts'
 import type { Step } from '../primary.ts'
+import { bodyIn, isVague } from '../text/response-body.ts'
 import { STEP } from './exception.ts'
 import { endOf, type Reader, shortType, typeAndCode } from './tool.ts'
 
@@ -154,6 +155,8 @@ export const generic: Reader = {
     if (annotated) return draft(annotated[1] ?? '', 76)
     const warning = WARNING.exec(line)
     if (warning) return ADVICE.test(warning[1] ?? '') ? undefined : draft(warning[1] ?? '', 28)
+    const body = bodyIn(line)
+    if (body?.isFailure) return draft(body.reason, 76)
     const reason = REASON.exec(line)?.[1]
     if (reason !== undefined) return draft(reason.replaceAll(/\\n/g, ' ').replaceAll('\\"', '"').trim(), 76)
     // A paragraph or a series of errors names the problem first, so a later line weighs a little less.
@@ -249,6 +252,19 @@ export function withReason(draft: Draft, lines: readonly string[]): Draft {
   reason = reason?.trim()
   if (!reason || message.includes(reason) || ADVICE.test(reason) || FRAME.test(reason)) return draft
   return { ...draft, message: `${message.replace(/:$/, '')}: ${reason}`, end: Math.max(end, draft.end) }
+}
+
+/** Replaces a message that has only an HTTP status, or introduces its response, by the reason in the body near it. */
+export function withBody(draft: Draft, lines: readonly string[]): Draft {
+  const { end, message, start } = draft
+  if (!/\b[45]\d\d\b/.test(message) || !(isVague(message) || message.endsWith(':'))) return draft
+  for (const at of new Set([start + 1, start + 2, end - 1, end, end + 1, end + 2, start - 1, start - 2])) {
+    const body = bodyIn(lines[at] ?? '')
+    // A body above the status, or in a line of a traceback, may be that of the request.
+    if (body && !isVague(body.reason) && (body.isFailure || at >= end - 1 || at === start + 1))
+      return { ...draft, message: body.reason, start: Math.min(start, at), end: Math.max(end, at + 1) }
+  }
+  return draft
 }
 
 const programName = (prefix: string): string =>

@@ -1,5 +1,6 @@
 import { INPUT_BYTES_MAX } from '../../common/index.ts'
 import { unwrapExport, unwrapRecords } from './records.ts'
+import { withBodiesJoined } from './response-body.ts'
 import { withoutFrame } from './frame.ts'
 import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LINES } from '../limits.ts'
 import type { LinesWithLevels, NumberedLines, Severity } from './log-level.ts'
@@ -59,7 +60,7 @@ export function clean(text: string): CleanedText {
   const layers: string[] = []
   for (let round = 0; round < LAYERS_MAX; round++) {
     // Quoted text is indented as a whole, prefixes included.
-    marked = dedent(marked)
+    marked = withBodiesJoined(dedent(marked))
     const records = (round === 0 ? unwrapExport(marked) : undefined) ?? unwrapRecords(marked)
     const peeled = records ?? peel(marked)
     if (peeled === undefined) break

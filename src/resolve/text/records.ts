@@ -1,6 +1,7 @@
 import { JSON_LINE_CHARS_MAX } from '../limits.ts'
 import { type Severity, severityOf, type LinesWithLevels, numericSeverity } from './log-level.ts'
 import type { Peeled } from './prefix.ts'
+import { bodyIn } from './response-body.ts'
 
 const SHARE_MIN = 0.8
 
@@ -9,6 +10,7 @@ type Fields = Readonly<Record<string, unknown>>
 const MESSAGES = ['msg', 'message', 'MESSAGE', 'textPayload', 'log', 'event', '@m', 'Message', 'short_message']
 const ERRORS = ['err', 'error', 'exception', 'Exception', '@x', 'exc_info']
 const STACKS = ['stack', 'stacktrace', 'stack_trace', 'error.stack_trace', 'exception.stacktrace', 'full_message']
+const STACK = /\n\s+at |^Traceback /
 const LEVELS = ['level', 'severity', 'lvl', 'log.level', 'levelname', '@l', 'LogLevel', 'PRIORITY']
 const STAMPS = [
   'time',
@@ -106,7 +108,11 @@ function jsonFields(line: string, isMostlyRecords: boolean): Fields | undefined 
     if (!isFields(value)) return undefined
     const has = (names: readonly string[]): boolean => names.some((name) => name in value)
     const isRecord = (has(MESSAGES) || has(ERRORS)) && (isMostlyRecords || has(LEVELS) || has(STAMPS))
-    return isRecord ? fromMongodb(value) : undefined
+    if (!isRecord) return undefined
+    const fields = fromMongodb(value)
+    // The body of a response has the same names as a record, but no level, and may give its reason elsewhere.
+    const body = first(fields, [...LEVELS, ...STACKS]) === undefined ? bodyIn(line) : undefined
+    return body?.isFailure && !STACK.test(messageOf(fields)) ? undefined : fields
   } catch {
     return undefined
   }
@@ -155,7 +161,7 @@ function messageOf(fields: Fields): string {
   const message = text(first(fields, MESSAGES))
   const error = first(fields, ERRORS)
   if (!isFields(error)) {
-    const stack = text(first(fields, STACKS)) || (/\n\s+at |^Traceback /.test(text(error)) ? text(error) : '')
+    const stack = text(first(fields, STACKS)) || (STACK.test(text(error)) ? text(error) : '')
     if (stack !== '') return stack
     return typeof error === 'string' && !message.includes(error) ? `${message}\n${error}`.trim() : message
   }

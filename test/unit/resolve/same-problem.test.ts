@@ -25,6 +25,24 @@ test('a long message is the same problem within other text, unless that gives a 
   assert.ok(isKnown(quoting('/srv/my old shop/a.key'), quoting('/home/ann/new tea room/a.key')))
 })
 
+test('the reason in a response body decides, not its status or its layout', () => {
+  const body = (message: string) => ({ statusCode: 400, error: 'Bad Request', message: [message] })
+  const own = body('the oven must be preheated before baking')
+  const shared = JSON.stringify(own, null, 2)
+  assert.ok(isKnown(shared, `curl: (22) The requested URL returned error: 400\n${JSON.stringify(own)}`))
+  assert.ok(!isKnown(shared, JSON.stringify(body('the dough must rest overnight'), null, 2)))
+  const lacking = (name: string): string =>
+    JSON.stringify({ detail: [{ loc: ['body', name], msg: 'Field required' }] })
+  assert.ok(isKnown(lacking('flour'), `HTTP/1.1 422 Unprocessable Entity\n\n${lacking('flour')}`))
+  assert.ok(!isKnown(lacking('flour'), lacking('yeast')))
+})
+
+test("psql's refused connection is that of other clients of PostgreSQL, and of no other service", () => {
+  const refused = 'connection to server at "db" (10.0.3.4), port 5432 failed: Connection refused'
+  assert.ok(isKnown(`psycopg2.OperationalError: ${refused}`, `psql: error: ${refused}`))
+  assert.ok(!isKnown('redis-cli: Connection refused', `psql: error: ${refused}`))
+})
+
 test('random ids and the name of a Dart project do not decide', () => {
   const joined = (id: string): string => `Error: The broker of cluster ${id} does not match the stored ledger`
   assert.ok(isKnown(joined('qTRmZxPb4KWe-hYDa9LcUg'), joined('Hn2VBsoQWd_tkEJr7yXAfw')))

@@ -1,0 +1,179 @@
+import { matchesIn, terms } from '../../common/index.ts'
+import { LINE_CHARS_MAX } from '../limits.ts'
+import type { LinesWithLevels } from './log-level.ts'
+
+/*
+ * Reads the response body of a failed request. Services have no common schema, but use the same few names. The text is
+ * scanned instead of parsed, because bodies are often cut off, or printed as a Python dictionary.
+ */
+
+export interface Body {
+  /** The value that says best what is wrong. */
+  readonly reason: string
+  /** A field shows that the request failed. Otherwise only the text around the body can. */
+  readonly isFailure: boolean
+}
+
+interface Field {
+  /** The keys that lead to the value, in lower case and without separators, joined by dots. */
+  readonly path: string
+  readonly value: string
+  readonly isText: boolean
+  /** Position of the innermost object around the value. */
+  readonly owner: number
+}
+
+const BODY_START = /\{\s*["'][^"'\n]{1,60}["']\s*:/
+/** A body that was copied without its outer braces. */
+const FRAGMENT = /^\s*"errors?" ?: ?[{[]/
+/** A bracket, a quoted text that may be a key, or a bare value. */
+const TOKEN = /[{}[\]]|(["'])((?:\\.|(?!\1)[^\\\n])*)\1?(\s*:)?|[\w.-]+/g
+/** The rest of a deeper or larger object is not read: it is data. */
+const DEPTH_MAX = 12
+const FIELDS_MAX = 200
+
+/** Returns the values of the object with which a text begins, and its length; undefined if it is not closed. */
+function fieldsOf(text: string): { readonly fields: readonly Field[]; readonly length?: number } {
+  const fields: Field[] = []
+  const open: { key: string; readonly owner: number }[] = []
+  for (const { 0: token, 2: quoted, 3: colon, index } of matchesIn(text, TOKEN)) {
+    const inner = open.at(-1)
+    if (token === '{' || !inner) open.push({ key: '', owner: index })
+    else if (token === '[') open.push({ key: '', owner: inner.owner })
+    else if (token === '}' || token === ']') open.pop()
+    else if (colon) inner.key = quoted?.toLowerCase().replaceAll(/[_-]/g, '') ?? ''
+    else {
+      const path = open.flatMap(({ key }) => key || []).join('.')
+      fields.push({ path, value: quoted ?? token, isText: quoted !== undefined, owner: inner.owner })
+    }
+    if (open.length === 0) return { fields, length: index + 1 }
+    if (open.length > DEPTH_MAX || fields.length === FIELDS_MAX) break
+  }
+  return { fields }
+}
+
+const pathEnd = (names: string): RegExp => new RegExp(String.raw`(?:^|\.)(?:${names})$`)
+const MESSAGE_PATH = pathEnd(
+  String.raw`err(?:or)?(?:description|messages?|msg|summary)|message(?:\.value)?|msg|detail`,
+)
+/** An error of validation names its input by a key, or in a field beside its message. */
+const BY_INPUT_PATH = pathEnd(String.raw`errors\.(?!(?:code|detail|message|msg|reason|status|title|type)$)([^.]+)`)
+const INPUT_PATH = pathEnd('field|loc|pointer|property')
+/** Paths of the fields that give the reason of a failure, the most telling first. */
+const REASON_PATHS: readonly RegExp[] = [
+  MESSAGE_PATH,
+  pathEnd('reason|description|details|err|(?:nonfield)?errors?|faultstring'),
+  BY_INPUT_PATH,
+  pathEnd(String.raw`title|errors?\.?(?:code|type)`),
+]
+/** Parts of a body that repeat the request. */
+const ECHO = /(?:^|\.)(?:input|request|config|headers|params|variables)\./
+/** Without a sign of failure, a shorter message may be any data. */
+const MESSAGE_CHARS_MIN = 12
+const SENTENCE = /[a-z] \S{1,40} [a-z]/
+
+/** Words that only say that a request failed, and those of common HTTP statuses. */
+const VAGUE_WORDS = new Set(
+  terms(`
+    error errors exception failed failure occurred unknown unexpected invalid validation one more given data params
+    request requested response returned provider client server url http status code statuscode no message available
+    bad unauthorized forbidden not found conflict unprocessable entity content too many requests internal
+  `),
+)
+
+/** Returns whether a text could be about any failed request. A code such as `invalid_client` is specific. */
+export const isVague = (text: string): boolean =>
+  !/^\w+_\w+$/.test(text) && terms(text.replaceAll(/https?:\S+|\d+/g, '')).every((word) => VAGUE_WORDS.has(word))
+
+const ERROR_PATH =
+  /(?:^|\.)(?:err|(?:nonfield)?errors?|fault|err(?:or)?(?:code|description|messages?|msg|summary|type))(?:\.|$)/
+const NO_ERROR = /^(?:|0|null|none|false|ok|success)$/i
+const STATUS_PATH = /^(?:http)?(?:status|code|statuscode)$/
+
+const showsFailure = ({ path, value }: Field): boolean =>
+  (ERROR_PATH.test(path) && !NO_ERROR.test(value)) ||
+  (STATUS_PATH.test(path) && /^(?:[45]\d\d|error|fail(?:ed|ure)?)$/i.test(value)) ||
+  (/^(?:ok|success)$/.test(path) && /^false$/i.test(value))
+
+const unescaped = (value: string): string =>
+  value
+    .replaceAll(/\\u([\da-f]{4})/gi, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
+    .replaceAll(/\\+(?=["'/])/g, '')
+    .replaceAll(/(?:\\[nrt])+/g, ' ')
+    .trim()
+
+function bodyOf(all: readonly Field[]): Body | undefined {
+  const fields = all.filter(({ path }) => !ECHO.test(path))
+  const texts = fields.filter(({ isText, value }) => isText && !NO_ERROR.test(value))
+  const isFailure = fields.some(showsFailure)
+  const at = (paths: RegExp): Field[] => texts.filter(({ path }) => paths.test(path))
+  const named = isFailure
+    ? REASON_PATHS.flatMap(at).filter(({ path, value }) => value.includes(' ') || !BY_INPUT_PATH.test(path))
+    : at(MESSAGE_PATH).filter(({ value }) => value.length >= MESSAGE_CHARS_MIN)
+  if (named[0] === undefined) return undefined
+  const specific = named.filter(({ value }) => !isVague(value))
+  // A sentence says more than a code.
+  const best =
+    specific.find(({ value }) => value.includes(' ')) ??
+    specific[0] ??
+    texts.find(({ value }) => SENTENCE.test(value) && !isVague(value)) ??
+    named[0]
+  const reason = unescaped(best.value)
+  const input =
+    at(INPUT_PATH).findLast(({ owner }) => owner === best.owner)?.value ?? BY_INPUT_PATH.exec(best.path)?.[1]
+  // "Field required" alone would be the same error for every input.
+  const isNamed = input === undefined || reason.toLowerCase().includes(input.toLowerCase())
+  return { reason: isNamed ? reason : `Invalid '${input}': ${reason}`, isFailure }
+}
+
+/** The body of S3, Azure Storage and similar services. */
+const XML_BODY = /<\/Code> ?<Message>([^<]{1,1500})/
+
+/** Reads the first body in a text. A proxy may quote the body of another service in its own. */
+export function bodyIn(text: string): Body | undefined {
+  const outer = firstBody(text)
+  const inner = outer && firstBody(outer.reason)
+  return inner?.isFailure ? inner : outer
+}
+
+function firstBody(text: string): Body | undefined {
+  if (FRAGMENT.test(text)) return bodyOf(fieldsOf(`{${text}`).fields)
+  const start = text.search(BODY_START)
+  if (start >= 0) return bodyOf(fieldsOf(text.slice(start)).fields)
+  const reason = XML_BODY.exec(text)?.[1]
+  return reason === undefined ? undefined : { reason, isFailure: true }
+}
+
+const BODY_LINES_MAX = 80
+/** A line of indented JSON, after its first. */
+const JSON_LINE = /^\s*(?:["{}[\]]|(?:-?\d[\d.]*|true|false|null)?,?$)/
+
+/** Joins the lines of each indented body, so that it is read like a compact one. */
+export function withBodiesJoined(text: LinesWithLevels): LinesWithLevels {
+  const lines: (string | undefined)[] = [...text.lines]
+  for (let at = 0; at < lines.length; at++) {
+    const first = lines[at] ?? ''
+    if (!/[{[,]/.test(first.slice(-1)) || !/^\s*"/.test(lines[at + 1] ?? '')) continue
+    const from = `${first}${lines[at + 1]}`.search(BODY_START)
+    if (from < 0 || from >= first.length) continue
+    const start = at
+    while (at + 1 < lines.length && JSON_LINE.test(lines[at + 1] ?? '')) at++
+    if (at - start > BODY_LINES_MAX) continue
+    const rest = text.lines.slice(start + 1, at + 1).map((line) => line.trim())
+    const whole = `${first.slice(from)}${rest.join('\n')}`.trimEnd()
+    if (whole.length > LINE_CHARS_MAX) continue
+    const { fields, length } = fieldsOf(whole)
+    const body = bodyOf(fields)
+    // Lists of other objects with messages, such as exported logs, have readers of their own.
+    if (!body || (!body.isFailure && lines[start - 1]?.endsWith('['))) continue
+    const count = whole.slice(0, length).split('\n').length
+    lines[start] = first + rest.slice(0, count).join(' ')
+    lines.fill(undefined, start + 1, start + 1 + count)
+  }
+  const isKept = (_: unknown, at: number): boolean => lines[at] !== undefined
+  return {
+    lines: lines.filter((line) => line !== undefined),
+    levels: text.levels.filter(isKept),
+    origins: text.origins.filter(isKept),
+  }
+}

@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { showsError, understand } from '../../../src/resolve/index.ts'
+
+const messageOf = (text: string) => understand({ text }).primary?.message
+const REASON = 'the oven "left" is not heated'
+
+/** Bodies in the forms of common services and frameworks, and their message if it is not REASON. */
+const BODIES: readonly (readonly [body: object, message?: string])[] = [
+  [{ error: 'invalid_grant', error_description: REASON }],
+  [{ error: 'invalid_client', error_description: 'Unauthorized' }, 'invalid_client'],
+  [{ error: { root_cause: [{ type: 'cold_exception', reason: REASON }] }, status: 409 }],
+  [{ statusCode: 400, error: 'Bad Request', message: [REASON] }],
+  [{ timestamp: '2026-03-01T10:00:00', status: 400, error: 'Bad Request', message: REASON }],
+  [{ errors: [{ message: REASON, locations: [{ line: 1, column: 9 }] }] }],
+  [{ type: 'about:blank', title: 'Cold oven', status: 400, detail: REASON }],
+  [{ ok: false, description: REASON }],
+  [{ errors: [REASON] }],
+  [{ message: REASON }],
+  [{ request: { message: 'bake some bread' }, error: REASON }],
+  [{ jsonrpc: '2.0', error: { code: -32602, message: 'Invalid params', data: REASON } }],
+  [{ error: { message: 'Provider returned error', raw: JSON.stringify({ error: 'it is cold' }) } }, 'it is cold'],
+  [{ message: 'Validation failed', errors: { flour: ['must be sifted'] } }, "Invalid 'flour': must be sifted"],
+  [{ errors: [{ resource: 'Loaf', code: 'missing_field', field: 'flour' }] }, "Invalid 'flour': missing_field"],
+]
+
+const SURROUNDINGS: readonly ((body: string) => string)[] = [
+  (body) => body,
+  (body) => `$ curl -i localhost:8080/bake\nHTTP/1.1 400 Bad Request\ncontent-type: application/json\n\n${body}\n`,
+  (body) => `curl: (22) The requested URL returned error: 400\n${body}`,
+  (body) => `Error: Request failed with status 400: ${body}\n    at bake (/app/oven.js:3:9)`,
+  (body) => `com.shop.ResponseException: 400 Bad Request\n${body}\n\tat com.shop.Oven.bake(Oven.java:12)`,
+  (body) => body.replaceAll(/^/gm, 'oven-1  | '),
+]
+
+test('a body has the same message in any layout and surroundings', () => {
+  for (const [body, message = REASON] of BODIES)
+    for (const indent of [0, 2])
+      for (const around of SURROUNDINGS) {
+        const text = around(JSON.stringify(body, null, indent))
+        assert.equal(messageOf(text), message, text)
+      }
+})
+
+test('bodies that are not valid JSON are read too', () => {
+  for (const text of [
+    "oven.ApiError: Error code: 409 - {'error': {'param': None, 'message': 'the oven is cold'}}",
+    '{\n  "status": "Failure",\n  "metadata": {\n\n  },\n  "message": "the oven is cold',
+    '{"error":"invalid_oven",\n"error_description":"the oven is cold"}',
+    '"error": {\n  "code": "Cold",\n  "message": "the oven is cold"\n}',
+    '<?xml version="1.0"?>\n<Error><Code>ColdOven</Code><Message>the oven is cold</Message></Error>',
+  ])
+    assert.equal(messageOf(text), 'the oven is cold', text)
+})
+
+test('other JSON is no error, and does not replace one', () => {
+  const status = 'curl: (22) The requested URL returned error: 400'
+  for (const data of [
+    { name: 'bakery', description: 'Bread for the whole town' },
+    { ok: true, error: null, errors: [], message: 'The bread is ready to eat' },
+  ]) {
+    const text = JSON.stringify(data, null, 2)
+    assert.ok(!showsError(text), text)
+    assert.equal(messageOf(`${text}\n${status}`), 'The requested URL returned error: 400')
+  }
+})
+
+test('an error below a body keeps its line number', () => {
+  const text = `${JSON.stringify({ error: REASON }, null, 2)}\n\nTypeError: bake is not a function\n    at /app/a.js:1:1`
+  assert.deepEqual(understand({ text }).primary?.span, [5, 6])
+})
