@@ -1,7 +1,7 @@
 import { withoutBody } from '../clients.ts'
 import type { Draft } from '../occurrence.ts'
 import type { Step } from '../primary.ts'
-import { bodyIn, isVague } from '../text/response-body.ts'
+import { bodyIn, bodyInProperties, isVague } from '../text/response-body.ts'
 import { STEP } from './exception.ts'
 import { endOf, type Reader, shortType, typeAndCode } from './tool.ts'
 
@@ -258,6 +258,8 @@ export function withReason(draft: Draft, lines: readonly string[]): Draft {
 export function withBody(draft: Draft, lines: readonly string[]): Draft {
   const { end, message, start } = draft
   if (!/\b[45]\d\d\b/.test(message) || !(isVague(message) || message.endsWith(':'))) return draft
+  const own = draft.language === 'javascript' ? bodyInProperties(lines, start) : undefined
+  if (own && !isVague(own.reason)) return { ...draft, message: own.reason, end: own.end }
   for (const at of new Set([start + 1, start + 2, end - 1, end, end + 1, end + 2, start - 1, start - 2])) {
     const body = bodyIn(lines[at] ?? '')
     // A body above the status, or in a line of a traceback, may be that of the request.

@@ -1,6 +1,7 @@
 import { INPUT_BYTES_MAX } from '../../common/index.ts'
 import { unwrapExport, unwrapRecords } from './records.ts'
 import { withBodiesJoined } from './response-body.ts'
+import { withPageAsText } from './error-page.ts'
 import { withoutFrame } from './frame.ts'
 import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LINES } from '../limits.ts'
 import type { LinesWithLevels, NumberedLines, Severity } from './log-level.ts'
@@ -68,7 +69,7 @@ export function clean(text: string): CleanedText {
     // Escape sequences inside a record only appear once it is unpacked.
     marked = records ? renderRecords(records) : peeled
   }
-  return { ...markQuietLines(withoutFrame(dedentHooks(dedent(marked)))), layers, cut }
+  return { ...markQuietLines(withoutFrame(withPageAsText(dedentHooks(dedent(marked))))), layers, cut }
 }
 
 /** Returns the text as a terminal of any width shows it; the text itself if no row was wrapped. */

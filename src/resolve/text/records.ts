@@ -106,6 +106,8 @@ function jsonFields(line: string, isMostlyRecords: boolean): Fields | undefined 
   try {
     const value: unknown = JSON.parse(line)
     if (!isFields(value)) return undefined
+    const printed = printedText(value)
+    if (printed !== undefined) return { message: printed }
     const has = (names: readonly string[]): boolean => names.some((name) => name in value)
     const isRecord = (has(MESSAGES) || has(ERRORS)) && (isMostlyRecords || has(LEVELS) || has(STAMPS))
     if (!isRecord) return undefined
@@ -116,6 +118,16 @@ function jsonFields(line: string, isMostlyRecords: boolean): Fields | undefined 
   } catch {
     return undefined
   }
+}
+
+/** Returns the console text in a record of `go test -json`, of Cargo, or in the JSON report of Jest. */
+function printedText(fields: Fields): string | undefined {
+  const { message, reason, testResults } = fields
+  if ('Action' in fields && ('Package' in fields || 'ImportPath' in fields)) return text(fields['Output'])
+  if (/^(?:compiler-(?:message|artifact)|build-(?:finished|script-executed))$/.test(text(reason)))
+    return isFields(message) ? text(message['rendered']) : ''
+  const reports = Array.isArray(testResults) ? testResults.filter(isFields).map((one) => text(one['message'])) : []
+  return reports.some(Boolean) ? reports.join('\n') : undefined
 }
 
 /** Returns a record of MongoDB with the usual names for its level and its error, and any other record as it is. */

@@ -4,7 +4,7 @@ import type { LinesWithLevels } from './log-level.ts'
 
 /*
  * Reads the response body of a failed request. Services have no common schema, but use the same few names. The text is
- * scanned instead of parsed, because bodies are often cut off, or printed as a Python dictionary.
+ * scanned instead of parsed, because bodies are often cut off, or printed as a value of Python or Node.js.
  */
 
 export interface Body {
@@ -23,28 +23,40 @@ interface Field {
   readonly owner: number
 }
 
-const BODY_START = /\{\s*["'][^"'\n]{1,60}["']\s*:/
+/** An object with a quoted key, or a failure as Node.js prints it. */
+const BODY_START = /\{\s*["'][^"'\n]{1,60}["']\s*:|(?<=^|: )\{ (?:error|status|statusCode): ['\d{]/
 /** A body that was copied without its outer braces. */
 const FRAGMENT = /^\s*"errors?" ?: ?[{[]/
-/** A bracket, a quoted text that may be a key, or a bare value. */
-const TOKEN = /[{}[\]]|(["'])((?:\\.|(?!\1)[^\\\n])*)\1?(\s*:)?|[\w.-]+/g
-/** The rest of a deeper or larger object is not read: it is data. */
+/** A bracket, or a quoted or bare text, which is a key before a colon. */
+const TOKEN = /[{}[\]]|(["'])((?:\\.|(?!\1)[^\\\n])*)\1?(\s*:)?|([\w.-]+)(:)?/g
+/** Anything deeper or longer is data, and is not read. */
 const DEPTH_MAX = 12
 const FIELDS_MAX = 200
+const KEY_CHARS_MAX = 60
+const VALUE_CHARS_MAX = 1_500
 
 /** Returns the values of the object with which a text begins, and its length; undefined if it is not closed. */
 function fieldsOf(text: string): { readonly fields: readonly Field[]; readonly length?: number } {
   const fields: Field[] = []
   const open: { key: string; readonly owner: number }[] = []
-  for (const { 0: token, 2: quoted, 3: colon, index } of matchesIn(text, TOKEN)) {
+  for (const { 0: token, 2: quoted, 3: colon, 4: bare = '', 5: bareColon, index } of matchesIn(
+    text.slice(0, LINE_CHARS_MAX),
+    TOKEN,
+  )) {
     const inner = open.at(-1)
     if (token === '{' || !inner) open.push({ key: '', owner: index })
     else if (token === '[') open.push({ key: '', owner: inner.owner })
     else if (token === '}' || token === ']') open.pop()
-    else if (colon) inner.key = quoted?.toLowerCase().replaceAll(/[_-]/g, '') ?? ''
+    else if (colon ?? bareColon)
+      inner.key = (quoted ?? bare).slice(0, KEY_CHARS_MAX).toLowerCase().replaceAll(/[_-]/g, '')
     else {
       const path = open.flatMap(({ key }) => key || []).join('.')
-      fields.push({ path, value: quoted ?? token, isText: quoted !== undefined, owner: inner.owner })
+      fields.push({
+        path,
+        value: (quoted ?? bare).slice(0, VALUE_CHARS_MAX),
+        isText: quoted !== undefined,
+        owner: inner.owner,
+      })
     }
     if (open.length === 0) return { fields, length: index + 1 }
     if (open.length > DEPTH_MAX || fields.length === FIELDS_MAX) break
@@ -62,7 +74,7 @@ const INPUT_PATH = pathEnd('field|loc|pointer|property')
 /** Paths of the fields that give the reason of a failure, the most telling first. */
 const REASON_PATHS: readonly RegExp[] = [
   MESSAGE_PATH,
-  pathEnd('reason|description|details|err|(?:nonfield)?errors?|faultstring'),
+  pathEnd('reason|summary|description|details|err|(?:nonfield)?errors?|faultstring'),
   BY_INPUT_PATH,
   pathEnd(String.raw`title|errors?\.?(?:code|type)`),
 ]
@@ -83,7 +95,7 @@ const VAGUE_WORDS = new Set(
 
 /** Returns whether a text could be about any failed request. A code such as `invalid_client` is specific. */
 export const isVague = (text: string): boolean =>
-  !/^\w+_\w+$/.test(text) && terms(text.replaceAll(/https?:\S+|\d+/g, '')).every((word) => VAGUE_WORDS.has(word))
+  !/^[a-z]+_\w+$/i.test(text) && terms(text.replaceAll(/https?:\S+|\d+/g, '')).every((word) => VAGUE_WORDS.has(word))
 
 const ERROR_PATH =
   /(?:^|\.)(?:err|(?:nonfield)?errors?|fault|err(?:or)?(?:code|description|messages?|msg|summary|type))(?:\.|$)/
@@ -98,7 +110,9 @@ const showsFailure = ({ path, value }: Field): boolean =>
 const unescaped = (value: string): string =>
   value
     .replaceAll(/\\u([\da-f]{4})/gi, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
-    .replaceAll(/\\+(?=["'/])/g, '')
+    .replaceAll(/\\{1,8}(?=["'/])/g, '')
+    // Advice follows after a blank line.
+    .replace(/(?<=[^:])\\n\\n.*/, '')
     .replaceAll(/(?:\\[nrt])+/g, ' ')
     .trim()
 
@@ -126,6 +140,8 @@ function bodyOf(all: readonly Field[]): Body | undefined {
   return { reason: isNamed ? reason : `Invalid '${input}': ${reason}`, isFailure }
 }
 
+const readObject = (text: string): Body | undefined => bodyOf(fieldsOf(text).fields)
+
 /** The body of S3, Azure Storage and similar services. */
 const XML_BODY = /<\/Code> ?<Message>([^<]{1,1500})/
 
@@ -137,14 +153,38 @@ export function bodyIn(text: string): Body | undefined {
 }
 
 function firstBody(text: string): Body | undefined {
-  if (FRAGMENT.test(text)) return bodyOf(fieldsOf(`{${text}`).fields)
+  if (FRAGMENT.test(text)) return readObject(`{${text}`)
   const start = text.search(BODY_START)
-  if (start >= 0) return bodyOf(fieldsOf(text.slice(start)).fields)
+  if (start >= 0) return readObject(text.slice(start))
   const reason = XML_BODY.exec(text)?.[1]
   return reason === undefined ? undefined : { reason, isFailure: true }
 }
 
 const BODY_LINES_MAX = 80
+
+/** Node.js prints an error of axios with the socket and the request, which takes more than a thousand lines. */
+const PROPERTY_LINES_MAX = 3_000
+/** The property `response.data`, or `data`. The body of the request is printed as a string. */
+const BODY_PROPERTY = /^ {2,4}(?:data|body): (?=\{)/
+
+/** Reads the body among the properties of an error that Node.js printed at this line; `end` is the line after it. */
+export function bodyInProperties(
+  lines: readonly string[],
+  start: number,
+): (Body & { readonly end: number }) | undefined {
+  for (let at = start + 1; at < start + PROPERTY_LINES_MAX && lines[at]?.startsWith('  '); at++) {
+    if (!BODY_PROPERTY.test(lines[at] ?? '')) continue
+    const text = lines
+      .slice(at, at + BODY_LINES_MAX)
+      .join('\n')
+      .replace(BODY_PROPERTY, '')
+    const { fields, length } = fieldsOf(text)
+    const body = bodyOf(fields)
+    return body && { ...body, end: at + text.slice(0, length).split('\n').length }
+  }
+  return undefined
+}
+
 /** A line of indented JSON, after its first. */
 const JSON_LINE = /^\s*(?:["{}[\]]|(?:-?\d[\d.]*|true|false|null)?,?$)/
 

@@ -101,3 +101,9 @@ test("the advice in a line of Dart's analyzer is skipped in linear time", () => 
   const [advice, plain] = [costOf('Try'), costOf('Fry')]
   assert.ok(advice < 3 * plain + 20, `${advice} ms, and ${plain} ms without advice`)
 })
+
+test('a response body with a long run of one character costs no more than one with words', () => {
+  const costOf = (part: string): number => cost(`${JSON.stringify({ error: `${part.repeat(8_000)}-` })}\n`.repeat(20))
+  const allowed = Math.max(PER_MEGABYTE_MS, PLAIN_TIMES * Math.min(costOf('no '), costOf('no ')))
+  for (const part of ['\\', 'a_', ' ', '{']) assert.ok(costOf(part) < allowed, part)
+})

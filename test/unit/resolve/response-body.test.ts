@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { showsError, understand } from '../../../src/resolve/index.ts'
+import { inspect } from 'node:util'
+import { showsError, storedExcerpt, understand } from '../../../src/resolve/index.ts'
 
 const messageOf = (text: string) => understand({ text }).primary?.message
 const REASON = 'the oven "left" is not heated'
@@ -46,6 +47,7 @@ test('bodies that are not valid JSON are read too', () => {
   for (const text of [
     "oven.ApiError: Error code: 409 - {'error': {'param': None, 'message': 'the oven is cold'}}",
     '{\n  "status": "Failure",\n  "metadata": {\n\n  },\n  "message": "the oven is cold',
+    "Error: { error: 'invalid_oven', error_description: 'the oven is cold' }",
     '{"error":"invalid_oven",\n"error_description":"the oven is cold"}',
     '"error": {\n  "code": "Cold",\n  "message": "the oven is cold"\n}',
     '<?xml version="1.0"?>\n<Error><Code>ColdOven</Code><Message>the oven is cold</Message></Error>',
@@ -68,4 +70,59 @@ test('other JSON is no error, and does not replace one', () => {
 test('an error below a body keeps its line number', () => {
   const text = `${JSON.stringify({ error: REASON }, null, 2)}\n\nTypeError: bake is not a function\n    at /app/a.js:1:1`
   assert.deepEqual(understand({ text }).primary?.span, [5, 6])
+})
+
+test('an error of axios is read by the body among its properties, also after it is stored', () => {
+  const sockets = Object.fromEntries(Array.from({ length: 600 }, (_, at) => [`socket${at}`, null]))
+  const error = Object.assign(new Error('Request failed with status code 400'), {
+    stack: 'AxiosError: Request failed with status code 400\n    at settle (/app/node_modules/axios/axios.cjs:19:12)',
+    config: { data: '{"message":"bake some bread"}' },
+    request: sockets,
+    response: { status: 400, data: { statusCode: 400, error: 'Bad Request', message: REASON } },
+  })
+  const { detail, primary } = understand({ text: inspect(error) })
+  assert.equal(primary?.message, REASON)
+  assert.equal(messageOf(storedExcerpt(detail, 16_000)), REASON)
+})
+
+test('the error page of a server is read as its text, and any other page is left as it is', () => {
+  const page = (title: string, body: string): string =>
+    `<!DOCTYPE html>\n<html>\n<title>${title}</title><style>.failed {\n}</style>\n${body}\n</html>`
+  const stack = '<pre>TypeError: no oven &#39;left&#x27;<br> &nbsp; &nbsp;at bake (/app/a.js:4:20)</pre>'
+  const { primary } = understand({ text: page('Error', stack) })
+  assert.deepEqual([primary?.type, primary?.message, primary?.span], ['TypeError', "no oven 'left'", [5, 5]])
+  assert.equal(messageOf(page('404 Not Found', '<h1>404 Not Found</h1>')), '404 Not Found')
+  assert.equal(
+    messageOf('<Error>\n  <Code>Cold</Code>\n  <Message>Oven not found</Message>\n</Error>'),
+    'Oven not found',
+  )
+  assert.match(understand({ text: page('Bakery', stack) }).detail.excerpt, /<pre>/)
+})
+
+test('the JSON output of go test, Cargo and Jest is read like their console output', () => {
+  const cases: readonly (readonly [text: string, records: (text: string) => readonly object[]])[] = [
+    [
+      '--- FAIL: TestBake (0.00s)\npanic: assignment to entry in nil map [recovered]',
+      (text) => text.split('\n').map((line) => ({ Action: 'output', Package: 'shop', Output: `${line}\n` })),
+    ],
+    [
+      'error[E0308]: mismatched types\n --> src/main.rs:1:21',
+      (rendered) => [
+        { reason: 'compiler-message', message: { rendered } },
+        { reason: 'build-finished', success: false },
+      ],
+    ],
+    [
+      '  ● bakes\n\n    TypeError: heat is not a function\n\n      at Object.heat (a.test.js:1:20)',
+      (message) => [{ success: false, testResults: [{ message }] }],
+    ],
+  ]
+  for (const [text, records] of cases) {
+    const json = records(text).map((one) => JSON.stringify(one))
+    assert.ok(showsError(text))
+    assert.deepEqual(
+      understand({ text: json.join('\n') }).query.fingerprints,
+      understand({ text }).query.fingerprints,
+    )
+  }
 })
