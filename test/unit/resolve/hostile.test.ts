@@ -107,3 +107,8 @@ test('a response body with a long run of one character costs no more than one wi
   const allowed = Math.max(PER_MEGABYTE_MS, PLAIN_TIMES * Math.min(costOf('no '), costOf('no ')))
   for (const part of ['\\', 'a_', ' ', '{']) assert.ok(costOf(part) < allowed, part)
 })
+
+test('deeply indented lines are read in linear time', () => {
+  const text = `${' '.repeat(LINE_CHARS - 2)}x\n`.repeat(MEGABYTE / LINE_CHARS)
+  assert.ok(cost(`done\n${text}`) < Math.max(PER_MEGABYTE_MS, PLAIN_TIMES * cost(PLAIN())))
+})
