@@ -9,7 +9,7 @@ import {
   SwarmError,
   utf8Length,
 } from '../common/index.ts'
-import { plain, plainDeep, redactDeep } from '../safety/index.ts'
+import { plain, plainDeep, redact, redactDeep } from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
 import { beforeRedaction, levelOf, packagesNamed, storedExcerpt, understand } from '../resolve/index.ts'
 import type { NewGuide, NewItem } from './exchange.ts'
@@ -98,7 +98,9 @@ export function readError(clean: string): {
   readonly problem: string | undefined
 } {
   const { detail, primary } = understand({ text: clean })
-  const sample = primary ? storedExcerpt(detail, SAMPLE_MAX) : headAndTail(clean)
+  const excerpt = primary ? storedExcerpt(detail, SAMPLE_MAX) : headAndTail(clean)
+  // Reading decodes JSON and HTML, which can reveal a secret that was escaped.
+  const sample = clean.includes(excerpt) ? excerpt : redact(excerpt).text
   return {
     error: {
       sample,

@@ -90,10 +90,10 @@ export const SECRETS: readonly Secret[] = [
   },
   {
     kind: 'url-credentials',
-    hints: ['://'],
-    // The user may be an e-mail address.
+    hints: ['://', String.raw`:\/\/`],
+    // The user may be an e-mail address. PHP escapes the slashes in JSON.
     pattern:
-      /(?<scheme>\b[a-zA-Z][a-zA-Z0-9+.-]{1,20}:\/\/)(?<user>[^\s:/@'"<>]{0,200}(?:@[\w.-]{1,200}(?=:[^\s/'"<>]{1,2000}@))?)(?::(?<pass>[^\s/'"<>]{0,2000}))?@/g,
+      /(?<scheme>\b[a-zA-Z][a-zA-Z0-9+.-]{1,20}:\\?\/\\?\/)(?<user>[^\s:/@'"<>]{0,200}(?:@[\w.-]{1,200}(?=:[^\s/'"<>]{1,2000}@))?)(?::(?<pass>[^\s/'"<>]{0,2000}))?@/g,
     replace: (hit, { scheme = '', user = '', pass }) => (isPublicLogin(user, pass) ? hit : `${scheme}<credentials>@`),
   },
   {

@@ -66,6 +66,7 @@ const pairs: readonly (readonly [string, string])[] = [
   ['getaddrinfo ENOTFOUND db1.prod.corp', 'getaddrinfo ENOTFOUND <host>'],
   ['connect to build-07.eu.lan port 22', 'connect to <host> port 22'],
   ['http://wiki.intra/page', 'http://<host>/page'],
+  [String.raw`mysql:\/\/app:hunter2x@db\/shop`, String.raw`mysql:\/\/<credentials>@db\/shop`],
   ['psql: could not connect to server: pg.home.arpa:5432', 'psql: could not connect to server: <host>:5432'],
   ['ping: nas.local: Name or service not known', 'ping: <host>: Name or service not known'],
   ['ssh nas.local', 'ssh <host>'],
