@@ -124,8 +124,6 @@ const ENCLOSING = [
 
 /** The start of a message that has only a status before a response body: `400 - {'error': …}`. */
 const RESPONSE = /^[^{]{0,120}?\b[45]\d\d\b[^{]{0,120}\{|^\[?\{/
-/** A message that introduces a body, unlike an assertion that compares one. */
-const INTRODUCED = /^[^{]{1,300}: (?:b')?[{<]/
 
 /** Returns the message in a response body, or the text if it has none. */
 export const withoutBody = (text: string): string => bodyIn(text)?.reason ?? text
@@ -146,8 +144,7 @@ const SUFFIX = new RegExp(SUFFIXES.map(({ source }) => source).join('|'))
 
 /** Returns the message of the server without the text that a client has put around it. */
 export function withoutClient(message: string): string {
-  const hasBody = RESPONSE.test(message) || (INTRODUCED.test(message) && bodyIn(message)?.isFailure)
-  const outer = (hasBody ? withoutBody(message) : (firstIssue(message) ?? message)).replace(PREFIX, '')
+  const outer = (RESPONSE.test(message) ? withoutBody(message) : (firstIssue(message) ?? message)).replace(PREFIX, '')
   const inner = unescaped(ENCLOSING.map((pattern) => pattern.exec(outer)?.[1]).find(Boolean))
   return (inner?.replace(PREFIX, '') ?? outer).replace(SUFFIX, '').replace(DRIVER, '$1)')
 }

@@ -256,14 +256,16 @@ export function withReason(draft: Draft, lines: readonly string[]): Draft {
 
 /** Replaces a message that has only an HTTP status, or introduces its response, by the reason in the body near it. */
 export function withBody(draft: Draft, lines: readonly string[]): Draft {
-  const { end, message, start } = draft
-  if (!/\b[45]\d\d\b/.test(message) || !(isVague(message) || message.endsWith(':'))) return draft
+  const { end, message, start, type = '' } = draft
+  const [status] = /\b[45]\d\d\b/.exec(message) ?? []
+  if (!status || /assert/i.test(type) || !(isVague(message) || message.endsWith(':'))) return draft
   const own = draft.language === 'javascript' ? bodyInProperties(lines, start) : undefined
   if (own && !isVague(own.reason)) return { ...draft, message: own.reason, end: own.end }
-  for (const at of new Set([start + 1, start + 2, end - 1, end, end + 1, end + 2, start - 1, start - 2])) {
+  for (const at of new Set([start + 1, start + 2, end - 1, end, end + 1, end + 2, start - 1])) {
     const body = bodyIn(lines[at] ?? '')
+    if (!body || isVague(body.reason) || (body.status ?? status) !== status) continue
     // A body above the status, or in a line of a traceback, may be that of the request.
-    if (body && !isVague(body.reason) && (body.isFailure || at >= end - 1 || at === start + 1))
+    if (body.isFailure || (KEYWORD.test(body.reason) && (at >= end - 1 || at === start + 1)))
       return { ...draft, message: body.reason, start: Math.min(start, at), end: Math.max(end, at + 1) }
   }
   return draft

@@ -4,7 +4,8 @@ import type { LinesWithLevels } from './log-level.ts'
 const PAGE_START = /^(?:<!doctype html|<html\b|<Error>$)/i
 const PAGE_END = /<\/(?:html|Error)>/i
 /** The title of a web server's error page, or the code in the XML of a storage service. */
-const FAILURE = /<(?:title|h1)>\s{0,8}(?:error\b|(?:HTTP Status )?[45]\d\d\b)|<\/Code>\s{0,20}<Message>/i
+const FAILURE =
+  /<(?:title|h1)>\s{0,8}(?:error(?: response)?[<:]|(?:HTTP Status |Error )?[45]\d\d\b)|<\/Code>\s{0,20}<Message>/i
 /** A longer page belongs to an application, and has much other text. */
 const PAGE_LINES_MAX = 60
 const PAGE_CHARS_MAX = 16_000

@@ -1,7 +1,7 @@
 import { JSON_LINE_CHARS_MAX } from '../limits.ts'
 import { type Severity, severityOf, type LinesWithLevels, numericSeverity } from './log-level.ts'
 import type { Peeled } from './prefix.ts'
-import { bodyIn } from './response-body.ts'
+import { bodyIn, isVague } from './response-body.ts'
 
 const SHARE_MIN = 0.8
 
@@ -112,12 +112,18 @@ function jsonFields(line: string, isMostlyRecords: boolean): Fields | undefined 
     const isRecord = (has(MESSAGES) || has(ERRORS)) && (isMostlyRecords || has(LEVELS) || has(STAMPS))
     if (!isRecord) return undefined
     const fields = fromMongodb(value)
-    // The body of a response has the same names as a record, but no level, and may give its reason elsewhere.
-    const body = first(fields, [...LEVELS, ...STACKS]) === undefined ? bodyIn(line) : undefined
-    return body?.isFailure && !STACK.test(messageOf(fields)) ? undefined : fields
+    return isResponse(fields, line) ? undefined : fields
   } catch {
     return undefined
   }
+}
+
+/** Returns whether an object is the body of a failed request, which has the names of a record, but more reasons. */
+function isResponse(fields: Fields, line: string): boolean {
+  const error = first(fields, ERRORS)
+  const isLogged = first(fields, [...LEVELS, ...STACKS, ...('status' in fields ? [] : STAMPS)]) !== undefined
+  const hasException = isFields(error) && !isVague(text(error['message']))
+  return !isLogged && !hasException && !STACK.test(messageOf(fields)) && bodyIn(line)?.isFailure === true
 }
 
 /** Returns the console text in a record of `go test -json`, of Cargo, or in the JSON report of Jest. */

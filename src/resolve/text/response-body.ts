@@ -12,6 +12,8 @@ export interface Body {
   readonly reason: string
   /** A field shows that the request failed. Otherwise only the text around the body can. */
   readonly isFailure: boolean
+  /** The HTTP status of a failure, if the body has it. */
+  readonly status?: string | undefined
 }
 
 interface Field {
@@ -19,6 +21,8 @@ interface Field {
   readonly path: string
   readonly value: string
   readonly isText: boolean
+  /** The value is in an array, at any depth. */
+  readonly isListed: boolean
   /** Position of the innermost object around the value. */
   readonly owner: number
 }
@@ -38,25 +42,21 @@ const VALUE_CHARS_MAX = 1_500
 /** Returns the values of the object with which a text begins, and its length; undefined if it is not closed. */
 function fieldsOf(text: string): { readonly fields: readonly Field[]; readonly length?: number } {
   const fields: Field[] = []
-  const open: { key: string; readonly owner: number }[] = []
+  const open: ({ key: string } & Pick<Field, 'isListed' | 'owner'>)[] = []
   for (const { 0: token, 2: quoted, 3: colon, 4: bare = '', 5: bareColon, index } of matchesIn(
     text.slice(0, LINE_CHARS_MAX),
     TOKEN,
   )) {
     const inner = open.at(-1)
-    if (token === '{' || !inner) open.push({ key: '', owner: index })
-    else if (token === '[') open.push({ key: '', owner: inner.owner })
+    if (token === '{' || !inner) open.push({ key: '', owner: index, isListed: inner?.isListed ?? false })
+    else if (token === '[') open.push({ key: '', owner: inner.owner, isListed: true })
     else if (token === '}' || token === ']') open.pop()
     else if (colon ?? bareColon)
       inner.key = (quoted ?? bare).slice(0, KEY_CHARS_MAX).toLowerCase().replaceAll(/[_-]/g, '')
     else {
       const path = open.flatMap(({ key }) => key || []).join('.')
-      fields.push({
-        path,
-        value: (quoted ?? bare).slice(0, VALUE_CHARS_MAX),
-        isText: quoted !== undefined,
-        owner: inner.owner,
-      })
+      const value = (quoted ?? bare).slice(0, VALUE_CHARS_MAX)
+      fields.push({ path, value, isText: quoted !== undefined, isListed: inner.isListed, owner: inner.owner })
     }
     if (open.length === 0) return { fields, length: index + 1 }
     if (open.length > DEPTH_MAX || fields.length === FIELDS_MAX) break
@@ -66,23 +66,27 @@ function fieldsOf(text: string): { readonly fields: readonly Field[]; readonly l
 
 const pathEnd = (names: string): RegExp => new RegExp(String.raw`(?:^|\.)(?:${names})$`)
 const MESSAGE_PATH = pathEnd(
-  String.raw`err(?:or)?(?:description|messages?|msg|summary)|message(?:\.value)?|msg|detail`,
+  String.raw`err(?:or)?(?:description|messages?|msg|\.?summary)|message(?:\.value)?|msg|detail`,
 )
+const ERROR_TEXT_PATH = pathEnd('details|err|(?:nonfield)?errors?|faultstring')
 /** An error of validation names its input by a key, or in a field beside its message. */
 const BY_INPUT_PATH = pathEnd(String.raw`errors\.(?!(?:code|detail|message|msg|reason|status|title|type)$)([^.]+)`)
 const INPUT_PATH = pathEnd('field|loc|pointer|property')
 /** Paths of the fields that give the reason of a failure, the most telling first. */
 const REASON_PATHS: readonly RegExp[] = [
   MESSAGE_PATH,
-  pathEnd('reason|summary|description|details|err|(?:nonfield)?errors?|faultstring'),
+  ERROR_TEXT_PATH,
+  pathEnd('reason|description'),
   BY_INPUT_PATH,
   pathEnd(String.raw`title|errors?\.?(?:code|type)`),
+  pathEnd('data|raw|cause'),
 ]
 /** Parts of a body that repeat the request. */
 const ECHO = /(?:^|\.)(?:input|request|config|headers|params|variables)\./
 /** Without a sign of failure, a shorter message may be any data. */
 const MESSAGE_CHARS_MIN = 12
-const SENTENCE = /[a-z] \S{1,40} [a-z]/
+/** The name of an HTTP status, which frameworks put beside their message: "Payload Too Large". */
+const STATUS_NAME = /^(?:[A-Z][a-z]+ ){1,3}[A-Z][a-z]+$/
 
 /** Words that only say that a request failed, and those of common HTTP statuses. */
 const VAGUE_WORDS = new Set(
@@ -90,6 +94,7 @@ const VAGUE_WORDS = new Set(
     error errors exception failed failure occurred unknown unexpected invalid validation one more given data params
     request requested response returned provider client server url http status code statuscode no message available
     bad unauthorized forbidden not found conflict unprocessable entity content too many requests internal
+    something went wrong
   `),
 )
 
@@ -97,22 +102,30 @@ const VAGUE_WORDS = new Set(
 export const isVague = (text: string): boolean =>
   !/^[a-z]+_\w+$/i.test(text) && terms(text.replaceAll(/https?:\S+|\d+/g, '')).every((word) => VAGUE_WORDS.has(word))
 
+/** Objects that wrap a body. Within others, "error" may be a colour, a schema or a package. */
+const ENVELOPE = /^(?:(?:body|data|detail|meta|response|result)\.){1,2}/
 const ERROR_PATH =
-  /(?:^|\.)(?:err|(?:nonfield)?errors?|fault|err(?:or)?(?:code|description|messages?|msg|summary|type))(?:\.|$)/
-const NO_ERROR = /^(?:|0|null|none|false|ok|success)$/i
-const STATUS_PATH = /^(?:http)?(?:status|code|statuscode)$/
+  /^(?:err|error|fault|nonfielderrors|err(?:or)?(?:code|description|messages?|number|summary|type))(?:\.|$)|\.error\.(?:detail|message|reason)$/
+const NO_ERROR = /^(?:0*|null|none|false|ok|success|no_?error)$/i
+const STATUS_PATH = /^(?:error\.|data\.)?(?:http)?(?:status|code|statuscode)$/
 
-const showsFailure = ({ path, value }: Field): boolean =>
-  (ERROR_PATH.test(path) && !NO_ERROR.test(value)) ||
-  (STATUS_PATH.test(path) && /^(?:[45]\d\d|error|fail(?:ed|ure)?)$/i.test(value)) ||
-  (/^(?:ok|success)$/.test(path) && /^false$/i.test(value))
+const isFailedStatus = ({ path, value }: Field): boolean => STATUS_PATH.test(path) && /^[45]\d\d$/.test(value)
+
+function showsFailure(field: Field): boolean {
+  const { isListed, value } = field
+  const path = field.path.replace(ENVELOPE, '')
+  // An object of `errors` without a list holds counters or translations.
+  if (ERROR_PATH.test(path) || (isListed && /^errors(?:\.|$)/.test(path))) return !NO_ERROR.test(value)
+  if (path === 'ok' || path === 'success') return /^false$/i.test(value)
+  return isFailedStatus(field) || (path === 'status' && /^(?:error|fail|failure)$/i.test(value))
+}
 
 const unescaped = (value: string): string =>
   value
     .replaceAll(/\\u([\da-f]{4})/gi, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
     .replaceAll(/\\{1,8}(?=["'/])/g, '')
-    // Advice follows after a blank line.
-    .replace(/(?<=[^:])\\n\\n.*/, '')
+    // Further lines have advice or a stack, unless the first introduces them.
+    .replace(/(?<=[\w.'")])\\n(?=\\n|[A-Z]| +at ).*/, '')
     .replaceAll(/(?:\\[nrt])+/g, ' ')
     .trim()
 
@@ -127,17 +140,36 @@ function bodyOf(all: readonly Field[]): Body | undefined {
   if (named[0] === undefined) return undefined
   const specific = named.filter(({ value }) => !isVague(value))
   // A sentence says more than a code.
-  const best =
-    specific.find(({ value }) => value.includes(' ')) ??
-    specific[0] ??
-    texts.find(({ value }) => SENTENCE.test(value) && !isVague(value)) ??
-    named[0]
-  const reason = unescaped(best.value)
+  const sentences = specific.filter(({ value }) => value.includes(' ') && !STATUS_NAME.test(value))
+  const best = sentences[0] ?? specific[0] ?? named[0]
+  // A body may say in one field what failed and in another why, and their names do not tell which is which.
+  const other = sentences.find(
+    ({ path, value }) =>
+      path !== best.path &&
+      // npm gives advice beside its summary.
+      best.path !== 'error.summary' &&
+      (MESSAGE_PATH.test(path) || ERROR_TEXT_PATH.test(path)) &&
+      !value.includes(best.value) &&
+      !best.value.includes(value),
+  )
+  const parts = texts.filter((one) => one === best || one === other).map((one) => withInput(one, fields))
+  const reason = parts.reduce((what, why) => `${what.replace(/\.$/, '')}: ${why}`)
+  return { reason, isFailure, status: fields.find(isFailedStatus)?.value }
+}
+
+/** Returns a message with the name of its input: "Field required" alone would be the same error for every one. */
+function withInput({ owner, path, value }: Field, fields: readonly Field[]): string {
+  // In GraphQL, `path` says where any error happened.
+  const isGraphql = fields.some((one) => one.path.includes('.locations.'))
+  const isInput = (one: Field): boolean =>
+    INPUT_PATH.test(one.path) || (one.isListed && !isGraphql && one.path.endsWith('.path'))
   const input =
-    at(INPUT_PATH).findLast(({ owner }) => owner === best.owner)?.value ?? BY_INPUT_PATH.exec(best.path)?.[1]
-  // "Field required" alone would be the same error for every input.
-  const isNamed = input === undefined || reason.toLowerCase().includes(input.toLowerCase())
-  return { reason: isNamed ? reason : `Invalid '${input}': ${reason}`, isFailure }
+    fields.findLast((one) => one.owner === owner && one.isText && isInput(one))?.value ??
+    BY_INPUT_PATH.exec(path)?.[1]
+  const message = unescaped(value)
+  return input === undefined || message.toLowerCase().includes(input.toLowerCase())
+    ? message
+    : `Invalid '${input}': ${message}`
 }
 
 const readObject = (text: string): Body | undefined => bodyOf(fieldsOf(text).fields)

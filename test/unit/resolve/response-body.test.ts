@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { inspect } from 'node:util'
+import { draftItem } from '../../../src/engine/index.ts'
 import { showsError, storedExcerpt, understand } from '../../../src/resolve/index.ts'
 
 const messageOf = (text: string) => understand({ text }).primary?.message
@@ -10,7 +11,7 @@ const REASON = 'the oven "left" is not heated'
 const BODIES: readonly (readonly [body: object, message?: string])[] = [
   [{ error: 'invalid_grant', error_description: REASON }],
   [{ error: 'invalid_client', error_description: 'Unauthorized' }, 'invalid_client'],
-  [{ error: { root_cause: [{ type: 'cold_exception', reason: REASON }] }, status: 409 }],
+  [{ error: { root_cause: [{ type: 'cold_exception', reason: REASON }] }, status: 400 }],
   [{ statusCode: 400, error: 'Bad Request', message: [REASON] }],
   [{ timestamp: '2026-03-01T10:00:00', status: 400, error: 'Bad Request', message: REASON }],
   [{ errors: [{ message: REASON, locations: [{ line: 1, column: 9 }] }] }],
@@ -18,6 +19,9 @@ const BODIES: readonly (readonly [body: object, message?: string])[] = [
   [{ ok: false, description: REASON }],
   [{ errors: [REASON] }],
   [{ message: REASON }],
+  [{ message: 'Could not bake.', error: REASON }, `Could not bake: ${REASON}`],
+  [{ error: 'Could not bake', details: REASON }, `Could not bake: ${REASON}`],
+  [{ error: 'Payload Too Large', message: REASON }],
   [{ request: { message: 'bake some bread' }, error: REASON }],
   [{ jsonrpc: '2.0', error: { code: -32602, message: 'Invalid params', data: REASON } }],
   [{ error: { message: 'Provider returned error', raw: JSON.stringify({ error: 'it is cold' }) } }, 'it is cold'],
@@ -58,13 +62,29 @@ test('bodies that are not valid JSON are read too', () => {
 test('other JSON is no error, and does not replace one', () => {
   const status = 'curl: (22) The requested URL returned error: 400'
   for (const data of [
-    { name: 'bakery', description: 'Bread for the whole town' },
+    { description: 'Bread for the whole town', dependencies: { 'err-code': '^3.0.1' } },
+    { colors: { error: '#f00' } },
+    { message: 'All ovens are heated', errorCode: 'NO_ERROR', errors: { count: 0, window: '5m' } },
     { ok: true, error: null, errors: [], message: 'The bread is ready to eat' },
   ]) {
     const text = JSON.stringify(data, null, 2)
     assert.ok(!showsError(text), text)
     assert.equal(messageOf(`${text}\n${status}`), 'The requested URL returned error: 400')
   }
+})
+
+test('a status keeps its message beside the body of another request', () => {
+  const status = 'The requested URL returned error: 503'
+  for (const body of [{ message: 'Cleanup finished successfully' }, { statusCode: 401, message: REASON }])
+    assert.equal(messageOf(`curl: (22) ${status}\n${JSON.stringify(body)}`), status)
+})
+
+test('a password in a body or a page gets into neither the message nor the stored sample', () => {
+  assert.equal(messageOf('{"error":"Unauthorized","password":"correct horse battery staple"}'), 'Unauthorized')
+  const page = '<html><title>Error</title><pre>Error: bad login {&quot;password&quot;:&quot;Zk9qLm42xWv7&quot;}</pre>'
+  const { item } = draftItem({ source: 'cli', error: page, action: 'Ask the baker' }, { node: 'a', at: 0 })
+  assert.match(item.error?.sample ?? '', /bad login/)
+  assert.doesNotMatch(JSON.stringify(item), /Zk9qLm42xWv7/)
 })
 
 test('an error below a body keeps its line number', () => {
@@ -96,7 +116,7 @@ test('the error page of a server is read as its text, and any other page is left
     messageOf('<Error>\n  <Code>Cold</Code>\n  <Message>Oven not found</Message>\n</Error>'),
     'Oven not found',
   )
-  assert.match(understand({ text: page('Bakery', stack) }).detail.excerpt, /<pre>/)
+  assert.match(understand({ text: page('Error handling for bakers', stack) }).detail.excerpt, /<pre>/)
 })
 
 test('the JSON output of go test, Cargo and Jest is read like their console output', () => {
