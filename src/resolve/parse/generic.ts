@@ -259,14 +259,16 @@ export function withBody(draft: Draft, lines: readonly string[]): Draft {
   const { end, message, start, type = '' } = draft
   const [status] = /\b[45]\d\d\b/.exec(message) ?? []
   if (!status || /assert/i.test(type) || !(isVague(message) || message.endsWith(':'))) return draft
+  // The client's code, such as curl's 22, is the same for every failed request.
+  const bare = { ...draft, code: undefined }
   const own = draft.language === 'javascript' ? bodyInProperties(lines, start) : undefined
-  if (own && !isVague(own.reason)) return { ...draft, message: own.reason, end: own.end }
+  if (own && !isVague(own.reason)) return { ...bare, message: own.reason, end: own.end }
   for (const at of new Set([start + 1, start + 2, end - 1, end, end + 1, end + 2, start - 1])) {
     const body = bodyIn(lines[at] ?? '')
     if (!body || isVague(body.reason) || (body.status ?? status) !== status) continue
     // A body above the status, or in a line of a traceback, may be that of the request.
     if (body.isFailure || (KEYWORD.test(body.reason) && (at >= end - 1 || at === start + 1)))
-      return { ...draft, message: body.reason, start: Math.min(start, at), end: Math.max(end, at + 1) }
+      return { ...bare, message: body.reason, start: Math.min(start, at), end: Math.max(end, at + 1) }
   }
   return draft
 }

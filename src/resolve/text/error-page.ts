@@ -10,7 +10,7 @@ const FAILURE =
 const PAGE_LINES_MAX = 60
 const PAGE_CHARS_MAX = 16_000
 
-const HIDDEN = /<(script|style)\b[^]*?(?:<\/\1>|$)/gi
+const HIDDEN = /<(script|style)\b[^<>]{0,200}(?<!\/)>[^]*?(?:<\/\1>|$)/gi
 const LINE_BREAK = /<(?:br ?\/?|\/(?:title|h\d|p|div|pre))>/gi
 const TAG = /<[!/]?[a-z][^<>\n]{0,400}>/gi
 const ENTITY = /&(?:#(x[\da-f]{1,4}|\d{1,5})|(amp|apos|gt|lt|nbsp|quot));/gi
@@ -34,6 +34,7 @@ export function withPageAsText(text: LinesWithLevels): LinesWithLevels {
   if (page.length > PAGE_CHARS_MAX || !FAILURE.test(page)) return text
   const shown = page
     .replaceAll(HIDDEN, (hidden) => hidden.replaceAll(/.+/g, ''))
+    .replace(/<Message>(\s*)/, '$1Error: ')
     .split('\n')
     .flatMap((row, at) =>
       row

@@ -152,7 +152,14 @@ function bodyOf(all: readonly Field[]): Body | undefined {
       !value.includes(best.value) &&
       !best.value.includes(value),
   )
-  const parts = texts.filter((one) => one === best || one === other).map((one) => withInput(one, fields))
+  // OAuth's codes are standard, but each server has its own descriptions.
+  const code =
+    best.path === 'errordescription'
+      ? specific.filter(({ path, value }) => path === 'error' && !value.includes(' '))
+      : []
+  const parts = [...code, ...texts.filter((one) => one === best || one === other)].map((one) =>
+    withInput(one, fields),
+  )
   const reason = parts.reduce((what, why) => `${what.replace(/\.$/, '')}: ${why}`)
   return { reason, isFailure, status: fields.find(isFailedStatus)?.value }
 }

@@ -9,7 +9,7 @@ const REASON = 'the oven "left" is not heated'
 
 /** Bodies in the forms of common services and frameworks, and their message if it is not REASON. */
 const BODIES: readonly (readonly [body: object, message?: string])[] = [
-  [{ error: 'invalid_grant', error_description: REASON }],
+  [{ error: 'invalid_grant', error_description: REASON }, `invalid_grant: ${REASON}`],
   [{ error: 'invalid_client', error_description: 'Unauthorized' }, 'invalid_client'],
   [{ error: { root_cause: [{ type: 'cold_exception', reason: REASON }] }, status: 400 }],
   [{ statusCode: 400, error: 'Bad Request', message: [REASON] }],
@@ -51,8 +51,8 @@ test('bodies that are not valid JSON are read too', () => {
   for (const text of [
     "oven.ApiError: Error code: 409 - {'error': {'param': None, 'message': 'the oven is cold'}}",
     '{\n  "status": "Failure",\n  "metadata": {\n\n  },\n  "message": "the oven is cold',
-    "Error: { error: 'invalid_oven', error_description: 'the oven is cold' }",
-    '{"error":"invalid_oven",\n"error_description":"the oven is cold"}',
+    "Error: { error: 'invalid_oven', message: 'the oven is cold' }",
+    '{"error":"invalid_oven",\n"message":"the oven is cold"}',
     '"error": {\n  "code": "Cold",\n  "message": "the oven is cold"\n}',
     '<?xml version="1.0"?>\n<Error><Code>ColdOven</Code><Message>the oven is cold</Message></Error>',
   ])
@@ -71,6 +71,11 @@ test('other JSON is no error, and does not replace one', () => {
     assert.ok(!showsError(text), text)
     assert.equal(messageOf(`${text}\n${status}`), 'The requested URL returned error: 400')
   }
+})
+
+test("the reason in a body replaces the client's code too", () => {
+  const text = `curl: (22) The requested URL returned error: 400\n${JSON.stringify({ error: REASON })}`
+  assert.equal(understand({ text }).primary?.code, undefined)
 })
 
 test('a status keeps its message beside the body of another request', () => {
@@ -113,8 +118,8 @@ test('the error page of a server is read as its text, and any other page is left
   assert.deepEqual([primary?.type, primary?.message, primary?.span], ['TypeError', "no oven 'left'", [5, 5]])
   assert.equal(messageOf(page('404 Not Found', '<h1>404 Not Found</h1>')), '404 Not Found')
   assert.equal(
-    messageOf('<Error>\n  <Code>Cold</Code>\n  <Message>Oven not found</Message>\n</Error>'),
-    'Oven not found',
+    messageOf('<Error>\n<style/><Code>Cold</Code>\n  <Message>\nThe oven is cold</Message>\n</Error>'),
+    'The oven is cold',
   )
   assert.match(understand({ text: page('Error handling for bakers', stack) }).detail.excerpt, /<pre>/)
 })
