@@ -3,7 +3,7 @@ import { matchesIn } from './text.ts'
 
 /*
  * Rules out regular expressions by the literal text that they require, as a trigram index does. An expression that is
- * ruled out is not run, and so not compiled: compiling all rules for errors takes most of a second.
+ * ruled out is neither run nor compiled.
  *
  * Invariant: if a pattern matches a text, or one of its lines, the pattern is a candidate for that text.
  */
