@@ -100,7 +100,7 @@ export function readError(clean: string): {
   const { detail, primary } = understand({ text: clean })
   const excerpt = primary ? storedExcerpt(detail, SAMPLE_MAX) : headAndTail(clean)
   // Reading decodes JSON and HTML, which can reveal a secret that was escaped.
-  const sample = clean.includes(excerpt) ? excerpt : redact(excerpt).text
+  const sample = clean.includes(excerpt) ? excerpt : redact(excerpt).text.slice(0, SAMPLE_MAX)
   return {
     error: {
       sample,

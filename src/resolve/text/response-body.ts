@@ -1,4 +1,4 @@
-import { matchesIn, terms } from '../../common/index.ts'
+import { matchesIn, oneLine, terms } from '../../common/index.ts'
 import { LINE_CHARS_MAX } from '../limits.ts'
 import type { LinesWithLevels } from './log-level.ts'
 
@@ -39,14 +39,12 @@ const FIELDS_MAX = 200
 const KEY_CHARS_MAX = 60
 const VALUE_CHARS_MAX = 1_500
 
-/** Returns the values of the object with which a text begins, and its length; undefined if it is not closed. */
+/** Returns the values of the object with which a text begins, and its length if it is closed. */
 function fieldsOf(text: string): { readonly fields: readonly Field[]; readonly length?: number } {
   const fields: Field[] = []
   const open: ({ key: string } & Pick<Field, 'isListed' | 'owner'>)[] = []
-  for (const { 0: token, 2: quoted, 3: colon, 4: bare = '', 5: bareColon, index } of matchesIn(
-    text.slice(0, LINE_CHARS_MAX),
-    TOKEN,
-  )) {
+  const tokens = matchesIn(text.slice(0, LINE_CHARS_MAX), TOKEN)
+  for (const { 0: token, 2: quoted, 3: colon, 4: bare = '', 5: bareColon, index } of tokens) {
     const inner = open.at(-1)
     if (token === '{' || !inner) open.push({ key: '', owner: index, isListed: inner?.isListed ?? false })
     else if (token === '[') open.push({ key: '', owner: inner.owner, isListed: true })
@@ -120,14 +118,19 @@ function showsFailure(field: Field): boolean {
   return isFailedStatus(field) || (path === 'status' && /^(?:error|fail|failure)$/i.test(value))
 }
 
-const unescaped = (value: string): string =>
-  value
-    .replaceAll(/\\u([\da-f]{4})/gi, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
-    .replaceAll(/\\{1,8}(?=["'/])/g, '')
-    // Further lines have advice or a stack, unless the first introduces them.
-    .replace(/(?<=[\w.'")])\\n(?=\\n|[A-Z]| +at ).*/, '')
-    .replaceAll(/(?:\\[nrt])+/g, ' ')
-    .trim()
+const ESCAPE = /\\(?:u([\da-fA-F]{4})|([nrt"'/\\]))/g
+const WHITE_SPACE: Readonly<Record<string, string>> = { n: '\n', r: '', t: ' ' }
+/** Lines after a complete first one, which have advice or a stack. */
+const FURTHER_LINES = /(?<=[\w.'")])\n(?=[\nA-Z]| +at ).*/s
+
+/** Returns the message in a quoted value, as one line without control characters. */
+function unescaped(value: string): string {
+  const text = value.replaceAll(ESCAPE, (_, code: string | undefined, char: string) =>
+    code ? String.fromCharCode(Number.parseInt(code, 16)) : (WHITE_SPACE[char] ?? char),
+  )
+  // Python escapes the quotes of a body once more when it prints it.
+  return oneLine(text.replace(FURTHER_LINES, '').replaceAll('\\"', '"'))
+}
 
 function bodyOf(all: readonly Field[]): Body | undefined {
   const fields = all.filter(({ path }) => !ECHO.test(path))

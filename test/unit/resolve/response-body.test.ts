@@ -18,6 +18,7 @@ const BODIES: readonly (readonly [body: object, message?: string])[] = [
   [{ type: 'about:blank', title: 'Cold oven', status: 400, detail: REASON }],
   [{ ok: false, description: REASON }],
   [{ errors: [REASON] }],
+  [{ errors: ['\u001b[2Jno oven in D:\\temp\\new\n\nAsk the baker.'] }, 'no oven in D:\\temp\\new'],
   [{ message: REASON }],
   [{ message: 'Could not bake.', error: REASON }, `Could not bake: ${REASON}`],
   [{ error: 'Could not bake', details: REASON }, `Could not bake: ${REASON}`],
