@@ -28,7 +28,7 @@ let innerCount = 0
 
 const SHELLS = /^(?:(?:ba|da|z|k|a|c|tc|fi)?sh|pwsh|powershell|cmd|busybox)$/
 const INTERPRETERS =
-  /^(?:python[\d.]*|node|perl|ruby|php|deno|bun|lua|osascript|tclsh|iex|invoke-expression|sudo|xargs|psql|mysql|mariadb|sqlite3)$/
+  /^(?:python[\d.]*|node|perl|ruby|php|deno|bun|lua|osascript|tclsh|iex|invoke-expression|sudo|xargs)$/
 /** Programs that run a command given as arguments, with the number of positional arguments that precede it. */
 const WRAPPERS: ReadonlyMap<string, number> = tableOf({
   env: 0, nohup: 0, time: 0, command: 0, exec: 0, builtin: 0, nice: 0, ionice: 0, setsid: 0, stdbuf: 0, unbuffer: 0,
@@ -120,13 +120,18 @@ function nodeRisk(node: SyntaxNode, depth: number): Risk {
 const pipeRisk = ({ commands }: Pipeline): Risk =>
   commands.slice(1).some((one) => one.type === 'Command' && runsInput(wordsOf(one))) ? 'destructive' : 'none'
 
-const runsCode = (program: string): boolean => SHELLS.test(program) || INTERPRETERS.test(program)
+const runsCode = (program: string): boolean => [SHELLS, INTERPRETERS, DATABASES].some((names) => names.test(program))
 
 /** Returns whether a command runs its standard input as code. */
 function runsInput([first = '', ...args]: readonly string[]): boolean {
   const name = programOf(first)
   if (ROOT.test(name)) return args.map(programOf).some(runsCode)
   if (name === 'env' || name === 'busybox') return runsInput(withoutFlags(name, args))
+  if (DATABASES.test(name)) return !args.some((word) => STATEMENT.test(word))
+  if (INNER.has(name) && args.includes('exec')) {
+    const client = args.findLastIndex((word) => DATABASES.test(word))
+    return client >= 0 && runsInput(args.slice(client))
+  }
   if (name === 'xargs' || !runsCode(name)) return false
   const isShell = SHELLS.test(name)
   for (const word of args) {
@@ -187,6 +192,8 @@ const inlineInput = (redirect: Redirection): string | undefined =>
 
 /** Database clients, which execute their standard input. */
 const DATABASES = /^(?:psql|mysql|mariadb|sqlite3|sqlcmd|sqlplus|cqlsh|clickhouse-client)$/
+/** An argument that gives such a client a statement, so that its input is only data. */
+const STATEMENT = /^(?:-[ce]$|--(?:command|execute|query)\b|(?:\.import|\\?copy|insert|select) )/i
 
 /** True when the word substitutes downloaded or decoded text, which `sh -c` would run as code. */
 function fetches(word: Word): boolean {

@@ -498,3 +498,9 @@ test('a command with too many possible inner commands is destructive, and is not
   assert.equal(riskOf('npm exec '.repeat(900)), 'destructive')
   assert.equal(riskOf('env ls'), 'none')
 })
+
+test('SQL that is piped into a database client is rated like SQL from a file', () => {
+  for (const client of ['psql shop', 'mysql -u root shop', 'sqlite3 a.db', 'docker exec -i db psql -q shop'])
+    assert.equal(riskOf(`cat a.sql | ${client}`), 'destructive', client)
+  assert.equal(riskOf('cat a.csv | psql shop -c "copy t from stdin"'), 'network')
+})
