@@ -1,3 +1,4 @@
+import { readJson } from '../common/index.ts'
 import type { Secret } from './secret.ts'
 import { SECRETS } from './secrets.ts'
 import { serviceTokens } from './services.ts'
@@ -20,10 +21,19 @@ export const withoutKeys = (text: string): string => applyRules(text, CREDENTIAL
 
 function applyRules(text: string, secrets: readonly Secret[]): Redacted {
   const counts = new Map<string, number>()
-  const apply = (part: string): string => {
+  const apply = (part: string, depth = 0): string => {
     let out = part
     if (HINT.test(out)) for (const secret of secrets) out = applyRule(out, secret, counts)
-    return redactServiceTokens(out, counts)
+    out = redactServiceTokens(out, counts)
+    if (depth === ESCAPE_DEPTH_MAX || !out.includes('\\"')) return out
+    return out.replaceAll(STRING_CONTENT, (content) => applyInString(content, depth + 1))
+  }
+  /** Rules expect plain quotes, so a JSON string with escaped ones is decoded, redacted and encoded again. */
+  const applyInString = (content: string, depth: number): string => {
+    const decoded = content.length >= STRING_CHARS_MIN && content.includes('\\"') && readJson(`"${content}"`)
+    if (typeof decoded !== 'string') return content
+    const redacted = apply(decoded, depth)
+    return redacted === decoded ? content : JSON.stringify(redacted).slice(1, -1)
   }
   /** A line keeps its escapes unless they hide a secret. */
   const applyUnescaped = (line: string): string => {
@@ -35,6 +45,13 @@ function applyRules(text: string, secrets: readonly Secret[]): Redacted {
   if (out.includes('\\u00')) out = out.replaceAll(/.+/g, applyUnescaped)
   return { text: out, found: [...counts].map(([kind, count]) => ({ kind, count })) }
 }
+
+/** Text that may stand between the quotes of a JSON string. */
+const STRING_CONTENT = /(?:[^"\\\n\r\t]+|\\["\\/bfnrtu]){1,10000}/g
+/** Levels of JSON strings that are decoded. Each may cost another pass over the text. */
+const ESCAPE_DEPTH_MAX = 3
+/** A shorter string has no room for a name and a quoted secret. */
+const STRING_CHARS_MIN = 10
 
 /** The characters `&'+<=>` as Gson, Go or .NET escape them in JSON, which may be nested in a string. */
 const ESCAPE = /\\{1,4}u00(2[67b]|3[cde])/gi

@@ -24,5 +24,8 @@ const REFERENCE = /^(?:\$\{\{(?:secrets\.\w+)?|\$?\{\{ ?\w*\.[\w.]+(?: \| \w+)* 
 /** The path of a file that holds a secret. */
 const KEY_FILE = /^(?:~|\.|\$HOME|\/[a-z]+)\/(?:[\w.-]+\/)*(?:[\w.-]+\.(?:json|pem|key|p12)|id_(?:rsa|ed25519))$/
 
+/** The escape of a quote, which the value only follows. */
+const BACKSLASHES = /^\\+$/
+
 export const isHarmless = (value: string): boolean =>
-  value.length < 3 || [HARMLESS, REFERENCE, KEY_FILE].some((form) => form.test(value))
+  value.length < 3 || [HARMLESS, REFERENCE, KEY_FILE, BACKSLASHES].some((form) => form.test(value))

@@ -389,3 +389,23 @@ test('a backslash in a Windows path is no escape before a token', () => {
   ])
     assert.equal(redact(String.raw`C:\\a\nsk-${key}`).text, String.raw`C:\\a\n<token>`)
 })
+
+test('quoted secrets are redacted alike in text that was JSON-escaped up to three times', () => {
+  for (let text of [
+    '{"password":"hunter2x","user":"ana"}',
+    '{"password": "correct horse"}',
+    '{"cookie":"sid=abcdef123"}',
+    'password="hunter2x" failed',
+    'login --password "hunter two"',
+    'curl -u "ana:hunter2x"',
+    'password="$PASSWORD" failed',
+  ]) {
+    let expected = redact(text).text
+    for (let depth = 1; depth <= 3; depth++) {
+      text = JSON.stringify(text)
+      expected = JSON.stringify(expected)
+      assert.equal(redact(text).text, expected)
+      assert.equal(redact(expected).text, expected)
+    }
+  }
+})
