@@ -4,7 +4,7 @@ import { type CallOptions, call, type Common, type Reply } from './client.ts'
 import type { Flags } from './commands.ts'
 import { flagText } from './flags.ts'
 import { readInput } from './input.ts'
-import { plain, redactedText, show } from './print.ts'
+import { plain, redactedText, show, wrongUsage } from './print.ts'
 
 /* Shared by the commands that write items: the flags that describe one, JSON input, and changes. */
 
@@ -82,8 +82,15 @@ type Change =
   | 'POST /v1/items/:id/merge'
   | 'POST /v1/items/:id/dismiss'
 
-/** Returns the version in a value of `--expected`, which may be an item's ETag. */
-export const versionIn = (expected: string): string => expected.replace(/\.\w+$/, '')
+/** Returns the version in a value of `--expected`, which may be an item's ETag. Throws SWARM_USAGE. */
+export function versionIn(expected: string): string {
+  const version = expected.replace(/\.\w+$/, '')
+  if (/^[0-9a-f]{16}$/.test(version)) return version
+  throw wrongUsage(
+    `--expected "${expected}" is not a version`,
+    'Use all 16 characters of a version from `mcp-swarm knowledge history`.',
+  )
+}
 
 /** Sends a change, with the command line as its source. */
 export const change = (

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { versionIn } from '../../../src/cli/items.ts'
 import { groupText } from '../../../src/cli/verbs/knowledge.ts'
 import { fieldDiffs, asShared, authored, isWhole } from '../../../src/common/index.ts'
 import { ShareBody } from '../../../src/gateway/schema.ts'
@@ -108,4 +109,9 @@ test('similar items show their actions and outcomes, and the suggested merge kee
   const text = groupText({ template: 'x', items } as never, new Map(items.map((one) => [one.id, one])) as never)
   assert.match(text, /fold k_0 --into k_1/)
   assert.match(text, /renew the lease .*failed once[^]*log in again .*worked once/)
+})
+
+test('a malformed --expected is a usage error', () => {
+  assert.equal(versionIn('0123456789abcdef.abcdefgh'), '0123456789abcdef')
+  for (const given of ['zork', '0123', '']) assert.throws(() => versionIn(given), { exit: 2 })
 })
