@@ -115,10 +115,17 @@ export const withNext = (text: string, next: string | undefined): string =>
 /** Hint for unexpected errors. */
 const LOOK_CLOSER = 'Run it again with --verbose for the stack, or see `mcp-swarm logs`.'
 
+let partialResult: object = {}
+
+/** Records what a failing command has done, which `--json` prints in one object with the error. */
+export function setPartialResult(result: object): void {
+  partialResult = result
+}
+
 /** Returns the output of a failed command with `--json`. */
 export function errorJson(thrown: unknown): object {
   const { code, exit, message, next } = asSwarmError(thrown)
-  return { schema: 1, error: { code, exit, detail: plain(message), next: next && plain(next) } }
+  return { schema: 1, ...partialResult, error: { code, exit, detail: plain(message), next: next && plain(next) } }
 }
 
 /** Prints what failed and why, what to do, and the code. Returns the exit code. */

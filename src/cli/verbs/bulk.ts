@@ -31,7 +31,7 @@ import {
 import { change, getItem } from '../items.ts'
 import { sayLag } from '../lag.ts'
 import { countLines, itemsIn, linesIn, markdownFiles, pageItems, SILENCE_MS, writeLines } from '../line-files.ts'
-import { counted, joinLines, outJson, plain, say, show, wrongUsage } from '../print.ts'
+import { counted, joinLines, plain, say, setPartialResult, show, wrongUsage } from '../print.ts'
 import { progress, whileWaiting } from '../progress.ts'
 import { aboutText, allConflicts, getHistory } from './versions.ts'
 
@@ -214,7 +214,7 @@ async function sendLines(
     }).finally(shown.end)
   } catch (error) {
     if (!(error instanceof NoLineTaken)) throw error
-    if (flags.json) outJson({ schema: 1, added: 0, known: 0, errors: error.errors })
+    if (flags.json) setPartialResult({ added: 0, known: 0, errors: error.errors })
     else refusedText(error.errors).forEach(say)
     throw error
   }

@@ -15,6 +15,7 @@ import {
   paint,
   plain,
   redactedText,
+  setPartialResult,
   show,
   terminal,
   wrongUsage,
@@ -114,9 +115,10 @@ export async function memoryForget(ids: readonly string[], flags: Common): Promi
       forgotten.push(id)
     }
   } finally {
-    if (flags.json) outJson({ schema: 1, forgotten })
+    if (flags.json) setPartialResult({ forgotten })
     else for (const id of forgotten) out(`forgotten: ${plain(id)}`)
   }
+  if (flags.json) outJson({ schema: 1, forgotten })
   return 0
 }
 

@@ -645,3 +645,16 @@ longTest('--error - reads the error from standard input', async (t) => {
     await home.cli([...command, '--error', '-', '--action', 'add a price', ...NODE], { input })
   assert.deepEqual(sent, [input, input])
 })
+
+test('with --json, a partial result and the error are one object', async (t) => {
+  const problem = { code: 'SWARM_BAD_INPUT', errors: [{ line: 1, detail: 'zork' }] }
+  const home = await homeWith(t, ({ url }, reply) =>
+    url?.includes('/first') ? reply.end('{}') : reply.writeHead(400).end(JSON.stringify(problem)),
+  )
+  const printed = async (...args: string[]) =>
+    JSON.parse((await home.cli([...args, '--json', ...NODE], { input: '{}\n' })).stdout)
+  const forgot = await printed('memory', 'forget', 'first', 'second')
+  assert.deepEqual([forgot.forgotten, forgot.error.code], [['first'], problem.code])
+  const imported = await printed('memory', 'import')
+  assert.deepEqual([imported.errors, imported.error.code], [problem.errors, problem.code])
+})
