@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { startService } from '../background.ts'
 import { type Common, defaultName, nameArgs, pickNode, stateOf, validName } from '../client.ts'
 import type { Flags } from '../commands.ts'
@@ -174,10 +175,29 @@ function control(program: string, ...args: readonly string[]): string {
   throw new SwarmError('SWARM_INTERNAL', `${[program, ...args].join(' ')} failed: ${error?.message ?? stderr.trim()}`)
 }
 
+/** Returns launchd's description of a service; undefined if it is not loaded. */
+function loadedAgent(name: string): string | undefined {
+  const { status, stdout } = spawnSync('launchctl', ['print', `${userDomain()}/${name}`], { encoding: 'utf8' })
+  return status === 0 ? stdout : undefined
+}
+
+/** Time for a service to stop, as in the systemd unit. Milliseconds. */
+const UNLOAD_MS_MAX = 30_000
+const POLL_MS = 100
+
+/** Waits for the end of a service: `bootout` may return earlier, and `bootstrap` fails until then. */
+async function untilUnloaded(name: string): Promise<void> {
+  const until = performance.now() + UNLOAD_MS_MAX
+  while (loadedAgent(name) !== undefined && performance.now() < until) await sleep(POLL_MS)
+}
+
 /** Writes the property list, replaces a running service, and returns the file. */
-export function installAgent(service: Service, log: string): string {
+export async function installAgent(service: Service, log: string): Promise<string> {
   const file = plistFile(service.name)
-  if (existsSync(file)) removeAgent(service.name)
+  if (existsSync(file)) {
+    removeAgent(service.name)
+    await untilUnloaded(service.name)
+  }
   mkdirSync(dirname(file), { recursive: true })
   writeFileSync(file, plistText(service, log))
   control('launchctl', 'bootstrap', userDomain(), file)
@@ -199,7 +219,7 @@ export function agentState(name: string): {
   readonly pid: number | null
 } {
   const file = requireAgent(name)
-  const shown = control('launchctl', 'print', `${userDomain()}/${name}`)
+  const shown = loadedAgent(name) ?? ''
   const value = (key: string): string | undefined => new RegExp(`^\\s*${key} = (.*)$`, 'm').exec(shown)?.[1]
   const isRunning = value('state') === 'running'
   return { file, active: isRunning ? 'active' : 'inactive', pid: Number(value('pid')) || null }
@@ -312,7 +332,7 @@ async function warnOfUnseenSettings({ scope }: Unit): Promise<void> {
       warn(`the service does not read ${name}; its settings are in ${file}`)
 }
 
-function installOnMac(unit: UnitFile, flags: Flags<'service install'>): number {
+async function installOnMac(unit: UnitFile, flags: Flags<'service install'>): Promise<number> {
   requireUserOnMac(unit)
   const service = planned(unit, flags)
   const log = join(stateOf(flags).root, `${unit.name}.log`)
@@ -321,7 +341,7 @@ function installOnMac(unit: UnitFile, flags: Flags<'service install'>): number {
     return 0
   }
   refuseRunning(unit, flags)
-  const file = installAgent(service, log)
+  const file = await installAgent(service, log)
   const undo = `mcp-swarm service uninstall${flags.name === undefined ? '' : ` --name ${flags.name}`}`
   return show(
     flags,
@@ -373,10 +393,15 @@ function refuseForeign(unit: UnitFile): void {
   )
 }
 
+const isProcessOf = ({ name }: Unit, pid: number): boolean =>
+  process.platform === 'darwin'
+    ? existsSync(plistFile(name)) && agentState(name).pid === pid
+    : unitOf(pid)?.name === name
+
 /** Throws if a node of the same name runs outside the service, which could then not start. */
 function refuseRunning(unit: Unit, flags: Common): void {
   const { holder, name, paths } = pickNode({ ...flags, name: flags.name ?? defaultName(stateOf(flags)) })
-  if (!holder || unitOf(holder.pid)?.name === unit.name) return
+  if (!holder || isProcessOf(unit, holder.pid)) return
   throw new SwarmError(
     'SWARM_ALREADY_RUNNING',
     `"${name}" runs outside the service, as process ${holder.pid}`,

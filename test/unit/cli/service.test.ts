@@ -163,7 +163,7 @@ test('install does not replace a unit of another origin', async (t) => {
   assert.equal(readFileSync(join(folder, 'mcp-swarm.service'), 'utf8'), '[Service]\nExecStart=/bin/true\n')
 })
 
-test('on macOS it is a launch agent', (t) => {
+test('on macOS it is a launch agent', async (t) => {
   const { dir } = new Home(t)
   const calls = join(dir, 'calls')
   const print = "printf '\\tstate = running\\n\\tpid = 42\\n'"
@@ -173,7 +173,7 @@ test('on macOS it is a launch agent', (t) => {
   const before = { HOME: process.env['HOME'], PATH: process.env['PATH'] }
   t.after(() => Object.assign(process.env, before))
   Object.assign(process.env, { HOME: dir, PATH: `${dir}${delimiter}${before.PATH}` })
-  const file = installAgent({ ...service, args: ['start', '--state-dir', '/a & <b>'] }, '/log')
+  const file = await installAgent({ ...service, args: ['start', '--state-dir', '/a & <b>'] }, '/log')
   assert.equal(file, join(dir, 'Library/LaunchAgents/mcp-swarm.plist'))
   const text = readFileSync(file, 'utf8')
   assert.match(text, /<string>\/a &amp; &lt;b&gt;<\/string>/)
@@ -186,4 +186,25 @@ test('on macOS it is a launch agent', (t) => {
 
 test('a launch agent is given the token file', () => {
   assert.match(plistText(service, '/log'), /<string>--token-file<\/string>\s*<string>\/etc\/mcp-swarm\/token</)
+})
+
+test('on macOS a second install replaces the running service, once it has stopped', async (t) => {
+  const home = new Home(t)
+  // After `bootout`, this service stays loaded for one more `print`.
+  const launchctl = `#!/bin/sh
+cd '${home.dir}'
+case $1 in
+bootstrap) [ ! -e stopping ] && mkdir loaded ;;
+bootout) mv loaded stopping ;;
+print) { [ -e loaded ] || rmdir stopping; } && echo 'pid = ${process.pid}' ;;
+esac`
+  writeFileSync(join(home.dir, 'launchctl'), launchctl, { mode: 0o755 })
+  writeFileSync(join(home.dir, 'mac.cjs'), "Object.defineProperty(process, 'platform', { value: 'darwin' })")
+  const env = { PATH: `${home.dir}${delimiter}${process.env['PATH']}`, NODE_OPTIONS: `--require=${home.dir}/mac.cjs` }
+  const install = () => home.cli(['service', 'install', '--state-dir', 'state', '--name', 'atlas'], { env })
+  assert.equal((await install()).code, 0)
+  mkdirSync(join(home.dir, 'state/nodes/atlas'), { recursive: true })
+  writeFileSync(join(home.dir, 'state/nodes/atlas/lock'), JSON.stringify({ pid: process.pid }))
+  const { code, stderr } = await install()
+  assert.equal(code, 0, stderr)
 })
