@@ -1,5 +1,6 @@
-import { isItemId, type ItemId, readJson } from '../../common/index.ts'
+import { type Fields, isItemId, type ItemId, readJson } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
+import { withoutKeys } from '../../safety/index.ts'
 import { fields } from './json.ts'
 
 /** A command that failed in a project, and what worked. */
@@ -79,7 +80,7 @@ export class History {
   }
 
   #take(line: string): void {
-    const past = fields(readJson(line)) as Partial<PastFailure> & {
+    const past = withoutSecrets(fields(readJson(line))) as Partial<PastFailure> & {
       readonly dropped?: string
       readonly passed?: string
     }
@@ -91,6 +92,16 @@ export class History {
       })
     else if (isPast(past)) this.#past.push(past)
   }
+}
+
+/** Redacts the commands of a line, which earlier versions wrote with their passwords. */
+function withoutSecrets(line: Fields): Fields {
+  const copy = { ...line }
+  for (const name of ['command', 'instead', 'passed'])
+    if (typeof copy[name] === 'string') copy[name] = withoutKeys(copy[name])
+  // A closing backtick would count as a part of the value before it.
+  if (typeof copy['fixed'] === 'string') copy['fixed'] = copy['fixed'].replaceAll(/(?:[^`]|`\b)+/g, withoutKeys)
+  return copy
 }
 
 const isAdviceOn = (past: PastFailure, root: string | undefined, command: string | undefined): boolean =>

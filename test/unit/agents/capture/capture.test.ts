@@ -957,3 +957,16 @@ test('the history, warnings and briefings have no password of a command', async 
   await capture.passed(ran(wrong))
   assert.equal(capture.warning(ran(wrong)), undefined)
 })
+
+test('passwords in the history of an earlier version are not shown', () => {
+  const entry = (password: string) => ({
+    root: '/shop',
+    at: 1,
+    problem: 'refused',
+    command: `PGPASSWORD=${password} migrate`,
+    instead: `PGPASSWORD=${password} npx migrate`,
+    fixed: `\`export PGPASSWORD=${password}\`, \`export TOKEN=$TOKEN\``,
+  })
+  const history = new History({ lines: [JSON.stringify(entry('hunter2x'))], append: () => {}, close: async () => {} })
+  assert.deepEqual(history.of('/shop'), [entry('<secret>')])
+})
