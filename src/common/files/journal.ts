@@ -1,5 +1,5 @@
 import { appendFile, readFile, rename } from 'node:fs/promises'
-import { messageOf } from '../index.ts'
+import { codeOf, messageOf } from '../index.ts'
 
 /** Maximum number of lines waiting for the disk; further ones are dropped. */
 const WAITING_MAX = 10_000
@@ -27,8 +27,10 @@ export interface JournalOptions {
  * skip lines that they cannot parse.
  */
 export async function openJournal({ file, linesMax, onTrouble }: JournalOptions): Promise<Journal> {
-  const [old, now] = await Promise.all([linesOf(`${file}.old`), linesOf(file)])
-  let count = now.length
+  const [old, now] = await Promise.all([textOf(`${file}.old`), textOf(file)])
+  let count = linesOf(now).length
+  // A torn line must be ended, or the next one would be lost with it.
+  let isTorn = now !== '' && !now.endsWith('\n')
   const waiting: string[] = []
   let writing = Promise.resolve()
   let timer: NodeJS.Timeout | undefined
@@ -41,10 +43,14 @@ export async function openJournal({ file, linesMax, onTrouble }: JournalOptions)
       left -= batch.length
       try {
         if (count >= linesMax) {
-          await rename(file, `${file}.old`)
+          await rename(file, `${file}.old`).catch((error: unknown) => {
+            // The user may have deleted the file.
+            if (codeOf(error) !== 'ENOENT') throw error
+          })
           count = 0
         }
-        await appendFile(file, batch.map((line) => `${line}\n`).join(''), { mode: 0o600 })
+        await appendFile(file, `${isTorn ? '\n' : ''}${batch.join('\n')}\n`, { mode: 0o600 })
+        isTorn = false
         count += batch.length
         broken = false
       } catch (error) {
@@ -60,7 +66,7 @@ export async function openJournal({ file, linesMax, onTrouble }: JournalOptions)
   }
 
   return {
-    lines: [...old, ...now].slice(-2 * linesMax),
+    lines: [old, now].flatMap(linesOf).slice(-2 * linesMax),
     append: (line) => {
       if (waiting.length < WAITING_MAX) waiting.push(line)
       timer ??= setTimeout(() => void flush(), GATHER_MS).unref()
@@ -69,10 +75,5 @@ export async function openJournal({ file, linesMax, onTrouble }: JournalOptions)
   }
 }
 
-async function linesOf(file: string): Promise<readonly string[]> {
-  try {
-    return (await readFile(file, 'utf8')).split('\n').filter((line) => line !== '')
-  } catch {
-    return []
-  }
-}
+const textOf = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '')
+const linesOf = (text: string): readonly string[] => text.split('\n').filter((line) => line !== '')

@@ -1,6 +1,6 @@
 import { shownIn } from '../../../../src/node/state-dir.ts'
 import assert from 'node:assert/strict'
-import { mkdirSync, readFileSync, rmdirSync, statSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { type Journal, openJournal } from '../../../../src/common/files/index.ts'
@@ -66,4 +66,23 @@ test('the list of shown items is read without damaged lines', () => {
     JSON.stringify({ ...one, at: '7' }),
   ])
     assert.equal(shownIn(strange), undefined, strange)
+})
+
+test('a line after a torn one is kept', async (t) => {
+  const file = join(scratch(t), 'j')
+  writeFileSync(file, 'a\ntor')
+  const journal = await open(file)
+  journal.append('b')
+  await journal.close()
+  assert.deepEqual((await open(file)).lines, ['a', 'tor', 'b'])
+})
+
+test('a full journal that was deleted begins again', async (t) => {
+  const file = join(scratch(t), 'j')
+  writeFileSync(file, 'a\nb\nc\n')
+  const journal = await open(file)
+  rmSync(file)
+  journal.append('d')
+  await journal.close()
+  assert.deepEqual((await open(file)).lines, ['d'])
 })
