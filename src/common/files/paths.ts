@@ -5,6 +5,8 @@ import { shellWord, shortHash } from '../index.ts'
 
 /** The kernel's limit for the path of a Unix socket, without the final zero byte (Linux 108, macOS 104). */
 const SOCKET_PATH_MAX = 103
+/** The limit of this system in bytes, which a path with letters beyond ASCII reaches first. */
+const SOCKET_BYTES_MAX = process.platform === 'linux' ? 107 : SOCKET_PATH_MAX
 
 /** systemd separates several directories of a unit by colons. */
 const firstDirectory = (list: string | undefined): string | undefined => list?.split(':')[0]
@@ -129,8 +131,9 @@ export function nodePaths(state: StatePaths, name: string) {
 function socketOf(dir: string): string {
   if (process.platform === 'win32') return String.raw`\\.\pipe\mcp-swarm-${shortHash(dir.toLowerCase(), 12)}`
   const socket = join(dir, 'api.sock')
+  const fits = socket.length <= SOCKET_PATH_MAX && Buffer.byteLength(socket) <= SOCKET_BYTES_MAX
   // If the path is too long for a socket, uses a short one in a folder that only this user can enter.
-  return socket.length <= SOCKET_PATH_MAX ? socket : join(temporaryFolder(), `${shortHash(dir, 12)}.sock`)
+  return fits ? socket : join(temporaryFolder(), `${shortHash(dir, 12)}.sock`)
 }
 
 /** Returns ` --state-dir DIR` for a printed command, or nothing if commands find this node's folder without it. */

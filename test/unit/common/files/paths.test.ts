@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { homedir } from 'node:os'
 import { join, relative } from 'node:path'
 import { test } from 'node:test'
-import { makeDirectory, statePaths } from '../../../../src/common/files/index.ts'
+import { makeDirectory, nodePaths, statePaths } from '../../../../src/common/files/index.ts'
 import { scratch } from '../../../support/swarm.ts'
 
 test('a relative XDG_STATE_HOME is ignored, unless nodes are there already', () => {
@@ -18,4 +18,9 @@ test('a state directory that begins with ~ is in the home folder', () => {
   assert.equal(statePaths({ MCP_SWARM_STATE_DIR: '~/swarm' }).root, join(homedir(), 'swarm'))
   assert.equal(statePaths({}, '~/swarm').root, join(homedir(), 'swarm'))
   assert.equal(statePaths({}, '~swarm').root, join(process.cwd(), '~swarm'))
+})
+
+test('the path of the socket fits the limit in bytes', () => {
+  const { socket } = nodePaths(statePaths({}, `/${'я'.repeat(50)}`), 'atlas')
+  assert.ok(Buffer.byteLength(socket) < 104, socket)
 })
