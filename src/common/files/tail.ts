@@ -31,7 +31,9 @@ export class Tail {
 
   #drain(): readonly string[] {
     const size = fstatSync(this.#handle).size
-    const bytes = Buffer.alloc(Math.max(0, size - this.#at))
+    // The user may have emptied the file.
+    if (size < this.#at) this.#at = 0
+    const bytes = Buffer.alloc(size - this.#at)
     this.#at += readSync(this.#handle, bytes, 0, bytes.length, this.#at)
     const parts = (this.#rest + bytes.toString('utf8')).split('\n')
     this.#rest = parts.pop() ?? ''
