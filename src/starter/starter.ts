@@ -5,6 +5,7 @@ import {
   isItemId,
   isObject,
   type ItemId,
+  leavesOf,
   nodeId,
   originId,
   SwarmError,
@@ -98,7 +99,7 @@ export class Starter {
         (kind === undefined || item.kind === kind) &&
         (tool === undefined || item.error?.tool === tool) &&
         tag.every((one) => item.tags?.includes(one)) &&
-        words.every((word) => JSON.stringify(item).toLowerCase().includes(word))
+        (q === '' || hasWords(item, words))
       return isIt ? [id] : []
     })
     const from = Number(cursor ?? 0)
@@ -193,6 +194,14 @@ export class Starter {
     const revision = { v: 1, item, origin: ORIGIN, seq: 1, hlc: 0, priority: 0, deleted: false, sig: '' } as const
     return body && { row: 1, revision: { ...revision, body: JSON.stringify(body) } }
   }
+}
+
+/** Returns whether the texts of an item have all words. Field names and the provenance are the same in every item. */
+function hasWords({ provenance: _provenance, ...content }: Item, words: readonly string[]): boolean {
+  // The names of a guide's packages are keys.
+  const names = Object.keys({ ...content.applies?.runtime, ...content.applies?.packages })
+  const text = [...leavesOf(content).values(), ...names].join(' ').toLowerCase()
+  return words.every((word) => text.includes(word))
 }
 
 const ORIGIN = originId(nodeId('starter'), '00000000')

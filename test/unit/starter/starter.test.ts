@@ -747,3 +747,10 @@ test('a suspicious note does not hide the built-in fixes for a how-to question',
   const { fixes } = await asks(sharedFor(READ_ONLY, note))('resolve', { text: 'how do I change the port' })
   assert.ok(fixes.some((fix) => fix.starter))
 })
+
+test('a search of built-in items reads their texts, not their JSON', () => {
+  for (const q of ['node', 'import', 'action', '"module"']) {
+    const { length } = starter.list({ q, limit: starter.size }).items
+    assert.ok(length > 0 && length < starter.size / 2, `${q}: ${length} of ${starter.size}`)
+  }
+})
