@@ -15,6 +15,7 @@ import { codeOf, readJson, SwarmError } from '../index.ts'
 import { nodeFlags, type NodePaths } from './paths.ts'
 import { readText } from './read.ts'
 import { createSecret } from './secret-file.ts'
+import { tryRemove } from './try-remove.ts'
 
 /** Interval for touching a lock, by which other machines see that its holder runs. Milliseconds. */
 const TOUCH_MS = 15_000
@@ -35,14 +36,10 @@ export interface Holder {
  * that its parent has not collected yet (a zombie) does not run.
  */
 function startOf(pid: number): string {
-  try {
-    // The fields after the command name, which may contain spaces and brackets.
-    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1')
-    const [state, ...rest] = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-    return state === 'Z' ? '' : (rest[18] ?? '')
-  } catch {
-    return ''
-  }
+  const stat = readText(`/proc/${pid}/stat`)
+  // The fields after the command name, which may contain spaces and brackets.
+  const [state, ...rest] = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+  return state === 'Z' ? '' : (rest[18] ?? '')
 }
 
 export function isRunning(pid: number): boolean {
@@ -213,9 +210,7 @@ function hold(file: string): () => void {
     clearInterval(timer)
     // Another process may have deleted and recreated the folder in the meantime, or taken over the lock.
     if (holderOf(file) || isOfOtherContainer(file) || otherMachineOf(file) !== undefined) return
-    try {
-      unlinkSync(file)
-    } catch {}
+    tryRemove(file)
   }
 }
 

@@ -1,18 +1,9 @@
-import {
-  closeSync,
-  fsyncSync,
-  linkSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { closeSync, fsyncSync, linkSync, openSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { codeOf, SwarmError } from '../index.ts'
 import { makeDirectory } from './make-directory.ts'
 import { stateError } from './state-error.ts'
+import { tryRemove } from './try-remove.ts'
 
 /** A secret has a few lines; a larger file is something else. Bytes. */
 const SECRET_BYTES_MAX = 4096
@@ -61,36 +52,27 @@ export const restore = (file: string): string => `Restore ${file} from a backup,
  * Creates the file for this user only, synced to disk. Returns false when it exists: of two processes that start at
  * the same moment one creates it, and the other never sees half of it. Throws SWARM_STATE_DIR, SWARM_DISK_FULL.
  */
-export function createSecret(file: string, bytes: Uint8Array, what: string): boolean {
-  const draft = draftOf(file)
-  try {
-    makeDirectory(dirname(file))
-    try {
-      writeSynced(draft, bytes)
-      return publish(draft, file, bytes)
-    } finally {
-      rmSync(draft, { force: true })
-    }
-  } catch (thrown) {
-    throw stateError(`${what} ${file}`, thrown)
-  }
-}
+export const createSecret = (file: string, bytes: Uint8Array, what: string): boolean =>
+  withDraft(file, bytes, what, (draft) => publish(draft, file, bytes))
 
 /** Replaces the content, for this user only: whole or not at all, synced. Throws SWARM_STATE_DIR, SWARM_DISK_FULL. */
-export function replaceSecret(file: string, bytes: Uint8Array, what: string): void {
+export const replaceSecret = (file: string, bytes: Uint8Array, what: string): void =>
+  withDraft(file, bytes, what, (draft) => {
+    renameSync(draft, file)
+    syncDirectory(dirname(file))
+  })
+
+/** Writes a temporary file next to `file`, calls `use` with it, and removes it. */
+function withDraft<Value>(file: string, bytes: Uint8Array, what: string, use: (draft: string) => Value): Value {
   const draft = draftOf(file)
   try {
     makeDirectory(dirname(file))
-    try {
-      writeSynced(draft, bytes)
-      renameSync(draft, file)
-    } catch (thrown) {
-      rmSync(draft, { force: true })
-      throw thrown
-    }
-    syncDirectory(dirname(file))
+    writeSynced(draft, bytes)
+    return use(draft)
   } catch (thrown) {
     throw stateError(`${what} ${file}`, thrown)
+  } finally {
+    tryRemove(draft)
   }
 }
 
@@ -113,16 +95,8 @@ function publish(draft: string, file: string, bytes: Uint8Array): boolean {
   }
 }
 
-function writeSynced(file: string, bytes: Uint8Array): void {
-  const handle = openSync(file, 'wx', 0o600)
-  try {
-    // Unlike `writeSync`, this throws after a short write.
-    writeFileSync(handle, bytes)
-    fsyncSync(handle)
-  } finally {
-    closeSync(handle)
-  }
-}
+const writeSynced = (file: string, bytes: Uint8Array): void =>
+  writeFileSync(file, bytes, { flag: 'wx', mode: 0o600, flush: true })
 
 /** Makes created and renamed entries of a directory durable. Not needed on Windows. */
 export function syncDirectory(directory: string): void {
