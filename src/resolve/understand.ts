@@ -21,7 +21,7 @@ import { asPrinted } from './plain.ts'
 import { choose } from './primary.ts'
 import type { SearchQuery } from './search/search.ts'
 import { isPassed } from './text/document-like.ts'
-import { shortType } from './parse/tool.ts'
+import { indent, isFrame, shortType } from './parse/tool.ts'
 
 export interface ProblemInput {
   /** Terminal text as it was printed, of any size. */
@@ -119,7 +119,7 @@ function understandUncached(input: ProblemInput): Problem {
   const exits = occurrences.filter((one) => one.role !== 'primary' && one.type !== undefined && isExit(one))
   const isSpecific = exits.length > 0 && primary !== null && !isGeneric({ type: undefined, ...primary })
   const ofCaller = new Set(isSpecific ? exits.flatMap(({ start, end }) => lines.slice(start, end)) : [])
-  const relevant = around.filter((line) => !FRAME.test(line) && !ofCaller.has(line) && (vague || !isNoise(line)))
+  const relevant = around.filter((line) => !isStack(line) && !ofCaller.has(line) && (vague || !isNoise(line)))
   // If every line is noise, all of them are searched.
   const context = (relevant.some((line) => line.trim() !== '') ? relevant : around)
     .join('\n')
@@ -202,8 +202,8 @@ const librariesIn = (text: string): readonly string[] => [
 ]
 const QUALIFIED_NAME = /(?<![\w./-])[a-z]\w{0,40}(?:[./][a-z]\w{1,40}){1,8}(?=[./][A-Za-z])/g
 
-/** Stack frames, and the last line of every Node.js crash. */
-const FRAME = /^Node\.js v[\d.]+$|^\s+at |^\s+File "|^\s+from \S+:\d+:in /
+/** Returns whether a line is an indented stack frame, or the last line of every Node.js crash. */
+const isStack = (line = ''): boolean => (indent(line) > 0 && isFrame(line)) || /^Node\.js v[\d.]+$/.test(line)
 
 /** Returns the lines around the primary error, or all of a short text that no tool's reader recognised. */
 function linesAround(
@@ -259,7 +259,7 @@ const LABEL = /^\s*(?:DETAIL|Details?|Reason|Because|Cause|Error message|Warning
 const ENTRY = /^\s*[-*•]\s+\w/
 /** The time and process id that a server prints before each line, and what git prints before lines of a server. */
 const SERVER_PREFIX = /^(?:.{0,80}?\s(?=DETAIL:)|remote: )/
-const FRAME_OR_SOURCE = /^\s*(?:at |File "|from \S+:\d+:in |--> |[┌╭]─|(?:\d+\s*)?[|│]|\^|~)/
+const SOURCE = /^\s*(?:--> |[┌╭]─|(?:\d+\s*)?[|│]|\^|~)/
 /** A file in a list, as git prints it: files differ in every project. */
 const FILE = /^\s+[\w@.-]*[./][\w@./-]+$/
 /** The first line of a boxed source excerpt, as Gleam prints it. */
@@ -273,8 +273,6 @@ const SENTENCE = /(?:\b[A-Za-z]{1,20} ){3}[a-z]/
 /** Lines in which a heading's reason is looked for. */
 const HEADING_LINES = 12
 
-const indent = (line: string): number => line.length - line.trimStart().length
-
 /** Returns the words of the detail lines below an error, without its stack. */
 function notesOf(lines: readonly string[], primary: Occurrence | null): readonly string[] {
   if (primary === null) return []
@@ -282,7 +280,7 @@ function notesOf(lines: readonly string[], primary: Occurrence | null): readonly
   // Both types are one word, so that both must be the same.
   if (expected !== undefined) return [`${outerType(expected)} ${outerType(found ?? '')}`]
   // A line of source code differs in every project. It counts only below a vague message such as "invalid syntax".
-  const hasSource = FRAME.test(lines[primary.start] ?? '') || CARET.test(lines[primary.start + 2] ?? '')
+  const hasSource = isStack(lines[primary.start]) || CARET.test(lines[primary.start + 2] ?? '')
   if (hasSource && isDistinctive(primary.template)) return []
   const depth = indent(lines[primary.start] ?? '')
   const notes: string[] = []
@@ -292,7 +290,7 @@ function notesOf(lines: readonly string[], primary: Occurrence | null): readonly
   const isTitle =
     BOX.test(lines[primary.start + 1] ?? '') && primary.params.length === 0 && !isDistinctive(primary.template)
   const below = isHeading || isTitle ? lines.slice(primary.start + 1, primary.start + HEADING_LINES) : []
-  const reason = below.find((line) => SENTENCE.test(line) && !FRAME_OR_SOURCE.test(line))
+  const reason = below.find((line) => SENTENCE.test(line) && !isFrame(line) && !SOURCE.test(line))
   if (reason !== undefined) {
     // The same sentence about another name shares no word.
     const name = subjectOf(reason.slice(0, MESSAGE_CHARS_MAX))
@@ -302,7 +300,7 @@ function notesOf(lines: readonly string[], primary: Occurrence | null): readonly
   for (const full of lines.slice(primary.start + (hasBlankLine ? 2 : 1))) {
     const line = full.replace(SERVER_PREFIX, '')
     const isNote = line.trim() !== '' && (indent(line) > depth || LABEL.test(line) || ENTRY.test(line))
-    if (!isNote || FRAME_OR_SOURCE.test(line) || notes.length === NOTES_MAX) break
+    if (!isNote || isFrame(line) || SOURCE.test(line) || notes.length === NOTES_MAX) break
     if (!FILE.test(line)) notes.push(line)
   }
   return wordsBeside(primary, notes)

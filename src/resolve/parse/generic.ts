@@ -4,7 +4,7 @@ import type { Step } from '../primary.ts'
 import { bodyIn, bodyInProperties, isVague } from '../text/response-body.ts'
 import { STEP } from './exception.ts'
 import { isNoise } from './noise.ts'
-import { endOf, shortType, typeAndCode } from './tool.ts'
+import { endOf, isFrame, shortType, typeAndCode } from './tool.ts'
 
 /** An error quoted in backticks within a sentence. */
 const INLINE_CODE = /^.{0,200}?[a-z,:] `([^`]{24,600})`(?=[\s,.?!]|$)/
@@ -73,8 +73,8 @@ const FILE_REFUSED =
 /** Openings of sentences that explain an error or give advice. */
 const ADVICE =
   /^(?:In case |This (?:usually |often |can |may |might )?(?:happen|occur|mean|is (?:likely|probably|usually|because))|The reason|For more |Note that |Please |See |Make sure |Ensure |Check |Try |You (?:can|may|might|need|should|must) |If you )/
-/** Source excerpts, stack frames, and the file names that a bundler prints above its errors. */
-const FRAME =
+/** Source excerpts, and places without a message: frames of Ruby and Python, and the file above a bundler's error. */
+const SOURCE =
   /^\s*(?:\d{1,6} [|│] |\S{1,300}:\d{1,7}:in [`'][^\n]{0,200}$|File "[^"\n]{1,300}", line \S{1,10}, in \S{1,200}$|error\s{1,4}in \.{1,2}\/)/i
 /** A source excerpt in the style of rustc, with its location, bars and line numbers. */
 const EXCERPT = /^\s+(?:--> |[┌╭└]─+ ?\[?\S+:\d|[│|╷╵](?: |$))|^\s*\d{1,6} [│|](?: |$)/
@@ -85,7 +85,7 @@ const LONG_LINE_CHARS = 2000
 export function generic(lines: readonly string[], at: number): Draft | undefined {
   // The failure comes first, so the line can be truncated; a policy or table row quoted after it can be any length.
   const line = (lines[at] ?? '').slice(0, LONG_LINE_CHARS)
-  if (isNoise(line) || FRAME.test(line)) return undefined
+  if (isNoise(line) || SOURCE.test(line)) return undefined
   const draft = (message: string, weight: number, more: Partial<Draft> = {}): Draft => ({
     by: 'generic',
     tool: '',
@@ -204,8 +204,8 @@ export const OS_ERROR =
 const TOML_PLACE = /TOML parse error at line \d+, column \d+$/
 /** A heading that announces errors: `Validation failed with the following errors:`. */
 const ANNOUNCES = /\b(?:(?:errors?|issues|problems)\b[\w ()]{0,24}|failed):$/i
-/** A line of three words or more that is no stack frame. The first group is its bullet or indentation. */
-const ENTRY = /^(\s*[-*•] |\s*)(?!at )(\S+ \S+ \S.*)/
+/** A line of three words or more. The first group is its bullet or indentation. */
+const ENTRY = /^(\s*[-*•] |\s*)(\S+ \S+ \S.*)/
 /** An entry of a list with three words or more. */
 const BULLETED = /^\s*[-*•] (\S+ \S+ \S.*)/
 const CAUSES_MAX = 12
@@ -235,7 +235,8 @@ export function withReason(draft: Draft, lines: readonly string[]): Draft {
     reason = BULLETED.exec(lines[end++] ?? '')?.[1]
   }
   reason = reason?.trim()
-  if (!reason || message.includes(reason) || ADVICE.test(reason) || FRAME.test(reason)) return draft
+  if (!reason || message.includes(reason) || ADVICE.test(reason) || isFrame(reason) || SOURCE.test(reason))
+    return draft
   return { ...draft, message: `${message.replace(/:$/, '')}: ${reason}`, end: Math.max(end, draft.end) }
 }
 

@@ -1,7 +1,7 @@
 import { anyOf, BoundedMap, lazily, prefilter } from '../../common/index.ts'
 import { peeledForms } from '../text/prefix.ts'
 import { TOOLS } from './all.ts'
-import { exception } from './exception.ts'
+import { exception, STACK } from './exception.ts'
 import { generic, KEYWORD } from './generic.ts'
 import { type Reader, readersOf } from './tool.ts'
 import { traceback } from './traceback.ts'
@@ -36,8 +36,6 @@ const SIGNS = anyOf(
   { flags: 'gi' },
 )
 
-const FRAME = /^\s*(?:at|❯) /
-
 /** Returns the first rule that matches a line, with or without a log prefix. */
 const ruleFor = (line: string): Reader | undefined =>
   peeledForms(line).flatMap((form) => likelyRules(form).find(({ pattern }) => pattern.test(form)) ?? [])[0]
@@ -64,7 +62,7 @@ export function lineReaders(lines: readonly string[]): (at: number) => LineReade
   return (at) => {
     const line = lines[at] ?? ''
     // An exception may have any name.
-    const stack = FRAME.test(lines[at + 1] ?? '') && !FRAME.test(line) ? 'stack' : undefined
+    const stack = STACK.test(lines[at + 1] ?? '') && !STACK.test(line) ? 'stack' : undefined
     const kind = line.length > KIND_CHARS_MAX ? undefined : line.replaceAll(/\d+/g, '0')
     const cached = kind === undefined ? undefined : cache.get(kind)
     if (cached || (cached === null && !stack)) return cached

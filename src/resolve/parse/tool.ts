@@ -84,6 +84,12 @@ export const nameOf = ({ names }: Tool): string => names.split(' ', 1)[0] ?? ''
 const interpolate = (text: string, groups: Readonly<Record<string, string | undefined>>): string =>
   text.replaceAll(/\$<(\w+)>/g, (_, name: string) => groups[name] ?? '')
 
+/** Returns whether a line begins like a stack frame of JavaScript, the JVM, .NET, Python or Ruby. */
+export const isFrame = (line = ''): boolean => /^\s*(?:at |File "|from \S+:\d+:in )/.test(line)
+
+/** Returns the width of a line's indentation. */
+export const indent = (line: string): number => line.length - line.trimStart().length
+
 /** Lines that belong to the error above. */
 const DETAIL = /^(?:\s+\S|\t|LINE \d+:|DETAIL:|HINT:|CONTEXT:|QUERY:|hint:|Caused by: )/
 const DETAIL_LINES_MAX = 12

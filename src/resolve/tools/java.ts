@@ -1,6 +1,6 @@
 import { WEIGHT } from '../occurrence.ts'
 import { STEP } from '../parse/exception.ts'
-import { endOf, findBelow, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
+import { endOf, findBelow, isFrame, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
 
 const java = { family: 'java', language: 'java' } as const
 
@@ -61,7 +61,8 @@ const readFailedGoal: ContextReader = (draft, lines, at) => {
     ) ?? []
   if (
     (draft.message !== '' && !isMaven(lines, at)) ||
-    /^(?:\w+\.){1,10}[A-Z]\w*(?:Error|Exception)\b|^\s+at /.test(draft.message)
+    /^(?:\w+\.){1,10}[A-Z]\w*(?:Error|Exception)\b/.test(draft.message) ||
+    isFrame(draft.message)
   )
     return undefined
   let message = reason.replace(/ -> \[Help \d+\]$/, '').trim()
@@ -69,7 +70,7 @@ const readFailedGoal: ContextReader = (draft, lines, at) => {
   const unfinished = message === '' ? /(?:)/ : /[:[]$/
   for (let next = at + 1; next < at + 5 && unfinished.test(message); next++) {
     const line = (lines[next] ?? '').trim()
-    if (/^\[[A-Z]+\]|^at /.test(line) || (line === '' && message !== '')) break
+    if (/^\[[A-Z]+\]/.test(line) || isFrame(line) || (line === '' && message !== '')) break
     message = `${message} ${line}`.trim()
   }
   if (message === '') return undefined

@@ -1,6 +1,6 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { WEIGHT } from '../occurrence.ts'
-import { endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+import { endOf, findBelow, isFrame, type ContextReader, type Tool } from '../parse/tool.ts'
 
 const js = { family: 'javascript', language: 'javascript' } as const
 const compiler = { ...js, isCompiler: true } as const
@@ -42,7 +42,7 @@ const readBiomeMessage: ContextReader = (draft, lines, at) => {
 const readEslintCrash: ContextReader = (draft, lines, at) => {
   const next = lines.findIndex((line, row) => row > at && line !== '' && !/^ESLint: v?\d/.test(line))
   const message = lines[next] ?? ''
-  return next < 0 || /^\s+at /.test(lines[next + 1] ?? '') ? undefined : { ...draft, message, end: next + 1 }
+  return next < 0 || isFrame(lines[next + 1]) ? undefined : { ...draft, message, end: next + 1 }
 }
 /** Reads the reason below Nx's "Failed to process project graph" heading. */
 const readNxReason: ContextReader = (draft, lines, at) =>
