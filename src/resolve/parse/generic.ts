@@ -1,6 +1,8 @@
+import { oneLine } from '../../common/index.ts'
 import { withoutBody } from '../clients.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import type { Step } from '../primary.ts'
+import { stringAfter } from '../text/escaped.ts'
 import { bodyIn, bodyInProperties, isVague } from '../text/response-body.ts'
 import { STEP } from './exception.ts'
 import { isNoise } from './noise.ts'
@@ -46,10 +48,12 @@ const ASSERTION =
   /^\s*(?:(?:ASSERT(?:ION)?(?: FAILED)?|Assertion Failed): ?|(?<=\s)(?=Expected .{1,600} to (?:be|equal|contain|have) .{1,600}\.$))(\S.{3,})$/
 /** An error quoted in a line: `failed to send batch: ERROR: null value ...`. */
 const INNER = /^.{1,300}?(?:[:.]|\)(?= fatal)) (?:ERROR|FATAL|Error|error|fatal): {1,2}(\S.{2,})$/
-/** The message in a debug-printed struct: `DbError { code: 42, message: "no such table" }`. */
-const STRUCT_MESSAGE = /\w ?\{.{0,600}?\bmessage: "((?:[^"\\]|\\.){4,400})"/
-/** The error field of a structured log line: `error="no such node"`, `{"name": "a", "error": "no such node"}`. */
-const REASON = /[\s,{](?:"(?:error|err)": ?|(?:error|err)=)"((?:[^"\\]|\\.){8,1500})"/
+/** The key of the message in a debug-printed struct: `DbError { code: 42, message: "no such table" }`. */
+const MESSAGE_KEY = /\w ?\{.{0,600}?\bmessage: "/
+/** The key of the error in a structured log line: `error="no such node"`, `{"name": "a", "error": "no such node"}`. */
+const ERROR_KEY = /[\s,{](?:"(?:error|err)": ?|(?:error|err)=)"/
+/** Shorter values of these keys are states or codes: `error="none"`. */
+const VALUE_CHARS_MIN = { error: 8, message: 4 }
 /** A property of an object that Node.js printed; `KeyError: 'port'` is none. */
 const FIELD = /^\s*(?![A-Z]\w{0,40}(?:Error|Exception): )\w{1,40}: (?:'.*'|true|false|null|undefined|-?\d+),?$/
 const PROPERTY = /^\s*["']?(name|message|sqlMessage|reason|detail|code)["']?: (["'])(.{1,400})\2,?$/
@@ -142,9 +146,8 @@ export function generic(lines: readonly string[], at: number): Draft | undefined
   if (warning) return ADVICE.test(warning[1] ?? '') ? undefined : draft(warning[1] ?? '', WEIGHT.warning - 6)
   const body = bodyIn(line)
   if (body?.isFailure) return draft(body.reason, WEIGHT.labelled)
-  const reason = REASON.exec(line)?.[1]
-  if (reason !== undefined)
-    return draft(reason.replaceAll(/\\n/g, ' ').replaceAll('\\"', '"').trim(), WEIGHT.labelled)
+  const reason = stringAfter(line, ERROR_KEY) ?? ''
+  if (reason.length >= VALUE_CHARS_MIN.error) return draft(oneLine(reason), WEIGHT.labelled)
   // A paragraph or a series of errors names the problem first, so a later line weighs a little less.
   const above = lines[at - 1]?.slice(0, LONG_LINE_CHARS) ?? ''
   const labelled = LABELLED.exec(line)
@@ -158,8 +161,8 @@ export function generic(lines: readonly string[], at: number): Draft | undefined
   }
   const inner = NAMED_LABEL.exec(line) ?? ASSERTION.exec(line) ?? INNER.exec(line)
   if (inner) return draft(inner[1] ?? '', WEIGHT.labelled)
-  const struct = STRUCT_MESSAGE.exec(line)
-  if (struct) return draft((struct[1] ?? '').replaceAll('\\"', '"'), WEIGHT.labelled)
+  const struct = stringAfter(line, MESSAGE_KEY) ?? ''
+  if (struct.length >= VALUE_CHARS_MIN.message) return draft(oneLine(struct), WEIGHT.labelled)
   const located = LOCATED.exec(line)
   if (located) return draft(located[1] ?? '', WEIGHT.keyword + 6, { firstWins: true })
   const marked = MARKED.exec(line)

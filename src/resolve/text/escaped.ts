@@ -25,6 +25,12 @@ function stringAt(text: string, start: number): string {
   return text[start - 1] === 'b' && !/\P{ASCII}/u.test(text) ? Buffer.from(value, 'latin1').toString() : value
 }
 
+/** Returns the decoded string after the first match of `key`, which must end with the opening quote. */
+export function stringAfter(text: string, key: RegExp): string | undefined {
+  const hit = key.exec(text)
+  return hit ? stringAt(text, hit.index + hit[0].length - 1) : undefined
+}
+
 const FENCED = /^```\w*\r?\n([^]*\S)\r?\n```$/
 /** One object that describes a finished process, with no other output below it. */
 const RESULT = /^(?:\{|CompletedProcess\()(?![^]*\n(?![})]$)\S)/

@@ -1,7 +1,9 @@
+import { plain } from '../../common/index.ts'
 import { AWS_CALL } from '../clients.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
 import { continued, endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+import { stringAfter } from '../text/escaped.ts'
 
 /** Results of an Ansible task that give no reason. */
 const NO_REASON =
@@ -26,8 +28,8 @@ const reasonIn = (rows: readonly string[], field: string): string | undefined =>
 
 /** Returns the reason in a field in JSON, or the exception of a traceback in it. */
 function inJson(text: string, field: string): Reason | undefined {
-  const value = new RegExp(`"${field}": "((?:[^"\\\\\\n]|\\\\.){1,8000})`).exec(text)?.[1]?.replaceAll('\\"', '"')
-  const rows = value?.split(/\\[nrt]/).filter((row) => row.trim() !== '') ?? []
+  const value = stringAfter(text, new RegExp(`"${field}": "(?!")`)) ?? ''
+  const rows = value.split(/[\n\r\t]/).flatMap((row) => plain(row).trimEnd() || [])
   const start = rows.findLastIndex((row) => row.includes('Traceback (most'))
   const thrown = start < 0 ? undefined : findBelow(rows, start + 1, /^(?:\w+\.)*([A-Z]\w+): (.+)/, rows.length)
   if (thrown) return { type: thrown[1], message: thrown[2] ?? '' }

@@ -152,3 +152,14 @@ test('the JSON output of go test, Cargo and Jest is read like their console outp
     )
   }
 })
+
+test('the escapes in a field are decoded in a log line, a struct and a result of Ansible', () => {
+  const message = String.raw`no oven "left" in C:\temp\new`
+  const value = JSON.stringify(`\u001b[31m${message}`)
+  for (const text of [
+    `sync failed err=${value}`,
+    `DbError { message: ${value} }`,
+    `fatal: [a]: FAILED! => {"msg": ${value}}`,
+  ])
+    assert.equal(messageOf(text), message, text)
+})
