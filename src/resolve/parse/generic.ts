@@ -3,7 +3,7 @@ import { withoutBody } from '../clients.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import type { Step } from '../primary.ts'
 import { stringAfter } from '../text/escaped.ts'
-import { bodyIn, bodyInProperties, isVague } from '../text/response-body.ts'
+import { type Body, bodyIn, bodyInProperties, isVague } from '../text/response-body.ts'
 import { STEP } from './exception.ts'
 import { isNoise } from './noise.ts'
 import { endOf, isFrame, shortType, typeAndCode } from './tool.ts'
@@ -85,6 +85,11 @@ const EXCERPT = /^\s+(?:--> |[┌╭└]─+ ?\[?\S+:\d|[│|╷╵](?: |$))|^\s
 const excerptEnd = (lines: readonly string[], from: number): number => endOf(lines, from, EXCERPT, 20)
 const LONG_LINE_CHARS = 2000
 
+/** A script's report that a check has passed. Ansible's `ok: [host]` is about another host. */
+const CHECK_PASSED = /^(?:[✓✔✅]|(?:ok|pass(?:ed)?)\b(?!: (?:\[|false)))|\b4\d\d,? \(?as expected/i
+/** Returns whether the line below a response body shows that a script wanted the request to be refused. */
+const isExpected = ({ status }: Body, next: string): boolean => !status?.startsWith('5') && CHECK_PASSED.test(next)
+
 /** Reads errors of unknown tools: a typed message, a label and a message, a line with a word such as "failed". */
 export function generic(lines: readonly string[], at: number): Draft | undefined {
   // The failure comes first, so the line can be truncated; a policy or table row quoted after it can be any length.
@@ -145,7 +150,7 @@ export function generic(lines: readonly string[], at: number): Draft | undefined
   const warning = WARNING.exec(line)
   if (warning) return ADVICE.test(warning[1] ?? '') ? undefined : draft(warning[1] ?? '', WEIGHT.warning - 6)
   const body = bodyIn(line)
-  if (body?.isFailure) return draft(body.reason, WEIGHT.labelled)
+  if (body?.isFailure) return draft(body.reason, isExpected(body, next) ? WEIGHT.minor : WEIGHT.labelled)
   const reason = stringAfter(line, ERROR_KEY) ?? ''
   if (reason.length >= VALUE_CHARS_MIN.error) return draft(oneLine(reason), WEIGHT.labelled)
   // A paragraph or a series of errors names the problem first, so a later line weighs a little less.

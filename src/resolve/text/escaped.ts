@@ -39,6 +39,8 @@ const OUTPUT_FIELD = /[{,]\s{0,40}["']?(?:stdout|stderr|output|logs_content)["']
 const FIELDS_MAX = 4
 /** A reason beside the output, as a log record or a response body has it. GitHub's tool reports its own success there. */
 const REASON_FIELD = /[{,]\s{0,40}["'](?:err|error|msg|message)["']: ?["'](?!["']|Job logs)/
+/** A field with a text other than the command. Without output, it may give the reason. */
+const TEXT_FIELD = /[:=](?<!(?:args|cmd|command|cwd)["']?.) ?(?:\[\s{0,40})?["'][^"']/
 const FAILURE = /(?:error|exception|fatal|panic|failed|denied|cannot|not found|no such)\b/i
 
 /** Returns the output in the result of a tool: `{"exit_code": 1, "stderr": "…"}`. */
@@ -48,7 +50,8 @@ export function outputOfResult(result: string): string | undefined {
   const fields = matchesIn(text, OUTPUT_FIELD).slice(0, FIELDS_MAX)
   const outputs = fields.map(({ 0: key, index }) => stringAt(text, index + key.length).trimEnd())
   const output = outputs.filter(Boolean).join('\n')
-  return output === '' || (REASON_FIELD.test(text) && !FAILURE.test(output)) ? undefined : output
+  if (output === '') return fields.length === 0 || TEXT_FIELD.test(text) ? undefined : ''
+  return REASON_FIELD.test(text) && !FAILURE.test(output) ? undefined : output
 }
 
 /** A path of Windows, whose backslashes are no escapes: `C:\new`, `.\node_modules`. */
@@ -90,17 +93,21 @@ export const withoutEntities = (text: string): string =>
 export const LINE_SEPARATOR = '\u2028'
 
 const REPORT = /^\s*(?:<\?xml[^>]*>\s*)?<(?:testsuites?|testcase|failure)\b/
-/** A failure with its attributes and its text, or anything else up to the next one. */
+/** A failure or the standard error of a test, with its attributes and its text; or anything else up to the next one. */
 const REPORT_PART =
-  /<(?:failure|error)((?:\s+[\w:]+="[^"<]*"){0,20})\s*\/?>(?:\s*<!\[CDATA\[([^]*?)(?:\]\]>|$)|([^<]*))|[^]+?(?=<failure|<error|$)/g
+  /<(?:failure|error|system-err)((?:\s+[\w:]+="[^"<]*"){0,20})\s*\/?>(?:\s*<!\[CDATA\[([^]*?)(?:\]\]>|$)|([^<]*))|[^]+?(?=<failure|<error|<system-err|$)/g
 const OUTPUT_BELOW = /<\/testsuites?>\s*[^\s<]/
 
-/** Returns the failures in a JUnit report, each in the line where it stands; any other text as it is. */
+/** Returns the failures in a JUnit report and their standard error, each in its line; any other text as it is. */
 export function failuresOfReport(text: string): string {
   if (!REPORT.test(text) || OUTPUT_BELOW.test(text)) return text
+  let isInFailedTest = false
   const failures = text.replaceAll(REPORT_PART, (part, attributes?: string, data?: string, body = '') => {
+    if (attributes === undefined) isInFailedTest &&= !part.includes('</testcase>')
+    else isInFailedTest ||= !part.startsWith('<system-err')
     const message = / message="([^"]*)/.exec(attributes ?? '')?.[1]
-    const shown = data ?? withoutEntities(body.trim() === '' && message ? `Error: ${message}` : body)
+    const content = data ?? withoutEntities(body.trim() === '' && message ? `Error: ${message}` : body)
+    const shown = isInFailedTest ? content : ''
     const breaks = part.split('\n').length - shown.split('\n').length
     // The next failure may follow in the same line.
     return `${'\n'.repeat(breaks)}${shown}${shown && LINE_SEPARATOR}`

@@ -10,7 +10,7 @@ export function printedLines(text: string): NumberedLines {
   const rows = withoutMarkdown(withPlainQuotes(withoutHtml(failuresOfReport(text)))).split('\n')
   const lines: string[] = []
   const origins: number[] = []
-  for (const [at, row] of withoutNumbers(singleSpaced(rows)).entries())
+  for (const [at, row] of withoutNumbers(singleSpaced(uncommented(rows))).entries())
     for (const line of row?.split(LINE_SEPARATOR, Math.max(1, TAIL_LINES - lines.length)) ?? []) {
       lines.push(line)
       origins.push(at)
@@ -94,6 +94,16 @@ function unmarked(text: string): string {
   return at < 0 || /[\s([{=]/.test(inner.charAt(at - 1)) ? inner : text
 }
 
+const COMMENT_MARK = /^(?:#|\/\/)(?: |$)/
+
+/** Removes `# ` or `// ` from the start of all lines. A single line may be a heading or the prompt of root. */
+function uncommented(rows: readonly string[]): readonly string[] {
+  const filled = rows.filter(Boolean)
+  // The JVM and V8 print their crashes as comments, below a bare mark.
+  const isComment = filled.length > 1 && filled[0] !== '#' && filled.every((row) => COMMENT_MARK.test(row))
+  return isComment ? rows.map((row) => row.replace(COMMENT_MARK, '')) : rows
+}
+
 /** Lines by their position in the input; a line that is left out is undefined. */
 type Rows = readonly (string | undefined)[]
 
@@ -113,8 +123,9 @@ const NUMBER_LINK = /^\[\d{0,7}\]\(https?:[^\s)]{1,300}#(?:step:|L)[\d:]{1,20}\)
 const NUMBERS = [
   // `cat -n`, the file tools of coding agents, and a web page, which has it above the line
   /^ {0,8}(\d{1,7})(?:[\t→]|$)/,
-  // `grep -n`, also with the name of a log; not a position, a time, a message of OpenSSL or Redis, or a date
-  /^(?:\S{1,200}?\.(?:log|out|err)[:-]|(?!\d+:(?:\d+(?::?\s|[AP]M)|\d\d:\d\d(?!:\d\d\b)|error:\w{8}:|[CMSX] )|\d+-\d\d-))(\d{1,7})[:-]/,
+  // `grep -n`, also with the name of a log; not a position, a time, a message of OpenSSL or Redis, an IPv6
+  // address, or a date
+  /^(?:\S{1,200}?\.(?:log|out|err)[:-]|(?!\d+:(?:\d+(?::?\s|[AP]M)|\d\d:\d\d(?!:\d\d\b)|error:\w{8}:|[CMSX] |(?:[\da-f]{1,4}:){0,6}:[\da-f]|(?:[\da-f]{1,4}:){6})|\d+-\d\d-))(\d{1,7})[:-]/,
 ]
 const NUMBER_ALONE = /^\d{1,7}$/
 /** Share of the lines that must have a number. */

@@ -30,6 +30,8 @@ const FORMS: Readonly<Record<string, Form>> = {
     `<testcase name="b">\n<error type="x"><![CDATA[${text}]]></error>\n</testcase>`,
   backticks: (text) => `\`${text}\``,
   'backticks on each line': each((line) => line && `\`${line}\``),
+  'a comment of a shell': each((line) => `# ${line}`),
+  'a comment of JavaScript': each((line) => `// ${line}`),
   bold: (text) => `**${text}**`,
   'a block of Jira': (text) => `{code:java}\n${text}{code}`,
   'a quotation in a post': (text) => post(each((line) => `> ${line}`)(text)),
@@ -89,6 +91,9 @@ test('leaves output alone that only resembles these forms', () => {
     String.raw`ValueError: could not convert 'tea\n' to a price`,
     '`Cart` is not a subtype of `Order`',
     "3:9  error  `'` can be escaped with `&apos;`\n12:5  error  Unexpected any",
+    '2001:db8::1 is unreachable',
+    '# apt-get install oven',
+    '{"stdout":"","stderr":"","status":"timed out"}',
     '429: Too Many Requests',
     '530-5.7.0 Authentication Required',
     'cart.c:3: undefined reference to `tax`\ncart.c:9: undefined reference to `sum`',
@@ -147,4 +152,23 @@ test('a secret is redacted after the text is decoded', () => {
 test('a password with a backslash is not split into two lines', () => {
   const text = String.raw`error: login with password=ab12cd\nXk39fQ2vLm was refused`
   assert.doesNotMatch(redact(beforeRedaction(text)).text, /Xk39/)
+})
+
+test('a result without output has nothing to search for', () => {
+  for (const more of [{}, { command: 'npm test', exit_code: 1 }]) {
+    const { query } = understand({ text: JSON.stringify({ stdout: '', stderr: '', ...more }) })
+    assert.deepEqual([query.terms, query.fingerprints], [[], []])
+  }
+})
+
+test('the standard error in a JUnit report is read only for a failed test', () => {
+  const failed = '<testcase name="a"><failure message="exit code 1"/>'
+  const output = `<system-err>${html(TRACEBACK)}</system-err></testcase>`
+  assert.deepEqual(read(`${failed}${output}`), read(TRACEBACK))
+  assert.deepEqual(read(`${failed}</testcase><testcase name="b">${output}`), read(failed))
+})
+
+test('a sentence in double quotes is a message, and a key is a name', () => {
+  assert.deepEqual(read('TypeError: "the oven is cold"'), read('TypeError: the oven is cold'))
+  assert.equal(understand({ text: 'KeyError: "unit price"' }).primary?.template, '<q>')
 })

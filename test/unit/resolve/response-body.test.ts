@@ -163,3 +163,11 @@ test('the escapes in a field are decoded in a log line, a struct and a result of
   ])
     assert.equal(messageOf(text), message, text)
 })
+
+test('a body that a script expects ranks below a later failure', () => {
+  const body = JSON.stringify({ status: 404, error: REASON })
+  const failure = 'cannot write the report'
+  for (const check of ['ok: the oven is gone', '✓ unknown oven', 'got 404 as expected'])
+    assert.equal(messageOf(`${body}\n${check}\n${failure}`), failure)
+  assert.equal(messageOf(`${body}\n${failure}`), REASON)
+})
