@@ -8,9 +8,9 @@ const VERB =
 /** Words before something that is not wanted. */
 const EXCLUDES = /\b(?:without|but (?:not|keep)|except|excluding|zero|no)\b/
 /** A number, except the one that an upgrade starts from. */
-const NUMBER = /(?<![\w.]|\bfrom )\d+(?:\.\d+)*(?!\w)/g
+const NUMBER = /(?<![\w.]|\bfrom (?:[a-z.]{1,20} )?)\d+(?:\.\d+)*(?!\w)/g
 /** Verbs that only say "do". */
-const GENERAL = /^(?:adding|setting|running|getting|making|prepar|bootstrap|execut|perform)/
+const GENERAL = /^(?:adding|setting\b|running|getting|making|prepar|bootstrap|execut(?!able)|perform(?!ance))/
 
 /** A question for a fact: "where are the logs", "how do I deploy here". One for advice is a goal: "where to keep secrets". */
 const FACT =

@@ -24,7 +24,7 @@ const ACTION_WEIGHT = 0.12
 const WORDS_MAX = 2_000
 /** Names with punctuation or spaces, and their plain spelling. */
 const NORMALISATIONS: readonly (readonly [RegExp, string])[] = [
-  [/\bc\+\+/g, 'cplusplus'],
+  [/\bc\+\+/g, 'cplusplus '],
   [/\b([cf])#/g, '$1sharp'],
   [/\B\.net\b/g, 'dotnet'],
   [/\b(node|vue|react|next|express|nuxt|three|d3)\.?\s?js\b/g, '$1js'],
@@ -33,7 +33,7 @@ const NORMALISATIONS: readonly (readonly [RegExp, string])[] = [
   [/\bend[ -]to[ -]end\b/g, 'e2e'],
   // The verb, not the language.
   [
-    /\b(to|will|can|should|must|let|they|we|you|users?) go\b|\bgo (?=back|to|through|on|off|live|away|down|up|into|over|wrong|and)\b/g,
+    /\b(to(?! go$)|(?:ready|good) to|will|can|should|must|let|they|we|you|users?) go\b|(?<!\b(?:in|with) )\bgo (?=(?:back|to|through|on|off|live|away|down|up|into|over|wrong|and|(?:on|off)line|backwards?)\b)/g,
     '$1 ',
   ],
   [/@([\w-]+)\//g, '$1 '],

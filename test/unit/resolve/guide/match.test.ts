@@ -228,3 +228,14 @@ test('a goal that says how a thing is to run, or asks for advice, is not about w
     assert.ok(!readGoal({ goal, stack: [] }).task.isAboutExisting, goal)
   assert.ok(readGoal({ goal: 'run the tests in our project', stack: [] }).task.isAboutExisting)
 })
+
+test('reads the language, the version and the subject of a goal', () => {
+  const read = (goal: string) => readGoal({ goal, stack: [] })
+  const has = (goal: string, word: string): boolean => read(goal).words.some(({ key }) => key === word)
+  for (const goal of ['add a Go backend', 'pin the Go toolchain', 'port the service to Go', 'build with Go and make'])
+    assert.ok(has(goal, 'go'), goal)
+  assert.ok(!has('make the app go offline', 'go'))
+  assert.ok(has('use C++17', 'cplusplus'))
+  assert.deepEqual(read('upgrade from Node 18 to 20').task.numbers, ['20'])
+  assert.equal(read('build an executable').essential.at(-1)?.written, 'executable')
+})
