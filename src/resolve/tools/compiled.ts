@@ -165,9 +165,10 @@ export const compiled: readonly Tool[] = [
         /^\s*thread '[^'\n]{0,200}' (?:\(\d+\) )?panicked at (?:'(?<message>.*)', )?(?<file>\S.*?):(?<line>\d+):\d+:?$/,
         (draft, lines, at) => {
           const message = draft.message || (lines[at + 1] ?? '').trim()
+          const from = draft.message ? at + 1 : at + 2
           // A lock is poisoned by an earlier panic, which is the cause.
           const weight = message.includes('PoisonError') ? WEIGHT.stack - 2 : WEIGHT.stack
-          const end = endOf(lines, at + 2, /^(?:\s*(?:left|right): |stack backtrace|\s+\d+: |\s+at |note: )/, 120)
+          const end = endOf(lines, from, /^(?:\s*(?:left|right): |stack backtrace|\s+\d+: |\s+at |note: )/, 120)
           return { ...draft, tool: 'rust', type: 'panic', message, weight, firstWins: false, end }
         },
       ],
@@ -237,7 +238,7 @@ export const compiled: readonly Tool[] = [
       ],
       [/^\s+(?<file>[^\s:]{1,300}_test\.go):(?<line>\d{1,7}):(?: (?<message>.+))?$/, readGoTestLine],
       [
-        /^go: (?<message>(?!finding|downloading|found|added|upgraded|downgraded|removed|extracting|creating new|to add|copying|warning:|module cache).*)$/,
+        /^go: (?<message>(?!command not found|finding|downloading|found|added|upgraded|downgraded|removed|extracting|creating new|to add|copying|warning:|module cache).*)$/,
         (draft, lines, at) => {
           // A chain of modules that require each other ends with the reason.
           const last = endOf(lines, at, / requires$/, 20)

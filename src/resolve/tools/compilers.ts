@@ -166,7 +166,7 @@ export const compilers: readonly Tool[] = [
     family: 'c',
     isCompiler: true,
     errors: [
-      [new RegExp(`${PLACE}(?:fatal error|error|Error|Fatal error): ${MESSAGE}`), readDiagnostic],
+      [new RegExp(`${PLACE}(?:fatal error|error|Error|Fatal [Ee]rror): ${MESSAGE}`), readDiagnostic],
       [
         /^e: (?:file:\/\/(?:\/(?=[A-Z]:))?)?(?<file>[^\n(]{1,300}\.kts?): ?\(?(?<line>\d{1,7})[:,] ?\d{1,6}\)?:? (?<message>.*)$/,
         readDiagnostic,

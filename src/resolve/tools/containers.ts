@@ -92,12 +92,16 @@ export const containers: readonly Tool[] = [
       /^(?:\S{1,60}: )?Error from server(?: \((?<type>\w{1,40})\))?: (?:error when \w{1,20} "[^"]{1,200}": )?(?<message>.{3,600})/,
       /^(?:error: )?(?<message>(?:The connection to the server .{1,200} was refused|Unable to connect to the server: |You must be logged in to the server).{0,400})/,
       [
-        /^(?:[Ee]rror(?: in configuration)?: )?(?:context was not found for specified context: |no context exists with the name: |context |cannot locate context )"?(?<name>[\w.@:/-]{1,120}?)"?(?: does not exist)?$/,
+        /^(?:[Ee]rror(?: in configuration)?: )?(?:context was not found for specified context: |no context exists with the name: |context (?=.* does not exist)|cannot locate context )"?(?<name>[\w.@:/-]{1,120}?)"?(?: does not exist)?$/,
         "no such context: '$<name>'",
       ],
       [
-        /^(?:\* )?The (?<name>[A-Z]\w{1,60}) "[^"\n]{1,200}" is invalid: ?(?<rest>.{0,600})/,
-        '$<name> is invalid: $<rest>',
+        /^(?:\* )?The (?<message>[A-Z]\w{1,60} "[^"\n]{1,200}" is invalid:.{0,600})/,
+        (draft, lines, at) => {
+          // Several reasons are listed below.
+          const first = draft.message.endsWith(':') ? /^\*( .*)/.exec(lines[at + 1] ?? '')?.[1] : undefined
+          return { ...draft, message: draft.message.replace(/ "[^"]*"/, '') + (first ?? '') }
+        },
       ],
       /^error: (?<message>(?:error (?:parsing|validating|converting|executing|reading|loading|when|upgrading)|unable to (?:recognize|read|upgrade|forward|load|find|decode|match|connect|retrieve)|resource mapping not found|no matches for kind|the server doesn't have|Required resource not|the path "|no objects passed|no current context|must specify|timed out waiting|You must (?:provide|specify|be logged)|exactly one|one or more|a container name must be|container \S{1,80} (?:is not valid|not found)|cannot (?:exec|attach|delete|set|use)|pod\b|pods? "|deployment "|arguments in resource|there is no need|no kind "|stat \S|selector|expected '|TYPE\/NAME|source and destination|lost connection|Internal error|'[\w./=-]{1,80}' already has a value|accumulating resources|at least one).{0,600})/,
       [

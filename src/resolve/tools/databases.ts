@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import { continued, type ContextReader, type Tool } from '../parse/tool.ts'
+import { continued, endOf, type ContextReader, type Tool } from '../parse/tool.ts'
 
 const PSQL = String.raw`^(?:(?<tool>psql):(?<file>[^:\n]{1,200}):(?<line>\d{1,7}): |.{0,160}\] (?:\S{1,80} )?|\S{1,80}@\S{1,80} |.{0,60}: )?`
 
@@ -18,7 +18,7 @@ export const databases: readonly Tool[] = [
     isCompiler: true,
     errors: [
       /^(?:ERROR )?(?<code>\d{3,4}) \([0-9A-Z]{5}\)(?: at line \d+)?(?: in file: '[^']{1,200}')?: (?<message>.*)$/,
-      /^(?:mysql\w{0,10}|mariadb[\w-]{0,12}): (?:Got error: (?<code>\d{4}): |\[ERROR\] |error: )?"?'?(?<message>.{3,400}?)'?"?(?: when (?:trying to connect|doing .{1,40}|executing .{1,200}))?$/,
+      /^(?:mysql\w{0,10}|mariadb[\w-]{0,12}): (?!command not found|ready for connections)(?:Got error: (?<code>\d{4}): |\[ERROR\] |error: )?(["'](?=.{3,400}["'](?: when |$)))?(?<message>.{3,400}?)\2(?: when (?:trying to connect|doing .{1,40}|executing .{1,200}))?$/,
       // phpMyAdmin, Navicat, HeidiSQL and DBeaver.
       /^(?:#|\[Err\] |\/\* SQL Error \(|SQL Error \[)(?<code>\d{4})(?: - |\): |\] \[\w{5}\]: )(?<message>.{3,400}?)(?: \*\/)?$/,
       /\[ERROR\] \[(?<code>MY-\d{6})\] \[\w{1,20}\] (?<message>.{3,400})/,
@@ -43,7 +43,10 @@ export const databases: readonly Tool[] = [
       /^\(error\) (?<message>(?:ERR |(?<code>[A-Z]{4,20}) ).{3,400})/,
       [
         /^\*{3} FATAL CONFIG FILE ERROR/,
-        (draft, lines, at) => ({ ...draft, message: lines[at + 3] ?? '', end: at + 4 }),
+        (draft, lines, at) => {
+          const reason = endOf(lines, at + 1, /^(?:Reading the configuration file|>>> )/, 2)
+          return { ...draft, message: lines[reason] ?? '', end: reason + 1 }
+        },
       ],
       /^(?:\d+:\w .{10,30} [#*] |Warning: )?(?<message>(?:AUTH failed: |Could not connect to Redis at |Failed listening on port|(?<code>WRONGPASS|NOAUTH|WRONGTYPE|MISCONF|OOM) ).{0,400})/,
     ],

@@ -55,14 +55,14 @@ const isMaven = (lines: readonly string[], at: number): boolean =>
 
 /** Reads the message of a failed goal, also from the lines below it. */
 const readFailedGoal: ContextReader = (draft, lines, at) => {
+  if (isFrame(draft.message)) return { ...draft, weight: 0 }
   const [, failedGoal, reason = draft.message] =
     /^Failed to execute goal (?:(\S{1,200}) (?:\([^)\n]{0,100}\) )?)?on project \S{1,120}: (.*)$/.exec(
       draft.message,
     ) ?? []
   if (
     (draft.message !== '' && !isMaven(lines, at)) ||
-    /^(?:\w+\.){1,10}[A-Z]\w*(?:Error|Exception)\b/.test(draft.message) ||
-    isFrame(draft.message)
+    /^(?:\w+\.){1,10}[A-Z]\w*(?:Error|Exception)\b/.test(draft.message)
   )
     return undefined
   let message = reason.replace(/ -> \[Help \d+\]$/, '').trim()
@@ -259,10 +259,7 @@ export const jvm: readonly Tool[] = [
         '',
       ],
       [/The following artifacts could not be resolved: .{1,600}?: (?=Cannot access|Could not|Failure to)/, ''],
-      [
-        /(artifact |artifacts? |descriptor for |find |for )((?!\d)[\w.-]{1,160}(?::[\w.-]{1,120}){2,4})(?= |$|:|,)/g,
-        "$1'$2'",
-      ],
+      [/(artifacts? |descriptor for |find |for )((?!\d)[\w.-]{1,160}(?::[\w.-]{1,120}){2,4})(?= |$|:|,)/g, "$1'$2'"],
       [/(Cannot access |from\/to |transfer .{1,200} from )([\w.-]{1,80})(?= \()/, "$1'$2'"],
       [/ ?\(position: .*$| @ line \d+, column \d+\s*@?\s*$/, ''],
     ],

@@ -272,7 +272,7 @@ export const javascript: readonly Tool[] = [
     errors: [
       // These codes are headings and progress. The details of a failed request do not name the package.
       /➤ (?<code>YN(?!0000|0007|0013|0050)\d{4}): (?![│ ]*(?:Request |Response |Package not found$))(?:[│└┌] )?(?<message>.*)$/,
-      /^(?:error |(?=\S{1,200}@\d\S{0,60}: The engine))(?<message>(?!Found incompatible)(?:Couldn't find|An unexpected error|Command "|Your lockfile|Error: |Incorrect integrity|Failed to|Received malformed|Package "|Workspaces can|Cannot find|No command|\S{1,200}@\S{1,80}: The engine|Found incompatible|Integrity check|Extracting tar|Outdated lockfile|Unexpected |https?:|\/\S{1,300}: Command failed|Missing |Did you mean|Invalid |This module).{0,400})/,
+      /^(?:error |(?=\S{1,200}@\d\S{0,60}: The engine))(?<message>(?:Couldn't find|An unexpected error|Command "|Your lockfile|Error: |Incorrect integrity|Failed to|Received malformed|Package "|Workspaces can|Cannot find|No command|\S{1,200}@\S{1,80}: The engine|Integrity check|Extracting tar|Outdated lockfile|Unexpected |https?:|\/\S{1,300}: Command failed|Missing |Did you mean|Invalid |This module).{0,400})/,
     ],
   },
   {
@@ -314,7 +314,7 @@ export const javascript: readonly Tool[] = [
             ? { ...draft, weight: WEIGHT.wrapper + 5, wrapper: true }
             : draft,
       ],
-      /^gyp: (?<message>.{3,400}?)(?: \(cwd: [^)]{1,300}\))?(?: while .*)?$/,
+      /^gyp: (?!command not found)(?<message>.{3,400}?)(?: \(cwd: [^)]{1,300}\))?(?: while .*)?$/,
     ],
     weak: [
       /^gyp ERR! find (?<type>Python|VS) (?<message>(?:You need to install|Could not|could not find|not found).{0,300})/,

@@ -52,7 +52,7 @@ export const native: readonly Tool[] = [
       /(?<message>(?:multiple definition of|duplicate symbol:?) [^;]{1,400})/,
 
       /^(?!.{0,300}warning: ).{0,300}?(?<message>relocation (?:R_|against|truncated).*)$/,
-      /^(?:\S*[\\/])?(?:[\w-]{0,40}-)?(?:ld|ld\.lld|lld|ld\.gold|ld\.bfd|ld64|mold)(?:\.exe)?: (?:error: |fatal error: )?(?<message>(?!.*in function|warning: |NOTE: |.{0,200}warning: ).*)$/,
+      /^(?:\S*[\\/])?(?:[\w-]{0,40}-)?(?:ld|ld\.lld|lld|ld\.gold|ld\.bfd|ld64|mold)(?:\.exe)?: (?:error: |fatal error: )?(?<message>(?!command not found|.*in function|NOTE: |.{0,200}warning: ).*)$/,
     ],
   },
   {
@@ -67,14 +67,16 @@ export const native: readonly Tool[] = [
     names: 'make gmake',
     errors: [
       /^(?<file>[^\s:]{1,200}):(?<line>\d{1,7}): \*\*\* (?<message>.{0,600}?\S)\.? {0,4}Stop\.$/,
-      /^g?make(?:\[\d+\])?: \*\*\* (?!\[)(?<message>.{0,600}?\S)\.?(?: {0,4}Stop\.)?$/,
+      /^(?:g|mingw32-)?make(?:\[\d+\])?: \*\*\* (?!\[)(?<message>.{0,600}?\S)\.?(?: {0,4}Stop\.)?$/,
       [
         /^g?make(?:\[\d+\])?: (?<name>[^\s:]{1,200}): (?:No such file or directory|Command not found)$/,
         "command not found: '$<name>'",
       ],
     ],
     wrappers: [
-      /^g?make(?:\[\d+\])?: (?:\*\*\* \[(?<message>.*)\] (?:Error \d+.*|Interrupt|Terminated|Killed|Segmentation fault.*)|Target '.{1,200}' not remade.*|\*\*\* Waiting for unfinished jobs.*)$/,
+      // No other line reports the signal if make ran the program without a shell.
+      /^g?make(?:\[\d+\])?: \*\*\* \[.*\] (?<message>Killed|Segmentation fault)/,
+      /^(?:g|mingw32-)?make(?:\[\d+\])?: (?:\*\*\* \[(?<message>.*)\] (?:Error \d+.*|Interrupt|Terminated)|Target '.{1,200}' not remade.*|\*\*\* Waiting for unfinished jobs.*)$/,
     ],
   },
   {
@@ -110,7 +112,7 @@ export const native: readonly Tool[] = [
     isCompiler: true,
     errors: [
       [
-        /^\s{0,12}CMake (?:Fatal )?Error(?: at (?<file>[^:\n]{1,300}):(?<line>\d+))?(?: \((?<operation>\w+)\))?: ?(?<message>.*)$/,
+        /^\s{0,12}CMake (?:Fatal )?Error(?: (?:at|in) (?<file>(?:[A-Za-z]:)?[^:\n]{1,300})(?::(?<line>\d+))?)?(?: \((?<operation>\w+)\))?: ?(?<message>.*)$/,
         readCmakeMessage,
       ],
     ],

@@ -17,7 +17,7 @@ export const network: readonly Tool[] = [
         /awaiting response\.\.\. (?<message>[45]\d\d .{2,60})/,
         (draft) => ({ ...draft, message: `HTTP ${draft.message}` }),
       ],
-      /^wget: (?<message>(?!missing URL$).{3,300})/,
+      /^wget: (?<message>(?!missing URL$|command not found).{3,300})/,
     ],
   },
   {
@@ -43,7 +43,7 @@ export const network: readonly Tool[] = [
       /^(?:(?:error )?(?<code>\d{1,3}) at \d{1,2} depth lookup: ?|verify error:num=(?:\d{1,3}):)(?<message>.{3,120})/,
     ],
     weak: [
-      /^(?!ERROR: Error )(?:\w{1,12}: )?(?<message>(?:[Uu]nable to (?:load|get|write) |Could not (?:read|open file or uri for loading) |bad decrypt|bad magic number|Mac verify error|Error (?:setting|reading|opening|signing) ).{0,200}?)(?: from \S.*)?$/,
+      /^(?!ERROR: Error )(?:\w{1,12}: )?(?<message>(?:[Uu]nable to (?:load|get|write) |Could not (?:read|open file or uri for loading) |bad decrypt|bad magic number|Mac verify error|Error (?:setting|reading|opening|signing) ).{0,200}?)(?: from (?!.*: )\S.*)?$/,
     ],
   },
   {

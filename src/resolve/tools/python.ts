@@ -14,13 +14,11 @@ const withRootCause: ContextReader = (draft, lines, at) => {
   return causes.length > 1 ? { ...draft, message: `${draft.message}: ${causes.at(-1)}` } : draft
 }
 
-/** Reads an error code, such as `[arg-type]`, that wrapped onto a later line. */
+/** Reads an error code, such as `[arg-type]`, that wrapped onto a line above the next diagnostic. */
 const readWrappedCode: ContextReader = (draft, lines, at) => {
   if (draft.code !== undefined) return draft
-  const next =
-    at +
-    1 +
-    lines.slice(at + 1, at + 5).findIndex((line) => /[[(](?:[a-z][\w-]{2,40}|report\w{3,60})[\])]$/.test(line))
+  const below = lines.slice(at + 1, endOf(lines, at + 1, /^(?!\s*\S{1,300}\.pyi?:\d)/, 4))
+  const next = at + 1 + below.findIndex((line) => /[[(](?:[a-z][\w-]{2,40}|report\w{3,60})[\])]$/.test(line))
   const [, rest = '', code] = /^\s*(.*?) *[[(]([a-z][\w-]{2,60})[\])]$/.exec(lines[next] ?? '') ?? []
   return next === at
     ? draft
@@ -103,7 +101,7 @@ export const python: readonly Tool[] = [
     names: 'poetry',
     errors: [
       [/^(?<message>The Poetry configuration is invalid:)$/, continued],
-      /^\s{0,40}(?<message>Because .{1,200} depends on \S{1,80} \(.{1,300}version solving failed\.?|pyproject\.toml changed significantly.*|Poetry could not find a pyproject\.toml.*|Current Python version \(.{1,60}\) is not (?:allowed|supported).*|The (?:command|"[^"]{1,60}" option|currently activated Python version) .{0,200}(?:not exist|not supported).*|\[tool\.poetry\] section not found.*|Could not find a matching version of package .*|The "[^"]{1,60}" option does not exist|Error: The current project could not be installed.*|poetry\.lock is not up to date.*)$/,
+      /^\s{0,40}(?<message>Because .{1,200} depends on \S{1,80} \(.{1,300}version solving failed\.?|pyproject\.toml changed significantly.*|Poetry could not find a pyproject\.toml.*|Current Python version \(.{1,60}\) is not (?:allowed|supported).*|The (?:command|"[^"]{1,60}" option|currently activated Python version) .{0,200}(?:not exist|not supported).*|\[tool\.poetry\] section not found.*|Could not find a matching version of package .*|Error: The current project could not be installed.*|poetry\.lock is not up to date.*)$/,
       [
         /^ {0,2}(?<type>[A-Z]\w{2,60}(?:Error|Exception|NotFound|Failure))$/,
         (draft, lines, at) =>
@@ -228,12 +226,8 @@ export const python: readonly Tool[] = [
     errors: [
       // `python -m` reports a missing module without a traceback, but it is the same problem as a failed import.
       [
-        /^\S{0,200}python[\d.]{0,6}(?:\.exe)?: No module named '?(?<name>[\w.-]{1,120})'?/,
-        (draft, lines, at) => ({
-          ...draft,
-          type: 'ModuleNotFoundError',
-          message: `No module named '${/named '?([\w.-]+)/.exec(lines[at] ?? '')?.[1] ?? ''}'`,
-        }),
+        /^\S{0,200}python[\d.]{0,6}(?:\.exe)?: No module named '?(?<message>[\w.-]{1,120})/,
+        (draft) => ({ ...draft, type: 'ModuleNotFoundError', message: `No module named '${draft.message}'` }),
       ],
       /^\S{0,200}python[\d.]{0,6}(?:\.exe)?: (?<message>(?:can't open file|can't find|Error while finding module).{0,300})/,
       // A syntax error can come without a traceback, below a `File "a.py"` line and a source excerpt.
@@ -246,6 +240,8 @@ export const python: readonly Tool[] = [
         },
       ],
     ],
-    warnings: [/^(?<file>[^\s:]{1,300}\.pyi?):(?<line>\d{1,7}): (?<type>\w{0,40}Warning): (?<message>.*)$/],
+    warnings: [
+      /^(?<file>(?:[A-Za-z]:)?[^\s:]{1,300}\.pyi?):(?<line>\d{1,7}): (?<type>\w{0,40}Warning): (?<message>.*)$/,
+    ],
   },
 ]

@@ -5,6 +5,8 @@ import { continued, endOf, findBelow, type ContextReader, shortType, type Tool }
 const TYPED =
   /^\s*(?<type>(?:[A-Z]\w*(?:::|\\))*\w*(?:Error|Exception|NotFound|Invalid|Missing|NotEstablished)|(?:[A-Z]\w*::){1,6}[A-Z]\w*): ?(?<message>.*)$/
 
+const errnoOf = (type = ''): string | undefined => /^Errno::(E[A-Z0-9]+)$/.exec(type)?.[1]
+
 /** Reads a Ruby exception with its stack and cause. */
 const readRubyException: ContextReader = (draft, lines, at) => {
   const indentedEnd = endOf(lines, at + 1, /^\s|^$/, 10)
@@ -23,7 +25,7 @@ const readRubyException: ContextReader = (draft, lines, at) => {
       ? (findBelow(lines, at + 1, /^\s+\| +\^~* (\S.*)/, 12)?.[1] ?? draft.message)
       : draft.message,
     type: type && shortType(type),
-    code: /^Errno::(E[A-Z0-9]+)$/.exec(type ?? '')?.[1],
+    code: errnoOf(type),
     weight: WEIGHT.stack - 1,
     end: Math.max(end, at + 1),
   }
@@ -35,6 +37,7 @@ const readRubyException: ContextReader = (draft, lines, at) => {
           ...found,
           ...cause,
           type: shortType(cause['type'] ?? ''),
+          code: errnoOf(cause['type']),
           message: cause['message'] ?? '',
           line: Number(cause['line']),
           start: next,

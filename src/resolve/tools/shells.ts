@@ -101,7 +101,7 @@ export const shells: readonly Tool[] = [
     language: 'shell',
     errors: [
       [
-        /^\s*(?!node: \S*\.env)(?:[\w./@-]+: (?:(?:line )?\d+:\s+)?){0,2}(?:eval: )?(?<name>\[{0,2}[\w.+/@-]{1,200})(?:: (?:command )?| command )not found$/,
+        /^\s*(?!node: \S*\.env|(?:[Ee]rror|ERROR|\d+): (?:\S{1,200}: )?not found)(?:[\w./@-]+: (?:(?:line )?\d+:\s+)?){0,2}(?:eval: )?(?<name>\[{0,2}[\w.+/@-]{1,200})(?:: (?:command )?| command )not found$/,
         "command not found: '$<name>'",
       ],
       [
@@ -144,7 +144,7 @@ export const shells: readonly Tool[] = [
     ],
     wrappers: [
       [
-        /(?:[Ee]xit(?:ed)?(?: with)?(?: exit)? (?:code|status):?|exited with|non-zero exit status|Exit Code:|returned) (?<code>126|127|134|137|139|143)\b/,
+        /(?:[Ee]xit(?:ed)?(?: with)?(?: exit)? (?:code|status):?|exited with|non-zero exit status|Exit Code:|returned(?! \d+ [a-z]+s\b)) (?<code>126|127|134|137|139|143)\b/,
         ({ code = '', ...draft }) => ({
           ...draft,
           weight: WEIGHT.fallback + 2,
@@ -202,7 +202,7 @@ export const shells: readonly Tool[] = [
         /^(?:systemctl: |systemd\[\d+\]: )?(?<message>(?:Failed to (?:start|stop|restart|reload|enable|disable|mask|unmask|get |issue method|list |set |mount |listen |add )|Unit \S{1,120} (?:not found|could not be found|has a bad|is masked|not loaded)|System has not been booted|Unknown (?:command verb|operation)).{0,300})/,
         (draft) => ({
           ...draft,
-          message: draft.message.replace(/^Failed to \w+ (\S{1,120}): Unit \S{1,120} /, 'Unit $1 '),
+          message: draft.message.replace(/^Failed to \w+ \S{1,120}: (?=Unit )/, ''),
           // In the journal, "Failed to start Shop." has its reason in the lines of the service.
           weight: /^Failed to start (?!.* because )[^:]+\.$/.test(draft.message) ? WEIGHT.minor : WEIGHT.typed,
         }),

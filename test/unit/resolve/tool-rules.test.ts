@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { understand } from '../../../src/resolve/index.ts'
+
+const read = (text: string) => understand({ text }).primary
+
+test('a message keeps the part that tells its fault from others', () => {
+  const cases = [
+    ['The Job "a" is invalid:\n* spec.selector: Required value', 'Job is invalid: spec.selector: Required value'],
+    ["mysqldump: Got error: 1049: Unknown database 'shop'", "Unknown database 'shop'"],
+    [`mysqldump: Got error: 1049: "Unknown database 'shop'" when trying to connect`, "Unknown database 'shop'"],
+    ["*** FATAL CONFIG FILE ERROR (Redis 7.0.1) ***\nCan't open the log file", "Can't open the log file"],
+    ['Unable to load prices from /srv/a: invalid YAML', 'Unable to load prices from /srv/a: invalid YAML'],
+    ['Failed to start shop.service: Unit oven.socket not found.', 'Unit oven.socket not found.'],
+    ['Failed to enable unit: Unit file shop.service does not exist.', 'Unit file shop.service does not exist.'],
+    ['make: *** [Makefile:3: all] Killed', 'Killed'],
+  ] as const
+  for (const [text, message] of cases) assert.equal(read(text)?.message, message)
+})
+
+test('a line is read by the rule of the tool that printed it', () => {
+  const cases = [
+    ['CMake Error at C:/shop/CMakeLists.txt:3 (message):\n  No oven', 'cmake'],
+    ['CMake Error in CMakeLists.txt:\n  No oven', 'cmake'],
+    ["mingw32-make: *** No rule to make target 'a'.  Stop.", 'make'],
+    ["a.f90:1:1: Fatal Error: Cannot open module file 'a.mod'", 'gfortran'],
+    ['C:\\shop\\a.py:3: DeprecationWarning: it cannot be used', 'python'],
+    ['remote: You must `git pull` first', 'git'],
+    ['Error: context canceled', ''],
+    ['Error: not found', ''],
+    ['Error: user: not found', ''],
+    ['query returned 137 rows', ''],
+  ] as const
+  for (const [text, tool] of cases) assert.equal(read(text)?.tool, tool, text)
+})
+
+test('a missing program is no error of that program', () => {
+  for (const name of ['go', 'gyp', 'ld', 'mysql', 'wget'])
+    assert.equal(read(`${name}: command not found`)?.message, `command not found: '${name}'`)
+})
+
+test('an error ends before the next one, and a frame is none', () => {
+  for (const text of [
+    'a.py:1: error: first\na.py:2: error: second  [arg-type]',
+    '/a.py:1:1 - error: first\n/a.py:2:1 - error: second (reportUndefinedVariable)',
+    "thread 'main' panicked at 'first', src/a.rs:1:1\nerror: second",
+    '[INFO] BUILD FAILURE\n[ERROR] first\n[ERROR] second\n[ERROR] \tat shop.Oven.bake(Oven.java:3)',
+  ]) {
+    const messages = understand({ text }).occurrences.map(({ message }) => message)
+    assert.deepEqual(messages, ['first', 'second'], text)
+  }
+})
+
+test('the cause of an exception in Ruby has its own code', () => {
+  const [missing, other] = ['Errno::ENOENT', 'ArgumentError'].map(
+    (type) => `a.rb:1:in 'f': no oven (${type})\n\tfrom a.rb:2:in 'g'`,
+  )
+  assert.equal(read(`${other}\n${missing}`)?.code, 'ENOENT')
+  assert.equal(read(`${missing}\n${other}`)?.code, undefined)
+})
