@@ -115,17 +115,21 @@ export const withNext = (text: string, next: string | undefined): string =>
 /** Hint for unexpected errors. */
 const LOOK_CLOSER = 'Run it again with --verbose for the stack, or see `mcp-swarm logs`.'
 
-let partialResult: object = {}
-
-/** Records what a failing command has done, which `--json` prints in one object with the error. */
-export function setPartialResult(result: object): void {
-  partialResult = result
+/** The error of a command that has done a part of its work. `--json` prints both in one object. */
+export class PartialFailure extends SwarmError {
+  readonly result: object
+  constructor(thrown: unknown, result: object) {
+    const { code, next, why } = asSwarmError(thrown)
+    super(code, why, next, { cause: thrown })
+    this.result = result
+  }
 }
 
 /** Returns the output of a failed command with `--json`. */
 export function errorJson(thrown: unknown): object {
   const { code, exit, message, next } = asSwarmError(thrown)
-  return { schema: 1, ...partialResult, error: { code, exit, detail: plain(message), next: next && plain(next) } }
+  const result = thrown instanceof PartialFailure ? thrown.result : {}
+  return { schema: 1, ...result, error: { code, exit, detail: plain(message), next: next && plain(next) } }
 }
 
 /** Prints what failed and why, what to do, and the code. Returns the exit code. */

@@ -31,7 +31,7 @@ import {
 import { change, getItem } from '../items.ts'
 import { sayLag } from '../lag.ts'
 import { countLines, itemsIn, linesIn, markdownFiles, pageItems, SILENCE_MS, writeLines } from '../line-files.ts'
-import { counted, joinLines, plain, say, setPartialResult, show, wrongUsage } from '../print.ts'
+import { counted, joinLines, PartialFailure, plain, say, show, wrongUsage } from '../print.ts'
 import { progress, whileWaiting } from '../progress.ts'
 import { aboutText, allConflicts, getHistory } from './versions.ts'
 
@@ -214,8 +214,8 @@ async function sendLines(
     }).finally(shown.end)
   } catch (error) {
     if (!(error instanceof NoLineTaken)) throw error
-    if (flags.json) setPartialResult({ added: 0, known: 0, errors: error.errors })
-    else refusedText(error.errors).forEach(say)
+    if (flags.json) throw new PartialFailure(error, { added: 0, known: 0, errors: error.errors })
+    refusedText(error.errors).forEach(say)
     throw error
   }
 }

@@ -13,9 +13,9 @@ import {
   out,
   outJson,
   paint,
+  PartialFailure,
   plain,
   redactedText,
-  setPartialResult,
   show,
   terminal,
   wrongUsage,
@@ -114,9 +114,10 @@ export async function memoryForget(ids: readonly string[], flags: Common): Promi
       await call(node, 'DELETE /v1/memories/:question_id', { params: { question_id: id }, query })
       forgotten.push(id)
     }
+  } catch (error) {
+    throw flags.json ? new PartialFailure(error, { forgotten }) : error
   } finally {
-    if (flags.json) setPartialResult({ forgotten })
-    else for (const id of forgotten) out(`forgotten: ${plain(id)}`)
+    if (!flags.json) for (const id of forgotten) out(`forgotten: ${plain(id)}`)
   }
   if (flags.json) outJson({ schema: 1, forgotten })
   return 0
