@@ -1,4 +1,4 @@
-import { type Fields, isItemId, type ItemId, readJson } from '../../common/index.ts'
+import { isItemId, type ItemId, readJson } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 import { fields } from './json.ts'
@@ -80,29 +80,32 @@ export class History {
   }
 
   #take(line: string): void {
-    const past = withoutSecrets(fields(readJson(line))) as Partial<PastFailure> & {
+    const past = fields(readJson(line)) as Partial<PastFailure> & {
       readonly dropped?: string
       readonly passed?: string
     }
     if (past.dropped !== undefined) this.#past = this.#past.filter(({ item }) => item !== past.dropped)
-    else if (past.passed !== undefined)
+    else if (typeof past.passed === 'string') {
+      const command = withoutKeys(past.passed)
       this.#past = this.#past.flatMap((one) => {
         const { instead: _instead, ...rest } = one
-        return !isAdviceOn(one, past.root, past.passed) ? one : one.fixed === undefined ? [] : rest
+        return !isAdviceOn(one, past.root, command) ? one : one.fixed === undefined ? [] : rest
       })
-    else if (isPast(past)) this.#past.push(past)
+    } else if (isPast(past)) {
+      // Advice is looked up by its redacted command. Redacting all other entries here would delay the start.
+      this.#past.push(past.instead === undefined ? past : withoutSecrets(past))
+    }
   }
 }
 
-/** Redacts the commands of a line, which earlier versions wrote with their passwords. */
-function withoutSecrets(line: Fields): Fields {
-  const copy = { ...line }
-  for (const name of ['command', 'instead', 'passed'])
-    if (typeof copy[name] === 'string') copy[name] = withoutKeys(copy[name])
+/** Redacts the commands of an entry, which earlier versions wrote with their passwords. */
+export const withoutSecrets = (past: PastFailure): PastFailure => ({
+  ...past,
+  command: withoutKeys(past.command),
+  ...(typeof past.instead === 'string' && { instead: withoutKeys(past.instead) }),
   // A closing backtick would count as a part of the value before it.
-  if (typeof copy['fixed'] === 'string') copy['fixed'] = copy['fixed'].replaceAll(/(?:[^`]|`\b)+/g, withoutKeys)
-  return copy
-}
+  ...(typeof past.fixed === 'string' && { fixed: past.fixed.replaceAll(/(?:[^`]|`\b)+/g, withoutKeys) }),
+})
 
 const isAdviceOn = (past: PastFailure, root: string | undefined, command: string | undefined): boolean =>
   past.instead !== undefined && past.root === root && past.command === command

@@ -958,15 +958,17 @@ test('the history, warnings and briefings have no password of a command', async 
   assert.equal(capture.warning(ran(wrong)), undefined)
 })
 
-test('passwords in the history of an earlier version are not shown', () => {
-  const entry = (password: string) => ({
-    root: '/shop',
-    at: 1,
-    problem: 'refused',
-    command: `PGPASSWORD=${password} migrate`,
-    instead: `PGPASSWORD=${password} npx migrate`,
-    fixed: `\`export PGPASSWORD=${password}\`, \`export TOKEN=$TOKEN\``,
-  })
-  const history = new History({ lines: [JSON.stringify(entry('hunter2x'))], append: () => {}, close: async () => {} })
-  assert.deepEqual(history.of('/shop'), [entry('<secret>')])
+test('passwords in the history of an earlier version are not shown', async (t) => {
+  const { cwd, lines, open, ran } = bench(t)
+  const login = 'PGPASSWORD=hunter2x'
+  for (const entry of [
+    { command: `${login} migrate`, instead: `${login} npx migrate` },
+    { command: `${login} seed`, fixed: `\`export ${login}\`, \`export TOKEN=$TOKEN\`` },
+  ])
+    lines.push(JSON.stringify({ root: cwd, at: 1, problem: 'refused', ...entry }))
+  const capture = open()
+  const briefing = (await capture.briefing(cwd)) ?? ''
+  assert.match(briefing, /<secret>`, `export TOKEN=\$TOKEN`/)
+  assert.doesNotMatch(briefing, /hunter/)
+  assert.match(capture.warning(ran(`${login} migrate`)) ?? '', /<secret> npx migrate/)
 })
