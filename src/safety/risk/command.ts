@@ -117,8 +117,37 @@ function nodeRisk(node: SyntaxNode, depth: number): Risk {
 }
 
 /** Code that comes through a pipe cannot be checked. */
-const pipeRisk = ({ commands }: Pipeline): Risk =>
-  commands.slice(1).some((one) => one.type === 'Command' && runsInput(wordsOf(one))) ? 'destructive' : 'none'
+function pipeRisk({ commands }: Pipeline): Risk {
+  const [source = [], ...readers] = commands.map((one) => (one.type === 'Command' ? wordsOf(one) : []))
+  const isChecked = printsHarmlessSql(source) && runsSql(readers[0] ?? [])
+  return readers.slice(isChecked ? 1 : 0).some(runsInput) ? 'destructive' : 'none'
+}
+
+/** A statement that reads or adds, without substitutions or further commands of the client. */
+const HARMLESS_SQL =
+  /^(?:(?:select|show|describe|create(?! or )|insert|grant|flush|use|\.tables|\.schema)\b[^$`\\\n]*)?$/i
+
+function printsHarmlessSql([program, ...args]: readonly string[]): boolean {
+  const sql = args.join(' ')
+  return program === 'echo' && !SQL_LOSS.test(sql) && sql.split(';').every((one) => HARMLESS_SQL.test(one.trim()))
+}
+
+/** Returns whether a database client, also one in a container, reads its statements from the standard input. */
+function runsSql(words: readonly string[]): boolean {
+  const isInside = INNER.has(programOf(words[0] ?? '')) && words.includes('exec')
+  const [client = '', ...args] = isInside ? commandOfExec(words) : words
+  return DATABASES.test(programOf(client)) && !args.some((word) => STATEMENT.test(word))
+}
+
+/** Flags of a container's `exec` that take a value. */
+const EXEC_FLAG = /^-(?:[itT]*[ceunw]|-(?:container|env|env-file|index|namespace|user|workdir))$/
+
+/** Returns the words after the name of the container, which is often that of a database client too. */
+function commandOfExec(words: readonly string[]): readonly string[] {
+  if (words.includes('--')) return words.slice(words.indexOf('--') + 1)
+  const rest = words.slice(words.indexOf('exec') + 1)
+  return rest.slice(rest.findIndex((word, at) => !word.startsWith('-') && !EXEC_FLAG.test(rest[at - 1] ?? '')) + 1)
+}
 
 const runsCode = (program: string): boolean => [SHELLS, INTERPRETERS, DATABASES].some((names) => names.test(program))
 
@@ -127,12 +156,8 @@ function runsInput([first = '', ...args]: readonly string[]): boolean {
   const name = programOf(first)
   if (ROOT.test(name)) return args.map(programOf).some(runsCode)
   if (name === 'env' || name === 'busybox') return runsInput(withoutFlags(name, args))
-  if (DATABASES.test(name)) return !args.some((word) => STATEMENT.test(word))
-  if (INNER.has(name) && args.includes('exec')) {
-    const client = args.findLastIndex((word) => DATABASES.test(word))
-    return client >= 0 && runsInput(args.slice(client))
-  }
-  if (name === 'xargs' || !runsCode(name)) return false
+  if (DATABASES.test(name) || !runsCode(name)) return runsSql([first, ...args])
+  if (name === 'xargs') return false
   const isShell = SHELLS.test(name)
   for (const word of args) {
     if (word === 'pipefail') continue
@@ -193,7 +218,7 @@ const inlineInput = (redirect: Redirection): string | undefined =>
 /** Database clients, which execute their standard input. */
 const DATABASES = /^(?:psql|mysql|mariadb|sqlite3|sqlcmd|sqlplus|cqlsh|clickhouse-client)$/
 /** An argument that gives such a client a statement, so that its input is only data. */
-const STATEMENT = /^(?:-[ce]$|--(?:command|execute|query)\b|(?:\.import|\\?copy|insert|select) )/i
+const STATEMENT = /^(?:-[ce]$|--(?:command|execute|query)\b|(?:\.import|\\?copy|insert|load|select) )/i
 
 /** True when the word substitutes downloaded or decoded text, which `sh -c` would run as code. */
 function fetches(word: Word): boolean {

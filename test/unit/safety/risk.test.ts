@@ -504,3 +504,21 @@ test('SQL that is piped into a database client is rated like SQL from a file', (
     assert.equal(riskOf(`cat a.sql | ${client}`), 'destructive', client)
   assert.equal(riskOf('cat a.csv | psql shop -c "copy t from stdin"'), 'network')
 })
+
+test('a pipe is not destructive for a harmless statement, or for the name of a container', () => {
+  for (const command of [
+    'echo "SHOW TABLES;" | mysql shop',
+    'echo "CREATE DATABASE a" | docker exec -i db psql',
+    'cat a | docker exec -i mysql tee a',
+    'cat a | kubectl exec -i -n mysql pod -- wc',
+  ])
+    assert.equal(riskOf(command), 'network', command)
+  for (const command of [
+    'echo "select 1; drop table a" | psql shop',
+    'echo "select $(cat a)" | psql shop',
+    'echo "source a.sql" | mysql shop',
+    'echo "select a from b" | psql shop | sh',
+    'cat a | docker exec -i -e A=b mysql mysql shop',
+  ])
+    assert.equal(riskOf(command), 'destructive', command)
+})
