@@ -32,7 +32,10 @@ function applyRules(text: string, secrets: readonly Secret[]): Redacted {
   const applyInString = (content: string, depth: number): string => {
     const decoded = content.length >= STRING_CHARS_MIN && content.includes('\\"') && readJson(`"${content}"`)
     if (typeof decoded !== 'string') return content
-    const redacted = apply(decoded, depth)
+    const redacted = decoded
+      .split(NO_SECRET)
+      .map((part, at) => (at % 2 === 0 ? apply(part, depth) : part))
+      .join('')
     return redacted === decoded ? content : JSON.stringify(redacted).slice(1, -1)
   }
   /** A line keeps its escapes unless they hide a secret. */
@@ -48,6 +51,8 @@ function applyRules(text: string, secrets: readonly Secret[]): Redacted {
 
 /** Text that may stand between the quotes of a JSON string. */
 const STRING_CONTENT = /(?:[^"\\\n\r\t]+|\\["\\/bfnrtu]){1,10000}/g
+/** Quoted text that only stands where a secret could: a command that fetches one, or a token of a parser. */
+const NO_SECRET = /("\$\((?!echo|printf)[\w ~./-]{1,200}\)"|(?<=nexpected token: )"[A-Za-z]{1,15}")/
 /** Levels of JSON strings that are decoded. Each may cost another pass over the text. */
 const ESCAPE_DEPTH_MAX = 3
 /** A shorter string has no room for a name and a quoted secret. */

@@ -252,7 +252,7 @@ export const SECRETS: readonly Secret[] = [
     kind: 'home',
     hints: ['Users\\', 'Users/', 'USERS\\', 'Documents and Settings'],
     pattern: new RegExp(
-      String.raw`(?:\\\\\?\\)?\b[A-Za-z]:(?:\\{1,2}|\/)(?:Users|Documents and Settings)(?:\\{1,2}|\/)(?!Public\b|Default\b|All Users\b)${userName(3)}`,
+      String.raw`(?:\\\\\?\\)?\b[A-Za-z]:(?:\\{1,8}|\/)(?:Users|Documents and Settings)(?:\\{1,8}|\/)(?!Public\b|Default\b|All Users\b)${userName(3)}`,
       'gi',
     ),
     replace: put('~'),

@@ -409,3 +409,16 @@ test('quoted secrets are redacted alike in text that was JSON-escaped up to thre
     }
   }
 })
+
+test('between escaped quotes, a command that fetches a secret and a token of a parser are kept', () => {
+  for (const text of [
+    String.raw`sh -c "mysql --password=\"$(cat /run/pw)\""`,
+    String.raw`unexpected token: \"import\"`,
+  ])
+    assert.equal(redact(text).text, text)
+  assert.doesNotMatch(redact(String.raw`TOKEN=\"$(echo hunter2x)\"`).text, /hunter/)
+})
+
+test('a home folder of Windows is redacted when it was escaped twice', () => {
+  assert.equal(redact(String.raw`C:\\\\Users\\\\ana\\\\shop`).text, String.raw`~\\\\shop`)
+})
