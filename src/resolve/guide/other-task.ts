@@ -8,7 +8,7 @@ const VERB =
 /** Words before something that is not wanted. */
 const EXCLUDES = /\b(?:without|but (?:not|keep)|except|excluding|zero|no)\b/
 /** A number, except the one that an upgrade starts from. */
-const NUMBER = /(?<![\w.]|\bfrom (?:[a-z.]{1,20} )?)\d+(?:\.\d+)*(?!\w)/g
+const NUMBER = /(?<![\w.]|\bfrom |\bfrom [a-z.]{1,20} (?=[\d.]{1,20} to ))\d+(?:\.\d+)*(?!\w)/g
 /** Verbs that only say "do". */
 const GENERAL = /^(?:adding|setting\b|running|getting|making|prepar|bootstrap|execut(?!able)|perform(?!ance))/
 

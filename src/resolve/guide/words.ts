@@ -33,7 +33,7 @@ const NORMALISATIONS: readonly (readonly [RegExp, string])[] = [
   [/\bend[ -]to[ -]end\b/g, 'e2e'],
   // The verb, not the language.
   [
-    /\b(to(?! go$)|(?:ready|good) to|will|can|should|must|let|they|we|you|users?) go\b|(?<!\b(?:in|with) )\bgo (?=(?:back|to|through|on|off|live|away|down|up|into|over|wrong|and|(?:on|off)line|backwards?)\b)/g,
+    /\b(to(?! go(?:$| (?:1\.\d|(?:service|app|module|project|backend|server|api|cli|code|program)s?\b)))|(?:ready|good|way|where|needs?|has|have|wants?) to|will|can|should|must|let|they|we|you|users?) go\b|(?<!\b(?:(?<!log |sign )in|with) )\bgo (?=(?:back|to|towards?|onto|through|on|off|live|away|down|up|into|over|wrong|and|(?:on|off)line|backwards?)\b)/g,
     '$1 ',
   ],
   [/@([\w-]+)\//g, '$1 '],

@@ -239,3 +239,11 @@ test('reads the language, the version and the subject of a goal', () => {
   assert.deepEqual(read('upgrade from Node 18 to 20').task.numbers, ['20'])
   assert.equal(read('build an executable').essential.at(-1)?.written, 'executable')
 })
+
+test('tells Go from the verb, and the version of an image from the start of an upgrade', () => {
+  const hasGo = (goal: string): boolean => readGoal({ goal, stack: [] }).words.some(({ key }) => key === 'go')
+  for (const goal of ['add logging to Go service', 'upgrade to Go 1.22']) assert.ok(hasGo(goal), goal)
+  for (const goal of ['where logs need to go', 'after log in go to the cart', 'make builds go onto S3'])
+    assert.ok(!hasGo(goal), goal)
+  assert.deepEqual(readGoal({ goal: 'build an image from node 20', stack: [] }).task.numbers, ['20'])
+})
