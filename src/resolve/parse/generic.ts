@@ -49,11 +49,9 @@ const ASSERTION =
 /** An error quoted in a line: `failed to send batch: ERROR: null value ...`. */
 const INNER = /^.{1,300}?(?:[:.]|\)(?= fatal)) (?:ERROR|FATAL|Error|error|fatal): {1,2}(\S.{2,})$/
 /** The key of the message in a debug-printed struct: `DbError { code: 42, message: "no such table" }`. */
-const MESSAGE_KEY = /\w ?\{.{0,600}?\bmessage: "/
-/** The key of the error in a structured log line: `error="no such node"`, `{"name": "a", "error": "no such node"}`. */
-const ERROR_KEY = /[\s,{](?:"(?:error|err)": ?|(?:error|err)=)"/
-/** Shorter values of these keys are states or codes: `error="none"`. */
-const VALUE_CHARS_MIN = { error: 8, message: 4 }
+const MESSAGE_KEY = /\w ?\{.{0,600}?\bmessage: "(?=(?:[^"\\]|\\.){4})/
+/** The key of the error in a structured log line: `error="no such node"`. A short value is a state: "none". */
+const ERROR_KEY = /[\s,{](?:"(?:error|err)": ?|(?:error|err)=)"(?=(?:[^"\\]|\\.){8})/
 /** A property of an object that Node.js printed; `KeyError: 'port'` is none. */
 const FIELD = /^\s*(?![A-Z]\w{0,40}(?:Error|Exception): )\w{1,40}: (?:'.*'|true|false|null|undefined|-?\d+),?$/
 const PROPERTY = /^\s*["']?(name|message|sqlMessage|reason|detail|code)["']?: (["'])(.{1,400})\2,?$/
@@ -85,8 +83,8 @@ const EXCERPT = /^\s+(?:--> |[┌╭└]─+ ?\[?\S+:\d|[│|╷╵](?: |$))|^\s
 const excerptEnd = (lines: readonly string[], from: number): number => endOf(lines, from, EXCERPT, 20)
 const LONG_LINE_CHARS = 2000
 
-/** A script's report that a check has passed. Ansible's `ok: [host]` is about another host. */
-const CHECK_PASSED = /^(?:[✓✔✅]|(?:ok|pass(?:ed)?)\b(?!: (?:\[|false)))|\b4\d\d,? \(?as expected/i
+/** A script's report that a check has passed. Counts, Go's packages and Ansible's `ok: [host]` are none. */
+const CHECK_PASSED = /^(?:[✓✔✅]|(?:ok|pass(?:ed)?)\b(?!: (?:[[\d]|false)| +\t| --))|\b4\d\d,? \(?as expected/i
 /** Returns whether the line below a response body shows that a script wanted the request to be refused. */
 const isExpected = ({ status }: Body, next: string): boolean => !status?.startsWith('5') && CHECK_PASSED.test(next)
 
@@ -129,7 +127,8 @@ export function generic(lines: readonly string[], at: number): Draft | undefined
   const [, type, detail = ''] = TYPED_WITHIN.exec(line) ?? []
   if (type !== undefined) return draft(detail, WEIGHT.typed - 2, { type: shortType(type) })
   const next = (lines[at + 1] ?? '').trim()
-  if (LABEL_ALONE.test(line) && next.length > 8 && !/error/i.test(next))
+  // A line with a label of its own, or dnf's heading, is read by itself.
+  if (LABEL_ALONE.test(line) && next.length > 8 && !/error|: conflicting requests$/i.test(next))
     return draft(next, WEIGHT.labelled - 6, { end: at + 2, firstWins: line.includes('.xml') })
   const alone = TYPE_ALONE.exec(line)?.[1]
   if (alone !== undefined && /\w/.test(`${next}${lines[at + 2] ?? ''}`)) {
@@ -151,8 +150,8 @@ export function generic(lines: readonly string[], at: number): Draft | undefined
   if (warning) return ADVICE.test(warning[1] ?? '') ? undefined : draft(warning[1] ?? '', WEIGHT.warning - 6)
   const body = bodyIn(line)
   if (body?.isFailure) return draft(body.reason, isExpected(body, next) ? WEIGHT.minor : WEIGHT.labelled)
-  const reason = stringAfter(line, ERROR_KEY) ?? ''
-  if (reason.length >= VALUE_CHARS_MIN.error) return draft(oneLine(reason), WEIGHT.labelled)
+  const reason = stringAfter(line, ERROR_KEY)
+  if (reason) return draft(oneLine(reason), WEIGHT.labelled)
   // A paragraph or a series of errors names the problem first, so a later line weighs a little less.
   const above = lines[at - 1]?.slice(0, LONG_LINE_CHARS) ?? ''
   const labelled = LABELLED.exec(line)
@@ -166,8 +165,8 @@ export function generic(lines: readonly string[], at: number): Draft | undefined
   }
   const inner = NAMED_LABEL.exec(line) ?? ASSERTION.exec(line) ?? INNER.exec(line)
   if (inner) return draft(inner[1] ?? '', WEIGHT.labelled)
-  const struct = stringAfter(line, MESSAGE_KEY) ?? ''
-  if (struct.length >= VALUE_CHARS_MIN.message) return draft(oneLine(struct), WEIGHT.labelled)
+  const struct = stringAfter(line, MESSAGE_KEY)
+  if (struct) return draft(oneLine(struct), WEIGHT.labelled)
   const located = LOCATED.exec(line)
   if (located) return draft(located[1] ?? '', WEIGHT.keyword + 6, { firstWins: true })
   const marked = MARKED.exec(line)

@@ -85,7 +85,8 @@ const interpolate = (text: string, groups: Readonly<Record<string, string | unde
   text.replaceAll(/\$<(\w+)>/g, (_, name: string) => groups[name] ?? '')
 
 /** Returns whether a line begins like a stack frame of JavaScript, the JVM, .NET, Python or Ruby. */
-export const isFrame = (line = ''): boolean => /^\s*(?:at |File "|from \S+:\d+:in )/.test(line)
+export const isFrame = (line = ''): boolean =>
+  /^\s*(?:at (?!least |most )|File "[^"]*", |from \S+:\d+:in )/.test(line)
 
 /** Returns the width of a line's indentation. */
 export const indent = (line: string): number => line.length - line.trimStart().length

@@ -28,7 +28,11 @@ function stringAt(text: string, start: number): string {
 /** Returns the decoded string after the first match of `key`, which must end with the opening quote. */
 export function stringAfter(text: string, key: RegExp): string | undefined {
   const hit = key.exec(text)
-  return hit ? stringAt(text, hit.index + hit[0].length - 1) : undefined
+  if (!hit) return undefined
+  const start = hit.index + hit[0].length - 1
+  const raw = text.slice(start + 1, closingQuote(text, start))
+  // A single backslash after a drive letter shows that the program did not escape the value.
+  return /\b[A-Z]:\\\w+\\\w/.test(raw) ? raw : unescaped(raw)
 }
 
 const FENCED = /^```\w*\r?\n([^]*\S)\r?\n```$/

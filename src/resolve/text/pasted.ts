@@ -95,13 +95,17 @@ function unmarked(text: string): string {
 }
 
 const COMMENT_MARK = /^(?:#|\/\/)(?: |$)/
+/** A word for an error after the mark. The prompt of root, Go's headings and TAP begin with `#` too, but have none. */
+const COMMENTED_ERROR = /^\S{1,2} (?! |Fatal error in ).{0,200}?(?:error|err!|exception|fatal|panic)[:[ ]/i
 
 /** Removes `# ` or `// ` from the start of all lines. A single line may be a heading or the prompt of root. */
 function uncommented(rows: readonly string[]): readonly string[] {
   const filled = rows.filter(Boolean)
   // The JVM and V8 print their crashes as comments, below a bare mark.
   const isComment = filled.length > 1 && filled[0] !== '#' && filled.every((row) => COMMENT_MARK.test(row))
-  return isComment ? rows.map((row) => row.replace(COMMENT_MARK, '')) : rows
+  return isComment && filled.some((row) => COMMENTED_ERROR.test(row))
+    ? rows.map((row) => row.replace(COMMENT_MARK, ''))
+    : rows
 }
 
 /** Lines by their position in the input; a line that is left out is undefined. */

@@ -72,7 +72,7 @@ const readCauseChain: ContextReader = (draft, lines, at) => {
       : findBelow(lines, at + 1, /^\s*thread '.*panicked at (\S.*?):(\d+):\d+:?$/, end - at - 1)
   const place = panic ? { tool: 'rust', type: 'panic', file: panic[1], line: Number(panic[2]) } : {}
   return message === undefined
-    ? CARGO_MESSAGE.test(draft.message)
+    ? CARGO_MESSAGE.test(draft.message) && !lines[at]?.startsWith('Error')
       ? draft
       : undefined
     : { ...draft, end, cause: { ...draft, ...place, message, weight: WEIGHT.tool, start, end } }

@@ -55,7 +55,7 @@ const isMaven = (lines: readonly string[], at: number): boolean =>
 
 /** Reads the message of a failed goal, also from the lines below it. */
 const readFailedGoal: ContextReader = (draft, lines, at) => {
-  if (isFrame(draft.message)) return { ...draft, weight: 0 }
+  if (isFrame(draft.message) && draft.message.includes('(')) return { ...draft, weight: 0 }
   const [, failedGoal, reason = draft.message] =
     /^Failed to execute goal (?:(\S{1,200}) (?:\([^)\n]{0,100}\) )?)?on project \S{1,120}: (.*)$/.exec(
       draft.message,

@@ -75,7 +75,7 @@ export const native: readonly Tool[] = [
     ],
     wrappers: [
       // No other line reports the signal if make ran the program without a shell.
-      /^g?make(?:\[\d+\])?: \*\*\* \[.*\] (?<message>Killed|Segmentation fault)/,
+      /^(?:g|mingw32-)?make(?:\[\d+\])?: \*\*\* \[.*\] (?<message>Killed|Segmentation fault)/,
       /^(?:g|mingw32-)?make(?:\[\d+\])?: (?:\*\*\* \[(?<message>.*)\] (?:Error \d+.*|Interrupt|Terminated)|Target '.{1,200}' not remade.*|\*\*\* Waiting for unfinished jobs.*)$/,
     ],
   },

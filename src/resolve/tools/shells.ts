@@ -144,7 +144,7 @@ export const shells: readonly Tool[] = [
     ],
     wrappers: [
       [
-        /(?:[Ee]xit(?:ed)?(?: with)?(?: exit)? (?:code|status):?|exited with|non-zero exit status|Exit Code:|returned(?! \d+ [a-z]+s\b)) (?<code>126|127|134|137|139|143)\b/,
+        /(?:[Ee]xit(?:ed)?(?: with)?(?: exit)? (?:code|status):?|exited with|non-zero exit status|Exit Code:|returned(?! \d+ [a-z]{3,20}s\b)) (?<code>126|127|134|137|139|143)\b/,
         ({ code = '', ...draft }) => ({
           ...draft,
           weight: WEIGHT.fallback + 2,

@@ -47,6 +47,13 @@ export const systems: readonly Tool[] = [
     names: 'dnf yum rpm',
     standalone: 'dnf yum',
     errors: [
+      [
+        /^(?:Error:)? ?(?<message>Problem(?: \d{1,3})?: conflicting requests)$/,
+        (draft, lines, at) => {
+          const reason = findBelow(lines, at + 1, /^\s*- (.+)/, 1)?.[1]
+          return reason ? { ...draft, message: `${draft.message}: ${reason}` } : draft
+        },
+      ],
       /^(?:Error: )?(?<message>(?:No match for argument: |Unable to find a match: |No such command: |Problem: |- nothing provides |Cannot find a valid baseurl|Failed to download metadata for repo|No package .{1,80} available|Cannot prepare internal mirrorlist|GPG check FAILED|Cannot retrieve repository).{0,300}?)(?:\. Please use .*)?$/,
     ],
   },

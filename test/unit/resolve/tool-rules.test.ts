@@ -58,3 +58,39 @@ test('the cause of an exception in Ruby has its own code', () => {
   assert.equal(read(`${other}\n${missing}`)?.code, 'ENOENT')
   assert.equal(read(`${missing}\n${other}`)?.code, undefined)
 })
+
+test('text that only resembles a frame, an escape or a passed check keeps its reason', () => {
+  const cases = [
+    ['Validation failed:\n - at least one item is required', /one item/],
+    ['Validation failed:\n - File "a.txt" is too large', /too large/],
+    ['[ERROR] File "a.xml" does not exist', /^File/],
+    ['sync err="" error="no such oven"', /^no such oven/],
+    ['A { message: "", cause: B { message: "no such oven" } }', /^no such oven/],
+    [String.raw`sync err="open C:\temp\new: denied"`, /temp.new/],
+    ['{"status":401,"error":"the token has expired"}\npassed: 3, failed: 1', /expired/],
+    ['command returned 137 as status', /SIGKILL/],
+  ] as const
+  for (const [text, message] of cases) assert.match(read(text)?.message ?? '', message)
+})
+
+test('prompts, TAP and the headings of Go are no commented errors', () => {
+  for (const text of ['# apt-get update\n# apt-get install oven', '# pass 3\n# fail 0', '# shop/cart\n# [shop/cart]'])
+    assert.equal(read(text), null, text)
+  assert.equal(read("#   Failed test 'adds'\n#   at t/a.t line 5.")?.tool, 'perl')
+})
+
+test('a message that any program may print names no tool', () => {
+  for (const text of [
+    'Error: too many requests',
+    'Error: cannot open the oven',
+    'Error: failed to load config',
+    'Error: could not find user',
+    'ERROR: Invalid API key',
+  ])
+    assert.equal(read(text)?.tool, '', text)
+})
+
+test('conflicting requests of dnf have their reason', () => {
+  const text = 'Error: \n Problem: conflicting requests\n  - nothing provides oven needed by shop'
+  assert.match(read(text)?.message ?? '', /requests: nothing provides oven/)
+})
