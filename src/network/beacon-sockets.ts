@@ -71,10 +71,10 @@ export function openBeaconSockets(options: BeaconSocketsOptions) {
     })
   }
 
-  function joinGroups(): void {
+  function joinGroups(all = interfaces()): void {
     for (const [family, listener] of listeners) {
       if (!listener.ready) continue
-      for (const at of interfaces().filter((entry) => entry.family === family)) {
+      for (const at of all.filter((entry) => entry.family === family)) {
         if (listener.joined.has(at.key)) continue
         try {
           if (family === 4) listener.socket.addMembership(GROUP4, at.address)
@@ -154,7 +154,7 @@ export function openBeaconSockets(options: BeaconSocketsOptions) {
       for (const family of [4, 6] as const) {
         if (!listeners.has(family) && now.some((entry) => entry.family === family)) listen(family)
       }
-      joinGroups()
+      joinGroups(now)
     },
     send(packet: Buffer) {
       last = packet

@@ -72,10 +72,9 @@ const BURST_MS = [150, 500, 1_500]
 /** Interval after the burst: costs 40 bytes/s, and finds a newly connected network within seconds. Milliseconds. */
 const BEAT_MS = 5_000
 /**
- * A node skips one beacon for every PEERS_PER_SKIP connected peers that it hears, up to SKIPPED_MAX in a row. Every
- * node must process every beacon, and one beacon per swarm is enough for discovery.
+ * A node skips its beacon after that of a connected peer, up to this many in a row. Every node must process every
+ * beacon, and one beacon per swarm is enough for discovery.
  */
-const PEERS_PER_SKIP = 4
 const SKIPPED_MAX = 5
 /** Shortest interval between answers to one peer, so that no peer can make this node flood a network. Milliseconds. */
 const ANSWER_GAP_MS = 1_000
@@ -117,6 +116,7 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
   let cancel = (): void => {}
   let noted = ''
   let skipped = 0
+  let hasPeerSent = false
 
   const sockets = (options.sockets ?? openBeaconSockets)({
     port: options.port ?? BEACON_PORT,
@@ -147,7 +147,10 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
       found.add(id)
       // A new node has a swarm of its own until it is admitted.
       for (const [tag, node] of otherSwarms) if (node === id) otherSwarms.delete(tag)
-      if (options.connected(id)) return
+      if (options.connected(id)) {
+        hasPeerSent ||= ask
+        return
+      }
       options.seen(id, all)
     } else {
       noteOtherSwarm(read.tag, id)
@@ -178,8 +181,8 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
 
   function beat(): void {
     sockets.refresh()
-    const connected = [...found].filter((peer) => options.connected(peer)).length
-    skipped = skipped < Math.min(SKIPPED_MAX, Math.floor(connected / PEERS_PER_SKIP)) ? skipped + 1 : 0
+    skipped = hasPeerSent && skipped < SKIPPED_MAX ? skipped + 1 : 0
+    hasPeerSent = false
     if (skipped === 0) sockets.send(words(true))
     const failing = [...sockets.states()].filter(([, error]) => error !== undefined)
     const text = failing.map(([name, error]) => `${name}: ${error}`).join(', ')

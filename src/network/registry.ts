@@ -173,8 +173,9 @@ export function startRegistry(options: RegistryOptions): DiscoverySource {
 function watchQuietly(directory: string, timers: Timers, changed: () => void): (() => void) | undefined {
   let cancel = (): void => {}
   try {
-    const watcher = watch(directory, { persistent: false }, (_event, file) => {
-      if (typeof file !== 'string' || !file.endsWith('.json')) return
+    const watcher = watch(directory, { persistent: false }, (event, file) => {
+      // Entries are renamed into place; `change` is only a touch.
+      if (event !== 'rename' || !file?.endsWith('.json')) return
       cancel()
       cancel = timers.after(5, changed)
     })

@@ -232,7 +232,7 @@ export class SwarmEntry {
         tag: swarmTag(swarm),
         founded: admission.founded,
         alone: admission.isAlone && !this.#hasJoined && (token !== null || !isInNamedSwarm),
-        fresh: node.isFresh(),
+        fresh: admission.isAlone && node.isFresh(),
         open: config.admission === 'open',
         join,
         asked: this.#expectedSwarm && swarmTag(this.#expectedSwarm),

@@ -174,22 +174,20 @@ suite('behaviour', () => {
     )
   })
 
-  test('a node among many connected ones sends fewer beacons, until it loses them', () => {
+  test('a node sends few beacons while a connected peer sends them', () => {
     let isConnected = true
     const { hear, run, sent } = staged({ connected: () => isConnected })
-    run(3_000)
-    const sentIn = (ms: number): number => {
+    const secondsBetween = (isPeerSending: boolean): number => {
       const before = sent.length
-      run(ms)
-      return sent.length - before
+      for (let round = 0; round < 1_000; round++) {
+        if (isPeerSending) hear(packet())
+        run(3_000)
+      }
+      return Math.round(3_000 / (sent.length - before))
     }
-    const among = (peers: number): number => {
-      for (let at = 0; at < peers; at++) hear(packet({ id: nodeId(`P${at}`) }))
-      return Math.round(6_000 / sentIn(6_000_000))
-    }
-    assert.deepEqual([among(3), among(4), among(100)], [5, 10, 30], 'seconds between two beacons')
+    assert.deepEqual([secondsBetween(false), secondsBetween(true)], [5, 30])
     isConnected = false
-    assert.ok(sentIn(6_000) >= 1)
+    assert.equal(secondsBetween(true), 5)
   })
 
   test('a peer is reported with its source address, and answered at once', () => {
