@@ -1,6 +1,7 @@
 /**
- * Measures how long writes fail when the leader ends: `node bench/failover.ts [--trials 15] [--only etcd|swarm]`. Takes
- * about four minutes for each group. `etcd` is the anchor (Debian: etcd-server).
+ * Measures how long writes fail when the leader ends: `node bench/failover.ts [--trials 15] [--only etcd|swarm] [--idle]`.
+ * Takes about four minutes for each group. With `--idle` the group has had no request for five seconds before the signal.
+ * `etcd` is the anchor (Debian: etcd-server).
  */
 import { type EtcdTimers, etcdGroup, etcdVersion } from './failover/etcd.ts'
 import { swarmGroup } from './failover/swarm.ts'
@@ -10,6 +11,7 @@ import { bench, digits, median, option, printSection, progress, quantile, select
 import type { Scope } from '../test/support/scope.ts'
 
 const count = option('trials', 15)
+const isIdle = process.argv.includes('--idle')
 const groups = selected(['etcd', 'swarm'])
 
 const ETCD: readonly EtcdTimers[] = [
@@ -27,7 +29,7 @@ async function measure(group: Group): Promise<Result[]> {
   const results: Result[] = []
   for (const signal of SIGNALS) {
     progress(`${group.title}: ${count} times ${signal}`)
-    const all = await trials(group, signal, count)
+    const all = await trials(group, signal, count, isIdle)
     results.push({ title: group.title, signal, all })
   }
   return results

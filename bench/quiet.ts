@@ -1,6 +1,6 @@
 /**
  * Measures packets, processor and memory of an idle swarm: three voters and a worker, each on its own host: `node
- * bench/quiet.ts [--seconds 30]`. Needs root for network namespaces.
+ * bench/quiet.ts [--seconds 30] [--settle 20]`. Needs root for network namespaces.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
@@ -15,7 +15,7 @@ import { bench, digits, option, printSection, progress, residentMiB } from './su
 const seconds = option('seconds', 30)
 const VOTERS = 3
 /** Time until the first announcements, the exchange of addresses and gossip about them are over. */
-const SETTLE_MS = 20_000
+const SETTLE_MS = 1000 * option('settle', 20)
 /** `getconf CLK_TCK` on every Linux that Node.js supports. */
 const TICK_MS = 10
 

@@ -55,7 +55,10 @@ async function formed({ members, title }: Group): Promise<Member> {
   return found
 }
 
-async function trial(group: Group, signal: Signal): Promise<Recovery> {
+/** Time without a request after which a group of mcp-swarm sends few heartbeats. */
+const IDLE_MS = 5_000
+
+async function trial(group: Group, signal: Signal, isIdle: boolean): Promise<Recovery> {
   await formed(group)
   await sleep(SETTLE_MS + Math.random() * JITTER_MS)
   const victim = await formed(group)
@@ -63,9 +66,10 @@ async function trial(group: Group, signal: Signal): Promise<Recovery> {
   let turn = 0
   const put = (value: string, abort: AbortSignal): Promise<void> =>
     (left[turn++ % left.length] as Member).put(value, abort)
+  if (isIdle) await sleep(IDLE_MS + Math.random() * JITTER_MS)
   const writer = openLoopWriter({ put, everyMs: EVERY_MS, tryMs: TRY_MS })
   try {
-    await sleep(WARM_UP_MS)
+    if (!isIdle) await sleep(WARM_UP_MS)
     const since = performance.now()
     victim.signal(signal)
     return await writer.recovery(since, WATCH_MS, RECOVERY_MS_MAX)
@@ -79,9 +83,15 @@ async function trial(group: Group, signal: Signal): Promise<Recovery> {
   }
 }
 
-export async function trials(group: Group, signal: Signal, count: number): Promise<readonly Recovery[]> {
+/** Runs the trials. With `isIdle`, the first write follows the signal. */
+export async function trials(
+  group: Group,
+  signal: Signal,
+  count: number,
+  isIdle = false,
+): Promise<readonly Recovery[]> {
   const all: Recovery[] = []
   // oxlint-disable-next-line eslint/no-await-in-loop -- a trial needs the group for itself
-  while (all.length < count) all.push(await trial(group, signal))
+  while (all.length < count) all.push(await trial(group, signal, isIdle))
   return all
 }

@@ -29,7 +29,7 @@ import type { StoredAdmission } from '../cluster/admission/index.ts'
 import { Coordinator, type GroupMember, nodeOfMember } from '../cluster/leadership/index.ts'
 import { isGone, type Member, Members, type Role } from '../cluster/membership/index.ts'
 import { type NodeView, Router } from '../router/index.ts'
-import { decode, type Decoded, encode, isFor, streamClassOf } from './wire.ts'
+import { decode, type Decoded, encode, isFor, isRoutine, streamClassOf } from './wire.ts'
 import { guestDecision } from './admitting.ts'
 import { AnswerCache } from './answer-cache.ts'
 import { ItemQueue, type RequestContext, RequestRunner } from './request-context.ts'
@@ -46,7 +46,7 @@ import { EmbeddingIndexer, Indexer, withoutGaps } from './indexer.ts'
 import { createTasks } from './task-requests.ts'
 import type { TaskService } from '../router/tasks/index.ts'
 import { mayLeave, rewrite, writeAgain } from './leaving.ts'
-import { BEAT_MS } from './beats.ts'
+import { type Beat, BEAT_MS } from './beats.ts'
 import type { EngineParts } from './parts.ts'
 import { type ElementPage, Reconciler, saltFrom, type StoreAnswer } from '../knowledge/reconcile/index.ts'
 import { SwarmJobs } from './swarm-jobs.ts'
@@ -72,15 +72,19 @@ const COUNT_TICKS = 10
 const TEST_WRITE_TICKS = 50
 /** Interval for saving the state of admission again after a failure. Ticks. */
 const SAVE_TICKS = 10
+/** Time without work after which a node is idle. Ticks. */
+const IDLE_TICKS = 20
 const PRIORITY: Readonly<Record<Role, number>> = { leader: 100, backup: 80, auto: 50, gateway: 10, worker: 1 }
 
 export type Input =
   /** `lateMs`: how long a blocked event loop delayed the tick. */
   | { readonly kind: 'tick'; readonly lateMs?: number }
   /** Ticks of 10 ms for coordination; see `Beats`. */
-  | { readonly kind: 'beat'; readonly ticks: number; readonly resumed: boolean }
+  | ({ readonly kind: 'beat' } & Beat)
   /** A user wants an up-to-date view of the members. */
   | { readonly kind: 'look' }
+  /** A user wants an up-to-date view of the leader. */
+  | { readonly kind: 'wake' }
   | { readonly kind: 'up'; readonly peer: NodeId }
   | { readonly kind: 'down'; readonly peer: NodeId; readonly why: string }
   /** The peer's host refuses connections, so its process has ended. */
@@ -89,6 +93,8 @@ export type Input =
   | { readonly kind: 'request'; readonly request: Request; readonly settle: Done<unknown> }
   /** The reply of a port; `take` hands it to the caller. */
   | { readonly kind: 'reply'; readonly take: () => void }
+
+const isTime = ({ kind }: Input): boolean => kind === 'tick' || kind === 'beat'
 
 export type NodeStatus = Readonly<ReturnType<Engine['status']>>
 
@@ -126,6 +132,8 @@ export class Engine {
   #fault: { readonly error: unknown } | undefined
   #ticks = 0
   #nextProbeTick = 0
+  /** The last tick with an input or an effect that an idle node does not have. */
+  #workedTick = 0
   #lastWrite = 0
   /** Increases when an item is stored or indexed. */
   #version = 0
@@ -285,6 +293,11 @@ export class Engine {
     }
   }
 
+  /** The digest of the shared knowledge; cheaper than `status`. */
+  get digest(): string {
+    return this.#replica.digest
+  }
+
   /** Sends a request to this node. */
   ask<Kind extends keyof Exchange>(kind: Kind, input: Exchange[Kind]['input']): Promise<Exchange[Kind]['reply']> {
     return new Promise((resolve, reject) => {
@@ -307,13 +320,15 @@ export class Engine {
    * Processes or queues one input. Returns false if it was dropped because the inbox is full or the engine has stopped.
    */
   accept(input: Input): boolean {
+    // Time that has passed must not count against a time-out that this input starts.
+    if (!this.#running && !isTime(input)) this.#parts.catchUp?.()
     if (this.#stopped || !this.#inbox.push(input)) return false
     if (this.#running) return true
     this.#running = true
     try {
       this.#orEnd(() => {
         for (let next = this.#inbox.shift(); next && !this.#fault; next = this.#inbox.shift()) this.#step(next)
-        this.#parts.hurry?.()
+        this.#parts.reschedule?.()
       })
     } finally {
       this.#running = false
@@ -377,9 +392,18 @@ export class Engine {
 
   /** Milliseconds until the next beat is needed: short while a task waits for a reply or a Raft timeout is near. */
   get beatMs(): number {
-    if (this.#tasks.isWaiting) return BEAT_MS
-    const { groupMember } = this.#coordinator
-    return groupMember?.kind === 'voter' ? groupMember.due * BEAT_MS : Infinity
+    return this.#tasks.isWaiting ? BEAT_MS : this.#coordinator.due * BEAT_MS
+  }
+
+  /** The number of coming ticks that may be deferred; 0 unless this node is idle. */
+  get idleTicks(): number {
+    return this.#isIdle ? this.#members.idleTicks : 0
+  }
+
+  get #isIdle(): boolean {
+    if (this.#ticks - this.#workedTick < IDLE_TICKS) return false
+    const open = this.#runner.open + this.#taskRunner.open + this.#tasks.index.open
+    return open === 0 && this.#stage.now === 'serving' && !this.#embeddings.hasWork && this.#coordinator.isIdle
   }
 
   /** Transfers leadership before a stop. True when that is done or not needed. */
@@ -405,6 +429,7 @@ export class Engine {
   }
 
   #step(input: Input): void {
+    if (!isTime(input) && input.kind !== 'frame') this.#workedTick = this.#ticks
     switch (input.kind) {
       case 'tick': {
         const { admission } = this.#parts
@@ -414,7 +439,7 @@ export class Engine {
         const isRecount = this.#ticks % COUNT_TICKS === 0
         if (isRecount) this.#revived = this.#trust.revived
         const items = itemsVisible + this.#revived
-        this.#perform(this.#members.tick({ digest, items }, input.lateMs))
+        this.#perform(this.#members.tick({ digest, items }, input.lateMs, this.#isIdle))
         this.#replica.correctClock(this.#members.clockBehindMs)
         this.#perform(this.#replica.tick())
         this.#runner.tick()
@@ -447,12 +472,16 @@ export class Engine {
           this.#backlog.resumed(this.#ticks)
           this.#perform(this.#coordinator.resumed())
         }
+        if (input.missed) this.groupMember?.raft.stalled(input.missed)
         this.#perform(this.#coordinator.tick(input.ticks))
         this.#tasks.flush()
         return this.#noticeGroup()
+      case 'wake':
+        return this.#perform(this.#coordinator.wake())
       case 'look':
         if (this.#ticks < this.#nextProbeTick) return
         this.#nextProbeTick = this.#ticks + PROBE_TICKS
+        this.#perform(this.#coordinator.wake())
         return this.#perform(this.#members.look())
       case 'up':
         if (!this.#limiter.up(input.peer))
@@ -506,6 +535,7 @@ export class Engine {
     const { admission } = this.#parts
     // Frames of a revoked member may still be on their way, or come through others.
     if (admission?.isRevoked(peer)) return
+    if (!isRoutine(message)) this.#workedTick = this.#ticks
     if (message.kind === 'hello' || message.kind === 'presence') {
       const wrong = admission?.objection(peer, message.name, message.role) ?? null
       if (wrong !== null) return this.#reportBadFrame(peer, wrong)
@@ -679,6 +709,7 @@ export class Engine {
   }
 
   #perform(effects: readonly Effect[]): void {
+    if (effects.length === 0) return
     this.#orEnd(() => {
       for (const effect of effects) this.#do(effect)
     })
@@ -702,6 +733,7 @@ export class Engine {
 
   #do(effect: Effect): void {
     if (this.#fault) return
+    if (effect.do === 'send' ? !isRoutine(effect.message) : effect.do !== 'digest') this.#workedTick = this.#ticks
     const { onEvent, raft, reopen, store, transport } = this.#parts
     switch (effect.do) {
       case 'commit':

@@ -318,6 +318,11 @@ export class EmbeddingIndexer {
     }
   }
 
+  /** True while items wait for their vectors, unless the endpoint fails. */
+  get hasWork(): boolean {
+    return this.#left > 0 && this.#trouble === null
+  }
+
   /** Called after items were indexed. */
   kick(): void {
     this.#again = true

@@ -71,8 +71,10 @@ export interface EngineParts {
   readonly modules?: readonly string[]
   /** Answers a peer's call to a module. `done` must be called once, and may be called asynchronously. */
   readonly serve?: (call: ModuleCall) => void
-  /** Called after each input: the next beat may be due earlier. See `beatMs`. */
-  readonly hurry?: () => void
+  /** Called before each input, to deliver the time that has passed: see `Beats`. */
+  readonly catchUp?: () => void
+  /** Called after each input, which may change `beatMs` and `idleTicks`. */
+  readonly reschedule?: () => void
   readonly onEvent: (event: NodeEvent) => void
   /** Called when an exception has ended the engine, so the node must stop. The error is then rethrown. */
   readonly fault?: (error: unknown) => void

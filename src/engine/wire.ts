@@ -99,5 +99,10 @@ export const streamClassOf = (message: Message): StreamClass =>
     ? 'bulk'
     : 'control'
 
+const ROUTINE_KINDS: ReadonlySet<Decoded['kind']> = new Set(['probe', 'ack', 'raft', 'presence'])
+
+/** isRoutine returns true for the kinds of messages that idle nodes exchange. */
+export const isRoutine = ({ kind }: Decoded): boolean => ROUTINE_KINDS.has(kind)
+
 const refuse = (why: string): Result<never> =>
   failed(new SwarmError('SWARM_WIRE', why, 'Run the same version of mcp-swarm on all machines.'))

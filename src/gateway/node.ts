@@ -29,7 +29,10 @@ export function mountNode(app: FastifyInstance, mount: Mount, parts: GatewayPart
   app.get('/metrics', async (_request, reply) =>
     reply.type('text/plain; version=0.0.4; charset=utf-8').send(metricsText(await facts())),
   )
-  mount('GET /v1/status', async () => statusView(await facts()))
+  mount('GET /v1/status', async () => {
+    parts.checkLeader?.()
+    return statusView(await facts())
+  })
   mount('GET /v1/jobs', async () => {
     const report = await parts.ask('jobs', null)
     return jobsView(await facts(), report)

@@ -84,6 +84,8 @@ export interface GatewayParts {
   /** Like `ask`, but does not count or remember the question again. */
   readonly askAgain: Ask
   readonly facts: () => Promise<StatusFacts>
+  /** Wakes an idle Raft group, so that a caller who watches the leader sees its failure at once. */
+  readonly checkLeader?: () => void
   readonly audit: AuditPort
   readonly swarmKeys: SwarmKeys
   readonly backups: BackupPort

@@ -9,8 +9,11 @@ import type { Mount } from './routes.ts'
  * Mounts the routes for the swarm itself: leader, settings, members, and machines that ask to join. Every change is made by
  * the leader, wherever it is.
  */
-export function mountSwarm(mount: Mount, { ask, swarmKeys }: GatewayParts): void {
-  mount('GET /v1/leader', () => ask('leader', null))
+export function mountSwarm(mount: Mount, { ask, checkLeader, swarmKeys }: GatewayParts): void {
+  mount('GET /v1/leader', () => {
+    checkLeader?.()
+    return ask('leader', null)
+  })
   mount('GET /v1/specialisations', async () => {
     const { leader, topics } = await ask('leader', null)
     return { leader, topics }

@@ -377,7 +377,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       serve: (asked) => (asked.module === 'memory' ? memoryServed(asked) : reportServed(asked)),
       modules: [...modulesOf(config), reportModule(identity.self)],
       questions: config.questions,
-      hurry: () => beats?.hurry(),
+      catchUp: () => beats?.catchUp(),
+      reschedule: () => beats?.reschedule(),
       onEvent: emit,
       fault: fault.resolve,
     },
@@ -386,21 +387,16 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   onStop(() => transport.stop())
   await transport.start({
     up: (peer) => engine.accept({ kind: 'up', peer }),
-    down: (peer, why) => {
-      beats?.catchUp()
-      engine.accept({ kind: 'down', peer, why })
-    },
+    down: (peer, why) => engine.accept({ kind: 'down', peer, why }),
     refused: (peer) => engine.accept({ kind: 'refused', peer }),
-    frame: (peer, frame) => {
-      beats?.catchUp()
-      engine.accept({ kind: 'frame', peer, frame })
-    },
+    frame: (peer, frame) => engine.accept({ kind: 'frame', peer, frame }),
     unknownSwarm: (other) => entering.heard(other),
     note: (level, text) => emit({ type: 'note', level, text }),
   })
   beats = new Beats({
     timing,
     dueMs: () => engine.beatMs,
+    idleTicks: () => engine.idleTicks,
     take: (beat) => engine.accept({ kind: 'beat', ...beat }),
     tick: (lateMs) => {
       load.tick(lateMs)
@@ -409,7 +405,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     mono: () => performance.now(),
     wall: clock.now,
     // Node.js may end a timer up to a millisecond early, and then another would be needed.
-    after: (ms, run) => setTimeout(run, Math.ceil(ms) + 1).unref(),
+    after: (ms, run) => systemTimers.after(Math.ceil(ms) + 1, run),
   })
   onStop(() => beats?.stop())
 
@@ -548,6 +544,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     askAgain: ask,
     memory: questions,
     facts,
+    checkLeader: () => engine.accept({ kind: 'wake' }),
     audit,
     swarmKeys,
     backups,

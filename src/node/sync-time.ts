@@ -33,7 +33,7 @@ export function keepSyncTime(
     engine.status().sync.lag.filter(({ peer }) => admission.certificateOf(peer)?.owner !== owner)
   const save = (): void => {
     if (admission.isAlone) return
-    const { digest } = engine.status()
+    const { digest } = engine
     if (digest === saved) return
     const isSent = elsewhere().some(({ ahead }) => ahead === 0)
     if (!isSent && existsSync(file)) return

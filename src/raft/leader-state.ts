@@ -4,7 +4,15 @@ import type { RaftPeer, ReplyToLeader } from './messages.ts'
 import type { Outbox } from './outbox.ts'
 import { Progress } from './progress.ts'
 import { Stalls } from './stalls.ts'
-import { ANSWER_EVERY, type Entry, type GroupTarget, type MemberId, type RaftLimits, type Timing } from './types.ts'
+import {
+  ANSWER_EVERY,
+  type Entry,
+  type GroupTarget,
+  type MemberId,
+  QUIESCENCE,
+  type RaftLimits,
+  type Timing,
+} from './types.ts'
 
 /** A learner this close to the end of the log may become a voter. Entries. */
 const CAUGHT_UP = 16
@@ -32,6 +40,9 @@ export class LeaderState {
   #sinceHeartbeat = 0
   #sinceCheck = 0
   #sinceTransfer = 0
+  #idleTicks = 0
+  /** Ticks left of the pause after the last heartbeat; null unless the group is quiescent. */
+  #pause: number | null = null
   #round = 0
   #transfer: MemberId | null = null
   /** Index of this term's first entry. Older entries count as committed only once it is (Raft §5.4.2). */
@@ -60,7 +71,12 @@ export class LeaderState {
 
   /** Ticks until the next heartbeat; infinite without another member. */
   get due(): number {
-    return this.#progress.size > 1 ? this.#parts.timing.heartbeat - this.#sinceHeartbeat : Infinity
+    if (this.#progress.size <= 1) return Infinity
+    return (this.#pause ?? 0) + this.#parts.timing.heartbeat - this.#sinceHeartbeat
+  }
+
+  get isQuiescent(): boolean {
+    return this.#pause !== null
   }
 
   /** Ticks that the leader waits for its quorum, and for its disk. */
@@ -71,8 +87,13 @@ export class LeaderState {
   /** Advances one tick. Returns false to step down: CheckQuorum failed, or a removed leader's transfer timed out. */
   tick(): boolean {
     const { timing } = this.#parts
-    this.#sinceCheck += 1
     this.#stalls.tick()
+    if (this.#pause) {
+      this.#pause -= 1
+      return true
+    }
+    this.#idleTicks += 1
+    this.#sinceCheck += 1
     if (this.#transfer !== null && ++this.#sinceTransfer >= timing.electionMin) {
       this.#transfer = null
       if (this.isObsolete) return false
@@ -85,6 +106,17 @@ export class LeaderState {
     }
     if (++this.#sinceHeartbeat >= timing.heartbeat) this.heartbeat()
     return true
+  }
+
+  /** Counts ticks that this process has missed as part of the pause, since its followers have counted them. */
+  stalled(ticks: number): void {
+    this.#pause &&= Math.max(0, this.#pause - ticks)
+  }
+
+  /** Ends or postpones quiescence. */
+  wake(): void {
+    this.#idleTicks = 0
+    if (this.isQuiescent) this.heartbeat()
   }
 
   /** Returns the index of the entry, or null during a transfer or when too much is uncommitted. */
@@ -112,6 +144,7 @@ export class LeaderState {
   transferTo(target: MemberId): boolean {
     const { log, self } = this.#parts
     if (target === self || !log.config.voters.includes(target)) return false
+    this.wake()
     this.#transfer = target
     this.#sinceTransfer = 0
     this.#continueTransfer(target)
@@ -129,6 +162,7 @@ export class LeaderState {
   /** ReadIndex. Returns false when this leader cannot answer yet. */
   read(id: number): boolean {
     if (!this.isSettled) return false
+    this.#idleTicks = 0
     this.#round += 1
     this.#reads.push({ id, index: this.#parts.log.commit, round: this.#round })
     this.heartbeat()
@@ -157,6 +191,8 @@ export class LeaderState {
         return
       case 'heartbeat-reply':
         progress.round = Math.max(progress.round, message.round)
+        progress.mayQuiesce = message.mayQuiesce === true
+        if (!progress.mayQuiesce) this.wake()
         progress.resume()
         // An empty append finds out what was lost (etcd: heartbeat_resp_recovers_from_probing).
         if (progress.match < this.#parts.log.last && (progress.state !== 'snapshot' || progress.canSend))
@@ -186,9 +222,16 @@ export class LeaderState {
     const { log, out, term } = this.#parts
     const others = this.#others()
     // Followers answer a new round immediately, and their replies trigger retransmission.
-    if (this.#transfer !== null || others.some(([, { match }]) => match < log.last)) this.#round += 1
-    for (const [member, { match }] of others)
-      out.send(member, { kind: 'heartbeat', term, commit: Math.min(match, log.commit), round: this.#round }, 0)
+    const needsReplies = this.#transfer !== null || others.some(([, { match }]) => match < log.last)
+    if (needsReplies) this.#round += 1
+    const isIdle = this.#idleTicks >= QUIESCENCE.after && !needsReplies && this.#reads.length === 0
+    const quiescent = isIdle && log.commit === log.last && others.every(([, { mayQuiesce }]) => mayQuiesce)
+    this.#pause = quiescent ? QUIESCENCE.leaderPause : null
+    for (const [member, progress] of others) {
+      const commit = Math.min(progress.match, log.commit)
+      out.send(member, { kind: 'heartbeat', term, commit, round: this.#round, ...(quiescent && { quiescent }) }, 0)
+      progress.mayQuiesce &&= !quiescent
+    }
   }
 
   #others(): [MemberId, Progress][] {
@@ -203,6 +246,7 @@ export class LeaderState {
 
   #append(body: Entry['body']): void {
     const { log, out, term } = this.#parts
+    this.wake()
     const entry: Entry = { index: log.last + 1, term, body }
     log.append([entry])
     out.persist({ entries: [entry] })

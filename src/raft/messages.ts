@@ -33,8 +33,21 @@ export type RaftMessage =
       readonly hintIndex: number
       readonly hintTerm: number
     }
-  | { readonly kind: 'heartbeat'; readonly term: number; readonly commit: number; readonly round: number }
-  | { readonly kind: 'heartbeat-reply'; readonly term: number; readonly round: number }
+  | {
+      readonly kind: 'heartbeat'
+      readonly term: number
+      readonly commit: number
+      readonly round: number
+      /** The next heartbeat comes after a pause: see `QUIESCENCE`. */
+      readonly quiescent?: boolean | undefined
+    }
+  | {
+      readonly kind: 'heartbeat-reply'
+      readonly term: number
+      readonly round: number
+      /** The member agrees to a pause. Missing if it was just woken, or is of a version that cannot pause. */
+      readonly mayQuiesce?: boolean | undefined
+    }
   | {
       readonly kind: 'snapshot'
       readonly term: number

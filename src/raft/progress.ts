@@ -16,6 +16,8 @@ export class Progress {
   #answered = false
   /** The last heartbeat round that the member answered. */
   round = 0
+  /** True if the member has agreed to a pause since the last one began. */
+  mayQuiesce = false
   /** The snapshot being sent, and how much of its data was acknowledged. */
   snapshotIndex = 0
   offset = 0

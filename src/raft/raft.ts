@@ -11,6 +11,7 @@ import {
   type GroupTarget,
   type HardState,
   type MemberId,
+  QUIESCENCE,
   type RaftLimits,
   raftLimits,
   type Snapshot,
@@ -55,6 +56,8 @@ export class Raft {
   #leading: LeaderState | undefined
   #elapsed = 0
   #timeout: number
+  /** Ticks since a heartbeat that announced a pause, during which `#elapsed` stands still; null after any other. */
+  #pausedTicks: number | null = null
   /** Heartbeats received since the last reply, and the round of that reply. */
   #unanswered = 0
   #answered = -1
@@ -106,7 +109,7 @@ export class Raft {
       leader: this.#leader,
       commit,
       last,
-      sinceLeader: this.#leading ? 0 : this.#elapsed,
+      sinceLeader: this.#leading ? 0 : (this.#pausedTicks ?? this.#elapsed),
       config: this.#log.config,
       peers: this.#leading?.peers ?? [],
     }
@@ -131,7 +134,13 @@ export class Raft {
    */
   get due(): number {
     if (this.#leading) return this.#leading.due
+    if (this.#pausedTicks !== null) return QUIESCENCE.followerPause - this.#pausedTicks
     return this.#leader === null || this.#leaderLost || this.#elapsed > 1.2 * this.#timing.heartbeat ? 1 : Infinity
+  }
+
+  /** True while heartbeats and election timers pause: see `QUIESCENCE`. */
+  get isQuiescent(): boolean {
+    return this.#leading?.isQuiescent ?? this.#pausedTicks !== null
   }
 
   /** Changes the extra waiting time of a follower; see `RaftInit`. */
@@ -149,6 +158,8 @@ export class Raft {
       // A leader whose disk hangs steps down, so that its followers can elect a working one.
       const fit = this.#leading.tick() && this.#writingTicks <= this.#leading.timeout
       if (!fit) this.#stepDown()
+    } else if (this.#pausedTicks !== null) {
+      if (++this.#pausedTicks >= QUIESCENCE.followerPause) this.#wake()
     } else {
       this.#elapsed += 1
       if (this.#earlyCampaignIn !== null) this.#earlyCampaignIn -= 1
@@ -164,6 +175,7 @@ export class Raft {
    */
   peerLost(member: MemberId, rank: number): readonly RaftEffect[] {
     if (member === this.#leader && !this.#leading) {
+      this.#pausedTicks = null
       this.#leaderLost = true
       this.#earlyCampaignIn = 1 + 2 * rank
     }
@@ -174,7 +186,26 @@ export class Raft {
   resumed(): readonly RaftEffect[] {
     if (this.#leading) this.#becomeFollower(this.#term, null)
     this.#elapsed = 0
+    return this.wake()
+  }
+
+  /** Called when the process was too busy for this many ticks, which do not count against time-outs. */
+  stalled(ticks: number): void {
+    this.#leading?.stalled(ticks)
+  }
+
+  /** Ends quiescence, so that a silent leader is replaced within an election time-out from this call. */
+  wake(): readonly RaftEffect[] {
+    this.#wake()
     return this.#takeEffects()
+  }
+
+  #wake(): void {
+    this.#leading?.wake()
+    if (this.#pausedTicks === null || this.#leader === null) return
+    this.#pausedTicks = null
+    // The last reply once more, without the agreement to a pause, makes the leader send heartbeats again.
+    this.#out.send(this.#leader, { kind: 'heartbeat-reply', term: this.#term, round: this.#answered }, this.#out.hard)
   }
 
   /** Leader only. Returns the index, or null when refused: not the leader, a transfer, or too much uncommitted. */
@@ -282,24 +313,7 @@ export class Raft {
         this.#heardFromLeader(from)
         return this.#append(from, message)
       case 'heartbeat':
-        // The leader counts entries that this member lacks, so its disk is an old copy. Only the leader of a new term
-        // sends them again.
-        if (message.commit > this.#log.last) {
-          this.#becomeFollower(this.#term + 1, null)
-          return this.#reply(from, false, 0)
-        }
-        this.#unanswered += 1
-        this.#heardFromLeader(from)
-        this.#log.commit = Math.max(this.#log.commit, message.commit)
-        if (this.#unanswered < ANSWER_EVERY && message.round === this.#answered) return
-        this.#unanswered = 0
-        this.#answered = message.round
-        // Waits only for the hard state's write: followers with slow disks must not cost a leader its quorum.
-        return this.#out.send(
-          from,
-          { kind: 'heartbeat-reply', term: this.#term, round: message.round },
-          this.#out.hard,
-        )
+        return this.#heartbeat(from, message)
       case 'snapshot':
         this.#heardFromLeader(from)
         return this.#snapshot(from, message)
@@ -313,6 +327,24 @@ export class Raft {
       default:
         unreachable(message)
     }
+  }
+
+  #heartbeat(from: MemberId, { commit, quiescent, round }: Extract<RaftMessage, { kind: 'heartbeat' }>): void {
+    // The leader counts entries that this member lacks, so its disk is an old copy. Only the leader of a new term
+    // sends them again.
+    if (commit > this.#log.last) {
+      this.#becomeFollower(this.#term + 1, null)
+      return this.#reply(from, false, 0)
+    }
+    this.#unanswered += 1
+    this.#heardFromLeader(from)
+    this.#log.commit = Math.max(this.#log.commit, commit)
+    if (quiescent) this.#pausedTicks = 0
+    else if (this.#unanswered < ANSWER_EVERY && round === this.#answered) return
+    this.#unanswered = 0
+    this.#answered = round
+    // Waits only for the hard state's write: followers with slow disks must not cost a leader its quorum.
+    this.#out.send(from, { kind: 'heartbeat-reply', term: this.#term, round, mayQuiesce: true }, this.#out.hard)
   }
 
   // --- elections
@@ -387,6 +419,7 @@ export class Raft {
   }
 
   #preVote(from: MemberId, { lastIndex, lastTerm, term }: Extract<RaftMessage, { kind: 'pre-vote' }>): void {
+    this.#wake()
     // A leader asks for votes only after it stepped down.
     if (from === this.#leader && term > this.#term) {
       this.#becomeFollower(this.#term, null)
@@ -474,6 +507,7 @@ export class Raft {
     const before = `${this.#role} ${this.#leader} ${this.#reportedTerm}`
     this.#role = role
     this.#leader = leader
+    this.#pausedTicks = null
     this.#ownVote = role === 'candidate' ? this.#ownVote : 0
     if (leader !== null) {
       this.#leaderLost = false
@@ -497,6 +531,7 @@ export class Raft {
       this.#answered = -1
     }
     this.#elapsed = 0
+    this.#pausedTicks = null
     this.#earlyCampaignIn = null
     this.#leaderLost = false
     this.#hasYielded = false

@@ -64,6 +64,18 @@ export interface Timing {
  */
 export const ANSWER_EVERY = 3
 
+/**
+ * An idle group is quiescent: the leader pauses after each heartbeat, and its followers' election timers pause too.
+ * Ticks of 10 ms.
+ */
+export const QUIESCENCE = {
+  /** Time without a write, a read or a call of `wake`, after which a group is idle. */
+  after: 300,
+  leaderPause: 190,
+  /** Longer than the leader's, so that a leader that is late does not wake the group. */
+  followerPause: 250,
+} as const
+
 /** Time-outs by network, in ticks of 10 ms. */
 export const timings = {
   local: { heartbeat: 5, calmMin: 25, calmMax: 40, electionMin: 25, electionMax: 40, retryMin: 5, retryMax: 15 },

@@ -211,7 +211,8 @@ export class SimNode {
         keepSlept: (at) => (this.#sleptAt = at),
         reconcile: { shared: 'sim', secret: (bytes) => Uint8Array.from({ length: bytes }, () => random.below(256)) },
         trust: { ...this.#parts.trust, shown: this.#shown, keepShown: (shown) => this.#shown.push(shown) },
-        hurry: () => beats?.hurry(),
+        catchUp: () => this.isAwake && beats?.catchUp(),
+        reschedule: () => beats?.reschedule(),
         onEvent,
       },
       state,
@@ -219,15 +220,9 @@ export class SimNode {
     this.#engine = engine
     void transport.start({
       up: (peer) => this.#deliver({ kind: 'up', peer }, incarnation),
-      down: (peer, why) => {
-        if (this.isAwake) beats?.catchUp()
-        this.#deliver({ kind: 'down', peer, why }, incarnation)
-      },
+      down: (peer, why) => this.#deliver({ kind: 'down', peer, why }, incarnation),
       refused: (peer) => this.#deliver({ kind: 'refused', peer }, incarnation),
-      frame: (peer, frame) => {
-        if (this.isAwake) beats?.catchUp()
-        this.#deliver({ kind: 'frame', peer, frame }, incarnation)
-      },
+      frame: (peer, frame) => this.#deliver({ kind: 'frame', peer, frame }, incarnation),
       note: () => {},
     })
     // An observer's progress is only in memory, so the checks must restart from what is on disk.
@@ -315,7 +310,7 @@ export class SimNode {
     const engine = this.#engine
     if (!engine) return
     if (input.kind === 'frame') network.took(this.id)
-    if (!this.#survives(() => engine.accept(input))) return
+    if (!this.#survives(() => engine.accept(input)) || this.#engine !== engine) return
     this.#groupMember = engine.groupMember ?? this.#groupMember
     look?.(this.id, engine)
   }
@@ -374,15 +369,21 @@ export class SimNode {
     return new Beats({
       timing: timings.lan,
       dueMs: () => engine.beatMs,
-      take: (beat) => this.#deliver({ kind: 'beat', ...beat }, incarnation),
-      tick: () => this.#deliver({ kind: 'tick' }, incarnation),
+      idleTicks: () => engine.idleTicks,
+      take: (beat) => this.#take({ kind: 'beat', ...beat }),
+      tick: () => this.#take({ kind: 'tick' }),
       mono: () => timeline.now - this.#sleptMs,
       wall: () => this.#clock().now(),
-      // A timer that is due during a pause fires once afterwards.
-      after: (ms, run) =>
-        timeline.after(Math.max(ms, this.#pausedUntil - timeline.now), () => {
-          if (this.#incarnation === incarnation) run()
-        }),
+      after: (ms, run) => {
+        const fire = (): void => {
+          if (this.#incarnation !== incarnation) return
+          // A timer that is due during a pause fires once afterwards.
+          if (this.isAwake) run()
+          else cancel = timeline.after(this.#pausedUntil - timeline.now, fire)
+        }
+        let cancel = timeline.after(ms, fire)
+        return () => cancel()
+      },
     })
   }
 

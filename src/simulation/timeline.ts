@@ -9,9 +9,11 @@ export class Timeline {
     return this.#now
   }
 
-  after(ms: number, run: () => void): void {
-    const at = this.#now + Math.max(0, ms)
-    this.#planned.splice(this.#planned.findLastIndex((one) => one.at > at) + 1, 0, { at, run })
+  /** Schedules a callback, and returns a function that cancels it. */
+  after(ms: number, run: () => void): () => void {
+    const planned = { at: this.#now + Math.max(0, ms), run }
+    this.#planned.splice(this.#planned.findLastIndex(({ at }) => at > planned.at) + 1, 0, planned)
+    return () => void (planned.run = () => {})
   }
 
   /** Runs the next callback due by `until`. If there is none, advances the time to `until` and returns false. */

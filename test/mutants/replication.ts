@@ -65,8 +65,8 @@ export const replication: readonly Mutant[] = [
     name: 'heartbeat commit not bounded by match',
     why: 'a follower commits its own tail, which the leader has never compared',
     file: 'leader-state.ts',
-    find: 'commit: Math.min(match, log.commit)',
-    replace: 'commit: log.commit',
+    find: 'commit = Math.min(progress.match, log.commit)',
+    replace: 'commit = log.commit',
     seedsMax: 500,
   },
   {

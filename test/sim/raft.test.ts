@@ -5,13 +5,13 @@ import { calmRaft, drawRaftFaults, RaftWorld } from '../support/raft-world.ts'
 import { effort } from '../support/effort.ts'
 
 /** Runs faults, then a repair: there must be one leader, progress, and every acknowledged entry on all nodes. */
-export function life(seed: number, ticks = 6000): RaftWorld {
+export function life(seed: number, ticks = 6000, draw = drawRaftFaults): RaftWorld {
   const random = seededRandom(seed ^ 0x4a4f)
   const world = new RaftWorld({
     seed,
     voters: [1, 3, 3, 5, 5][random.below(5)] ?? 3,
     spares: random.below(3),
-    faults: drawRaftFaults(random),
+    faults: draw(random),
   })
   world.run(ticks)
   world.faults = calmRaft
@@ -57,4 +57,18 @@ test('a group elects one leader, and another one when it dies', () => {
 
 test('a group loses nothing under the faults that each seed draws', () => {
   for (let seed = 1; seed <= effort(12, 40); seed++) life(seed, 3000)
+})
+
+test('a group loses nothing under faults that are so rare that they find it quiescent', () => {
+  const rare = {
+    crash: 0.0001,
+    cut: 0.0005,
+    heal: 0.002,
+    propose: 0.0005,
+    read: 0.0005,
+    transfer: 0.0002,
+    hint: 0.0002,
+  }
+  for (let seed = 1; seed <= effort(4, 100); seed++)
+    life(seed, 12_000, (random) => ({ ...drawRaftFaults(random), ...rare, change: 0.0002, burst: 0, point: 0 }))
 })

@@ -33,8 +33,9 @@ test('a missing revision with a known number is found by its content', () => {
   world.runUntil((now) => now.replicasEqual() && now.status('c').items === 40, { ticksMax: 300 })
 })
 
-test('two revisions with one number become one on both nodes, with the proof', () => {
-  const world = simulate({ seed: 2, nodes: 2 })
+/** Gives two nodes different revisions with one number, and returns their status once they agree. */
+function afterEquivocation(seed: number) {
+  const world = simulate({ seed, nodes: 2 })
   world.run(30)
   // The machine of a is copied with its files, and both write.
   world.cut(['a'])
@@ -50,7 +51,14 @@ test('two revisions with one number become one on both nodes, with the proof', (
   world.node('b').disk = first
   world.restart('b').run(10).heal()
   world.runUntil((now) => now.replicasEqual(), { ticksMax: 600 })
-  const proofs = (['a', 'b'] as NodeId[]).flatMap((name) => world.status(name).sync.contradictions)
+  return world.names.map((name) => world.status(name))
+}
+
+test('of two revisions with one number no item is lost, and the proof is kept', () => {
+  const all = [1, 2, 3].flatMap(afterEquivocation)
+  assert.ok(all.every(({ items }) => items === 2))
+  // Whether a node gets to see both revisions depends on the order of the messages.
+  const proofs = all.flatMap(({ sync }) => sync.contradictions)
   assert.ok(proofs.some(({ by, seq }) => by === 'a' && seq === 1))
 })
 

@@ -3,7 +3,7 @@ import type { TestContext } from 'node:test'
 import { type NodeId, ok, originId, seededRandom } from '../../src/common/index.ts'
 import { Beats, Engine, type EngineParts } from '../../src/engine/index.ts'
 import { MemoryRaftStore, timings } from '../../src/raft/index.ts'
-import { createIdentity, generateNodeKey } from '../../src/network/index.ts'
+import { createIdentity, generateNodeKey, systemTimers } from '../../src/network/index.ts'
 import { createLibp2pTransport } from '../../src/network/libp2p/index.ts'
 import { quiet } from './swarm.ts'
 import type { TestSwarm } from './test-swarm.ts'
@@ -98,11 +98,12 @@ export class ListeningMember {
     const beats = new Beats({
       timing: timings.wan,
       dueMs: () => engine.beatMs,
+      idleTicks: () => 0,
       take: (beat) => engine.accept({ kind: 'beat', ...beat }),
       tick: (lateMs) => engine.accept({ kind: 'tick', lateMs }),
       mono: () => performance.now(),
       wall: clock.now,
-      after: (ms, run) => setTimeout(run, ms),
+      after: (ms, run) => systemTimers.after(ms, run),
     })
     t.after(async () => {
       beats.stop()

@@ -306,6 +306,12 @@ export class RaftScript {
     return this.#perform(name, this.core(name).resumed())
   }
 
+  wake(name: string): this {
+    this.say(`> ${name} needs the leader`)
+    this.#perform(name, this.core(name).wake())
+    return this
+  }
+
   // --- Disk and process
 
   hang(name: string): this {

@@ -55,6 +55,10 @@ const LISTEN_MAX = 300
 const SOLE_PROBE = 100
 const REOPEN_AFTER = 500
 const HAND_OVER_EVERY = 10
+/** Minimum interval for waking the voters; shorter than the time after which they pause again. */
+const WAKE_EVERY = 100
+/** Time after a peer's news in which this node is not idle. */
+const SETTLE_TICKS = 100
 /** Time to wait for this node's former identity, which is still running if this node is a clone. */
 const FORMER_WAIT = 500
 
@@ -110,6 +114,8 @@ export class Coordinator {
   #logFollower = new LogFollower()
   /** The last tick at which there was a leader. */
   #lastLeaderTick = 0
+  #wokeAt = -Infinity
+  #newsAt = 0
   readonly #presenceSender = new PresenceSender()
   #leaving: LeaveProcess | null = null
   #reopenAt = 0
@@ -153,6 +159,7 @@ export class Coordinator {
       this.#listenUntil = Math.max(this.#listenUntil, Math.min(this.#tick + LISTEN_AFTER_CONNECT, LISTEN_MAX))
       this.#send(node, this.#presence())
       this.#duties?.wake()
+      this.#member?.wake()
     })
   }
 
@@ -163,6 +170,7 @@ export class Coordinator {
       const leader = this.#member?.raft.leader
       if (this.#member && leader && nodeOfMember(leader) === node)
         this.#member.peerLost(leader, rankAfter(this.#member, leader))
+      this.#member?.wake()
     })
   }
 
@@ -186,8 +194,8 @@ export class Coordinator {
     if (this.#tick % SECOND === 0) this.#ranAt = this.#parts.uptime()
     this.#stepMember()
     this.#duties?.tick()
-    // An observer scans all peers to find the leader, so it checks only every tenth tick.
-    if (this.#member?.kind !== 'observer' || this.#tick % 10 === 0) this.#observeLeader(this.leader)
+    // An observer scans all peers to find the leader, so this is done only every tenth tick.
+    if (this.#tick % 10 === 0) this.#observeLeader(this.leader)
     this.#leaving?.tick(this.#member, this.leader)
     this.#dropFormer()
     if (this.#tick % SECOND === 0) this.#dropAbsent()
@@ -295,6 +303,37 @@ export class Coordinator {
     return this.#run(() => this.#requests.start(key, body, done))
   }
 
+  /** Makes the voters check on their leader, which they rarely do while the group is quiescent. */
+  wake(): readonly CoordinationEffect[] {
+    return this.#run(() => this.#wakeVoters())
+  }
+
+  #wakeVoters(): void {
+    const local = this.#member
+    local?.wake()
+    if (local?.isLeading || this.#tick - this.#wokeAt < WAKE_EVERY) return
+    this.#wokeAt = this.#tick
+    const voters = ((this.leaderPosition ?? local?.config)?.voters ?? []).map(nodeOfMember)
+    for (const node of voters) if (this.#peers.isUp(node)) this.#send(node, { ...this.#presence(), wake: true })
+  }
+
+  /** True if no short time-out is running, so that ticks may come late. */
+  get isIdle(): boolean {
+    const local = this.#member
+    if (!this.#requests.isEmpty || this.#joining || this.#stopping) return false
+    if (this.#tick - this.#newsAt < SETTLE_TICKS) return false
+    if (this.leader !== null) return local?.raft.isQuiescent === true || local?.kind === 'observer'
+    // A node that is offline can neither find a leader nor elect one.
+    return this.#peers.count === 0 && this.#tick - this.#lastLeaderTick > FORK_AFTER + SECOND
+  }
+
+  /** Ticks until the next one that must be punctual. */
+  get due(): number {
+    const local = this.#member
+    if (this.#presenceSender.isWaiting || !this.#requests.isEmpty) return 1
+    return local?.kind === 'voter' && (this.leader !== null || !this.isIdle) ? local.due : Infinity
+  }
+
   /** Hands this node's work to others before it stops. `hasHandedOver` is true when nothing is left to wait for. */
   handOver(): readonly CoordinationEffect[] {
     return this.#run(() => {
@@ -396,6 +435,7 @@ export class Coordinator {
 
   #sendRequests(): void {
     if (this.#requests.isEmpty) return
+    this.#wakeVoters()
     const to = this.#requestTarget
     this.#requests.leads(to ? `${to.leader} ${to.term} ${this.#peers.isUp(nodeOfMember(to.leader))}` : '')
     this.#requests.due((key, body) => this.#sendRequest(key, body))
@@ -632,9 +672,13 @@ export class Coordinator {
     }
   }
 
-  #receivePresence(from: NodeId, presence: Presence): void {
-    if (this.#peers.heard(from, presence)) this.#duties?.wake()
+  #receivePresence(from: NodeId, { wake, ...presence }: Presence): void {
+    if (this.#peers.heard(from, presence)) {
+      this.#newsAt = this.#tick
+      this.#duties?.wake()
+    }
     const local = this.#member
+    if (wake) local?.wake()
     const { place } = presence
     if (!local || place?.lineage.id !== local.lineage) return
     const counted = place.voters.includes(local.member) || place.standbys.includes(local.member)
@@ -652,6 +696,7 @@ export class Coordinator {
 
   /** True when this member neither leads nor hears from a leader, so peers' reports may be newer than its log. */
   #isOutOfTouch(local: GroupMember): boolean {
+    if (local.raft.isQuiescent) return false
     const { leader, role, sinceLeader } = local.raft.status
     return role !== 'leader' && (leader === null || sinceLeader >= this.#parts.timing.electionMin)
   }

@@ -95,7 +95,7 @@ export class GroupMember {
   get applied(): Omit<Snapshot, 'data'> {
     return this.#applied
   }
-  get raft(): Pick<Raft, 'leader' | 'log' | 'role' | 'status' | 'term'> {
+  get raft(): Pick<Raft, 'isQuiescent' | 'leader' | 'log' | 'role' | 'stalled' | 'status' | 'term'> {
     return this.#raft
   }
   get kind(): 'voter' | 'standby' | 'observer' {
@@ -137,6 +137,10 @@ export class GroupMember {
 
   resumed(): void {
     this.#perform(this.#raft.resumed())
+  }
+
+  wake(): void {
+    this.#perform(this.#raft.wake())
   }
 
   /** Handles a Raft message. Receiving one shows that the sender's configuration includes this member. */
@@ -303,6 +307,7 @@ export class GroupMember {
   }
 
   #answerReads(): void {
+    if (this.#reads.length === 0) return
     const ready = this.#reads.filter(({ index }) => index <= this.#applied.index)
     this.#reads = this.#reads.filter(({ index }) => index > this.#applied.index)
     for (const { id } of ready) this.#parts.read(id, true)

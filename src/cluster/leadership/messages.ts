@@ -10,6 +10,8 @@ const id = z.string().min(1).max(80)
 const STATE_UNITS_MAX = 800 * 1024
 /** A command or a whole state as JSON text, parsed where it is used. */
 const text = z.string().max(STATE_UNITS_MAX)
+/** A field that older versions omit and ignore. */
+const flag = z.boolean().optional()
 const MEMBERS_MAX = 32
 const members = z.array(member).max(MEMBERS_MAX)
 
@@ -47,8 +49,8 @@ const RaftBody = z.discriminatedUnion('kind', [
     hintIndex: count,
     hintTerm: count,
   }),
-  z.object({ kind: z.literal('heartbeat'), term: count, commit: count, round: count }),
-  z.object({ kind: z.literal('heartbeat-reply'), term: count, round: count }),
+  z.object({ kind: z.literal('heartbeat'), term: count, commit: count, round: count, quiescent: flag }),
+  z.object({ kind: z.literal('heartbeat-reply'), term: count, round: count, mayQuiesce: flag }),
   z.object({
     kind: z.literal('snapshot'),
     term: count,
@@ -86,8 +88,10 @@ const Presence = z.object({
   topics: z.array(topic).max(TOPICS_MAX),
   /** Always empty; version 0.1.0 requires the field. */
   talents: z.array(z.tuple([topic, count, count])).max(TOPICS_MAX),
-  /** True when the machine recently slept for an hour or more. Older versions omit it. */
-  sleeps: z.boolean().optional(),
+  /** True when the machine recently slept for an hour or more. */
+  sleeps: flag,
+  /** True when the sender needs the leader, so that a quiescent group must wake up. */
+  wake: flag,
   /** Null: not in a history yet. */
   place: z
     .strictObject({

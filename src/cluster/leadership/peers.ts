@@ -180,7 +180,8 @@ export const isInConfig = ({ learners, outgoing, voters }: GroupConfig, member: 
 
 /** In ticks of 10 ms. Group members repeat their position to a random peer, even without changes. */
 const EVERY = 200
-const LEADER_EVERY = 600
+/** The same for observers, and while the group is quiescent. */
+const IDLE_EVERY = 600
 const GAP = 2
 
 /** Minimum interval for announcing new entries to observers; each announcement triggers one fetch. */
@@ -197,6 +198,11 @@ export class PresenceSender {
   /** Called when something changed that other nodes may need to know. */
   mark(): void {
     this.#dirty = true
+  }
+
+  /** True while a change is held back, because another one was just sent. */
+  get isWaiting(): boolean {
+    return this.#dirty
   }
 
   /** Returns the presence to send to all peers now, or null. */
@@ -234,9 +240,9 @@ export class PresenceSender {
     if (tick % EVERY !== 0) return []
     const { nodes } = peers
     const randomPeer = nodes.slice(random.below(Math.max(1, nodes.length))).slice(0, 1)
-    if (local?.kind !== 'observer') return randomPeer
-    if (tick % LEADER_EVERY !== 0) return []
-    const leader = leaderOf(local, peers)
+    const isObserver = local?.kind === 'observer'
+    if ((isObserver || local?.raft.isQuiescent) && tick % IDLE_EVERY !== 0) return []
+    const leader = isObserver ? leaderOf(local, peers) : null
     return leader === null ? randomPeer : [nodeOfMember(leader)]
   }
 }

@@ -145,6 +145,12 @@ export class Members {
     return this.#context.own.score
   }
 
+  /** The number of coming ticks in which an idle node has nothing to do. */
+  get idleTicks(): number {
+    for (const { suspicion } of this.#context.peers.values()) if (suspicion) return 0
+    return this.#prober.idleTicks
+  }
+
   /** Undefined for a node that was never met. */
   healthOf(peer: NodeId): Health | undefined {
     const known = this.#context.peers.get(peer)
@@ -208,7 +214,7 @@ export class Members {
   }
 
   /** `state` is sent with probes; `lateMs` is the delay of this tick in the event loop. */
-  tick(state: OwnState, lateMs = 0): readonly MembersEffect[] {
+  tick(state: OwnState, lateMs = 0, isIdle = false): readonly MembersEffect[] {
     const context = this.#context
     context.tick += 1
     context.own.tick(lateMs)
@@ -216,7 +222,7 @@ export class Members {
       const ticks = context.tick - peer.upTick
       if (peer.connected && !peer.greeted && ticks > 0 && ticks % HELLO_TICKS === 0) this.#hello(peer, true)
     }
-    this.#prober.tick(state)
+    this.#prober.tick(state, isIdle)
     this.#verdicts.tick()
     return context.takeEffects()
   }

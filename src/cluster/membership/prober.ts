@@ -12,6 +12,8 @@ import type { z } from 'zod'
 
 /** Protocol period. A ping costs four packets with TCP acknowledgements, so one per second would be too many. */
 const PERIOD_TICKS = 12
+/** Added to the period of an idle node, which spends most of its processor time on pings. */
+const IDLE_EXTRA_TICKS = 12
 /** Time-out of a ping; the same again for the second ping and the indirect ones. */
 const TIMEOUT_TICKS = 5
 /** Time-out of a ping made for another node, so that a negative result arrives within that node's time-out. */
@@ -79,11 +81,18 @@ export class Prober {
     if (peer.greeted && !asked) this.#startProbe(peer, 'check')
   }
 
-  tick(state: OwnState): void {
+  /** Ticks before an idle node's next ping; 0 while one is unanswered. */
+  get idleTicks(): number {
+    return this.#pending.size > 0
+      ? 0
+      : Math.min(PERIOD_TICKS, this.#nextTick - this.#context.tick - 1) + IDLE_EXTRA_TICKS
+  }
+
+  tick(state: OwnState, isIdle: boolean): void {
     this.#state = state
     for (const open of this.#pending.values()) this.#expire(open)
     this.#probeSuspects()
-    if (this.#context.tick < this.#nextTick) return
+    if (this.#context.tick < this.#nextTick + (isIdle ? IDLE_EXTRA_TICKS : 0)) return
     this.#nextTick = this.#context.tick + PERIOD_TICKS * this.#context.own.score
     const peer = this.#next()
     if (peer) this.#startProbe(peer, 'turn')

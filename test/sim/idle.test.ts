@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { simulate, type World } from '../../src/simulation/index.ts'
+import { effort } from '../support/effort.ts'
+
+const WORKER = 'd'
+const seeds = Array.from({ length: effort(2, 25) }, (_, at) => at + 1)
+
+/** Returns three voters and a worker that have been idle for a while. */
+function idleSwarm(seed: number, tap = (): void => {}) {
+  const world = simulate({ seed, nodes: 4, tap, roles: ['auto', 'auto', 'auto', 'worker'] }).run(150 + seed)
+  const { leader, term, voters } = world.status('a').coordination
+  assert.ok(leader && voters.length === 3)
+  return { world, term, leader: leader.id, follower: leader.id === 'a' ? 'b' : 'a' }
+}
+
+/** Returns the milliseconds that a write takes. */
+function writeMs(world: World, name: string): number {
+  const since = world.timeline.now
+  world.wait(name, 'write-setting', { key: 'x.y', value: 1, expect: null, idempotencyKey: null })
+  return world.timeline.now - since
+}
+
+test('an idle node sends less than two messages a second, and a write is as fast as ever', () => {
+  let sent = 0
+  const { follower, world } = idleSwarm(1, () => void sent++)
+  sent = 0
+  world.run(600)
+  const perSecond = sent / 60 / 4
+  assert.ok(perSecond > 0 && perSecond < 2, `${perSecond} messages`)
+  assert.ok(writeMs(world, follower) < 20)
+})
+
+test('a write of a voter or a worker waits for one election if the idle leader hangs', () => {
+  for (const seed of seeds)
+    for (const isWorker of [false, true]) {
+      const { follower, leader, world } = idleSwarm(seed)
+      const ms = writeMs(world.pause(leader, 60_000), isWorker ? WORKER : follower)
+      assert.ok(ms < 400, `seed ${seed}: ${ms} ms`)
+    }
+})
+
+test('without a request, an idle leader is replaced at once if it is killed, and in three seconds if it hangs', () => {
+  for (const seed of seeds)
+    for (const isKilled of [true, false]) {
+      const { follower, leader, term, world } = idleSwarm(seed)
+      if (isKilled) world.crash(leader).run(1)
+      else world.pause(leader, 60_000).run(30)
+      const after = world.status(follower).coordination
+      assert.deepEqual([after.term, after.leader !== null], [term + 1, true], `seed ${seed}`)
+    }
+})
+
+test('stalls of half a second do not cost an idle leader its role', () => {
+  for (const seed of seeds) {
+    const { follower, leader, term, world } = idleSwarm(seed)
+    for (let stall = 0; stall < 20; stall++) world.pause(leader, 500).run(13)
+    assert.equal(world.status(follower).coordination.term, term, `seed ${seed}`)
+  }
+})
+
+test('a fix that is shared in an idle swarm is on all nodes at once', () => {
+  const { world } = idleSwarm(1)
+  world.share(WORKER, { error: 'Error: the pump is missing', action: 'Add the pump.' })
+  assert.ok(world.run(1).replicasEqual())
+})
