@@ -16,17 +16,34 @@ export function prefilter<Entry>(
   entries: readonly Entry[],
   patternOf: (entry: Entry) => RegExp,
 ): (text: string) => readonly Entry[] {
-  const table = lazily(() => {
-    const requirements = entries.map((entry) => requirementOf(patternOf(entry)))
-    // One n-gram rules out most patterns, and a compact list of these is read several times faster.
-    const firsts = Uint16Array.from(requirements, (all) => all.find((one) => typeof one === 'number') ?? ALWAYS)
-    return { firsts, requirements }
-  })
+  const program = lazily(() => compile(entries.map((entry) => requirementOf(patternOf(entry)))))
   return (text) => {
-    const { firsts, requirements } = table()
+    const { starts, tests } = program()
     markGrams(text)
-    return entries.filter((_, at) => marks[firsts[at] ?? ALWAYS] === mark && isMet(requirements[at] ?? []))
+    return entries.filter((_, entry) => {
+      let at = starts[entry] ?? MET
+      while (at >= 0) at = tests[marks[tests[at] ?? 0] === mark ? at + 1 : at + 2] ?? MET
+      return at === MET
+    })
   }
+}
+
+const MET = -1
+const UNMET = -2
+
+/**
+ * Compiles requirements into tests of three numbers: an n-gram, and the position of the next test or the result if a text
+ * has it, and if not. One flat array is read several times faster than nested lists.
+ */
+function compile(requirements: readonly Requirement[]): { readonly starts: Int32Array; readonly tests: Int32Array } {
+  const tests: number[] = []
+  const add = (all: Requirement, ifMet: number, ifUnmet: number): number =>
+    all.reduceRight<number>((next, one) => {
+      if (typeof one === 'number') return tests.push(one, next, ifUnmet) - 3
+      return one.reduceRight((otherwise, alternative) => add(alternative, next, otherwise), ifUnmet)
+    }, ifMet)
+  const starts = Int32Array.from(requirements, (requirement) => add(requirement, MET, UNMET))
+  return { starts, tests: Int32Array.from(tests) }
 }
 
 const HASH_BITS = 14
@@ -59,11 +76,6 @@ function markGrams(text: string): void {
     gram = shifted(gram, text.charCodeAt(at))
     marks[hashOf(gram)] = marks[hashOf(gram & 0xffff)] = marks[hashOf(gram & 0xff)] = mark
   }
-}
-
-function isMet(requirement: Requirement): boolean {
-  for (const one of requirement) if (typeof one === 'number' ? marks[one] !== mark : !one.some(isMet)) return false
-  return true
 }
 
 /** Returns the hashes of a literal's trigrams, or that of a shorter literal. */
