@@ -77,7 +77,7 @@ export class Beats {
     if (at < this.#wakeAt - BEAT_MS || isLater) this.#setTimer()
   }
 
-  /** Reports the time elapsed so far. Called before each input, which may start or end a short timeout. */
+  /** Reports the time elapsed so far. Called before an input that may start or end a short timeout. */
   catchUp(): void {
     const { mono, take, wall } = this.#parts
     if (this.#isDelivering || !this.#cancel) return

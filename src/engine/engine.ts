@@ -320,8 +320,7 @@ export class Engine {
    * Processes or queues one input. Returns false if it was dropped because the inbox is full or the engine has stopped.
    */
   accept(input: Input): boolean {
-    // Time that has passed must not count against a time-out that this input starts.
-    if (!this.#running && !isTime(input)) this.#parts.catchUp?.()
+    if (!this.#running && this.#needsCatchUp(input)) this.#parts.catchUp?.()
     if (this.#stopped || !this.#inbox.push(input)) return false
     if (this.#running) return true
     this.#running = true
@@ -335,6 +334,15 @@ export class Engine {
     }
     if (this.#fault) throw this.#fault.error
     return true
+  }
+
+  /**
+   * Returns true if elapsed time must be counted first, so that it does not shorten a time-out that the input starts.
+   * Otherwise a long run of requests must count as one stall, because the leader's heartbeats wait behind it.
+   */
+  #needsCatchUp(input: Input): boolean {
+    if ('peer' in input) return true
+    return !isTime(input) && (this.groupMember?.raft.isQuiescent === true || this.#coordinator.isIdle)
   }
 
   /** Sets how many revisions of a backup are left to restore; they count as missing. */
@@ -409,7 +417,8 @@ export class Engine {
   /** Transfers leadership before a stop. True when that is done or not needed. */
   handOver(): boolean {
     if (this.#stopped) return true
-    this.#context.coordinate((coordinator) => coordinator.handOver())
+    // This goes through the inbox, so that an idle node gets its ticks on time again.
+    this.#enqueue(() => this.#perform(this.#coordinator.handOver()))
     this.#router.report({ open: this.#runner.open, late: 0, draining: true })
     return this.#coordinator.hasHandedOver
   }

@@ -64,3 +64,30 @@ test('a fix that is shared in an idle swarm is on all nodes at once', () => {
   world.share(WORKER, { error: 'Error: the pump is missing', action: 'Add the pump.' })
   assert.ok(world.run(1).replicasEqual())
 })
+
+test('a follower that is busy with requests does not count that time as silence of its leader', (t) => {
+  const { follower, leader, world } = idleSwarm(1)
+  const node = world.node(follower)
+  writeMs(world, follower)
+  // One long turn of the event loop: requests run, while timers and frames wait.
+  world.pause(follower, 650)
+  for (let request = 0; request < 6; request++) {
+    world.run(1)
+    const { mock } = t.mock.getter(node, 'isAwake', () => true)
+    node.ask({ kind: 'leader', input: null }, () => {})
+    mock.restore()
+    assert.equal(world.status(follower).coordination.leader?.id, leader)
+  }
+})
+
+test('an idle leader that hands over repeats its heartbeats, even if no node answers', () => {
+  for (const seed of seeds) {
+    let sent = 0
+    const { leader, world } = idleSwarm(seed, () => void sent++)
+    for (const name of world.names) if (name !== leader) world.pause(name, 1_000)
+    world.node(leader).engine?.handOver()
+    sent = 0
+    world.run(3)
+    assert.ok(sent >= 4, `seed ${seed}: ${sent} messages`)
+  }
+})
