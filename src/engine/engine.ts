@@ -222,6 +222,8 @@ export class Engine {
       // A connected peer with no health yet counts as healthy. A sleeping machine is declared dead long before its
       // connection ends.
       healthy: (node) => (this.#members.healthOf(node) ?? 'healthy') === 'healthy',
+      // Pings give no time on a link that is slower than their time-out.
+      roundTrip: (node) => Math.floor((this.#members.rttMsOf(node) ?? Infinity) / BEAT_MS),
       rights: {
         mayGovern: (node) => this.#trust.authors.mayGovern(node, this.#trust.now),
         isGuest: (node) => this.guestSince(node) !== undefined,

@@ -39,6 +39,8 @@ export interface RaftInit {
   readonly limits?: Partial<RaftLimits>
   /** Extra ticks that this member waits for its leader, so that preferred members are elected first. */
   readonly patience?: number
+  /** Returns the round-trip time to a member in ticks. */
+  readonly roundTrip?: ((member: MemberId) => number) | undefined
 }
 
 export class Raft {
@@ -46,6 +48,7 @@ export class Raft {
   readonly #timing: Timing
   readonly #limits: RaftLimits
   #patience: number
+  readonly #roundTrip: RaftInit['roundTrip']
   readonly #random: Random
   readonly #log: RaftLog
   readonly #out = new Outbox()
@@ -84,13 +87,14 @@ export class Raft {
   #reportedTerm: number
   #incoming: { readonly index: number; readonly data: string } | undefined
 
-  constructor({ entries, hard, limits, patience = 0, random, self, snapshot, timing }: RaftInit) {
+  constructor({ entries, hard, limits, patience = 0, random, roundTrip, self, snapshot, timing }: RaftInit) {
     this.#self = self
     assert(patience >= 0, 'the patience of a member is not negative')
     this.#timing = timing
     this.#stalls = new Stalls(timing)
     this.#limits = { ...raftLimits, ...limits }
     this.#patience = patience
+    this.#roundTrip = roundTrip
     this.#random = random
     this.#term = hard.term
     this.#reportedTerm = hard.term
@@ -204,6 +208,9 @@ export class Raft {
     this.#leading?.wake()
     if (this.#pausedTicks === null || this.#leader === null) return
     this.#pausedTicks = null
+    // The next heartbeat is a round trip away, and the time-out allows only for a heartbeat interval.
+    const { electionMin, heartbeat } = this.#timing
+    this.#timeout += Math.min(electionMin, Math.max(0, (this.#roundTrip?.(this.#leader) ?? 0) - heartbeat))
     // The last reply once more, without the agreement to a pause, makes the leader send heartbeats again.
     this.#out.send(this.#leader, { kind: 'heartbeat-reply', term: this.#term, round: this.#answered }, this.#out.hard)
   }

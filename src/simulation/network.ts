@@ -31,6 +31,8 @@ export class SimNetwork {
   readonly #mute = new Set<string>()
   /** Nodes without a cable, or asleep: no frames in or out, and no connection is closed. */
   readonly #silent = new Map<NodeId, number>()
+  /** Extra delay of all frames to and from a node, milliseconds. */
+  readonly latencies = new Map<NodeId, number>()
   readonly #traffic = new Map<NodeId, { second: number; sent: number; unasked: number }>()
   /** Peak frames sent by one node in a second. `unaskedMax` is the same, minus the frames that it received. */
   framesMax = 0
@@ -228,8 +230,9 @@ export class SimNetwork {
     if (!link || !target) return
     const { incarnation } = target
     const direction = `${from} ${streamClass}`
+    const latency = (this.latencies.get(from) ?? 0) + (this.latencies.get(to) ?? 0)
     const at = Math.max(
-      this.#timeline.now + 1 + this.#random.below(this.faults.delayMsMax),
+      this.#timeline.now + latency + 1 + this.#random.below(this.faults.delayMsMax),
       link.lastAt[direction] ?? 0,
     )
     link.lastAt[direction] = at

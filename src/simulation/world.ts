@@ -156,6 +156,13 @@ export class World {
     return this
   }
 
+  /** Delays all frames to and from a node. Virtual milliseconds. */
+  delay(name: string, ms: number): this {
+    this.say(`frames to and from ${name} take ${ms} ms longer`)
+    this.#network.latencies.set(nodeId(name), ms)
+    return this
+  }
+
   bridge(): this {
     this.say('all networks become one')
     this.#network.bridge()

@@ -91,3 +91,11 @@ test('an idle leader that hands over repeats its heartbeats, even if no node ans
     assert.ok(sent >= 4, `seed ${seed}: ${sent} messages`)
   }
 })
+
+test('waking does not replace a leader with a round trip of 400 ms', () => {
+  for (const seed of seeds) {
+    const { follower, leader, term, world } = idleSwarm(seed)
+    writeMs(world.delay(leader, 200).run(150), follower)
+    assert.equal(world.run(10).status(follower).coordination.term, term, `seed ${seed}`)
+  }
+})

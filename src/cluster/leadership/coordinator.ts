@@ -84,6 +84,8 @@ export interface CoordinatorParts extends Self {
   /** `unusable`: a log exists but cannot be read; it is left untouched and read again later. */
   readonly found: RaftFound | { readonly kind: 'unusable'; readonly why: string }
   readonly healthy: (node: NodeId) => boolean
+  /** Returns the round-trip time to a node in ticks. */
+  readonly roundTrip?: (node: NodeId) => number
   readonly rights: Rights
   /** When this machine last woke up from a long sleep, milliseconds since 1970. */
   readonly sleptAt?: number | undefined
@@ -465,6 +467,7 @@ export class Coordinator {
         life,
         timing: this.#parts.timing,
         patience: (voters, roster) => electionDelayOf(state.self, this.#parts.role, voters, roster),
+        roundTrip: (member) => this.#parts.roundTrip?.(nodeOfMember(member)) ?? 0,
         random: this.#parts.random,
         // Effects of a previous group member must not reach the current one's log.
         emit: (effect) => void (life === this.#generation && this.#out.push(effect)),

@@ -32,6 +32,8 @@ interface GroupMemberParts {
   readonly timing: Timing
   /** See `electionDelayOf`. */
   readonly patience: (voters: readonly MemberId[], roster: SwarmState['roster']) => number
+  /** See `RaftInit`. */
+  readonly roundTrip?: (member: MemberId) => number
   readonly random: Random
   readonly emit: (effect: CoordinationEffect) => void
   readonly applied: (key: string, command: Command, outcome: Outcome) => void
@@ -69,6 +71,7 @@ export class GroupMember {
     this.#raft = new Raft({
       self,
       timing: parts.timing,
+      roundTrip: parts.roundTrip,
       random: parts.random,
       hard,
       snapshot,

@@ -157,6 +157,11 @@ export class Members {
     return known?.known ? known.health : undefined
   }
 
+  /** Returns the last round-trip time to a peer in milliseconds; null if none was measured. */
+  rttMsOf(peer: NodeId): number | null {
+    return this.#context.peers.get(peer)?.rttMs ?? null
+  }
+
   /** True when the peer runs a later version and may send messages that this one does not know. */
   isNewer(peer: NodeId): boolean {
     return isLater(this.#context.peers.get(peer)?.version ?? '', this.#self.version)
