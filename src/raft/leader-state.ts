@@ -72,7 +72,16 @@ export class LeaderState {
   /** Ticks until the next heartbeat; infinite without another member. */
   get due(): number {
     if (this.#progress.size <= 1) return Infinity
-    return (this.#pause ?? 0) + this.#parts.timing.heartbeat - this.#sinceHeartbeat
+    return this.#pauseLeft + this.#parts.timing.heartbeat - this.#sinceHeartbeat
+  }
+
+  /** Ticks left of the pause, which ends early while a member has not answered the last heartbeat. */
+  get #pauseLeft(): number {
+    if (!this.#pause) return 0
+    for (const [member, { mayQuiesce }] of this.#progress)
+      if (!mayQuiesce && member !== this.#parts.self)
+        return Math.max(0, this.#pause - QUIESCENCE.leaderPause + QUIESCENCE.unansweredPause)
+    return this.#pause
   }
 
   get isQuiescent(): boolean {
@@ -88,7 +97,7 @@ export class LeaderState {
   tick(): boolean {
     const { timing } = this.#parts
     this.#stalls.tick()
-    if (this.#pause) {
+    if (this.#pause && this.#pauseLeft > 0) {
       this.#pause -= 1
       return true
     }

@@ -72,6 +72,8 @@ export const QUIESCENCE = {
   /** Time without a write, a read or a call of `wake`, after which a group is idle. */
   after: 300,
   leaderPause: 190,
+  /** The leader's pause if a member does not answer, so that the group notices a failure sooner. */
+  unansweredPause: 40,
   /** Longer than the leader's, so that a leader that is late does not wake the group. */
   followerPause: 250,
 } as const

@@ -4,7 +4,7 @@ import { QUIESCENCE } from '../../../src/raft/types.ts'
 import { RaftScript, scriptTiming } from '../../support/raft-script.ts'
 
 const NAMES = ['a', 'b', 'c']
-const { after, followerPause, leaderPause } = QUIESCENCE
+const { after, followerPause, leaderPause, unansweredPause } = QUIESCENCE
 const { electionMax, electionMin, heartbeat, retryMax } = scriptTiming
 
 const quiescent = (group: RaftScript): string[] => NAMES.filter((name) => group.core(name).isQuiescent)
@@ -20,7 +20,14 @@ function idleGroup(): RaftScript {
 test('an idle group keeps its leader with one heartbeat for each pause', () => {
   const group = idleGroup().pass(10 * leaderPause)
   assert.deepEqual([quiescent(group), terms(group)], [NAMES, [1, 1, 1]])
-  assert.equal(group.tick('a', leaderPause + heartbeat).length, 2)
+  assert.equal(idleGroup().tick('a', leaderPause + heartbeat).length, 2)
+})
+
+test('a pause ends early if a member does not answer the heartbeat', () => {
+  const group = idleGroup()
+    .isolate('c')
+    .pass(leaderPause + unansweredPause + 2 * heartbeat)
+  assert.deepEqual([group.core('a').isQuiescent, group.core('b').isQuiescent], [false, false])
 })
 
 test('a write, a read, and the wish of any member end the pause of all', () => {
