@@ -59,8 +59,10 @@ export class Raft {
   #leading: LeaderState | undefined
   #elapsed = 0
   #timeout: number
-  /** Ticks since a heartbeat that announced a pause, during which `#elapsed` stands still; null after any other. */
-  #pausedTicks: number | null = null
+  /** Ticks since the last message of a leader. */
+  #sinceLeader = 0
+  /** True after a heartbeat that announced a pause, during which `#elapsed` stands still. */
+  #isPaused = false
   /** Heartbeats received since the last reply, and the round of that reply. */
   #unanswered = 0
   #answered = -1
@@ -113,7 +115,7 @@ export class Raft {
       leader: this.#leader,
       commit,
       last,
-      sinceLeader: this.#leading ? 0 : (this.#pausedTicks ?? this.#elapsed),
+      sinceLeader: this.#leading ? 0 : this.#sinceLeader,
       config: this.#log.config,
       peers: this.#leading?.peers ?? [],
     }
@@ -138,13 +140,13 @@ export class Raft {
    */
   get due(): number {
     if (this.#leading) return this.#leading.due
-    if (this.#pausedTicks !== null) return QUIESCENCE.followerPause - this.#pausedTicks
+    if (this.#isPaused) return QUIESCENCE.followerPause - this.#sinceLeader
     return this.#leader === null || this.#leaderLost || this.#elapsed > 1.2 * this.#timing.heartbeat ? 1 : Infinity
   }
 
   /** True while heartbeats and election timers pause: see `QUIESCENCE`. */
   get isQuiescent(): boolean {
-    return this.#leading?.isQuiescent ?? this.#pausedTicks !== null
+    return this.#leading?.isQuiescent ?? this.#isPaused
   }
 
   /** Changes the extra waiting time of a follower; see `RaftInit`. */
@@ -158,12 +160,13 @@ export class Raft {
     this.#writingTicks = this.#out.isWaiting ? this.#writingTicks + 1 : 0
     this.#stalls.tick()
     this.#termTicks += 1
+    this.#sinceLeader += 1
     if (this.#leading) {
       // A leader whose disk hangs steps down, so that its followers can elect a working one.
       const fit = this.#leading.tick() && this.#writingTicks <= this.#leading.timeout
       if (!fit) this.#stepDown()
-    } else if (this.#pausedTicks !== null) {
-      if (++this.#pausedTicks >= QUIESCENCE.followerPause) this.#wake()
+    } else if (this.#isPaused) {
+      if (this.#sinceLeader >= QUIESCENCE.followerPause) this.#wake()
     } else {
       this.#elapsed += 1
       if (this.#earlyCampaignIn !== null) this.#earlyCampaignIn -= 1
@@ -179,7 +182,7 @@ export class Raft {
    */
   peerLost(member: MemberId, rank: number): readonly RaftEffect[] {
     if (member === this.#leader && !this.#leading) {
-      this.#pausedTicks = null
+      this.#isPaused = false
       this.#leaderLost = true
       this.#earlyCampaignIn = 1 + 2 * rank
     }
@@ -206,8 +209,8 @@ export class Raft {
 
   #wake(): void {
     this.#leading?.wake()
-    if (this.#pausedTicks === null || this.#leader === null) return
-    this.#pausedTicks = null
+    if (!this.#isPaused || this.#leader === null) return
+    this.#isPaused = false
     // The next heartbeat is a round trip away, and the time-out allows only for a heartbeat interval.
     const { electionMin, heartbeat } = this.#timing
     this.#timeout += Math.min(electionMin, Math.max(0, (this.#roundTrip?.(this.#leader) ?? 0) - heartbeat))
@@ -346,7 +349,7 @@ export class Raft {
     this.#unanswered += 1
     this.#heardFromLeader(from)
     this.#log.commit = Math.max(this.#log.commit, commit)
-    if (quiescent) this.#pausedTicks = 0
+    if (quiescent) this.#isPaused = true
     else if (this.#unanswered < ANSWER_EVERY && round === this.#answered) return
     this.#unanswered = 0
     this.#answered = round
@@ -514,7 +517,7 @@ export class Raft {
     const before = `${this.#role} ${this.#leader} ${this.#reportedTerm}`
     this.#role = role
     this.#leader = leader
-    this.#pausedTicks = null
+    this.#isPaused = false
     this.#ownVote = role === 'candidate' ? this.#ownVote : 0
     if (leader !== null) {
       this.#leaderLost = false
@@ -538,7 +541,8 @@ export class Raft {
       this.#answered = -1
     }
     this.#elapsed = 0
-    this.#pausedTicks = null
+    this.#sinceLeader = 0
+    this.#isPaused = false
     this.#earlyCampaignIn = null
     this.#leaderLost = false
     this.#hasYielded = false

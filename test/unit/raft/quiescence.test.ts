@@ -47,6 +47,12 @@ test('a write, a read, and the wish of any member end the pause of all', () => {
   }
 })
 
+test('the time since the last heartbeat includes the pause, also after waking', () => {
+  const group = idleGroup()
+  const before = group.core('b').status.sinceLeader
+  assert.equal(group.pass(100).wake('b').core('b').status.sinceLeader, before + 100)
+})
+
 test('a silent leader is replaced after the pause, or at once if its followers are woken', () => {
   const group = idleGroup().isolate('a').pass(leaderPause)
   assert.deepEqual(terms(group), [1, 1, 1])
