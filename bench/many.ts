@@ -1,6 +1,6 @@
 /**
  * Measures twenty machines in one swarm: their cost at rest, and how soon they agree: `node bench/many.ts [--machines
- * 20]`. Needs root for network namespaces, and 200 MB of memory for each machine.
+ * 20] [--settle 30]`. Needs root for network namespaces, and 200 MB of memory for each machine.
  */
 import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
@@ -16,7 +16,7 @@ const AT_REST_S = 20
 /** Nodes that start at once; twenty would overload the machine and look like failures. */
 const STARTS = 4
 /** Time until the first announcements and the exchange of addresses are over. */
-const SETTLE_MS = 30_000
+const SETTLE_MS = 1000 * option('settle', 30)
 const ITEMS = 5_000
 /** Fixes that are shared one after the other. The first is slower, because each node compiles its code for it. */
 const FIXES = 6
