@@ -607,7 +607,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       admission,
       {
         isFresh: () => engine.status().items === 0,
-        addresses: async () => (await transport.report()).peers.flatMap(({ addresses }) => addresses.slice(0, 2)),
+        addresses: async () => (await transport.report()).peers.map(({ addresses }) => addresses.slice(0, 2)),
         unreached: async () => (transport.peers().length > 0 ? undefined : (await transport.report()).peers),
       },
       entered.resolve,

@@ -13,6 +13,7 @@ import {
   proveTicket,
   SAME_SWARM,
   SwarmSearch,
+  targetsOfRound,
   words,
 } from '../cluster/admission/index.ts'
 import { type Config, NO_TOKEN } from './config/index.ts'
@@ -77,8 +78,8 @@ interface AdmissionStatus {
 interface EntryNode {
   /** Returns true while it holds no items. */
   readonly isFresh: () => boolean
-  /** Returns addresses of the members it knows. */
-  readonly addresses: () => Promise<readonly string[]>
+  /** Returns the addresses of each member that it knows. */
+  readonly addresses: () => Promise<readonly (readonly string[])[]>
   /** Returns the peers that it knows; undefined while one of them is connected. */
   readonly unreached: () => Promise<readonly { readonly id: NodeId; readonly lastError?: string }[] | undefined>
 }
@@ -100,6 +101,7 @@ export class SwarmEntry {
   /** True if two swarms claimed to be the expected one; the node then joins neither automatically. */
   #isAmbiguous = false
   #isSearching = true
+  #rounds = 0
   /** True while the node asks a swarm that it discovered, as opposed to one that the user named. */
   #isAskingDiscovered = false
   /** Number of join requests that this node is waiting on, and that it is answering. */
@@ -198,6 +200,7 @@ export class SwarmEntry {
   async #round(admission: Admission, node: EntryNode): Promise<boolean> {
     const { clock, config, key, state, token } = this.#parts
     const { swarm } = admission.authority
+    const round = this.#rounds++
     // Another node of this user on this machine joined another swarm: all of them follow.
     const current = currentSwarm(state)
     if (current !== undefined && current !== swarm) return true
@@ -222,7 +225,7 @@ export class SwarmEntry {
         words: words(swarm, key.self),
         answer: null,
       })
-      return this.ask((await node.addresses()).slice(0, 8), swarm, true)
+      return this.ask(targetsOfRound(await node.addresses(), round), swarm, true)
     }
     const { bootstrap } = config.discovery
     const join = bootstrap.filter((address) => !this.#ownSwarmAt.has(address))
@@ -239,6 +242,7 @@ export class SwarmEntry {
         token: token && { tag: swarmTag(token.ticket.swarm), addresses: token.addresses },
       },
       clock.now(),
+      round,
     )
     if (plan.waits === null) this.#setWaiting(null)
     // It has stopped asking, so an approval has no effect, and nothing more happens without the user.

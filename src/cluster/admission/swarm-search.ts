@@ -15,10 +15,22 @@ export interface UnknownSwarm {
 
 /** A node is forgotten after this long without a beacon. Milliseconds. */
 const HEARD_MS = 30_000
-const TAGS_MAX = 16
-const NODES_MAX = 8
-/** Addresses asked in one round: every member that was heard, so that the request is listed on each. */
-const TARGETS_MAX = NODES_MAX
+/** Swarms that are remembered; each machine that waits to join is one. */
+const TAGS_MAX = 128
+/** Nodes of one swarm that are remembered. All of them are asked within a minute, for which they keep a request. */
+const NODES_MAX = 128
+/** Addresses asked in one round. */
+const TARGETS_MAX = 8
+
+/**
+ * Returns the addresses to ask in a round, given those of each node. The nodes of a large swarm take turns, because a
+ * user may approve on any of them, and some may not admit or be offline.
+ */
+export function targetsOfRound(nodes: readonly (readonly string[])[], round: number): readonly string[] {
+  const first = nodes.length > TARGETS_MAX ? (round * TARGETS_MAX) % nodes.length : 0
+  // One address of each node first: a firewall may block all addresses of one machine.
+  return interleaved([...nodes.slice(first), ...nodes.slice(0, first)]).slice(0, TARGETS_MAX)
+}
 
 export interface Situation {
   readonly tag: string
@@ -69,7 +81,8 @@ export class SwarmSearch {
     this.#pending.set(tag, now)
   }
 
-  plan(situation: Situation, now: number): Plan {
+  /** `round` counts the calls: see `targetsOfRound`. */
+  plan(situation: Situation, now: number, round = 0): Plan {
     for (const [tag, at] of this.#pending) if (now - at > HEARD_MS) this.#pending.delete(tag)
     for (const [tag, nodes] of this.#heard) {
       for (const [id, { at }] of nodes) if (now - at > HEARD_MS) nodes.delete(id)
@@ -83,28 +96,31 @@ export class SwarmSearch {
           targets: [],
           waits: `the token is for swarm ${token.tag}, but this swarm has members on other machines, and a machine can be in one swarm only`,
         }
-      const targets = [...this.#addresses(token.tag), ...join, ...token.addresses].slice(0, TARGETS_MAX)
+      const targets = [...targetsOfRound(this.#nodesOf(token.tag), round), ...join, ...token.addresses].slice(
+        0,
+        TARGETS_MAX,
+      )
       const waits = `looks for a node of swarm ${token.tag}, to join with the token`
       return { targets, waits: targets.length === 0 ? `${waits}: none found yet` : waits }
     }
     if (!alone) return NOTHING
     if (join.length > 0) {
       const targets = join.slice(0, TARGETS_MAX)
-      const named = [...this.#heard.keys()]
-        .map((of) => this.#addresses(of))
-        .filter((addresses) => addresses.some((address) => join.includes(hostPort([address]))))
-      const others = named.flat().filter((address) => !join.includes(hostPort([address])))
-      return { targets, others: others.slice(0, TARGETS_MAX), waits: `asks ${join.join(', ')} to admit it` }
+      const isNamed = (addresses: readonly string[]): boolean =>
+        addresses.some((one) => join.includes(hostPort([one])))
+      const swarms = [...this.#heard.keys()].map((of) => this.#nodesOf(of)).filter((nodes) => nodes.some(isNamed))
+      const others = swarms.flat().filter((node) => !isNamed(node))
+      return { targets, others: targetsOfRound(others, round), waits: `asks ${join.join(', ')} to admit it` }
     }
-    return this.#planFromBeacons(situation)
+    return this.#planFromBeacons(situation, round)
   }
 
-  #planFromBeacons(situation: Situation): Plan {
+  #planFromBeacons(situation: Situation, round: number): Plan {
     const { fresh, open } = situation
     const others = this.#candidates(situation)
     const [one, ...more] = others
     if (one === undefined) return NOTHING
-    const addressOf = (tag: string): string => hostPort(this.#addresses(tag))
+    const addressOf = (tag: string): string => hostPort(interleaved(this.#nodesOf(tag)))
     if (!fresh && !open)
       return {
         targets: [],
@@ -116,7 +132,7 @@ export class SwarmSearch {
         waits: `several swarms are on this network. To join one: mcp-swarm stop, then mcp-swarm start with ${others.map((tag) => `--join ${addressOf(tag)} (swarm ${tag})`).join(' or ')}`,
       }
     return {
-      targets: this.#addresses(one).slice(0, TARGETS_MAX),
+      targets: targetsOfRound(this.#nodesOf(one), round),
       waits: `asks swarm ${one} on this network to admit it`,
     }
   }
@@ -139,9 +155,9 @@ export class SwarmSearch {
     return isOpen ? [asked] : found
   }
 
-  #addresses(tag: string): readonly string[] {
-    // One address per swarm member first: a firewall may block all addresses of one machine.
-    return interleaved([...(this.#heard.get(tag)?.values() ?? [])].map(({ addresses }) => addresses))
+  /** Returns the addresses of each node that was heard of a swarm. */
+  #nodesOf(tag: string): readonly (readonly string[])[] {
+    return [...(this.#heard.get(tag)?.values() ?? [])].map(({ addresses }) => addresses)
   }
 }
 

@@ -176,7 +176,7 @@ suite('behaviour', () => {
 
   test('a node sends few beacons while a connected peer sends them', () => {
     let isConnected = true
-    const { hear, run, sent } = staged({ connected: () => isConnected })
+    const { hear, run, sent } = staged({ connected: () => isConnected, looks: () => ({ founded: 5, alone: false }) })
     const secondsBetween = (isPeerSending: boolean): number => {
       const before = sent.length
       for (let round = 0; round < 1_000; round++) {

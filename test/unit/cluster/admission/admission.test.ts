@@ -452,6 +452,18 @@ test('beside a node that the user names, others of its swarm are known', () => {
   assert.deepEqual([targets, others], [['10.0.0.9:7801'], [other]])
 })
 
+test('all members of a large swarm are asked in turns, also beside many machines that wait', () => {
+  const seeking = new SwarmSearch()
+  for (let at = 0; at < 30; at++) seeking.heard(heard(`new${at}`, { alone: true }), 0)
+  for (let at = 0; at < 30; at++)
+    seeking.heard(heard('aaaa', { addresses: [`/ip4/10.0.0.${at}/tcp/7801`, `/ip6/fd00::${at}/tcp/7801`] }), 0)
+  for (const over of [{}, { token: { tag: 'aaaa', addresses: [] } }, { join: ['10.0.0.0:7801'] }]) {
+    const plans = [0, 1, 2, 3].map((round) => seeking.plan({ ...situation, ...over }, 0, round))
+    assert.ok(plans.every(({ targets }) => targets.length <= 8))
+    assert.equal(new Set(plans.flatMap(({ others = [], targets }) => [...targets, ...others])).size, 30)
+  }
+})
+
 test('the younger of two single nodes asks the older one', () => {
   const of = (own: Situation, other: Situation): number => {
     const seeking = new SwarmSearch()
