@@ -24,7 +24,7 @@ import { DIAL_ADDRESSES_MAX, DIAL_MS_MAX, type Node } from './node.ts'
 const WAKE_MS_MIN = 20
 /** A dial that reached the peer must become a link in this time, or counts as failed. */
 const LINK_MS_MAX = 25_000
-/** Direct addresses tried before a relay. Each may take ADDRESS_MS_MAX. */
+/** Direct addresses tried before a relay. A silent one takes CONNECT_MS_MAX. */
 const DIRECT_FIRST = 2
 /** Time for which dials must fail before a relay is used; a restarting peer is back by then. Milliseconds. */
 const RESTART_MS = 3_000

@@ -9,6 +9,7 @@ import {
   type Logger,
   type PeerDiscovery,
   peerDiscoverySymbol,
+  type Transport,
 } from '@libp2p/interface'
 import type * as Kad from '@libp2p/kad-dht'
 import type { KadDHT, KadDHTComponents } from '@libp2p/kad-dht'
@@ -40,9 +41,11 @@ const PEER_AGE_MS_MAX = 90 * 86_400_000
 /** Time-out; simultaneous handshakes of a whole swarm on a busy host take seconds. Milliseconds. */
 const HANDSHAKE_MS_MAX = 15_000
 const PEERS_KNOWN_MAX = 4_096
-/** Time-out of one address, before the next one is tried. Milliseconds. */
-const ADDRESS_MS_MAX = 2_000
-/** Addresses of one peer tried in one dial: 16 s in all, less than the longest back-off. */
+/** Time-out of an address at which no connection opens, before the next one is tried. Milliseconds. */
+const CONNECT_MS_MAX = 2_000
+/** Time-out of an address with its handshake, which takes four round trips. Milliseconds. */
+const ADDRESS_MS_MAX = 10_000
+/** Addresses of one peer tried in one dial: 16 s if all are silent, less than the longest back-off. */
 export const DIAL_ADDRESSES_MAX = 8
 export const DIAL_MS_MAX = DIAL_ADDRESSES_MAX * ADDRESS_MS_MAX
 
@@ -96,9 +99,9 @@ export async function createNode(parts: NodeParts): Promise<Node> {
     // A host without IPv6 is no reason to fail; the start checks whether anything listens.
     transportManager: { faultTolerance: FaultTolerance.NO_FATAL },
     transports: [
-      tcp({ dialOpts: socket, listenOpts: socket }),
-      ...(sockets === undefined ? [] : [sockets.webSockets()]),
-      parts.relays.transport,
+      withConnectTimeout(tcp({ dialOpts: socket, listenOpts: socket })),
+      ...(sockets === undefined ? [] : [withConnectTimeout(sockets.webSockets())]),
+      withConnectTimeout(parts.relays.transport),
     ],
     connectionGater: guard.gater,
     connectionEncrypters: [memberHandshake(gate, guard.events)],
@@ -145,6 +148,24 @@ export async function createNode(parts: NodeParts): Promise<Node> {
       ...(kad === undefined ? {} : { dht: (components: KadDHTComponents) => dhtOf(parts, kad, components) }),
     },
   })
+}
+
+/** Makes a transport give up early if no connection opens. libp2p has only one time-out, which includes the handshake. */
+function withConnectTimeout<Components>(create: (components: Components) => Transport): typeof create {
+  return (components) => {
+    const transport = create(components)
+    const dial = transport.dial.bind(transport)
+    transport.dial = (address, options) => {
+      const unanswered = new AbortController()
+      const timer = setTimeout(() => unanswered.abort(), CONNECT_MS_MAX)
+      return dial(address, {
+        ...options,
+        signal: AbortSignal.any([options.signal, unanswered.signal]),
+        onProgress: ({ type }) => type.startsWith('upgrader:') && clearTimeout(timer),
+      }).finally(() => clearTimeout(timer))
+    }
+    return transport
+  }
 }
 
 /** libp2p creates a logger per connection and stream, which costs time. DEBUG enables them. */
