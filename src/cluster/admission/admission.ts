@@ -14,7 +14,7 @@ import {
 } from '../../common/index.ts'
 import type { Role } from '../membership/index.ts'
 import { KeyRecovery } from './appointments.ts'
-import { Authority, readShown, showText, type TrustLists } from './authority.ts'
+import { Authority, fitTrustLists, readShown, showText, type TrustLists } from './authority.ts'
 import {
   type Appointment,
   type Certificate,
@@ -537,18 +537,9 @@ export class Admission {
       const detail = `${node} from ${from}: ${how}; ${allowed.join(', ')}`
       this.#audit('member-admitted', `node ${this.#parts.identity.self}`, name, detail)
     }
-    const { revocations, ...keys } = this.authority.trustLists
-    const membership: Membership = {
-      v: 1,
-      swarm,
-      group,
-      founded,
-      certificate,
-      mandates,
-      // The rest is sent with the first connection.
-      revocations: revocations.slice(0, TRUST_LIST_PAGE),
-      ...keys,
-    }
+    const credentials = { v: 1, swarm, group, founded, certificate, mandates } as const
+    // The other revocations are sent with the first connection.
+    const membership: Membership = { ...credentials, ...fitTrustLists(this.authority.trustLists, credentials) }
     return { is: 'admitted', membership }
   }
 

@@ -286,13 +286,39 @@ const Shown = z.strictObject({
 })
 type Shown = z.infer<typeof Shown>
 
-/** Fits one frame of the handshake with space to spare. UTF-16 units. */
-const SHOWN_MAX = 30_000
+/** Fits one frame of the handshake with its envelope. Bytes. */
+const HANDSHAKE_BYTES_MAX = 32_000
 
-/** Serializes the credentials. Omits appointments that do not fit; peers then get them in a `rolls` message. */
-export function showText(shown: Shown, appointments: TrustLists['appointments']): string {
-  const whole = appointments ? JSON.stringify({ ...shown, appointments }) : ''
-  return whole !== '' && whole.length <= SHOWN_MAX ? whole : JSON.stringify(shown)
+/** Returns the size of a value in the handshake, which encodes its JSON once more. All fields are ASCII. */
+const handshakeBytes = (value: object): number => JSON.stringify(JSON.stringify(value)).length
+
+/**
+ * Returns the part of the lists that fits into one frame of the handshake beside `rest`: all keys, then the newest
+ * revocations, then as many votes as possible. An appointment always keeps its first vote, which names the key's maker.
+ */
+export function fitTrustLists({ appointments, revocations, successions }: TrustLists, rest: object): TrustLists {
+  const shortest = appointments?.map((one) => ({ ...one, votes: one.votes.slice(0, 1) }))
+  let room = HANDSHAKE_BYTES_MAX - handshakeBytes({ ...rest, successions, appointments: shortest })
+  const take = (entry: object): boolean => {
+    const bytes = handshakeBytes(entry)
+    if (bytes > room) return false
+    room -= bytes
+    return true
+  }
+  const lists = { revocations: revocations.toSorted((a, b) => b.at - a.at).filter(take), successions }
+  if (!appointments) return lists
+  // The newest appointment comes first, because a member that was offline most likely lacks that one.
+  const fitted = appointments.toReversed().map(({ votes, ...appointment }) => {
+    const others = votes.slice(1).sort((a, b) => a.mandates.length - b.mandates.length)
+    return { ...appointment, votes: [...votes.slice(0, 1), ...others.filter(take)] }
+  })
+  return { ...lists, appointments: fitted.toReversed() }
+}
+
+/** Serializes the credentials, with as many votes of the appointments as fit. */
+export function showText({ successions, ...rest }: Shown, appointments: TrustLists['appointments']): string {
+  const fitted = appointments && fitTrustLists({ revocations: [], successions, appointments }, rest).appointments
+  return JSON.stringify({ ...rest, successions, appointments: fitted })
 }
 
 export function readShown(text: string): Result<Shown> {

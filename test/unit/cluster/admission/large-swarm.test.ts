@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import {
+  Admission,
+  type AdmissionEffect,
+  issue,
+  type JoinReply,
+  type StoredAdmission,
+} from '../../../../src/cluster/admission/index.ts'
+import { DAY_MS, nodeId, type NodeId, unwrap } from '../../../../src/common/index.ts'
+import { GATE_BYTES_MAX } from '../../../../src/network/transport.ts'
+import { BETA_REQUEST, simSigner } from '../../../sim/admission.ts'
+import { storeDecisions } from '../../../support/test-swarm.ts'
+
+const idOf = ({ certificate }: Admission): NodeId => certificate.node
+
+/** Asserts that a text fits a frame of the handshake, which carries it as a JSON string. */
+function fitting(text: string): string {
+  const bytes = JSON.stringify(text).length
+  assert.ok(bytes <= GATE_BYTES_MAX, `${bytes} bytes do not fit the handshake`)
+  return text
+}
+
+const accepts = (one: Admission, other: Admission): boolean => one.judge(idOf(other), fitting(other.shown)).ok
+
+/** A swarm with ids and signatures of real length. Messages arrive at once. */
+class Team {
+  now = 1_800_000_000_000
+  #ids = 0
+  readonly #clock = { now: () => this.now }
+  readonly #root = simSigner(this.newId())
+  readonly #nodes = new Map<NodeId, Admission>()
+  readonly founder: Admission
+
+  constructor() {
+    const node = this.newId()
+    const member = { node, name: 'founder', roles: ['auto'] as const, owner: node, admitted: this.now }
+    const issued = issue(this.#root.self, { signer: this.#root, mandates: [] }, member, this.#clock)
+    this.founder = this.#start({ ...issued, revocations: [], successions: [] })
+  }
+
+  newId(): NodeId {
+    return nodeId(`12D3KooW${String(this.#ids++).padStart(44, 'x')}`)
+  }
+
+  join(host: Admission, role = 'auto'): Admission {
+    this.now += 1_000
+    let reply = undefined as JoinReply | undefined
+    storeDecisions(host.handleJoinRequest(this.newId(), 'lan', { ...BETA_REQUEST, role }, (one) => (reply = one)))
+    assert.ok(reply?.is === 'admitted', fitting(JSON.stringify(reply)))
+    return this.#start(reply.membership)
+  }
+
+  connect(one: Admission, ...others: readonly Admission[]): void {
+    for (const other of others) {
+      assert.ok(accepts(one, other) && accepts(other, one))
+      this.perform(one, one.up(idOf(other)))
+      this.perform(other, other.up(idOf(one)))
+    }
+  }
+
+  tick(one: Admission, ms = 60_000): void {
+    this.now += ms
+    this.perform(one, one.tick())
+  }
+
+  perform(from: Admission, effects: readonly AdmissionEffect[]): void {
+    for (const effect of effects) {
+      if (effect.do !== 'send') continue
+      const to = this.#nodes.get(effect.to)
+      if (to) this.perform(to, to.receive(idOf(from), effect.message))
+    }
+  }
+
+  #start(kept: Omit<StoredAdmission, 'blocked' | 'known'>): Admission {
+    const admission = new Admission({
+      identity: simSigner(kept.certificate.node),
+      clock: this.#clock,
+      swarm: this.#root.self,
+      group: 'g'.repeat(43),
+      founded: 1,
+      kept: { ...kept, blocked: [], known: [] },
+      root: this.#nodes.size === 0 ? this.#root : null,
+      policy: 'open',
+    })
+    this.#nodes.set(idOf(admission), admission)
+    return admission
+  }
+}
+
+test('twenty members each admit the next, although a chain has at most eight delegations', () => {
+  const team = new Team()
+  const members = [team.founder]
+  for (let last = team.founder; members.length < 20; members.unshift(last)) {
+    last = team.join(last)
+    team.connect(last, ...members)
+    for (let tries = 0; tries < members.length; tries++) team.tick(last, 2_000)
+    assert.ok(last.mayAdmit)
+  }
+})
+
+test('a node joins after any number of revocations, and gets the newest at once', () => {
+  const team = new Team()
+  const host = team.join(team.join(team.founder))
+  for (let count = 1; count <= 70; count++) {
+    const revoked = team.newId()
+    unwrap(host.revoke(revoked, false, 'owner').result)
+    assert.ok(team.join(host).isRevoked(revoked))
+  }
+  const joined = team.join(host)
+  team.connect(joined, host)
+  assert.equal(joined.authority.digest, host.authority.digest)
+})
+
+/** Returns a swarm in which eighty members replaced the lost key while one was offline. */
+function appointed() {
+  const team = new Team()
+  const [maker, offline] = [team.join(team.founder), team.join(team.founder)]
+  const voters = Array.from({ length: 79 }, () => team.join(team.founder))
+  for (const voter of voters) assert.ok(accepts(offline, voter))
+  team.connect(maker, ...voters)
+  team.perform(maker, maker.replaceKey(simSigner(team.newId()), DAY_MS, 'owner', unwrap))
+  team.tick(maker)
+  return { team, maker, offline }
+}
+
+test('a node joins after eighty members replaced the key', () => {
+  const { maker, team } = appointed()
+  team.connect(team.join(maker), maker)
+})
+
+test('a member that was offline follows a key that eighty members signed', () => {
+  const { maker, offline } = appointed()
+  assert.ok(accepts(offline, maker))
+})
