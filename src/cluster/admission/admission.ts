@@ -25,6 +25,7 @@ import {
   signRevocation,
   signSuccession,
   signTicket,
+  SPARED_MAX,
   type Succession,
   type Ticket,
   ticketId,
@@ -386,19 +387,26 @@ export class Admission {
         ),
       )
     const children = this.#admittedBy(node)
+    // A chain needs the node that got its delegation from the revoked one, even if that node has another by now.
+    const delegates = [this.certificate, ...children].flatMap(({ mandates }) =>
+      mandates.filter(({ by }) => by === node),
+    )
+    const staying = withAdmitted ? [] : [...delegates, ...children].map((one) => one.node)
+    // Always spares this node first, which the revoked node may have admitted.
+    const spared = [...new Set([identity.self, ...staying])].slice(0, SPARED_MAX)
     const revocation = signRevocation(
       {
         swarm,
         node,
         mandates: [...issuer.mandates],
         at: clock.now(),
-        // Always spares this node first, which the revoked node may have admitted.
-        spared: [identity.self, ...(withAdmitted ? [] : children.map((one) => one.node))].slice(0, 1_000),
+        spared,
       },
       issuer.signer,
     )
     this.#mergeTrustLists({ revocations: [revocation], successions: [] }, actor)
-    return this.#decided(ok({ spared: children.map(({ name }) => name) }))
+    const named = children.filter((one) => withAdmitted || spared.includes(one.node))
+    return this.#decided(ok({ spared: named.map(({ name }) => name) }))
   }
 
   /** Replaces the swarm's key by `next`; signatures of the old key stay valid for `graceMs`. */
@@ -665,10 +673,16 @@ export class Admission {
       })
   }
 
+  /** Returns the members whose certificates depend on `node`, those most likely to be in use first. */
   #admittedBy(node: NodeId): readonly Certificate[] {
-    return this.known.filter(
-      (one) => one.node !== node && (one.issuer === node || one.mandates.some(({ by }) => by === node)),
-    )
+    return this.known
+      .filter((one) => one.node !== node && (one.issuer === node || one.mandates.some(({ by }) => by === node)))
+      .sort((a, b) => this.#priorityOf(b) - this.#priorityOf(a) || b.expires - a.expires)
+  }
+
+  /** Ranks a member for a full list: connected, then able to admit, then the rest, such as short-lived workers. */
+  #priorityOf({ expires, node, roles }: Certificate): number {
+    return this.#up.has(node) ? 2 : Number(mayAdmit(roles) && expires > this.#parts.clock.now())
   }
 
   #remember(certificate: Certificate): void {

@@ -63,6 +63,9 @@ export const Appointment = z.strictObject({
 })
 export type Appointment = z.infer<typeof Appointment>
 
+/** Most nodes that one revocation can spare. */
+export const SPARED_MAX = 1_000
+
 /** Removes one node from the swarm for good. */
 export const Revocation = z.strictObject({
   swarm: node,
@@ -72,7 +75,7 @@ export const Revocation = z.strictObject({
   mandates: z.array(IssuerDelegation).max(DELEGATIONS_MAX),
   at: time,
   /** Nodes that the revoked node admitted and that stay members. Its other signatures become invalid. */
-  spared: z.array(node).max(1_000),
+  spared: z.array(node).max(SPARED_MAX),
   sig: signature,
 })
 export type Revocation = z.infer<typeof Revocation>

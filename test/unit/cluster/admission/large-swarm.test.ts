@@ -133,3 +133,29 @@ test('a member that was offline follows a key that eighty members signed', () =>
   const { maker, offline } = appointed()
   assert.ok(accepts(offline, maker))
 })
+
+test('a revocation spares the members behind a node that has since renewed its certificate elsewhere', () => {
+  const team = new Team()
+  const { founder } = team
+  const leaver = team.join(founder)
+  const host = team.join(leaver)
+  const laptop = team.join(host)
+  team.connect(founder, host, laptop)
+  team.perform(founder, founder.receive(idOf(host), { kind: 'renew' }))
+  unwrap(founder.revoke(idOf(leaver), false, 'owner').result)
+  assert.ok(accepts(founder, laptop))
+})
+
+test('a revocation spares the present members before a thousand former workers', () => {
+  const team = new Team()
+  const { founder } = team
+  const host = team.join(founder)
+  const early = team.join(host, 'worker')
+  team.connect(founder, early)
+  for (let count = 0; count < 1_000; count++) accepts(founder, team.join(host, 'worker'))
+  const late = [team.join(host), team.join(host, 'worker')]
+  for (const one of late) accepts(founder, one)
+  const { spared } = unwrap(founder.revoke(idOf(host), false, 'owner').result)
+  for (const one of [early, ...late]) assert.ok(accepts(founder, one))
+  assert.equal(spared.length, 999)
+})
