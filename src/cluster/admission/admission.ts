@@ -1,6 +1,5 @@
 import {
   type AuditEvent,
-  BoundedMap,
   type Clock,
   dayText,
   type Done,
@@ -76,7 +75,7 @@ export const SAME_SWARM = 'it is a member of this swarm already'
 /** Reply of a member that may not admit others, such as a worker. */
 export const MAY_NOT_ADMIT = 'this node may not admit machines; another one of its swarm may'
 const NOT_STORED = 'the member cannot write to its disk; `mcp-swarm status` there says why'
-/** Number of member certificates to remember; more than any swarm has. */
+/** Number of member certificates to remember; more than can be connected at once. */
 const KNOWN_MAX = 2_000
 
 export interface AdmissionParts {
@@ -97,7 +96,7 @@ export class Admission {
   readonly joinRequests: JoinRequests
   readonly appointing: KeyRecovery
   readonly #parts: AdmissionParts
-  readonly #known = new BoundedMap<NodeId, Certificate>(KNOWN_MAX)
+  readonly #known = new Map<NodeId, Certificate>()
   readonly #up = new Set<NodeId>()
   readonly #renewal: Renewal
   #root: Signer | null
@@ -688,6 +687,12 @@ export class Admission {
   #remember(certificate: Certificate): void {
     const known = this.#known.get(certificate.node)
     if (known && known.sig === certificate.sig) return
+    this.#known.delete(certificate.node)
+    if (this.#known.size >= KNOWN_MAX) {
+      // Forgets the oldest of the lowest priority. Without its certificate, a peer can be neither renewed nor revoked.
+      const least = this.known.reduce((a, b) => (this.#priorityOf(b) < this.#priorityOf(a) ? b : a))
+      this.#known.delete(least.node)
+    }
     this.#known.set(certificate.node, certificate)
     this.#persist()
   }

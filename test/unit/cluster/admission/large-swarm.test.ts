@@ -159,3 +159,15 @@ test('a revocation spares the present members before a thousand former workers',
   for (const one of [early, ...late]) assert.ok(accepts(founder, one))
   assert.equal(spared.length, 999)
 })
+
+test('two thousand former workers displace neither a connected member nor one that may admit', () => {
+  const team = new Team()
+  const { founder } = team
+  const [server, laptop] = [team.join(founder, 'worker'), team.join(founder)]
+  team.connect(founder, server)
+  for (let count = 0; count < 2_000; count++) team.join(founder, 'worker')
+  const { effects } = founder.revoke(idOf(server), false, 'owner')
+  assert.ok(effects.some((effect) => effect.do === 'cut' && effect.peer === idOf(server)))
+  assert.ok(founder.certificateOf(idOf(laptop)))
+  assert.equal(founder.known.length, 2_000)
+})
