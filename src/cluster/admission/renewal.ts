@@ -139,8 +139,10 @@ export class Renewal {
     const issuers = connected()
       .filter(({ roles }) => mayAdmit(roles))
       .sort((a, b) => Number(hasCurrentRoot(b)) - Number(hasCurrentRoot(a)) || delegationEnd(b) - delegationEnd(a))
-    const longer =
-      mayAdmit(own.roles) && this.#peerWithLongerDelegation(issuers, signer ? chainEnd(signer.mandates) : 0)
+    // A guest has no `signer`, but another delegation would not give it one.
+    const held = this.#mandates ?? []
+    const isHeld = held[0]?.by === root && this.#authority.mandateOf(own.node, held) === null
+    const longer = mayAdmit(own.roles) && this.#peerWithLongerDelegation(issuers, isHeld ? chainEnd(held) : 0)
     if (longer) {
       this.#asked.set(longer, now)
       this.#nextCheckAt = now + SOON_MS

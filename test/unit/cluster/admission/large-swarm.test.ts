@@ -171,3 +171,18 @@ test('two thousand former workers displace neither a connected member nor one th
   assert.ok(founder.certificateOf(idOf(laptop)))
   assert.equal(founder.known.length, 2_000)
 })
+
+test('a guest asks for a certificate when its own is due, not every member every day', () => {
+  const team = new Team()
+  const guest = team.join(team.founder)
+  guest.heedGuests((node) => (node === idOf(guest) ? 1 : undefined))
+  team.connect(guest, ...Array.from({ length: 20 }, () => team.join(team.founder)))
+  const certificates = new Set([guest.certificate.sig])
+  for (let minute = 0; minute < 30; minute++) {
+    team.tick(guest)
+    certificates.add(guest.certificate.sig)
+  }
+  assert.equal(certificates.size, 1)
+  team.tick(guest, 46 * DAY_MS)
+  assert.equal(guest.certificate.issued, team.now)
+})
