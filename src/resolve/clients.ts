@@ -118,8 +118,9 @@ const ENCLOSING = [
   /^(?:\{ )?\[Error: (.{12,}?)\](?: \w{1,40}: .{1,300})?$/,
   // Visual Studio puts the message of an exception in quotes.
   /^'([A-Z]\S{0,40} .{20,}\.(?: \(.{1,200}\))?)'$/,
-  // A sentence of four words or more in double quotes, which would be masked as one name
-  /^"((?:[^\s"]+ ){3}[^"]+)"$/,
+  // A sentence of four words or more in double quotes, which would be masked as one name. The keys that pandas lists
+  // in brackets stay one name, however many they are.
+  /^"((?:[^\s"[]+ ){3}[^"[]+)"$/,
   // Tasks of .NET, Celery and asyncio
   /^One or more errors occurred\. \((.+)\)$/,
   /^<?Task .{1,400}?(?:raised unexpected: |exception=)\w{1,80}\(["'](.{12,})["']\)>?$/,

@@ -170,5 +170,6 @@ test('the standard error in a JUnit report is read only for a failed test', () =
 
 test('a sentence in double quotes is a message, and a key is a name', () => {
   assert.deepEqual(read('TypeError: "the oven is cold"'), read('TypeError: the oven is cold'))
-  assert.equal(understand({ text: 'KeyError: "unit price"' }).primary?.template, '<q>')
+  for (const key of ['unit price', "['net', 'tax'] not in index"])
+    assert.equal(understand({ text: `KeyError: "${key}"` }).primary?.template, '<q>')
 })
