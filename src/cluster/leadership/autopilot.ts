@@ -22,7 +22,7 @@ export const PRIORITY: Readonly<Record<Role, number>> = { leader: 100, backup: 8
 const STANDBYS_MAX = 3
 
 /** In ticks of the coordinator (10 ms). */
-const REPLACE_AFTER = 500
+const REPLACE_AFTER = 400
 const SHRINK_AFTER = 3_000
 const STABLE = 1_000
 const DROP_STANDBY_AFTER = 3_000

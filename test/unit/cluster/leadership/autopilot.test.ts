@@ -58,9 +58,9 @@ test('an old group grows only by nodes that were stable for ten seconds', () => 
   assert.equal(words(plan(situation(group('a b c', 'd e'), 'a b c d1000 e'))), 'a b c d e | ')
 })
 
-test('a dead voter is replaced after five seconds if there is a standby', () => {
-  assert.equal(plan(situation(group('a b c', 'd'), 'a b c!499 d')), null)
-  assert.equal(words(plan(situation(group('a b c', 'd'), 'a b c!500 d'))), 'a b d | ')
+test('a dead voter is replaced after four seconds if there is a standby', () => {
+  assert.equal(plan(situation(group('a b c', 'd'), 'a b c!399 d')), null)
+  assert.equal(words(plan(situation(group('a b c', 'd'), 'a b c!400 d'))), 'a b d | ')
 })
 
 test('without a standby the group shrinks after thirty seconds to the next odd size', () => {
