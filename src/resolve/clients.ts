@@ -120,7 +120,7 @@ const ENCLOSING = [
   /^'([A-Z]\S{0,40} .{20,}\.(?: \(.{1,200}\))?)'$/,
   // A sentence of four words or more in double quotes, which would be masked as one name. The keys that pandas lists
   // in brackets stay one name, however many they are.
-  /^"((?:[^\s"[]+ ){3}[^"[]+)"$/,
+  /^"((?:[^\s"[\]]+ ){3}[^"[\]]+)"$/,
   // Tasks of .NET, Celery and asyncio
   /^One or more errors occurred\. \((.+)\)$/,
   /^<?Task .{1,400}?(?:raised unexpected: |exception=)\w{1,80}\(["'](.{12,})["']\)>?$/,
