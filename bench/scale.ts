@@ -11,7 +11,8 @@ const SIZES = [10, 30, 100, 300, 1_000].filter((size) => size < largest)
 const SEED = 1
 /** Virtual seconds. */
 const SETTLE_S = 60
-const WORK_S = 20
+/** A multiple of the intervals of idle nodes, so that their messages cancel out. */
+const WORK_S = 24
 const ITEMS = 100
 
 interface Traffic {
