@@ -35,7 +35,6 @@ export class FrameStream {
 
   constructor(stream: Stream, limits: FrameStreamLimits, events: FrameStreamEvents) {
     this.#stream = stream
-    coalesceWindowUpdates(stream)
     this.#limits = limits
     this.#events = events
     // libp2p does not repeat these events: the stream may have ended before this listener was added.
@@ -128,32 +127,5 @@ export class FrameStream {
     if (this.#closed) return
     this.#closed = true
     this.#events.broken(why)
-  }
-}
-
-/*
- * Yamux sends a window update after every frame, which doubles the packets on a quiet connection. This patch sends
- * one only when half of the window is used, as other implementations do. It does not slow the sender, because the
- * window is larger than the data in flight.
- */
-
-interface YamuxStream {
-  readonly state: number
-  readonly recvWindow: number
-  readonly recvWindowCapacity: number
-  sendWindowUpdate(): void
-}
-
-/** Yamux's stream state after the opening handshake; until then window updates also carry SYN and ACK. */
-const ESTABLISHED = 3
-
-/** Applies the patch. Leaves the stream unchanged if it does not look like a yamux stream. */
-export function coalesceWindowUpdates(stream: Stream): void {
-  const yamux = stream as Stream & Partial<YamuxStream>
-  if (typeof yamux.sendWindowUpdate !== 'function' || typeof yamux.recvWindowCapacity !== 'number') return
-  const sendUpdate = yamux.sendWindowUpdate.bind(yamux)
-  yamux.sendWindowUpdate = () => {
-    const { recvWindow = 0, recvWindowCapacity = 0, state } = yamux
-    if (state !== ESTABLISHED || recvWindowCapacity * 2 < recvWindow) sendUpdate()
   }
 }

@@ -8,6 +8,7 @@ import type {
 } from '@libp2p/interface'
 import { type LengthPrefixedStream, lpStream } from '@libp2p/utils'
 import { type Gate, GATE_BYTES_MAX } from '../transport.ts'
+import { inOnePiece, withoutLengthErrors } from './patches.ts'
 
 /*
  * The handshake: Noise, and inside it one frame in each direction before any other libp2p protocol: certificates of
@@ -105,7 +106,7 @@ interface Exchange {
 function encrypter(components: Components, exchange: Exchange): ConnectionEncrypter {
   const inner = noise()(components)
   const framed = ({ connection }: SecuredConnection): Frames =>
-    lpStream(connection, { maxDataLength: GATE_BYTES_MAX + 64 })
+    lpStream(withoutLengthErrors(connection), { maxDataLength: GATE_BYTES_MAX + 64 })
   return {
     protocol: HANDSHAKE_PROTOCOL,
     async secureOutbound(connection, options) {
@@ -125,15 +126,6 @@ function encrypter(components: Components, exchange: Exchange): ConnectionEncryp
       }
     },
   }
-}
-
-/**
- * Writes each Noise message in one call. With Nagle's algorithm off, the length prefix would be a separate packet.
- */
-function inOnePiece(connection: MessageStream): MessageStream {
-  const send = connection.send.bind(connection)
-  connection.send = (data) => send(data instanceof Uint8Array ? data : data.subarray())
-  return connection
 }
 
 const peerOf = ({ remotePeer }: SecuredConnection): NodeId => nodeId(remotePeer.toString())

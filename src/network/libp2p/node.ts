@@ -27,6 +27,7 @@ import type { SwarmSecrets } from '../secrets.ts'
 import type { Gate, Timers } from '../transport.ts'
 import { hostOf } from './join-dialler.ts'
 import { mdnsServices } from './mdns.ts'
+import { withFewWindowUpdates } from './patches.ts'
 import { directAddresses, type Relays, relayService } from './relay.ts'
 import { type HandshakeEvents, memberHandshake } from './handshake.ts'
 import type { Libp2pTransportOptions } from './options.ts'
@@ -105,19 +106,7 @@ export async function createNode(parts: NodeParts): Promise<Node> {
     ],
     connectionGater: guard.gater,
     connectionEncrypters: [memberHandshake(gate, guard.events)],
-    streamMuxers: [
-      yamux({
-        maxEarlyStreams: 128,
-        // yamux uses pings to adapt its window; the links detect dead peers.
-        keepAliveInterval: 600_000,
-        // A window of 1 MiB: enough for a LAN, and the most that a sender buffers per stream for a slow receiver.
-        streamOptions: {
-          initialStreamWindowSize: 262_144,
-          maxStreamWindowSize: 1_048_576,
-          maxReadBufferLength: 4_194_304,
-        },
-      }),
-    ],
+    streamMuxers: [() => withFewWindowUpdates(yamux(yamuxOptions)())],
     connectionManager: {
       maxConnections: 1_000,
       inboundConnectionThreshold: 500,
@@ -179,6 +168,18 @@ const silent: Logger = Object.assign(() => {}, {
 const latin1 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1')
 
+const yamuxOptions: Parameters<typeof yamux>[0] = {
+  maxEarlyStreams: 128,
+  // yamux uses pings to adapt its window; the links detect dead peers.
+  keepAliveInterval: 600_000,
+  // A window of 1 MiB: enough for a LAN, and the most that a sender buffers per stream for a slow receiver.
+  streamOptions: {
+    initialStreamWindowSize: 262_144,
+    maxStreamWindowSize: 1_048_576,
+    maxReadBufferLength: 4_194_304,
+  },
+}
+
 const gossipOptions: Parameters<typeof gossipsub>[0] = {
   fallbackToFloodsub: false,
   allowPublishToZeroTopicPeers: true,
@@ -197,12 +198,22 @@ const gossipOptions: Parameters<typeof gossipsub>[0] = {
   Dhi: 6,
   Dscore: 2,
   Dout: 1,
+  // A node advertises a message once to two peers, not three times to six: probes detect a lost revision too.
+  Dlazy: 2,
+  gossipFactor: 0,
+  mcacheGossip: 1,
   idontwantMinDataSize: 16_384,
   // An IWANT answer contains several messages of GOSSIP_BYTES_MAX.
   maxInboundDataLength: 2 * 1024 * 1024,
   maxOutboundBufferSize: 8 * 1024 * 1024,
-  // Many nodes behind one address are one host with many nodes, not an attack.
-  scoreParams: { IPColocationFactorWeight: 0, behaviourPenaltyWeight: -1 },
+  scoreParams: {
+    // Many nodes behind one address are one host with many nodes, not an attack.
+    IPColocationFactorWeight: 0,
+    behaviourPenaltyWeight: -1,
+    // The default rate of decay, with a fifth of the wake-ups.
+    decayInterval: 5_000,
+    behaviourPenaltyDecay: 0.2 ** 5,
+  },
 }
 
 const mdnsOf = (parts: NodeParts): ReturnType<typeof mdnsServices> =>
