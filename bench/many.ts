@@ -73,8 +73,17 @@ await bench(async (scope) => {
   const sharedMs: number[] = []
   for (let count = 1; count <= FIXES; count++) {
     const shared = performance.now()
-    await first.api.ask({ method: 'POST', path: '/v1/items', body: { error, action: `add part ${count}` } })
-    await allHold(count)
+    const body = { error, action: `add part ${count}` }
+    const { id } = await first.api.ask<{ id: string }>({ method: 'POST', path: '/v1/items', body })
+    // Each node is asked for the item: a round of `status` takes longer than the fix needs to spread.
+    await Promise.all(
+      nodes.map(({ api, name }) =>
+        until(
+          `${name} has the fix`,
+          async () => (await api.call({ method: 'GET', path: `/v1/items/${id}` })).status === 200,
+        ),
+      ),
+    )
     sharedMs.push(performance.now() - shared)
     await allIndexed()
   }
