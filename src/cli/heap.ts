@@ -1,7 +1,8 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { systemTimers } from '../network/index.ts'
 import { garbageCollector } from './exit.ts'
 
-/** A node is idle if it uses at most this much processor time per second; a voter uses 30 ms. Microseconds. */
+/** A node is idle if it uses at most this much processor time per second. Microseconds. */
 const IDLE_US_MAX = 80_000
 const SAMPLE_MS = 1_000
 /**
@@ -28,11 +29,11 @@ export function keepHeapSmall(): void {
     () => gc({ type: 'major', execution: 'sync', flavor: 'last-resort' }),
   )
   let before = process.cpuUsage()
-  setInterval(() => {
+  systemTimers.every(SAMPLE_MS, () => {
     const { system, user } = process.cpuUsage(before)
     sample(system + user)
     before = process.cpuUsage()
-  }, SAMPLE_MS).unref()
+  })
 }
 
 /** Returns a function that takes the processor time of each second, in microseconds, and calls `collect` when it is due. */

@@ -117,6 +117,8 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
   let noted = ''
   let skipped = 0
   let hasPeerSent = false
+  /** The last packet is kept, because each beacon arrives several times: by broadcast and by two multicasts. */
+  let last: { readonly packet: Buffer; readonly read: ReturnType<typeof parseBeacon> } | undefined
 
   const sockets = (options.sockets ?? openBeaconSockets)({
     port: options.port ?? BEACON_PORT,
@@ -130,7 +132,8 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
   }
 
   function heard({ packet, address, answer }: ReceivedPacket): void {
-    const read = parseBeacon(packet, secrets.tag, secrets.beaconKey)
+    if (!last?.packet.equals(packet)) last = { packet, read: parseBeacon(packet, secrets.tag, secrets.beaconKey) }
+    const { read } = last
     if (read.is === 'forged') forged++
     if (read.is === 'forged' || read.is === 'noise') return
     const { addresses, alone, ask, boot: theirs, founded, id, tcp } = read.words

@@ -125,8 +125,15 @@ export const systemTimers: Timers = {
     return () => clearTimeout(timer)
   },
   every(ms, run) {
-    const timer = setInterval(run, ms).unref()
-    return () => clearInterval(timer)
+    // Intervals of whole seconds end at whole seconds, so that the periodic checks of a node share a wake-up.
+    const shift = (): number => (ms % 1000 === 0 ? 500 - ((Math.floor(performance.now()) + 500) % 1000) : 0)
+    const start = (): NodeJS.Timeout =>
+      setTimeout(() => {
+        timer = start()
+        run()
+      }, ms + shift()).unref()
+    let timer = start()
+    return () => clearTimeout(timer)
   },
   monotonic: () => performance.now(),
 }

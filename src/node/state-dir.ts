@@ -21,6 +21,7 @@ import {
   type StatePaths,
   tryRemove,
 } from '../common/files/index.ts'
+import { systemTimers } from '../network/index.ts'
 import { isReceipt, readTriedError, type AnswerRecord } from '../engine/index.ts'
 
 /**
@@ -155,9 +156,9 @@ export function watchFolder({ identity, lock }: NodePaths, lost: (how: FolderLos
     if (countsLinks && files.every((file) => linksOf(file) === 0)) lost('deleted')
     else if (existsSync(identity) && files.every((file) => linksOf(file) === undefined)) lost('remounted')
   }
-  const timer = setInterval(check, DELETED_CHECK_MS).unref()
+  const stop = systemTimers.every(DELETED_CHECK_MS, check)
   return () => {
-    clearInterval(timer)
+    stop()
     for (const file of files) close(file, () => {})
   }
 }

@@ -1,6 +1,7 @@
 import { SwarmError } from '../common/index.ts'
 import type { NodeContext } from './context.ts'
 import { readReason } from '../common/files/index.ts'
+import { systemTimers } from '../network/index.ts'
 import { openKnowledgeStore, openRequestStore, openSearchIndex } from '../storage/index.ts'
 import { identityIfThere } from './state-dir.ts'
 import { statSync } from 'node:fs'
@@ -77,10 +78,7 @@ export function watchLogs({ config, paths, remark }: NodeContext) {
     get unreadable() {
       return unreadable
     },
-    start() {
-      const timer = setInterval(check, CHECK_MS).unref()
-      return () => clearInterval(timer)
-    },
+    start: () => systemTimers.every(CHECK_MS, check),
   }
 }
 

@@ -5,6 +5,7 @@ import { readJson } from '../common/index.ts'
 import { type NodePaths, readText, stateError } from '../common/files/index.ts'
 import type { Admission } from '../cluster/admission/index.ts'
 import type { Engine } from '../engine/index.ts'
+import { systemTimers } from '../network/index.ts'
 import { countSharedSince } from '../storage/index.ts'
 import type { NodeContext } from './context.ts'
 
@@ -45,9 +46,9 @@ export function keepSyncTime(
       hasWarned = true
     }
   }
-  const timer = setInterval(save, SAVE_MS).unref()
+  const stop = systemTimers.every(SAVE_MS, save)
   return async () => {
-    clearInterval(timer)
+    stop()
     for (let tried = 0; tried < CONFIRM.tries; tried++) {
       const lag = elsewhere()
       if (lag.length === 0 || lag.some(({ ahead }) => ahead === 0)) break

@@ -557,7 +557,10 @@ export class Admission {
   }
 
   #renew(): void {
-    const next = this.#renewal.next(this.#issuer, () => this.#connected)
+    const next = this.#renewal.next(
+      () => this.#issuer,
+      () => this.#connected,
+    )
     if (typeof next === 'string') this.#send(next, { kind: 'renew' })
     else if (next) this.#accept(next)
   }

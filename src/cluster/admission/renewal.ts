@@ -125,7 +125,7 @@ export class Renewal {
   }
 
   /** Returns the member to ask now, or the certificate that this node issued to itself. */
-  next(issuer: Issuer | null, connected: () => readonly Certificate[]): NodeId | Issued | null {
+  next(ownIssuer: () => Issuer | null, connected: () => readonly Certificate[]): NodeId | Issued | null {
     const now = this.#clock.now()
     if (now < this.#nextCheckAt && this.#nextCheckAt - now <= EVERY_MS) return null
     const { root, swarm } = this.#authority
@@ -134,6 +134,7 @@ export class Renewal {
     const isOld = !hasCurrentRoot(own)
     const isDue = isOld || this.#isFromFuture(now) || now >= own.issued + (certificateEnd(own) - own.issued) / 2
     this.#nextCheckAt = now + (isOld ? SOON_MS : EVERY_MS)
+    const issuer = ownIssuer()
     const signer = issuer && (issuer.mandates[0]?.by ?? issuer.signer.self) === root ? issuer : null
     if (signer?.mandates.length === 0) return isDue ? issue(swarm, signer, own, this.#clock) : null
     const issuers = connected()

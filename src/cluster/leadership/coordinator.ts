@@ -116,6 +116,8 @@ export class Coordinator {
   #logFollower = new LogFollower()
   /** The last tick at which there was a leader. */
   #lastLeaderTick = 0
+  /** The last report of the leader that this node saw as an observer. */
+  #observed: GroupPosition | null = null
   #wokeAt = -Infinity
   #newsAt = 0
   readonly #presenceSender = new PresenceSender()
@@ -530,8 +532,10 @@ export class Coordinator {
   #observeLeader(leader: MemberId | null): void {
     if (leader === null) return
     this.#lastLeaderTick = this.#tick
-    if (this.#member?.kind === 'observer')
-      this.#report(this.#elections.observed(this.#nameOf(leader), this.leaderPosition?.term ?? 0))
+    const position = this.#member && this.leaderPosition
+    if (position && position !== this.#observed)
+      this.#report(this.#elections.observed(this.#nameOf(leader), position.term))
+    this.#observed = position
   }
 
   #lead(local: GroupMember): LeaderDuties {

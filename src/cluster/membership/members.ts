@@ -24,6 +24,8 @@ class ClockWatch {
 
   /** Lag of this clock behind the majority; 0 when it is close, or when there is no majority. */
   get behindMs(): number {
+    // This is read at every tick, and usually all clocks agree.
+    if (!this.#context.peers.values().some(({ offsetMs }) => Math.abs(offsetMs ?? 0) > CLOCK_SKEW_MS_MAX)) return 0
     const most = this.#majorityOffset ?? 0
     return Math.abs(most) > CLOCK_SKEW_MS_MAX ? most : 0
   }
