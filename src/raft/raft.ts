@@ -28,6 +28,11 @@ import {
  * 4. Nothing is applied before it is committed and on disk here.
  */
 
+/** Longest duration of an election that time-outs allow for; beyond it a quorum is probably missing. Ticks. */
+const ELECTION_TICKS_MAX = 75
+/** Attempts in which a pre-candidate refuses its rivals. After them it may be the one that cannot reach a quorum. */
+const PREFERRED_ATTEMPTS = 3
+
 export interface RaftInit {
   readonly self: MemberId
   readonly timing: Timing
@@ -68,6 +73,8 @@ export class Raft {
   #answered = -1
   /** Elections since this member last knew a leader. */
   #attempts = 0
+  /** Duration of the running election. It shows how slow the members are, so its time-outs grow with it. */
+  #electionTicks = 0
   /** Ticks until the pre-vote that follows the loss of the connection to the leader. */
   #earlyCampaignIn: number | null = null
   #leaderLost = false
@@ -160,6 +167,8 @@ export class Raft {
     this.#writingTicks = this.#out.isWaiting ? this.#writingTicks + 1 : 0
     this.#stalls.tick()
     this.#termTicks += 1
+    const isElecting = this.#leaderLost || this.#hasYielded || this.#attempts > 0
+    this.#electionTicks = isElecting ? Math.min(ELECTION_TICKS_MAX, this.#electionTicks + 1) : 0
     this.#sinceLeader += 1
     if (this.#leading) {
       // A leader whose disk hangs steps down, so that its followers can elect a working one.
@@ -410,7 +419,7 @@ export class Raft {
   #becomeCandidate(transfer: boolean): void {
     this.#earlyCampaignIn = null
     // Allows for a round trip as slow as the pre-vote's, plus two disk writes.
-    this.#timeout = this.#drawRetry() + (transfer ? 0 : 2 * this.#elapsed)
+    this.#timeout = this.#drawRetry() + (transfer ? 0 : 2 * Math.max(this.#elapsed, this.#electionTicks))
     this.#elapsed = 0
     this.#term += 1
     this.#termTicks = 0
@@ -436,7 +445,12 @@ export class Raft {
       this.#timeout = this.#drawRetry() + this.#patience
       this.#steppedDown = from
     }
-    const granted = term > this.#term && !this.#isSticky() && this.#log.isUpToDate(lastIndex, lastTerm)
+    // Of two pre-candidates with equal terms and logs, only the one with the lower id may go on.
+    const isEqual = term === this.#term + 1 && lastIndex === this.#log.last && lastTerm === this.#log.lastTerm
+    const isPreferred =
+      this.#role === 'pre-candidate' && isEqual && this.#self < from && this.#attempts <= PREFERRED_ATTEMPTS
+    const granted =
+      term > this.#term && !isPreferred && !this.#isSticky() && this.#log.isUpToDate(lastIndex, lastTerm)
     this.#out.send(from, { kind: 'pre-vote-reply', term: this.#term, proposed: term, granted })
     if (granted && from !== this.#steppedDown) this.#yieldTo(from)
   }
@@ -450,7 +464,8 @@ export class Raft {
       return
     this.#hasYielded = true
     this.#earlyCampaignIn = null
-    this.#timeout = Math.max(this.#timeout, this.#elapsed + this.#timing.retryMax + 2 * this.#stalls.longest)
+    const wait = this.#timing.retryMax + this.#electionTicks + 2 * this.#stalls.longest
+    this.#timeout = Math.max(this.#timeout, this.#elapsed + wait)
     if (this.#role === 'pre-candidate') this.#become('follower', null)
   }
 
@@ -464,7 +479,7 @@ export class Raft {
     }
     if (granted) {
       this.#elapsed = 0
-      this.#timeout = this.#drawElection()
+      this.#timeout = this.#drawElection() + this.#electionTicks
     }
     this.#out.send(from, { kind: 'vote-reply', term: this.#term, granted })
   }

@@ -512,7 +512,7 @@ export class Coordinator {
   }
 
   #roleChanged(role: RaftRole, term: number, leader: MemberId | null): void {
-    this.#presenceSender.mark()
+    this.#presenceSender.roleChanged(this.#tick, role, leader !== null, this.#peers)
     const local = this.#member
     const own = leader === local?.member
     this.#report(this.#elections.turned({ role, term, own, leader: leader && this.#nameOf(leader) }))

@@ -43,6 +43,9 @@ const MATURE_AFTER = 360_000
 /** Minimum time between two transfers started by the autopilot. */
 const TRANSFER_EVERY = 30_000
 
+/** Voters of a group whose changes take so many messages that they delay writes on busy machines. */
+const LARGE_GROUP = 5
+
 interface DutyParts {
   readonly local: GroupMember
   readonly peers: Peers
@@ -85,6 +88,8 @@ export class LeaderDuties {
     if (!local.isLeading) return
     this.#merge()
     if (this.#tick < this.#next) return
+    // Writes that waited for the election go first. A group of this size can lose another voter meanwhile.
+    if (this.#tick < ROUND && local.config.voters.length >= LARGE_GROUP) return
     this.#next = this.#tick + ROUND
     if (local.state.frozen) return
     this.#adjustVoters()

@@ -1,5 +1,5 @@
 import type { NodeId, Random } from '../../common/index.ts'
-import type { GroupConfig, MemberId } from '../../raft/index.ts'
+import type { GroupConfig, MemberId, RaftRole } from '../../raft/index.ts'
 import { compareRanks, type HistoryId, nodeOfMember, rankOf } from './cluster-history.ts'
 import type { GroupPosition, Presence } from './messages.ts'
 import type { GroupMember } from './group-member.ts'
@@ -183,6 +183,8 @@ const EVERY = 200
 /** The same for observers, and while the group is quiescent. */
 const IDLE_EVERY = 600
 const GAP = 2
+/** Delay of a member's news after it has lost its leader, if it has at least this many peers. */
+const ELECTION_HOLD = { ticks: 150, peersMin: 8 }
 
 /** Minimum interval for announcing new entries to observers; each announcement triggers one fetch. */
 const ANNOUNCE_GAP = 10
@@ -192,6 +194,8 @@ export class PresenceSender {
   #lastNews = ''
   #at = 0
   #dirty = true
+  #hadLeader = false
+  #heldUntil = 0
   #announced = 0
   #announcedAt = 0
 
@@ -200,14 +204,27 @@ export class PresenceSender {
     this.#dirty = true
   }
 
+  /**
+   * Called when the role, term or leader changed. In a large swarm only the winner of an election reports at once:
+   * each step of each member would be a message to every node, and these delay the votes.
+   */
+  roleChanged(tick: number, role: RaftRole, hasLeader: boolean, peers: Peers): void {
+    if (role === 'leader') this.#heldUntil = 0
+    else if (this.#hadLeader && !hasLeader && peers.count >= ELECTION_HOLD.peersMin)
+      this.#heldUntil ||= tick + ELECTION_HOLD.ticks
+    this.#hadLeader = hasLeader
+    this.mark()
+  }
+
   /** True while a change is held back, because another one was just sent. */
   get isWaiting(): boolean {
-    return this.#dirty
+    return this.#dirty && this.#heldUntil === 0
   }
 
   /** Returns the presence to send to all peers now, or null. */
   takeBroadcast(tick: number, presence: () => Presence): Presence | null {
-    if (!this.#dirty || (this.#lastNews !== '' && tick - this.#at < GAP)) return null
+    if (tick >= this.#heldUntil) this.#heldUntil = 0
+    if (!this.isWaiting || (this.#lastNews !== '' && tick - this.#at < GAP)) return null
     this.#dirty = false
     const now = presence()
     const news = newsOf(now)

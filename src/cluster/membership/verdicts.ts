@@ -74,6 +74,8 @@ export class GossipQueue {
 
 /** Peers that get an update at once: all in a small swarm; in a large one they pass it on. */
 const NEWS_AT_ONCE_MAX = 8
+/** The same in a large swarm for a goodbye or a closed connection, which the others usually notice themselves. */
+const OBVIOUS_NEWS_AT_ONCE_MAX = 2
 /** Lifetime of an unconfirmed report, in case the connection then closes. Ticks. */
 const CLAIM_TICKS = 30
 /** Accusers remembered per suspect; more make no difference. */
@@ -302,9 +304,10 @@ export class HealthVerdicts {
     const context = this.#context
     this.#gossip.add(news)
     const about = context.peers.get(news.about)
+    const isObvious = context.size > NEWS_AT_ONCE_MAX && (news.health === 'left' || about?.connected === false)
     const to = new Set(
       context.some(
-        NEWS_AT_ONCE_MAX,
+        isObvious ? OBVIOUS_NEWS_AT_ONCE_MAX : NEWS_AT_ONCE_MAX,
         (peer) => peer.greeted && peer.health !== 'left' && peer !== about && peer !== first,
       ),
     )
