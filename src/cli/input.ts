@@ -165,11 +165,17 @@ const noText = (why: string): SwarmError =>
 const isNonText = (code: number): boolean =>
   (code < 32 && !(code >= 7 && code <= 13) && code !== 27) || (code >= 0x80 && code < 0xa0) || code === 0xfffd
 
+/** Matches an age, or a date with its year. Date.parse puts `5` and `Dec 31` in 2001, and `1.2.2026` in January. */
+const AGE_OR_YEAR = /^\d+[mhd]$|^\d{4}-\d|(?<![\w.])(?:19[7-9]|20\d)\d\b/
+
 /** Reads a flag such as `--since 7d` as milliseconds since 1970; undefined when it is not given. */
 export function timeOf(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined
   const time = momentOf(text, Date.now())
-  if (Number.isNaN(time))
-    throw wrongUsage(`"${text}" is not a valid time`, 'Use 10m, 7d, 2026-11-22 or 2026-11-22T16:00:00Z.')
+  // Date.parse reads 2026-02-30 as a day in March.
+  const day = /^\d{4}-\d\d-\d\d/.exec(text)?.[0]
+  if (Number.isNaN(time) || !AGE_OR_YEAR.test(text) || (day && !new Date(day).toJSON()?.startsWith(day)))
+    throw wrongUsage(`"${text}" is not a valid time`, 'Use 10m, 2h, 7d, 2026-11-22 or 2026-11-22T16:00:00Z.')
   return time
 }
 
