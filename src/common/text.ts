@@ -55,6 +55,12 @@ export function matchesIn(text: string, pattern: RegExp): readonly RegExpExecArr
   return matches
 }
 
+/** Returns the order of two names for people: dev2 before dev10. `Intl.Collator` would take 3 MB of memory. */
+export function naturalOrder(a: string, b: string): number {
+  const [x = '', y = ''] = [a, b].map((name) => name.replaceAll(/\d+/g, (digits) => digits.padStart(20, '0')))
+  return Number(x > y) - Number(x < y)
+}
+
 /** Returns the length of a text in UTF-8 bytes. */
 export const utf8Length = (text: string): number => Buffer.byteLength(text)
 

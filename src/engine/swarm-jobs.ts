@@ -1,4 +1,4 @@
-import { DAY_MS, dayText, type Done, type ItemId, type NodeId, type Steps } from '../common/index.ts'
+import { DAY_MS, dayText, type Done, type ItemId, naturalOrder, type NodeId, type Steps } from '../common/index.ts'
 import { clusters, understand } from '../resolve/index.ts'
 import type { ItemView } from './item-view.ts'
 import { type ListInput, listItems } from './list.ts'
@@ -263,7 +263,7 @@ export class SwarmJobs {
   /** Names the peers whose knowledge has differed from this node's for a long time. */
   get #audit(): string {
     const late = [...this.#differs].filter(([, since]) => this.#second - since >= DIFFERS_S)
-    const names = late.map(([peer]) => this.#node.nameOf(peer)).sort()
+    const names = late.map(([peer]) => this.#node.nameOf(peer)).sort(naturalOrder)
     return late.length === 0 ? ALL_SAME : `different items for ${DIFFERS_S} s or more: ${names.join(', ')}`
   }
 

@@ -1,4 +1,4 @@
-import { iso, readJson } from '../common/index.ts'
+import { iso, naturalOrder, readJson } from '../common/index.ts'
 import type { ReplyOf } from './contract/all.ts'
 import { dayOf } from './open-errors.ts'
 import type { GatewayParts } from './parts.ts'
@@ -110,7 +110,8 @@ export function nodesOf(
   for (const { node } of answered) others.delete(node)
   const nodes = answered.map(({ name }) => name)
   const isGone = (id: string): boolean => !staying.some((one) => one.id === id && one.health !== 'dead')
-  return { nodes, missing: [...others].flatMap(([id, name]) => (nodes.includes(name) && isGone(id) ? [] : name)) }
+  const missing = [...others].flatMap(([id, name]) => (nodes.includes(name) && isGone(id) ? [] : name))
+  return { nodes, missing: missing.sort(naturalOrder) }
 }
 
 /** `since`: the first day of the period. Earlier days form the comparison period. */

@@ -1,4 +1,4 @@
-import { counted, iso } from '../common/index.ts'
+import { counted, iso, naturalOrder } from '../common/index.ts'
 import type { JobsReport, NodeStatus, TransportReport } from '../engine/index.ts'
 import type { ReplyOf } from './contract/all.ts'
 import type { MemoryStatus } from '../memory/index.ts'
@@ -61,6 +61,8 @@ export const degradedBy = ({
     : []),
 ]
 
+const isGone = ({ health }: { readonly health: string }): boolean => health === 'dead' || health === 'left'
+
 export function statusView(facts: StatusFacts): object {
   const { backups, members, memory, node, swarm, sync, transport } = facts
   const { certificate } = swarm
@@ -77,7 +79,7 @@ export function statusView(facts: StatusFacts): object {
         expires: iso(certificate.expires),
         admits_until: iso(certificate.admits_until),
       },
-      nodes: 1 + members.filter(({ health }) => health !== 'dead' && health !== 'left').length,
+      nodes: 1 + members.filter((one) => !isGone(one)).length,
     },
     coordination: facts.coordination,
     // State of this node's copy; peers by name.
@@ -146,7 +148,8 @@ const nameOf = ({ certificateOf, members, node, roster }: StatusFacts, id: strin
 export function nodesView(facts: StatusFacts, stages: ReadonlyMap<string, string> = new Map()) {
   const { guests, members, node, sync, transport } = facts
   const self = { ...node, health: 'healthy', healthSince: node.since, rttMs: 0, offsetMs: 0, items: facts.items }
-  const nodes = [self, ...members].map((one) => {
+  const others = members.toSorted((a, b) => Number(isGone(a)) - Number(isGone(b)) || naturalOrder(a.name, b.name))
+  const nodes = [self, ...others].map((one) => {
     const isSelf = one === self
     const peer = transport.peers.find(({ id }) => id === one.id)
     const lag = sync.lag.find(({ peer }) => peer === one.id)
@@ -189,6 +192,7 @@ export function nodesView(facts: StatusFacts, stages: ReadonlyMap<string, string
       addresses,
       last_error: lastError ?? null,
     }))
+    .sort((a, b) => naturalOrder(a.name, b.name))
   const view = { id: node.id, name: node.name, health_score: facts.healthScore }
   return { view, nodes, unreached }
 }

@@ -1,5 +1,5 @@
 import { rolesFor, ticketId } from '../cluster/admission/index.ts'
-import { failed, type NodeId, nodeId, ok, shortHash, SwarmError } from '../common/index.ts'
+import { failed, naturalOrder, type NodeId, nodeId, ok, shortHash, SwarmError } from '../common/index.ts'
 import type { Engine, EngineParts } from '../engine/index.ts'
 import type { StatePaths } from '../common/files/index.ts'
 import type { SwarmKeys, ReportPeers, Reports, SettingsFilePort } from '../gateway/index.ts'
@@ -89,7 +89,8 @@ export const reportPeers = (engine: Engine): ReportPeers => ({
     engine
       .status()
       .members.filter(({ health, id }) => health === 'healthy' && engine.knowsModule(reportModule(id), [id]))
-      .map(({ id, name }) => ({ id, name })),
+      .map(({ id, name }) => ({ id, name }))
+      .sort((a, b) => naturalOrder(a.name, b.name)),
   ask: (id, asked) =>
     engine.ask('ask-module', {
       module: reportModule(id),

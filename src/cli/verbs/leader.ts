@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { SwarmError } from '../../common/index.ts'
+import { naturalOrder, SwarmError } from '../../common/index.ts'
 import { call, type Common, type Reply, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { counted, type Detail, details, joinLines, paint, plain, shortId, show } from '../print.ts'
@@ -50,6 +50,7 @@ function leaderText(reply: Leader): string {
   const head = reply.leader ? `${called(reply.leader)} leads` : 'no leader'
   const group = (members: Leader['voters']): string =>
     members
+      .toSorted((a, b) => naturalOrder(called(a), called(b)))
       .map((member) => (member.connected ? called(member) : paint('red', `${called(member)} (away)`)))
       .join(', ') || 'none'
   const away = reply.draining.length > 0 ? `, draining: ${reply.draining.map(called).join(', ')}` : ''
