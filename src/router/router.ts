@@ -255,6 +255,10 @@ export class Router {
   }
 
   down(peer: NodeId): void {
+    // Forgets the peers that left earlier. One with a load report is connected, and would not repeat the report.
+    const members = new Set(this.#readViews().map(({ id }) => id))
+    for (const [id, { isDraining, modules, open }] of this.#peers)
+      if (!members.has(id) && open === 0 && !isDraining && modules.length === 0) this.#peers.delete(id)
     Object.assign(this.#peerOf(peer), { isDraining: false, modules: [] })
     this.#failOver(peer)
   }

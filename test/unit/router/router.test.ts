@@ -238,3 +238,17 @@ test('a clock that is set back prolongs neither a time-out nor a pause', () => {
   world.ask()
   assert.equal(world.sends, 2)
 })
+
+test('a peer that left is forgotten, but not the modules of one that is still connected', () => {
+  const world = new RouterWorld({ nodes: workers(3) })
+  world.ask()
+  world.answer(node(0))
+  world.reportLoad(node(1), { modules: ['memory'] })
+  world.router.down(node(0))
+  assert.equal(world.router.view.nodes[0]?.asked, 1)
+  world.see([])
+  world.router.down(node(2))
+  world.see(workers(3))
+  assert.equal(world.router.view.nodes[0]?.asked, 0)
+  assert.ok(world.router.knowsModule('memory'))
+})
