@@ -91,6 +91,8 @@ export class LeaderDuties {
     // Writes that waited for the election go first. A group of this size can lose another voter meanwhile.
     if (this.#tick < ROUND && local.config.voters.length >= LARGE_GROUP) return
     this.#next = this.#tick + ROUND
+    for (const member of this.#seen.keys()) if (!local.state.roster[member]) this.#seen.delete(member)
+    for (const [purpose, at] of this.#proposed) if (this.#tick - at >= ROUND) this.#proposed.delete(purpose)
     if (local.state.frozen) return
     this.#adjustVoters()
     if (!local.state.mature && this.#tick >= MATURE_AFTER) this.propose('mature', { do: 'mature' })

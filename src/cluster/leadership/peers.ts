@@ -1,4 +1,4 @@
-import type { NodeId, Random } from '../../common/index.ts'
+import { BoundedMap, type NodeId, type Random } from '../../common/index.ts'
 import type { GroupConfig, MemberId, RaftRole } from '../../raft/index.ts'
 import { compareRanks, type HistoryId, nodeOfMember, rankOf } from './cluster-history.ts'
 import type { GroupPosition, Presence } from './messages.ts'
@@ -11,12 +11,15 @@ interface Sighting {
   readonly place: GroupPosition
 }
 
+/** Dead peers that are remembered; short-lived workers never return. */
+const REFUSED_MAX = 1_024
+
 /** Presence messages of the connected peers. */
 export class Peers {
   /** Null until a peer's first message. */
   readonly #peers = new Map<NodeId, Presence | null>()
   /** Disconnected peers whose host refused a connection, which means that their process is dead. */
-  readonly #refused = new Set<NodeId>()
+  readonly #refused = new BoundedMap<NodeId, true>(REFUSED_MAX)
   /** Cached, because it is read many times a second and changes only with presence messages. */
   #places: readonly Sighting[] | null = null
 
@@ -32,7 +35,7 @@ export class Peers {
   }
 
   refused(node: NodeId): void {
-    if (!this.#peers.has(node)) this.#refused.add(node)
+    if (!this.#peers.has(node)) this.#refused.set(node, true)
   }
 
   /** Returns true when the presence is new. */
