@@ -19,7 +19,7 @@ const HEARD_MS = 30_000
 const TAGS_MAX = 128
 /** Nodes of one swarm that are remembered. All of them are asked within a minute, for which they keep a request. */
 const NODES_MAX = 128
-/** Addresses asked in one round. */
+/** Addresses asked in one round: this many from beacons, and this many from the user and the token. */
 const TARGETS_MAX = 8
 
 /**
@@ -96,10 +96,8 @@ export class SwarmSearch {
           targets: [],
           waits: `the token is for swarm ${token.tag}, but this swarm has members on other machines, and a machine can be in one swarm only`,
         }
-      const targets = [...targetsOfRound(this.#nodesOf(token.tag), round), ...join, ...token.addresses].slice(
-        0,
-        TARGETS_MAX,
-      )
+      const given = [...join, ...token.addresses].slice(0, TARGETS_MAX)
+      const targets = [...new Set([...targetsOfRound(this.#nodesOf(token.tag), round), ...given])]
       const waits = `looks for a node of swarm ${token.tag}, to join with the token`
       return { targets, waits: targets.length === 0 ? `${waits}: none found yet` : waits }
     }

@@ -464,6 +464,14 @@ test('all members of a large swarm are asked in turns, also beside many machines
   }
 })
 
+test('the addresses of a token and of the user are asked however many nodes are heard', () => {
+  const seeking = new SwarmSearch()
+  for (let at = 0; at < 8; at++) seeking.heard(heard('aaaa', { addresses: [`/ip4/10.0.0.${at}/tcp/7801`] }), 0)
+  const token = { tag: 'aaaa', addresses: ['/ip4/10.1.0.1/tcp/7801'] }
+  const { targets } = seeking.plan({ ...situation, join: ['server:7801'], token }, 0)
+  assert.deepEqual(targets.slice(8), ['server:7801', ...token.addresses])
+})
+
 test('the younger of two single nodes asks the older one', () => {
   const of = (own: Situation, other: Situation): number => {
     const seeking = new SwarmSearch()
