@@ -118,11 +118,14 @@ export function leaderView(coordinator: CoordinatorView, self: NodeId): LeaderVi
   const standbys = groupMember?.config.learners ?? leaderPosition?.standbys ?? []
   const [own, horizon] = [nameOf(self), groupMember?.state.jobs['horizon']]
   const listens = groupMember !== null && groupMember.kind !== 'observer' && status?.leader !== null
+  // A voter that handed over may campaign until it learns that the change is committed, but its vote does not count.
+  const isReplaced =
+    groupMember?.kind === 'voter' && status?.role !== 'leader' && !voters.includes(groupMember.member)
   return {
     leader: leader === null ? null : of(leader),
     reason,
     recover_on: recoverer && of(recoverer),
-    seat: groupMember?.kind ?? 'none',
+    seat: isReplaced ? 'standby' : (groupMember?.kind ?? 'none'),
     state: groupMember === null || groupMember.kind === 'observer' ? 'none' : (status?.role ?? 'none'),
     // A node outside the group has the term of its leader.
     term: Math.max(status?.term ?? 0, leaderPosition?.term ?? 0),
