@@ -1,4 +1,4 @@
-import { Capture, History, HISTORY_MAX, Workspace } from '../agents/capture/index.ts'
+import { Capture, History, HISTORY_MAX, redactedHistoryLine, Workspace } from '../agents/capture/index.ts'
 import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../agents/runs/index.ts'
 import {
   answerFault,
@@ -30,7 +30,6 @@ import {
   watchFolder,
 } from './state-dir.ts'
 import {
-  type Journal,
   newestLines,
   type NodePaths,
   nodePaths,
@@ -261,9 +260,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   })
 
   /** Opens a file of lines that may lose its end in a crash. */
-  const journal = async (file: string, linesMax: number, what: string): Promise<Journal> => {
+  const journal = async (file: string, linesMax: number, what: string, migrate?: (line: string) => string) => {
     const onTrouble = (why: string): void => remark('warn', `${what} cannot be saved: ${why}`)
-    return opened(await openJournal({ file, linesMax, onTrouble }))
+    return opened(await openJournal({ file, linesMax, migrate, onTrouble }))
   }
   const { createLibp2pTransport } = await import('../network/libp2p/index.ts')
   const transport = createLibp2pTransport({
@@ -486,7 +485,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   )
   const starting = withStarter(engine.ask.bind(engine), starter)
   const ask = withAdviser(starting, adviser, (text) => remark('warn', text))
-  const history = new History(await journal(paths.history, HISTORY_MAX, 'failed and successful commands'))
+  const history = new History(
+    await journal(paths.history, HISTORY_MAX, 'failed and successful commands', redactedHistoryLine),
+  )
   const capture = new Capture({
     ask,
     clock,

@@ -15,7 +15,7 @@ import {
   withoutUndoing,
 } from './cause.ts'
 import { type Attempt, Failures, type Failure as OpenFailure, hasLeftSandbox, withLaterSteps } from './failures.ts'
-import { type History, type PastFailure, withoutSecrets } from './history.ts'
+import type { History, PastFailure } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import { addsRunner } from './other-call.ts'
 import { type Command, inAnyClone, lastArgumentOf, type Period, SWITCHES } from './steps.ts'
@@ -286,8 +286,7 @@ export class Capture {
     const lines = new Map<string, string>()
     let reads = 0
     for (const past of this.#past(cwd)) {
-      if (lines.has(past.command)) continue
-      const { command, fixed, instead, item, problem } = withoutSecrets(past)
+      const { command, fixed, instead, item, problem } = past
       if (lines.has(command)) continue
       if (lines.size === BRIEFING_MAX || (item && ++reads > BRIEFING_READS_MAX)) break
       if (item && !isStillValid(past, await this.#parts.ask('get', item).catch(() => undefined))) continue
@@ -382,10 +381,10 @@ export class Capture {
     const instead = steps.find(({ command }) => addsRunner(inAnyClone(ran, root), command))?.command
     this.#parts.history.add({
       root: mainFolderOf(root),
-      command: withoutKeys(ran.command),
+      command: ran.command,
       problem: short(problem),
       at: this.#parts.clock.now(),
-      ...(instead === undefined ? {} : { instead: withoutKeys(instead) }),
+      ...(instead === undefined ? {} : { instead }),
       ...what,
     })
   }

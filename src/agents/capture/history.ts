@@ -60,9 +60,10 @@ export class History {
   }
 
   add(past: PastFailure): void {
-    this.#past.push(past)
+    const line = redactedHistoryLine(JSON.stringify(past))
+    this.#take(line)
     this.#past = this.#past.slice(-HISTORY_MAX)
-    this.#journal.append(JSON.stringify(past))
+    this.#journal.append(line)
   }
 
   /** Forgets a deleted item. */
@@ -86,26 +87,24 @@ export class History {
     }
     if (past.dropped !== undefined) this.#past = this.#past.filter(({ item }) => item !== past.dropped)
     else if (typeof past.passed === 'string') {
-      const command = withoutKeys(past.passed)
       this.#past = this.#past.flatMap((one) => {
         const { instead: _instead, ...rest } = one
-        return !isAdviceOn(one, past.root, command) ? one : one.fixed === undefined ? [] : rest
+        return !isAdviceOn(one, past.root, past.passed) ? one : one.fixed === undefined ? [] : rest
       })
-    } else if (isPast(past)) {
-      // Advice is looked up by its redacted command. Redacting all other entries here would delay the start.
-      this.#past.push(past.instead === undefined ? past : withoutSecrets(past))
-    }
+    } else if (isPast(past)) this.#past.push(past)
   }
 }
 
-/** Redacts the commands of an entry, which earlier versions wrote with their passwords. */
-export const withoutSecrets = (past: PastFailure): PastFailure => ({
-  ...past,
-  command: withoutKeys(past.command),
-  ...(typeof past.instead === 'string' && { instead: withoutKeys(past.instead) }),
-  // A closing backtick would count as a part of the value before it.
-  ...(typeof past.fixed === 'string' && { fixed: past.fixed.replaceAll(/(?:[^`]|`\b)+/g, withoutKeys) }),
-})
+/** Returns a line of the history without secrets. It is marked, because redacting it again would delay each start. */
+export function redactedHistoryLine(line: string): string {
+  if (line.endsWith('"redacted":true}')) return line
+  return JSON.stringify({ ...fields(readJson(line)), redacted: true }, (key, value: unknown) => {
+    if (typeof value !== 'string') return value
+    // A closing backtick would count as a part of the value before it.
+    if (key === 'fixed') return value.replaceAll(/(?:[^`]|`\b)+/g, withoutKeys)
+    return ['command', 'instead', 'passed'].includes(key) ? withoutKeys(value) : value
+  })
+}
 
 const isAdviceOn = (past: PastFailure, root: string | undefined, command: string | undefined): boolean =>
   past.instead !== undefined && past.root === root && past.command === command

@@ -1,5 +1,6 @@
 import { appendFile, readFile, rename } from 'node:fs/promises'
 import { codeOf, messageOf } from '../index.ts'
+import { replaceSecret } from './secret-file.ts'
 
 /** Maximum number of lines waiting for the disk; further ones are dropped. */
 const WAITING_MAX = 10_000
@@ -17,6 +18,8 @@ export interface Journal {
 export interface JournalOptions {
   readonly file: string
   readonly linesMax: number
+  /** Returns a stored line as it should be. Called at the opening; a file with changed lines is replaced. */
+  readonly migrate?: ((line: string) => string) | undefined
   /** Called once per failure, and again only after writing worked in between. */
   readonly onTrouble: (why: string) => void
 }
@@ -26,7 +29,17 @@ export interface JournalOptions {
  * synced. At `linesMax` lines the file is rotated to `.old`. A line torn by a crash is returned as it is; callers
  * skip lines that they cannot parse.
  */
-export async function openJournal({ file, linesMax, onTrouble }: JournalOptions): Promise<Journal> {
+export async function openJournal({ file, linesMax, migrate, onTrouble }: JournalOptions): Promise<Journal> {
+  const textOf = async (path: string): Promise<string> => {
+    const stored = await readFile(path, 'utf8').catch(() => '')
+    const text = migrate ? stored.replaceAll(/[^\n]+/g, migrate) : stored
+    try {
+      if (text !== stored) replaceSecret(path, Buffer.from(text), 'the file')
+    } catch (error) {
+      onTrouble(messageOf(error))
+    }
+    return text
+  }
   const [old, now] = await Promise.all([textOf(`${file}.old`), textOf(file)])
   let count = linesOf(now).length
   // A torn line must be ended, or the next one would be lost with it.
@@ -75,5 +88,4 @@ export async function openJournal({ file, linesMax, onTrouble }: JournalOptions)
   }
 }
 
-const textOf = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '')
 const linesOf = (text: string): readonly string[] => text.split('\n').filter((line) => line !== '')

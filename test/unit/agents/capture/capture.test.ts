@@ -1,14 +1,22 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
-import { Capture, type CaptureMode, History, Workspace } from '../../../../src/agents/capture/index.ts'
+import {
+  Capture,
+  type CaptureMode,
+  History,
+  redactedHistoryLine,
+  Workspace,
+} from '../../../../src/agents/capture/index.ts'
+import { openJournal } from '../../../../src/common/files/index.ts'
 import type { Answer } from '../../../../src/engine/index.ts'
 import { HandClock } from '../../../support/gateway.ts'
 import { longTest } from '../../../support/effort.ts'
+import { scratch } from '../../../support/storage.ts'
 
 interface Call {
   readonly kind: string
@@ -958,7 +966,7 @@ test('the history, warnings and briefings have no password of a command', async 
   assert.equal(capture.warning(ran(wrong)), undefined)
 })
 
-test('passwords in the history of an earlier version are not shown', async (t) => {
+test('passwords in the history of an earlier version are removed from its files', async (t) => {
   const { cwd, lines, open, ran } = bench(t)
   const login = 'PGPASSWORD=hunter2x'
   for (const entry of [
@@ -966,6 +974,12 @@ test('passwords in the history of an earlier version are not shown', async (t) =
     { command: `${login} seed`, fixed: `\`export ${login}\`, \`export TOKEN=$TOKEN\`` },
   ])
     lines.push(JSON.stringify({ root: cwd, at: 1, problem: 'refused', ...entry }))
+  const file = join(scratch(t), 'history.jsonl')
+  writeFileSync(`${file}.old`, lines.splice(0).join('\n'))
+  writeFileSync(file, `{"root":"/blog","passed":"${login} migrate"}\n{"command":"${login} torn`)
+  const journal = await openJournal({ file, linesMax: 9, migrate: redactedHistoryLine, onTrouble: assert.fail })
+  for (const path of [file, `${file}.old`]) assert.doesNotMatch(readFileSync(path, 'utf8'), /hunter/)
+  lines.push(...journal.lines)
   const capture = open()
   const briefing = (await capture.briefing(cwd)) ?? ''
   assert.match(briefing, /<secret>`, `export TOKEN=\$TOKEN`/)
