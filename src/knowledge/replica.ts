@@ -658,7 +658,9 @@ export class Replica {
       this.#warn(
         `${nodeOf(kept.origin)} used its number ${kept.seq} for two different revisions; one of them keeps it`,
       )
-      const proof = isOwn(kept) ? undefined : this.#contradictions.found(kept, other)
+      // The author may be the only node that sees both. Private revisions and refused writes never left it.
+      const isLocal = isPrivateOrigin(other.origin) || this.#writes.isWriting(other)
+      const proof = isLocal ? undefined : this.#contradictions.found(kept, other)
       if (proof) this.#effects.push({ do: 'shelve', put: [proof], remove: [] })
     }
     if (pairs.some(([kept]) => isOwn(kept))) this.#effects.push({ do: 'renew-origin' })

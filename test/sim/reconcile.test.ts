@@ -55,11 +55,16 @@ function afterEquivocation(seed: number) {
 }
 
 test('of two revisions with one number no item is lost, and the proof is kept', () => {
-  const all = [1, 2, 3].flatMap(afterEquivocation)
-  assert.ok(all.every(({ items }) => items === 2))
-  // Whether a node gets to see both revisions depends on the order of the messages.
-  const proofs = all.flatMap(({ sync }) => sync.contradictions)
-  assert.ok(proofs.some(({ by, seq }) => by === 'a' && seq === 1))
+  for (let seed = 1; seed <= 6; seed++) {
+    const all = afterEquivocation(seed)
+    assert.ok(all.every(({ items }) => items === 2))
+    // The order of the messages decides which node sees both revisions.
+    const proofs = all.flatMap(({ sync }) => sync.contradictions)
+    assert.ok(
+      proofs.some(({ by, seq }) => by === 'a' && seq === 1),
+      `seed ${seed}`,
+    )
+  }
 })
 
 longTest('sixteen nodes with equal copies do not compare them, although two of them rarely meet', () => {
