@@ -4,9 +4,10 @@ import { type Draft, WEIGHT } from '../occurrence.ts'
 export type ContextReader = (draft: Draft, lines: readonly string[], at: number) => Draft | undefined
 /**
  * A pattern for an error line. Its named groups fill the draft: message, type, code, operation, tool, file, line. An
- * optional second element is a message template, with `$<name>` for groups, or a function that completes the draft.
+ * optional second element is a message template, with `$<name>` for groups, further fields, or a function that
+ * completes the draft.
  */
-export type Rule = RegExp | readonly [pattern: RegExp, more: string | ContextReader]
+export type Rule = RegExp | readonly [pattern: RegExp, more: string | Partial<Draft> | ContextReader]
 
 /** A tool and its errors. To add one, write a record, list it in `all.ts`, and add its output to the fixtures. */
 export interface Tool {
@@ -67,6 +68,7 @@ export const readersOf = (tool: Tool): readonly Reader[] =>
             firstWins: tool.isCompiler ?? false,
             start: at,
             end: kind === 'wrappers' ? at + 1 : endOf(lines, at + 1, DETAIL, DETAIL_LINES_MAX),
+            ...(typeof more === 'object' && more),
           }
           return typeof more === 'function' ? more(draft, lines, at) : draft
         },
@@ -115,6 +117,10 @@ export function findBelow(
   }
   return undefined
 }
+
+/** Returns the first match of `pattern` in the `max` lines before line `at`. */
+export const findAbove: typeof findBelow = (lines, at, pattern, max) =>
+  findBelow(lines, Math.max(0, at - max), pattern, Math.min(at, max))
 
 /** Appends the following lines to an unfinished message: one that ends in `:`, `[` or "imports". */
 export const continued: ContextReader = (draft, lines, at) => {

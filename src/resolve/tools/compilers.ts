@@ -2,6 +2,7 @@ import { SPAN_LINES_MAX } from '../limits.ts'
 import { WEIGHT } from '../occurrence.ts'
 import { languageOf } from '../parse/place.ts'
 import { endOf, findBelow, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
+import { withSymbol } from './java.ts'
 
 /** The compilers that print `file:line: error: message`, by language. Other languages have rules of their own. */
 const COMPILERS: Readonly<Record<string, string>> = {
@@ -25,7 +26,7 @@ const MESSAGE = String.raw`(?<message>(?!runtime error).*?)(?: \[(?<code>-W[\w=+
 
 /** Identifies the compiler, and extends a diagnostic over the source excerpt and carets below it. */
 const readDiagnostic: ContextReader = (draft, lines, at) => {
-  const { code, file = '', message } = draft
+  const { code, file = '' } = draft
   // Headers of C++ and gcc's `<command-line>` have no extension.
   const language = file.includes('/c++/') ? 'c++' : /\.\w+$/.test(file) ? languageOf(file) : 'c'
   const compiler = language === undefined ? '' : COMPILERS[language]
@@ -33,15 +34,12 @@ const readDiagnostic: ContextReader = (draft, lines, at) => {
   const isClang =
     findBelow(lines, at + 1, /^\d{1,6} (?:errors?|warnings?)(?: and \d{1,6} \w+)? generated\b/, 80) !== undefined
   const end = endOf(lines, at + 1, /^\s+\S|^[^\s:]+ [^:]*$/, 14)
-  // javac prints the missing symbol on a separate line.
-  const symbol =
-    message === 'cannot find symbol' ? findBelow(lines, at + 1, /^\s+symbol: {1,4}(\S.{0,300})$/, 5)?.[1] : undefined
   return {
     ...draft,
     tool: (isClang && CLANG[compiler]) || compiler,
     language,
     code: code?.replaceAll(/.*,|(?<=^-W)error=/g, ''),
-    message: symbol === undefined ? message : `${message}: ${symbol.trim()}`,
+    message: withSymbol(draft.message, lines, at, 5),
     end,
   }
 }
@@ -171,7 +169,7 @@ export const compilers: readonly Tool[] = [
         /^e: (?:file:\/\/(?:\/(?=[A-Z]:))?)?(?<file>[^\n(]{1,300}\.kts?): ?\(?(?<line>\d{1,7})[:,] ?\d{1,6}\)?:? (?<message>.*)$/,
         readDiagnostic,
       ],
-      [/^e: \S[^\n]{1,600}\.kotlin_module: (?<message>.*)$/, (draft) => ({ ...draft, tool: 'kotlinc' })],
+      [/^e: \S[^\n]{1,600}\.kotlin_module: (?<message>.*)$/, { tool: 'kotlinc' }],
       // The format of xcpretty and xcbeautify.
       [/^❌ {1,2}(?<file>\/[^:\n]{1,300}):(?<line>\d{1,7}):\d{1,6}: (?<message>.*)$/, readDiagnostic],
       // The compiler driver's own errors: `gcc: error: unrecognized command-line option`.
@@ -192,9 +190,7 @@ export const compilers: readonly Tool[] = [
   {
     names: 'zig',
     language: 'zig',
-    errors: [
-      [/^thread \d{1,9} panic: (?<message>.*)$/, (draft) => ({ ...draft, type: 'panic', weight: WEIGHT.stack })],
-    ],
+    errors: [[/^thread \d{1,9} panic: (?<message>.*)$/, { type: 'panic', weight: WEIGHT.stack }]],
   },
   {
     names: 'latex pdflatex xelatex lualatex latexmk',
@@ -233,7 +229,7 @@ export const compilers: readonly Tool[] = [
     errors: [
       [
         /\*\*\* Terminating app due to uncaught exception '(?<type>\w{1,80})', reason: '(?<message>.{1,600})'$/,
-        (draft) => ({ ...draft, weight: WEIGHT.stack }),
+        { weight: WEIGHT.stack },
       ],
     ],
   },

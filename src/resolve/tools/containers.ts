@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import { continued, findBelow, type Tool } from '../parse/tool.ts'
+import { continued, findAbove, type Tool } from '../parse/tool.ts'
 
 /** States of a failed container. */
 const STATES =
@@ -44,7 +44,7 @@ export const containers: readonly Tool[] = [
         /^(?:#\d{1,4} )?(?:ERROR: |error: )?(?<message>failed to solve.{3,800})/,
         (draft, lines, at) => {
           // BuildKit prints the location (`Dockerfile:12`) above its final error line.
-          const place = findBelow(lines, Math.max(0, at - 30), /^(\S{1,200}):(\d{1,6})$/, Math.min(at, 30))
+          const place = findAbove(lines, at, /^(\S{1,200}):(\d{1,6})$/, 30)
           return place ? { ...draft, file: place[1], line: Number(place[2]) } : draft
         },
       ],
@@ -88,7 +88,7 @@ export const containers: readonly Tool[] = [
         /^(?:[EF]\d{4} [\d:.]{8,16} +\d{1,8} [\w.]{1,40}:\d{1,5}\] )?"(?!Unhandled)[^"]{1,120}" err="(?<message>.{3,600}?)"(?: \w{1,40}=.{0,300})?$/,
         (draft) => ({ ...draft, message: draft.message.replaceAll('\\"', '"') }),
       ],
-      [/^\s*\[ERROR [A-Z][\w.-]{1,100}\]: (?<message>.{3,600})/, (draft) => ({ ...draft, tool: 'kubeadm' })],
+      [/^\s*\[ERROR [A-Z][\w.-]{1,100}\]: (?<message>.{3,600})/, { tool: 'kubeadm' }],
       /^(?:\S{1,60}: )?Error from server(?: \((?<type>\w{1,40})\))?: (?:error when \w{1,20} "[^"]{1,200}": )?(?<message>.{3,600})/,
       /^(?:error: )?(?<message>(?:The connection to the server .{1,200} was refused|Unable to connect to the server: |You must be logged in to the server).{0,400})/,
       [

@@ -1,13 +1,7 @@
 import { WEIGHT } from '../occurrence.ts'
-import { continued, endOf, type ContextReader, type Tool } from '../parse/tool.ts'
+import { continued, endOf, type Tool } from '../parse/tool.ts'
 
 const PSQL = String.raw`^(?:(?<tool>psql):(?<file>[^:\n]{1,200}):(?<line>\d{1,7}): |.{0,160}\] (?:\S{1,80} )?|\S{1,80}@\S{1,80} |.{0,60}: )?`
-
-/** Removes the level that a client repeats, and the position in the statement. */
-const stripLevelAndPosition: ContextReader = (draft) => ({
-  ...draft,
-  message: draft.message.replace(/^(?:FATAL|ERROR): {2}| at character \d+$/g, ''),
-})
 
 export const databases: readonly Tool[] = [
   {
@@ -91,24 +85,16 @@ export const databases: readonly Tool[] = [
     versions: { postgres: /\bPostgreSQL <V>\b/ },
     family: 'sql',
     language: 'sql',
+    // The level that a client repeats, and the position in the statement.
+    aside: /^\s*(?:FATAL|ERROR): {2}| at character \d+$/g,
     errors: [
       [
         // The address stays if the reason is the system's, which is the same for every service.
         /^(?<tool>psql|createdb|dropdb|createuser|pg_\w{1,20}|vacuumdb|reindexdb|pgbench)(?::[^:\n]{1,200}:\d{1,7})?: error: (?:\\connect: )?(?:connection to (?:server|database) .{1,300}? failed: (?!Connection (?:refused|timed out)|No route))?(?<message>(?!\w+ \w+ failed: ERROR).*)$/,
         // In `pg_dump | pg_restore`, the second error follows from the first.
-        (draft, lines, at) =>
-          stripLevelAndPosition(
-            { ...draft, weight: draft.tool === 'pg_dump' ? WEIGHT.tool + 1 : WEIGHT.tool },
-            lines,
-            at,
-          ),
+        (draft) => (draft.tool === 'pg_dump' ? { ...draft, weight: WEIGHT.tool + 1 } : draft),
       ],
-      [
-        new RegExp(
-          `${PSQL}(?:ERROR|FATAL|PANIC): {2}(?!Error installing )(?:(?<code>[0-9A-Z]{5}): )?(?<message>.*)$`,
-        ),
-        stripLevelAndPosition,
-      ],
+      new RegExp(`${PSQL}(?:ERROR|FATAL|PANIC): {2}(?!Error installing )(?:(?<code>[0-9A-Z]{5}): )?(?<message>.*)$`),
       [
         /^(?:"root" execution of the PostgreSQL server is not permitted|(?:pg_ctl|initdb|postgres)(?:: error)?: cannot be run as root)/,
         'PostgreSQL cannot be run as root',

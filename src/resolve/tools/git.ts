@@ -16,11 +16,11 @@ export const git: readonly Tool[] = [
     errors: [
       /^(?<message>CONFLICT \(.*)$/,
       // gpg gives the reason below.
-      [/^error: (?<message>gpg failed to sign the data):$/, (draft) => ({ ...draft, weight: WEIGHT.keyword })],
+      [/^error: (?<message>gpg failed to sign the data):$/, { weight: WEIGHT.keyword }],
       // The server gives the reason for a rejection; git only reports that it happened.
       [
         /^ {0,4}remote: (?:error: |fatal: |ERROR: )?(?<message>(?:GH\d{3}: )?\S.{0,200}\b(?:denied|not found|removed|violations? found|exceeds|not allowed|protected|suspended|disabled|declined|expired|must)\b.{0,300})$/,
-        (draft) => ({ ...draft, weight: WEIGHT.tool + 1 }),
+        { weight: WEIGHT.tool + 1 },
       ],
       [
         /^\s{0,40}! (?<message>\[(?:remote )?rejected\] .*)$/,

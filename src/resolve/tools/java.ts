@@ -1,6 +1,6 @@
 import { WEIGHT } from '../occurrence.ts'
 import { STEP } from '../parse/exception.ts'
-import { endOf, findBelow, isFrame, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
+import { endOf, findAbove, findBelow, isFrame, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
 
 const java = { family: 'java', language: 'java' } as const
 
@@ -16,12 +16,7 @@ const readWhatWentWrong: ContextReader = (draft, lines, at) => {
     return [below ?? reason.trim()]
   })
   const rootCause = reasons.findLast((reason) => !STEP.test(reason))
-  const place = findBelow(
-    lines,
-    Math.max(0, at - 4),
-    /^\w[\w ]{1,30} file '(.{1,300})' line: (\d{1,7})$/,
-    Math.min(at, 4),
-  )
+  const place = findAbove(lines, at, /^\w[\w ]{1,30} file '(.{1,300})' line: (\d{1,7})$/, 4)
   const found = { ...draft, ...(place ? { file: place[1], line: Number(place[2]) } : {}), end }
   return rootCause === undefined
     ? { ...found, message: reasons.at(-1) ?? '', weight: WEIGHT.fallback, wrapper: true }
@@ -52,6 +47,12 @@ const isMaven = (lines: readonly string[], at: number): boolean =>
     .some((line) =>
       /^\[(?:INFO|ERROR)\] (?:BUILD |-{10}|Building |Scanning for|Total time|\[Help|Failed to execute)/.test(line),
     )
+
+/** Appends the missing symbol, which javac prints in one of the next `max` lines. */
+export function withSymbol(message: string, lines: readonly string[], at: number, max: number): string {
+  const hit = message === 'cannot find symbol' && findBelow(lines, at + 1, /^(?:\[ERROR\])?\s+symbol: +(\S.*)/, max)
+  return hit ? `${message}: ${hit[1]}` : message
+}
 
 /** Reads the message of a failed goal, also from the lines below it. */
 const readFailedGoal: ContextReader = (draft, lines, at) => {
@@ -181,12 +182,9 @@ export const jvm: readonly Tool[] = [
     wording: [[/^(Could not find method \w{1,80}\(\)) for arguments \[.{0,600}\] on /, '$1 on ']],
     wrappers: [
       // `> Task :test FAILED` is the only sign of failure when just stdout was captured, so it outranks warnings.
-      [/^(?:> Task )?(?<message>:[\w:-]{1,200} FAILED)$/, (draft) => ({ ...draft, weight: WEIGHT.aside + 2 })],
+      [/^(?:> Task )?(?<message>:[\w:-]{1,200} FAILED)$/, { weight: WEIGHT.aside + 2 }],
       // Alone, the summary is vague, so that the text around it decides.
-      [
-        /^(?:FAILURE: )?(?<message>Build failed with an exception|BUILD FAILED in \d.{0,20})/,
-        (draft) => ({ ...draft, by: 'generic' }),
-      ],
+      [/^(?:FAILURE: )?(?<message>Build failed with an exception|BUILD FAILED in \d.{0,20})/, { by: 'generic' }],
     ],
   },
   {
@@ -219,24 +217,17 @@ export const jvm: readonly Tool[] = [
     errors: [
       [
         /^(?:\[ERROR\] )?\[(?:ERROR|FATAL)\] (?<file>(?:(?:[A-Za-z]:)?[/\\].{1,300}?|\S{1,300})\.(?:java|kt|scala|groovy)):\[(?<line>\d{1,7}),\d{1,6}\] (?:error: )?(?<message>.*)$/,
-        (draft, lines, at) => {
-          const symbol =
-            draft.message === 'cannot find symbol'
-              ? /^(?:\[ERROR\])? {1,4}symbol: {1,4}(\S.*)$/.exec(lines[at + 1] ?? '')?.[1]
-              : undefined
-          const tool = draft.file?.endsWith('.kt') ? 'kotlinc' : 'javac'
-          return {
-            ...draft,
-            tool,
-            message: symbol === undefined ? draft.message : `${draft.message}: ${symbol}`,
-            weight: WEIGHT.tool + 2,
-          }
-        },
+        (draft, lines, at) => ({
+          ...draft,
+          tool: draft.file?.endsWith('.kt') ? 'kotlinc' : 'javac',
+          message: withSymbol(draft.message, lines, at, 1),
+          weight: WEIGHT.tool + 2,
+        }),
       ],
       // Surefire's summary shortens the type of an exception: `CartTest.total:28 » NullPointer …`.
       [
         /^\[ERROR\] {1,4}[\w$>.]{1,300}(?::\d{1,7}(?:->\S{1,600})?)? » \w{1,80} (?<message>\S.{8,})$/,
-        (draft) => ({ ...draft, tool: 'java', weight: WEIGHT.typed - 4 }),
+        { tool: 'java', weight: WEIGHT.typed - 4 },
       ],
       [
         new RegExp(
@@ -249,7 +240,7 @@ export const jvm: readonly Tool[] = [
       // Headings and help text rank below every other line.
       [
         new RegExp(String.raw`^(?:\[ERROR\] )?\[(?:ERROR|FATAL)\] (?<message>(?:${SUMMARY}|\S{1,300} .*<<<).*)$`),
-        (draft) => ({ ...draft, weight: 1 }),
+        { weight: 1 },
       ],
     ],
     wording: [

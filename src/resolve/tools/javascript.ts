@@ -1,6 +1,6 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { WEIGHT } from '../occurrence.ts'
-import { endOf, findBelow, isFrame, type ContextReader, type Tool } from '../parse/tool.ts'
+import { endOf, findAbove, findBelow, isFrame, type ContextReader, type Tool } from '../parse/tool.ts'
 
 const js = { family: 'javascript', language: 'javascript' } as const
 const compiler = { ...js, isCompiler: true } as const
@@ -8,11 +8,11 @@ const RULE_NAME = String.raw`(?:\s{2,}(?<code>[@\w-]{1,60}(?:\/[\w-]{1,80}){0,3}
 
 /** Reads the location above the error: `ERROR in ./src/a.js 1:0-20`, or `./app/page.js:1:1`. */
 const readLocationAbove: ContextReader = (draft, lines, at) => {
-  const place = findBelow(
+  const place = findAbove(
     lines,
-    Math.max(0, at - 2),
+    at,
     /^(?:ERROR in |ModuleError: )?(\.{1,2}\/[^\s:]{1,300})(?:[ :](\d{1,7})[\d:-]*)?$/,
-    Math.min(at, 2),
+    2,
   )
   return place ? { ...draft, file: place[1], line: Number(place[2] ?? 0) || undefined } : draft
 }
@@ -241,7 +241,7 @@ export const javascript: readonly Tool[] = [
     names: 'node nodejs javascript swc babel deno',
     versions: { node: /^(?:Node\.js|node) <V>$|\bnode(?:js)? version <V>\b/ },
     errors: [
-      [/(?<type>FATAL) ERROR: .{1,200} - (?<message>JavaScript heap out of memory)/, '$<message>'],
+      /(?<type>FATAL) ERROR: .{1,200} - (?<message>JavaScript heap out of memory)/,
       /^(?:\s*FATAL ERROR: |# Fatal error in )(?<message>.{3,300})$/,
       // A native module for another version, printed without its stack.
       [

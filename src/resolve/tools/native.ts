@@ -35,7 +35,7 @@ export const native: readonly Tool[] = [
     errors: [
       /(?<message>(?:symbol lookup error|error while loading shared libraries): .*)$/,
       // The lines below list the places where dyld looked.
-      [/(?<message>Library not loaded: '?[^\s'"]{1,400}'?)/, (draft) => ({ ...draft, tool: 'dyld' })],
+      [/(?<message>Library not loaded: '?[^\s'"]{1,400}'?)/, { tool: 'dyld' }],
       /^(?:\S{1,300}: ){1,2}(?<message>version [`'].{1,100}' not found) \(required by .*\)$/,
     ],
     wording: [[/^(Library not loaded: )\S{0,400}\/([\w+-]{1,80})[^\s/]{0,80}$/, "$1'$2'"]],

@@ -13,10 +13,7 @@ export const network: readonly Tool[] = [
     standalone: 'wget',
     errors: [
       [/^(?<what>Connecting|Resolving) .{1,200}\.\.\. failed: (?<why>.{3,100}?)\.?$/, '$<what> failed: $<why>'],
-      [
-        /awaiting response\.\.\. (?<message>[45]\d\d .{2,60})/,
-        (draft) => ({ ...draft, message: `HTTP ${draft.message}` }),
-      ],
+      [/awaiting response\.\.\. (?<message>[45]\d\d .{2,60})/, 'HTTP $<message>'],
       /^wget: (?<message>(?!missing URL$|command not found).{3,300})/,
     ],
   },

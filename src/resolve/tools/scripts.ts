@@ -179,7 +179,7 @@ export const scripts: readonly Tool[] = [
         new RegExp(
           String.raw`^\s*(?:PHP )?(?<type>Fatal error|Parse error|Core error|Compile error): {1,2}(?<message>.*?)${PHP_LOCATION}$`,
         ),
-        (draft) => ({ ...draft, weight: WEIGHT.stack - 1 }),
+        { weight: WEIGHT.stack - 1 },
       ],
       [/^\d{1,6}\) [\w\\]{1,200}::\w{1,200}/, readMessageBelow],
       // With --testdox, the message is in a box below the name of the test.
@@ -193,10 +193,7 @@ export const scripts: readonly Tool[] = [
         },
       ],
       // PHP_CodeSniffer's table.
-      [
-        /^ {0,6}(?<line>\d{1,6}) \| ERROR +\| (?:\[[x ]\] )?(?<message>\S.*)$/,
-        (draft) => ({ ...draft, tool: 'phpcs', firstWins: true }),
-      ],
+      [/^ {0,6}(?<line>\d{1,6}) \| ERROR +\| (?:\[[x ]\] )?(?<message>\S.*)$/, { tool: 'phpcs', firstWins: true }],
       // Pest and Laravel name the test and the type; the message is the next line. A narrow window cuts the name.
       [
         /^\s*(?:FAILED {2}[\w\\]{3,200} > .{1,300}?|(?:F[A-Z]{0,5} {0,2}[\w\\]{0,200})?…(?= {2}))(?: {2,}(?<type>[A-Z]\w{2,80}))?$/,
@@ -324,17 +321,14 @@ export const scripts: readonly Tool[] = [
       ],
       [
         /^ {5}(?<message>Assertion with \S{1,4} failed|match \(=\) failed|Expected (?:truthy|false or nil), got .*)$/,
-        (draft) => ({ ...draft, type: 'assertion', firstWins: true }),
+        { type: 'assertion', firstWins: true },
       ],
-      [
-        /^ {2}(?<message>(?:the dependency (?:is|does) not|lock mismatch:) .*)$/,
-        (draft) => ({ ...draft, tool: 'mix' }),
-      ],
+      [/^ {2}(?<message>(?:the dependency (?:is|does) not|lock mismatch:) .*)$/, { tool: 'mix' }],
       [
         /^(?<file>[^\s:]{1,300}\.(?:erl|hrl|yrl|xrl)):(?<line>\d{1,7})(?::\d{1,6})?: (?!Warning)(?<message>.*)$/,
-        (draft) => ({ ...draft, tool: 'erlang', firstWins: true }),
+        { tool: 'erlang', firstWins: true },
       ],
-      [/^[Cc]ould not start kernel pid \(\w{1,40}\) \((?<message>.*)\)$/, (draft) => ({ ...draft, tool: 'erlang' })],
+      [/^[Cc]ould not start kernel pid \(\w{1,40}\) \((?<message>.*)\)$/, { tool: 'erlang' }],
       [/^(?:escript: | {4}|(?:\S{0,80}\d> )?\*\* )exception (?:error|exit|throw): (?<message>.*)$/, readErlangField],
       [
         /(?:init terminating in do_boot",?|Runtime terminating during boot) ?\(?(?<message>\{.*)/,

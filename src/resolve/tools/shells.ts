@@ -47,9 +47,6 @@ const readPowershellMessage: ContextReader = (draft, lines, at) => {
     : undefined
 }
 
-/** Coding agents run their commands with `eval`, which zsh then prints instead of its name. */
-const asZsh: ContextReader = (draft) => ({ ...draft, tool: 'zsh' })
-
 /** Programs whose errors have the form `program: message`. */
 const PROGRAMS = new Set(
   '[ ar awk gawk mawk base64 basename bzip2 cat chattr chgrp chmod chown chroot cmp comm cp cpio crontab cut date dd df diff dirname dmesg du env expr fdisk file find findmnt flock fuser getent gpg gpg2 grep egrep groupadd gunzip gzip head hostname iconv id ifconfig install ip iptables join jq kill killall ln locale ls lsof md5sum mkdir mkfifo mkfs mknod mktemp modprobe more mount mv nano nc netstat nice nohup nproc nslookup objcopy objdump passwd paste patch pgrep pidof ping pkill ps readelf readlink realpath renice rm rmdir rsync screen sed seq setfacl sha1sum sha256sum shred shuf sleep sort split ss stat strace strip stty su sudo swapon sync sysctl tac tail tar tee telnet test time timeout tmux top touch tr truncate tty ulimit umount uniq unlink unshare unxz unzip useradd userdel usermod vi vim watch wc which who xargs xmllint xz yq zcat zip zstd'.split(
@@ -121,7 +118,8 @@ export const shells: readonly Tool[] = [
       ],
       [
         /^(?:zsh|\(eval\))(?::\d{1,7})?: (?<message>(?:no matches found:|read-only variable:|parse error near|bad \w+|unmatched) ?.*)$/,
-        asZsh,
+        // Coding agents run their commands with `eval`, which zsh then prints instead of its name.
+        { tool: 'zsh' },
       ],
       [
         /^(?:zsh|\(eval\)):(?:\w{1,30}:)?(?:\d{1,7}:)? no such file or directory: (?<name>\S.{0,300})$/,
@@ -170,10 +168,9 @@ export const shells: readonly Tool[] = [
     aside: /\s+For more information\b.*$/gs,
     errors: [
       [
-        /^(?:[^\n:]{1,200} ?: )?The term '(?<name>[^']{1,200})' is not recognized as (?:a|the) name of a cmdlet/,
+        /^(?:[^\n:]{1,200} ?: )?The term '(?<message>[^']{1,200})' is not recognized as (?:a|the) name of a cmdlet/,
         (draft, lines, at) => {
-          const name = /The term '([^']{1,200})'/.exec(lines[at] ?? '')?.[1] ?? ''
-          const found = { ...draft, message: `command not found: '${name}'` }
+          const found = { ...draft, message: `command not found: '${draft.message}'` }
           return readPowershellDetails(found, lines, at) ?? found
         },
       ],
@@ -218,19 +215,16 @@ export const shells: readonly Tool[] = [
     names: 'kernel',
     errors: [
       [
-        /(?:[Oo]ut of memory: Kill(?:ed)? process \d+ \((?<name>[^)\n]{1,40})\)|oom-kill:constraint=|\binvoked oom-killer|A process of this unit has been killed by the OOM killer|Failed with result 'oom-kill')/,
-        (draft, lines, at) => {
-          const name = /Kill(?:ed)? process \d+ \(([^)\n]{1,40})\)/.exec(lines[at] ?? '')?.[1]
-          return {
-            ...draft,
-            type: 'OOM',
-            message: `Out of memory: Killed process${name === undefined ? '' : `: '${name}'`}`,
-          }
-        },
+        /(?:[Oo]ut of memory: Kill(?:ed)? process \d+ \((?<message>[^)\n]{1,40})\)|oom-kill:constraint=|\binvoked oom-killer|A process of this unit has been killed by the OOM killer|Failed with result 'oom-kill')/,
+        ({ message: name, ...draft }) => ({
+          ...draft,
+          type: 'OOM',
+          message: `Out of memory: Killed process${name && `: '${name}'`}`,
+        }),
       ],
       [
         /(?:^|\] |: )(?<name>[^\s[\]:]{1,40})\[\d+\](?::)? (?<message>segfault at|general protection fault)/,
-        (draft) => ({ ...draft, type: 'SIGSEGV' }),
+        { type: 'SIGSEGV' },
       ],
     ],
   },
