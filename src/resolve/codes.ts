@@ -47,20 +47,16 @@ const PRINTED = /(?<![\w-])ORA-(?!00604|06512)\d{5}(?=[:,\t]| {2})/
 /** Returns such a code in a line that no tool's rule has read. */
 export const printedCode = (line: string): string | undefined => PRINTED.exec(line)?.[0]
 
-const CALL_FIRST = /^([a-z][a-zA-Z0-9]{1,20}) (E[A-Z0-9]{3,20})\b/
-const CALL_LAST = /^(E[A-Z0-9]{3,20}): [^,\n]{1,200}, ([a-z]\w{1,20})\b/
-const SPAWN = /^spawn \S{1,300} (E[A-Z0-9]{3,20})\b/
+/** Forms of a system error of Node.js: with the call before the code, after it, or without a call. */
+const SYSTEM_ERRORS = [
+  /^(?<operation>spawn) \S{1,300} (?<code>E[A-Z0-9]{3,20})\b/,
+  /^(?<operation>[a-z][a-zA-Z0-9]{1,20}) (?<code>E[A-Z0-9]{3,20})\b/,
+  /^(?<code>E[A-Z0-9]{3,20}): (?:[^,\n]{1,200}, (?<operation>[a-z]\w{1,20})\b)?/,
+]
 
 /** Reads code and failing call from a system error message of Node.js or Python: `listen EADDRINUSE: ...`, `[Errno 2] ...`. */
 export function systemCall(message: string): { readonly code?: string; readonly operation?: string } {
   const errno = /^(?:Could not .{1,80}: )?\[(?:Errno|WinError) (\d+)\]/.exec(message)?.[1]
   if (errno !== undefined) return { code: `errno:${errno}` }
-  const spawn = SPAWN.exec(message)
-  if (spawn?.[1] !== undefined) return { code: spawn[1], operation: 'spawn' }
-  const first = CALL_FIRST.exec(message)
-  if (first?.[1] !== undefined && first[2] !== undefined) return { code: first[2], operation: first[1] }
-  const last = CALL_LAST.exec(message)
-  if (last?.[1] !== undefined && last[2] !== undefined) return { code: last[1], operation: last[2] }
-  const code = /^(E[A-Z0-9]{3,20}): /.exec(message)?.[1]
-  return code === undefined ? {} : { code }
+  return SYSTEM_ERRORS.map((form) => form.exec(message)?.groups).find(Boolean) ?? {}
 }

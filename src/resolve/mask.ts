@@ -11,6 +11,8 @@ export interface Masked {
   readonly params: readonly Param[]
 }
 
+type AddParam = (kind: Param['kind'], value: string) => void
+
 const ALL = new RegExp(RULES.map(([, source]) => `(${source})`).join('|'), 'gu')
 
 /** Quoted words that identify the problem and stay in the template. */
@@ -19,7 +21,7 @@ const SIGNIFICANT = /^(?:None|NoneType|null|NULL|undefined|nil|self|exports|Err|
 /** Replaces names, paths and numbers of a message by placeholders. Linear in its length. */
 export function mask(message: string, tool = ''): Masked {
   const params: Param[] = []
-  const add = (kind: Param['kind'], value: string): void => {
+  const add: AddParam = (kind, value) => {
     // A message may name its host again, in quotes.
     const isHost = kind === 'name' && params.some((one) => one.kind === 'host' && one.value.startsWith(`${value}:`))
     if (params.length < PARAMS_MAX && value !== '')
@@ -34,12 +36,7 @@ export function mask(message: string, tool = ''): Masked {
   return { template: template.replaceAll(/(?:<q>, ){2,}/g, '<q>, ').replace(/[\s.:;,]+$/, ''), params }
 }
 
-function replaced(
-  rule: string,
-  hit: string,
-  before: string,
-  add: (kind: Param['kind'], value: string) => void,
-): string {
+function replaced(rule: string, hit: string, before: string, add: AddParam): string {
   switch (rule) {
     case 'keep':
       return hit
@@ -75,7 +72,7 @@ function replaced(
   }
 }
 
-function quoted(inside: string, before: string, add: (kind: Param['kind'], value: string) => void): string {
+function quoted(inside: string, before: string, add: AddParam): string {
   if (SIGNIFICANT.test(inside)) return `'${inside}'`
   // A missing `main` needs a different fix than any other missing symbol.
   if (inside === 'main' && before.endsWith('reference to ')) return "'main'"

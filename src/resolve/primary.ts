@@ -108,12 +108,12 @@ export function choose(
 
 const mayBeCause = (draft: Draft): boolean =>
   draft.weight >= WEIGHT.aside && !draft.wrapper && !isExit(draft) && !isSymptom(draft)
+const isClearError = (draft: Draft): boolean => draft.weight >= WEIGHT.weak && mayBeCause(draft)
 const areNear = (a: Draft, b: Draft): boolean => Math.max(a.start - b.end, b.start - a.end) < NEAR_LINES
 
 const isAssertion = ({ message, type }: Draft): boolean =>
   /^(?:Failed )?(?:assert|expect)/i.test(message) || /assert/i.test(type ?? '')
-const isException = (draft: Draft): boolean =>
-  draft.type !== undefined && draft.weight >= WEIGHT.weak && mayBeCause(draft) && !isAssertion(draft)
+const isException = (draft: Draft): boolean => draft.type !== undefined && isClearError(draft) && !isAssertion(draft)
 /** The status of a server error and that of a success, unlike line numbers in a stack or a source excerpt. */
 const STATUSES = [/(?<![\w:.])500\b(?![:.]\d| \|)/, /(?<![\w:.])20[014]\b(?![:.]\d| \|)/]
 /** Lines of an assertion in which its values are looked for. */
@@ -321,8 +321,7 @@ export function survived(lines: readonly string[], drafts: readonly Draft[]): re
       retries = undefined
     }
   }
-  const isCause = (draft: Draft): boolean => draft.weight >= WEIGHT.weak && mayBeCause(draft)
-  return drafts.some((draft) => isCause(draft) && !isWithin(ranges, draft)) ? ranges : []
+  return drafts.some((draft) => isClearError(draft) && !isWithin(ranges, draft)) ? ranges : []
 }
 
 const isWithin = (ranges: readonly Step[], draft: Draft): boolean =>

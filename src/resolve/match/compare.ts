@@ -21,6 +21,7 @@ import {
   unpackWords,
   weightOf,
 } from './words.ts'
+import { basename } from '../parse/place.ts'
 
 /** The comparison of a problem with one variant of an item. */
 export interface Comparison {
@@ -202,7 +203,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
           conflict: Number(isSample && conflicts(primary, variant)),
           codeConflict: Number(hasOtherCode && !isOtherClient),
           commandConflict: Number(
-            program.isStandalone && variant.tool !== '' && !related(program.name, toolName(variant.tool)),
+            program.isStandalone && variant.tool !== '' && !related(program.name, basename(variant.tool)),
           ),
         },
       }
@@ -243,9 +244,6 @@ const unpacked = remembering(
   },
   { charsMax: 16_000, totalMax: 600_000 },
 )
-
-/** Returns `gradlew` for `./gradlew`. */
-const toolName = (tool: string): string => tool.split(/[/\\]/).at(-1) ?? tool
 
 /** Minimum weight of the message's words that an item about it has: two rare words. */
 const SHARED_WEIGHT_MIN = 10

@@ -2,6 +2,7 @@ import { rememberingWeakly, shortHash } from '../../common/index.ts'
 import { mask } from '../mask.ts'
 import type { Occurrence, Param } from '../occurrence.ts'
 import { similarity, templateWords, weightOf } from './words.ts'
+import { basename } from '../parse/place.ts'
 
 /* Compares the names in two messages, each given by its parameters. */
 
@@ -40,7 +41,7 @@ function placeOf({ kind, value }: Param): string | undefined {
 }
 
 /** Returns a file name without folder and line number. */
-export const fileName = (path: string): string => (path.split(/[/\\]/).at(-1) ?? path).replace(/(?::\d+)+$/, '')
+export const fileName = (path: string): string => basename(path).replace(/(?::\d+)+$/, '')
 
 /** Returns whether the first message has a name that the second lacks. */
 export function namesDiffer(ours: readonly Param[], theirs: readonly Param[]): boolean {

@@ -18,6 +18,7 @@ import { scripts } from '../tools/scripts.ts'
 import { shells } from '../tools/shells.ts'
 import { systems } from '../tools/systems.ts'
 import type { Tool, Wording } from './tool.ts'
+import { basename } from './place.ts'
 
 /** All tools. The first rule that matches a line wins, so specific tools come first. */
 export const TOOLS: readonly Tool[] = [
@@ -130,6 +131,6 @@ export function programOf(command = ''): Program {
   const words = command.split(/\s+/).filter((word) => !/^\w+=|^-|^$/.test(word))
   const at = words.findIndex((word) => !/^(?:sudo|env|time|exec|command)$/.test(word))
   const [path = '', subcommand = ''] = at < 0 ? [] : words.slice(at)
-  const name = path.split(/[/\\]/).at(-1)?.toLowerCase() ?? ''
+  const name = basename(path).toLowerCase()
   return { name, isStandalone: STANDALONE.get(name)?.includes(subcommand) === false }
 }

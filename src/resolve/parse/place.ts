@@ -45,7 +45,7 @@ const placesIn = (lines: readonly string[]): readonly Place[] =>
     const { file, line: row } = PLACE.exec(line.slice(0, 600))?.groups ?? {}
     return file === undefined || RUNTIME.test(file) || HOST.test(file) ? [] : [{ file, line: Number(row) }]
   })
-const basename = (file: string): string => file.split(/[/\\]/).at(-1) ?? file
+export const basename = (file: string): string => file.split(/[/\\]/).at(-1) ?? file
 
 /**
  * Returns the name of the file that threw an error, whether in the user's code or in an installed package; undefined

@@ -114,12 +114,11 @@ function countNewlines(text: string, from: number, to: number): number {
 }
 
 function renderRecords({ lines, ...rest }: LinesWithLevels): LinesWithLevels {
-  const rendered = lines.map((line) => (PLAIN.test(line) ? line.trimEnd() : renderLine(stripEscapes(line), false)))
+  const rendered = lines.map((line) =>
+    NEEDS_RENDERING.test(line) ? renderLine(stripEscapes(line), false) : line.trimEnd(),
+  )
   return { lines: rendered, ...rest }
 }
-
-// oxlint-disable-next-line no-control-regex -- matches lines that need no rendering
-const PLAIN = /^[\x20-\x7e\xa0-\ud7ff\t]*$/
 
 /** Marks quiet lines, truncates long ones and blanks out fences. Clears the levels if all lines have the same one. */
 function markQuietLines({ lines, levels, origins }: LinesWithLevels): Omit<CleanedText, 'layers' | 'cut'> {
@@ -168,20 +167,11 @@ function stripEscapes(text: string): string {
 /** Returns a line as a terminal shows it, after carriage returns and backspaces. */
 function renderLine(raw: string, boxed: boolean): string {
   let line = raw
-  if (line.includes('\r')) line = lastWritten(line)
+  if (line.includes('\r')) line = line.split('\r').findLast((part) => part.trim() !== '') ?? ''
   if (line.includes('\b')) line = applyBackspaces(line)
   line = line.replaceAll(CONTROLS, '').replace(SPINNER, '')
   if (boxed && /^[╷│╵]/.test(line)) line = line.slice(line.startsWith('│ ') ? 2 : 1)
   return line.trimEnd().toWellFormed()
-}
-
-function lastWritten(line: string): string {
-  const parts = line.split('\r')
-  for (let at = parts.length - 1; at >= 0; at--) {
-    const part = parts[at] ?? ''
-    if (part.trim() !== '') return part
-  }
-  return ''
 }
 
 function applyBackspaces(line: string): string {

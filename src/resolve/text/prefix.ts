@@ -87,11 +87,7 @@ function groupBySource(text: LinesWithLevels, sources: readonly string[]): Lines
     last.set(source, at)
   }
   if (runs <= last.size) return text
-  const ranked = [...last.entries()].sort((a, b) => a[1] - b[1]).map(([source], at) => [source, at] as const)
-  const place = new Map(ranked)
-  const order = sources
-    .map((source, at) => ({ at, place: place.get(source) ?? 0 }))
-    .sort((a, b) => a.place - b.place || a.at - b.at)
+  const order = sources.map((source, at) => ({ at, end: last.get(source) ?? 0 })).sort((a, b) => a.end - b.end)
   return {
     lines: order.map(({ at }) => text.lines[at] ?? ''),
     levels: order.map(({ at }) => text.levels[at] ?? ''),
