@@ -35,7 +35,7 @@ const RUNNER_OUTPUT = anyOf(
     // Git
     /HEAD is now at |(?:Switched to|Reset) branch |\s?[*+-] \[new /,
     // CI services
-    /Prepare all required actions|Cache (?:is )?not found|\[Pipeline\]|Started by user|Running on |Run \S/,
+    /Prepare all required actions|Cache (?:is )?not found|\[Pipeline\]|Running on |Run \S/,
     /Task {2,}:|Generating script|Starting Command|Finished: |CircleCI received|Executing "|\/\/ stage/,
     /Exited with|Started /,
     // Build tools

@@ -153,7 +153,6 @@ export const javascript: readonly Tool[] = [
         readBiomeMessage,
       ],
     ],
-    wrappers: [/^ {2}× (?<message>Some (?:errors|warnings) were emitted .*)$/],
   },
   {
     ...compiler,
@@ -200,7 +199,7 @@ export const javascript: readonly Tool[] = [
     aside: /^(?:Error: |Internal server error: |Pre-transform error: )/g,
     errors: [
       /^\s{0,40}(?:\S{0,3}\s?|\S{1,200} \(\d+:\d+\) )\[(?<code>(?:UNRESOLVED|UNLOADABLE|MISSING|PARSE|INVALID|ILLEGAL|PLUGIN|LOAD|RESOLVE|UNSUPPORTED|AMBIGUOUS|ASSIGN|TSCONFIG|CIRCULAR)_[A-Z_]+)\] (?<message>.*)$/,
-      /^\s{0,40}(?:\S{1,3} )?\[(?:plugin[: ]?)?(?:vite|commonjs|esbuild|postcss|rollup|json|node-resolve)[\w:-]{0,60}\]:? (?<message>(?=.{0,400}(?:rror|ail|not |nable|nexpected|xpected|esolve|nvalid))(?!Module "\w+" has been externalized).{3,600})/,
+      /^\s{0,40}(?:\S{1,3} )?\[(?:plugin[: ]?)?(?:vite|commonjs|esbuild|postcss|rollup|json|node-resolve)[\w:-]{0,60}\]:? (?<message>(?=.{0,400}(?:rror|ail|not |nable|xpected|esolve|nvalid))(?!Module "\w+" has been externalized).{3,600})/,
       /^(?<file>\S{1,300}) \((?<line>\d{1,7}):\d{1,7}\): (?<message>"[^"]{1,200}" is not exported by .{3,600})/,
     ],
   },

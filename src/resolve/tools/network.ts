@@ -27,7 +27,7 @@ export const network: readonly Tool[] = [
         (draft) => ({ ...draft, message: (draft.type ?? '').toLowerCase() }),
       ],
       /^(?:\S{1,200}: )?(?<message>Permission denied(?: \([\w,-]{1,120}\)|, please try again))\.?$/,
-      /^(?:\S{1,200}: line \d{1,6}: |\S{1,120}: |sign_and_send_pubkey: )?(?<message>(?:Host key verification failed|Received disconnect from .{1,80}Too many authentication failures|[ks]\w{2,3}_exchange_identification: |Unable to negotiate with .{1,120}: no matching |no matching (?:host key|cipher|key exchange|mac)|Load key "|Bad configuration option: |Bad owner or permissions on |Connection timed out during banner|Could not open a connection to your authentication agent|Error connecting to agent|signing failed|client_loop: |packet_write_wait|Write failed: |Bad SSH2 |Unprotected private).{0,200}?)\.?$/,
+      /^(?:\S{1,200}: line \d{1,6}: |\S{1,120}: )?(?<message>(?:Host key verification failed|Received disconnect from .{1,80}Too many authentication failures|[ks]\w{2,3}_exchange_identification: |Unable to negotiate with .{1,120}: no matching |no matching (?:host key|cipher|key exchange|mac)|Load key "|Bad configuration option: |Bad owner or permissions on |Connection timed out during banner|Could not open a connection to your authentication agent|Error connecting to agent|signing failed|client_loop: |packet_write_wait|Write failed: |Bad SSH2 |Unprotected private).{0,200}?)\.?$/,
     ],
   },
   {

@@ -117,7 +117,7 @@ export const python: readonly Tool[] = [
     wrappers: [/^ERROR conda\.cli\.main_run:\S{1,40} (?<message>`conda run .{1,400}` failed)/],
     errors: [
       [
-        /^(?<type>(?:PackagesNotFound|Unsatisfiable|LibMambaUnsatisfiable|CondaHTTP|Conda\w{2,40}|EnvironmentLocationNotFound|EnvironmentNameNotFound|EnvironmentNotWritable|EnvironmentFileNotFound|SpecsConfigurationConflict|InvalidArchive|NoWritable\w{2,30}|ResolvePackageNotFound|NotWritable|DirectoryNotACondaEnvironment|InvalidMatchSpec|ClobberVerification|ChecksumMismatch|UnavailableInvalidChannel|NoBaseEnvironment|RemoveError|CommandNotFound)(?:Error)?): ?(?<message>.*)$/,
+        /^(?<type>(?:PackagesNotFound|Unsatisfiable|LibMambaUnsatisfiable|Conda\w{2,40}|EnvironmentLocationNotFound|EnvironmentNameNotFound|EnvironmentNotWritable|EnvironmentFileNotFound|SpecsConfigurationConflict|InvalidArchive|NoWritable\w{2,30}|ResolvePackageNotFound|NotWritable|DirectoryNotACondaEnvironment|InvalidMatchSpec|ClobberVerification|ChecksumMismatch|UnavailableInvalidChannel|NoBaseEnvironment|RemoveError|CommandNotFound)(?:Error)?): ?(?<message>.*)$/,
         continued,
       ],
     ],
