@@ -136,8 +136,14 @@ function printsHarmlessSql([program, ...args]: readonly string[]): boolean {
 function runsSql(words: readonly string[]): boolean {
   const isInside = INNER.has(programOf(words[0] ?? '')) && words.includes('exec')
   const [client = '', ...args] = isInside ? commandOfExec(words) : words
+  if (programOf(client) === 'psql' && listsDatabases(args)) return false
   return DATABASES.test(programOf(client)) && !args.some((word) => STATEMENT.test(word))
 }
+
+/** Returns whether psql has `-l`, and so reads at most a password. After another flag, `-l` may be a value. */
+const listsDatabases = (args: readonly string[]): boolean =>
+  !args.includes('--') &&
+  args.some((word, at) => /^(?:-l[qtA]*|--list)$/.test(word) && !/^-(?!W$)/.test(args[at - 1] ?? ''))
 
 /** Flags of a container's `exec` that take a value. */
 const EXEC_FLAG = /^-(?:[itT]*[ceunw]|-(?:container|env|env-file|index|namespace|user|workdir))$/

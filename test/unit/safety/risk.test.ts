@@ -522,3 +522,10 @@ test('a pipe is not destructive for a harmless statement, or for the name of a c
   ])
     assert.equal(riskOf(command), 'destructive', command)
 })
+
+test('psql runs no piped statements when it lists the databases', () => {
+  for (const client of ['psql -l', 'psql -U ann -W --list', 'docker exec -i db psql -lqt'])
+    assert.equal(riskOf(`echo pw | ${client}`), riskOf(client), client)
+  for (const client of ['psql -o -l', 'psql -- shop -l', 'psql -L log', 'sqlcmd -l 5'])
+    assert.equal(riskOf(`cat a | ${client}`), 'destructive', client)
+})
