@@ -1,4 +1,4 @@
-import { isHarmless, type Secret } from './secret.ts'
+import { FETCHED, isHarmless, type Secret } from './secret.ts'
 
 /*
  * Values of names such as `password`. Source code uses the same names for calls and variables, and a fix needs that
@@ -89,7 +89,7 @@ export const IN_ASSIGNMENTS: Secret = {
   kind: 'secret',
   hints: ['=', ':'],
   pattern: new RegExp(
-    String.raw`(?<![\w-])(?<name>["']?${SECRET_NAME}["']?)(?<between>(?:\s{0,3}| {4,40}(?==))${OPERATOR}${START})(?:"(?<double>(?:[^"\n]|${INNER_QUOTE}){1,4000})"|'(?<single>[^'\n]{1,4000})'|(?!<secret>|${CALL})(?<bare>(?<setting>${SETTING})|[^\s"',;&)}\]]{1,4000}))`,
+    String.raw`(?<![\w-])(?<name>["']?${SECRET_NAME}["']?)(?<between>(?:\s{0,3}| {4,40}(?==))${OPERATOR}${START})(?:"(?!${FETCHED}")(?<double>(?:[^"\n]|${INNER_QUOTE}){1,4000})"|'(?<single>[^'\n]{1,4000})'|(?!<secret>|${CALL})(?<bare>(?<setting>${SETTING})|[^\s"',;&)}\]]{1,4000}))`,
     'gm',
   ),
   replace: (hit, { name = '', between = '', double, single, bare, setting }, before) => {

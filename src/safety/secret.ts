@@ -12,6 +12,9 @@ export interface Secret {
 /** A word boundary, also after `\n` in JSON, whose letter is no part of the next word. */
 export const BOUNDARY = String.raw`(?:\b|(?<=\\[nrt]))`
 
+/** A command that fetches a secret, and so has none: `$(cat key)`. */
+export const FETCHED = String.raw`\$\((?![\w/]{0,30}(?:echo|printf))[a-z_./-]{2,30} [\w ~./-]{1,200}\)`
+
 export const put = (instead: string) => (): string => instead
 
 /** Placeholders and ordinary words that appear where a secret could; a fix needs them kept. */

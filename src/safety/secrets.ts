@@ -2,7 +2,7 @@ import { IN_ARGUMENTS } from './arguments.ts'
 import { IN_ASSIGNMENTS } from './assignments.ts'
 import { HOSTS } from './hosts.ts'
 import { AFTER_NAMES, GENERATED_VALUES } from './near-names.ts'
-import { BOUNDARY, isHarmless, put, type Secret } from './secret.ts'
+import { BOUNDARY, isHarmless, put, type Secret, FETCHED } from './secret.ts'
 
 /** A name of words in a Windows path, whose first letter only looks like an escape: `C:\tsk-name-of-a-folder`. */
 const FOLDER = String.raw`(?<=\\[nrt])sk(?:[-_](?:[A-Za-z][a-z]{0,14}\d{0,4}|\d{1,8})){2,40}(?![\w-])`
@@ -219,8 +219,10 @@ export const SECRETS: readonly Secret[] = [
   {
     kind: 'flag',
     hints: ['--'],
-    pattern:
-      /(?<flag>--(?:[a-z]{1,20}-){0,3}(?:password|passwd|pass|passphrase|token|secret|api-?key|access-key|secret-key|private-key|auth-token|access-token)(?: |=)["']?)(?!id=\w)(?<value>(?<=["'])\w[^\n'"]{2,400}(?=["'])|[^\s'"<-][^\s'"]{2,400})/g,
+    pattern: new RegExp(
+      String.raw`(?<flag>--(?:[a-z]{1,20}-){0,3}(?:password|passwd|pass|passphrase|token|secret|api-?key|access-key|secret-key|private-key|auth-token|access-token)(?: |=)["']?)(?!id=\w|(?<!')${FETCHED}(?![^\s"]))(?<value>(?<=["'])\w[^\n'"]{2,400}(?=["'])|[^\s'"<-][^\s'"]{2,400})`,
+      'g',
+    ),
     replace: (hit, { flag = '', value = '' }) => (isHarmless(value) ? hit : `${flag}<secret>`),
   },
   {

@@ -422,3 +422,17 @@ test('between escaped quotes, a command that fetches a secret and a token of a p
 test('a home folder of Windows is redacted when it was escaped twice', () => {
   assert.equal(redact(String.raw`C:\\\\Users\\\\ana\\\\shop`).text, String.raw`~\\\\shop`)
 })
+
+test('a quoted command that fetches a secret is kept, unless it may hold one', () => {
+  for (const text of ['TOKEN="$(cat f)"', 'export GH_TOKEN="$(gh auth token)"', 'shop --password "$(cat ~/.pw)"'])
+    assert.equal(redact(text).text, text)
+  for (const value of [
+    '$(echo hunter2x)',
+    '$(/bin/echo hunter2x)',
+    '$(hunter2x)',
+    '$(cat f)hunter2x',
+    '$(login --password hunter2x)',
+  ])
+    assert.doesNotMatch(redact(`TOKEN="${value}"`).text, /hunter/, value)
+  assert.doesNotMatch(redact("TOKEN='$(my hunter2x)'").text, /hunter/)
+})
