@@ -16,6 +16,8 @@ export function beforeRedaction(text: string): string {
   // The other fields of a result are dropped, so their secrets must not count.
   const output = outputOfResult(text) ?? text
   const joined = restored(output)
+  // The number before a single line may be a code rather than that of `grep -n`: `1045:Access denied`.
+  if (/^\d+:.*\n?$/.test(output) && redact(output).text.replace(/^\d+:/, '') === redact(joined).text) return output
   return joined === output || secretsIn(joined) < secretsIn(output) ? output : joined
 }
 

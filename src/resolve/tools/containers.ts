@@ -75,7 +75,7 @@ export const containers: readonly Tool[] = [
         (draft, lines, at) => ({ ...draft, message: (lines[at + 1] ?? '').replace(/^\s*\* /, '') }),
       ],
       /^Error: (?:(?:INSTALLATION|UPGRADE|ROLLBACK|UNINSTALL(?:ATION)?) FAILED: )(?:failed to create resource: )?(?<message>.{3,800})/,
-      /^Error: (?<message>(?:chart |Chart\.yaml|template: |YAML parse error|parse error at|execution error at|failed to (?:download "|(?:parse|download|fetch|load|create|render|install)(?=.{0,300}(?:[Cc]hart|values|CRD|resource|\.tgz)))|repo(?:sitory)? |no repositories|release: |release "|query: |values don't meet|cannot re-use|unable to build kubernetes objects|Kubernetes cluster unreachable|rendered manifests contain|path "|non-absolute URLs|looks like "|found in Chart|could not find (?:protocol handler|template|tiller|a ready tiller)|plugin "|[Aa]n error occurred while checking for chart dependencies|"helm \w+" requires|context deadline exceeded|timed out waiting|another operation|UPGRADE).{0,800})/,
+      /^Error: (?<message>(?:chart |Chart\.yaml|template: |YAML parse error|parse error at|execution error at|failed to (?:download "|(?:parse|download|fetch|load|create|render|install)(?=.{0,300}(?:[Cc]hart|values|CRD|resource|\.tgz)))|repo(?:sitory)? |no repositories|release: |release "|query: |values don't meet|cannot re-use|unable to build kubernetes objects|Kubernetes cluster unreachable|rendered manifests contain|path "|non-absolute URLs|looks like "|found in Chart|could not find (?:protocol handler|template|tiller|a ready tiller)|plugin "|[Aa]n error occurred while checking for chart dependencies|"helm \w+" requires|another operation|UPGRADE).{0,800})/,
     ],
   },
   {

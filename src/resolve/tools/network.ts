@@ -1,5 +1,7 @@
 import type { Tool } from '../parse/tool.ts'
 
+const OPENSSL_TERM = /certificate|(?:private|public) key|PKCS|X509|\bCRL\b|random state|or uri|^bad |^Mac /i
+
 /** HTTP clients, ssh, OpenSSL and web servers. */
 export const network: readonly Tool[] = [
   {
@@ -40,7 +42,11 @@ export const network: readonly Tool[] = [
       /^(?:(?:error )?(?<code>\d{1,3}) at \d{1,2} depth lookup: ?|verify error:num=(?:\d{1,3}):)(?<message>.{3,120})/,
     ],
     weak: [
-      /^(?!ERROR: Error )(?:\w{1,12}: )?(?<message>(?:[Uu]nable to (?:load|get|write) |Could not (?:read|open file or uri for loading) |bad decrypt|bad magic number|Mac verify error|Error (?:setting|reading|opening|signing) ).{0,200}?)(?: from (?!.*: )\S.*)?$/,
+      [
+        /^(?!ERROR: Error )(?:\w{1,12}: )?(?<message>(?:[Uu]nable to (?:load|get|write) |Could not (?:read|open file or uri for loading) |bad decrypt|bad magic number|Mac verify error|Error (?:setting|reading|opening|signing) ).{0,200}?)(?: from (?!.*: )\S.*)?$/,
+        // Any program may begin a message like this.
+        (draft) => (OPENSSL_TERM.test(draft.message) ? draft : { ...draft, tool: '' }),
+      ],
     ],
   },
   {

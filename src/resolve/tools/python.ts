@@ -181,6 +181,21 @@ export const python: readonly Tool[] = [
       ],
     ],
   },
+  {
+    ...py,
+    names: 'celery',
+    errors: [
+      [
+        /^(?<message>Received unregistered task of type .{3,300})/,
+        (draft, lines, at) => {
+          // The traceback below only shows the lookup of the task's name.
+          const last = endOf(lines, at + 1, /^(?!\w+Error: )/, 40)
+          const key = /^KeyError: (.+)/.exec(lines[last] ?? '')?.[1]
+          return key && draft.message.includes(key) ? { ...draft, weight: WEIGHT.stack, end: last + 1 } : draft
+        },
+      ],
+    ],
+  },
   { ...lint, names: 'django', errors: [/^\S.{0,200}?: \((?<code>\w{1,40}\.E\d{3})\) (?<message>.{3,600})/] },
   {
     ...lint,

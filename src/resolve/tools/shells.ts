@@ -109,6 +109,11 @@ export const shells: readonly Tool[] = [
         /^Command '(?<name>[^\s']{1,200})' not found(?:, did you mean:|, but can be installed with:)?$/,
         "command not found: '$<name>'",
       ],
+      // After a label, only a well-known program counts: `Error: user: not found` is about data.
+      [
+        /^(?:[Ee]rror|ERROR): (?<name>[jy]q|curl|wget|git|bash|c?make|gcc|np[mx]|pnpm|yarn|pip3?|python3?|docker|kubectl|unzip|rsync|psql): not found$/,
+        "command not found: '$<name>'",
+      ],
       // A plugin that protoc cannot start.
       [/^(?<name>[\w./-]{1,200}): program not found or is not executable$/, "command not found: '$<name>'"],
       [NOT_STARTED, "command not found: '$<name>'"],

@@ -173,3 +173,10 @@ test('a sentence in double quotes is a message, and a key is a name', () => {
   for (const key of ['unit price', "['net', 'tax'] not in index"])
     assert.equal(understand({ text: `KeyError: "${key}"` }).primary?.template, '<q>')
 })
+
+test('the number before a single line is stored, unless it hides a secret', () => {
+  const text = "1045:Access denied for user 'ann'"
+  assert.equal(beforeRedaction(text), text)
+  assert.deepEqual(read(text), read("Access denied for user 'ann'"))
+  assert.doesNotMatch(redact(beforeRedaction('12:DB_PASSWORD=ab12;Xk39fQ')).text, /Xk39/)
+})

@@ -26,6 +26,8 @@ test('a line is read by the rule of the tool that printed it', () => {
     ["a.f90:1:1: Fatal Error: Cannot open module file 'a.mod'", 'gfortran'],
     ['C:\\shop\\a.py:3: DeprecationWarning: it cannot be used', 'python'],
     ['remote: You must `git pull` first', 'git'],
+    ['unable to load Private Key', 'openssl'],
+    ['Error: UPGRADE FAILED: context deadline exceeded', 'helm'],
     ['Error: context canceled', ''],
     ['Error: not found', ''],
     ['Error: user: not found', ''],
@@ -86,6 +88,9 @@ test('a message that any program may print names no tool', () => {
     'Error: failed to load config',
     'Error: could not find user',
     'ERROR: Invalid API key',
+    'Unable to load the prices',
+    'Error reading config file',
+    'Error: context deadline exceeded',
   ])
     assert.equal(read(text)?.tool, '', text)
 })
@@ -93,4 +98,15 @@ test('a message that any program may print names no tool', () => {
 test('conflicting requests of dnf have their reason', () => {
   const text = 'Error: \n Problem: conflicting requests\n  - nothing provides oven needed by shop'
   assert.match(read(text)?.message ?? '', /requests: nothing provides oven/)
+})
+
+test('a well-known program after a label is a missing command', () => {
+  assert.deepEqual(read('Error: jq: not found')?.fingerprints, read('sh: 1: jq: not found')?.fingerprints)
+})
+
+test('an unregistered task of Celery is the error, and not the KeyError for its name', () => {
+  const message = "Received unregistered task of type 'shop.bake'."
+  const log = `[2026-01-02 03:04:05,123: ERROR/MainProcess] ${message}\n\nTraceback (most recent call last):\n  File "a.py", line 6, in f\n`
+  assert.equal(read(`${log}KeyError: 'shop.bake'`)?.message, message)
+  assert.equal(read(`${log}KeyError: 'port'`)?.type, 'KeyError')
 })
