@@ -12,8 +12,8 @@ export interface Secret {
 /** A word boundary, also after `\n` in JSON, whose letter is no part of the next word. */
 export const BOUNDARY = String.raw`(?:\b|(?<=\\[nrt]))`
 
-/** A command that fetches a secret, and so has none: `$(cat key)`. */
-export const FETCHED = String.raw`\$\((?![\w/]{0,30}(?:echo|printf))[a-z_./-]{2,30} [\w ~./-]{1,200}\)`
+/** A command that fetches a secret, and so has none: `$(cat key)`. Others may take one, as `mkpasswd` does. */
+export const FETCHED = String.raw`\$\((?:cat|gh auth|gcloud auth|pass show) [\w ~./-]{1,200}\)`
 
 export const put = (instead: string) => (): string => instead
 

@@ -430,6 +430,7 @@ test('a quoted command that fetches a secret is kept, unless it may hold one', (
     '$(echo hunter2x)',
     '$(/bin/echo hunter2x)',
     '$(hunter2x)',
+    '$(mkpasswd hunter2x)',
     '$(cat f)hunter2x',
     '$(login --password hunter2x)',
   ])
