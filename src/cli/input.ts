@@ -165,8 +165,8 @@ const noText = (why: string): SwarmError =>
 const isNonText = (code: number): boolean =>
   (code < 32 && !(code >= 7 && code <= 13) && code !== 27) || (code >= 0x80 && code < 0xa0) || code === 0xfffd
 
-/** Matches an age, or a date with its year. Date.parse puts `5` and `Dec 31` in 2001, and `1.2.2026` in January. */
-const AGE_OR_YEAR = /^\d+[mhd]$|^\d{4}-\d|(?<![\w.])(?:19[7-9]|20\d)\d\b/
+/** Matches `0`, an age, or a date with its year. Date.parse puts `5` and `Dec 31` in 2001, and `1.2.2026` in January. */
+const AGE_OR_YEAR = /^0$|^\d+[mhd]$|^\d{4}-\d|(?<![\w.])(?:19[7-9]|20\d)\d\b/
 
 /** Reads a flag such as `--since 7d` as milliseconds since 1970; undefined when it is not given. */
 export function timeOf(text: string | undefined): number | undefined {

@@ -21,6 +21,7 @@ test('a number, a date without a year and a day that does not exist are not time
 
 test('dates with a year are read, and ages reach into the year before', (t) => {
   for (const text of [
+    '0',
     '2026',
     '2028-02-29',
     '2026/12/31 16:00',
