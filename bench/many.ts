@@ -1,6 +1,6 @@
 /**
  * Measures twenty machines in one swarm: their cost at rest, and how soon they agree: `node bench/many.ts [--machines
- * 20] [--settle 30]`. Needs root for network namespaces, and 200 MB of memory for each machine.
+ * 20] [--settle 180]`. Needs root for network namespaces, and 200 MB of memory for each machine.
  */
 import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
@@ -12,11 +12,11 @@ import { ensureBuilt, type Held } from './nodes.ts'
 import { bench, digits, option, printSection, progress } from './support.ts'
 
 const machines = option('machines', 20)
-const AT_REST_S = 20
+const AT_REST_S = 60
 /** Nodes that start at once; twenty would overload the machine and look like failures. */
 const STARTS = 4
-/** Time until the first announcements and the exchange of addresses are over. */
-const SETTLE_MS = 1000 * option('settle', 30)
+/** Time until V8 has compiled the code of the start and collected its garbage, which doubles the cost at first. */
+const SETTLE_MS = 1000 * option('settle', 180)
 const ITEMS = 5_000
 /** Fixes that are shared one after the other. The first is slower, because each node compiles its code for it. */
 const FIXES = 6
