@@ -30,8 +30,6 @@ import {
 
 /** Longest duration of an election that time-outs allow for; beyond it a quorum is probably missing. Ticks. */
 const ELECTION_TICKS_MAX = 75
-/** Attempts in which a pre-candidate refuses its rivals. After them it may be the one that cannot reach a quorum. */
-const PREFERRED_ATTEMPTS = 3
 
 export interface RaftInit {
   readonly self: MemberId
@@ -445,10 +443,10 @@ export class Raft {
       this.#timeout = this.#drawRetry() + this.#patience
       this.#steppedDown = from
     }
-    // Of two pre-candidates with equal terms and logs, only the one with the lower id may go on.
+    // Of two pre-candidates with equal terms and logs, only the lower id goes on. If its first attempt fails, it may be
+    // the one that cannot reach a quorum.
     const isEqual = term === this.#term + 1 && lastIndex === this.#log.last && lastTerm === this.#log.lastTerm
-    const isPreferred =
-      this.#role === 'pre-candidate' && isEqual && this.#self < from && this.#attempts <= PREFERRED_ATTEMPTS
+    const isPreferred = this.#role === 'pre-candidate' && isEqual && this.#self < from && this.#attempts === 1
     const granted =
       term > this.#term && !isPreferred && !this.#isSticky() && this.#log.isUpToDate(lastIndex, lastTerm)
     this.#out.send(from, { kind: 'pre-vote-reply', term: this.#term, proposed: term, granted })
