@@ -98,3 +98,19 @@ longTest('a node that handed over the only vote continues alone after a restart,
     assert.deepEqual(values, [1, 2], `seed ${seed}`)
   }
 })
+
+for (const [nodes, leaving, withLeader] of [
+  [3, 2, false],
+  [5, 3, true],
+  [7, 5, true],
+] as const)
+  test(`a swarm of ${nodes} keeps a leader when ${leaving} voters leave at the same time`, () => {
+    const world = simulate({ seed: 1, nodes }).run(150)
+    const { leader, voters } = view(world, 'a')
+    const followers = voters.filter(({ id }) => id !== leader?.id)
+    for (const { id } of [...(withLeader && leader ? [leader] : []), ...followers].slice(0, leaving))
+      world.ask(id, { kind: 'leave', input: null }, () => world.timeline.after(1, () => void world.stop(id)))
+    world.run(80)
+    assert.equal(world.alive.length, nodes - leaving)
+    for (const name of world.alive) assert.ok(world.alive.includes(view(world, name).leader?.id ?? ''), name)
+  })

@@ -88,8 +88,10 @@ export class LeaderDuties {
     if (!local.isLeading) return
     this.#merge()
     if (this.#tick < this.#next) return
-    // Writes that waited for the election go first. A group of this size can lose another voter meanwhile.
-    if (this.#tick < ROUND && local.config.voters.length >= LARGE_GROUP) return
+    // Writes that waited for the election go first, unless a voter is about to leave.
+    const { voters } = local.config
+    const isStaying = (member: MemberId): boolean => local.state.roster[member]?.draining === false
+    if (this.#tick < ROUND && voters.length >= LARGE_GROUP && voters.every(isStaying)) return
     this.#next = this.#tick + ROUND
     for (const member of this.#seen.keys()) if (!local.state.roster[member]) this.#seen.delete(member)
     for (const [purpose, at] of this.#proposed) if (this.#tick - at >= ROUND) this.#proposed.delete(purpose)
@@ -112,7 +114,13 @@ export class LeaderDuties {
 
   get candidates(): readonly Candidate[] {
     const { healthy, isGuest, own, peers, local } = this.#parts
-    return Object.values(local.state.roster).map(({ draining, member, node, role }) => {
+    const { roster } = local.state
+    // A voter that has left the roster is still needed for the change that replaces it.
+    const dropped = local.config.voters
+      .filter((member) => !roster[member])
+      .map((member) => ({ member, role: 'worker', draining: true }) as const)
+    return [...Object.values(roster), ...dropped].map(({ draining, member, role }) => {
+      const node = nodeOfMember(member)
       const now = member === local.member || (peers.hasMember(member) && healthy(node))
       let seen = this.#seen.get(member)
       if (seen?.healthy !== now) this.#seen.set(member, (seen = { healthy: now, at: this.#tick }))
