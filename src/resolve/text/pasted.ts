@@ -24,13 +24,16 @@ const LINE_BREAK = /<br ?\/?>(\n?)/g
 /** Signs of HTML, unless a message speaks of them: "can be escaped with `&apos;`". */
 const HTML =
   /^\s*<(?:pre|code|p)>|(?<![`'])&(?:quot|apos|lt|gt|#0?3[49]|#x27);|^.*[^\s`'"](?<! ['"`][^'"`]{1,80})<br ?\/?>/
+/** The start of an entity that was escaped more than once: `&amp;quot;`. */
+const ESCAPED_AGAIN = /&(?:amp;){1,3}(?=(?:quot|apos|lt|gt|#0?3[49]|#x27);)/g
 /** A page or a response body, which has a reader of its own, and source code that a message quotes. */
 const STRUCTURED = /<\/\w|<(?:html|div|p)\b| < |": ?"/i
 
 /** Decodes a text that was escaped for HTML, and has no tags but those around its lines. */
 function withoutHtml(text: string): string {
-  if (!HTML.test(text)) return text
-  const bare = text.replaceAll(TAGS, '').replaceAll(LINE_BREAK, (_, end: string) => end || LINE_SEPARATOR)
+  const once = text.replaceAll(ESCAPED_AGAIN, '&')
+  if (!HTML.test(once)) return text
+  const bare = once.replaceAll(TAGS, '').replaceAll(LINE_BREAK, (_, end: string) => end || LINE_SEPARATOR)
   return STRUCTURED.test(bare) ? text : withoutEntities(bare)
 }
 

@@ -153,6 +153,7 @@ export const javascript: readonly Tool[] = [
         readBiomeMessage,
       ],
     ],
+    wrappers: [/^ {2}× (?<message>Some (?:errors|warnings) were emitted .*)$/],
   },
   {
     ...compiler,

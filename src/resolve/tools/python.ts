@@ -186,7 +186,7 @@ export const python: readonly Tool[] = [
     names: 'celery',
     errors: [
       [
-        /^(?<message>Received unregistered task of type .{3,300})/,
+        /^(?:ERROR )?(?<message>Received unregistered task of type .{3,300})/,
         (draft, lines, at) => {
           // The traceback below only shows the lookup of the task's name.
           const last = endOf(lines, at + 1, /^(?!\w+Error: )/, 40)

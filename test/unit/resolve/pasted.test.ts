@@ -149,6 +149,11 @@ test('a secret is redacted after the text is decoded', () => {
     assert.doesNotMatch(redact(beforeRedaction(form(text))).text, /Xk39/, name)
 })
 
+test('a password that was escaped twice for HTML is redacted', () => {
+  const text = html('Error: login failed with password="hunter2x"').replaceAll('&', '&amp;')
+  assert.doesNotMatch(redact(beforeRedaction(text)).text, /hunter/)
+})
+
 test('a password with a backslash is not split into two lines', () => {
   const text = String.raw`error: login with password=ab12cd\nXk39fQ2vLm was refused`
   assert.doesNotMatch(redact(beforeRedaction(text)).text, /Xk39/)
