@@ -21,8 +21,8 @@ async function allLogs({ follow, level, since, ...flags }: Flags<'logs'>): Promi
   const lines = flags.lines ?? (since === undefined ? LINES : ALL_LINES_MAX)
   if (follow) throw cannotCombine('--all', '--follow', 'Use one of them, or open the dashboard.')
   const { entries, missing } = await call(flags, 'GET /v1/logs', { query: { lines, level } })
-  for (const entry of entries.filter(({ time }) => Date.parse(time) >= from))
-    out(flags.json ? JSON.stringify(entry) : render(entry))
+  const print = flags.json ? (entry: Entry) => out(JSON.stringify(entry)) : entryPrinter()
+  for (const entry of entries) if (Date.parse(entry.time) >= from) print(entry)
   for (const line of await unansweredText(flags, missing)) say(line)
   return 0
 }
@@ -39,9 +39,12 @@ export async function logs(flags: Flags<'logs'>): Promise<number> {
     entry === undefined
       ? from === undefined
       : LEVELS.indexOf(entry.level) >= least && (from === undefined || Date.parse(entry.time) >= from)
+  const print = entryPrinter()
   const show = (line: string): void => {
     const entry = parse(line)
-    if (isShown(entry)) out(flags.json || !entry ? line : render(entry))
+    if (!isShown(entry)) return
+    if (flags.json || !entry) out(line)
+    else print(entry)
   }
   const tail = new Tail(paths.log, READ_BYTES_MAX)
   const lines = flags.lines ?? (from === undefined ? LINES : Infinity)
@@ -62,9 +65,15 @@ function parse(line: string): Entry | undefined {
     : undefined
 }
 
-function render({ level, msg, node, time }: Entry): string {
-  const colour = level === 'error' ? 'red' : level === 'warn' ? 'yellow' : 'dim'
-  return `${dim(time.slice(11, 19))} ${paint(colour, level.padEnd(5))} ${plain(node)}  ${plain(msg)}`
+/** Returns a function that prints an entry. Each new date goes to standard error, so that a pipe gets only entries. */
+function entryPrinter(): (entry: Entry) => void {
+  let day = ''
+  return ({ level, msg, node, time }) => {
+    if (time.slice(0, 10) !== day) say(`${plain(time.slice(0, 10))} (UTC)`)
+    day = time.slice(0, 10)
+    const colour = level === 'error' ? 'red' : level === 'warn' ? 'yellow' : 'dim'
+    out(`${dim(time.slice(11, 19))} ${paint(colour, level.padEnd(5))} ${plain(node)}  ${plain(msg)}`)
+  }
 }
 
 /** Prints new lines until Ctrl-C or until the pipe closes. */

@@ -12,6 +12,7 @@ test('logs finds warnings at the beginning of a long log, and in the previous on
   makeDirectory(dir)
   writeFileSync(`${log}.1`, line('warn', 'one') + line('warn', 'two'))
   writeFileSync(log, line('warn', 'three') + line('info', 'x'.repeat(1_000)).repeat(1_500))
-  const { stdout } = await home.cli(['logs', '--name', 'atlas', '--level', 'warn', '-n', '2'])
+  const { stderr, stdout } = await home.cli(['logs', '--name', 'atlas', '--level', 'warn', '-n', '2'])
   assert.equal(stdout, '16:00:00 warn  atlas  two\n16:00:00 warn  atlas  three\n')
+  assert.equal(stderr, '2026-11-22 (UTC)\n')
 })
