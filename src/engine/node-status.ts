@@ -118,6 +118,8 @@ export function leaderView(coordinator: CoordinatorView, self: NodeId): LeaderVi
   const standbys = groupMember?.config.learners ?? leaderPosition?.standbys ?? []
   const [own, horizon] = [nameOf(self), groupMember?.state.jobs['horizon']]
   const listens = groupMember !== null && groupMember.kind !== 'observer' && status?.leader !== null
+  // A node outside the group has the term of its leader.
+  const term = Math.max(status?.term ?? 0, leaderPosition?.term ?? 0)
   // A voter that handed over may campaign until it learns that the change is committed, but its vote does not count.
   const isReplaced =
     groupMember?.kind === 'voter' && status?.role !== 'leader' && !voters.includes(groupMember.member)
@@ -127,9 +129,8 @@ export function leaderView(coordinator: CoordinatorView, self: NodeId): LeaderVi
     recover_on: recoverer && of(recoverer),
     seat: isReplaced ? 'standby' : (groupMember?.kind ?? 'none'),
     state: groupMember === null || groupMember.kind === 'observer' ? 'none' : (status?.role ?? 'none'),
-    // A node outside the group has the term of its leader.
-    term: Math.max(status?.term ?? 0, leaderPosition?.term ?? 0),
-    voted_for: status?.vote ? of(status.vote) : null,
+    term,
+    voted_for: status?.vote && status.term === term ? of(status.vote) : null,
     last_heartbeat_ms: listens ? (status?.sinceLeader ?? 0) * BEAT_MS : null,
     elections: coordinator.elections,
     voters: group(voters),
