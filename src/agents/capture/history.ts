@@ -69,13 +69,13 @@ export class History {
   /** Forgets a deleted item. */
   drop(item: ItemId): void {
     this.#past = this.#past.filter((one) => one.item !== item)
-    this.#journal.append(JSON.stringify({ dropped: item }))
+    this.#journal.append(redactedHistoryLine(JSON.stringify({ dropped: item })))
   }
 
   /** Records that a command works as it is, which ends the advice to use another form of it. */
   passed(root: string, command: string): void {
     if (!this.#past.some((one) => isAdviceOn(one, root, command))) return
-    const line = JSON.stringify({ root, passed: command })
+    const line = redactedHistoryLine(JSON.stringify({ root, passed: command }))
     this.#take(line)
     this.#journal.append(line)
   }

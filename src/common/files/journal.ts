@@ -1,4 +1,4 @@
-import { appendFile, readFile, rename } from 'node:fs/promises'
+import { appendFile, readFile, realpath, rename } from 'node:fs/promises'
 import { codeOf, messageOf } from '../index.ts'
 import { replaceSecret } from './secret-file.ts'
 
@@ -34,7 +34,7 @@ export async function openJournal({ file, linesMax, migrate, onTrouble }: Journa
     const stored = await readFile(path, 'utf8').catch(() => '')
     const text = migrate ? stored.replaceAll(/[^\n]+/g, migrate) : stored
     try {
-      if (text !== stored) replaceSecret(path, Buffer.from(text), 'the file')
+      if (text !== stored) replaceSecret(await realpath(path), Buffer.from(text), 'the file')
     } catch (error) {
       onTrouble(messageOf(error))
     }
