@@ -20,12 +20,14 @@ const LOST_MAX = 4_096
 const TICK_MS = 5_000
 /** 20 s. */
 const QUIET_TICKS_MIN = 4
+/** 50 s. Many proxies close a connection after a silent minute, and libp2p does after two. */
+const QUIET_TICKS_MAX = 10
 /** Delay after losing an address, to drain data that peers sent before the loss. Milliseconds. */
 const READ_MS = 1_000
 /** Time that a peer has to answer a ping. Milliseconds. */
 const ANSWER_MS_MAX = 3_000
-/** Scales the keep-alive interval with the swarm: about a minute with 50 nodes. */
-const LINKS_PER_QUIET_TICK = 4
+/** Scales the keep-alive interval with the swarm, so that a probe uses most links within it. */
+const LINKS_PER_QUIET_TICK = 2
 
 interface LinksParts {
   readonly self: NodeId
@@ -290,7 +292,8 @@ export class Links {
 }
 
 /** Returns the ticks of silence before a ping. In a large swarm most links are idle, and pings would dominate. */
-const quietTicksOf = (links: number): number => Math.max(QUIET_TICKS_MIN, Math.ceil(links / LINKS_PER_QUIET_TICK))
+const quietTicksOf = (links: number): number =>
+  Math.min(QUIET_TICKS_MAX, Math.max(QUIET_TICKS_MIN, Math.ceil(links / LINKS_PER_QUIET_TICK)))
 
 const isRelayed = ({ connection }: Link): boolean => relayIn(connection.remoteAddr.toString()) !== undefined
 

@@ -3,8 +3,10 @@ import { mdns, type MulticastDNSComponents } from '@libp2p/mdns'
 import type { Random } from '../../common/index.ts'
 import type { Timers } from '../transport.ts'
 
-/** Maximum time between two queries on a network; after startup they only make up for lost packets. Milliseconds. */
+/** Maximum time between two queries in a small swarm; after startup they only make up for lost packets. Milliseconds. */
 export const MDNS_MS = 20_000
+/** A node waits one more interval for each this many peers, because they all answer. */
+const PEERS_PER_INTERVAL = 4
 /** The longest possible timer delay; disables the library's own periodic query. Milliseconds. */
 const NEVER_MS = 2 ** 31 - 1
 
@@ -19,6 +21,7 @@ export interface MdnsSocket {
 interface MdnsParts {
   readonly random: Random
   readonly timers: Timers
+  readonly peerCount: () => number
 }
 
 /**
@@ -55,15 +58,16 @@ export function queryInTurns(
   socket: MdnsSocket,
   name: string,
   everyMs: number,
-  { random, timers }: MdnsParts,
+  { peerCount, random, timers }: MdnsParts,
 ): () => void {
   let cancel = (): void => {}
   let isStopped = false
-  const wait = (): void => {
+  const wait = (intervals = 1): void => {
     cancel()
     if (isStopped) return
     // Jitter makes one node query first, which resets the others' timers.
     cancel = timers.after(everyMs * (1 - random.next() / 4), () => {
+      if (peerCount() > intervals * PEERS_PER_INTERVAL) return wait(intervals + 1)
       wait()
       socket.query(name, 'PTR')
     })

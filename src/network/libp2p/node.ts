@@ -66,6 +66,7 @@ export interface NodeParts {
   /** Called when a peer reserves a relay slot here, because it cannot reach another member. */
   reserved(peer: NodeId): void
   readonly timers: Timers
+  readonly peerCount: () => number
   /** True when this node listens on WebSockets or joins through one. */
   readonly websockets: boolean
   /** Called each time a source names a peer; libp2p's own event comes only once per peer. */
@@ -217,7 +218,7 @@ const gossipOptions: Parameters<typeof gossipsub>[0] = {
 }
 
 const mdnsOf = (parts: NodeParts): ReturnType<typeof mdnsServices> =>
-  mdnsServices(parts.secrets.tag, { random: parts.options.random, timers: parts.timers }).map(
+  mdnsServices(parts.secrets.tag, { ...parts, random: parts.options.random }).map(
     (service) => (components) => forwardPeers(parts, 'mdns', service(components)),
   )
 

@@ -69,6 +69,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     secrets,
     limiter,
     timers,
+    peerCount: (): number => links.peers().length,
     listening,
     store,
     websockets: options.websocketPort !== undefined || joins.some(({ websocket }) => websocket),

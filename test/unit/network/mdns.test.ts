@@ -9,7 +9,7 @@ const NAME = '_mcps-test._udp.local'
 const STEP_MS = 100
 
 /** Nodes on one network, where every query reaches all of them. */
-function network(t: TestContext, nodes: number) {
+function network(t: TestContext, nodes: number, peerCount = () => 0) {
   t.mock.timers.enable({ apis: ['setTimeout'] })
   const wire = new EventEmitter().setMaxListeners(nodes)
   const socket: MdnsSocket = {
@@ -17,7 +17,7 @@ function network(t: TestContext, nodes: number) {
     query: (name) => void wire.emit('query', { questions: [{ name }] }),
   }
   const sent = t.mock.method(socket, 'query')
-  const parts = { random: seededRandom(1), timers: systemTimers }
+  const parts = { peerCount, random: seededRandom(1), timers: systemTimers }
   const stops = Array.from({ length: nodes }, () => queryInTurns(socket, NAME, MDNS_MS, parts))
   /** Returns the number of queries in ten intervals. */
   const queries = (each = (): void => {}): number => {
@@ -37,6 +37,14 @@ for (const nodes of [1, 30])
     assert.ok(count >= 10 && count <= 13, String(count))
   })
 
+test('twenty connected nodes query a fifth as often, until they lose each other', (t) => {
+  let peers = 19
+  const { queries } = network(t, 20, () => peers)
+  assert.equal(queries(), 2)
+  peers = 0
+  assert.ok(queries() >= 10)
+})
+
 test('the last node goes on asking, also while other services are asked for, until it stops', (t) => {
   const { queries, stops, wire } = network(t, 5)
   for (const stop of stops.slice(1)) stop()
@@ -49,7 +57,7 @@ test('the last node goes on asking, also while other services are asked for, unt
 test("other programs' queries do not make the node list its addresses", (t) => {
   const getAddresses = t.mock.fn(() => [])
   const log = Object.assign(() => {}, { trace: () => {} })
-  const [create] = mdnsServices('0123456789ab', { random: seededRandom(1), timers: systemTimers })
+  const [create] = mdnsServices('0123456789ab', { peerCount: () => 0, random: seededRandom(1), timers: systemTimers })
   const service = create?.({ addressManager: { getAddresses }, logger: { forComponent: () => log } } as never)
   // The library passes the queries of its open socket to this method.
   const opened = Object.assign(service as unknown as { _onMdnsQuery(packet: object): void }, { mdns: {} })
