@@ -185,7 +185,8 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
   function beat(): void {
     sockets.refresh()
     // A machine that may join another swarm learns of its nodes by their answers.
-    skipped = hasPeerSent && !options.looks().alone && skipped < SKIPPED_MAX ? skipped + 1 : 0
+    const mayJoin = otherSwarms.size > 0 && options.looks().alone
+    skipped = hasPeerSent && !mayJoin && skipped < SKIPPED_MAX ? skipped + 1 : 0
     hasPeerSent = false
     if (skipped === 0) sockets.send(words(true))
     const failing = [...sockets.states()].filter(([, error]) => error !== undefined)

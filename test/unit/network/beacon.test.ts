@@ -176,7 +176,7 @@ suite('behaviour', () => {
 
   test('a node sends few beacons while a connected peer sends them', () => {
     let isConnected = true
-    const { hear, run, sent } = staged({ connected: () => isConnected, looks: () => ({ founded: 5, alone: false }) })
+    const { hear, run, sent } = staged({ connected: () => isConnected })
     const secondsBetween = (isPeerSending: boolean): number => {
       const before = sent.length
       for (let round = 0; round < 1_000; round++) {
@@ -188,6 +188,9 @@ suite('behaviour', () => {
     assert.deepEqual([secondsBetween(false), secondsBetween(true)], [5, 30])
     isConnected = false
     assert.equal(secondsBetween(true), 5)
+    isConnected = true
+    hear(encodeBeacon({ ...words, id: nodeId('Other') }, theirs.tag, theirs.beaconKey))
+    assert.equal(secondsBetween(true), 5, 'a swarm of one owner may join the other one')
   })
 
   test('a peer is reported with its source address, and answered at once', () => {
