@@ -99,7 +99,7 @@ export const streamClassOf = (message: Message): StreamClass =>
     ? 'bulk'
     : 'control'
 
-const ROUTINE_KINDS: ReadonlySet<Decoded['kind']> = new Set(['probe', 'ack', 'raft', 'presence'])
+const ROUTINE_KINDS: ReadonlySet<Decoded['kind']> = new Set(['probe', 'ack', 'raft', 'presence', 'roll'])
 
 /** isRoutine returns true for the kinds of messages that idle nodes exchange. */
 export const isRoutine = ({ kind }: Decoded): boolean => ROUTINE_KINDS.has(kind)

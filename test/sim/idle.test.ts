@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { nodeId } from '../../src/common/index.ts'
+import { encode } from '../../src/engine/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 
@@ -98,4 +100,10 @@ test('waking does not replace a leader with a round trip of 400 ms', () => {
     writeMs(world.delay(leader, 200).run(150), follower)
     assert.equal(world.run(10).status(follower).coordination.term, term, `seed ${seed}`)
   }
+})
+
+test('the digest of revocations, which each peer sends every minute, does not wake a node', () => {
+  const { engine } = idleSwarm(1).world.node(WORKER)
+  engine?.accept({ kind: 'frame', peer: nodeId('a'), frame: encode({ kind: 'roll', digest: '' }) })
+  assert.ok(engine && engine.idleTicks > 0)
 })
