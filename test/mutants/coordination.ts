@@ -187,8 +187,8 @@ export const coordination: readonly Mutant[] = [
     why: 'B5: a node that comes and goes decides',
     module,
     file: 'autopilot.ts',
-    find: 'healthy && !leaving && priority > 0)',
-    replace: 'healthy && !leaving)',
+    find: 'healthy && !leaving && priority > 0',
+    replace: 'healthy && !leaving',
     seedsMax: 60,
   },
   {

@@ -99,6 +99,9 @@ longTest('a node that handed over the only vote continues alone after a restart,
   }
 })
 
+const leave = (world: World, name: string): void =>
+  world.ask(name, { kind: 'leave', input: null }, () => world.timeline.after(1, () => void world.stop(name)))
+
 for (const [nodes, leaving, withLeader] of [
   [3, 2, false],
   [5, 3, true],
@@ -108,9 +111,37 @@ for (const [nodes, leaving, withLeader] of [
     const world = simulate({ seed: 1, nodes }).run(150)
     const { leader, voters } = view(world, 'a')
     const followers = voters.filter(({ id }) => id !== leader?.id)
-    for (const { id } of [...(withLeader && leader ? [leader] : []), ...followers].slice(0, leaving))
-      world.ask(id, { kind: 'leave', input: null }, () => world.timeline.after(1, () => void world.stop(id)))
+    for (const { id } of [...(withLeader && leader ? [leader] : []), ...followers].slice(0, leaving)) leave(world, id)
     world.run(80)
     assert.equal(world.alive.length, nodes - leaving)
-    for (const name of world.alive) assert.ok(world.alive.includes(view(world, name).leader?.id ?? ''), name)
+    for (const name of world.alive)
+      assert.ok(
+        world.alive.some((id) => id === view(world, name).leader?.id),
+        name,
+      )
   })
+
+test('the last node leads when the others leave one after the other, although voters.min is 3', () => {
+  const world = formed(1, 3)
+  write(world, 'a', 'voters.min', 3)
+  leave(world.run(10), 'a')
+  assert.equal(view(world.run(50), 'c').voters.length, 3, 'the minimum holds while a majority remains')
+  leave(world, 'b')
+  assert.equal(view(world.run(80), 'c').leader?.id, 'c')
+})
+
+test('a drained node leads when the other voters leave', () => {
+  const world = formed(1, 3).run(20)
+  for (const node of world.names) world.ask(node, { kind: 'drain-node', input: { node, on: true } }, () => {})
+  world.run(20)
+  for (const name of ['a', 'b']) leave(world, name)
+  assert.equal(view(world.run(80), 'c').leader?.id, 'c')
+})
+
+test('the only voter does not hand its vote to a standby that has left', () => {
+  const world = simulate({ seed: 1, nodes: 2 }).run(40)
+  const [first, last] = view(world, 'a').leader?.id === 'a' ? (['a', 'b'] as const) : (['b', 'a'] as const)
+  world.wait(first, 'leave', null)
+  world.stop(last).crash(first).run(50).restart(last)
+  assert.equal(view(world.run(30), last).leader?.id, last)
+})

@@ -55,6 +55,9 @@ export interface Situation {
 
 const odd = (count: number): number => (count % 2 === 1 ? count : count - 1)
 
+/** Returns whether a member can become a voter or a standby. */
+export const isFit = ({ healthy, leaving, priority }: Candidate): boolean => healthy && !leaving && priority > 0
+
 /** Returns the set of voters and standbys to change to, or null when no change is needed or possible. */
 export function plan({ candidates, config, votersMax, votersMin, young }: Situation): GroupTarget | null {
   if (config.outgoing.length > 0) return null
@@ -64,7 +67,7 @@ export function plan({ candidates, config, votersMax, votersMin, young }: Situat
     b.priority - a.priority ||
     b.since - a.since ||
     (a.member < b.member ? -1 : 1)
-  const fit = candidates.filter(({ healthy, leaving, priority }) => healthy && !leaving && priority > 0).sort(order)
+  const fit = candidates.filter(isFit).sort(order)
   const awake = fit.filter(({ sleeps }) => !sleeps).length
   // Two always-on nodes need a third voter, so that either may fail. While it sleeps, they are still a majority.
   const eligible = awake >= Math.max(1, votersMin) ? fit.slice(0, awake === 2 ? 3 : awake) : fit
@@ -192,7 +195,9 @@ export function handOverLeadership(local: GroupMember | null, peers: Peers): boo
   if (local?.raft.role !== 'leader') return false
   if (transferTo(local, peers, null)) return true
   const { learners, voters } = local.config
-  const [standby] = learners.filter((member) => peers.hasMember(member)).sort(byPriority(local))
+  const [standby] = learners
+    .filter((member) => member in local.state.roster && peers.hasMember(member))
+    .sort(byPriority(local))
   if (!standby || voters.length > 1) return false
   return local.change({ voters: [standby], learners: learners.filter((member) => member !== standby) })
 }

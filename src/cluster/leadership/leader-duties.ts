@@ -1,6 +1,6 @@
 import type { NodeId, Random } from '../../common/index.ts'
 import type { MemberId } from '../../raft/index.ts'
-import { type Candidate, plan, preferred, PRIORITY } from './autopilot.ts'
+import { type Candidate, isFit, plan, preferred, PRIORITY } from './autopilot.ts'
 import type { Command } from './commands.ts'
 import type { CoordinationEffect, Presence } from './messages.ts'
 import { compareRanks, nodeOfMember, rankOf, serialOf } from './cluster-history.ts'
@@ -140,11 +140,15 @@ export class LeaderDuties {
     const { emit, local } = this.#parts
     const { config } = local
     const { candidates } = this
+    const { roster } = local.state
+    // The quorum ends when these voters stop. Keeping it matters more than `voters.min` or a drain.
+    const haveMostLeft = config.voters.filter((member) => !roster[member]).length > config.voters.length / 2
+    const needsDrained = haveMostLeft && !candidates.some(isFit)
     const target = plan({
       config,
-      candidates,
+      candidates: needsDrained ? candidates.map((one) => ({ ...one, leaving: !roster[one.member] })) : candidates,
       votersMax: Number(settingOf(local.state, 'voters.max')),
-      votersMin: Number(settingOf(local.state, 'voters.min')),
+      votersMin: haveMostLeft ? 1 : Number(settingOf(local.state, 'voters.min')),
       young: config.voters.length === 1,
     })
     if (target && local.change(target)) {

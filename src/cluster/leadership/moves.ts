@@ -261,7 +261,8 @@ export class LeaveProcess {
     // A node without a group has nothing to leave, unless its log cannot be used.
     if (!local) return this.#end(blocked())
     if (this.#dropped && local.kind !== 'voter') return this.#end(null)
-    const isAlone = Object.keys(local.state.roster).length === 1 && leader === local.member
+    const isAlone =
+      Object.keys(local.state.roster).every((member) => member === local.member) && leader === local.member
     if (isAlone) return this.#end(null)
     if (waited >= LEAVE_MAX) return this.#end(this.#dropped ? null : (reason() ?? 'no other node took over in time'))
     if (leader === local.member && waited % HAND_OVER_EVERY === 0) handOver()

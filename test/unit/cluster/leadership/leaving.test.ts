@@ -96,3 +96,8 @@ test('a removed member has left; a refusal is reported', () => {
   const refused = new Departure().ticks(2, OTHER).answer({ ok: false, why: 'full' })
   assert.deepEqual(refused.left, { why: 'the leader refused it' })
 })
+
+test('a leader that is no longer a member waits for the last member to take over', () => {
+  const node = new Departure().ticks(1, ME, { members: [OTHER] })
+  assert.deepEqual([node.left, node.handOvers], [null, 1])
+})
