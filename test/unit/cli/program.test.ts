@@ -39,6 +39,9 @@ test('a word from another tool gets the command or flag with its meaning, and a 
   }
   const expected = {
     setup: 'connect',
+    'revoke dev2': 'nodes remove --revoke',
+    'nodes revoke dev2': 'nodes remove --revoke',
+    leave: 'stop --leave',
     'search status': 'knowledge search',
     'knowledge remove k_1': 'knowledge delete',
     'knowledge add --error x': 'share',
