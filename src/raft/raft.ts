@@ -443,10 +443,11 @@ export class Raft {
       this.#timeout = this.#drawRetry() + this.#patience
       this.#steppedDown = from
     }
-    // Of two pre-candidates with equal terms and logs, only the lower id goes on. If its first attempt fails, it may be
-    // the one that cannot reach a quorum.
+    // Of two pre-candidates with equal terms and logs, only the lower id goes on. After a refusal or a failed attempt
+    // it may be the one that cannot win.
     const isEqual = term === this.#term + 1 && lastIndex === this.#log.last && lastTerm === this.#log.lastTerm
-    const isPreferred = this.#role === 'pre-candidate' && isEqual && this.#self < from && this.#attempts === 1
+    const mayWin = this.#attempts === 1 && this.#votes.values().every(Boolean)
+    const isPreferred = this.#role === 'pre-candidate' && isEqual && this.#self < from && mayWin
     const granted =
       term > this.#term && !isPreferred && !this.#isSticky() && this.#log.isUpToDate(lastIndex, lastTerm)
     this.#out.send(from, { kind: 'pre-vote-reply', term: this.#term, proposed: term, granted })

@@ -131,3 +131,9 @@ test('a pre-candidate refuses a rival with a higher id, unless that has a longer
   script.tick('b', 200)
   assert.equal(grants('c'), true)
 })
+
+test('a voter that was refused because it noticed the loss of the leader first supports the next one', () => {
+  const script = new RaftScript({ voters: ['a', 'b', 'c'], timing: timings.lan }).elect('a').isolate('a')
+  script.peerLost('b', 'a').elect('b').peerLost('c', 'a').elect('c')
+  assert.equal(script.core('c').role, 'leader')
+})
