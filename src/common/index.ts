@@ -1,5 +1,6 @@
 export * from './audit-entry.ts'
 export * from './checksums.ts'
+export * from './coalescer.ts'
 export * from './collections.ts'
 export * from './decode-text.ts'
 export * from './direction.ts'

@@ -7,6 +7,7 @@ import {
   type AuditFilter,
   type AuditPage,
   type Clock,
+  Coalescer,
   isObject,
   readJson,
   sha256,
@@ -203,7 +204,9 @@ export class AuditLog {
   #size: number
   #lost = 0
   #trouble: string | null = null
-  #work: Promise<void> = Promise.resolve()
+  /** True while the file may end in a partial line: after a start, or after a failed write. */
+  #mayBeTorn = true
+  readonly #writer = new Coalescer(() => this.#flush().catch((error: unknown) => this.#setTrouble(fileReason(error))))
 
   constructor(options: AuditOptions, handle: FileHandle, head: Head, size: number) {
     this.#options = options
@@ -222,17 +225,17 @@ export class AuditLog {
     if (this.#pending.length >= PENDING_MAX) this.#lost += 1
     else this.#push(auditEvent)
     this.#options.heard?.(auditEvent)
-    return this.#flush()
+    return this.#writer.run()
   }
 
   async read(filter: AuditFilter): Promise<AuditPage> {
-    await this.#work
+    await this.#writer.settled
     const isWhole = this.#pending.length === 0
     return readAudit(this.#options.file, filter, isWhole ? this.#head : undefined)
   }
 
   async close(): Promise<void> {
-    await this.#flush()
+    await this.#writer.run()
     await this.#handle.close()
   }
 
@@ -242,40 +245,31 @@ export class AuditLog {
     this.#pending.push(`${line}\n`)
   }
 
-  /** One write and one sync for all waiting lines; the next call finds its lines on disk or in the next batch. */
-  #flush(): Promise<void> {
-    this.#work = this.#work.then(async () => {
-      try {
-        await this.#drain()
-      } catch (error) {
-        this.#setTrouble(fileReason(error))
-      }
-    })
-    return this.#work
-  }
-
-  async #drain(): Promise<void> {
-    while (this.#pending.length > 0) {
-      const count = this.#pending.length
-      await this.#write(Buffer.from(this.#pending.join('')))
-      this.#pending.splice(0, count)
-      this.#setTrouble(null)
-      if (this.#lost === 0) continue
-      this.#push({ action: 'audit-lost', actor: 'this node', subject: `${this.#lost} entries` })
-      this.#lost = 0
-    }
+  /** Writes and syncs the waiting lines together. Lines that arrive meanwhile wait for the next call. */
+  async #flush(): Promise<void> {
+    const count = this.#pending.length
+    if (count === 0) return
+    await this.#write(Buffer.from(this.#pending.join('')))
+    this.#pending.splice(0, count)
+    this.#setTrouble(null)
+    if (this.#lost === 0) return
+    this.#push({ action: 'audit-lost', actor: 'this node', subject: `${this.#lost} entries` })
+    this.#lost = 0
+    await this.#flush()
   }
 
   /** Writes at a fixed position, so that a partial line is overwritten when the disk has space again. */
   async #write(bytes: Buffer): Promise<void> {
     if (this.#size > 0 && this.#size + bytes.length > (this.#options.bytesMax ?? FILE_BYTES_MAX)) await this.#rotate()
-    await this.#handle.truncate(this.#size)
+    if (this.#mayBeTorn) await this.#handle.truncate(this.#size)
+    this.#mayBeTorn = true
     let written = 0
     while (written < bytes.length) {
       const { bytesWritten } = await this.#handle.write(bytes, written, bytes.length - written, this.#size + written)
       written += bytesWritten
     }
     await this.#handle.datasync()
+    this.#mayBeTorn = false
     this.#size += bytes.length
   }
 

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import fc from 'fast-check'
 import { type AuditLog, openAuditLog, readAudit } from '../../../../src/node/audit/index.ts'
 import { faultOf, link, parseLine, ROOT } from '../../../../src/node/audit/log.ts'
@@ -205,4 +206,19 @@ test('actions of a newer version can be read', () => {
     '2026-11-22T00:00:00.000Z',
   )
   assert.equal(parseLine(line)?.entry.action, 'something-new')
+})
+
+test('an entry is acknowledged although later ones keep arriving', async (t) => {
+  const log = await place(t).open()
+  const isDone = (): boolean => acknowledged === 50
+  let acknowledged = 0
+  const deadline = performance.now() + 10_000
+  // A write takes several turns of the event loop, so an entry arrives during each one.
+  for (let n = 0; !isDone() && performance.now() < deadline; n++) {
+    void log.record(auditEvent(`key ${n}`)).then(() => n < 50 && acknowledged++)
+    await setImmediate()
+  }
+  const wasDone = isDone()
+  await log.close()
+  assert.ok(wasDone)
 })
