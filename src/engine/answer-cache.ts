@@ -1,6 +1,7 @@
 import { type Clock, RecentMap, SharedWork, type Steps } from '../common/index.ts'
 import type { ConfirmedSample } from '../resolve/index.ts'
-import type { Answer, ResolveInput } from './exchange.ts'
+import type { ResolveInput } from './inputs.ts'
+import type { Answer } from './answers/index.ts'
 
 /** Cache size. Test loops and parallel agents repeat a question within seconds. */
 const ANSWERS_MAX = 256

@@ -1,5 +1,5 @@
 import { blocksOf, type Fields, isRemedy } from '../common/index.ts'
-import type { Answer, Fix, FoundGuide, GuideAnswer } from './exchange.ts'
+import type { Answer, Fix, FoundGuide, GuideAnswer } from './answers/index.ts'
 
 /*
  * Trims an answer to the caller's token budget, least important part first, and lists what was omitted. The commands of

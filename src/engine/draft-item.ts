@@ -12,7 +12,7 @@ import {
 import { plain, plainDeep, redact, redactDeep } from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
 import { beforeRedaction, levelOf, packagesNamed, storedExcerpt, understand } from '../resolve/index.ts'
-import type { NewGuide, NewItem } from './exchange.ts'
+import type { NewGuide, NewItem } from './inputs.ts'
 import { withRisks } from './item-view.ts'
 
 /** Characters of terminal text that are kept when no error was recognised: the start names the tool, the end the failure. */

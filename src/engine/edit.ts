@@ -11,22 +11,38 @@ import { plainDeep, redactDeep } from '../safety/index.ts'
 import { type Draft, following, Item, type Revision, revisionId } from '../knowledge/index.ts'
 import { beforeRedaction } from '../resolve/index.ts'
 import { checkedItem, readError, titleFrom, withCheck, withStepIds } from './draft-item.ts'
-import type { Changed } from './answers/index.ts'
-import type { Shared } from './exchange.ts'
+import type { Changed, Shared } from './answers/index.ts'
 import { isWider, withRisks, readBody, readItem, visibilityOf } from './item-view.ts'
-import {
-  type Edit,
-  type ItemVersions,
-  type Merge,
-  noVersion,
-  proposalNote,
-  type OfItem,
-  type OfVersion,
-  readHistory,
-} from './versions.ts'
+import { type ItemVersions, noVersion, proposalNote, readHistory } from './versions.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { hasSameContent } from './share.ts'
 import { withSolutionId } from './solution-change.ts'
+
+/** A change of an item. */
+export interface ItemChange {
+  readonly source: Item['provenance']['source']
+  readonly agent?: string | undefined
+  readonly id: ItemId
+  /** The change is refused when this is not the present version. 16 hex digits. */
+  readonly expected?: string | undefined
+}
+
+export interface Edit extends ItemChange {
+  /** JSON merge patch (RFC 7396) of the item. */
+  readonly patch: Fields
+}
+
+export interface VersionChange extends ItemChange {
+  readonly version: string
+}
+
+export interface Merge extends ItemChange {
+  /** The version whose text is taken; without one, `patch` changes the present text. */
+  readonly take?: string | undefined
+  readonly patch?: Fields | undefined
+  /** The versions that are settled; all current ones by default. */
+  readonly versions?: readonly string[] | undefined
+}
 
 /** Fields that an edit cannot change, each with what to do instead. */
 const FIXED: Readonly<Record<string, string>> = {
@@ -168,11 +184,11 @@ export const editItem = (node: RequestContext, input: Edit): Steps<Changed> =>
     return { text: edited(liveItem(present), input.patch, editingOf(node, input)), replaces: [present] }
   })
 
-export const deleteItem = (node: RequestContext, input: OfItem): Steps<Changed> =>
+export const deleteItem = (node: RequestContext, input: ItemChange): Steps<Changed> =>
   change(node, input, ({ kept, present }) => ({ text: 'deleted', replaces: present.deleted ? [] : kept }))
 
 /** Writes the text of an earlier version again. */
-export const restoreVersion = (node: RequestContext, input: OfVersion): Steps<Changed> =>
+export const restoreVersion = (node: RequestContext, input: VersionChange): Steps<Changed> =>
   change(node, input, (history) => {
     const { kept, present } = history
     const old = versionIn(history, input.id, input.version)
@@ -204,7 +220,7 @@ export const mergeVersions = (node: RequestContext, input: Merge): Steps<Changed
   })
 
 /** Settles a conflict by keeping the present text. */
-export const dismissVersion = (node: RequestContext, input: OfVersion): Steps<Changed> =>
+export const dismissVersion = (node: RequestContext, input: VersionChange): Steps<Changed> =>
   change(node, input, (history) => {
     const { others, present } = history
     const other = versionIn(history, input.id, input.version)
@@ -219,12 +235,12 @@ export const dismissVersion = (node: RequestContext, input: OfVersion): Steps<Ch
   })
 
 /** Reads an item's versions, and writes the version that `plan` derives from them. */
-const change = (node: RequestContext, input: OfItem, plan: (history: ItemVersions) => Plan): Steps<Changed> =>
+const change = (node: RequestContext, input: ItemChange, plan: (history: ItemVersions) => Plan): Steps<Changed> =>
   changing(node, input.id, () => write(node, input, plan))
 
 function* write(
   node: RequestContext,
-  { expected, id }: OfItem,
+  { expected, id }: ItemChange,
   plan: (history: ItemVersions) => Plan,
 ): Steps<WriteResult<Changed>> {
   const history = yield* readHistory(node, id)
@@ -271,7 +287,7 @@ function* write(
   }
 }
 
-const editingOf = ({ clock, name }: RequestContext, { agent, source }: OfItem) => ({
+const editingOf = ({ clock, name }: RequestContext, { agent, source }: ItemChange) => ({
   node: name,
   at: clock.now(),
   source,
@@ -289,7 +305,7 @@ function versionIn({ byId }: ItemVersions, id: ItemId, version: string): Revisio
  */
 function textOf(
   node: RequestContext,
-  input: OfItem,
+  input: ItemChange,
   chosen: Revision,
   present: Revision,
   patch: Fields = {},

@@ -2,7 +2,7 @@ import { failed, type ItemId, ok, type Result, type Steps, SwarmError, unwrap } 
 import { goalQuery, match, planOf, readGoal, type ReadGoal } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
 import { FAILED_BEFORE, fitOf, type SearchQuery } from '../resolve/index.ts'
-import type { FoundGuide, GuideAnswer, GuideInput } from './exchange.ts'
+import type { GuideInput } from './inputs.ts'
 import { withDoubts } from './catch-up.ts'
 import { type Audience, byItem, isOffered, readItem, viewOf } from './item-view.ts'
 import { questionChecksum, type WeightedMatch } from './trust-service.ts'
@@ -12,6 +12,7 @@ import { MISFIT_WEIGHT, nodesOf, shownFields, TOPIC, withLag } from './resolve.t
 import { findCandidates, offeredOf, scoredApart } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies } from './versions.ts'
+import type { FoundGuide, GuideAnswer } from './answers/index.ts'
 
 /** Maximum number of other guides listed in an answer. */
 const OTHERS_MAX = 4

@@ -1,26 +1,10 @@
 export { type SimilarGroup, similarGroups } from './swarm-jobs.ts'
 export { draftItem } from './draft-item.ts'
-export { edited } from './edit.ts'
+export { type Edit, edited } from './edit.ts'
 export { answerOf, firstFixes, isKnownFix, verdictOf } from './resolve.ts'
 export { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from './budget.ts'
 export { guideAnswer, namedGuide, NO_GUIDE } from './guide.ts'
-export type {
-  Answer,
-  DraftedGuide,
-  Evidence,
-  Explanation,
-  ExportMetadata,
-  Fix,
-  FoundGuide,
-  GuideAnswer,
-  GuideInput,
-  ItemTrust,
-  NewItem,
-  ResolveInput,
-  Shared,
-  TaskCaller,
-  WidenInput,
-} from './exchange.ts'
+export type { ExportMetadata, GuideInput, NewItem, ResolveInput, TaskCaller, WidenInput } from './inputs.ts'
 export { ShareBody } from './new-item.ts'
 export { Beats } from './beats.ts'
 export { Engine, type Input, type NodeStatus } from './engine.ts'
@@ -30,8 +14,22 @@ export type { Exchange, Request } from './requests.ts'
 export { ITEM_KINDS, proseOf } from '../knowledge/index.ts'
 export { conditionsShown, isForOtherLanguage, isOffered, type ItemView, Scopes, viewOf } from './item-view.ts'
 export type { ItemPage, ListInput } from './list.ts'
-export type { Changed, LeaderView, Reported, SettingView, VersionHead } from './answers/index.ts'
-export type { Edit } from './versions.ts'
+export type {
+  Answer,
+  Changed,
+  DraftedGuide,
+  Evidence,
+  Explanation,
+  Fix,
+  FoundGuide,
+  GuideAnswer,
+  ItemTrust,
+  LeaderView,
+  Reported,
+  SettingView,
+  Shared,
+  VersionHead,
+} from './answers/index.ts'
 export { isComplaint } from '../resolve/guide/index.ts'
 export { shortenedOutput } from '../resolve/index.ts'
 export { type ErrorReport, isGeneric } from '../resolve/index.ts'

@@ -17,8 +17,7 @@ import {
   revisionId,
   type SwarmRecord,
 } from '../knowledge/index.ts'
-import type { Author, Reported } from './answers/index.ts'
-import type { ItemTrust } from './exchange.ts'
+import type { Author, ItemTrust, Reported } from './answers/index.ts'
 import { isReceipt, readTriedError, trustOf } from './trust-service.ts'
 import type { GuestDecision } from '../cluster/admission/index.ts'
 import { authorsCalled, claimId, inReview, reachOf, type Withdrawal } from '../knowledge/trust/index.ts'

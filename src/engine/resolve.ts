@@ -22,15 +22,7 @@ import {
   understand,
   scoreEach,
 } from '../resolve/index.ts'
-import type {
-  Answer,
-  AskedNode,
-  FailedAttempt,
-  ExplainedCandidate,
-  Explanation,
-  Fix,
-  ResolveInput,
-} from './exchange.ts'
+import type { ResolveInput } from './inputs.ts'
 import {
   type Audience,
   byItem,
@@ -51,6 +43,7 @@ import { indexLagOf } from './indexer.ts'
 import { findCandidates, offeredOf, scoredApart, trustGroups } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies } from './versions.ts'
+import type { Answer, AskedNode, ExplainedCandidate, Explanation, FailedAttempt, Fix } from './answers/index.ts'
 
 /** Characters of a failing fix that are shown: enough to recognise it. */
 const TRIED_CHARS = 200

@@ -26,12 +26,13 @@ import {
   type TaskView,
 } from '../router/tasks/index.ts'
 import { outbound, outboundJson, redactDeep } from '../safety/index.ts'
-import type { Answer, WithCaller, Explanation, GuideAnswer, NewTaskRequest } from './exchange.ts'
+import type { WithCaller, NewTaskRequest } from './inputs.ts'
 import { NO_GUIDE } from './guide.ts'
 import type { EngineParts } from './parts.ts'
 import type { RequestContext } from './request-context.ts'
 import { verdictOf } from './resolve.ts'
 import { membersOf } from './swarm-requests.ts'
+import type { Answer, Explanation, GuideAnswer } from './answers/index.ts'
 
 /* Connects the task service to this node's disk, peers and handlers, and answers requests about tasks. */
 

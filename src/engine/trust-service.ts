@@ -47,7 +47,7 @@ import {
   peopleHelped,
   type Verdict,
 } from '../knowledge/trust/index.ts'
-import type { Evidence, Fix, ItemTrust } from './exchange.ts'
+import type { Evidence, Fix, ItemTrust } from './answers/index.ts'
 
 /** Size of the cache of conflict counts. */
 const ITEMS_MAX = 1_000

@@ -1,5 +1,4 @@
 import {
-  type Fields,
   isObject,
   isPrivateOrigin,
   type ItemId,
@@ -9,49 +8,11 @@ import {
   type Steps,
   SwarmError,
 } from '../common/index.ts'
-import {
-  isNewer,
-  type Item,
-  millisOf,
-  type Revision,
-  revisionId,
-  comparableContent,
-  versionsOf,
-} from '../knowledge/index.ts'
+import { isNewer, millisOf, type Revision, revisionId, comparableContent, versionsOf } from '../knowledge/index.ts'
 import type { VersionHead } from './answers/index.ts'
 import { isWider, type ItemView, judgedView, newerView, readItem, shownField, viewOf } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import type { TrustService } from './trust-service.ts'
-
-/** The author of a change. */
-interface ChangeAuthor {
-  readonly source: Item['provenance']['source']
-  readonly agent?: string | undefined
-}
-
-/** A change of an item. */
-export interface OfItem extends ChangeAuthor {
-  readonly id: ItemId
-  /** The change is refused when this is not the present version. 16 hex digits. */
-  readonly expected?: string | undefined
-}
-
-export interface Edit extends OfItem {
-  /** JSON merge patch (RFC 7396) of the item. */
-  readonly patch: Fields
-}
-
-export interface OfVersion extends OfItem {
-  readonly version: string
-}
-
-export interface Merge extends OfItem {
-  /** The version whose text is taken; without one, `patch` changes the present text. */
-  readonly take?: string | undefined
-  readonly patch?: Fields | undefined
-  /** The versions that are settled; all current ones by default. */
-  readonly versions?: readonly string[] | undefined
-}
 
 /** The versions of an item on this node, and how they relate. */
 type History = Readonly<ReturnType<typeof historyOf>>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { ExportMetadata } from '../../src/engine/exchange.ts'
+import type { ExportMetadata } from '../../src/engine/inputs.ts'
 import { simulate } from '../../src/simulation/index.ts'
 
 test('a changed section conflicts with the import of a colleague, also of one whose clock is ahead', () => {

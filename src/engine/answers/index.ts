@@ -195,6 +195,8 @@ export const Answer = z.object({
   ...limits,
 })
 export type Answer = DeepReadonly<z.output<typeof Answer>>
+export type FailedAttempt = NonNullable<Answer['avoid']>[number]
+export type AskedNode = NonNullable<Answer['nodes']>[number]
 
 const FoundGuide = Fix.omit({ adapted: true, passage: true, copies: true }).extend({
   copies: count.optional().describe('Number of conflicting versions; missing if there are none.'),
@@ -236,6 +238,8 @@ export const GuideAnswer = z.object({
   ...limits,
 })
 export type GuideAnswer = DeepReadonly<z.output<typeof GuideAnswer>>
+export type FoundGuide = NonNullable<GuideAnswer['guide']>
+export type DraftedGuide = NonNullable<GuideAnswer['draft']>
 
 const redacted = list({ kind: z.string(), count }).describe('Secrets that were removed.')
 export const Shared = z.object({
@@ -255,8 +259,11 @@ export const Shared = z.object({
   near: list({ id: itemId, title: z.string(), action: z.string(), confidence: z.number() })
     .optional()
     .describe('Known fixes of the same problem.'),
+  /** This node has a newer version or deletion of an imported item; nothing was written. */
+  kept: z.boolean().optional().describe('With the source `import`: the item was deleted, and stays so.'),
 })
 export type Shared = DeepReadonly<z.output<typeof Shared>>
+export type SimilarItem = NonNullable<Shared['near']>[number]
 
 /** Result of a change. */
 export const Changed = z.object({
@@ -415,3 +422,4 @@ export const Explanation = z.object({
   }).describe('Best first.'),
 })
 export type Explanation = DeepReadonly<z.output<typeof Explanation>>
+export type ExplainedCandidate = Explanation['candidates'][number]

@@ -36,11 +36,8 @@ export const Item = z.object({ ...itemFields, version, trust: answers.ItemTrust 
 const message = z.string().optional().describe('A sentence for people, in the active personality.')
 export const Answer = replyShape({ ...answers.Answer.shape, message })
 export const GuideAnswer = replyShape({ ...answers.GuideAnswer.shape, message })
-export const Shared = replyShape({
-  ...answers.Shared.shape,
-  kept: z.boolean().optional().describe('With the source `import`: the item was deleted, and stays so.'),
-  message,
-})
+export const Shared = replyShape({ ...answers.Shared.shape, message })
+
 export const Explanation = replyShape(answers.Explanation.shape)
 
 export const Changed = replyShape(answers.Changed.shape)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { checkedItem, draftItem } from '../../../src/engine/draft-item.ts'
-import type { NewItem } from '../../../src/engine/exchange.ts'
+import type { NewItem } from '../../../src/engine/inputs.ts'
 import { newerView, readBody, viewOf } from '../../../src/engine/item-view.ts'
 import { asSwarmError, itemId, nodeId, originId } from '../../../src/common/index.ts'
 import { HERE, THERE } from '../../support/errors.ts'

@@ -2,11 +2,9 @@ import type { z } from 'zod'
 import type { ItemId } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import type { Environment, ErrorReport } from '../resolve/index.ts'
-import type { Answer, Explanation, GuideAnswer, DeepReadonly, Shared as Saved } from './answers/index.ts'
+import type { DeepReadonly } from './answers/index.ts'
 import type { ShareBody } from './new-item.ts'
 import type { NewTask, TaskOwner } from '../router/tasks/index.ts'
-
-export type { Answer, Evidence, Explanation, Fix, GuideAnswer, ItemTrust } from './answers/index.ts'
 
 /** A question from a caller or from another node. */
 interface Question {
@@ -37,17 +35,6 @@ export interface ResolveInput extends Question {
   readonly strict?: boolean | undefined
   /** Do not ask other nodes. */
   readonly isLocal?: boolean | undefined
-}
-
-export type FailedAttempt = NonNullable<Answer['avoid']>[number]
-export type AskedNode = NonNullable<Answer['nodes']>[number]
-export type FoundGuide = NonNullable<GuideAnswer['guide']>
-export type DraftedGuide = NonNullable<GuideAnswer['draft']>
-export type ExplainedCandidate = Explanation['candidates'][number]
-export type SimilarItem = NonNullable<Shared['near']>[number]
-export type Shared = Saved & {
-  /** This node has a newer version or deletion of an imported item; nothing was written. */
-  readonly kept?: boolean
 }
 
 /** Input for a new item. The node adds version, provenance and the fields of the error. */
