@@ -45,8 +45,8 @@ import { ban, redeem, sendCommand } from './swarm-requests.ts'
 import { EmbeddingIndexer, Indexer, withoutGaps } from './indexer.ts'
 import { createTasks } from './task-requests.ts'
 import type { TaskService } from '../router/tasks/index.ts'
-import { mayLeave, rewrite, writeAgain } from './leaving.ts'
-import { type Beat, BEAT_MS } from './beats.ts'
+import { mayReplicate, rewrite, writeAgain } from './rewrites.ts'
+import { type Beat, BEAT_MS } from './ticker.ts'
 import type { EngineParts } from './parts.ts'
 import { type ElementPage, Reconciler, saltFrom, type StoreAnswer } from '../knowledge/reconcile/index.ts'
 import { SwarmJobs } from './swarm-jobs.ts'
@@ -79,7 +79,7 @@ const PRIORITY: Readonly<Record<Role, number>> = { leader: 100, backup: 80, auto
 export type Input =
   /** `lateMs`: how long a blocked event loop delayed the tick. */
   | { readonly kind: 'tick'; readonly lateMs?: number }
-  /** Ticks of 10 ms for coordination; see `Beats`. */
+  /** Ticks of 10 ms for coordination; see `Ticker`. */
   | ({ readonly kind: 'beat' } & Beat)
   /** A user wants an up-to-date view of the members. */
   | { readonly kind: 'look' }
@@ -169,7 +169,7 @@ export class Engine {
       priority: PRIORITY[role],
       clock,
       state,
-      mayLeave,
+      mayReplicate,
       versions: (item) => this.#trust.ledger.claims(item),
       watch: this.#reconciler,
     })

@@ -6,7 +6,7 @@ export { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from './
 export { guideAnswer, namedGuide, NO_GUIDE } from './guide.ts'
 export type { ExportMetadata, GuideInput, NewItem, ResolveInput, TaskCaller, WidenInput } from './inputs.ts'
 export { ShareBody } from './new-item.ts'
-export { Beats } from './beats.ts'
+export { Ticker } from './ticker.ts'
 export { Engine, type Input, type NodeStatus } from './engine.ts'
 export type { EngineParts } from './parts.ts'
 export type { Restored } from './effects.ts'

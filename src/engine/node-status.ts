@@ -5,7 +5,7 @@ import type { Member } from '../cluster/membership/index.ts'
 import { millisOf, type Replica, type StoredRevision } from '../knowledge/index.ts'
 import { nodeOfMember } from '../cluster/leadership/index.ts'
 import type { MemberId } from '../raft/index.ts'
-import { BEAT_MS } from './beats.ts'
+import { BEAT_MS } from './ticker.ts'
 import type { CoordinatorView } from './request-context.ts'
 
 export type NodeStage =

@@ -71,7 +71,7 @@ export interface EngineParts {
   readonly modules?: readonly string[]
   /** Answers a peer's call to a module. `done` must be called once, and may be called asynchronously. */
   readonly serve?: (call: ModuleCall) => void
-  /** Called before an input that needs the elapsed time delivered first: see `Beats`. */
+  /** Called before an input that needs the elapsed time delivered first: see `Ticker`. */
   readonly catchUp?: () => void
   /** Called after each input, which may change `beatMs` and `idleTicks`. */
   readonly reschedule?: () => void

@@ -34,7 +34,7 @@ type Version = Pick<Revision, 'hlc' | 'origin'>
 export interface HoldingsParts {
   readonly state: StoreState
   /** Returns whether a body written by this node may be sent to peers unchanged. Default: always. */
-  readonly mayLeave?: (body: string) => boolean
+  readonly mayReplicate?: (body: string) => boolean
   /** Returns the stored versions of an item. Default: none, so they count in their order of arrival. */
   readonly versions?: (item: ItemId) => readonly Version[]
   /** Observes the set of public revisions. */
@@ -54,7 +54,7 @@ export class Holdings {
   readonly #self: NodeId
   /** This node's current and former ids. Private origins never replicate, so each one here belongs to this node. */
   readonly #ownIds: Set<NodeId>
-  readonly #mayLeave: (body: string) => boolean
+  readonly #mayReplicate: (body: string) => boolean
   readonly #versions: (item: ItemId) => readonly Version[]
   /** Items whose newest version by this node is private. */
   readonly #private = new Set<ItemId>()
@@ -71,14 +71,14 @@ export class Holdings {
   /** Own revisions that are withheld, by origin and number. They are not in the sum. */
   readonly #withheld = new Map<OriginId, Map<number, Withheld>>()
 
-  constructor(self: NodeId, { mayLeave = () => true, state, versions = () => [], watch }: HoldingsParts) {
+  constructor(self: NodeId, { mayReplicate = () => true, state, versions = () => [], watch }: HoldingsParts) {
     this.#versions = versions
     this.#watch = watch
     this.#have = new Map(state.have)
     this.#gone = { sure: new Map(state.gone.sure), reported: new Map(state.gone.reported) }
     this.#sum = new SetSum(state.sum.hex, state.sum.count)
     this.#self = self
-    this.#mayLeave = mayLeave
+    this.#mayReplicate = mayReplicate
     const { claims } = state
     this.#ownIds = new Set([self, ...claims.flatMap(({ origin }) => (isPrivateOrigin(origin) ? nodeOf(origin) : []))])
     const own = claims.filter((claim) => this.#isOwn(claim))
@@ -181,7 +181,7 @@ export class Holdings {
       const { body, hlc, origin, seq } = revision
       const withheld = this.#withheld.get(origin)
       if (isPrivateOrigin(origin) || withheld?.has(seq)) continue
-      if (nodeOf(origin) !== this.#self || this.#mayLeave(body)) {
+      if (nodeOf(origin) !== this.#self || this.#mayReplicate(body)) {
         go.push(revision)
         continue
       }

@@ -17,7 +17,7 @@ import {
   tablesOf,
   Traffic,
 } from '../gateway/index.ts'
-import { type Answer, Beats, Engine, MEMORY_FILE, SHOWN_MAX } from '../engine/index.ts'
+import { type Answer, Ticker, Engine, MEMORY_FILE, SHOWN_MAX } from '../engine/index.ts'
 import { openAuditLog, repeatedIn } from './audit/index.ts'
 import {
   type FolderLoss,
@@ -319,7 +319,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   }
   const timing = timings[config.coordination.timing]
   const starter = config.starter ? starterOf((text) => remark('warn', text)) : () => undefined
-  let beats: Beats | undefined
+  let ticker: Ticker | undefined
   const fault = Promise.withResolvers<unknown>()
   void fault.promise.then((error) =>
     writeNamed(
@@ -376,8 +376,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       serve: (asked) => (asked.module === 'memory' ? memoryServed(asked) : reportServed(asked)),
       modules: [...modulesOf(config), reportModule(identity.self)],
       questions: config.questions,
-      catchUp: () => beats?.catchUp(),
-      reschedule: () => beats?.reschedule(),
+      catchUp: () => ticker?.catchUp(),
+      reschedule: () => ticker?.reschedule(),
       onEvent: emit,
       fault: fault.resolve,
     },
@@ -392,7 +392,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     unknownSwarm: (other) => entering.heard(other),
     note: (level, text) => emit({ type: 'note', level, text }),
   })
-  beats = new Beats({
+  ticker = new Ticker({
     timing,
     dueMs: () => engine.beatMs,
     idleTicks: () => engine.idleTicks,
@@ -406,7 +406,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     // Node.js may end a timer up to a millisecond early, and then another would be needed.
     after: (ms, run) => systemTimers.after(Math.ceil(ms) + 1, run),
   })
-  onStop(() => beats?.stop())
+  onStop(() => ticker?.stop())
 
   const since = clock.now()
   let gateway: Gateway | undefined

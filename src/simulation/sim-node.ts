@@ -18,7 +18,7 @@ import {
 import type { Revision } from '../knowledge/index.ts'
 import { sleepsAtTimes } from '../cluster/leadership/index.ts'
 import {
-  Beats,
+  Ticker,
   Engine,
   type EngineParts,
   type Input,
@@ -180,7 +180,7 @@ export class SimNode {
       write: (batch, done) => (this.#countEffect(), raft.write(batch, done)),
       close: () => raft.close(),
     }
-    let beats: Beats | undefined
+    let ticker: Ticker | undefined
     const engine = new Engine(
       {
         identity: simIdentity(id),
@@ -211,8 +211,8 @@ export class SimNode {
         keepSlept: (at) => (this.#sleptAt = at),
         reconcile: { shared: 'sim', secret: (bytes) => Uint8Array.from({ length: bytes }, () => random.below(256)) },
         trust: { ...this.#parts.trust, shown: this.#shown, keepShown: (shown) => this.#shown.push(shown) },
-        catchUp: () => this.isAwake && beats?.catchUp(),
-        reschedule: () => beats?.reschedule(),
+        catchUp: () => this.isAwake && ticker?.catchUp(),
+        reschedule: () => ticker?.reschedule(),
         onEvent,
       },
       state,
@@ -227,7 +227,7 @@ export class SimNode {
     })
     // An observer's progress is only in memory, so the checks must restart from what is on disk.
     this.#parts.look?.(id, engine)
-    beats = this.#startBeats(engine, incarnation)
+    ticker = this.#startTicker(engine, incarnation)
   }
 
   /**
@@ -364,9 +364,9 @@ export class SimNode {
     } else this.#raft?.flip(this.#parts.random.below(FLIP_BYTES))
   }
 
-  #startBeats(engine: Engine, incarnation: number): Beats {
+  #startTicker(engine: Engine, incarnation: number): Ticker {
     const { timeline } = this.#parts
-    return new Beats({
+    return new Ticker({
       timing: timings.lan,
       dueMs: () => engine.beatMs,
       idleTicks: () => engine.idleTicks,

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { type NodeId, ok, originId, seededRandom } from '../../src/common/index.ts'
-import { Beats, Engine, type EngineParts } from '../../src/engine/index.ts'
+import { Ticker, Engine, type EngineParts } from '../../src/engine/index.ts'
 import { MemoryRaftStore, timings } from '../../src/raft/index.ts'
 import { createIdentity, generateNodeKey, systemTimers } from '../../src/network/index.ts'
 import { createLibp2pTransport } from '../../src/network/libp2p/index.ts'
@@ -95,7 +95,7 @@ export class ListeningMember {
       },
       note: () => {},
     })
-    const beats = new Beats({
+    const ticker = new Ticker({
       timing: timings.wan,
       dueMs: () => engine.beatMs,
       idleTicks: () => 0,
@@ -106,7 +106,7 @@ export class ListeningMember {
       after: (ms, run) => systemTimers.after(ms, run),
     })
     t.after(async () => {
-      beats.stop()
+      ticker.stop()
       engine.stop()
       await transport.stop()
     })

@@ -10,7 +10,7 @@ const SECRET = privateOriginOf(PUBLIC)
 
 const replica = (
   state: StoreState = emptyState,
-  mayLeave = (body: string): boolean => !body.includes('OLD'),
+  mayReplicate = (body: string): boolean => !body.includes('OLD'),
 ): Replica =>
   new Replica({
     identity: fakeIdentity('a'),
@@ -18,7 +18,7 @@ const replica = (
     priority: 50,
     clock: { now: () => 1_000_000 },
     state,
-    mayLeave,
+    mayReplicate,
   })
 
 /** Writes revisions, lets the disk accept them, and returns the effects. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { itemId, nodeId, originId, recordId } from '../../../src/common/index.ts'
-import { mayLeave, withoutSecrets } from '../../../src/engine/leaving.ts'
+import { mayReplicate, withoutSecrets } from '../../../src/engine/rewrites.ts'
 import type { Revision, SwarmRecord } from '../../../src/knowledge/index.ts'
 
 const TOKEN = `npm_${'a1B2'.repeat(9)}`
@@ -27,22 +27,22 @@ const revision = (body: string, id: Revision['item'] = itemId('k_aaaaaaaaaaaaaaa
 })
 
 test('an item with a secret may not leave, whichever version wrote it', () => {
-  assert.equal(mayLeave(item('run npm ci')), true)
-  assert.equal(mayLeave(''), true)
-  assert.equal(mayLeave(item(`use ${TOKEN}`)), false)
+  assert.equal(mayReplicate(item('run npm ci')), true)
+  assert.equal(mayReplicate(''), true)
+  assert.equal(mayReplicate(item(`use ${TOKEN}`)), false)
   // Includes a secret behind JSON escapes, and one in text that is not JSON.
-  assert.equal(mayLeave(item(`a "token": "${'Ab3'.repeat(9)}"`)), false)
-  assert.equal(mayLeave(`broken { ${TOKEN}`), false)
+  assert.equal(mayReplicate(item(`a "token": "${'Ab3'.repeat(9)}"`)), false)
+  assert.equal(mayReplicate(`broken { ${TOKEN}`), false)
 })
 
 test('home directories in old items may leave', () => {
-  assert.equal(mayLeave(item('ask ana@shop.example, look at /home/ana')), true)
+  assert.equal(mayReplicate(item('ask ana@shop.example, look at /home/ana')), true)
 })
 
 test('a rewritten item has the same text without the secret, and may leave', () => {
   const draft = withoutSecrets(revision(item(`use ${TOKEN}`)))
   assert.equal(draft?.item, 'k_aaaaaaaaaaaaaaaa')
-  assert.ok(draft && mayLeave(draft.body) && !draft.body.includes(TOKEN))
+  assert.ok(draft && mayReplicate(draft.body) && !draft.body.includes(TOKEN))
   assert.match(draft.body, /"action":"use <token>"/)
   assert.match(draft.body, /"cookie":"\^1"/)
 })
@@ -55,5 +55,5 @@ test('an invalid item is not rewritten', () => {
 
 test('the record of a node that joined with a token has no secret', () => {
   const said = { v: 1, kind: 'decision', decide: 'trust', about: 'a node' } as const
-  assert.equal(mayLeave(JSON.stringify({ ...said, ticket: '5bmzdyyjnmwnyx7i' } satisfies SwarmRecord)), true)
+  assert.equal(mayReplicate(JSON.stringify({ ...said, ticket: '5bmzdyyjnmwnyx7i' } satisfies SwarmRecord)), true)
 })

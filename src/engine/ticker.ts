@@ -16,7 +16,7 @@ export interface Beat {
   readonly resumed: boolean
 }
 
-export interface BeatParts {
+export interface TickerParts {
   readonly timing: Timing
   /** Returns the milliseconds from the last beat until the next is needed; Infinity if one beat per tick is enough. */
   readonly dueMs: () => number
@@ -37,8 +37,8 @@ export interface BeatParts {
  * so one timer serves both, and an idle node gets its ticks in batches. After a stall the process must read its pending
  * input before it treats the time as silence.
  */
-export class Beats {
-  readonly #parts: BeatParts
+export class Ticker {
+  readonly #parts: TickerParts
   /**
    * A longer pause counts as one heartbeat interval: a leader sends the next heartbeat, and a follower reads its input
    * first.
@@ -58,7 +58,7 @@ export class Beats {
   #cancel: (() => void) | undefined
   #isDelivering = false
 
-  constructor(parts: BeatParts) {
+  constructor(parts: TickerParts) {
     const { electionMin, heartbeat } = parts.timing
     this.#parts = parts
     this.#stallMs = Math.max(heartbeat * BEAT_MS, 1.5 * TICK_MS)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Beats } from '../../../src/engine/index.ts'
+import { Ticker } from '../../../src/engine/index.ts'
 import { timings } from '../../../src/raft/index.ts'
 import { Timeline } from '../../../src/simulation/timeline.ts'
 
@@ -9,7 +9,7 @@ function idleNode(worksAt = Infinity) {
   const timeline = new Timeline()
   const seen = { ticks: 0, beats: 0, wakeUps: 0, resumed: 0, lateMs: 0 }
   const state = { worksAt, sleptMs: 0 }
-  const beats = new Beats({
+  const ticker = new Ticker({
     timing: timings.lan,
     dueMs: () => Infinity,
     idleTicks: () => (seen.ticks >= state.worksAt ? 0 : 9 - (seen.ticks % 10)),
@@ -33,7 +33,7 @@ function idleNode(worksAt = Infinity) {
     while (timeline.step(ms));
     return seen
   }
-  return { beats, runTo, seen, state }
+  return { ticker, runTo, seen, state }
 }
 
 test('an idle node gets all its time, with few wake-ups', () => {
@@ -41,12 +41,12 @@ test('an idle node gets all its time, with few wake-ups', () => {
 })
 
 test('deferred ticks come before an input, and later ones are on time', () => {
-  const { beats, runTo, seen, state } = idleNode()
+  const { ticker, runTo, seen, state } = idleNode()
   runTo(550)
-  beats.catchUp()
+  ticker.catchUp()
   assert.deepEqual([seen.ticks, seen.beats], [5, 55])
   state.worksAt = 0
-  beats.reschedule()
+  ticker.reschedule()
   assert.deepEqual([runTo(600).ticks, runTo(700).ticks, seen.beats], [6, 7, 70])
 })
 
@@ -56,19 +56,19 @@ test('work that a deferred tick starts does not lose its time to the rest of the
 })
 
 test('a sleep of the machine is reported before any deferred tick', () => {
-  const { beats, runTo, seen, state } = idleNode()
+  const { ticker, runTo, seen, state } = idleNode()
   runTo(550)
   state.sleptMs = 60_000
-  beats.catchUp()
+  ticker.catchUp()
   assert.deepEqual([seen.resumed, seen.ticks], [1, 0])
   assert.equal(runTo(5_000).resumed, 1)
 })
 
 test('nothing is delivered after a stop', () => {
-  const { beats, runTo, seen } = idleNode()
-  beats.stop()
+  const { ticker, runTo, seen } = idleNode()
+  ticker.stop()
   runTo(5_000)
-  beats.catchUp()
-  beats.reschedule()
+  ticker.catchUp()
+  ticker.reschedule()
   assert.deepEqual([runTo(10_000).wakeUps, seen.beats], [0, 0])
 })

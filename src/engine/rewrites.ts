@@ -22,6 +22,8 @@ import {
 import { catchUp } from './catch-up.ts'
 import type { RequestContext } from './request-context.ts'
 
+/* Writes this node's revisions again: those with a secret, and those that lost their sequence number. */
+
 /** Cached, because every peer fetches the same new revisions. */
 const secretsIn = remembering(
   (body) => {
@@ -32,10 +34,10 @@ const secretsIn = remembering(
 )
 
 /**
- * mayLeave returns true if a body may be sent to peers. An older release may have stored secrets that this one
+ * mayReplicate returns true if a body may be sent to peers. An older release may have stored secrets that this one
  * recognises.
  */
-export const mayLeave = (body: string): boolean => body === '' || !holdsSecret(secretsIn(body))
+export const mayReplicate = (body: string): boolean => body === '' || !holdsSecret(secretsIn(body))
 
 /** withoutSecrets returns a redacted version of an item; undefined if the result is not a valid item. */
 export function withoutSecrets(old: Revision): Draft | undefined {
