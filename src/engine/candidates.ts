@@ -1,7 +1,7 @@
 import { isPrivateOrigin, type ItemId, type Steps } from '../common/index.ts'
 import { type Candidate, levelOf, type SearchQuery } from '../resolve/index.ts'
-import type { Audience } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
+import type { Audience } from './scopes.ts'
 
 /** Fewer doubtful candidates leave room for the others. */
 const CROWD_MIN = 6

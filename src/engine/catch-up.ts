@@ -1,13 +1,14 @@
 import { counted, isNodeId, type Steps, SwarmError } from '../common/index.ts'
 import type { RequestContext } from './request-context.ts'
 import type { WeightedMatch } from './trust-service.ts'
+import type { Answer } from './answers/index.ts'
 
 /* A node that has just joined, started or woken up, or that restores a backup, holds only a part of the knowledge. */
 
 /** Longest wait for missing revisions or for the index; a request has 100. Ticks. */
 export const LAG_TICKS_MAX = 80
 /** A smaller lag is normal while others write, and stops no request. Revisions. */
-export const LAG_MIN = 100
+const LAG_MIN = 100
 
 /**
  * catchUp waits until this node has what its peers have, and returns how long it waited. Throws SWARM_BEHIND if much is
@@ -22,6 +23,22 @@ export function* catchUp({ behind, isCaughtUp, pause }: RequestContext): Steps<{
     `${counted(behind(), 'change')} must arrive first, from other nodes or from a backup`,
     'Try again when `mcp-swarm status` shows "serving", or use another node.',
   )
+}
+
+/** The fields of an answer that say how far this node is behind. */
+export type Lag = Pick<Answer, 'behind' | 'stalled' | 'unindexed'>
+
+/** withLag adds the numbers of revisions that are not fetched or not indexed yet: they may include a better answer. */
+export function withLag<Shown extends object>(answer: Shown, node: RequestContext, missing = 0): Shown & Lag {
+  const behind = Math.max(node.behind(), missing)
+  const lag = node.rows().isUnwritable ? { behind, stalled: true } : { behind }
+  return { ...answer, ...(behind > 0 ? lag : {}), ...indexLagOf(node) }
+}
+
+/** indexLagOf returns the `unindexed` field of an answer, as after an upgrade, or on a full disk. */
+export function indexLagOf({ rows }: Pick<RequestContext, 'rows'>): Pick<Lag, 'unindexed'> {
+  const { indexed, isStuck, stored } = rows()
+  return stored - indexed >= (isStuck ? 1 : LAG_MIN) ? { unindexed: stored - indexed } : {}
 }
 
 /** Adds to SWARM_NOT_FOUND that the item or author may still arrive. Other errors are returned unchanged. */

@@ -12,11 +12,12 @@ import { type Draft, following, Item, type Revision, revisionId } from '../knowl
 import { beforeRedaction } from '../resolve/index.ts'
 import { checkedItem, readError, titleFrom, withCheck, withStepIds } from './draft-item.ts'
 import type { Changed, Shared } from './answers/index.ts'
-import { isWider, withRisks, readBody, readItem, visibilityOf } from './item-view.ts'
+import { withRisks, readBody, readItem } from './item-view.ts'
 import { type ItemVersions, noVersion, proposalNote, readHistory } from './versions.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { hasSameContent } from './share.ts'
 import { withSolutionId } from './solution-change.ts'
+import { isWider, visibilityOf } from './scopes.ts'
 
 /** A change of an item. */
 export interface ItemChange {

@@ -3,16 +3,18 @@ import { goalQuery, match, planOf, readGoal, type ReadGoal } from '../resolve/gu
 import type { Item, StoredRevision } from '../knowledge/index.ts'
 import { FAILED_BEFORE, fitOf, type SearchQuery } from '../resolve/index.ts'
 import type { GuideInput } from './inputs.ts'
-import { withDoubts } from './catch-up.ts'
-import { type Audience, byItem, isOffered, readItem, viewOf } from './item-view.ts'
-import { questionChecksum, type WeightedMatch } from './trust-service.ts'
+import { withDoubts, withLag } from './catch-up.ts'
+import { byItem, readItem, viewOf } from './item-view.ts'
+import type { WeightedMatch } from './trust-service.ts'
 import { outbound } from '../safety/index.ts'
 import type { Finding, GuideQuestion } from '../router/index.ts'
-import { MISFIT_WEIGHT, nodesOf, shownFields, TOPIC, withLag } from './resolve.ts'
+import { MISFIT_WEIGHT, nodesOf, shownFields, TOPIC } from './resolve.ts'
 import { findCandidates, offeredOf, scoredApart } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies } from './versions.ts'
 import type { FoundGuide, GuideAnswer } from './answers/index.ts'
+import { type Audience, isOffered } from './scopes.ts'
+import { questionChecksum } from './receipts.ts'
 
 /** Maximum number of other guides listed in an answer. */
 const OTHERS_MAX = 4

@@ -12,7 +12,7 @@ export type { EngineParts } from './parts.ts'
 export type { Restored } from './effects.ts'
 export type { Exchange, Request } from './requests.ts'
 export { ITEM_KINDS, proseOf } from '../knowledge/index.ts'
-export { conditionsShown, isForOtherLanguage, isOffered, type ItemView, Scopes, viewOf } from './item-view.ts'
+export { conditionsShown, isForOtherLanguage, type ItemView, viewOf } from './item-view.ts'
 export type { ItemPage, ListInput } from './list.ts'
 export type {
   Answer,
@@ -40,16 +40,11 @@ export { MEMORY_FILE } from '../router/index.ts'
 export { TASK_KINDS } from '../router/tasks/index.ts'
 export type { NodeEvent, NodeStage } from './node-status.ts'
 export { decode, encode, type Message, streamClassOf } from './wire.ts'
-export {
-  isReceipt,
-  readTriedError,
-  type AnswerRecord,
-  SHOWN_MAX,
-  trustOf,
-  type TrustParts,
-  type WeightedMatch,
-} from './trust-service.ts'
-export type { OutcomeInput, PurgeView } from './outcomes.ts'
+export { trustOf, type TrustParts, type WeightedMatch } from './trust-service.ts'
+export type { OutcomeInput } from './outcomes.ts'
 export { type AuthorFact, type AuthorFacts, ITEM_STATES, UNTRIED } from '../knowledge/trust/index.ts'
 export type { TaskRequestView } from './task-requests.ts'
 export type { JobsReport } from './request-context.ts'
+export { isOffered, Scopes } from './scopes.ts'
+export type { PurgeView } from './purges.ts'
+export { type AnswerRecord, isReceipt, readTriedError, SHOWN_MAX } from './receipts.ts'

@@ -4,14 +4,9 @@ import {
   ITEM_DEPTH_MAX,
   ITEM_LIMITS,
   nodeOf,
-  projectName,
-  reach,
   readJson,
   remembering,
   rememberingWeakly,
-  sha256,
-  SwarmError,
-  type Visibility,
 } from '../common/index.ts'
 import {
   Item,
@@ -27,100 +22,6 @@ import { destructiveIn, plain, plainDeep, redact, redactDeep, riskOf, suspicions
 import type { ItemTrust } from './answers/index.ts'
 import { trustOf, type TrustService } from './trust-service.ts'
 
-export interface SharingSettings {
-  /** Default visibility of new items. */
-  readonly visibility: Visibility
-  /** A secret shared by the members, so that outsiders cannot derive a project's key from its name. */
-  readonly projectSalt: string
-  /** Salts of this node's earlier swarms, so that project items written there still match their project. */
-  readonly formerSalts?: readonly string[]
-}
-
-export const SWARM_WIDE: SharingSettings = { visibility: 'swarm', projectSalt: '' }
-
-interface RequestedScope {
-  readonly visibility?: Visibility | undefined
-  /** The URL of the project's git remote. */
-  readonly project?: string | undefined
-  /** Keys of the project, in questions from other nodes. */
-  readonly projects?: readonly string[] | undefined
-}
-
-/** Decides who may see an item. */
-export class Scopes {
-  readonly #sharing: SharingSettings
-
-  constructor(sharing: SharingSettings) {
-    this.#sharing = sharing
-  }
-
-  /**
-   * Returns the scope of a new item; undefined for a swarm-wide one. Throws SWARM_BAD_INPUT for a project item without
-   * a project.
-   */
-  of({ project, visibility = this.#sharing.visibility }: RequestedScope): Item['scope'] {
-    if (visibility === 'swarm') return undefined
-    if (visibility === 'private') return { visibility }
-    const [key] = this.keys(project)
-    if (key !== undefined) return { visibility, project: key }
-    throw new SwarmError(
-      'SWARM_BAD_INPUT',
-      project === undefined ? 'no project is given' : 'the project has no address that other clones share',
-      'Run it in a clone with a git remote (API: send its URL as `project`), or choose another visibility.',
-    )
-  }
-
-  /** Returns the audience of a question. */
-  audience({
-    forOthers = false,
-    project,
-    projects = this.keys(project),
-  }: Pick<RequestedScope, 'project' | 'projects'> & { readonly forOthers?: boolean | undefined }): Audience {
-    return { projects, others: forOthers }
-  }
-
-  /**
-   * Returns a project's keys, the current one first; empty without a project. All clones on all members get the same
-   * key.
-   */
-  keys(project: string | undefined): readonly string[] {
-    const name = project === undefined ? undefined : projectName(project)
-    return name === undefined ? [] : this.#salted('mcp-swarm project 1', name).map((hash) => `p_${hash}`)
-  }
-
-  /** Returns the stored keys of an imported section, the current one first. The salt hides its repository and path. */
-  sectionKeys(key: string): readonly string[] {
-    return this.#salted('mcp-swarm section 1', key).map((hash) => hash.slice(0, 16))
-  }
-
-  #salted(purpose: string, text: string): readonly string[] {
-    const { formerSalts = [], projectSalt } = this.#sharing
-    return [projectSalt, ...formerSalts].map((salt) => sha256(JSON.stringify([purpose, salt, text])).slice(0, 32))
-  }
-}
-
-/** The readers of an answer. */
-export interface Audience {
-  /** Keys of their project. */
-  readonly projects: readonly string[]
-  /** True if the answer may be stored on other nodes. */
-  readonly others: boolean
-}
-
-/** isOffered says whether an audience may see an item. */
-export const isOffered = ({ scope }: Pick<Item, 'scope'>, { others, projects }: Audience): boolean =>
-  scope?.visibility === 'private'
-    ? !others
-    : scope?.visibility !== 'project' || (scope.project !== undefined && projects.includes(scope.project))
-
-export const visibilityOf = ({ scope }: Pick<Item, 'scope'>): Visibility => scope?.visibility ?? 'swarm'
-
-/** visibilityShown returns the `visibility` field of an answer, which is omitted for swarm-wide items. */
-export function visibilityShown(item: Pick<Item, 'scope'>): { readonly visibility?: Exclude<Visibility, 'swarm'> } {
-  const visibility = visibilityOf(item)
-  return visibility === 'swarm' ? {} : { visibility }
-}
-
 /** Returns the systems and versions that an item applies to, in words. The reader may know what the node does not. */
 export function conditionsShown({ applies = {} }: Pick<Item, 'applies'>): { readonly only_for?: string } {
   const { arch = [], os = [], packages = {}, runtime = {} } = applies
@@ -131,14 +32,6 @@ export function conditionsShown({ applies = {} }: Pick<Item, 'applies'>): { read
     : { only_for: text.length > CONDITIONS_CHARS_MAX ? `${text.slice(0, CONDITIONS_CHARS_MAX)}…` : text }
 }
 const CONDITIONS_CHARS_MAX = 200
-
-/** isWider says whether more people see `next` than `now`. */
-export const isWider = (next: Pick<Item, 'scope'>, now: Pick<Item, 'scope'>): boolean =>
-  reach(visibilityOf(next)) > reach(visibilityOf(now))
-
-/** hasSameScope says whether the same people see both. */
-export const hasSameScope = (a: Pick<Item, 'scope'>, b: Pick<Item, 'scope'>): boolean =>
-  visibilityOf(a) === visibilityOf(b) && a.scope?.project === b.scope?.project
 
 /**
  * Limits of the cache of parsed bodies, about 10 MB. A question reads its best matches several times, and questions

@@ -18,10 +18,9 @@ import {
 import { type Item, millisOf, type Revision } from '../knowledge/index.ts'
 import { type BrowsePage, type BrowseQuery, isInRange, isVersion, timeFacets, toDocument } from '../resolve/index.ts'
 import { authorsCalled, type ItemState } from '../knowledge/trust/index.ts'
-import { catchUp, LAG_TICKS_MAX } from './catch-up.ts'
+import { catchUp, type Lag, LAG_TICKS_MAX, withLag } from './catch-up.ts'
 import { byItem, type ItemView, judgedView, readItem } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
-import { withLag } from './resolve.ts'
 import type { TrustService } from './trust-service.ts'
 import { lastText } from './versions.ts'
 
@@ -65,12 +64,9 @@ export interface ListInput {
  * A page of items: newest first, or best first for a search. Pass `next` as `cursor` to continue; it is null at the
  * end. A page may be short or empty without being the last.
  */
-export interface ItemPage {
+export interface ItemPage extends Lag {
   readonly items: readonly ItemView[]
   readonly next: string | null
-  readonly behind?: number | undefined
-  readonly stalled?: boolean | undefined
-  readonly unindexed?: number | undefined
 }
 
 /** Hits per index query when filters may discard most of them. */

@@ -2,14 +2,12 @@ import {
   isItemId,
   isPrivateOrigin,
   type ItemId,
-  type NodeId,
   nodeOf,
   type RecordId,
   type Steps,
   SwarmError,
 } from '../common/index.ts'
 import {
-  millisOf,
   type Outcome,
   type OutcomeResult,
   readRecord,
@@ -17,17 +15,19 @@ import {
   revisionId,
   type SwarmRecord,
 } from '../knowledge/index.ts'
-import type { Author, ItemTrust, Reported } from './answers/index.ts'
-import { isReceipt, readTriedError, trustOf } from './trust-service.ts'
+import type { ItemTrust, Reported } from './answers/index.ts'
+import { trustOf } from './trust-service.ts'
 import type { GuestDecision } from '../cluster/admission/index.ts'
-import { authorsCalled, claimId, inReview, reachOf, type Withdrawal } from '../knowledge/trust/index.ts'
+import { claimId, inReview } from '../knowledge/trust/index.ts'
 import { type ConfirmedSample, sampleOf, understand } from '../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
-import { byItem, type ItemView, judgedView, readItem, visibilityOf } from './item-view.ts'
+import { type ItemView, judgedView, readItem } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import { missingItem } from './versions.ts'
+import { visibilityOf } from './scopes.ts'
+import { isReceipt, readTriedError } from './receipts.ts'
 
-/* Records about items and authors: outcomes, decisions about guests and their items, and purges. */
+/* Records about items and authors: outcomes, and decisions about guests and their items. */
 
 export interface OutcomeInput {
   /** An item, or the receipt of the answer that showed it. */
@@ -201,200 +201,3 @@ const MAY_NOT_DECIDE = new SwarmError(
   'this node may not decide who is a guest: it is a guest itself, or a worker or gateway',
   'Run it on a full member with the role auto, leader or backup: `mcp-swarm nodes`.',
 )
-
-/** Maximum number of items listed for a purge, and of purges in a list. */
-const PURGED_MAX = 100
-/** Maximum number of listed answers that showed purged items. */
-const SHOWN_MAX = 200
-
-interface PurgedItem {
-  readonly id: ItemId
-  /** Null when this node cannot read the item. */
-  title: string | null
-}
-
-/** A purge; `id` is undefined for a dry run. */
-type Purge = Omit<Withdrawal, 'id'> & { readonly id: RecordId | undefined }
-/** `note` says where a purge or its undoing has no effect. */
-export type PurgeView = ReturnType<typeof purgeView> & { readonly note?: string }
-
-/** Withdraws everything an author wrote, and everything derived from it. `dryRun` only lists those items. */
-export function* purge(
-  node: RequestContext,
-  {
-    author: nameOrId,
-    dryRun,
-    reason,
-  }: { readonly author: string; readonly dryRun: boolean; readonly reason?: string | undefined },
-): Steps<PurgeView> {
-  const author = findAuthor(node, nameOrId)
-  const { authors, now } = node.trust
-  const isLocal = authors.isGuest(node.self, now) && author !== node.self && author !== authors.owner(now)
-  const note = isLocal && {
-    note: 'this node is a guest, so this applies only on your own nodes; ask a member to purge',
-  }
-  if (dryRun) {
-    const planned = { by: node.self, author, hlc: 0, reason, undoes: undefined, id: undefined }
-    return { ...(yield* showPurge(node, planned)), ...note }
-  }
-  const why = reason === undefined ? {} : redactDeep({ reason }).value
-  const id = yield* writeRecord(node, { v: 1, kind: 'withdrawal', author, ...why })
-  return { ...(yield* showPurge(node, purgeOf(node, id))), ...note }
-}
-
-export function* undoPurge(node: RequestContext, id: RecordId): Steps<PurgeView> {
-  const { author, by } = purgeOf(node, id)
-  yield* writeRecord(node, { v: 1, kind: 'withdrawal', author, undoes: id })
-  const view = yield* showPurge(node, purgeOf(node, id))
-  const { authors, now } = node.trust
-  const [other] = authors.withdrawals(now).get(author) ?? []
-  const notes = [
-    !authors.isOwn(by, now) && `this applies only on your own nodes; for all others, run it on ${view.by.name ?? by}`,
-    other && `the items stay withdrawn by another purge: mcp-swarm purge --undo ${other.id}`,
-  ].filter(Boolean)
-  return notes.length > 0 ? { ...view, note: notes.join('; ') } : view
-}
-
-export const getPurge = (node: RequestContext, id: RecordId): Steps<PurgeView> => showPurge(node, purgeOf(node, id))
-
-export function listPurges(node: RequestContext) {
-  const all = [...node.trust.ledger.withdrawals].filter(({ undoes }) => undoes === undefined)
-  const newest = all.sort((a, b) => b.hlc - a.hlc).slice(0, PURGED_MAX)
-  return { purges: newest.map((one) => purgeSummary(node, one)) }
-}
-
-/** Hides an author's items on this owner's nodes, or shows them again. */
-export function* blockAuthor(
-  node: RequestContext,
-  { author: nameOrId, on }: { readonly author: string; readonly on: boolean },
-): Steps<Author & { readonly blocked: boolean }> {
-  const { authors, ledger, now } = node.trust
-  const author = !on && authors.blocked(now).has(nameOrId) ? nameOrId : findAuthor(node, nameOrId)
-  const isOwn =
-    author === node.self ||
-    author === authors.owner(now) ||
-    [...ledger.authors].some((one) => one === author && authors.isOwn(one, now))
-  if (on && isOwn)
-    throw new SwarmError(
-      'SWARM_BAD_INPUT',
-      'the author is one of your own nodes',
-      'To withdraw its items: mcp-swarm purge --author …',
-    )
-  yield* writeRecord(node, { v: 1, kind: 'decision', decide: on ? 'block' : 'unblock', about: author })
-  return { ...authorView(node, author), blocked: on }
-}
-
-export const listBlocked = (node: RequestContext): { readonly blocked: readonly Author[] } => ({
-  blocked: [...node.trust.authors.blocked(node.trust.now)].map((author) => authorView(node, author)),
-})
-
-/**
- * Writes purges by other nodes to the log and the audit log, with the number of local answers that showed the items.
- */
-export function reportPurges(node: RequestContext, stored: readonly Revision[]): void {
-  for (const { body, deleted, item, origin } of stored) {
-    const by = nodeOf(origin)
-    if (isItemId(item) || deleted || by === node.self || !item.startsWith('w_')) continue
-    const record = readRecord(item, body)
-    if (record?.kind !== 'withdrawal') continue
-    const id = record.undoes ?? item
-    const withdrawal = findPurge(node, id)
-    // An undo may arrive before the purge that it undoes.
-    if (!withdrawal) continue
-    const { counts, derived, more, shown, written } = purgeView(node, withdrawal)
-    const count = written.length + derived.length + more.items
-    const nameOf = (author: string): string => authorView(node, author).name ?? author
-    if (record.undoes) {
-      const here = counts ? `it still applies here; see mcp-swarm purge --show ${id}` : `back: ${count}`
-      node.note('warn', `${nameOf(by)} undid the withdrawal of everything by ${nameOf(record.author)}: ${here}`)
-      continue
-    }
-    const here = counts
-      ? `removed here: ${count}, shown ${shown.length + more.shown} times; see mcp-swarm purge --show ${id}`
-      : 'this node does not accept that from it'
-    node.note('warn', `${nameOf(by)} withdrew everything by ${nameOf(record.author)}: ${here}`)
-    if (counts) node.audit({ action: 'item-purged', actor: `node ${by}`, subject: record.author, detail: item })
-  }
-}
-
-/** Returns a purge with the titles of its items, read from the store. */
-function* showPurge(node: RequestContext, withdrawal: Purge): Steps<PurgeView> {
-  const view = purgeView(node, withdrawal)
-  const listed = [...view.written, ...view.derived, ...view.edited]
-  const heads = byItem(yield* node.heads(listed.map(({ id }) => id)))
-  for (const one of listed) {
-    const head = heads.get(one.id)
-    one.title = (head && judgedView(head, node.trust)?.title) ?? null
-  }
-  return view
-}
-
-function purgeView(node: RequestContext, withdrawal: Purge) {
-  const { authors, ledger, now, receipts } = node.trust
-  const { derived, edited, written } = reachOf(ledger, authors, withdrawal.author, now)
-  const shown = receipts.of(new Set([...written, ...derived]))
-  const listed = written.slice(0, PURGED_MAX)
-  const further = derived.slice(0, PURGED_MAX - listed.length)
-  const untitled = (id: ItemId): PurgedItem => ({ id, title: null })
-  return {
-    ...purgeSummary(node, withdrawal),
-    written: listed.map(untitled),
-    derived: further.map(untitled),
-    edited: edited.slice(0, PURGED_MAX).map(untitled),
-    /** Answers of this node that showed any of the items, newest first. */
-    shown: shown.slice(0, SHOWN_MAX),
-    /** Items and answers beyond those listed. */
-    more: {
-      items: written.length + derived.length - listed.length - further.length,
-      shown: Math.max(0, shown.length - SHOWN_MAX),
-    },
-  }
-}
-
-function purgeSummary(node: RequestContext, { author, by, hlc, id, reason }: Purge) {
-  const counted = node.trust.authors.withdrawals(node.trust.now).get(author) ?? []
-  return {
-    /** Null for a dry run, like `at`. */
-    id: id ?? null,
-    author: authorView(node, author),
-    by: authorView(node, by),
-    at: id === undefined ? null : millisOf(hlc),
-    reason: reason ?? null,
-    /** False if the purge was undone, or if this node does not accept purges from the node that issued it. */
-    counts: counted.some((one) => one.id === id),
-  }
-}
-
-const findPurge = ({ trust }: RequestContext, id: RecordId): Withdrawal | undefined =>
-  [...trust.ledger.withdrawals].find((one) => one.id === id && one.undoes === undefined)
-
-function purgeOf(node: RequestContext, id: RecordId): Withdrawal {
-  const found = findPurge(node, id)
-  if (found) return found
-  throw new SwarmError('SWARM_NOT_FOUND', 'there is no such purge', 'List them with `mcp-swarm purge`.')
-}
-
-/** findAuthor returns the one author with this name or id. */
-function findAuthor({ members, name, self, trust }: RequestContext, nameOrId: string): string {
-  const { authors, ledger, now } = trust
-  const own = nameOrId === name ? [self] : []
-  const found = [...new Set([...own, ...authorsCalled(ledger, authors, nameOrId, now)])]
-  const [author, ...others] = found
-  if (author === undefined)
-    throw new SwarmError(
-      'SWARM_NOT_FOUND',
-      `there is no author "${nameOrId.slice(0, 80)}"`,
-      'Use the name or id of a node from `mcp-swarm knowledge get`.',
-    )
-  if (others.length === 0) return author
-  const running = new Set<string>([self, ...members().flatMap(({ health, id }) => (health === 'healthy' ? id : []))])
-  const named = found.slice(0, 5).map((id) => (running.has(id) ? `${id} (running)` : id))
-  throw new SwarmError('SWARM_CONFLICT', `several nodes have this name: ${named.join(', ')}`, 'Use the id instead.')
-}
-
-function authorView({ name, self, trust }: RequestContext, author: string): Author {
-  const { authors, ledger, now } = trust
-  if (author === self) return { author, name }
-  const node: NodeId | undefined = [...ledger.authors].find((one) => one === author)
-  return { author, name: (node && authors.nameOf(node, now)) ?? null }
-}

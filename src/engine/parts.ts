@@ -9,8 +9,8 @@ import type { RaftFound, RaftStore, Timing } from '../raft/index.ts'
 import type { Embedder, SearchIndex } from '../resolve/index.ts'
 import type { Transport } from '../network/index.ts'
 import type { ModuleCall } from '../router/index.ts'
-import type { SharingSettings } from './item-view.ts'
 import type { TrustParts } from './trust-service.ts'
+import type { SharingSettings } from './scopes.ts'
 
 /** Ports, opened files and settings of an engine. */
 export interface EngineParts {

@@ -18,17 +18,7 @@ import { cancelTask, getTask, listTasks, postTask } from './task-requests.ts'
 import { explain, resolve } from './resolve.ts'
 import { guide } from './guide.ts'
 import { listItems } from './list.ts'
-import {
-  blockAuthor,
-  decideReview,
-  getPurge,
-  listBlocked,
-  listPurges,
-  listReview,
-  purge,
-  reportOutcome,
-  undoPurge,
-} from './outcomes.ts'
+import { decideReview, listReview, reportOutcome } from './outcomes.ts'
 import type { Restored, RestoreInput } from './effects.ts'
 import type { RequestContext } from './request-context.ts'
 import { publish, share } from './share.ts'
@@ -44,6 +34,7 @@ import {
   stepDown,
   writeSetting,
 } from './swarm-requests.ts'
+import { blockAuthor, getPurge, listBlocked, listPurges, purge, undoPurge } from './purges.ts'
 
 /** The handler of each kind of request. A handler is a generator, or a plain function if it never waits. */
 const handlers = {

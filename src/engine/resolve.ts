@@ -23,27 +23,17 @@ import {
   scoreEach,
 } from '../resolve/index.ts'
 import type { ResolveInput } from './inputs.ts'
-import {
-  type Audience,
-  byItem,
-  conditionsShown,
-  isOffered,
-  newerView,
-  readItem,
-  type SeenItem,
-  viewOf,
-  visibilityOf,
-  visibilityShown,
-} from './item-view.ts'
-import { evidenceOf, questionChecksum, roundedBelief, type WeightedMatch } from './trust-service.ts'
+import { byItem, conditionsShown, newerView, readItem, type SeenItem, viewOf } from './item-view.ts'
+import { evidenceOf, roundedBelief, type WeightedMatch } from './trust-service.ts'
 import { type ErrorQuestion, type Finding, type LookUp, type Part, TEXT_CHARS_MAX } from '../router/index.ts'
 import type { MadeAnswer } from './answer-cache.ts'
-import { withDoubts } from './catch-up.ts'
-import { indexLagOf } from './indexer.ts'
+import { withDoubts, withLag } from './catch-up.ts'
 import { findCandidates, offeredOf, scoredApart, trustGroups } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies } from './versions.ts'
 import type { Answer, AskedNode, ExplainedCandidate, Explanation, FailedAttempt, Fix } from './answers/index.ts'
+import { type Audience, isOffered, visibilityOf, visibilityShown } from './scopes.ts'
+import { questionChecksum } from './receipts.ts'
 
 /** Characters of a failing fix that are shown: enough to recognise it. */
 const TRIED_CHARS = 200
@@ -303,17 +293,6 @@ export function nodesOf(
     ms,
   })
   return { nodes: by.map(shown) }
-}
-
-/** withLag adds the numbers of revisions that are not fetched or not indexed yet: they may include a better answer. */
-export function withLag<Shown extends object>(
-  answer: Shown,
-  node: RequestContext,
-  missing = 0,
-): Shown & Pick<Answer, 'behind' | 'stalled' | 'unindexed'> {
-  const behind = Math.max(node.behind(), missing)
-  const lag = node.rows().isUnwritable ? { behind, stalled: true } : { behind }
-  return { ...answer, ...(behind > 0 ? lag : {}), ...indexLagOf(node) }
 }
 
 /** Searches this node's items on behalf of a peer, which builds its own answer. Private items are left out. */

@@ -13,17 +13,17 @@ import { folded, following, type Item, millisOf, newItemId, type Revision, revis
 import { type Problem, rank, understand } from '../resolve/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
 import { findCandidates } from './candidates.ts'
-import { catchUp } from './catch-up.ts'
+import { catchUp, indexLagOf } from './catch-up.ts'
 import { checkedItem, draftItem } from './draft-item.ts'
 import type { ExportMetadata, NewItem, WidenInput } from './inputs.ts'
-import { indexLagOf } from './indexer.ts'
-import { hasSameScope, isOffered, isWider, readItem, viewOf, visibilityOf } from './item-view.ts'
+import { readItem, viewOf } from './item-view.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { EXCLUDED } from './trust-service.ts'
 import { CANDIDATES } from './resolve.ts'
 import { addedFields, saysOther, withFields, withSolutionId } from './solution-change.ts'
 import { noItem, proposalNote } from './versions.ts'
 import type { Shared, SimilarItem } from './answers/index.ts'
+import { hasSameScope, isOffered, isWider, visibilityOf } from './scopes.ts'
 
 /** Maximum number of known fixes for the same problem listed in the reply. */
 const SIMILAR_MAX = 3

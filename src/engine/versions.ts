@@ -10,9 +10,10 @@ import {
 } from '../common/index.ts'
 import { isNewer, millisOf, type Revision, revisionId, comparableContent, versionsOf } from '../knowledge/index.ts'
 import type { VersionHead } from './answers/index.ts'
-import { isWider, type ItemView, judgedView, newerView, readItem, shownField, viewOf } from './item-view.ts'
+import { type ItemView, judgedView, newerView, readItem, shownField, viewOf } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import type { TrustService } from './trust-service.ts'
+import { isWider } from './scopes.ts'
 
 /** The versions of an item on this node, and how they relate. */
 type History = Readonly<ReturnType<typeof historyOf>>

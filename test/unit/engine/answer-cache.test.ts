@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { type Done, failed, ok, type Result, SwarmError, waitFor } from '../../../src/common/index.ts'
 import { AnswerCache, type MadeAnswer } from '../../../src/engine/answer-cache.ts'
 import type { Answer, Fix, ResolveInput } from '../../../src/engine/index.ts'
-import { runSteps } from '../../../src/engine/request-context.ts'
+import { runSteps } from '../../../src/engine/request-runner.ts'
 
 const madeWith = (band: Fix['band']): MadeAnswer => {
   const fixes = [{ band } as Fix]

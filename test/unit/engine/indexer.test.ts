@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { failed, itemId, type Result, SwarmError } from '../../../src/common/index.ts'
-import { Indexer, indexLagOf, type IndexerParts, withoutGaps } from '../../../src/engine/indexer.ts'
+import { Indexer, type IndexerParts, withoutGaps } from '../../../src/engine/indexer.ts'
 import { steps } from '../../support/node-context.ts'
+import { indexLagOf } from '../../../src/engine/catch-up.ts'
 
 test('items that arrive while the index is checked count as work', () => {
   const checks: ((result: Result<number>) => void)[] = []

@@ -3,12 +3,12 @@ import { test } from 'node:test'
 import { DAY_MS, HOUR_MS, type ItemId, nodeId, ok, originId } from '../../../src/common/index.ts'
 import { Collisions } from '../../../src/engine/collisions.ts'
 import { listReview } from '../../../src/engine/outcomes.ts'
-import { runSteps } from '../../../src/engine/request-context.ts'
 import { TrustService } from '../../../src/engine/trust-service.ts'
 import { readHistory } from '../../../src/engine/versions.ts'
 import { finish, nodeContext, steps } from '../../support/node-context.ts'
 import { emptyState } from '../../support/replica.ts'
 import { NOW, Office } from '../../support/trust.ts'
+import { runSteps } from '../../../src/engine/request-runner.ts'
 
 /* Trust in a swarm with a long past: the work follows the items concerned, and nothing is cut off. */
 

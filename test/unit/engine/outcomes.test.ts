@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { HOUR_MS, itemId, nodeId, originId } from '../../../src/common/index.ts'
-import { reportPurges } from '../../../src/engine/outcomes.ts'
 import { newRecordId, type Revision } from '../../../src/knowledge/index.ts'
 import { OutcomeBook } from '../../../src/knowledge/trust/ledger.ts'
 import { simulate } from '../../../src/simulation/index.ts'
 import { nodeContext } from '../../support/node-context.ts'
+import { reportPurges } from '../../../src/engine/purges.ts'
 
 test('a record that undoes a purge may arrive before that purge', () => {
   const node = nodeContext({})

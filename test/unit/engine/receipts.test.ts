@@ -2,10 +2,11 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type ItemId, nodeId, originId } from '../../../src/common/index.ts'
 import { Collisions } from '../../../src/engine/collisions.ts'
-import { Receipts, SHOWN_MAX, TrustService } from '../../../src/engine/trust-service.ts'
+import { TrustService } from '../../../src/engine/trust-service.ts'
 import { nodeContext, steps } from '../../support/node-context.ts'
 import type { AuthorFacts } from '../../../src/knowledge/trust/index.ts'
 import { emptyState } from '../../support/replica.ts'
+import { Receipts, SHOWN_MAX } from '../../../src/engine/receipts.ts'
 
 const ITEM = 'k_aaaaaaaaaaaaaaaa' as ItemId
 

@@ -14,11 +14,12 @@ import {
   SwarmError,
   waitFor,
 } from '../../../src/common/index.ts'
-import { ItemQueue, RequestRunner } from '../../../src/engine/request-context.ts'
+import { ItemQueue } from '../../../src/engine/request-context.ts'
 import { answer } from '../../../src/engine/requests.ts'
 import { share } from '../../../src/engine/share.ts'
 import type { Candidate } from '../../../src/resolve/index.ts'
 import { finish, nodeContext, steps } from '../../support/node-context.ts'
+import { RequestRunner } from '../../../src/engine/request-runner.ts'
 
 const [A, B] = [itemId('k_aaaaaaaaaaaaaaaa'), itemId('k_bbbbbbbbbbbbbbbb')]
 /** Longer than any request may take, ticks of 100 ms. */

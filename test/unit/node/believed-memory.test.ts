@@ -4,9 +4,9 @@ import type { MemoryPort } from '../../../src/gateway/index.ts'
 import { remembering } from '../../../src/gateway/question-recorder.ts'
 import type { MemoryReplies } from '../../../src/memory/index.ts'
 import { memoryFor, trustedMemories } from '../../../src/node/memory.ts'
-import { SWARM_WIDE } from '../../../src/engine/item-view.ts'
 import { asker, realGateway } from '../../support/real-gateway.ts'
 import { realMemory } from '../../support/real-memory.ts'
+import { SWARM_WIDE } from '../../../src/engine/scopes.ts'
 
 const [ANNA, EVE] = [
   '12D3KooWEqBMAovgJoc7QSXMvFuXAV1yUH2qxHoTLzzw6fR8ZQvd',

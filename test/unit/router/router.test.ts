@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { runSteps } from '../../../src/engine/request-context.ts'
 import { MEMORY_FILE } from '../../../src/router/index.ts'
 import { finding, node, onWire, QUESTION, RouterWorld } from '../../support/router-world.ts'
+import { runSteps } from '../../../src/engine/request-runner.ts'
 
 const workers = (n: number) => Array.from({ length: n }, () => ({}))
 

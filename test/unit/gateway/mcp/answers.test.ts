@@ -4,9 +4,9 @@ import { terminal } from '../../../../src/cli/print.ts'
 import { validateArguments } from '../../../../src/gateway/mcp-arguments.ts'
 import { ResolveBody, ShareBody } from '../../../../src/gateway/schema.ts'
 import { guideForTerminal } from '../../../../src/render/index.ts'
-import { Scopes, SWARM_WIDE } from '../../../../src/engine/item-view.ts'
 import { NO_MEMORY } from '../../../support/gateway.ts'
 import { realGateway } from '../../../support/real-gateway.ts'
+import { Scopes, SWARM_WIDE } from '../../../../src/engine/scopes.ts'
 
 const WORDS = 'the file is written by the generator of the schema, which reads the settings first, and then '
 
