@@ -13,7 +13,7 @@ import { beforeRedaction } from '../resolve/index.ts'
 import { checkedItem, readError, titleFrom, withCheck, withStepIds } from './draft-item.ts'
 import type { Changed, Shared } from './answers/index.ts'
 import { withRisks, readBody, readItem } from './item-view.ts'
-import { type ItemVersions, noVersion, proposalNote, readHistory } from './versions.ts'
+import { type ItemVersions, proposalNote, readHistory, versionIn } from './versions.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { hasSameContent } from './share.ts'
 import { withSolutionId } from './solution-change.ts'
@@ -294,12 +294,6 @@ const editingOf = ({ clock, name }: RequestContext, { agent, source }: ItemChang
   source,
   agent,
 })
-
-function versionIn({ byId }: ItemVersions, id: ItemId, version: string): Revision {
-  const revision = byId.get(version)
-  if (revision) return revision
-  throw noVersion(id, version)
-}
 
 /**
  * textOf returns the text of a version with the item's current scope. Throws if that would reveal it to more readers.

@@ -176,12 +176,8 @@ const randomKey = ({ random }: RequestContext): string =>
 
 /** `key`: an idempotency key; random by default. */
 function askLeader(node: RequestContext, what: string, question: AskBody, key: string | null = null): Steps<Reply> {
-  const { coordinate, self } = node
-  return waitFor((done) =>
-    coordinate((coordinator) =>
-      coordinator.ask(key ?? `${what} ${self.slice(-8)} ${randomKey(node)}`, question, done),
-    ),
-  )
+  const id = key ?? `${what} ${node.self.slice(-8)} ${randomKey(node)}`
+  return waitFor((done) => node.coordinate((coordinator) => coordinator.ask(id, question, done)))
 }
 
 function* command(node: RequestContext, change: Command): Steps<LeaderView> {

@@ -93,9 +93,9 @@ export function* itemHistory(node: RequestContext, id: ItemId) {
     : 'newer versions are proposals of guests, or their authors are blocked, withdrawn or revoked'
   const { present, revisions } = history
   const last = present.deleted ? lastText(present, revisions, node.trust) : undefined
+  const versions = revisions.map((one) => versionHead(one, history, node.trust))
   /** `why`: the reason why `present` is the present version, in words. */
-  const reply = { id, present: revisionId(present), why, versions: headsOf(history, node.trust) }
-  return { ...reply, last_text: last && revisionId(last) }
+  return { id, present: revisionId(present), why, versions, last_text: last && revisionId(last) }
 }
 
 /**
@@ -116,9 +116,8 @@ export function* itemVersion(
   { id, version }: { readonly id: ItemId; readonly version: string },
 ) {
   const history = yield* readHistory(node, id)
-  const revision = history.byId.get(version)
-  const [head] = headsOf(history, node.trust, revision ? [revision] : [])
-  if (!revision || !head) throw noVersion(id, version)
+  const revision = versionIn(history, id, version)
+  const head = versionHead(revision, history, node.trust)
   /** `item`: null for a deletion and for an unreadable version. */
   return { ...head, id, item: viewOf({ row: 0, revision }) ?? newerView(revision) ?? null }
 }
@@ -212,45 +211,43 @@ function foldedInto(
   )[0]
 }
 
-export const noVersion = (id: ItemId, version: string): SwarmError =>
-  new SwarmError(
+/** versionIn returns one version of an item. Throws SWARM_NOT_FOUND. */
+export function versionIn({ byId }: History, id: ItemId, version: string): Revision {
+  const revision = byId.get(version)
+  if (revision) return revision
+  throw new SwarmError(
     'SWARM_NOT_FOUND',
     `the item has no version ${version}`,
     `List its versions: mcp-swarm knowledge history ${id}`,
   )
+}
 
 function conflictView(id: ItemId, history: History, trust: TrustService) {
   if (!history.present || history.others.length === 0) return undefined
-  const [present, ...others] = headsOf(history, trust, [history.present, ...history.others])
-  if (!present) return undefined
+  const present = versionHead(history.present, history, trust)
+  const others = history.others.map((one) => versionHead(one, history, trust))
   const [fields] = [history.present, ...history.others].flatMap((one) => (one.deleted ? [] : briefOf(one)))
   return { id, title: fields?.title ?? '', kind: fields?.kind ?? null, present, others }
 }
 
-function headsOf(history: History, trust: TrustService, revisions = history.revisions): readonly VersionHead[] {
+function versionHead(revision: Revision, history: History, trust: TrustService): VersionHead {
   const { others, present } = history
   const { authors, now } = trust
-  return revisions.map((revision) => {
-    const node = authors.of(revision)
-    const { agent, source, title } = briefOf(revision)
-    return {
-      version: revisionId(revision),
-      at: millisOf(revision.hlc),
-      by: {
-        node,
-        name: shownField(authors.nameOf(node, now)),
-        standing: authors.standing(node, now),
-      },
-      source,
-      agent,
-      title,
-      change: changeOf(revision, history),
-      folded_into: foldedInto(revision, trust),
-      follows: parentsOf(revision, history),
-      state: revision === present ? 'present' : others.includes(revision) ? 'other' : 'past',
-      private: isPrivateOrigin(revision.origin),
-    }
-  })
+  const node = authors.of(revision)
+  const { agent, source, title } = briefOf(revision)
+  return {
+    version: revisionId(revision),
+    at: millisOf(revision.hlc),
+    by: { node, name: shownField(authors.nameOf(node, now)), standing: authors.standing(node, now) },
+    source,
+    agent,
+    title,
+    change: changeOf(revision, history),
+    folded_into: foldedInto(revision, trust),
+    follows: parentsOf(revision, history),
+    state: revision === present ? 'present' : others.includes(revision) ? 'other' : 'past',
+    private: isPrivateOrigin(revision.origin),
+  }
 }
 
 type Brief = Pick<VersionHead, 'agent' | 'source' | 'title'> & { readonly kind: string | null }
