@@ -44,7 +44,7 @@ await bench(async (scope) => {
   for (let n = 0; n < calls / BATCH; n++) {
     const start = performance.now()
     for (let call = 0; call < BATCH; call++) {
-      const { message } = await speech.beside(body, from, 'hit')
+      const { message } = await speech.withMessage(body, from, 'hit')
       if (message !== gardener.phrases.hit) throw new Error(`it said ${message}`)
     }
     each.push(((performance.now() - start) * 1_000) / BATCH)

@@ -112,6 +112,12 @@ export type Request = {
   [Kind in keyof Exchange]: { readonly kind: Kind; readonly input: Exchange[Kind]['input'] }
 }[keyof Exchange]
 
+/** Sends a request to the engine. */
+export type Ask = <Kind extends keyof Exchange>(
+  kind: Kind,
+  input: Exchange[Kind]['input'],
+) => Promise<Exchange[Kind]['reply']>
+
 const TASK_REQUESTS: ReadonlySet<string> = new Set(['post-request', 'get-request', 'list-requests', 'cancel-request'])
 export const isAboutTasks = (kind: string): boolean => TASK_REQUESTS.has(kind)
 

@@ -1,6 +1,6 @@
 import { iso, naturalOrder, readJson } from '../common/index.ts'
 import type { ReplyOf } from './contract/all.ts'
-import { dayOf } from './open-errors.ts'
+import { dayOf } from './error-counts.ts'
 import type { GatewayParts } from './parts.ts'
 import type { NodeReport } from './reports.ts'
 import type { Mount } from './routes.ts'

@@ -19,13 +19,14 @@ import { mountBulk } from './bulk.ts'
 import { mountEvidence, mountItems } from './items.ts'
 import { mountHooks } from './hooks.ts'
 import { mountMemories } from './memories.ts'
-import { mountAccess, mountNode } from './node.ts'
+import { mountNode } from './node.ts'
 import { mountPages } from './pages.ts'
 import { mountPersonality, Personalities } from './personality.ts'
 import { mountQuestions } from './questions.ts'
-import { mountRequests } from './requests.ts'
+import { mountTasks } from './tasks.ts'
 import { mounting, routeOf } from './routes.ts'
 import { mountSwarm } from './swarm.ts'
+import { mountAccess } from './access-routes.ts'
 
 const BODY_BYTES_MAX = 1024 * 1024
 
@@ -123,20 +124,20 @@ const RESTORE_FOLDER = 'Restore its permissions or its mount; the node then cont
 /** Mounts the REST interface, version 1. `docs/api.md` describes paths and bodies. */
 function mountAll(app: FastifyInstance, parts: ListenerParts): void {
   const mount = mounting(app, parts)
-  const speech = new Personalities(parts)
+  const personalities = new Personalities(parts)
   mountPages(app, parts)
   mountNode(app, mount, parts)
   mountAccess(mount, parts)
   mountActivity(mount, parts)
   mountSwarm(mount, parts)
-  mountQuestions(mount, parts, speech)
+  mountQuestions(mount, parts, personalities)
   mountHooks(mount, parts)
-  mountItems(mount, parts, speech)
-  mountEvidence(mount, parts, speech)
+  mountItems(mount, parts, personalities)
+  mountEvidence(mount, parts, personalities)
   mountBulk(mount, parts)
-  mountPersonality(mount, parts, speech)
+  mountPersonality(mount, parts, personalities)
   mountMemories(mount, parts)
-  mountRequests(mount, parts)
+  mountTasks(mount, parts)
 }
 
 /** MCP takes 20 MiB and 80 ms to load, so it is loaded with the first MCP request. */

@@ -27,7 +27,7 @@ import {
 } from '../agents/runs/index.ts'
 import { type Answer, isKnownFix } from '../engine/index.ts'
 import type { ReplyOf } from './contract/all.ts'
-import { formOf } from './open-errors.ts'
+import { formOf } from './error-counts.ts'
 import type { Reports } from './reports.ts'
 
 /*

@@ -1,7 +1,6 @@
 export { Comparison } from './comparison.ts'
 export type { ProblemDocument, ReplyOf } from './contract/all.ts'
-export { AwaitedFixes, countingErrors, ERROR_LINES_MAX, ErrorCounts } from './open-errors.ts'
-export { Load } from './limits.ts'
+export { countingErrors, ERROR_LINES_MAX, ErrorCounts } from './error-counts.ts'
 export { Live, tablesOf } from './live.ts'
 export type {
   BackupPort,
@@ -20,3 +19,5 @@ export { checkBody, type RouteName } from './routes.ts'
 export { type Gateway, type GatewayOptions, type LanOptions, openGateway } from './server.ts'
 export { Traffic } from './traffic.ts'
 export type { BackupFacts, StatusFacts } from './views.ts'
+export { Load } from './load.ts'
+export { AwaitedFixes } from './awaited-fixes.ts'

@@ -37,12 +37,12 @@ const ITEMS = '/v1/items'
 const CONFLICTS = '/v1/conflicts'
 
 /** Mounts the routes for items: share, search, change, and their versions. */
-export function mountItems(mount: Mount, parts: GatewayParts, speech: Personalities): void {
+export function mountItems(mount: Mount, parts: GatewayParts, personalities: Personalities): void {
   const { ask, clock } = parts
   mount('POST /v1/items', async ({ body, reply, request }) => {
     const shared = await shareItem(parts, request, body)
     void reply.code(shared.duplicate ? 200 : 201).header('location', `/v1/items/${shared.id}`)
-    return speech.beside(shared, body, 'done')
+    return personalities.withMessage(shared, body, 'done')
   })
   mount('GET /v1/items', async (call) => {
     checkStatus(call.query, call.request)
@@ -170,11 +170,11 @@ function versionOf(text: string): string {
 }
 
 /** Mounts the routes for outcomes, and for untrusted authors and items. */
-export function mountEvidence(mount: Mount, { ask }: GatewayParts, speech: Personalities): void {
+export function mountEvidence(mount: Mount, { ask }: GatewayParts, personalities: Personalities): void {
   mount('POST /v1/outcomes', async ({ body, query, reply, request }) => {
     const reported = await ask('outcome', { ...outcomeInput(body, request.caller), ...query })
     void reply.code(201)
-    return speech.beside(reported, { agent: body.agent }, 'done')
+    return personalities.withMessage(reported, { agent: body.agent }, 'done')
   })
 
   mount('GET /v1/purges', async () => {

@@ -5,7 +5,7 @@ import type { z } from 'zod'
 import { asSwarmError, readJson, SwarmError } from '../common/index.ts'
 import { covers } from './access/index.ts'
 import { badInput, type Caller, readBody, readQuery, subscriberOf } from './http.ts'
-import type { Line, Subscription } from './live.ts'
+import type { Connection, Subscription } from './live.ts'
 import { isForAdmin } from './live/index.ts'
 import type { ListenerParts } from './parts.ts'
 import { DETAILS_LOGGED } from './problem.ts'
@@ -64,14 +64,14 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log, sessi
     handler: async (request, reply) => {
       const subscription = streamSubscription(request)
       const { caller } = request
-      const line = openStream(reply, () => isAuthorized(caller))
-      const client = live.connect(line, subscriberOf(caller))
+      const connection = openStream(reply, () => isAuthorized(caller))
+      const client = live.connect(connection, subscriberOf(caller))
       reply.raw.once('close', () => live.forget(client))
-      await live.subscribe(client, subscription).catch(() => line.cut())
+      await live.subscribe(client, subscription).catch(() => connection.cut())
     },
     wsHandler: (socket, { caller }) => {
-      const line = socketLine(socket, () => isAuthorized(caller))
-      const client = live.connect(line, subscriberOf(caller))
+      const connection = socketConnection(socket, () => isAuthorized(caller))
+      const client = live.connect(connection, subscriberOf(caller))
       socket.once('close', () => live.forget(client))
       listen(socket, async (data, isBinary) => {
         try {
@@ -107,7 +107,7 @@ function streamSubscription({ caller, headers, query }: FastifyRequest): Subscri
   return subscription
 }
 
-function openStream(reply: FastifyReply, isAuthorized: () => boolean): Line {
+function openStream(reply: FastifyReply, isAuthorized: () => boolean): Connection {
   reply.hijack()
   const { raw } = reply
   raw.writeHead(200, {
@@ -118,10 +118,10 @@ function openStream(reply: FastifyReply, isAuthorized: () => boolean): Line {
     'x-accel-buffering': 'no',
   })
   raw.flushHeaders()
-  return streamLine(raw, isAuthorized)
+  return streamConnection(raw, isAuthorized)
 }
 
-const streamLine = (raw: ServerResponse, isAuthorized: () => boolean): Line => ({
+const streamConnection = (raw: ServerResponse, isAuthorized: () => boolean): Connection => ({
   // A client stays until its goodbye has been sent, and a write after the end would be an uncaught error.
   send: (frame, out) => void (raw.writableEnded || raw.write(frame.event, out)),
   waiting: () => raw.writableLength,
@@ -140,7 +140,7 @@ const streamLine = (raw: ServerResponse, isAuthorized: () => boolean): Line => (
   isAuthorized,
 })
 
-function socketLine(socket: WebSocket, isAuthorized: () => boolean): Line {
+function socketConnection(socket: WebSocket, isAuthorized: () => boolean): Connection {
   let isAlive = true
   socket.on('pong', () => (isAlive = true))
   return {

@@ -108,7 +108,7 @@ const BAD_MAX = 3
 const CLIENTS_MAX = 2_000
 
 /** A client's connection, independent of its protocol. */
-export interface Line {
+export interface Connection {
   /** `out` is called when the frame has left this process, or never if the connection ends before. */
   send(frame: Frame, out: () => void): void
   /** Bytes that have not left this process yet. */
@@ -157,7 +157,7 @@ export class Frame {
 type Position = number | 'new' | 'restarted' | 'too-old' | 'unknown'
 
 export interface Client {
-  readonly line: Line
+  readonly connection: Connection
   readonly who: Subscriber
   /** The client's position in each of its topics. */
   readonly topics: Map<Topic, Position>
@@ -233,9 +233,9 @@ export class Live {
     this.#broadcast(topic, this.feed.add(topic, liveEvent, this.#clock.now()))
   }
 
-  connect(line: Line, who: Subscriber): Client {
+  connect(connection: Connection, who: Subscriber): Client {
     const client: Client = {
-      line,
+      connection,
       who,
       topics: new Map(),
       out: () => this.#onSent(client),
@@ -284,7 +284,7 @@ export class Live {
   sendError(client: Client, error: Pick<ProblemDocument, 'code' | 'detail' | 'next'>): void {
     client.bad += 1
     this.#send(client, new Frame('error', error))
-    if (client.bad > BAD_MAX) client.line.close(1008, 'too many invalid messages')
+    if (client.bad > BAD_MAX) client.connection.close(1008, 'too many invalid messages')
   }
 
   /** Closes all connections with a goodbye. */
@@ -292,7 +292,7 @@ export class Live {
     this.#isStopped = true
     clearInterval(this.#refreshTimer)
     clearInterval(this.#pingTimer)
-    for (const { line } of this.#clients) line.close(1001, 'the node is stopping')
+    for (const { connection } of this.#clients) connection.close(1001, 'the node is stopping')
   }
 
   #broadcast(topic: Topic, entry: Entry): void {
@@ -310,18 +310,18 @@ export class Live {
 
   /** `isPart`: more follows when the client has received it. */
   #send(client: Client, frame: Frame, isPart = false): void {
-    const { line } = client
+    const { connection } = client
     if (!this.#clients.has(client)) return
     if (isPart) client.isBehind = true
     this.#frames += 1
-    line.send(frame, client.out)
-    if (client.isBehind || line.waiting() <= WAITING_BYTES_MAX) return
+    connection.send(frame, client.out)
+    if (client.isBehind || connection.waiting() <= WAITING_BYTES_MAX) return
     client.isBehind = true
     client.since = this.#clock.now()
   }
 
   #onSent(client: Client): void {
-    if (!client.isBehind || !this.#clients.has(client) || client.line.waiting() > WAITING_BYTES_MAX / 2) return
+    if (!client.isBehind || !this.#clients.has(client) || client.connection.waiting() > WAITING_BYTES_MAX / 2) return
     client.isBehind = false
     this.#catchUp(client)
   }
@@ -387,10 +387,10 @@ export class Live {
   #ping(): void {
     const now = this.#clock.now()
     const why = `nothing was read for ${STALLED_MS_MAX / 1000} s; connect again and continue with since`
-    for (const { isBehind, line, since } of this.#clients)
-      if (!line.isAuthorized()) line.close(1008, 'the key or session is no longer valid')
-      else if (!line.ping()) line.cut()
-      else if (isBehind && now - since > STALLED_MS_MAX) line.close(1013, why)
+    for (const { isBehind, connection, since } of this.#clients)
+      if (!connection.isAuthorized()) connection.close(1008, 'the key or session is no longer valid')
+      else if (!connection.ping()) connection.cut()
+      else if (isBehind && now - since > STALLED_MS_MAX) connection.close(1013, why)
   }
 
   #isWatched(topic: Topic): boolean {

@@ -118,12 +118,13 @@ const errorArguments = z.object({ error: z.string().min(1).describe(PROMPTS.fix_
 
 /** Serves MCP over Streamable HTTP, for clients of 2026-07-28 and of the older versions with a handshake. */
 export function createMcp(parts: ListenerParts) {
-  const speech = new Personalities(parts)
+  const personalities = new Personalities(parts)
   const seen = new RecentMap<string, true>(SHOWN_MAX)
   const bus = new ToolChanges(parts.memory.isThere)
   const handler = createMcpHandler(
     ({ authInfo }) =>
-      parts.mcpServer?.(bus) ?? createServer(parts, authInfo?.extra?.['request'] as FastifyRequest, speech, seen),
+      parts.mcpServer?.(bus) ??
+      createServer(parts, authInfo?.extra?.['request'] as FastifyRequest, personalities, seen),
     {
       bus,
       maxRequestBodySize: MCP_BODY_BYTES_MAX,
@@ -196,7 +197,7 @@ interface ToolReply {
 function createServer(
   parts: ListenerParts,
   request: FastifyRequest,
-  speech: Personalities,
+  personalities: Personalities,
   seen: RecentMap<string, true>,
 ): McpServer {
   const { ask, audit, limits, memory, version } = parts
@@ -254,7 +255,7 @@ function createServer(
     const isAgain = mayShorten && places.length > 0 && places.every((place) => seen.get(place))
     for (const place of places) seen.set(place, true)
     const tokensMax = given.max_tokens ?? (isAgain ? AGAIN_TOKENS : ANSWER_TOKENS)
-    const tokens = speech.budget(tokensMax)
+    const tokens = personalities.budget(tokensMax)
     const written = (one: Answer): string => answerForAgent(one, tokens)
     const text = isAgain
       ? repeatForAgent({ ...answer, fixes })
@@ -262,23 +263,32 @@ function createServer(
     const needsMore = answer.verdict === 'possible' && given.max_tokens === undefined
     return {
       structuredContent: budgetedView(answer, needsMore ? POSSIBLE_TOKENS : tokensMax),
-      text: await speech.before(text, { agent, ...asked }, occasionOf(answer.fixes[0]), tokensMax),
+      text: await personalities.prefixed(text, { agent, ...asked }, occasionOf(answer.fixes[0]), tokensMax),
     }
   })
   offer('guide_feature', async (given, context) => {
     const asked = { ...given, project: given.project ?? project }
     const answer = await withProgress(context, findGuide(parts, request, guideInput(asked, 'mcp')))
     const tokensMax = given.max_tokens ?? GUIDE_TOKENS
-    const shown = guideWithinBudget(answer, speech.budget(tokensMax), (one) => tokenBound(guideForAgent(one)))
+    const shown = guideWithinBudget(answer, personalities.budget(tokensMax), (one) => tokenBound(guideForAgent(one)))
     return {
       // JSON takes more tokens than text. Cut to the same default, it would lose the pitfalls.
       structuredContent: budgetedGuide(given.max_tokens === undefined ? shown : answer, given.max_tokens),
-      text: await speech.before(guideForAgent(shown), { agent, ...asked }, occasionOf(answer.guide), tokensMax),
+      text: await personalities.prefixed(
+        guideForAgent(shown),
+        { agent, ...asked },
+        occasionOf(answer.guide),
+        tokensMax,
+      ),
     }
   })
   offer('report_outcome', async (given) => {
     const reported = await ask('outcome', outcomeInput(given, caller))
-    const text = await speech.before(reportedForAgent(reported), { agent: given.agent ?? agent, project }, 'done')
+    const text = await personalities.prefixed(
+      reportedForAgent(reported),
+      { agent: given.agent ?? agent, project },
+      'done',
+    )
     return { structuredContent: reported, text }
   })
   offer('share_knowledge', async (input) => {
@@ -287,7 +297,7 @@ function createServer(
     // Agents name a project and expect it to limit who sees the item.
     const isWider = input.project !== undefined && input.visibility === undefined && shared.visibility === 'swarm'
     const text = `${sharedForAgent(shared)}${isWider ? ' The whole swarm sees it; visibility "project" limits an item to its project.' : ''}`
-    return { structuredContent: shared, text: await speech.before(text, { agent, ...given }, 'done') }
+    return { structuredContent: shared, text: await personalities.prefixed(text, { agent, ...given }, 'done') }
   })
   // The memory tools exist only while a node with that module is reachable.
   if (memory.isThere()) {
@@ -323,7 +333,7 @@ function createServer(
     })
   }
   offerContext(server, parts, request, () => take('read'))
-  if (speech.isOn)
+  if (personalities.isOn)
     server.registerPrompt(
       'speak_as',
       {
@@ -333,7 +343,7 @@ function createServer(
       },
       async ({ name, ...given }) => {
         take('read')
-        const prompt = await speech.prompt({ agent, ...given, project }, name).catch((error: unknown) => {
+        const prompt = await personalities.prompt({ agent, ...given, project }, name).catch((error: unknown) => {
           const { code, message: why } = asSwarmError(error)
           throw code === 'SWARM_NOT_FOUND' ? new ProtocolError(ProtocolErrorCode.InvalidParams, why) : error
         })

@@ -8,12 +8,14 @@ import type { MemoryOp, MemoryReplies, MemoryStatus } from '../memory/index.ts'
 import type { Comparison } from './comparison.ts'
 import type { ReplyOf } from './contract/all.ts'
 import type { Live } from './live.ts'
-import type { Limits, Load } from './limits.ts'
-import type { Repeats } from './repeats.ts'
+import type { Limits } from './limits.ts'
+import type { IdempotencyCache } from './idempotency.ts'
 import type { Reports } from './reports.ts'
 import type { SettingsFileBody, TokenBody } from './schema.ts'
-import type { Ask, Traffic } from './traffic.ts'
+import type { Traffic } from './traffic.ts'
 import type { StatusFacts } from './views.ts'
+import type { Load } from './load.ts'
+import type { Ask } from '../engine/index.ts'
 
 /** The audit log. */
 export interface AuditPort {
@@ -118,7 +120,7 @@ export interface GatewayParts {
 /** The node's parts, with the state and settings that all listeners share. */
 export interface ListenerParts extends GatewayParts {
   readonly limits: Limits
-  readonly repeats: Repeats
+  readonly idempotency: IdempotencyCache
   /** Host names under which other machines reach this node, besides its IP addresses. */
   readonly hosts: readonly string[]
   /** Time for a body to arrive; a minute by default. Milliseconds. */

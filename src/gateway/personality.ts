@@ -89,28 +89,28 @@ export class Personalities {
   }
 
   /** Returns a personality by name, from this node's copy. */
-  async held(name: string): Promise<StoredPersonality> {
+  async stored(name: string): Promise<StoredPersonality> {
     const setting = await this.#ask('setting', { key: keyOf(name), local: true })
     const known = this.#records.get(name)
     if (known?.version === setting.version && setting.version !== '0') return known
-    const held = heldIn(name, setting)
+    const stored = storedIn(name, setting)
     if (setting.version === '0') this.#records.delete(name)
-    else this.#records.set(name, held)
-    return held
+    else this.#records.set(name, stored)
+    return stored
   }
 
   /** Returns the active personality for a caller, and why. A name that does not exist is skipped. */
   async of(from: CallerIdentity): Promise<Existing & { readonly by: ChosenFor }> {
     for (const { by, name } of candidates(await this.choices(), askerOf(from), this.#node)) {
-      const { record, version } = await this.held(name)
+      const { record, version } = await this.stored(name)
       if (record) return { record, version, by }
     }
     throw new SwarmError('SWARM_INTERNAL', 'there is no personality')
   }
 
-  /** Like `held`, but throws SWARM_NOT_FOUND for an unknown name. */
+  /** Like `stored`, but throws SWARM_NOT_FOUND for an unknown name. */
   async named(name: string): Promise<Existing> {
-    return existing(await this.held(name), name)
+    return existing(await this.stored(name), name)
   }
 
   /** Returns the system prompt for `speak_as`. Throws SWARM_NOT_FOUND for an unknown name. */
@@ -125,7 +125,7 @@ export class Personalities {
   }
 
   /** Returns the answer with its `message`. */
-  async beside<Body extends object>(
+  async withMessage<Body extends object>(
     body: Body,
     from: CallerIdentity,
     occasion: Occasion,
@@ -136,7 +136,7 @@ export class Personalities {
   }
 
   /** Returns the text with a line before it. */
-  async before(text: string, from: CallerIdentity, occasion: Occasion, tokensMax?: number): Promise<string> {
+  async prefixed(text: string, from: CallerIdentity, occasion: Occasion, tokensMax?: number): Promise<string> {
     const message = await this.#message(from, occasion, tokensMax)
     return message === undefined ? text : `${message}\n${text}`
   }
@@ -163,7 +163,7 @@ function promptShown(speaker: LocalisedPersonality): string {
 }
 
 /** An unreadable record was written by a later version, and is ignored. */
-function heldIn(name: string, { value, version }: Pick<SettingView, 'value' | 'version'>): StoredPersonality {
+function storedIn(name: string, { value, version }: Pick<SettingView, 'value' | 'version'>): StoredPersonality {
   const own = value === null ? undefined : readRecord(name, value)
   return { record: own ?? shippedRecord(name), version }
 }
@@ -178,22 +178,22 @@ const TRIES_MAX = 4
 export function mountPersonality(
   mount: Mount,
   { ask, clock, personality }: GatewayParts,
-  speech: Personalities,
+  personalities: Personalities,
 ): void {
   /** Reads from the leader, because a write depends on it. */
   const now = async (name: string): Promise<StoredPersonality> =>
-    heldIn(name, await ask('setting', { key: keyOf(name), local: false }))
+    storedIn(name, await ask('setting', { key: keyOf(name), local: false }))
   const write = async (
     { audited, reply, request }: Call<'POST /v1/personalities'>,
     given: Personality,
-    held: StoredPersonality,
+    stored: StoredPersonality,
   ): Promise<object> => {
     const { name } = given
-    const value = written(held.record, { at: clock.now(), by: request.caller.actor, personality: given })
+    const value = written(stored.record, { at: clock.now(), by: request.caller.actor, personality: given })
     const setting = await audited({ action: 'personality-changed', subject: name, detail: 'written' }, () =>
-      ask('write-setting', { key: keyOf(name), value, expect: held.version, idempotencyKey: null }),
+      ask('write-setting', { key: keyOf(name), value, expect: stored.version, idempotencyKey: null }),
     )
-    const { record, version } = heldIn(name, setting)
+    const { record, version } = storedIn(name, setting)
     if (!record) throw new SwarmError('SWARM_INTERNAL', `the stored ${name} cannot be read`)
     void reply.header('etag', `"${version}"`)
     return wholeView(name, { record, version })
@@ -202,7 +202,9 @@ export function mountPersonality(
   mount('GET /get_personality', async (call) => {
     const { agent, format, lang, name, project } = call.query
     const { by, record } =
-      name === undefined ? await speech.of({ agent, project }) : { ...(await speech.named(name)), by: 'name' }
+      name === undefined
+        ? await personalities.of({ agent, project })
+        : { ...(await personalities.named(name)), by: 'name' }
     const speaker = localise(record.now.personality, lang)
     const prompt = promptShown(speaker)
     const body = { ...speaker, version: record.now.version, boundaries: BOUNDARIES, prompt, chosen_by: by }
@@ -216,7 +218,7 @@ export function mountPersonality(
     const { settings } = await ask('documents', null)
     const own = settings.flatMap(({ key }) => (key === CHOICES_KEY ? [] : [nameOf(key)]))
     const names = [...new Set([...SHIPPED.map(({ name }) => name), ...own])].sort()
-    const all = await Promise.all(names.map(async (name) => ({ name, ...(await speech.held(name)) })))
+    const all = await Promise.all(names.map(async (name) => ({ name, ...(await personalities.stored(name)) })))
     return {
       personalities: all.flatMap(({ name, record, version }) => {
         if (!record) return []
@@ -228,25 +230,25 @@ export function mountPersonality(
   })
   mount('GET /v1/personalities/:name', async (call) => {
     const name = nameIn(call.params.name)
-    const held = await speech.named(name)
-    return tagged(call, `"${held.version}"`, wholeView(name, held))
+    const stored = await personalities.named(name)
+    return tagged(call, `"${stored.version}"`, wholeView(name, stored))
   })
   mount('GET /v1/personalities/:name/versions', async ({ params }) => {
     const name = nameIn(params.name)
-    const { record } = await speech.named(name)
+    const { record } = await personalities.named(name)
     return { name, versions: [record.now, ...record.past].map((one) => ({ ...one, at: iso(one.at) })) }
   })
   mount('POST /v1/personalities', async (call) => {
     const given = readPersonality(call.request.body)
     const { name } = given
-    const held = await now(name)
-    if (held.record)
+    const stored = await now(name)
+    if (stored.record)
       throw new SwarmError(
         'SWARM_CONFLICT',
         `the personality ${name} exists already`,
         `Choose another name, or change it: mcp-swarm personality edit ${name}`,
       )
-    const view = await write(call, given, held)
+    const view = await write(call, given, stored)
     void call.reply.code(201).header('location', `/v1/personalities/${name}`)
     return view
   })
@@ -277,9 +279,12 @@ export function mountPersonality(
   })
 
   mount('GET /v1/voices', async ({ query: from }) => {
-    const [{ clients, projects, swarm }, { by, record }] = await Promise.all([speech.choices(), speech.of(from)])
+    const [{ clients, projects, swarm }, { by, record }] = await Promise.all([
+      personalities.choices(),
+      personalities.of(from),
+    ])
     return {
-      speaks: speech.isOn,
+      speaks: personalities.isOn,
       swarm,
       node: personality?.voice || null,
       projects,
@@ -324,14 +329,14 @@ function existing({ record, version }: StoredPersonality, name: string): Existin
 }
 
 function asExpected({ headers }: FastifyRequest, name: string, found: StoredPersonality): Existing {
-  const held = existing(found, name)
+  const stored = existing(found, name)
   const allowed = versionsIn(headers)
   // Users see the number of the version, programs its `etag`.
-  const { version } = held.record.now
-  if (allowed.length === 0 || allowed.includes(held.version) || allowed.includes(String(version))) return held
+  const { version } = stored.record.now
+  if (allowed.length === 0 || allowed.includes(stored.version) || allowed.includes(String(version))) return stored
   throw new SwarmError(
     'SWARM_CONFLICT',
-    `${name} has version ${version} (${held.version}), not ${allowed.join(', ').slice(0, 80)}`,
+    `${name} has version ${version} (${stored.version}), not ${allowed.join(', ').slice(0, 80)}`,
     'Read the current version, and try again.',
   )
 }
@@ -368,7 +373,12 @@ const headView = (name: string, { record: { now }, version }: Existing) => ({
 })
 
 /** Returns a personality as it was written, with all its languages. */
-const wholeView = (name: string, held: Existing) => {
-  const { personality } = held.record.now
-  return { ...headView(name, held), personality, prompt: promptShown(localise(personality)), boundaries: BOUNDARIES }
+const wholeView = (name: string, stored: Existing) => {
+  const { personality } = stored.record.now
+  return {
+    ...headView(name, stored),
+    personality,
+    prompt: promptShown(localise(personality)),
+    boundaries: BOUNDARIES,
+  }
 }

@@ -1,7 +1,14 @@
 import { isUserQuestion } from '../common/index.ts'
-import { type Answer, type Exchange, type Fix, type GuideAnswer, type ItemView, proseOf } from '../engine/index.ts'
+import {
+  type Answer,
+  type Ask,
+  type Exchange,
+  type Fix,
+  type GuideAnswer,
+  type ItemView,
+  proseOf,
+} from '../engine/index.ts'
 import type { GivenMemory, MemoryView, Recalled } from '../memory/index.ts'
-import type { Ask } from './traffic.ts'
 
 /** Where this node's questions are remembered. */
 export interface QuestionRecorder {

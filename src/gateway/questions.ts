@@ -35,20 +35,20 @@ const SAMPLE_CHARS = 64 * 1024
 const NON_TEXT = /[\u0000-\u0006\u000e-\u001a\u001c-\u001f\ufffd]/g
 
 /** Mounts the routes for questions: about errors, goals and upgrades. */
-export function mountQuestions(mount: Mount, parts: GatewayParts, speech: Personalities): void {
+export function mountQuestions(mount: Mount, parts: GatewayParts, personalities: Personalities): void {
   const { ask, comparison } = parts
   mount('POST /v1/resolve', async ({ body, request }) => {
     const answer = await resolveError(parts, request, resolveInput(body, 'api'))
-    const view = budgetedView(answer, speech.budget(body.max_tokens))
-    return speech.beside(view, body, occasionOf(answer.fixes[0]), body.max_tokens)
+    const view = budgetedView(answer, personalities.budget(body.max_tokens))
+    return personalities.withMessage(view, body, occasionOf(answer.fixes[0]), body.max_tokens)
   })
   mount('POST /v1/explain', async ({ body, request }) =>
     ask('explain', await withEnvironment(resolveInput(body, 'api'), request)),
   )
   mount('POST /v1/guide', async ({ body, request }) => {
     const answer = await findGuide(parts, request, guideInput(body, 'api'))
-    const view = budgetedGuide(answer, speech.budget(body.max_tokens))
-    return speech.beside(view, body, occasionOf(answer.guide), body.max_tokens)
+    const view = budgetedGuide(answer, personalities.budget(body.max_tokens))
+    return personalities.withMessage(view, body, occasionOf(answer.guide), body.max_tokens)
   })
   mount('POST /v1/compare', async ({ body: { command }, request }) => {
     const place = placeOf(request, command)

@@ -5,7 +5,7 @@ import type { Folders } from '../agents/folders/index.ts'
 import { KEY_CHARS, packagesHash, type Runs, type Upgrades, withoutPackages } from '../agents/runs/index.ts'
 import { count } from '../engine/answers/index.ts'
 import { type Answer, isGeneric } from '../engine/index.ts'
-import { CountedError, dayOf, type ErrorCounts, FORM_CHARS, formOf } from './open-errors.ts'
+import { CountedError, dayOf, type ErrorCounts, FORM_CHARS, formOf } from './error-counts.ts'
 import { KINDS, Tally, type Traffic } from './traffic.ts'
 
 /*

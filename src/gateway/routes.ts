@@ -6,7 +6,7 @@ import { Personality } from '../personality/index.ts'
 import { LINE_BODIES_BYTES_MAX, type Line, linesOf } from './ndjson.ts'
 import type { ListenerParts } from './parts.ts'
 import { readBody, readQuery, SCHEMA } from './http.ts'
-import { repeatHooks } from './repeats.ts'
+import { idempotencyHooks } from './idempotency.ts'
 import * as input from './schema.ts'
 
 /** `open`: no key is needed. */
@@ -213,10 +213,10 @@ export const takesLines = (method: string, url: string): boolean =>
   method === 'POST' && routeOf(method, url).lines === true
 
 /**
- * Returns true if `repeats.ts` handles the route's `Idempotency-Key`. It does not for anonymous routes, for imports, or
+ * Returns true if `idempotency.ts` handles the route's `Idempotency-Key`. It does not for anonymous routes, for imports, or
  * for durable requests, which store their own keys on disk.
  */
-export const isRepeatable = (method: string, url: string): boolean =>
+export const takesIdempotencyKey = (method: string, url: string): boolean =>
   (url.startsWith('/v1/') || url === '/store_response') &&
   costOf(method, url) === 'write' &&
   routeOf(method, url).scope !== 'open' &&
@@ -265,7 +265,7 @@ export const mounting =
         url,
         exposeHeadRoute: !hasLines,
         ...(takesLines(method, url) ? { bodyLimit: LINE_BODIES_BYTES_MAX } : bytesMax ? { bodyLimit: bytesMax } : {}),
-        ...(isRepeatable(method, url) ? repeatHooks(parts.repeats) : {}),
+        ...(takesIdempotencyKey(method, url) ? idempotencyHooks(parts.idempotency) : {}),
         handler: async (request, reply) => {
           const call = {
             request,

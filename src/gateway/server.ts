@@ -5,7 +5,7 @@ import type { FastifyServerFactory } from 'fastify'
 import { asSwarmError, codeOf, type ErrorCode, messageOf, SwarmError } from '../common/index.ts'
 import { type App, createApp, HTTP_SERVER } from './app.ts'
 import { type LimitOptions, Limits } from './limits.ts'
-import { Repeats } from './repeats.ts'
+import { IdempotencyCache } from './idempotency.ts'
 import type { GatewayParts, ListenerParts } from './parts.ts'
 
 /** TLS server options, with timeouts against slow unauthenticated clients. Milliseconds. */
@@ -53,7 +53,7 @@ export async function openGateway(parts: GatewayParts, options: GatewayOptions):
   const all = {
     ...parts,
     limits: new Limits(options, parts.clock, parts.log),
-    repeats: new Repeats(parts.clock),
+    idempotency: new IdempotencyCache(parts.clock),
     hosts: options.hosts,
   }
   const owner = createApp('socket', all)

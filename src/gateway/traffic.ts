@@ -1,13 +1,8 @@
 import { z } from 'zod'
 import { type Clock, SwarmError } from '../common/index.ts'
 import { count } from '../engine/answers/index.ts'
-import { type Answer, type Exchange, type GuideAnswer, verdictOf } from '../engine/index.ts'
+import { type Answer, type Ask, type GuideAnswer, verdictOf } from '../engine/index.ts'
 import type { ReplyOf } from './contract/all.ts'
-
-export type Ask = <Kind extends keyof Exchange>(
-  kind: Kind,
-  input: Exchange[Kind]['input'],
-) => Promise<Exchange[Kind]['reply']>
 
 /** Kinds of requests that are counted separately; all others count as `other`. */
 export const KINDS = ['resolve', 'guide', 'share', 'outcome', 'other'] as const

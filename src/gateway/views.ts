@@ -3,8 +3,8 @@ import type { JobsReport, NodeStatus, TransportReport } from '../engine/index.ts
 import type { ReplyOf } from './contract/all.ts'
 import type { MemoryStatus } from '../memory/index.ts'
 import { SCHEMA } from './http.ts'
-import type { LoadNumbers } from './limits.ts'
 import type { Traffic } from './traffic.ts'
+import type { LoadNumbers } from './load.ts'
 
 type Status = ReplyOf<'GET /v1/status'>
 type Certificate = Status['swarm']['certificate']

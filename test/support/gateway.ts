@@ -3,12 +3,13 @@ import { idOf, Keyring, mintId, mintKey, type Scope, Sessions } from '../../src/
 import { type AuditEvent, type Clock, SwarmError } from '../../src/common/index.ts'
 import { createApp } from '../../src/gateway/app.ts'
 import type { ListenerKind } from '../../src/gateway/auth-hooks.ts'
-import { Limits, Load } from '../../src/gateway/limits.ts'
+import { Limits } from '../../src/gateway/limits.ts'
 import { Live, tablesOf } from '../../src/gateway/live.ts'
-import { Repeats } from '../../src/gateway/repeats.ts'
+import { IdempotencyCache } from '../../src/gateway/idempotency.ts'
 import { Traffic } from '../../src/gateway/traffic.ts'
 import type { MemoryPort } from '../../src/gateway/parts.ts'
 import type { GatewayParts } from '../../src/gateway/parts.ts'
+import { Load } from '../../src/gateway/load.ts'
 
 /** A memory whose server cannot be reached. */
 export const NO_MEMORY: MemoryPort = {
@@ -172,7 +173,7 @@ export function gatewayBench({
   const app = createApp(kind, {
     ...parts,
     limits: new Limits({ readsPerMinute, writesPerMinute }, clock, parts.log),
-    repeats: new Repeats(clock),
+    idempotency: new IdempotencyCache(clock),
     ...(bodyMs === undefined ? {} : { bodyMs }),
     hosts,
   })

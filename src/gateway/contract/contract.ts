@@ -21,7 +21,7 @@ interface Content {
 
 /**
  * A header that a route reads. `Idempotency-Key` is not listed where repeated requests are handled centrally
- * (`isRepeatable`).
+ * (`takesIdempotencyKey`).
  */
 export type RequestHeader = 'If-Match' | 'If-None-Match' | 'Idempotency-Key' | 'Prefer' | 'Last-Event-ID'
 /** A header of a 2xx answer. */

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { type ErrorCode, errorTable } from '../../common/index.ts'
 import { Evidence, Fix, ItemTrust, Solution } from '../../engine/answers/index.ts'
-import { isRepeatable, routeOf } from '../routes.ts'
+import { takesIdempotencyKey, routeOf } from '../routes.ts'
 import { contracts } from './all.ts'
 import { type AnswerHeader, type Contract, type RequestHeader, TAGS, replyShape } from './contract.ts'
 import * as shapes from './shapes.ts'
@@ -57,7 +57,7 @@ export function refusalsOf(route: string, contract: Contract): readonly ErrorCod
     'SWARM_FORBIDDEN',
     ...(path.includes(':') ? (['SWARM_NOT_FOUND'] as const) : []),
     ...(contract.errors ?? []),
-    ...(isRepeatable(method, path) ? REPEATED : []),
+    ...(takesIdempotencyKey(method, path) ? REPEATED : []),
     ...(body === undefined ? [] : (['SWARM_SLOW_SENDER'] as const)),
     'SWARM_OVERLOADED',
     'SWARM_STOPPING',
@@ -181,8 +181,8 @@ function operation(route: string, contract: (typeof contracts)[string], schemas:
       schema: { type: 'string' },
     })),
     ...(query ? parametersOf(query) : []),
-    ...[...new Set([...takes, ...(isRepeatable(method, path) ? (['Idempotency-Key'] as const) : [])])].map((name) =>
-      ref('parameters', name),
+    ...[...new Set([...takes, ...(takesIdempotencyKey(method, path) ? (['Idempotency-Key'] as const) : [])])].map(
+      (name) => ref('parameters', name),
     ),
   ]
   const responses: Record<string, Json> = {}

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LEARN_AGENT } from '../../../src/common/index.ts'
-import type { NodeEvent } from '../../../src/engine/index.ts'
-import { AwaitedFixes } from '../../../src/gateway/open-errors.ts'
-import type { Ask } from '../../../src/gateway/traffic.ts'
+import type { Ask, NodeEvent } from '../../../src/engine/index.ts'
+import { AwaitedFixes } from '../../../src/gateway/awaited-fixes.ts'
 
 test('a fix that arrives for an open error is reported, but no built-in one and no note', async () => {
   const told: NodeEvent[] = []

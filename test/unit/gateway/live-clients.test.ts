@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { type Client, type Frame, type Line, Live, type Subscription } from '../../../src/gateway/live.ts'
+import { type Client, type Frame, type Connection, Live, type Subscription } from '../../../src/gateway/live.ts'
 import { HandClock } from '../../support/gateway.ts'
 import { effort } from '../../support/effort.ts'
 
@@ -20,7 +20,7 @@ interface Reported {
 }
 
 /** A client that collects frames, and processes them when the test says so. */
-class Reader implements Line {
+class Reader implements Connection {
   readonly notified: Reported[] = []
   closed: { code: number; why: string } | undefined
   /** From the next frame on nothing is processed. */

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import type { StatusFacts } from '../../../src/gateway/index.ts'
-import { type Line, Live, tablesOf } from '../../../src/gateway/live.ts'
+import { type Connection, Live, tablesOf } from '../../../src/gateway/live.ts'
 import { HandClock } from '../../support/gateway.ts'
 
 const PING_MS = 20_000
 
 /** A connection controlled by the test. */
-function line(): Line & { isThere: boolean; isValid: boolean; pings: number; readonly ended: string[] } {
+function line(): Connection & { isThere: boolean; isValid: boolean; pings: number; readonly ended: string[] } {
   return {
     isThere: true,
     isValid: true,

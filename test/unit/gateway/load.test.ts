@@ -4,8 +4,8 @@ import { connect } from 'node:net'
 import { test } from 'node:test'
 import type { LightMyRequestResponse } from 'fastify'
 import { SwarmError } from '../../../src/common/index.ts'
-import { Load } from '../../../src/gateway/limits.ts'
 import { type Bench, gatewayBench, keyId } from '../../support/gateway.ts'
+import { Load } from '../../../src/gateway/load.ts'
 
 const host = 'localhost'
 const JSON_TYPE = { 'content-type': 'application/json' }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { FairShare } from '../../../../src/gateway/load.ts'
 import fc from 'fast-check'
-import { FairShare } from '../../../../src/gateway/limits.ts'
 
 const enter = (share: FairShare, name: string, count: number): (() => void)[] =>
   Array.from({ length: count }, () => share.enter(name)).filter((leave) => leave !== undefined)

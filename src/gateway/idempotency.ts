@@ -30,7 +30,7 @@ interface Entry {
  * Stores the responses to writes with an `Idempotency-Key`, for replay. They are kept in memory, limited per holder and
  * in total; a holder's oldest is evicted first.
  */
-export class Repeats {
+export class IdempotencyCache {
   readonly #clock: Clock
   readonly #holders = new Map<string, Map<string, Entry>>()
   #entries = 0
@@ -106,21 +106,21 @@ declare module 'fastify' {
 }
 
 /** Returns the hooks of a route that make a write with an `Idempotency-Key` take effect once, however often it is sent. */
-export function repeatHooks(repeats: Repeats): Pick<RouteOptions, 'onSend' | 'preHandler'> {
+export function idempotencyHooks(cache: IdempotencyCache): Pick<RouteOptions, 'onSend' | 'preHandler'> {
   /** Keys of the requests whose answer will be stored. */
   const firsts = new WeakMap<FastifyRequest, string>()
   return {
     preHandler(request, reply, done) {
       const key = idempotencyKeyIn(request.headers)
       if (key === undefined) return done()
-      const kept = repeats.begin(request.caller.actor, key, fingerprintOf(request))
+      const kept = cache.begin(request.caller.actor, key, fingerprintOf(request))
       if (kept) return void replay(reply, kept)
       firsts.set(request, key)
       done()
     },
     onSend(request, reply, payload, done) {
       const key = firsts.get(request)
-      if (key !== undefined) keep(repeats, request.caller.actor, key, reply, payload)
+      if (key !== undefined) keep(cache, request.caller.actor, key, reply, payload)
       done()
     },
   }
@@ -152,9 +152,9 @@ function replay(reply: FastifyReply, { body, headers, status }: StoredReply): Fa
 }
 
 /** Refusals are not stored: nothing was done, and a repetition may succeed. */
-function keep(repeats: Repeats, holder: string, key: string, reply: FastifyReply, payload: unknown): void {
+function keep(cache: IdempotencyCache, holder: string, key: string, reply: FastifyReply, payload: unknown): void {
   const { statusCode: status } = reply
-  if (status < 200 || status >= 300) return repeats.drop(holder, key)
+  if (status < 200 || status >= 300) return cache.drop(holder, key)
   const headers: Record<string, string> = {}
   for (const name of HEADERS) {
     const value = reply.getHeader(name)
@@ -162,5 +162,5 @@ function keep(repeats: Repeats, holder: string, key: string, reply: FastifyReply
   }
   // An answer with a secret is never stored.
   const isSecret = String(reply.getHeader('cache-control') ?? '').includes('no-store')
-  repeats.end(holder, key, { status, headers, body: typeof payload === 'string' && !isSecret ? payload : null })
+  cache.end(holder, key, { status, headers, body: typeof payload === 'string' && !isSecret ? payload : null })
 }

@@ -21,7 +21,7 @@ const ID = /^q_[a-z2-7]{20}$/
 const LIST = '/v1/requests'
 
 /** Mounts durable requests: accepted at once, and answered whatever happens to their node. */
-export function mountRequests(mount: Mount, parts: GatewayParts): void {
+export function mountTasks(mount: Mount, parts: GatewayParts): void {
   const { ask } = parts
   mount('POST /v1/requests', async ({ body: { deadline_s: deadlineS, input, kind }, reply, request }) => {
     const asker = askerOf(request)

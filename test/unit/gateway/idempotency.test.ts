@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Repeats } from '../../../src/gateway/repeats.ts'
+import { IdempotencyCache } from '../../../src/gateway/idempotency.ts'
 import { gatewayBench, HandClock } from '../../support/gateway.ts'
 import { realGateway } from '../../support/real-gateway.ts'
 
@@ -9,41 +9,41 @@ const kept = (body: string): { status: number; headers: {}; body: string } => ({
 
 test('an Idempotency-Key belongs to one request of one caller, for a day', () => {
   const clock = new HandClock()
-  const repeats = new Repeats(clock)
-  assert.equal(repeats.begin('a', 'k', 'f'), undefined)
-  assert.throws(() => repeats.begin('a', 'k', 'f'), { code: 'SWARM_IN_PROGRESS' })
-  assert.equal(repeats.begin('b', 'k', 'other'), undefined)
-  repeats.end('a', 'k', kept('done'))
-  assert.deepEqual(repeats.begin('a', 'k', 'f'), kept('done'))
-  assert.throws(() => repeats.begin('a', 'k', 'g'), { code: 'SWARM_KEY_REUSED' })
-  repeats.drop('b', 'k')
-  assert.equal(repeats.begin('b', 'k', 'f'), undefined)
+  const cache = new IdempotencyCache(clock)
+  assert.equal(cache.begin('a', 'k', 'f'), undefined)
+  assert.throws(() => cache.begin('a', 'k', 'f'), { code: 'SWARM_IN_PROGRESS' })
+  assert.equal(cache.begin('b', 'k', 'other'), undefined)
+  cache.end('a', 'k', kept('done'))
+  assert.deepEqual(cache.begin('a', 'k', 'f'), kept('done'))
+  assert.throws(() => cache.begin('a', 'k', 'g'), { code: 'SWARM_KEY_REUSED' })
+  cache.drop('b', 'k')
+  assert.equal(cache.begin('b', 'k', 'f'), undefined)
   clock.pass(DAY_MS)
-  assert.equal(repeats.begin('a', 'k', 'g'), undefined)
+  assert.equal(cache.begin('a', 'k', 'g'), undefined)
   // A node does not wait for a caller that never came back.
   clock.pass(10 * 60_000)
-  assert.equal(repeats.begin('b', 'k', 'f'), undefined)
+  assert.equal(cache.begin('b', 'k', 'f'), undefined)
 })
 
 test('stored answers are limited per caller', () => {
-  const repeats = new Repeats(new HandClock())
-  repeats.begin('calm', 'k', 'f')
-  repeats.end('calm', 'k', kept('x'))
+  const cache = new IdempotencyCache(new HandClock())
+  cache.begin('calm', 'k', 'f')
+  cache.end('calm', 'k', kept('x'))
   for (let n = 0; n < 1_000; n++) {
-    repeats.begin('busy', `k${n}`, 'f')
-    repeats.end('busy', `k${n}`, kept('y'))
+    cache.begin('busy', `k${n}`, 'f')
+    cache.end('busy', `k${n}`, kept('y'))
   }
-  assert.equal(repeats.size, 257)
-  assert.equal(repeats.begin('busy', 'k0', 'f'), undefined)
-  assert.deepEqual(repeats.begin('busy', 'k999', 'f'), kept('y'))
-  assert.deepEqual(repeats.begin('calm', 'k', 'f'), kept('x'))
+  assert.equal(cache.size, 257)
+  assert.equal(cache.begin('busy', 'k0', 'f'), undefined)
+  assert.deepEqual(cache.begin('busy', 'k999', 'f'), kept('y'))
+  assert.deepEqual(cache.begin('calm', 'k', 'f'), kept('x'))
   for (let holder = 0; holder < 100; holder++)
     for (let n = 0; n < 100; n++) {
-      repeats.begin(`many ${holder}`, `k${n}`, 'f')
-      repeats.end(`many ${holder}`, `k${n}`, kept('z'.repeat(60_000)))
+      cache.begin(`many ${holder}`, `k${n}`, 'f')
+      cache.end(`many ${holder}`, `k${n}`, kept('z'.repeat(60_000)))
     }
-  assert.ok(repeats.size <= (16 * 1024 * 1024) / 60_000 + 300, String(repeats.size))
-  const long = new Repeats(new HandClock())
+  assert.ok(cache.size <= (16 * 1024 * 1024) / 60_000 + 300, String(cache.size))
+  const long = new IdempotencyCache(new HandClock())
   long.begin('a', 'k', 'f')
   long.end('a', 'k', kept('z'.repeat(100_000)))
   assert.deepEqual(long.begin('a', 'k', 'f'), { ...kept(''), body: null })

@@ -1,0 +1,86 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { BoundedMap, type Clock, isUserQuestion } from '../common/index.ts'
+import {
+  type Answer,
+  type Ask,
+  isKnownFix,
+  type NodeEvent,
+  type ResolveInput,
+  shortenedOutput,
+} from '../engine/index.ts'
+import { formOf } from './error-counts.ts'
+
+/* Asks unanswered questions again when items arrive, so that a colleague's fix is reported at once. */
+
+/** Maximum number of remembered questions without a known fix. */
+const QUESTIONS_MAX = 20
+const QUESTION_CHARS = 64 * 1024
+/** Age at which a remembered question is dropped. Milliseconds. */
+const AGE_MS_MAX = 8 * 3_600_000
+/** Interval for checking whether new items can be found, and the longest wait. Milliseconds. */
+const INDEX_POLL_MS = 100
+const INDEX_MS_MAX = 10_000
+const ERROR_CHARS = 200
+
+interface AwaitedParts {
+  readonly clock: Clock
+  readonly ask: Ask
+  /** True while new items cannot be found yet. */
+  readonly isIndexing: () => boolean
+  readonly tell: (event: NodeEvent) => void
+}
+
+export class AwaitedFixes {
+  readonly #parts: AwaitedParts
+  /** By the hash of the error, the newest last. */
+  readonly #questions = new BoundedMap<string, { readonly at: number; readonly input: ResolveInput }>(QUESTIONS_MAX)
+  #rechecking: Promise<void> | undefined
+
+  constructor(parts: AwaitedParts) {
+    this.#parts = parts
+  }
+
+  /** Wraps `ask` so that questions without a known fix are remembered. */
+  readonly noting =
+    (ask: Ask): Ask =>
+    async (kind, input) => {
+      const reply = await ask(kind, input)
+      if (kind === 'resolve' && isUserQuestion((input as ResolveInput).agent))
+        this.#note(input as ResolveInput, reply as Answer)
+      return reply
+    }
+
+  #note(input: ResolveInput, { fixes, problem }: Answer): void {
+    const isFixed = fixes.some(isKnownFix)
+    if (problem === null || (isFixed && this.#questions.size === 0)) return
+    const form = formOf(problem)
+    if (isFixed) return void this.#questions.delete(form)
+    const text = input.text && shortenedOutput(input.text, problem.message, QUESTION_CHARS)
+    this.#questions.set(form, {
+      at: this.#parts.clock.now(),
+      input: { ...input, text, limit: undefined, strict: true, isLocal: true },
+    })
+  }
+
+  /** Reports known fixes among the items that arrived. */
+  learned(): Promise<void> {
+    if (this.#questions.size === 0) return Promise.resolve()
+    const recheck = (): Promise<void> => this.#recheck()
+    return (this.#rechecking = (this.#rechecking ?? Promise.resolve()).then(recheck, recheck))
+  }
+
+  async #recheck(): Promise<void> {
+    const { ask, clock, isIndexing, tell } = this.#parts
+    for (let waited = 0; isIndexing() && waited < INDEX_MS_MAX; waited += INDEX_POLL_MS) await sleep(INDEX_POLL_MS)
+    for (const [form, { at, input }] of this.#questions) {
+      const { fixes, problem } =
+        clock.now() - at < AGE_MS_MAX ? await ask('resolve', input) : { fixes: [], problem: null }
+      const fix = fixes.find(isKnownFix)
+      // A built-in fix is not news: it was available when the question was first asked.
+      if (problem !== null && (!fix || fix.starter)) continue
+      this.#questions.delete(form)
+      if (fix && problem)
+        tell({ type: 'fixed', item: fix.id, from: fix.from.node, error: problem.message.slice(0, ERROR_CHARS) })
+    }
+  }
+}
