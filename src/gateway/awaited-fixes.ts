@@ -34,7 +34,7 @@ export class AwaitedFixes {
   readonly #parts: AwaitedParts
   /** By the hash of the error, the newest last. */
   readonly #questions = new BoundedMap<string, { readonly at: number; readonly input: ResolveInput }>(QUESTIONS_MAX)
-  #rechecking: Promise<void> | undefined
+  #rechecking = Promise.resolve()
 
   constructor(parts: AwaitedParts) {
     this.#parts = parts
@@ -66,7 +66,7 @@ export class AwaitedFixes {
   learned(): Promise<void> {
     if (this.#questions.size === 0) return Promise.resolve()
     const recheck = (): Promise<void> => this.#recheck()
-    return (this.#rechecking = (this.#rechecking ?? Promise.resolve()).then(recheck, recheck))
+    return (this.#rechecking = this.#rechecking.then(recheck, recheck))
   }
 
   async #recheck(): Promise<void> {

@@ -94,13 +94,9 @@ export class FairQueue {
 
   #next(): void {
     while (this.#running.size < this.#max && this.#waiting.length > 0) {
-      const round = Math.min(...this.#waiting.map((one) => one.round))
-      const [turn] = this.#waiting.splice(
-        this.#waiting.findIndex((one) => one.round === round),
-        1,
-      )
-      if (!turn) return
-      this.#round = round
+      const turn = this.#waiting.reduce((first, one) => (one.round < first.round ? one : first))
+      this.#waiting.splice(this.#waiting.indexOf(turn), 1)
+      this.#round = turn.round
       this.#running.add(turn)
       turn.go()
     }

@@ -77,17 +77,11 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
         `${questionId} has the visibility ${visibility}, which cannot be narrowed`,
         'Forget it, and store it again.',
       )
-    const given: GivenMemory = {
-      questionId,
-      question,
-      response,
-      tags,
-      visibility,
-      projects,
-      source: 'api',
-      ...present({ agent, context, model, tokens, ...present(changes) }),
-    }
-    return memory.ask({ op: 'store', memory: given })
+    const before = present({ question, response, tags, visibility, agent, context, model, tokens })
+    return memory.ask({
+      op: 'store',
+      memory: { ...before, ...present(changes), questionId, projects, source: 'api' },
+    })
   })
   mount('PUT /v1/memories/:question_id/pin', async ({ body: { pinned }, params, query }) => {
     const questionId = idIn(params)

@@ -5,8 +5,10 @@ import {
   type Exchange,
   type Fix,
   type GuideAnswer,
+  type GuideInput,
   type ItemView,
   proseOf,
+  type ResolveInput,
 } from '../engine/index.ts'
 import type { GivenMemory, MemoryView, Recalled } from '../memory/index.ts'
 
@@ -67,14 +69,7 @@ export function remembering(ask: Ask, memory: QuestionRecorder): Ask {
   return remembered as Ask
 }
 
-interface AskedQuestion {
-  readonly text?: string
-  readonly goal?: string
-  readonly command?: string
-  readonly project?: string
-  readonly agent?: string
-  readonly report?: { readonly message: string }
-}
+type AskedQuestion = ResolveInput & GuideInput
 
 async function recalled(
   memory: QuestionRecorder,

@@ -118,11 +118,11 @@ export async function aboutUnknown(
   isHook = false,
 ): Promise<Answer> {
   if (answer.verdict === 'known' && !place) return answer
-  const all = await Promise.all([
+  const [elsewhere, compared] = await Promise.all([
     reports.withElsewhere(answer, isHook ? HOOK_MS_MAX : undefined),
     comparison.withDifferences(answer, place, isHook),
   ])
-  return all.reduce((sum, one) => ({ ...sum, ...one }))
+  return { ...elsewhere, ...compared }
 }
 
 /**

@@ -137,14 +137,8 @@ export class Feed {
     return this.#rings[topic].after(seq)
   }
 
-  add(topic: Topic, { brief, by, data, isForAdmin, subject }: NewEntry, now: number): Entry {
-    return this.#push(topic, now, {
-      data: JSON.stringify(data),
-      brief: JSON.stringify(brief),
-      by,
-      isForAdmin,
-      subject,
-    })
+  add(topic: Topic, entry: NewEntry, now: number): Entry {
+    return this.#push(topic, now, { ...entry, data: JSON.stringify(entry.data), brief: JSON.stringify(entry.brief) })
   }
 
   /** Stores the present values of a table. Returns undefined when nothing has changed. */
