@@ -469,7 +469,7 @@ export class Engine {
         this.#embeddings.tick()
         this.#jobs.tick()
         this.#learned.tick(this.#parts.onEvent)
-        this.#perform(this.#replica.setHorizon(this.#coordinator.state?.horizon ?? null))
+        this.#perform(this.#replica.setWatermark(this.#coordinator.state?.horizon ?? null))
         this.#route(input.lateMs ?? 0)
         if (admission) {
           this.#perform(admission.tick())
@@ -688,7 +688,9 @@ export class Engine {
     const entries = [{ kind: 'mark', key: 'test-write', body: ' '.repeat(ITEM_BYTES_MAX) }] as const
     const wrote = this.#queued<void>((result) => this.#wrote(result))
     this.#testWriteTick = Infinity
-    store.shelve(entries, entries, (result) => (result.ok ? store.shelve([], entries, wrote) : wrote(result)))
+    store.writeSideTable(entries, entries, (result) =>
+      result.ok ? store.writeSideTable([], entries, wrote) : wrote(result),
+    )
   }
 
   /** Saves the state of admission. A failure is retried, or a restart would undo revocations. */
@@ -767,7 +769,7 @@ export class Engine {
         const { promise, to, until } = effect
         let promised: Result<void> = ok(undefined)
         // The store answers in the order of the calls.
-        if (promise) store.shelve([promise], [], (result) => (promised = result))
+        if (promise) store.writeSideTable([promise], [], (result) => (promised = result))
         return store.sum(
           until,
           this.#queued((sum) => this.#perform(this.#replica.summed(until, to, promised.ok ? sum : promised))),
@@ -781,11 +783,11 @@ export class Engine {
         return store.unmarkGone(this.#warnOnFailure)
       case 'mark-gone':
         return store.markGone(effect.numbers, this.#warnOnFailure)
-      case 'shelve':
-        return store.shelve(effect.put, effect.remove, this.#warnOnFailure)
+      case 'side-table':
+        return store.writeSideTable(effect.put, effect.remove, this.#warnOnFailure)
       case 'write-again':
         return this.#run(writeAgain(this.#context, effect.revision), ({ ok }) => {
-          if (ok) store.shelve(effect.put, [], this.#warnOnFailure)
+          if (ok) store.writeSideTable(effect.put, [], this.#warnOnFailure)
         })
       case 'rewrite':
         return this.#run(rewrite(this.#context, store, effect.revision))
@@ -877,7 +879,7 @@ export class Engine {
           this.#queued((result) => this.#perform(result.ok ? this.#reconciler.want(effect.from, result.value) : [])),
         )
       case 'snapshot':
-        return this.#perform(this.#replica.doubt(effect.from))
+        return this.#perform(this.#replica.forgetReportedGone(effect.from))
       default:
         unreachable(effect)
     }
@@ -904,8 +906,10 @@ export class Engine {
     const shown = (result: Result<ElementPage | Uint8Array>): StoreAnswer => {
       if (!result.ok) return result
       if (!(result.value instanceof Uint8Array))
-        return ok({ ...result.value, elements: this.#replica.showing(result.value.elements) })
-      return this.#replica.hidesSome ? failed(new SwarmError('SWARM_FORBIDDEN', 'some items are held back')) : result
+        return ok({ ...result.value, elements: this.#replica.visibleElements(result.value.elements) })
+      return this.#replica.hasWithheld
+        ? failed(new SwarmError('SWARM_FORBIDDEN', 'some items are held back'))
+        : result
     }
     return this.#queued((result) => this.#perform(this.#reconciler.loaded(token, shown(result))))
   }

@@ -2,6 +2,7 @@ import type { NodeId, OriginId, Result } from '../common/index.ts'
 import type { KnowledgeMessage, ReplicaEffect } from './messages.ts'
 import { joined } from './ranges.ts'
 import type { Collected, Numbers, SeqRanges, SideTableEntry } from './store.ts'
+import { STAMPS_PER_MS } from './clock.ts'
 
 /*
  * Garbage collection: below the watermark every member holds the same, so deleted items and their tombstones can be
@@ -117,7 +118,7 @@ export class GarbageCollection {
     this.#applied = textOf(wanted)
     this.#isBehind = false
     const effects: ReplicaEffect[] = [
-      { do: 'shelve', put: [{ kind: 'mark', key: AGREED, body: this.#applied }], remove: [] },
+      { do: 'side-table', put: [{ kind: 'mark', key: AGREED, body: this.#applied }], remove: [] },
     ]
     if (this.#removed > 0)
       effects.push({ do: 'note', level: 'info', text: `${this.#removed} revisions of deleted items were removed` })
@@ -245,9 +246,9 @@ export class GcWatermarkJob {
       this.#end('not all members sent their checksum')
     if (this.#round || this.#second < this.#nextAt) return []
     this.#nextAt = this.#second + Math.min(ROUND_S, Math.max(FIRST_ROUND_S, Math.ceil(view.keepMs / 1000)))
-    const until = Math.floor(view.now - view.keepMs) * 1024
-    const currentMs = (view.current?.stamp ?? 0) / 1024
-    if (until <= 0 || until / 1024 - currentMs < view.keepMs / STEPS_PER_KEEP) return []
+    const until = Math.floor(view.now - view.keepMs) * STAMPS_PER_MS
+    const currentMs = (view.current?.stamp ?? 0) / STAMPS_PER_MS
+    if (until <= 0 || until / STAMPS_PER_MS - currentMs < view.keepMs / STEPS_PER_KEEP) return []
     const away = view.members.filter((node) => !view.connected(node))
     if (away.length > 0) {
       this.#failure = `${away.length} of ${view.members.length} members are away`

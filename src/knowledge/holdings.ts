@@ -217,7 +217,7 @@ export class Holdings {
   }
 
   /** Forgets which revisions peers reported as collected, so that they are fetched again. */
-  doubt(): void {
+  forgetReportedGone(): void {
     this.#gone.reported.clear()
     this.#known.clear()
     this.#advertised = undefined
@@ -228,7 +228,7 @@ export class Holdings {
   }
 
   /** Returns the elements (16 bytes each) that are not withheld. */
-  showing(elements: Uint8Array): Uint8Array {
+  visibleElements(elements: Uint8Array): Uint8Array {
     const hidden = new Set(
       [...this.#withheld.values()].flatMap((one) => [...one.values()].map(({ hash }) => hash.slice(0, 32))),
     )
@@ -237,7 +237,7 @@ export class Holdings {
     return Uint8Array.from(Buffer.from(text.filter((one) => !hidden.has(one)).join(''), 'hex'))
   }
 
-  get hidesSome(): boolean {
+  get hasWithheld(): boolean {
     return this.#withheld.size > 0
   }
 

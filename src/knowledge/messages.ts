@@ -178,7 +178,7 @@ export type ReplicaEffect =
   | { readonly do: 'unmark-gone' }
   | { readonly do: 'mark-gone'; readonly numbers: Numbers }
   | {
-      readonly do: 'shelve'
+      readonly do: 'side-table'
       readonly put: readonly SideTableEntry[]
       readonly remove: readonly Omit<SideTableEntry, 'body'>[]
     }

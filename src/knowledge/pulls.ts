@@ -35,7 +35,7 @@ interface Peer {
   /** Tick of the last page. A pull times out only while no other one is answered. */
   answeredAt: number
   /** True once the peer has sent its version vector. */
-  shown: boolean
+  hasSentVector: boolean
   /** The argument of the last `addAll`, while `have` covers it. */
   covered?: Numbers | undefined
 }
@@ -88,7 +88,7 @@ export class Pulls {
       pulls: new Map(),
       late: new BoundedMap(LATE_MAX),
       answeredAt: 0,
-      shown: false,
+      hasSentVector: false,
     })
   }
 
@@ -104,8 +104,8 @@ export class Pulls {
   knows(peer: NodeId): boolean {
     return this.#peers.has(peer)
   }
-  hasShown(peer: NodeId): boolean {
-    return this.#peers.get(peer)?.shown === true
+  hasSentVector(peer: NodeId): boolean {
+    return this.#peers.get(peer)?.hasSentVector === true
   }
   isBusy(peer: NodeId): boolean {
     return (this.#peers.get(peer)?.pulls.size ?? 0) > 0
@@ -126,7 +126,7 @@ export class Pulls {
     for (const [origin, ranges] of gone) known.gone.set(origin, joined(ranges))
     for (const origin of new Set([...before.keys(), ...known.have.keys()]))
       if (!isSame(before.get(origin) ?? [], liveOf(known, origin))) this.#changed.add(origin)
-    known.shown = true
+    known.hasSentVector = true
     known.covered = undefined
     this.lookAgain()
   }

@@ -139,11 +139,11 @@ export class Replica {
   /** Closures must not capture `state`: it is large and would stay in memory. */
   constructor(parts: ReplicaParts) {
     const { clock, identity, origin, priority, state } = parts
-    const { shelf } = state
+    const { sideTable } = state
     this.#signatures = new Signatures(identity)
-    this.#lost = new Set(lostIn(shelf))
+    this.#lost = new Set(lostIn(sideTable))
     this.#origin = origin
-    this.#clock = new HybridClock(clock, state.hlcMax, floorIn(shelf))
+    this.#clock = new HybridClock(clock, state.hlcMax, floorIn(sideTable))
     this.#items = state.items
     this.#conflicts = state.conflicts
     const writing = {
@@ -154,9 +154,9 @@ export class Replica {
     this.#writes = new Writes(writing)
     this.#privateWrites = new Writes(writing)
     this.#holdings = new Holdings(identity.self, parts)
-    this.#deferred = new DeferredRevisions(shelf)
-    this.#contradictions = new Contradictions(shelf)
-    this.#gc = new GarbageCollection(shelf)
+    this.#deferred = new DeferredRevisions(sideTable)
+    this.#contradictions = new Contradictions(sideTable)
+    this.#gc = new GarbageCollection(sideTable)
     for (const record of state.records) this.#noteRecord(record)
   }
 
@@ -201,13 +201,13 @@ export class Replica {
   get lag(): readonly Lag[] {
     // A peer may have received gossip after it sent its vector.
     return this.#pulls.peers
-      .filter((peer) => this.#pulls.hasShown(peer))
+      .filter((peer) => this.#pulls.hasSentVector(peer))
       .map((peer) => (this.isSame(peer) ? { peer, behind: 0, ahead: 0 } : this.#lagOf(peer)))
   }
 
   /** True when every connected peer sent its version vector, and this node has all of it. */
   get isCaughtUp(): boolean {
-    return this.#pulls.peers.every((peer) => this.#pulls.hasShown(peer)) && this.missing === 0
+    return this.#pulls.peers.every((peer) => this.#pulls.hasSentVector(peer)) && this.missing === 0
   }
 
   /** Returns whether a peer's last digest equals this node's. */
@@ -217,7 +217,7 @@ export class Replica {
 
   /** Returns whether the version vectors agree, by the peer's last report. */
   agreesWith(peer: NodeId): boolean {
-    if (!this.#pulls.hasShown(peer)) return false
+    if (!this.#pulls.hasSentVector(peer)) return false
     const { ahead, behind } = this.#lagOf(peer)
     return ahead === 0 && behind === 0
   }
@@ -235,11 +235,11 @@ export class Replica {
   }
 
   /** Returns the elements that may be shown to others. */
-  showing(elements: Uint8Array): Uint8Array {
-    return this.#holdings.showing(elements)
+  visibleElements(elements: Uint8Array): Uint8Array {
+    return this.#holdings.visibleElements(elements)
   }
-  get hidesSome(): boolean {
-    return this.#holdings.hidesSome
+  get hasWithheld(): boolean {
+    return this.#holdings.hasWithheld
   }
 
   /** Returns the revisions that may be sent to a peer which asked for them by content address. */
@@ -270,8 +270,8 @@ export class Replica {
   }
 
   /** Fetches again what peers reported as collected. Called when a peer has far more, although the vectors agree. */
-  doubt(peer: NodeId): readonly ReplicaEffect[] {
-    this.#holdings.doubt()
+  forgetReportedGone(peer: NodeId): readonly ReplicaEffect[] {
+    this.#holdings.forgetReportedGone()
     this.#pulls.recount(this.#pulls.union().keys())
     this.#effects.push({ do: 'unmark-gone' })
     this.#sendHeads(peer, true)
@@ -317,7 +317,7 @@ export class Replica {
       ...this.#gc.tick({
         collected: (stamp) =>
           [...this.#collected]
-            .filter(([peer, up]) => up >= stamp && this.#pulls.hasShown(peer))
+            .filter(([peer, up]) => up >= stamp && this.#pulls.hasSentVector(peer))
             .map(([peer]) => peer),
         goneOf: (peer) => this.#pulls.goneOf(peer),
       }),
@@ -326,7 +326,7 @@ export class Replica {
   }
 
   /** Sets the latest garbage-collection watermark committed through Raft. */
-  setHorizon(mark: GcWatermark | null): readonly ReplicaEffect[] {
+  setWatermark(mark: GcWatermark | null): readonly ReplicaEffect[] {
     return this.#gc.set(mark)
   }
 
@@ -391,9 +391,9 @@ export class Replica {
       this.#reportContradictions(result.value)
     } else this.#nextPullTick = this.#tick + REFUSED_TICKS
     this.#pulls.lookAgain()
-    const leaving = (revisions: readonly Revision[]): readonly Revision[] => this.#sift(revisions)
-    this.#effects.push(...this.#writes.committed(token, result, leaving))
-    this.#effects.push(...this.#privateWrites.committed(token, result, leaving))
+    const visible = (revisions: readonly Revision[]): readonly Revision[] => this.#sift(revisions)
+    this.#effects.push(...this.#writes.committed(token, result, visible))
+    this.#effects.push(...this.#privateWrites.committed(token, result, visible))
     return this.#evaluate()
   }
 
@@ -423,7 +423,7 @@ export class Replica {
       this.#items = result.value.items
       this.#conflicts = result.value.conflicts
       const remove = this.#contradictions.settled(this.#gc.agreed)
-      if (remove.length > 0) this.#effects.push({ do: 'shelve', put: [], remove })
+      if (remove.length > 0) this.#effects.push({ do: 'side-table', put: [], remove })
     }
     this.#effects.push(...effects)
     return this.#evaluate()
@@ -577,11 +577,11 @@ export class Replica {
   }
 
   #defer(revision: Revision): void {
-    const shelved = this.#deferred.park(revision)
+    const entry = this.#deferred.defer(revision)
     this.#pulls.recount([revision.origin])
     const writer = nodeOf(revision.origin)
     this.#warn(`${writer} wrote ${revision.item} with a time beyond the year 2200; it does not count`)
-    if (shelved) this.#effects.push({ do: 'shelve', put: [shelved], remove: [] })
+    if (entry) this.#effects.push({ do: 'side-table', put: [entry], remove: [] })
   }
 
   /** Commits deferred revisions with a valid stamp. Release 0.1.0 deferred all that were more than a minute ahead. */
@@ -636,7 +636,7 @@ export class Replica {
     for (const revision of displaced) this.#holdings.displaced(revision)
     const taken = this.#deferred.taken(revisions)
     this.#pulls.recount(coming.keys())
-    if (taken.length > 0) this.#effects.push({ do: 'shelve', put: [], remove: taken })
+    if (taken.length > 0) this.#effects.push({ do: 'side-table', put: [], remove: taken })
     this.#items = items
     this.#conflicts = conflicts
   }
@@ -661,7 +661,7 @@ export class Replica {
       // The author may be the only node that sees both. Private revisions and refused writes never left it.
       const isLocal = isPrivateOrigin(other.origin) || this.#writes.isWriting(other)
       const proof = isLocal ? undefined : this.#contradictions.found(kept, other)
-      if (proof) this.#effects.push({ do: 'shelve', put: [proof], remove: [] })
+      if (proof) this.#effects.push({ do: 'side-table', put: [proof], remove: [] })
     }
     if (pairs.some(([kept]) => isOwn(kept))) this.#effects.push({ do: 'renew-origin' })
     const losers = pairs.map(([, other]) => other)
@@ -682,7 +682,9 @@ export class Replica {
       if (this.#lost.has(id)) continue
       this.#lost.add(id)
       const put = [lostMark(id)]
-      this.#effects.push(replaced.has(id) ? { do: 'shelve', put, remove: [] } : { do: 'write-again', revision, put })
+      this.#effects.push(
+        replaced.has(id) ? { do: 'side-table', put, remove: [] } : { do: 'write-again', revision, put },
+      )
     }
   }
 

@@ -34,7 +34,7 @@ export class DeferredRevisions {
   }
 
   /** Returns the entry to store; undefined when there is no space for it. */
-  park(revision: Revision): SideTableEntry | undefined {
+  defer(revision: Revision): SideTableEntry | undefined {
     const ofOrigin = countOf(this.numbers(revision.origin))
     if (this.#revisions.size >= DEFERRED_MAX || ofOrigin >= PER_ORIGIN_MAX) return undefined
     this.#keep(revision)

@@ -23,8 +23,7 @@ export interface StoreState {
   readonly sum: { readonly hex: string; readonly count: number }
   /** Sequence numbers of garbage-collected revisions. */
   readonly gone: CollectedRanges
-  /** Entries of the side table. */
-  readonly shelf: readonly SideTableEntry[]
+  readonly sideTable: readonly SideTableEntry[]
   /**
    * One sentence for the operator when the file was damaged and replaced or repaired. The newest revisions, own ones
    * included, may be lost then: this node must write under a new origin, or it would reuse numbers that peers have
@@ -152,7 +151,11 @@ export interface KnowledgeStore {
   /** Clears `gone.reported`, so that those numbers are fetched again. */
   unmarkGone(done: Done<void>): void
   /** Writes and deletes side-table entries, all or nothing. */
-  shelve(put: readonly SideTableEntry[], remove: readonly Omit<SideTableEntry, 'body'>[], done: Done<void>): void
+  writeSideTable(
+    put: readonly SideTableEntry[],
+    remove: readonly Omit<SideTableEntry, 'body'>[],
+    done: Done<void>,
+  ): void
   /** Waits for open calls, then closes. May be called twice. */
   close(): Promise<void>
 }

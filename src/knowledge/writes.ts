@@ -73,11 +73,11 @@ export class Writes {
     return revisions
   }
 
-  /** Acknowledges and announces a committed batch. `leaving` selects the revisions that peers may see. */
+  /** Acknowledges and announces a committed batch. `visible` selects the revisions that peers may see. */
   committed(
     token: number,
     result: Result<CommitReport>,
-    leaving: (revisions: readonly Revision[]) => readonly Revision[],
+    visible: (revisions: readonly Revision[]) => readonly Revision[],
   ): readonly ReplicaEffect[] {
     const flight = this.#inFlight
     if (flight?.token !== token) return []
@@ -90,7 +90,7 @@ export class Writes {
       // acknowledged.
       return { do: 'settle', request, result: arrival ? ok(arrival) : failed(numberInUse()) }
     })
-    return [...settled, ...announcements(leaving(flight.revisions.filter(({ seq }) => stored.has(seq))))]
+    return [...settled, ...announcements(visible(flight.revisions.filter(({ seq }) => stored.has(seq))))]
   }
 }
 

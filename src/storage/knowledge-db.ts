@@ -82,7 +82,7 @@ export const knowledgeCalls = (
   sumTurns: number,
 ): Omit<KnowledgeStore, 'close' | 'open'> => ({
   ...portOf(call, ['range', 'after', 'heads', 'versions', 'conflicts', 'elements', 'keyedSum', 'given', 'lacking']),
-  ...portOf(call, ['tombstones', 'collect', 'drop', 'markGone', 'unmarkGone', 'shelve']),
+  ...portOf(call, ['tombstones', 'collect', 'drop', 'markGone', 'unmarkGone', 'writeSideTable']),
   commit: (revisions, done) =>
     call('commit', [revisions], (answer) => done(answer.ok ? ok(reportOf(answer.value, revisions)) : answer)),
   sum: (until, done) => {

@@ -171,7 +171,7 @@ export function openedState(db: Database): OpenedState {
     conflicts: counter.get('conflicts') ?? 0,
     sum: { hex: sum.hex, count: sum.count },
     gone: { sure: goneAs(gone, 1), reported: goneAs(gone, 0) },
-    shelf: db.prepare<[], SideTableEntry>('SELECT kind, key, body FROM shelf ORDER BY kind, key').all(),
+    sideTable: db.prepare<[], SideTableEntry>('SELECT kind, key, body FROM shelf ORDER BY kind, key').all(),
   }
 }
 

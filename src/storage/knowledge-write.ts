@@ -258,7 +258,7 @@ export function knowledgeWrites(db: Database) {
     },
     unmarkGone: (): void => void unmark.run(),
 
-    shelve(put: readonly SideTableEntry[], remove: readonly Omit<SideTableEntry, 'body'>[]): void {
+    writeSideTable(put: readonly SideTableEntry[], remove: readonly Omit<SideTableEntry, 'body'>[]): void {
       for (const { kind, key } of remove) removeEntry.run(kind, key)
       for (const { kind, key, body } of put) putEntry.run(kind, key, body)
     },

@@ -12,7 +12,7 @@ import { body, commit, everything, headsOf, ORIGIN, OTHER, revision, someItem, v
 import type { Opened, StorePlace } from './store-contract.ts'
 
 /**
- * Tests of forgetting deleted items, dropping revisions by number, sums up to a time, and the shelf for unreadable
+ * Tests of forgetting deleted items, dropping revisions by number, sums up to a time, and the side table for unreadable
  * revisions.
  */
 export function collecting(place: StorePlace, opened: Opened): void {
@@ -164,11 +164,11 @@ export function collecting(place: StorePlace, opened: Opened): void {
     const store = next()
     await store.open()
     const parked = { kind: 'parked', key: 'a', body: '1' } as const
-    await value<void>((done) => store.shelve([parked, { kind: 'mark', key: 'a', body: '2' }], [], done))
-    await value<void>((done) => store.shelve([{ ...parked, body: '3' }], [{ kind: 'mark', key: 'a' }], done))
+    await value<void>((done) => store.writeSideTable([parked, { kind: 'mark', key: 'a', body: '2' }], [], done))
+    await value<void>((done) => store.writeSideTable([{ ...parked, body: '3' }], [{ kind: 'mark', key: 'a' }], done))
     await store.close()
     const again = next()
     t.after(() => again.close())
-    assert.deepEqual((await again.open()).shelf, [{ ...parked, body: '3' }])
+    assert.deepEqual((await again.open()).sideTable, [{ ...parked, body: '3' }])
   })
 }

@@ -140,7 +140,7 @@ test('a second reset to the snapshot, which has no marks, saves no change twice'
 test('the proofs of an earlier release, which stored no marks, bring back no deleted item', () => {
   const { world } = savedAgain()
   const opened = (name: string) => world.node(name).disk.openKnowledge((run) => run())
-  const proofs = ['b', 'c'].flatMap((name) => opened(name).state.shelf.filter(({ kind }) => kind === 'proof'))
+  const proofs = ['b', 'c'].flatMap((name) => opened(name).state.sideTable.filter(({ kind }) => kind === 'proof'))
   const lost = new Set(proofs.map(({ body }) => (JSON.parse(body) as [Revision, Revision])[1].item))
   assert.ok(lost.size > 0)
   for (const id of [...lost].filter(isItemId)) remove(world, 'a', id)
@@ -149,9 +149,9 @@ test('the proofs of an earlier release, which stored no marks, bring back no del
     ticksMax: 1_200,
   })
   world.run(10).crash('a').crash('b')
-  const marks = opened('a').state.shelf.filter(({ key }) => key.startsWith('lost '))
-  opened('a').store.shelve([], marks, () => {})
-  opened('b').store.shelve(proofs, [], () => {})
+  const marks = opened('a').state.sideTable.filter(({ key }) => key.startsWith('lost '))
+  opened('a').store.writeSideTable([], marks, () => {})
+  opened('b').store.writeSideTable(proofs, [], () => {})
   world.restart('a').restart('b').run(100)
   assert.equal(world.status('a').items, 17 - lost.size)
 })

@@ -59,7 +59,7 @@ test('a new node gets the present items and brings no deleted ones back', () => 
 })
 
 /** Fails a method of the knowledge stores while `isFailing` returns true. */
-function failing(t: TestContext, method: 'collect' | 'shelve', isFailing: () => boolean): void {
+function failing(t: TestContext, method: 'collect' | 'writeSideTable', isFailing: () => boolean): void {
   const { openKnowledge } = MemoryDisk.prototype
   t.mock.method(MemoryDisk.prototype, 'openKnowledge', function (this: MemoryDisk, defer: (run: () => void) => void) {
     const { state, store } = openKnowledge.call(this, defer)
@@ -80,7 +80,7 @@ test('a collection that failed is repeated without waiting for the next watermar
 
 test('a node sends no checksum while it cannot store the promise that goes with it', (t) => {
   let isFull = true
-  failing(t, 'shelve', () => isFull)
+  failing(t, 'writeSideTable', () => isFull)
   const world = swarm(6, 1).run(700)
   assert.deepEqual([collected(world, 'a'), world.status('a').coordination.members], [0, 1])
   isFull = false

@@ -28,7 +28,7 @@ export const emptyState: StoreState = {
   records: [],
   sum: { hex: '0'.repeat(64), count: 0 },
   gone: { sure: new Map(), reported: new Map() },
-  shelf: [],
+  sideTable: [],
 }
 export const emptyReport: CommitReport = { stored: [], refused: [], displaced: [], items: 0, conflicts: 0 }
 

@@ -1,8 +1,9 @@
 import type { NodeId } from '../../common/index.ts'
-import { base85, ELEMENT_BYTES, type ElementPage, type Elements, fromBase85, lastElement } from './element.ts'
+import { ELEMENT_BYTES, type ElementPage, type Elements, lastElement } from './element.ts'
 import { BUCKET_ELEMENTS_MAX } from './session.ts'
 import { addTo, Cells, cellsText, type Sketch, SKETCH_CELLS } from './sketch.ts'
 import { BUCKET_CELLS_MAX, FIRST_CELLS, FRAME_CELLS_MAX, type ReconcileMessage } from './messages.ts'
+import { base85, fromBase85 } from './base85.ts'
 
 /** Peers served bucket by bucket at one time; each costs one sketch of 96 KiB and one read of the store. */
 const CLIENTS_MAX = 4

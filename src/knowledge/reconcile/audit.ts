@@ -1,7 +1,8 @@
 import { type NodeId, type Random, SUM_BYTES } from '../../common/index.ts'
-import { base85, BUCKETS, fromBase85 } from './element.ts'
+import { BUCKETS } from './element.ts'
 import type { ReconcileMessage } from './messages.ts'
 import { bucketsFrom } from './session.ts'
+import { base85, fromBase85 } from './base85.ts'
 
 /*
  * The keyed audit. The digest of a set is a plain sum, so that each write can update it. An attacker who can choose

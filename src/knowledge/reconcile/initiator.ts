@@ -1,10 +1,11 @@
 import { type NodeId, unreachable } from '../../common/index.ts'
-import { base85, ELEMENT_BYTES, type ElementPage, type Elements } from './element.ts'
+import { ELEMENT_BYTES, type ElementPage, type Elements } from './element.ts'
 import type { Salt, Sketch } from './sketch.ts'
 import { PAGE_ELEMENTS_MAX, type ReconcileMessage } from './messages.ts'
 import type { ReconcileMethod, Schedule } from './schedule.ts'
 import { bucketsFrom, Session, type SessionEffect, type SessionEnd } from './session.ts'
 import type { Wants } from './wants.ts'
+import { base85 } from './base85.ts'
 
 export interface InitiatorParts {
   readonly salt: Salt

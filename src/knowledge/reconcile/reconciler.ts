@@ -1,14 +1,5 @@
 import { assert, type NodeId, pick, type Random, type Result, unreachable } from '../../common/index.ts'
-import {
-  base85,
-  ELEMENT_BYTES,
-  elementOf,
-  type ElementPage,
-  type Elements,
-  SketchLoader,
-  fromBase85,
-  type StoreCall,
-} from './element.ts'
+import { ELEMENT_BYTES, elementOf, type ElementPage, type Elements, SketchLoader, type StoreCall } from './element.ts'
 import type { ReconcileMessage } from './messages.ts'
 import { type AnswerEffect, Answerer } from './answerer.ts'
 import { type AuditEffect, Audits } from './audit.ts'
@@ -16,6 +7,7 @@ import { type CompareEffect, Initiator } from './initiator.ts'
 import { type Salt, Sketch } from './sketch.ts'
 import { Schedule } from './schedule.ts'
 import { Wants } from './wants.ts'
+import { base85, fromBase85 } from './base85.ts'
 
 /** Effects that the reconciler returns; the engine performs them in this order. */
 export type ReconcileEffect =
@@ -69,9 +61,9 @@ export class Reconciler {
   readonly #sketch: Sketch
   readonly #answerer: Answerer
   readonly #schedule: Schedule
-  readonly #filling = new SketchLoader()
+  readonly #loader = new SketchLoader()
   readonly #wants = new Wants()
-  readonly #comparing: Initiator
+  readonly #initiator: Initiator
   readonly #audits: Audits
   /** Callbacks for the store's answers, by token. They get undefined when the store failed. */
   readonly #callers = new Map<number, (value: unknown) => void>()
@@ -89,7 +81,7 @@ export class Reconciler {
     this.#answerer = new Answerer(this.#sketch)
     this.#schedule = new Schedule(parts.self)
     const { salt, secret } = parts
-    this.#comparing = new Initiator({
+    this.#initiator = new Initiator({
       salt,
       secret,
       sketch: this.#sketch,
@@ -110,7 +102,7 @@ export class Reconciler {
   }
   /** The peer of the session in progress. */
   get with(): NodeId | undefined {
-    return this.#comparing.peer
+    return this.#initiator.peer
   }
 
   /** Reads the set from the store into the sketch. Sessions start only after that, here and from peers. */
@@ -122,13 +114,13 @@ export class Reconciler {
   /** Adds a revision that was written to disk. `hash`: its content address, 64 hex digits. */
   add(hash: string): void {
     const element = elementOf(hash)
-    if (this.#filling.holds(element)) this.#sketch.add(element)
+    if (this.#loader.holds(element)) this.#sketch.add(element)
   }
 
   /** Removes a revision that was deleted or is withheld. */
   remove(hash: string): void {
     const element = elementOf(hash)
-    if (this.#filling.holds(element)) this.#sketch.remove(element)
+    if (this.#loader.holds(element)) this.#sketch.remove(element)
   }
 
   up(peer: NodeId): void {
@@ -141,7 +133,7 @@ export class Reconciler {
     this.#wants.down(peer)
     this.#offered.delete(peer)
     this.#audits.down(peer)
-    this.#comparing.down(peer)
+    this.#initiator.down(peer)
     return this.#evaluate()
   }
 
@@ -186,7 +178,7 @@ export class Reconciler {
     this.#answerer.tick()
     this.#audits.tick()
     for (const peer of this.#wants.tick()) this.#note('info', `${peer} did not send requested revisions in time`)
-    this.#compare(this.#comparing.tick())
+    this.#compare(this.#initiator.tick())
     return this.#evaluate()
   }
 
@@ -195,15 +187,15 @@ export class Reconciler {
       case 'sketch-ask':
       case 'bucket-ask':
       case 'list-ask':
-        if (!this.#filling.isDone) return this.#send(from, { kind: 'not-now', id: message.id, why: 'busy' })
+        if (!this.#loader.isDone) return this.#send(from, { kind: 'not-now', id: message.id, why: 'busy' })
         return this.#answer(this.#answerer.receive(from, message))
       case 'not-now':
         this.#audits.refused(from, message.id)
-        return this.#compare(this.#comparing.receive(from, message))
+        return this.#compare(this.#initiator.receive(from, message))
       case 'sketch':
       case 'bucket':
       case 'list':
-        return this.#compare(this.#comparing.receive(from, message))
+        return this.#compare(this.#initiator.receive(from, message))
       case 'audit-ask':
       case 'audit-sums':
         return this.#audit(this.#audits.receive(from, message))
@@ -216,7 +208,7 @@ export class Reconciler {
   }
 
   #fill(): void {
-    const { after, isDone } = this.#filling
+    const { after, isDone } = this.#loader
     if (!isDone) this.#read({ bucket: null, after }, (page) => this.#filled(page))
   }
 
@@ -226,7 +218,7 @@ export class Reconciler {
       return
     }
     for (let at = 0; at < page.elements.length; at += ELEMENT_BYTES) this.#sketch.add(page.elements, at)
-    this.#filling.took(page)
+    this.#loader.took(page)
     this.#fill()
   }
 
@@ -247,7 +239,7 @@ export class Reconciler {
   #compare(effects: readonly CompareEffect[]): void {
     for (const effect of effects)
       if (effect.do === 'read')
-        this.#read(effect, (page) => this.#compare(this.#comparing.loaded(effect.session, page)))
+        this.#read(effect, (page) => this.#compare(this.#initiator.loaded(effect.session, page)))
       else this.#effects.push(effect)
   }
 
@@ -263,7 +255,7 @@ export class Reconciler {
       else if (effect.do === 'sum') this.#sum(effect)
       else if (effect.crafted.length > 0) {
         this.#note('info', `the audit with ${effect.peer} found a hidden difference; comparing item by item`)
-        this.#compare(this.#comparing.accuse(effect.peer, effect.crafted))
+        this.#compare(this.#initiator.accuse(effect.peer, effect.crafted))
       }
   }
 
@@ -280,9 +272,9 @@ export class Reconciler {
   }
 
   #evaluate(): readonly ReconcileEffect[] {
-    if (this.#filling.isDone) {
-      this.#compare(this.#comparing.proceed())
-      if (this.#audits.isDue && this.#comparing.peer === undefined) this.#beginAudit()
+    if (this.#loader.isDone) {
+      this.#compare(this.#initiator.proceed())
+      if (this.#audits.isDue && this.#initiator.peer === undefined) this.#beginAudit()
     }
     for (const { elements, id, peer } of this.#wants.next(() => ++this.#id))
       this.#send(peer, { kind: 'want', id, elements: base85(elements) })

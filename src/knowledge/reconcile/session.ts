@@ -1,11 +1,9 @@
 import {
-  base85,
   BUCKETS,
   difference,
   ELEMENT_BYTES,
   type ElementPage,
   type Elements,
-  fromBase85,
   joined,
   lastElement,
   pageFault,
@@ -21,6 +19,7 @@ import {
 } from './messages.ts'
 import { addTo, Cells, cellsOf, type Salt, type Sketch } from './sketch.ts'
 import { cellsFor, Decoder } from './decoder.ts'
+import { base85, fromBase85 } from './base85.ts'
 
 /** Result of a session. */
 export type SessionEnd =

@@ -1,5 +1,6 @@
 import { assert, ok, type Result, sha256 } from '../../common/index.ts'
-import { base85, ELEMENT_BYTES, type Elements, fromBase85, readWords, writeWords } from './element.ts'
+import { ELEMENT_BYTES, type Elements, readWords, writeWords } from './element.ts'
+import { base85, fromBase85 } from './base85.ts'
 
 /** 64 bits: from a secret of the swarm for the main sketch, random for a sketch built in a session. */
 export interface Salt {

@@ -11,6 +11,6 @@ export {
   type PeopleHelped,
   peopleHelped,
   type TriedErrors,
-} from './people-helped.ts'
+} from './votes.ts'
 export { authorsCalled, inReview, itemsOfGuests, reachOf } from './reach.ts'
 export { UNTRIED } from './tally.ts'

@@ -81,14 +81,14 @@ longTest('only a node that joins the parts of a version vector drops what they r
   const origins = Array.from({ length: 10_001 }, (_, at) => originId(nodeId(`n${at}`), '00000001'))
   const sender = newReplica('a', undefined, {
     gone: { sure: new Map(origins.map((origin) => [origin, [[1, 1] as const]])), reported: new Map() },
-    shelf: [{ kind: 'mark', key: 'collected-up-to', body: '100 agreed' }],
+    sideTable: [{ kind: 'mark', key: 'collected-up-to', body: '100 agreed' }],
   })
   const parts = of(sender.up(nodeId('b')), 'send').map(({ message }) => message)
   const dropped = [Heads, Heads.omit({ part: true, partCollected: true })].map((schema) => {
     const replica = newReplica('b')
     replica.up(nodeId('a'))
     for (const part of parts) replica.receive(nodeId('a'), schema.parse(part))
-    replica.setHorizon({ stamp: 100, sum: 'agreed' })
+    replica.setWatermark({ stamp: 100, sum: 'agreed' })
     replica.summed(100, null, ok('0'.repeat(64)))
     return of(Array.from({ length: 50 }, () => replica.tick()).flat(), 'drop')[0]?.numbers.length
   })

@@ -198,5 +198,5 @@ test('collecting a withheld revision leaves the digest as it is', () => {
     .slice(1, 2)
     .map((one) => ({ item: one.item, origin: PUBLIC, seq: one.seq, hash: revisionHash(one) }))
   a.collected(ok({ removed, more: false, items: 2, conflicts: 0 }))
-  assert.deepEqual([a.digest, a.hidesSome], [before, false])
+  assert.deepEqual([a.digest, a.hasWithheld], [before, false])
 })

@@ -314,15 +314,15 @@ test('revisions deferred by an earlier version are accepted', () => {
   const [write] = of(ahead.record(1, draft('x')), 'commit')
   const [parked] = write?.revisions ?? []
   assert.ok(parked)
-  const shelf = [{ kind: 'parked' as const, key: `${parked.origin} 1`, body: JSON.stringify(parked) }]
-  const replica = newReplica('a', undefined, { shelf })
+  const sideTable = [{ kind: 'parked' as const, key: `${parked.origin} 1`, body: JSON.stringify(parked) }]
+  const replica = newReplica('a', undefined, { sideTable })
   const tick = (): readonly ReplicaEffect[] => Array.from({ length: 10 }, () => replica.tick()).flat()
   const [free] = of(tick(), 'commit')
   assert.ok(free)
   assert.deepEqual(free.revisions, [parked])
   assert.deepEqual(of(tick(), 'commit'), [], 'once')
-  const [shelve] = of(replica.committed(free.token, committed(free.revisions)), 'shelve')
-  assert.deepEqual(shelve?.remove, [{ kind: 'parked', key: `${parked.origin} 1` }])
+  const [entries] = of(replica.committed(free.token, committed(free.revisions)), 'side-table')
+  assert.deepEqual(entries?.remove, [{ kind: 'parked', key: `${parked.origin} 1` }])
   assert.equal(replica.deferred.length, 0)
 })
 
@@ -334,7 +334,10 @@ test('an impossible date is reported, stored, and does not count', () => {
   const announce = announcing(originId(b, '00000001'), write?.revisions ?? [])
   const effects = replica.receive(b, announce)
   assert.match(of(effects, 'note')[0]?.text ?? '', /b wrote .* beyond the year 2200/)
-  assert.deepEqual([of(effects, 'commit').length, of(effects, 'shelve').length, replica.deferred.length], [0, 1, 1])
+  assert.deepEqual(
+    [of(effects, 'commit').length, of(effects, 'side-table').length, replica.deferred.length],
+    [0, 1, 1],
+  )
   assert.deepEqual(replica.receive(b, announce), [], 'it is known, and neither kept nor asked for again')
 })
 
@@ -377,9 +380,9 @@ test('two texts under one number are kept as proof, and shown after a restart', 
     commit.token,
     ok({ ...emptyReport, items: 1, refused: [{ revision: one, held: other }] }),
   )
-  const [shelve] = of(effects, 'shelve')
+  const [entries] = of(effects, 'side-table')
   assert.match(of(effects, 'note')[0]?.text ?? '', /b used its number 1 for two different revisions/)
-  const again = newReplica('a', undefined, { shelf: shelve?.put ?? [] })
+  const again = newReplica('a', undefined, { sideTable: entries?.put ?? [] })
   const texts = again.contradictions.flatMap(({ kept, other: lost }) => [kept.body, lost.body])
   assert.deepEqual(new Set(texts), new Set([one.body, other.body]))
 })
@@ -437,8 +440,8 @@ test('a member that sent its checksum never writes below that date again', () =>
   const [answer] = of(replica.summed(until, { peer: b, id: 2 }, ok('0'.repeat(64))), 'send')
   assert.ok(answer?.message.kind === 'cut-sum' && answer.message.sum === '0'.repeat(64))
   now -= 500_000
-  const shelf = of(effects, 'sum').flatMap(({ promise }) => promise ?? [])
-  for (const node of [replica, newReplica('a', () => now, { shelf })]) {
+  const sideTable = of(effects, 'sum').flatMap(({ promise }) => promise ?? [])
+  for (const node of [replica, newReplica('a', () => now, { sideTable })]) {
     const [write] = of(node.record(1, draft('x')), 'commit')
     assert.ok((write?.revisions[0]?.hlc ?? 0) > until)
   }
@@ -471,7 +474,7 @@ test('signatures cover every field', () => {
 
 test('a request for an earlier checksum does not lower the stored promise', () => {
   const promise = { kind: 'mark', key: 'never-before', body: '900000' } as const
-  const replica = newReplica('a', undefined, { shelf: [promise] })
+  const replica = newReplica('a', undefined, { sideTable: [promise] })
   const [sum] = of(replica.receive(b, { kind: 'cut', id: 1, until: 5 }), 'sum')
   assert.deepEqual(sum?.promise, promise)
 })

@@ -8,9 +8,10 @@ import {
   type AuditView,
   craftedBuckets,
 } from '../../../../src/knowledge/reconcile/audit.ts'
-import { base85, BUCKETS, fromBase85 } from '../../../../src/knowledge/reconcile/element.ts'
+import { BUCKETS } from '../../../../src/knowledge/reconcile/element.ts'
 import { AuditSums } from '../../../../src/knowledge/reconcile/messages.ts'
 import { hashAt, hashes, HeldSet } from '../../../support/reconcile.ts'
+import { base85, fromBase85 } from '../../../../src/knowledge/reconcile/base85.ts'
 
 const KEY = '00112233445566778899aabbccddeeff'
 const [peer, other] = [nodeId('peer'), nodeId('other')]

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { seededRandom } from '../../../../src/common/index.ts'
-import { base85 } from '../../../../src/knowledge/reconcile/element.ts'
 import {
   Answerer,
   type ReconcileMessage,
@@ -9,6 +8,7 @@ import {
   type SessionEffect,
 } from '../../../../src/knowledge/reconcile/index.ts'
 import { HeldSet, hashes, PEER, SALT } from '../../../support/reconcile.ts'
+import { base85 } from '../../../../src/knowledge/reconcile/base85.ts'
 
 /* A session whose own store or peer is slow. */
 

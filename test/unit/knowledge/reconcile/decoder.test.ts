@@ -2,14 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
 import { seededRandom } from '../../../../src/common/index.ts'
-import {
-  base85,
-  difference,
-  fromBase85,
-  joined,
-  lastElement,
-  pageFault,
-} from '../../../../src/knowledge/reconcile/element.ts'
+import { difference, joined, lastElement, pageFault } from '../../../../src/knowledge/reconcile/element.ts'
 import {
   CELL_CHARACTERS,
   Cells,
@@ -21,6 +14,7 @@ import {
 } from '../../../../src/knowledge/reconcile/sketch.ts'
 import { Decoder } from '../../../../src/knowledge/reconcile/decoder.ts'
 import { HeldSet, hashes, namesOf, SALT, twoSets } from '../../../support/reconcile.ts'
+import { base85, fromBase85 } from '../../../../src/knowledge/reconcile/base85.ts'
 
 test('bytes survive encoding as text, which JSON leaves unchanged', () => {
   fc.assert(

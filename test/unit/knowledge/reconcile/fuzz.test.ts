@@ -3,10 +3,10 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { z } from 'zod'
 import { seededRandom } from '../../../../src/common/index.ts'
-import { base85 } from '../../../../src/knowledge/reconcile/element.ts'
 import { type ReconcileMessage, reconcileMessages } from '../../../../src/knowledge/reconcile/index.ts'
 import { hashes } from '../../../support/reconcile.ts'
 import { ReconcileWorld } from '../../../support/reconcile-world.ts'
+import { base85 } from '../../../../src/knowledge/reconcile/base85.ts'
 
 const Message = z.discriminatedUnion('kind', reconcileMessages)
 

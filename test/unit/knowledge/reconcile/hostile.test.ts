@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type Random, seededRandom } from '../../../../src/common/index.ts'
-import { base85 } from '../../../../src/knowledge/reconcile/element.ts'
 import { ELEMENT_CHARACTERS, FRAME_CELLS_MAX } from '../../../../src/knowledge/reconcile/messages.ts'
 import type { ReconcileMessage } from '../../../../src/knowledge/reconcile/index.ts'
 import { KeyedHash, Mapping, SKETCH_CELLS } from '../../../../src/knowledge/reconcile/sketch.ts'
@@ -17,6 +16,7 @@ import {
   type Reported,
   twoSets,
 } from '../../../support/reconcile.ts'
+import { base85 } from '../../../../src/knowledge/reconcile/base85.ts'
 
 /* The asking side, with answers that no correct node gives, and a network that loses and reorders messages. */
 

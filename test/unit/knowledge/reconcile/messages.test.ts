@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { z } from 'zod'
-import { base85 } from '../../../../src/knowledge/reconcile/element.ts'
 import { FRAME_CELLS_MAX } from '../../../../src/knowledge/reconcile/messages.ts'
 import { reconcileMessages, type ReconcileMessage } from '../../../../src/knowledge/reconcile/index.ts'
 import { FRAME_BYTES_MAX } from '../../../../src/common/index.ts'
 import { frameBytes, meet, twoSets } from '../../../support/reconcile.ts'
+import { base85 } from '../../../../src/knowledge/reconcile/base85.ts'
 
 const Message = z.discriminatedUnion('kind', reconcileMessages)
 const cells = (count: number): string => base85(new Uint8Array(20 * count).fill(255))
