@@ -972,7 +972,7 @@ export class Engine {
 
   /** Gives the router the current members, and reports this node's load to them. */
   #route(lateMs: number): void {
-    this.#router.saw(this.#routerViews, this.#coordinator.state?.topics ?? {})
+    this.#router.setMembers(this.#routerViews, this.#coordinator.state?.topics ?? {})
     const draining = this.#stage.now === 'draining'
     this.#router.report({ open: this.#runner.open, late: Math.round(lateMs), draining })
     this.#router.tick()

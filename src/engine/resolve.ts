@@ -25,7 +25,7 @@ import {
 import type { ResolveInput } from './inputs.ts'
 import { byItem, conditionsShown, newerView, readItem, type SeenItem, viewOf } from './item-view.ts'
 import { evidenceOf, roundedBelief, type WeightedMatch } from './trust-service.ts'
-import { type ErrorQuestion, type Finding, type LookUp, type Part, TEXT_CHARS_MAX } from '../router/index.ts'
+import { type ErrorQuestion, type Finding, type LookUp, type NodeResult, TEXT_CHARS_MAX } from '../router/index.ts'
 import type { MadeAnswer } from './answer-cache.ts'
 import { withDoubts, withLag } from './catch-up.ts'
 import { findCandidates, offeredOf, scoredApart, trustGroups } from './candidates.ts'
@@ -282,11 +282,11 @@ function errorLookUp(input: ResolveInput, problem: Problem, { others, projects }
 
 /** nodesOf returns the `nodes` field of an answer, which is omitted if only this node searched. */
 export function nodesOf(
-  by: readonly Part[],
+  by: readonly NodeResult[],
   { name, nameOf, self }: Pick<RequestContext, 'name' | 'nameOf' | 'self'>,
 ): { readonly nodes?: readonly AskedNode[] } {
   if (by.every(({ node }) => node === self)) return {}
-  const shown = ({ found, ms, node }: Part): AskedNode => ({
+  const shown = ({ found, ms, node }: NodeResult): AskedNode => ({
     id: node,
     name: node === self ? name : nameOf(node),
     found: found.length,

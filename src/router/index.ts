@@ -8,7 +8,7 @@ export {
 } from './messages.ts'
 export {
   type NodeReply,
-  type Ask,
+  type RoutedQuestion,
   fuse,
   type LookedUp,
   type LookUp,
@@ -16,6 +16,6 @@ export {
   type ModuleCall,
   type ModuleQuestion,
   type NodeView,
-  type Part,
+  type NodeResult,
   Router,
 } from './router.ts'

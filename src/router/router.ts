@@ -51,7 +51,7 @@ export const MEMORY_FILE = 'memory-file'
 /** A question, redacted for sending to peers. */
 export type SentQuestion = Outbound<'peers', object>
 
-export interface Ask {
+export interface RoutedQuestion {
   /** `error`, `guide`, or a module. */
   readonly about: string
   /** Builds the question to send; null when it must stay on this node. */
@@ -69,19 +69,19 @@ export interface Ask {
 }
 
 /** A call to a module of another node. */
-export interface ModuleQuestion extends Pick<Ask, 'isWrite' | 'reporter'> {
+export interface ModuleQuestion extends Pick<RoutedQuestion, 'isWrite' | 'reporter'> {
   readonly module: string
   readonly input: SentQuestion
 }
 
 /** A question that this node can answer too. */
-export interface LookUp extends Ask {
+export interface LookUp extends RoutedQuestion {
   /** Concurrent questions with the same key share one search. */
   readonly key: string
 }
 
 /** Items that one node found, best first. */
-export interface Part {
+export interface NodeResult {
   readonly node: NodeId
   /** Milliseconds from question to answer. */
   readonly ms: number
@@ -91,11 +91,11 @@ export interface Part {
 export interface LookedUp {
   readonly matches: readonly Finding[]
   /** The nodes that searched. */
-  readonly by: readonly Part[]
+  readonly by: readonly NodeResult[]
 }
 
 /** A node's reply: the items it found, or a module's result in `said`. */
-export type NodeReply = Part & { readonly said?: unknown }
+export type NodeReply = NodeResult & { readonly said?: unknown }
 
 /** A peer's call to a module of this node. `done` is called once, synchronously or later. */
 export interface ModuleCall {
@@ -176,7 +176,7 @@ interface Attempt {
   readonly node: NodeId
   readonly for: keyof typeof ANSWER_MS_MAX
   readonly since: number
-  readonly question: Ask
+  readonly question: RoutedQuestion
   readonly done: Done<NodeReply>
 }
 
@@ -232,7 +232,7 @@ export class Router {
    * Updates the members and the table of specialists. Without a leader, the table is the last known one. `views` is
    * called only when a question needs them, so an idle node does no work for each member.
    */
-  saw(views: () => readonly NodeView[], topics: Readonly<Record<string, readonly NodeId[]>>): void {
+  setMembers(views: () => readonly NodeView[], topics: Readonly<Record<string, readonly NodeId[]>>): void {
     this.#readViews = views
     this.#cachedViews = undefined
     this.#topics = topics
@@ -293,10 +293,10 @@ export class Router {
   }
 
   /** Searches locally; a gateway asks a peer first. If no known fix is found, asks additional nodes. */
-  *#searchAll(question: LookUp, search: () => Steps<readonly Finding[]>): Steps<readonly Part[]> {
+  *#searchAll(question: LookUp, search: () => Steps<readonly Finding[]>): Steps<readonly NodeResult[]> {
     const mayAsk = question.input !== null && this.#parts.questions === 'redacted'
     const isAskedFirst = mayAsk && this.#parts.role === 'gateway'
-    const parts: Part[] = isAskedFirst ? yield* this.#askOne(question) : []
+    const parts: NodeResult[] = isAskedFirst ? yield* this.#askOne(question) : []
     if (parts.some(isSure) && !this.#parts.hasPrivateItems()) return parts
     try {
       // Runs even after a peer has answered, because only this node has its private items.
@@ -313,11 +313,11 @@ export class Router {
     }
     if (!mayAsk || parts.some(isSure)) return parts
     const asked = parts.map(({ node }) => node)
-    return [...parts, ...(yield* waitFor<readonly Part[]>((done) => this.askMore(question, asked, done)))]
+    return [...parts, ...(yield* waitFor<readonly NodeResult[]>((done) => this.askMore(question, asked, done)))]
   }
 
   /** Returns the answer of the best peer, or an empty list when none answers. */
-  *#askOne(question: LookUp): Steps<Part[]> {
+  *#askOne(question: LookUp): Steps<NodeResult[]> {
     const answer = yield* waitFor<NodeReply | null>((done) =>
       this.ask(question, (result) => done(result.ok ? result : ok(null))),
     )
@@ -338,7 +338,7 @@ export class Router {
   }
 
   /** Asks the least busy eligible node, and fails over when it disconnects, refuses or fails. */
-  ask(question: Ask, done: Done<NodeReply>): void {
+  ask(question: RoutedQuestion, done: Done<NodeReply>): void {
     const { isWrite, needs } = question
     const tried = new Set<NodeId>()
     const since = this.#now
@@ -363,7 +363,7 @@ export class Router {
   }
 
   /** Asks additional nodes that may know more: they hold other items, specialise in the topic, or have embeddings. */
-  askMore(question: Ask, asked: readonly NodeId[], done: Done<readonly NodeReply[]>): void {
+  askMore(question: RoutedQuestion, asked: readonly NodeId[], done: Done<readonly NodeReply[]>): void {
     const specialists = this.#specialists(question)
     const hasEmbeddings = this.#parts.modules.includes('embeddings')
     const more = this.#eligible(question, new Set(asked))
@@ -433,7 +433,7 @@ export class Router {
   }
 
   /** Returns the nodes that may be asked: healthy, not drained, draining or paused, and with the required module. */
-  #eligible({ isOnServer, needs, reporter }: Ask, not: ReadonlySet<NodeId>): NodeView[] {
+  #eligible({ isOnServer, needs, reporter }: RoutedQuestion, not: ReadonlySet<NodeId>): NodeView[] {
     return [...this.#views.values()].filter(({ id, isDrained, isFit }) => {
       const state = this.#peerOf(id)
       if (isOnServer ? state.modules.includes(MEMORY_FILE) : id !== (reporter ?? id)) return false
@@ -445,7 +445,7 @@ export class Router {
   }
 
   /** The topic comes from a user's question and can be `constructor`. */
-  #specialists({ topic = '' }: Ask): readonly NodeId[] {
+  #specialists({ topic = '' }: RoutedQuestion): readonly NodeId[] {
     return (Object.hasOwn(this.#topics, topic) && this.#topics[topic]) || []
   }
 
@@ -459,7 +459,7 @@ export class Router {
     return (known.length > 0 ? known : ranked).toSorted((a, b) => waitOf(a) - waitOf(b))[0]
   }
 
-  #send({ id: node }: NodeView, question: Ask, goal: Attempt['for'], done: Done<NodeReply>): void {
+  #send({ id: node }: NodeView, question: RoutedQuestion, goal: Attempt['for'], done: Done<NodeReply>): void {
     const { about, reporter } = question
     const since = this.#now
     this.#attempt += 1
@@ -540,7 +540,7 @@ export class Router {
 /** Error codes that do not indicate a faulty node. */
 const HEALTHY_REFUSALS: ReadonlySet<string> = new Set(['SWARM_OVERLOADED', 'SWARM_STOPPING', 'SWARM_BAD_INPUT'])
 
-const isSure = ({ found }: Part): boolean => found.some(({ band }) => band === 'known')
+const isSure = ({ found }: NodeResult): boolean => found.some(({ band }) => band === 'known')
 
 /** The paper's constant k. It keeps one node's top item from outranking an item that several nodes found. */
 const RANK_CONSTANT = 60
@@ -549,7 +549,7 @@ const RANK_CONSTANT = 60
  * Merges the results of several nodes by reciprocal rank fusion (Cormack, Clarke & Büttcher 2009). Each item appears
  * once, as the most confident node reported it; known fixes come first.
  */
-export function fuse(parts: readonly Part[]): readonly Finding[] {
+export function fuse(parts: readonly NodeResult[]): readonly Finding[] {
   const all = new Map<ItemId, { readonly surest: Finding; readonly score: number }>()
   for (const { found } of parts.toSorted((a, b) => (a.node < b.node ? -1 : 1)))
     for (const [rank, finding] of found.entries()) {
@@ -572,7 +572,7 @@ export function fuse(parts: readonly Part[]): readonly Finding[] {
 }
 
 /** Returns a peer's results without control characters, secrets and instructions to agents. */
-const sanitised = (part: Part): Part => ({
+const sanitised = (part: NodeResult): NodeResult => ({
   ...part,
   found: part.found.map((one) => ({ ...one, why: sanitise(one.why), differs: sanitise(one.differs) })),
 })
@@ -596,7 +596,7 @@ const short = (all: readonly string[]): string[] =>
   all.slice(0, REASONS_MAX).map((text) => text.slice(0, REASON_CHARS_MAX))
 
 const AGAIN = 'Try again; `mcp-swarm nodes` lists the nodes.'
-const ASK_MEMBER = 'Ask a full member to do it, or to run: mcp-swarm nodes trust NAME'
+const ASK_MEMBER = 'RoutedQuestion a full member to do it, or to run: mcp-swarm nodes trust NAME'
 const GONE = new SwarmError('SWARM_NO_NODE', 'the node that was answering became unreachable', AGAIN)
 const SILENT = new SwarmError('SWARM_TIMEOUT', 'no node answered in time', AGAIN)
 const noNode = (needs: string | undefined): SwarmError =>

@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict'
 import { itemId, nodeId, type NodeId, ok, type Result, seededRandom } from '../../src/common/index.ts'
-import { type NodeReply, type Ask, type Finding, type NodeView, type Part, Router } from '../../src/router/index.ts'
+import {
+  type NodeReply,
+  type RoutedQuestion,
+  type Finding,
+  type NodeView,
+  type NodeResult,
+  Router,
+} from '../../src/router/index.ts'
 import { outbound } from '../../src/safety/index.ts'
 
 export const QUESTION = outbound('peers', 'swarm', {}).value
@@ -55,10 +62,10 @@ export class RouterWorld {
 
   /** Tells the router what the members are. */
   see(views: readonly Partial<NodeView>[]): void {
-    this.router.saw(() => views.map((one, at) => viewOf(at, one)), this.#topics)
+    this.router.setMembers(() => views.map((one, at) => viewOf(at, one)), this.#topics)
   }
 
-  ask(ask: Partial<Ask> = {}): number {
+  ask(ask: Partial<RoutedQuestion> = {}): number {
     this.#request += 1
     const request = this.#request
     this.router.ask({ about: 'error', input: () => QUESTION, ...ask }, (result) => {
@@ -69,8 +76,8 @@ export class RouterWorld {
   }
 
   /** Asks further nodes, and returns a function that gives their results once they are there. */
-  askMore(asked: readonly NodeId[] = []): () => readonly Part[] | undefined {
-    let parts: readonly Part[] | undefined
+  askMore(asked: readonly NodeId[] = []): () => readonly NodeResult[] | undefined {
+    let parts: readonly NodeResult[] | undefined
     this.router.askMore({ about: 'error', input: () => QUESTION }, asked, (result) => {
       parts = result.ok ? result.value : undefined
     })

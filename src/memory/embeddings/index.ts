@@ -1,2 +1,2 @@
 export { EmbeddingEndpoint } from './client.ts'
-export { endpointOf } from './endpoint.ts'
+export { endpointOf } from './settings.ts'

@@ -2,9 +2,9 @@ import { type NodeId, ok, shortHash, type Steps, SwarmError, waitFor } from '../
 import type { Outbound } from '../../safety/index.ts'
 import { type Entry, headOf, isPlaced, mergeViews } from './task-index.ts'
 import { type Ask, LIST_MAX, type TaskMessage, type TaskView } from './messages.ts'
-import type { TaskAnswer } from './outbox.ts'
 import { beats, INPUT_BYTES_MAX, isOver, isSame, type TaskHead, type TaskKind } from './task.ts'
 import { NO_SECOND, quotedBytes, Tasks } from './tasks.ts'
+import type { TaskAnswer } from './peer-queries.ts'
 
 /** Polling intervals in ticks: for a task on another node, and for a local one, whose changes also end the wait. */
 const POLL_TICKS = 3

@@ -2,7 +2,7 @@ import { type Done, errorTable, type NodeId, ok, type Random, SwarmError, utf8Le
 import type { Outbound } from '../../safety/index.ts'
 import { Entry, headOf, isCopied, TaskIndex, viewOf } from './task-index.ts'
 import type { Copy, TaskMessage, TaskView } from './messages.ts'
-import { Outbox, PeerQueries } from './outbox.ts'
+import { Outbox } from './outbox.ts'
 import {
   ANSWER_BYTES_MAX,
   beats,
@@ -17,6 +17,7 @@ import {
   type TaskStore,
   type TaskTexts,
 } from './task.ts'
+import { PeerQueries } from './peer-queries.ts'
 
 /** Tasks that one node works on at a time: more would only wait for each other. */
 const RUNS_MAX = 16

@@ -3,14 +3,14 @@ import { test } from 'node:test'
 import { type Outbound, outbound } from '../../../src/safety/index.ts'
 import type { MemoryStore } from '../../../src/memory/index.ts'
 import type { Embedder } from '../../../src/resolve/index.ts'
-import type { Ask } from '../../../src/router/index.ts'
+import type { RoutedQuestion } from '../../../src/router/index.ts'
 
 /** `true` when a value of this type does not compile as an argument of the port. */
 type IsRefused<Value, Port> = Value extends Port ? false : true
 
 test('raw text and text for another destination do not compile at a port', () => {
   type Texts = Parameters<Embedder['embed']>[0]
-  type Question = ReturnType<NonNullable<Ask['input']>>
+  type Question = ReturnType<NonNullable<RoutedQuestion['input']>>
   type Draft = Parameters<MemoryStore['put']>[0]
   const checked = outbound('peers', 'swarm', { text: 'a' }).value
   const refused: readonly [
