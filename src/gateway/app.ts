@@ -29,6 +29,8 @@ import { mountSwarm } from './swarm.ts'
 import { mountAccess } from './access-routes.ts'
 
 const BODY_BYTES_MAX = 1024 * 1024
+/** Longest parameter in a path: the name of a shared folder. Fastify's default of 100 is too short for a question id too. */
+const PARAM_CHARS_MAX = 300
 
 /** Options of every HTTP server. Times in milliseconds. */
 export const HTTP_SERVER = {
@@ -51,7 +53,7 @@ export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: Fast
   const app = fastify({
     bodyLimit: BODY_BYTES_MAX,
     forceCloseConnections: 'idle',
-    routerOptions: { ignoreTrailingSlash: true },
+    routerOptions: { ignoreTrailingSlash: true, maxParamLength: PARAM_CHARS_MAX },
     requestIdHeader: false,
     clientErrorHandler: refuseGarbage,
     // The auth hooks refuse new requests during a stop, with a problem document.

@@ -19,6 +19,14 @@ test('a private memory stays private when it is answered again', async (t) => {
   assert.equal((await seen(id)).visibility, 'swarm')
 })
 
+test('a memory with the longest id can be read and forgotten', async (t) => {
+  const { send } = realGateway({ behind: { memory: await realMemory(t) } })
+  const memory = { question_id: 'a:'.repeat(64), question: 'Where is the key?', response: 'under the mat' }
+  const location = String((await send('POST', '/store_response', memory)).headers.location)
+  assert.equal((await send('GET', location)).statusCode, 200)
+  assert.equal((await send('DELETE', location)).statusCode, 200)
+})
+
 test('an unknown question is 404 with similar ones', async (t) => {
   const { send } = realGateway({ behind: { memory: await realMemory(t) } })
   const question = 'How do I reset the database?'
