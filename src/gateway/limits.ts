@@ -76,8 +76,8 @@ const rateHeaders = (name: string, { quota, windowMs }: RatePolicy, taken: Limit
 export function addressGroup(address: string): string {
   const v4 = /^(?:::ffff:)?(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1]
   if (v4 !== undefined || !address.includes(':')) return v4 ?? address
-  const [head = '', tail] = address.split('%')[0]?.split('::') ?? []
-  const groups = head === '' ? [] : head.split(':')
-  const filled = tail === undefined ? groups : [...groups, ...Array.from({ length: 4 }, () => '0')]
-  return `${filled.slice(0, 4).join(':')}::/64`
+  const halves = address.replace(/%.*/, '').split('::')
+  const [head = [], tail = []] = halves.map((half) => half.split(':').filter(Boolean))
+  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => '0')
+  return `${[...head, ...zeros, ...tail].slice(0, 4).join(':')}::/64`
 }

@@ -113,6 +113,8 @@ test('a machine counts as one address, with its whole /64', () => {
   assert.equal(addressGroup('2001:db8::1'), '2001:db8:0:0::/64')
   assert.notEqual(addressGroup('2001:db8:1:3::1'), addressGroup('2001:db8:1:2::1'))
   assert.equal(addressGroup('fe80::1%eth0'), addressGroup('fe80::2'))
+  assert.equal(addressGroup('fd00::7:a:b:c:d'), addressGroup('fd00:0:0:7::1'))
+  assert.notEqual(addressGroup('fd00::7:a:b:c:d'), addressGroup('fd00::8:a:b:c:d'))
   assert.equal(addressGroup('::1'), '0:0:0:0::/64')
   assert.equal(addressGroup(''), '')
 })
