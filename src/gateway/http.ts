@@ -160,6 +160,21 @@ export function nextOf(
   return cursor
 }
 
+/** Takes a response over from Fastify for an event stream, and sends its headers. */
+export function openStream(reply: FastifyReply, type = 'text/event-stream'): FastifyReply['raw'] {
+  reply.hijack()
+  const { raw } = reply
+  raw.writeHead(200, {
+    ...(reply.getHeaders() as Record<string, string>),
+    'content-type': type,
+    'cache-control': 'no-store',
+    // Without this a buffering proxy would never show the stream.
+    'x-accel-buffering': 'no',
+  })
+  raw.flushHeaders()
+  return raw
+}
+
 /** The caller of a request, as the auth hooks determined it. */
 export interface Caller extends Principal {
   /** The name whose rate limit a call counts against; null for the owner. */

@@ -1,10 +1,10 @@
 import type { ServerResponse } from 'node:http'
 import type { WebSocket } from '@fastify/websocket'
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { asSwarmError, readJson, SwarmError } from '../common/index.ts'
 import { covers } from './access/index.ts'
-import { badInput, type Caller, readBody, readQuery, subscriberOf } from './http.ts'
+import { badInput, type Caller, openStream, readBody, readQuery, subscriberOf } from './http.ts'
 import type { Connection, Subscription } from './live.ts'
 import { isForAdmin } from './live/index.ts'
 import type { ListenerParts } from './parts.ts'
@@ -64,9 +64,10 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log, sessi
     handler: async (request, reply) => {
       const subscription = streamSubscription(request)
       const { caller } = request
-      const connection = openStream(reply, () => isAuthorized(caller))
+      const raw = openStream(reply, 'text/event-stream; charset=utf-8')
+      const connection = streamConnection(raw, () => isAuthorized(caller))
       const client = live.connect(connection, subscriberOf(caller))
-      reply.raw.once('close', () => live.forget(client))
+      raw.once('close', () => live.forget(client))
       await live.subscribe(client, subscription).catch(() => connection.cut())
     },
     wsHandler: (socket, { caller }) => {
@@ -105,20 +106,6 @@ function streamSubscription({ caller, headers, query }: FastifyRequest): Subscri
   if (hidden.length > 0 && !covers(caller.scopes, 'admin'))
     throw new SwarmError('SWARM_FORBIDDEN', `the topic ${hidden.join(', ')} needs the scope admin`, 'Omit it.')
   return subscription
-}
-
-function openStream(reply: FastifyReply, isAuthorized: () => boolean): Connection {
-  reply.hijack()
-  const { raw } = reply
-  raw.writeHead(200, {
-    ...(reply.getHeaders() as Record<string, string>),
-    'content-type': 'text/event-stream; charset=utf-8',
-    'cache-control': 'no-store',
-    // Without this a buffering proxy would never show the stream.
-    'x-accel-buffering': 'no',
-  })
-  raw.flushHeaders()
-  return streamConnection(raw, isAuthorized)
 }
 
 const streamConnection = (raw: ServerResponse, isAuthorized: () => boolean): Connection => ({

@@ -2,7 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { covers } from './access/index.ts'
 import { asSwarmError, type ErrorCode, iso, SwarmError } from '../common/index.ts'
 import type { Answer, Exchange, Explanation, GuideAnswer, TaskCaller, TaskRequestView } from '../engine/index.ts'
-import { idempotencyKeyIn, nextOf, openCursor, readBody, readId, SCHEMA } from './http.ts'
+import { idempotencyKeyIn, nextOf, openCursor, openStream, readBody, readId, SCHEMA } from './http.ts'
 import type { GatewayParts } from './parts.ts'
 import { problemOf } from './problem.ts'
 import { budgetedGuide, budgetedView, guideInput, resolveInput } from './questions.ts'
@@ -65,7 +65,6 @@ export function mountTasks(mount: Mount, parts: GatewayParts): void {
   mount('GET /v1/requests/:id/stream', async ({ params, reply, request }) => {
     const query = { id: idIn(params.id), asker: askerOf(request) }
     const first = await ask('get-request', { ...query, waitMs: 0, past: null })
-    reply.hijack()
     await stream(reply, first, parts, query)
     return undefined
   })
@@ -93,9 +92,8 @@ async function stream(
   parts: GatewayParts,
   query: Pick<Exchange['get-request']['input'], 'id' | 'asker'>,
 ): Promise<void> {
-  const { raw } = reply
+  const raw = openStream(reply)
   const closed = new Promise<null>((resolve) => raw.once('close', () => resolve(null)))
-  raw.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store', 'x-accel-buffering': 'no' })
   const sendEvent = (event: string, data: object): boolean =>
     raw.write(`event: ${event}\ndata: ${JSON.stringify(data)}\n\n`)
   sendEvent(first.state, { schema: SCHEMA, ...requestView(first) })

@@ -136,6 +136,14 @@ test('the stream shows each state until the end', async () => {
   )
 })
 
+test('the stream has the request id and the rate limit, like every answer', async () => {
+  const { send } = await bench()
+  const { id } = (await send('POST', '/v1/requests', ASKED)).json<Reported>()
+  const { headers } = await send('GET', `/v1/requests/${id}/stream`, undefined, { 'x-request-id': 'my-request' })
+  assert.equal(headers['x-request-id'], 'my-request')
+  assert.match(String(headers['ratelimit']), /^"read"/)
+})
+
 test('invalid input is refused with the reason', async () => {
   const { send } = await bench(1)
   const cases: readonly (readonly [object, number, string])[] = [
