@@ -1,5 +1,5 @@
 import { projectName, reach, sha256, SwarmError, type Visibility } from '../common/index.ts'
-import { Item } from '../knowledge/index.ts'
+import type { Item } from '../knowledge/index.ts'
 
 export interface SharingSettings {
   /** Default visibility of new items. */
