@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { BoundedMap, type Clock, isUserQuestion } from '../common/index.ts'
+import { BoundedMap, type Clock, Coalescer, isUserQuestion } from '../common/index.ts'
 import {
   type Answer,
   type Ask,
@@ -34,7 +34,7 @@ export class AwaitedFixes {
   readonly #parts: AwaitedParts
   /** By the hash of the error, the newest last. */
   readonly #questions = new BoundedMap<string, { readonly at: number; readonly input: ResolveInput }>(QUESTIONS_MAX)
-  #rechecking = Promise.resolve()
+  readonly #rechecks = new Coalescer(() => this.#recheck())
 
   constructor(parts: AwaitedParts) {
     this.#parts = parts
@@ -64,9 +64,7 @@ export class AwaitedFixes {
 
   /** Reports known fixes among the items that arrived. */
   learned(): Promise<void> {
-    if (this.#questions.size === 0) return Promise.resolve()
-    const recheck = (): Promise<void> => this.#recheck()
-    return (this.#rechecking = this.#rechecking.then(recheck, recheck))
+    return this.#questions.size === 0 ? Promise.resolve() : this.#rechecks.run()
   }
 
   async #recheck(): Promise<void> {

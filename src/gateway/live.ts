@@ -1,4 +1,4 @@
-import type { Clock, Fields } from '../common/index.ts'
+import { type Clock, Coalescer, type Fields } from '../common/index.ts'
 import type { Member, NodeEvent } from '../engine/index.ts'
 import type { ProblemDocument } from './contract/all.ts'
 import {
@@ -193,8 +193,7 @@ export class Live {
   readonly #clients = new Set<Client>()
   #refreshTimer: NodeJS.Timeout | undefined
   #pingTimer: NodeJS.Timeout | undefined
-  #refreshing: Promise<void> | undefined
-  #nextRefresh: Promise<void> | undefined
+  readonly #reads = new Coalescer(() => this.#readTables())
   readonly #requestedTopics = new Set<Topic>()
   #isStopped = false
   #frames = 0
@@ -409,13 +408,7 @@ export class Live {
   /** One read at a time: clients that arrive during one wait for the next. */
   #refresh(topics: readonly Topic[] = []): Promise<void> {
     for (const topic of topics) this.#requestedTopics.add(topic)
-    if (!this.#refreshing)
-      return (this.#refreshing = this.#readTables().finally(() => (this.#refreshing = undefined)))
-    const after = (): Promise<void> => {
-      this.#nextRefresh = undefined
-      return this.#refresh()
-    }
-    return (this.#nextRefresh ??= this.#refreshing.then(after, after))
+    return this.#reads.run()
   }
 
   async #readTables(): Promise<void> {

@@ -1,5 +1,5 @@
 import { appendFile, readFile, realpath, rename } from 'node:fs/promises'
-import { codeOf, messageOf } from '../index.ts'
+import { Coalescer, codeOf, messageOf } from '../index.ts'
 import { replaceSecret } from './secret-file.ts'
 
 /** Maximum number of lines waiting for the disk; further ones are dropped. */
@@ -45,7 +45,6 @@ export async function openJournal({ file, linesMax, migrate, onTrouble }: Journa
   // A torn line must be ended, or the next one would be lost with it.
   let isTorn = now !== '' && !now.endsWith('\n')
   const waiting: string[] = []
-  let writing = Promise.resolve()
   let timer: NodeJS.Timeout | undefined
   let broken = false
 
@@ -72,10 +71,11 @@ export async function openJournal({ file, linesMax, migrate, onTrouble }: Journa
       }
     }
   }
+  const writer = new Coalescer(write)
   const flush = (): Promise<void> => {
     clearTimeout(timer)
     timer = undefined
-    return (writing = writing.then(write))
+    return writer.run()
   }
 
   return {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import type { StatusFacts } from '../../../src/gateway/index.ts'
 import { type Connection, Live, tablesOf } from '../../../src/gateway/live.ts'
 import { HandClock } from '../../support/gateway.ts'
@@ -59,9 +60,11 @@ test('without connections there are no pings', async (t) => {
   const id = one.connect(last, { key: 'a', isAdmin: false })
   await one.subscribe(id, { topics: ['knowledge'] })
   t.mock.timers.tick(1_000)
+  await setImmediate()
   assert.equal(looks, 2)
   one.forget(id)
   t.mock.timers.tick(10 * PING_MS)
+  await setImmediate()
   assert.deepEqual([looks, last.pings], [2, 0])
 })
 
