@@ -1005,7 +1005,7 @@ export class Engine {
     this.#stage.update({
       trouble: this.#reason,
       isAlone: this.#members.isAlone,
-      hasSeat: this.#coordinator.groupMember !== null,
+      isInGroup: this.#coordinator.groupMember !== null,
       hasLeader: this.#coordinator.leader !== null,
       ticks: this.#ticks,
       isBehind: this.#backlog.size > 0 || this.#indexer.isBusy,

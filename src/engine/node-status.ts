@@ -205,12 +205,14 @@ export class LeaderReporter {
 const DISCOVERY_TICKS = 30
 /** Time after which a node starts serving without a Raft group or a leader, ticks. */
 const ELECTING_TICKS = 100
+/** Shortest lag of a serving node that is reported, ticks. Every write causes a shorter one. */
+const LAG_TICKS_MIN = 20
 
 interface StageInputs {
   /** Why the node is degraded; null when all is well. */
   readonly trouble: string | null
   readonly isAlone: boolean
-  readonly hasSeat: boolean
+  readonly isInGroup: boolean
   readonly hasLeader: boolean
   /** Ticks since the start. */
   readonly ticks: number
@@ -218,11 +220,14 @@ interface StageInputs {
   readonly isBehind: boolean
 }
 
-/** The stage of the node. Each change is reported once. */
+/** The stage of the node. Each change is reported once, except for a brief lag. */
 export class Stage {
   readonly #emit: (event: NodeEvent) => void
   #now: NodeStage = 'initializing'
+  #reported: NodeStage = 'initializing'
   #hasServed = false
+  /** The tick at which the present lag began. */
+  #behindSince: number | undefined
 
   constructor(emit: (event: NodeEvent) => void) {
     this.#emit = emit
@@ -233,10 +238,13 @@ export class Stage {
   }
 
   /** Sets the stage of a running node. */
-  update({ hasLeader, hasSeat, isAlone, isBehind, ticks, trouble }: StageInputs): void {
+  update({ hasLeader, isInGroup, isAlone, isBehind, ticks, trouble }: StageInputs): void {
+    this.#behindSince = isBehind ? (this.#behindSince ?? ticks) : undefined
+    const isBriefLag = this.#behindSince !== undefined && ticks - this.#behindSince < LAG_TICKS_MIN
     if (trouble !== null) this.set('degraded')
-    else if (isAlone && !hasSeat && ticks < DISCOVERY_TICKS) this.set('discovering')
-    else if ((!hasSeat || !hasLeader) && !this.#hasServed && ticks < ELECTING_TICKS) this.set('electing-role')
+    else if (isAlone && !isInGroup && ticks < DISCOVERY_TICKS) this.set('discovering')
+    else if ((!isInGroup || !hasLeader) && !this.#hasServed && ticks < ELECTING_TICKS) this.set('electing-role')
+    else if (isBriefLag && this.#reported === 'serving') this.#now = 'synchronizing'
     else {
       this.#hasServed = true
       this.set(isBehind ? 'synchronizing' : 'serving')
@@ -244,8 +252,9 @@ export class Stage {
   }
 
   set(stage: NodeStage): void {
-    if (stage === this.#now) return
     this.#now = stage
+    if (stage === this.#reported) return
+    this.#reported = stage
     this.#emit({ type: 'stage', stage })
   }
 }
