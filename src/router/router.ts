@@ -417,6 +417,8 @@ export class Router {
     if (attempt?.node !== from) return
     if (failure?.code === 'SWARM_FORBIDDEN' && attempt.for === 'module')
       return this.#end(id, attempt, failed(new SwarmError(failure.code, failure.why, ASK_MEMBER)))
+    if (failure?.code === 'SWARM_BAD_INPUT' && attempt.for === 'module')
+      return this.#end(id, attempt, failed(new SwarmError(failure.code, failure.why, CORRECT_INPUT)))
     if (failure) {
       if (!HEALTHY_REFUSALS.has(failure.code)) this.#fail(attempt, failure.why)
       const isDown = failure.code === 'SWARM_MEMORY_DOWN'
@@ -596,7 +598,8 @@ const short = (all: readonly string[]): string[] =>
   all.slice(0, REASONS_MAX).map((text) => text.slice(0, REASON_CHARS_MAX))
 
 const AGAIN = 'Try again; `mcp-swarm nodes` lists the nodes.'
-const ASK_MEMBER = 'RoutedQuestion a full member to do it, or to run: mcp-swarm nodes trust NAME'
+const CORRECT_INPUT = 'Correct the input. Lengths count after secrets are replaced with placeholders.'
+const ASK_MEMBER = 'Ask a full member to do it, or to run: mcp-swarm nodes trust NAME'
 const GONE = new SwarmError('SWARM_NO_NODE', 'the node that was answering became unreachable', AGAIN)
 const SILENT = new SwarmError('SWARM_TIMEOUT', 'no node answered in time', AGAIN)
 const noNode = (needs: string | undefined): SwarmError =>

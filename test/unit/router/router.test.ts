@@ -252,3 +252,19 @@ test('a peer that left is forgotten, but not the modules of one that is still co
   assert.equal(world.router.view.nodes[0]?.asked, 0)
   assert.ok(world.router.knowsModule('memory'))
 })
+
+test('a refusal of a module tells the caller what to do', () => {
+  for (const [code, next] of [
+    ['SWARM_BAD_INPUT', /^Correct the input/],
+    ['SWARM_FORBIDDEN', /^Ask a full member/],
+  ] as const) {
+    const world = new RouterWorld({ nodes: workers(1) })
+    world.reportLoad(node(0), { modules: ['memory'] })
+    const request = world.ask({ needs: 'memory' })
+    world.refuse(node(0), code)
+    const result = world.done.get(request)?.result
+    assert.ok(result?.ok === false)
+    assert.equal(result.error.code, code)
+    assert.match(result.error.next ?? '', next)
+  }
+})
