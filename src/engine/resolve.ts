@@ -25,7 +25,14 @@ import {
 import type { ResolveInput } from './inputs.ts'
 import { byItem, conditionsShown, newerView, readItem, type SeenItem, viewOf } from './item-view.ts'
 import { evidenceOf, roundedBelief, type WeightedMatch } from './trust-service.ts'
-import { type ErrorQuestion, type Finding, type LookUp, type NodeResult, TEXT_CHARS_MAX } from '../router/index.ts'
+import {
+  COMMAND_CHARS_MAX,
+  type ErrorQuestion,
+  type Finding,
+  type LookUp,
+  type NodeResult,
+  TEXT_CHARS_MAX,
+} from '../router/index.ts'
 import type { MadeAnswer } from './answer-cache.ts'
 import { withDoubts, withLag } from './catch-up.ts'
 import { findCandidates, offeredOf, scoredApart, trustGroups } from './candidates.ts'
@@ -271,10 +278,15 @@ function errorLookUp(input: ResolveInput, problem: Problem, { others, projects }
   const { command, exitCode, isLocal = false, report, text, trace } = input
   const isSmall = (text?.length ?? 0) + (report ? JSON.stringify(report).length : 0) <= TEXT_CHARS_MAX
   const tool = problem.primary?.tool
-  const question = () => ({ text: text && beforeRedaction(text), report, command, exitCode, projects, trace })
+  const question = () => {
+    const whole = { text: text && beforeRedaction(text), report, command, exitCode, projects, trace }
+    const { value } = outbound('peers', 'swarm', whole)
+    // Redaction comes first: it can lengthen the command, and would miss half a secret.
+    return Object.assign(value, { command: value.command?.slice(0, COMMAND_CHARS_MAX) })
+  }
   return {
     about: 'error',
-    input: isSmall && !isLocal ? () => outbound('peers', 'swarm', question()).value : null,
+    input: isSmall && !isLocal ? question : null,
     topic: tool && TOPIC.test(tool) ? tool : undefined,
     key: JSON.stringify(['error', problem.query, problem.detail.context, command, projects, others]),
   }

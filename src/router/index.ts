@@ -4,6 +4,7 @@ export {
   type GuideQuestion,
   type RouterMessage,
   routerMessages,
+  COMMAND_CHARS_MAX,
   TEXT_CHARS_MAX,
 } from './messages.ts'
 export {

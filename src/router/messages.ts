@@ -75,6 +75,8 @@ export type RouterMessage = z.infer<(typeof routerMessages)[number]>
 
 /** Longest text in a question to another node: its frame must stay below 1 MiB in any encoding. */
 export const TEXT_CHARS_MAX = 250_000
+/** Longest command that released nodes accept. They read only its program and subcommand. */
+export const COMMAND_CHARS_MAX = 2_000
 
 const CAUSES_MAX = 8
 const PROJECTS_MAX = 64
@@ -110,7 +112,7 @@ const report = (depth: number): z.ZodType<Report> =>
 const ErrorQuestion = z.object({
   text: text.optional(),
   report: report(CAUSES_MAX).optional(),
-  command: z.string().max(2_000).optional(),
+  command: z.string().max(COMMAND_CHARS_MAX).optional(),
   exitCode: z.int().optional(),
   trace,
   ...projects,

@@ -183,3 +183,12 @@ test('of two guides for different systems, the one that fits is known, also on a
       assert.deepEqual([shown?.band, shown?.steps[0]?.do], ['known', `Use ${os}`], node)
     }
 })
+
+test('another node answers a question with a long command', () => {
+  const world = simulate({ seed: 12, nodes: 2, roles: ['auto', 'gateway'] }).run(30)
+  world.share('a', { error: ERROR, action: 'Seed the rates' })
+  world.runUntil((now) => now.replicasEqual(), { ticksMax: 600 }).run(10)
+  // The second command is too long only after redaction.
+  for (const command of ['gcc 编.c '.repeat(500), 'postgres://a:b1x@db/x '.repeat(90)])
+    assert.equal(world.wait('b', 'resolve', { text: ERROR, command }).nodes?.[0]?.found, 1)
+})
