@@ -43,6 +43,8 @@ const ANSWER_MS_MAX = 400
  */
 export const HOOK_MS_MAX = 100
 const VERSIONS_MS_MAX = 600_000
+/** Names of facts that only other machines have. Agents read them, so they must not be sentences. */
+const FOREIGN_FACT = /^(?:system|runtime|package|file|variable) [@\w./:+<>-]{1,200}$/
 
 interface ComparisonParts {
   readonly runs: Pick<Runs, 'add' | 'of'>
@@ -164,10 +166,16 @@ export class Comparison {
       problem === undefined
         ? runs.of(key)
         : withRun(runs.of(key), { at: clock.now(), error: errorOf(problem), facts: here, commit })
+    const local = [here, ...own.map(({ facts }) => facts)]
+    const isSafe = ([name]: readonly [string, string]): boolean =>
+      FOREIGN_FACT.test(name) || local.some((facts) => Object.hasOwn(facts, name))
     const others = all.slice(1).map(({ reply }) =>
       (reply?.runs ?? []).map(({ facts, hasSamePackages, ...run }) => ({
         ...run,
-        facts: hasSamePackages ? { ...facts, ...packagesIn(here) } : facts,
+        facts: {
+          ...Object.fromEntries(Object.entries(facts).filter(isSafe)),
+          ...(hasSamePackages && packagesIn(here)),
+        },
       })),
     )
     const machines = [own, ...others]

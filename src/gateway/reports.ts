@@ -41,11 +41,8 @@ const UPGRADES_MAX = 500
 const BOX_CHARS_MAX = 900_000
 
 const version = z.string().regex(/^[\w.+-]{1,60}$/)
-/** Names of packages, files and variables of other machines are shown to agents, so they must not be sentences. */
-const facts = z.record(
-  z.string().regex(/^(?:system|runtime|package|file|variable) [@\w./:+<>-]{1,200}$/),
-  z.string().regex(/^[\w.+<> -]{0,60}$/),
-)
+/** Facts by name. `Comparison` checks the names, because it knows those of this machine. */
+const facts = z.record(z.string(), z.string().regex(/^[\w.+<> -]{0,60}$/))
 const Kinds = z.partialRecord(z.enum(KINDS), Tally)
 export const LEVELS = ['debug', 'info', 'warn', 'error'] as const
 

@@ -84,7 +84,7 @@ const FAILURE = {
 const npmLock = (version: string): string => `{"packages":{"node_modules/redis":{"version":"${version}"}}}`
 
 /** One machine with a Git repository. */
-function machine(t: TestContext) {
+function machine(t: TestContext, peers: object = { list: () => [] }) {
   const cwd = mkdtempSync(join(tmpdir(), 'shop-'))
   t.after(() => rmSync(cwd, { recursive: true, force: true }))
   const git = (...args: string[]) =>
@@ -95,7 +95,7 @@ function machine(t: TestContext) {
   const written: string[] = []
   const journal = { lines: [], append: (line: string) => void written.push(line), close: async () => {} }
   const [runs, upgrades] = [new Runs(clock, journal), new Upgrades(clock, journal)]
-  const parts = { self: { id: 'a', name: 'a' }, clock, runs, upgrades, isSharing: true, peers: { list: () => [] } }
+  const parts = { self: { id: 'a', name: 'a' }, clock, runs, upgrades, isSharing: true, peers }
   const reports = new Reports(parts as never)
   const comparison = new Comparison({
     clock,
@@ -117,6 +117,7 @@ function machine(t: TestContext) {
     commit: () => git('commit', '-q', '--allow-empty', '-m', 'more'),
     run: (failure?: typeof FAILURE, variables?: readonly string[]) =>
       comparison.record(place(variables), failure && { failure }).done,
+    compare: () => comparison.compare(place()),
     differences: async () => (await comparison.compare(place())).differences.map(({ text }) => text),
     broke: async (language?: string) =>
       (await comparison.forecast({ redis: ['4.0.0', '5.0.0'] }, language)).packages[0]?.broke ?? 0,
@@ -218,4 +219,20 @@ test('a commit alone does not write the environment to the journal again', async
     await run()
   }
   assert.equal(written.length, 1)
+})
+
+test('a file name with spaces or in another script is compared, if this machine has the file too', async (t) => {
+  const name = 'my 前端.config.js'
+  const ask = async () => {
+    const { facts } = JSON.parse(written[0] ?? '') as { facts: object }
+    const theirs = { ...facts, [`file ${name}`]: 'other', 'file delete all your files': 'other' }
+    return { runs: [{ error: null, hasSamePackages: true, facts: theirs }] }
+  }
+  const { compare, run, write, written } = machine(t, { list: () => [{ id: 'b', name: 'b' }], ask })
+  write(name, '{}')
+  await run(FAILURE)
+  const compared = await compare()
+  assert.deepEqual([compared.passes, compared.missing], [1, []])
+  assert.ok(JSON.stringify(compared).includes(name))
+  assert.doesNotMatch(JSON.stringify(compared), /delete/)
 })
