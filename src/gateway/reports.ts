@@ -1,5 +1,14 @@
 import { z } from 'zod'
-import { ago, BoundedMap, type Clock, DAY_MS, Limiter, type RatePolicy, readJson } from '../common/index.ts'
+import {
+  ago,
+  BoundedMap,
+  type Clock,
+  DAY_MS,
+  Limiter,
+  type RatePolicy,
+  readJson,
+  utf8Length,
+} from '../common/index.ts'
 import type { Capture } from '../agents/capture/index.ts'
 import type { Folders } from '../agents/folders/index.ts'
 import { KEY_CHARS, packagesHash, type Runs, type Upgrades, withoutPackages } from '../agents/runs/index.ts'
@@ -38,7 +47,7 @@ export const CHANGES_MAX = 300
 const UPGRADES_MAX = 500
 
 /** Small enough to fit into a frame with its envelope. */
-const BOX_CHARS_MAX = 900_000
+const PAYLOAD_BYTES_MAX = 900_000
 
 const version = z.string().regex(/^[\w.+-]{1,60}$/)
 /** Facts by name. `Comparison` checks the names, because it knows those of this machine. */
@@ -76,8 +85,8 @@ const REPORTS = {
   },
   /** Folders that machines of one owner share, encrypted; null without the key. */
   folders: {
-    input: z.object({ box: z.string().max(BOX_CHARS_MAX) }),
-    reply: z.object({ box: z.string().max(BOX_CHARS_MAX).nullable() }),
+    input: z.object({ box: z.string().max(PAYLOAD_BYTES_MAX) }),
+    reply: z.object({ box: z.string().max(PAYLOAD_BYTES_MAX).nullable() }),
   },
   /** The result of a command, by the command's hash. Packages are omitted if they equal those of the asking machine. */
   runs: {
@@ -179,7 +188,10 @@ export class Reports {
     const made: { readonly [Each in ReportName]: (input: ReportInput<Each>) => Report<Each> } = {
       activity: ({ minutes, step }) => ({ steps: this.#steps(minutes, step) }),
       week: ({ days }) => this.#week(days, asker !== this.#parts.self.id),
-      log: ({ level, lines }) => ({ lines: this.#parts.log(lines, level).map(shortLine) }),
+      log: ({ level, lines }) => {
+        const all = this.#parts.log(lines, level).map(shortLine)
+        return { lines: asker === this.#parts.self.id ? all : withinFrame(all) }
+      },
       asked: ({ form }) => this.#parts.errors.about(form),
       runs: ({ key, packages }) => ({
         runs: this.#parts.runs.of(key).map(({ commit, error, facts: all }) => {
@@ -309,6 +321,14 @@ export class Reports {
       repairs: { known: known.slice(-REPAIRS_MAX), own: own.slice(-REPAIRS_MAX) },
     }
   }
+}
+
+/** Returns the newest lines that fit into one reply. */
+function withinFrame(lines: readonly string[]): string[] {
+  let bytes = 0
+  return lines.slice(
+    lines.findLastIndex((line) => (bytes += utf8Length(JSON.stringify(line))) > PAYLOAD_BYTES_MAX) + 1,
+  )
 }
 
 /** Shortens the message of a long log line, such as a stack trace. Readers skip a line that is not valid JSON. */

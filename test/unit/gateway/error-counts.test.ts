@@ -317,3 +317,11 @@ test('a long log line is still JSON when it is shortened for a report', async ()
   const report = await swarm.get('a')?.one('b', 'log', { lines: 1, level: 'info' }, 1_000)
   assert.match((JSON.parse(report?.lines[0] ?? '') as { msg: string }).msg, /^at "x".*…$/s)
 })
+
+test('a long log is cut to the newest lines that fit into a frame', () => {
+  const log = Array.from({ length: 2_000 }, (_, at) => JSON.stringify({ at, msg: '编 "x"\n'.repeat(45) }))
+  const reports = new Reports({ self: { id: 'ana' }, clock: new HandClock(), log: () => log } as never)
+  const { lines } = reports.own('log', { lines: 2_000, level: 'info' }, 'ben')
+  assert.ok(lines.length > 1_000 && Buffer.byteLength(JSON.stringify(lines)) < 1024 * 1024)
+  assert.deepEqual(lines, log.slice(-lines.length))
+})
