@@ -129,3 +129,15 @@ test("after an export and an import, a private answer is still preferred to anot
     (await to.service.answer({ op: 'get', questionId: 'port', projects: [] }, { node, isOwn: node === 'a' })).memory
   assert.deepEqual([(await seenBy('a'))?.response, (await seenBy('b'))?.response], ['mine', 'theirs'])
 })
+
+test('a memory that redaction made longer than its limit can be exported and imported', async (t) => {
+  const from = realGateway({ behind: { memory: await realMemory(t) } })
+  const { app, local } = realGateway({ behind: { memory: await realMemory(t) } })
+  const context = 'postgres://a:b1x@db/x'.padEnd(20_000, ' ok')
+  await from.send('POST', '/store_response', { question: 'Why?', response: 'Because', context })
+  const tooLong = JSON.stringify({ question: 'How?', response: 'So', context: `${context}!` })
+  const payload = (await from.send('GET', '/v1/memory/export')).body + tooLong
+  const headers = { host: 'localhost', 'x-api-key': local, 'content-type': 'application/x-ndjson' }
+  const answer = await app.app.inject({ method: 'POST', url: '/v1/memory/import', headers, payload })
+  assert.partialDeepStrictEqual(answer.json(), { added: 1, failed: 1, errors: [{ line: 2 }] })
+})
