@@ -4,6 +4,7 @@ import {
   asShared,
   asSwarmError,
   counted,
+  type Fields,
   isObject,
   ITEM_DEPTH_MAX,
   type ItemId,
@@ -80,7 +81,7 @@ async function imported(
   const sections = new Map<string, ItemId>()
   let indexed: Promise<unknown> | undefined
   const taken = await takeLines(lines, AT_ONCE, async (value) => {
-    const given = isObject(value) ? asShared(value) : value
+    const given = isObject(value) ? withoutBlankText(asShared(value)) : value
     // Assigning a file to a project must not send its private items to other nodes.
     const isKept = visibility === 'project' && isObject(given) && given['visibility'] === 'private'
     const body = readBody(ShareBody, isObject(given) && !isKept ? { ...given, ...overrides } : given, ITEM_DEPTH_MAX)
@@ -95,6 +96,10 @@ async function imported(
   if (taken.failed === taken.lines) throw new WrongFields('no line could be imported', taken.errors, NEXT)
   return sections.size > 0 ? { ...taken, sections: Object.fromEntries(sections) } : taken
 }
+
+/** Drops a blank text, which an edited item may have but a new one may not. */
+const withoutBlankText = (item: Fields): Fields =>
+  typeof item['text'] === 'string' && item['text'].trim() === '' ? { ...item, text: undefined } : item
 
 /** Retries while the node is overloaded. */
 async function retryOnOverload<Reply>(work: () => Promise<Reply>): Promise<Reply> {

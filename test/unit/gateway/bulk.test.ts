@@ -300,3 +300,11 @@ test('`learn` does not bring back a deleted fix, but a user who shares it does',
   assert.equal((await send('GET', `/v1/items/${id}`)).statusCode, 404)
   assert.equal((await send('POST', '/v1/items', { ...fix, source: 'cli' })).statusCode, 201)
 })
+
+test('a fix whose text was emptied by an edit can be exported and imported', async () => {
+  const from = realGateway()
+  const { id } = (await from.send('POST', '/v1/items', { action: 'Restart it', text: 'old' })).json<{ id: string }>()
+  await from.send('PATCH', `/v1/items/${id}`, { text: '' }, { 'if-match': '*' })
+  const { body } = await from.send('GET', '/v1/knowledge')
+  assert.equal((await post(realGateway(), body)).json<Taken>().added, 1)
+})
