@@ -77,7 +77,7 @@ export const ResolveBody = z
     error: z.string().max(INPUT_BYTES_MAX).optional().describe('Terminal output with the error, unchanged.'),
     report: Report.optional(),
     command: line(4000).optional().describe('The command that failed, e.g. `npm test`.'),
-    exit_code: int(-1, 255).optional(),
+    exit_code: z.int().optional(),
     env: Env.optional(),
     max_fixes: int(1, FIXES_MAX).default(3).describe('Maximum number of fixes.'),
     strict: z.boolean().optional().describe('Only known fixes, no possible matches.'),

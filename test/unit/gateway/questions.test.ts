@@ -189,3 +189,9 @@ test('a note about an error is called a note, for people and for agents', async 
   for (const text of [answerForTerminal(answer, terminal()), answerForAgent(answer)])
     assert.match(text, /known note/i)
 })
+
+test('a question may have an exit code of Windows', async () => {
+  const { send } = realGateway()
+  for (const exit_code of [9009, -4058, 3_221_225_477])
+    assert.equal((await send('POST', '/v1/resolve', { error: 'Error: no ledger', exit_code })).statusCode, 200)
+})
