@@ -1,7 +1,11 @@
 import { call, type Common, type Reply } from './client.ts'
-import { counted, say } from './print.ts'
+import { counted, plain, say } from './print.ts'
 
-type Status = Pick<Reply<'GET /v1/status'>, 'coordination' | 'knowledge' | 'swarm'>
+type Status = Pick<Reply<'GET /v1/status'>, 'coordination' | 'knowledge' | 'reason' | 'swarm'>
+
+/** Returns why the node's own swarm does not accept it; undefined for a member. */
+export const exclusionText = ({ reason }: Status): string | undefined =>
+  reason?.startsWith('this node is excluded') ? `${plain(reason)}; see \`mcp-swarm status\`` : undefined
 
 /** A node that has heard from no leader yet counts 0 members. */
 const isCutOff = ({ coordination, knowledge }: Status): boolean =>
@@ -14,7 +18,8 @@ export function lagText(status: Status): string | undefined {
     return 'this node waits to join a swarm, whose items are missing here: see `mcp-swarm status`'
   if (knowledge.missing > 0)
     return `this node still lacks ${counted(knowledge.missing, 'change')}, so items may be missing: try again when \`mcp-swarm status\` shows "serving"`
-  if (isCutOff(status)) return 'no other node is connected, so their newest changes may be missing here'
+  if (isCutOff(status))
+    return exclusionText(status) ?? 'no other node is connected, so their newest changes may be missing here'
   return knowledge.caught_up
     ? undefined
     : 'this node is still comparing its items with other nodes: try again in a moment'
@@ -28,6 +33,9 @@ export async function sayLag(flags: Common): Promise<void> {
 
 /** Warns, before a decision for the whole swarm, if no other node will hear of it. */
 export async function sayUnheard(flags: Common): Promise<void> {
-  if (isCutOff(await call(flags, 'GET /v1/status')))
+  const status = await call(flags, 'GET /v1/status')
+  if (exclusionText(status))
+    say('the other nodes do not apply this, because they exclude this one; run it on a member')
+  else if (isCutOff(status))
     say('the other nodes apply this only when this one reaches them; if it is urgent, run it on one of them too')
 }

@@ -1,6 +1,6 @@
 import { rolesFor, ticketId } from '../cluster/admission/index.ts'
 import { failed, naturalOrder, type NodeId, nodeId, ok, shortHash, SwarmError } from '../common/index.ts'
-import type { Engine, EngineParts } from '../engine/index.ts'
+import type { Engine, EngineParts, Exchange, NodeStatus } from '../engine/index.ts'
 import type { StatePaths } from '../common/files/index.ts'
 import type { SwarmKeys, ReportPeers, Reports, SettingsFilePort } from '../gateway/index.ts'
 import { createIdentity, encodeToken, generateNodeKey } from '../network/index.ts'
@@ -8,6 +8,7 @@ import { dropPrepared, prepareRoot, replaceRoot } from './membership.ts'
 import { readFileSync } from 'node:fs'
 import { loadConfig, readSources, SettingsFile, shownSettings, userSettingsFile } from './config/index.ts'
 import { outbound } from '../safety/index.ts'
+import type { SwarmEntry } from './swarm-entry.ts'
 
 /** Maximum number of addresses in a token; one reachable member is enough. */
 const ADDRESSES_MAX = 3
@@ -51,6 +52,25 @@ export function swarmKeysPort(parts: {
 
 /** Addresses that other machines cannot use. */
 const isLocal = (address: string): boolean => /^\/ip4\/127\.|^\/ip6\/(?:::1|fe80)/.test(address)
+
+/** Marks a node as degraded while its swarm does not accept it. */
+export const withExclusion = (status: NodeStatus, { exclusion }: SwarmEntry): NodeStatus =>
+  exclusion ? { ...status, stage: 'degraded', reason: [exclusion, status.reason].filter(Boolean).join('; ') } : status
+
+/** Requests that write for the whole swarm, and whose reply has a note for the author. */
+const WRITES = new Set<keyof Exchange>(['share', 'widen', 'edit', 'delete', 'restore-version', 'merge', 'outcome'])
+
+/** Tells the author of a write, whether user or agent, if the swarm does not accept this node. */
+export const notingExclusion =
+  (ask: Engine['ask'], entry: SwarmEntry): Engine['ask'] =>
+  async (kind, input) => {
+    const reply = await ask(kind, input)
+    if (!entry.exclusion || !WRITES.has(kind)) return reply
+    const { note } = reply as { readonly note?: string | null }
+    return Object.assign({}, reply, {
+      note: `not sent to other nodes, because ${entry.exclusion}${note ? `; ${note}` : ''}`,
+    })
+  }
 
 /** The settings file as `mcp-swarm config` reads and writes it. */
 export const settingsPort = (): SettingsFilePort => {

@@ -71,7 +71,16 @@ import { lockNode } from './lock.ts'
 import { type LoggedEvent, writeEvent, writeNamed } from './event-log.ts'
 import { openKeyring, openSessions } from './keys.ts'
 import { prepareLan } from './lan.ts'
-import { swarmKeysPort, isAtLeast, reportModule, reportPeers, serveReports, settingsPort } from './gateway-ports.ts'
+import {
+  swarmKeysPort,
+  isAtLeast,
+  reportModule,
+  reportPeers,
+  serveReports,
+  settingsPort,
+  notingExclusion,
+  withExclusion,
+} from './gateway-ports.ts'
 import { openStores, watchLogs } from './stores.ts'
 import { admit, isTokenSpent, type SendJoinRequest, SwarmEntry, tokenOf } from './swarm-entry.ts'
 import { answered, memoryFor, memoryUrl, openMemory, serveMemory } from './memory.ts'
@@ -427,7 +436,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     return { ...report, peers: peers.filter(({ connected, id }) => connected || !engine.isRemoved(id)) }
   }
   const facts = async (): Promise<StatusFacts> => ({
-    ...engine.status(),
+    ...withExclusion(engine.status(), entering),
     backups: backups.facts,
     load: load.numbers,
     traffic: traffic.total,
@@ -541,7 +550,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       solved: (error) => errors.solved(error),
       isRecorded,
     }),
-    ask: awaited.noting(traffic.counted(countingErrors(remembered ? remembering(ask, remembered) : ask, errors))),
+    ask: notingExclusion(
+      awaited.noting(traffic.counted(countingErrors(remembered ? remembering(ask, remembered) : ask, errors))),
+      entering,
+    ),
     askAgain: ask,
     memory: questions,
     facts,

@@ -108,6 +108,7 @@ export class SwarmEntry {
   readonly #open = { asked: 0, answering: 0 }
   /** Why members refuse this node. A node that was offline during its revocation has no other way to learn of it. */
   #refusal: string | undefined
+  #exclusion: string | undefined
 
   constructor(parts: SwarmEntryParts) {
     this.#parts = parts
@@ -117,6 +118,11 @@ export class SwarmEntry {
 
   get waiting(): AdmissionStatus | null {
     return this.#waiting
+  }
+
+  /** The reason why the node's own swarm does not accept it, such as a revocation; undefined for a member. */
+  get exclusion(): string | undefined {
+    return this.#exclusion
   }
 
   /** True until it has asked the swarms on this network once since its start. */
@@ -208,6 +214,7 @@ export class SwarmEntry {
     this.#certified = admission.certificate.roles[0] ?? 'auto'
     const why = own.ok ? await this.#refusedBy(admission, node) : own.error.why
     this.#memberOf = why === undefined ? swarm : null
+    this.#exclusion = why && `this node is excluded from its swarm: ${why}`
     if (why !== undefined) {
       if (admission.isRevoked(key.self) || why === 'it was revoked') {
         // With the swarm's key, the new identity would join without asking.

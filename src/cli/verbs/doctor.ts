@@ -38,6 +38,7 @@ import {
   stateOf,
 } from '../client.ts'
 import type { Flags } from '../commands.ts'
+import { exclusionText } from '../lag.ts'
 import { launcherHere, which } from '../launcher.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
 import { programOf, unitCommand } from '../units.ts'
@@ -315,6 +316,7 @@ function describe(status: Status, nodes: Members): readonly Check[] {
   const aboutVectors =
     vectorsText(vectors) ?? `${counted(vectors.items, 'item')} in ${vectors.space}, without a model`
   const isCutOff = swarm.nodes <= 1 && discovery.some(({ tried = [] }) => tried.length > 0)
+  const readmit = exclusionText(status) && 'see the line "membership"'
   const findPeers = isCutOff
     ? 'check that a node runs at an address in the line "join", and that this machine can reach it; for a new address: mcp-swarm restart --join HOST:PORT'
     : 'start another node; across networks: mcp-swarm start --join HOST:PORT'
@@ -322,10 +324,12 @@ function describe(status: Status, nodes: Members): readonly Check[] {
     (stage === 'degraded' ? problem : ok)(
       'node',
       `${node.name} is ${stage}${reason ? `: ${reason}` : ''}`,
-      reason && 'see mcp-swarm logs',
+      readmit ?? (reason && 'see mcp-swarm logs'),
     ),
     listening.length > 0 ? ok('listening', listening.join(', ')) : problem('listening', 'on no address'),
-    swarm.nodes > 1 ? ok('peers', `${swarm.nodes - 1} connected`) : warning('peers', 'none found', findPeers),
+    swarm.nodes > 1
+      ? ok('peers', `${swarm.nodes - 1} connected`)
+      : warning('peers', 'none found', readmit ?? findPeers),
     ...discovery.map(({ detail, ok: isFine, source }) => ({
       ...(isFine ? ok : warning)(source, detail.replace(`${source}: `, '')),
       ...(source === 'peers' && { label: 'peer exchange' }),

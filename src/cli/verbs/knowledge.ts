@@ -138,7 +138,7 @@ export async function knowledgePublish(id: string, flags: Flags<'knowledge publi
     flags,
     shared,
     () => (shared.duplicate ? `${shared.id} is visible to ${whom} already` : `published ${shared.id} to ${whom}`),
-    redactedText(shared),
+    [shared.note && `  ${plain(shared.note)}`, ...redactedText(shared)],
   )
 }
 

@@ -12,7 +12,7 @@ import {
   stateOf,
 } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { sayUnheard } from '../lag.ts'
+import { exclusionText, sayUnheard } from '../lag.ts'
 import {
   ageText,
   columns,
@@ -37,7 +37,9 @@ const COLOURS = { healthy: 'green', suspect: 'yellow', dead: 'red', left: 'dim' 
 export async function nodes(flags: Common): Promise<number> {
   const asked = await runningNode(flags)
   const reply = await call(asked, 'GET /v1/nodes')
-  const waiting = flags.json ? undefined : await pendingText(asked)
+  if (flags.json) return show(flags, reply, () => '')
+  const status = await call(asked, 'GET /v1/status')
+  const waiting = exclusionText(status) ?? (await pendingText(asked))
   return show(flags, reply, () =>
     joinLines(nodesTable(reply), waiting, ...[...formerLines(reply), ...unreachedLines(reply)].map(dim)),
   )

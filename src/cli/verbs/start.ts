@@ -315,6 +315,7 @@ const runningText = ({ name, paths }: LocalNode, { api, node }: Status, how: str
 async function showRunning(node: LocalNode, status: Status, ranAlready: boolean, flags: Common): Promise<number> {
   const how = ranAlready ? 'is running already' : 'runs in the background'
   show(flags, { ...status, already_running: ranAlready }, () => runningText(node, status, how))
+  if (status.stage === 'degraded' && !flags.json) warn(`degraded: ${plain(status.reason ?? '')}`)
   if (!flags.json) for (const text of await updates(node, status.node)) warn(text)
   return 0
 }

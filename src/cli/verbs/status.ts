@@ -12,6 +12,7 @@ import {
 } from '../../common/index.ts'
 import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
+import { exclusionText } from '../lag.ts'
 import {
   ageText,
   ago,
@@ -34,12 +35,12 @@ import { allConflicts } from './versions.ts'
 
 export type Status = Reply<'GET /v1/status'>
 
-function memberText({ certificate }: Status['swarm']): string {
+function memberText(reply: Status): string {
+  const { certificate } = reply.swarm
   const until = certificate.expires.slice(0, 10)
   const may = `${certificate.roles.join(', ')}${certificate.may_admit ? '; may admit others' : ''}`
-  return Date.parse(certificate.expires) <= Date.now()
-    ? paint('red', `its certificate expired on ${until}`)
-    : `until ${until}, as ${may}`
+  if (Date.parse(certificate.expires) <= Date.now()) return paint('red', `its certificate expired on ${until}`)
+  return exclusionText(reply) ? paint('red', 'no') : `until ${until}, as ${may}`
 }
 
 /** Warns of a lost swarm key, or advises a backup of it while some members are too old to accept a replacement. */
@@ -213,7 +214,7 @@ export async function status(flags: Common): Promise<number> {
     ['memories', reply.memory !== null && memoryText(reply.memory)],
     ['questions', questions && QUESTIONS[questions]],
     ['personality', personality && paint('yellow', personality)],
-    ['member', memberText(swarm)],
+    ['member', memberText(reply)],
     ['', expiry && paint('yellow', `${expiry.why}: ${expiry.next}`)],
     ['key', keyText(reply)],
     ['api', `${reply.api.url}, ${reply.api.socket}`],
