@@ -115,6 +115,8 @@ test('five nodes started at once form one swarm, which survives the loss of any 
       (now) => now.leader !== null && now.leader.name !== leader && !namesOf(now.voters).includes(leader),
     )
     assert.deepEqual(namesOf(view.draining), [leader])
+    for (const command of ['status', 'nodes'])
+      assert.match((await home.cli([command, '--name', leader])).stdout, /out of service; .* --off/)
     assert.equal((await home.cli(['nodes', 'drain', leader, '--off', '--name', other])).code, 0)
     assert.deepEqual(
       (await group.sees(other, 'no node drains', ({ draining }) => draining.length === 0)).draining,

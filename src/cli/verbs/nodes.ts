@@ -29,6 +29,7 @@ import {
   warn,
   wrongUsage,
 } from '../print.ts'
+import { called } from './leader.ts'
 
 type Nodes = Reply<'GET /v1/nodes'>
 
@@ -40,10 +41,14 @@ export async function nodes(flags: Common): Promise<number> {
   if (flags.json) return show(flags, reply, () => '')
   const status = await call(asked, 'GET /v1/status')
   const waiting = exclusionText(status) ?? (await pendingText(asked))
+  const drained = status.coordination.draining.map((one) => `${called(one)} is ${drainedText(called(one))}`)
   return show(flags, reply, () =>
-    joinLines(nodesTable(reply), waiting, ...[...formerLines(reply), ...unreachedLines(reply)].map(dim)),
+    joinLines(nodesTable(reply), waiting, ...drained, ...[...formerLines(reply), ...unreachedLines(reply)].map(dim)),
   )
 }
+
+export const drainedText = (name: string): string =>
+  paint('yellow', `out of service; to return it: mcp-swarm nodes drain ${name} --off`)
 
 const isGone = ({ health }: Nodes['nodes'][number]): boolean => health === 'dead' || health === 'left'
 

@@ -30,7 +30,7 @@ import {
 } from '../print.ts'
 import { updates } from '../updates.ts'
 import { called, electionsText, groupText } from './leader.ts'
-import { nodesTable, pendingText } from './nodes.ts'
+import { drainedText, nodesTable, pendingText } from './nodes.ts'
 import { allConflicts } from './versions.ts'
 
 export type Status = Reply<'GET /v1/status'>
@@ -190,6 +190,7 @@ export async function status(flags: Common): Promise<number> {
   const expiry = membershipWarning(swarm.certificate, Date.now())
   const rows: readonly Detail[] = [
     ['role', node.role],
+    ['drained', coordination.draining.some(({ id }) => id === node.id) && drainedText(node.name)],
     ['up', `${since(node.since)}, version ${node.version}, process ${node.pid}`],
     [
       'swarm',
