@@ -36,7 +36,7 @@ import {
 } from './client.ts'
 import { printError } from './print.ts'
 import { linesOf, parsed, printFailure, printMessage, type RpcMessage } from './rpc-lines.ts'
-import type { SavedSettings } from './verbs/start.ts'
+import type { SavedSettings } from './verbs/config.ts'
 
 /*
  * The part of `mcp-swarm mcp` that needs a node: posts each message to the node's /mcp over its Unix socket, and

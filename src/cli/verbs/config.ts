@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { nodeFlags, readReason, stateDirFlag } from '../../common/files/index.ts'
+import { nodeFlags, readReason, readText, stateDirFlag } from '../../common/files/index.ts'
 import { asSwarmError, decodeConsole, nearest, readJson, SwarmError } from '../../common/index.ts'
 import {
   checkSettings,
+  COMMAND_LINE,
   type Config,
   leafKeys,
   loadConfig,
@@ -61,6 +62,22 @@ export async function runningSettings(node: LocalNode): Promise<readonly ShownSe
   }
 }
 
+/** Content of `started.json`. Secrets are hidden, as in `mcp-swarm config`. */
+export interface SavedSettings {
+  readonly pid: number
+  readonly settings: readonly ShownSetting[]
+  /** Value of MCP_SWARM_CONFIG. */
+  readonly config?: string | undefined
+  /** Result of `startOf`, so that a bridge need not load the settings. Release 0.1.0 does not write it. */
+  readonly start?: { readonly args: readonly string[]; readonly env: Readonly<Record<string, string>> }
+}
+
+/** Returns the flags and variables of a running node without asking it. Undefined if it could not save them. */
+export function savedSettings({ holder, paths }: LocalNode): SavedSettings | undefined {
+  const saved = readJson(readText(paths.started)) as SavedSettings | undefined
+  return saved?.pid === holder?.pid ? saved : undefined
+}
+
 export async function configGet(key: string, flags: Flags<'config get'>): Promise<number> {
   if (!flags.swarm) {
     const own = (await ownSettings(flags)).find((one) => one.key === key)
@@ -116,7 +133,14 @@ async function setOwn(key: string, text: string | undefined, flags: Flags<'confi
   )
   if (text !== undefined && from !== file.path && !flags.json)
     warn(`${from} sets it too, and takes precedence over ${file.path}`)
-  return remindOfRestart(flags)
+  const node = pickNode(flags)
+  const running = savedSettings(node)?.settings.find((one) => one.key === key)
+  const isKept = running && (running.from === COMMAND_LINE || running.from.startsWith('MCP_SWARM_'))
+  if (!isKept || valueText(running.value) === valueText(value)) return remindOfRestart(flags)
+  warn(`the node has ${key} = ${valueText(running.value)} from ${running.from}, and a restart keeps that`)
+  const again = serviceOf(node) ? 'install the service again' : 'stop the node, and start it'
+  say(`to apply the change, ${again} without that ${running.from === COMMAND_LINE ? 'flag' : 'variable'}`)
+  return 0
 }
 
 /** Reminds the user to restart a running node, which reads its settings only at start. Returns the exit code. */

@@ -24,7 +24,7 @@ import { ignoresHangup } from '../launcher.ts'
 import { counted, dim, out, paint, plain, printError, say, shortId, show, warn, wrongUsage } from '../print.ts'
 import { installedText, type Unit, unitCommand, unitOf } from '../units.ts'
 import { updates } from '../updates.ts'
-import { configHere, runningSettings } from './config.ts'
+import { configHere, runningSettings, type SavedSettings, savedSettings } from './config.ts'
 import type { Status } from './status.ts'
 import { forgetStart, stopOrKill } from './stop.ts'
 import { VERSION } from '../version.ts'
@@ -42,7 +42,7 @@ import {
   takeLock,
   userId,
 } from '../../common/files/index.ts'
-import { readJson, shellWord, SwarmError } from '../../common/index.ts'
+import { shellWord, SwarmError } from '../../common/index.ts'
 import {
   COMMAND_LINE,
   loadConfig,
@@ -149,16 +149,6 @@ export function warnOfOtherNames(state: StatePaths, name: string, service?: Unit
 const serviceFor = ({ scope }: Unit, { name }: LocalNode): string =>
   `mcp-swarm service uninstall --${scope} && mcp-swarm service install --${scope} --name ${name}, with its other flags`
 
-/** Content of `started.json`. Secrets are hidden, as in `mcp-swarm config`. */
-export interface SavedSettings {
-  readonly pid: number
-  readonly settings: readonly ShownSetting[]
-  /** Value of MCP_SWARM_CONFIG. */
-  readonly config?: string | undefined
-  /** Result of `startOf`, so that a bridge need not load this module. Release 0.1.0 does not write it. */
-  readonly start?: ReturnType<typeof startOf>
-}
-
 /** Keys of the settings that name a file. */
 const FILE_SETTING = /File$|\.tls(?:Cert|Key)$/
 
@@ -170,7 +160,7 @@ const withAbsoluteFile = (setting: ShownSetting): ShownSetting =>
 export function startOf(
   settings: readonly ShownSetting[],
   config: string | undefined,
-): { readonly args: readonly string[]; readonly env: Readonly<Record<string, string>> } {
+): NonNullable<SavedSettings['start']> {
   // An agent must not open the node to a network that the machine has moved to since.
   const lasting = settings.filter(
     ({ key, value }) => key !== 'name' && key !== 'token' && !(key === 'admission' && value === 'open'),
@@ -193,12 +183,6 @@ function saveSettings(paths: NodePaths, all: readonly ShownSetting[], isDefault:
   } catch {
     // A node also runs on a full disk.
   }
-}
-
-/** Returns the flags and variables of a running node without asking it. Undefined if it could not save them. */
-function savedSettings({ holder, paths }: LocalNode): SavedSettings | undefined {
-  const saved = readJson(readText(paths.started)) as SavedSettings | undefined
-  return saved?.pid === holder?.pid ? saved : undefined
 }
 
 /**
