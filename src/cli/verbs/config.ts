@@ -209,8 +209,9 @@ function settingsText(file: string): string {
 export async function configEdit(flags: Common): Promise<number> {
   requireTerminal('', 'Use `mcp-swarm config set KEY VALUE`.')
   const file = userFile(flags)
-  const text = file.text || '# Settings of mcp-swarm: see docs/config.md\n'
-  await editText({ name: 'config.yaml', text, send: (edited) => file.write(edited) })
+  const before = file.text
+  const text = before || '# Settings of mcp-swarm: see docs/config.md\n'
+  await editText({ name: 'config.yaml', text, send: (edited) => file.write(edited, before) })
   out(`saved ${file.path}`)
   return remindOfRestart(flags)
 }

@@ -11,6 +11,7 @@ import {
 import { basename, dirname, join } from 'node:path'
 import type { Document } from 'yaml'
 import { codeOf, fieldDiffs, messageOf, nearest, SwarmError } from '../../common/index.ts'
+import { lockFile } from './file-lock.ts'
 import { leafKeys, loadConfig, parseYaml, readSettings, readValue, settingOf, type Settings, TYPED } from './load.ts'
 
 /** Earlier versions kept beside the file. */
@@ -69,6 +70,7 @@ export class SettingsFile {
         'See `mcp-swarm config list`. Settings of the whole swarm need --swarm.',
       )
     }
+    using _lock = await lockFile(this.path)
     const { text: before } = this
     const settings = await parseYaml(this.path, before)
     const { default: yaml } = await import('yaml')
@@ -93,11 +95,21 @@ export class SettingsFile {
       const rest = document.get(group)
       if (yaml.isMap(rest) && rest.items.length === 0) document.delete(group)
     }
-    await this.write(String(document))
+    await this.#replace(String(document))
   }
 
-  /** Replaces the text of the file. Throws SWARM_BAD_CONFIG for text that no node would start with. */
-  async write(text: string): Promise<void> {
+  /**
+   * Replaces the text of the file. Throws SWARM_BAD_CONFIG for text that no node would start with, and SWARM_CONFLICT if
+   * the file does not have the `expected` text.
+   */
+  async write(text: string, expected?: string): Promise<void> {
+    using _lock = await lockFile(this.path)
+    if (expected !== undefined && expected !== this.text)
+      throw new SwarmError('SWARM_CONFLICT', `${this.path} was changed in the meantime`, 'Edit it again.')
+    await this.#replace(text)
+  }
+
+  async #replace(text: string): Promise<void> {
     await checkSettings(this.path, text)
     const before = this.text
     if (text === before) return

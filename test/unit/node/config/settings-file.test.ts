@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
@@ -95,4 +95,18 @@ test('the history names the settings of each change, also beside a file that is 
   assert.deepEqual(await changes(), [null])
   rmSync(file.path)
   assert.deepEqual(await changes(), [['role']])
+})
+
+test('concurrent changes are all kept, also after a killed command left its lock', async (t) => {
+  const file = fileWith(t)
+  writeFileSync(`${file.path}.lock`, '')
+  utimesSync(`${file.path}.lock`, 0, 0)
+  await Promise.all([file.set('role', 'backup'), new SettingsFile(file.path).set('questions', 'local')])
+  assert.equal(file.text, 'role: backup\nquestions: local\n')
+})
+
+test('an edit does not undo a change that was made while the editor was open', async (t) => {
+  const file = fileWith(t, 'questions: local\n')
+  await assert.rejects(file.write('role: backup\n', ''), { code: 'SWARM_CONFLICT' })
+  assert.equal(file.text, 'questions: local\n')
 })
