@@ -151,3 +151,14 @@ for (const [hook, field, seconds] of [
     trustHooks(dirname(hooks), seconds)
     assert.match((await home.cli(['doctor'], options)).stdout, /✓ Codex +connected, with hooks/)
   })
+
+test('agents that were connected at the same moment are all disconnected', async (t) => {
+  const home = new Home(t)
+  const options = { env: { HOME: home.dir } }
+  const agents = ['claude', 'codex', 'cursor', 'gemini', 'qwen', 'cline']
+  await Promise.all(agents.map((agent) => home.cli(['connect', agent, '--no-test'], options)))
+  const { changes } = JSON.parse((await home.cli(['disconnect', '--json'], options)).stdout) as {
+    changes: { client: string }[]
+  }
+  assert.equal(new Set(changes.map(({ client }) => client)).size, agents.length)
+})

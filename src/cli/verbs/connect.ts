@@ -1,4 +1,5 @@
-import { resolve } from 'node:path'
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { stateHome } from '../../common/files/index.ts'
 import { asSwarmError, shellWord, SwarmError } from '../../common/index.ts'
 import {
@@ -20,6 +21,7 @@ import {
   type SelfTestResult,
   tryServer,
 } from '../../agents/connect/index.ts'
+import { lockFile } from '../../node/config/index.ts'
 import { type Common, knownNodes, nameArgs, pickNode, runsElsewhere, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { cacheWarning, launcherHere, settingsVariable, which } from '../launcher.ts'
@@ -72,6 +74,10 @@ function serverHere(flags: Flags<'connect'>): Server {
     : { command: process.execPath, args: [main, ...args], env, hook: undefined }
 }
 
+/** Locks the record of written files. `disconnect` would leave a file whose record another command overwrote. */
+const lockRecord = (flags: Common): Promise<Disposable | undefined> =>
+  lockFile(join(stateOf(flags).root, 'connections'))
+
 export async function connect(names: readonly string[], flags: Flags<'connect'>): Promise<number> {
   const place = placeHere()
   const found = CLIENTS.filter((client) => isInstalled(client, place))
@@ -80,6 +86,8 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
   if (clients.length === 0)
     throw new SwarmError('SWARM_NOT_FOUND', 'no agent was found on this machine', 'Name one: mcp-swarm connect codex')
   const server = serverHere(flags)
+  using lock = new DisposableStack()
+  if (!flags.dryRun) lock.use(await lockRecord(flags))
   const connections = new Connections(stateOf(flags).root)
   const done: Change[] = []
   let exit = 0
@@ -98,6 +106,7 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
       exit = printError(error, flags.verbose)
     }
   }
+  lock.dispose()
   const tried = flags.dryRun || !flags.test || done.length === 0 ? undefined : await selfTest(server, place)
   if (tried instanceof Error) exit = asSwarmError(tried).exit
   if (flags.json)
@@ -189,7 +198,8 @@ const diffText = ({ after = '', before = '', file }: Change): string =>
     ),
   )
 
-export function disconnect(names: readonly string[], flags: Flags<'disconnect'>): number {
+export async function disconnect(names: readonly string[], flags: Flags<'disconnect'>): Promise<number> {
+  using _lock = existsSync(stateOf(flags).root) ? await lockRecord(flags) : undefined
   const place = placeHere()
   const connections = new Connections(stateOf(flags).root)
   const clients = clientsNamed(names.length > 0 ? names : connections.clients)
