@@ -135,3 +135,16 @@ test('`config set` suggests a restart only if that applies the setting', async (
   assert.match(await set('specialize', 'sql'), /from MCP_SWARM_SPECIALIZE[^]*without that variable/)
   assert.match(await set('backup.keep', '3'), /^restart the node to apply it/)
 })
+
+test('of two starts at the same moment, only the one whose flags apply succeeds', async (t) => {
+  const home = new Home(t)
+  const levels = ['debug', 'warn']
+  const starts = await Promise.all(
+    levels.map((level) => home.cli(['start', '-d', '--name', 'alpha', '--log-level', level])),
+  )
+  const { value } = await home.json<{ value: string }>(['config', 'get', 'log.level'])
+  assert.deepEqual(
+    starts.map(({ code }) => code),
+    levels.map((level) => (level === value ? 0 : 1)),
+  )
+})

@@ -308,7 +308,7 @@ async function showRunning(node: LocalNode, status: Status, ranAlready: boolean,
  * Runs `args` (`start` and its flags) in the background. Returns when the node answers and has searched once for
  * other swarms.
  */
-async function startBackground(node: LocalNode, args: readonly string[], flags: Common): Promise<number> {
+async function startBackground(node: LocalNode, args: readonly string[], flags: Flags<'start'>): Promise<number> {
   const ended = spawnDetached(node, args)
   let status = await ready(node, ended)
   const until = performance.now() + SEARCH_MS_MAX
@@ -316,6 +316,8 @@ async function startBackground(node: LocalNode, args: readonly string[], flags: 
     await sleep(50)
     status = await ready(node, ended)
   }
+  // A concurrent start, such as an agent's, may have won the lock with other flags.
+  await refuseOtherSettings(node, flags, args)
   // Warnings that a start in the foreground would print.
   for (const line of warningsOf(node)) say(plain(line))
   await showRunning(node, status, false, flags)
@@ -336,11 +338,11 @@ export function givenSettings(flags: Flags<'start'>): readonly ShownSetting[] {
 
 /** Throws if the flags differ from the running node's settings, which would otherwise be ignored silently. */
 async function refuseOtherSettings(node: LocalNode, flags: Flags<'start'>, args: readonly string[]): Promise<void> {
-  const wanted = givenSettings(flags)
+  const wanted = givenSettings(flags).map(withAbsoluteFile)
   const running = wanted.length > 0 ? await runningSettings(node) : undefined
   const others = wanted.filter(({ key, value }) => {
     const now = running?.find((one) => one.key === key)
-    return now !== undefined && JSON.stringify(now.value) !== JSON.stringify(value)
+    return now !== undefined && JSON.stringify(withAbsoluteFile(now).value) !== JSON.stringify(value)
   })
   if (others.length === 0) return
   throw new SwarmError(
