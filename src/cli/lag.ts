@@ -14,12 +14,12 @@ const isCutOff = ({ coordination, knowledge }: Status): boolean =>
 /** Returns why a result may lack items; undefined if there is no reason. */
 export function lagText(status: Status): string | undefined {
   const { knowledge, swarm } = status
+  if (exclusionText(status)) return exclusionText(status)
   if (swarm.waiting?.words)
     return 'this node waits to join a swarm, whose items are missing here: see `mcp-swarm status`'
   if (knowledge.missing > 0)
     return `this node still lacks ${counted(knowledge.missing, 'change')}, so items may be missing: try again when \`mcp-swarm status\` shows "serving"`
-  if (isCutOff(status))
-    return exclusionText(status) ?? 'no other node is connected, so their newest changes may be missing here'
+  if (isCutOff(status)) return 'no other node is connected, so their newest changes may be missing here'
   return knowledge.caught_up
     ? undefined
     : 'this node is still comparing its items with other nodes: try again in a moment'

@@ -59,11 +59,15 @@ export const withExclusion = (status: NodeStatus, { exclusion }: SwarmEntry): No
 
 /** Requests that write for the whole swarm, and whose reply has a note for the author. */
 const WRITES = new Set<keyof Exchange>(['share', 'widen', 'edit', 'delete', 'restore-version', 'merge', 'outcome'])
+/** Requests that an excluded node would confirm as its own leader, without any effect on the swarm. */
+const DECISIONS = new Set<keyof Exchange>(['write-setting', 'drain-node', 'remove-node', 'set-guest'])
 
 /** Tells the author of a write, whether user or agent, if the swarm does not accept this node. */
 export const notingExclusion =
   (ask: Engine['ask'], entry: SwarmEntry): Engine['ask'] =>
   async (kind, input) => {
+    if (entry.exclusion && DECISIONS.has(kind))
+      throw new SwarmError('SWARM_FORBIDDEN', entry.exclusion, 'Run it on a member, or see `mcp-swarm status`.')
     const reply = await ask(kind, input)
     if (!entry.exclusion || !WRITES.has(kind)) return reply
     const { note } = reply as { readonly note?: string | null }

@@ -95,6 +95,7 @@ test('a revoked machine is told how to return; after that or after leaving, its 
   assert.match((await bert.cli(['nodes'])).stdout, /was revoked/)
   assert.match((await bert.cli(['share', '--text', 'too late'])).stderr, /not sent to other nodes.*was revoked/)
   assert.match((await bert.cli(['purge', '--author', 'anna'])).stderr, /the other nodes do not apply this/)
+  assert.match((await bert.cli(['config', 'set', '--swarm', 'x.a', '1'])).stderr, /was revoked[^]*SWARM_FORBIDDEN/)
   assert.match((await bert.cli(['restart', '--no-mdns'])).stderr, /degraded: .*was revoked/)
   await until('bert is out', async () => (await nodes(anna)) === 1)
   await bert.cli(['stop'])
