@@ -12,8 +12,10 @@ import { draftItem } from '../src/engine/index.ts'
 import { Item } from '../src/knowledge/index.ts'
 import {
   type Candidate,
+  fitOf,
   isShown,
   judged,
+  KNOWN_MIN,
   type ConfirmedSample,
   sampleOf,
   toDocument,
@@ -46,6 +48,8 @@ type Asked =
 const SLICE = 64
 const JUDGED_LINES = 60
 const SAMPLE_CHARS_MAX = 16_384
+/** Highest confidence of a fix for another system, which a node shows as a possible match. */
+const MISFIT_MAX = KNOWN_MIN - 0.01
 
 /** With --starter the built-in fixes answer, as in a new installation. */
 const starter = process.argv.includes('--starter')
@@ -56,6 +60,7 @@ const isUntitled = process.argv.includes('--untitled')
 const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-eval-'))
 const index = openSearchIndex({ file: join(folder, 'search.db') })
 await index.open()
+const stored = new Map<string, Item>()
 let row = 0
 
 /** Returns a note with its errors as confirmed samples; without error codes, a fix for the first error. */
@@ -96,6 +101,7 @@ async function importItems(items: readonly Given[]): Promise<void> {
   for (let at = 0; at < items.length; at += SLICE) {
     const documents = items.slice(at, at + SLICE).map((given) => {
       const [item, met] = toItem(given)
+      stored.set(given.id, item)
       row += 1
       return toDocument(item, itemId(given.id), row, undefined, met)
     })
@@ -134,7 +140,10 @@ async function answer(asked: Asked): Promise<object> {
   const all = judged(problem, found).slice(0, asked.k ?? 10)
   return {
     id: asked.id,
-    results: all.map(({ candidate, confidence }) => ({ id: candidate.item, confidence })),
+    results: all.map(({ candidate: { item }, confidence }) => {
+      const { misfits } = fitOf(stored.get(item) ?? {}, {}, asked.text)
+      return { id: item, confidence: misfits.length > 0 ? Math.min(confidence, MISFIT_MAX) : confidence }
+    }),
     // The list is for measuring the order; users do not see items below the limit.
     abstain: !all.some(isShown),
   }
