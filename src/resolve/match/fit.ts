@@ -40,11 +40,16 @@ const canonical = (names: Readonly<Record<string, string>>, name: string): strin
  * Compares what an item applies to with the environment; values unknown on one side are ignored. If the item names no
  * system, its commands are compared with the system that `text`, the error, shows.
  */
-export function fitOf({ applies, solution }: Pick<Item, 'applies' | 'solution'>, here: Environment, text = ''): Fit {
+export function fitOf(
+  { applies, error, solution }: Pick<Item, 'applies' | 'error' | 'solution'>,
+  here: Environment,
+  text = '',
+): Fit {
   const checks = [
     applies?.os?.length
       ? oneOf(applies.os, here.os, PLATFORMS)
       : otherSystem(solution, text, here.os && canonical(PLATFORMS, here.os)),
+    ignoredPermissions(solution, error?.sample ?? '', text),
     oneOf(applies?.arch, here.arch, ARCHES),
     ...versions(applies?.runtime, here.runtime),
     ...versions(applies?.packages, here.packages),
@@ -177,6 +182,27 @@ const REMOTE =
 /** Characters searched at each end of a text. */
 const END_CHARS = 8_000
 
+const endsOf = (text: string): string =>
+  text.length > 2 * END_CHARS ? `${text.slice(0, END_CHARS)}\n${text.slice(-END_CHARS)}` : text
+const textOf = (solution: Item['solution']): string =>
+  [solution?.action, ...(solution?.commands ?? []).map(({ run }) => run)].join('\n')
+
+/** A Windows drive as WSL mounts it. By default it stores neither owners nor Unix permissions. */
+const WINDOWS_DRIVE = /(?<![\w.-])\/mnt\/[c-z]\//
+/** A path in the Linux file system, whose permissions may be the ones to change. */
+const LINUX_PATH = /(?<![\w.-])(?:~|\$HOME|\/(?:home|root|etc|var|run|dev|opt|srv|tmp|usr\/(?:local|lib)))\//
+
+/** Returns why a fix that sets permissions does not work, if the error is on a Windows drive and its `sample` was not. */
+function ignoredPermissions(solution: Item['solution'], sample: string, text: string): string | undefined {
+  const fixText = textOf(solution)
+  const [command] = /(?<![\w-])ch(?:mod|own|grp)\b/.exec(fixText) ?? []
+  if (command === undefined || /\bWSL/i.test(fixText) || WINDOWS_DRIVE.test(`${fixText}\n${sample}`)) return undefined
+  const ends = endsOf(text)
+  return WINDOWS_DRIVE.test(ends) && !LINUX_PATH.test(ends)
+    ? `Windows drive in WSL here, where ${command} may have no effect`
+    : undefined
+}
+
 /** Returns the systems on which the commands of a solution run; none if they run anywhere. */
 function systemsNeeded(fixText: string): readonly System[] {
   const needed = SYSTEMS.filter(({ commands }) => commands.test(fixText))
@@ -195,10 +221,10 @@ function systemsShown(text: string, platform: string | undefined): readonly Syst
  * may run there. `platform`: of the machine that asks, as Node.js names it.
  */
 function otherSystem(solution: Item['solution'], text: string, platform?: string): string | undefined {
-  const fixText = [solution?.action, ...(solution?.commands ?? []).map(({ run }) => run)].join('\n')
+  const fixText = textOf(solution)
   const needed = systemsNeeded(fixText)
   if (needed.length === 0) return undefined
-  const ends = text.length > 2 * END_CHARS ? `${text.slice(0, END_CHARS)}\n${text.slice(-END_CHARS)}` : text
+  const ends = endsOf(text)
   const shown = systemsShown(ends, platform)
   const distribution = shown.find((one) => DISTRIBUTIONS.includes(one))
   const mayBeLinux = shown.some((one) => one.platform === 'linux') || REMOTE.test(`${fixText}\n${ends}`)
