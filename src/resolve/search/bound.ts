@@ -22,8 +22,8 @@ const INSTALLS = new RegExp(
   'i',
 )
 
-/** The name of a file, without folder and extension. */
-const STEM = /(?:^|[/\\])(?!package\.|index\.|main\.)([\w-]{4,80})(?:\.\w{1,8})?$/
+/** The name of a file, without folder, extension and a library's version. */
+const STEM = /(?:^|[/\\])(?!package\.|index\.|main\.)([\w-]{4,80})(?:\.\w{1,8}(?:\.\d{1,6}){0,4})?$/
 const PACKAGE_FOLDER = /(?<=node_modules[/\\])(?:@[\w.-]{1,80}[/\\])?\w[\w.-]{2,80}/g
 /** A name in code: `aws_db_instance`, and `Order.items` of `com.shop.Order.items`. */
 const IDENTIFIER = /\b(?!node_modules)[a-z]{2,20}(?:_[a-z\d]{2,20}){1,6}\b/g
@@ -66,7 +66,8 @@ export function boundTo(
   const isNamed = ({ kind, value }: Param): boolean =>
     kind === 'port'
       ? hasWord(fixText, value)
-      : value.length >= VALUE_CHARS_MIN && fixText.includes(value.toLowerCase())
+      : value.length >= VALUE_CHARS_MIN &&
+        (fixText.includes(value.toLowerCase()) || namesPhrase(fixText, value.toLowerCase()))
   const values = (primary?.params ?? [])
     .filter((param) => (installs && NAMING.has(param.kind)) || isNamed(param))
     .map(({ value }) => value.toLowerCase())
@@ -107,6 +108,10 @@ export function boundTo(
     peer: FOR_ANY_CLIENT.test(fixText) ? undefined : detail.peer,
   }
 }
+
+/** Returns whether a fix has each word of a phrase with a qualified name: `opens java.io`. */
+const namesPhrase = (fixText: string, phrase: string): boolean =>
+  /[a-z]\.[a-z]/.test(phrase) && phrase.split(' ').every((word) => hasWord(fixText, word))
 
 /** An argument of a command, without its quotes. */
 const ARGUMENT = /(?<=[ ='"])[\w./][\w./@:-]{1,100}(?=$|[ '";])/g

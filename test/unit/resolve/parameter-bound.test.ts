@@ -261,3 +261,19 @@ test('a fix that discards a lockfile instead of stashing it is not known for a s
   const fix = { ...learnt(`${text}yarn.lock`, 'Do not stash it. Discard the changes.'), title: text.slice(0, 20) }
   assert.equal(asked(fix, `${text}src/cart.py`)?.band, 'similar')
 })
+
+test('a fix that names a shared library without its version is known only for that library', () => {
+  const error = (file: string): string =>
+    `ImportError: ${file}: cannot enable executable stack as shared object requires`
+  const item = learnt(error('/opt/lib/libscan.so.2.1'), 'Rebuild libscan.')
+  assert.equal(asked(item, error('/opt/lib/libscan.so.3'))?.band, 'known')
+  assert.equal(asked(item, error('/opt/lib/libplot.so.2.1'))?.band, 'similar')
+})
+
+test('a fix that has the words of a quoted phrase is known only for that phrase', () => {
+  const error = (name: string): string =>
+    `java.lang.reflect.InaccessibleObjectException: Unable to make field private int ${name}.Entry.size accessible: module java.base does not "opens ${name}" to unnamed module @1a2b3c4d`
+  const item = learnt(error('java.util'), 'Pass --add-opens java.base/java.util=ALL-UNNAMED.')
+  assert.equal(asked(item, error('java.util'))?.band, 'known')
+  assert.equal(asked(item, error('java.text'))?.band, 'similar')
+})
