@@ -204,6 +204,8 @@ export const isHeading = (message: string): boolean => /^(?!.*[.!?] ).*:$/.test(
 
 /** A cause that is printed on the same line as its label. */
 const CAUSED_BY = /^\s+Caused by: (\S.*)/i
+/** A cause as ChromeDriver prints it: `from timeout: REASON`. */
+const FROM_STATUS = /^\s*from [a-z][a-z ]{3,30}: (\S+ \S.*)/
 /** A file that cannot be opened, as Rust reports it. Only the message before it names the file. */
 export const OS_ERROR =
   /^(?:No such file|(?:Is|Not) a directory|The system cannot find|Permission denied|Access is denied|Operation not permitted)[^:]{0,40} \(os error \d{1,2}\)$/
@@ -236,7 +238,8 @@ export function withReason(draft: Draft, lines: readonly string[]): Draft {
   if (TOML_PLACE.test(last) && EXCERPT.test(lines[end] ?? '')) {
     end = excerptEnd(lines, end) + 1
     reason = /^\s*[a-z]+(?: |$)/.test(lines[end - 1] ?? '') ? lines[end - 1] : undefined
-  } else if (isGeneric && reason === undefined && ANNOUNCES.test(message)) reason = entryOf(lines[end++])
+  } else if (FROM_STATUS.test(lines[end] ?? '')) reason = FROM_STATUS.exec(lines[end++] ?? '')?.[1]
+  else if (isGeneric && reason === undefined && ANNOUNCES.test(message)) reason = entryOf(lines[end++])
   else if (reason === undefined && isHeading(message) && !KEYWORD.test(message) && !ADVICE.test(message)) {
     if (lines[end] === '') end += 1
     reason = BULLETED.exec(lines[end++] ?? '')?.[1]

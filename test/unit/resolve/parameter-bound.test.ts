@@ -277,3 +277,11 @@ test('a fix that has the words of a quoted phrase is known only for that phrase'
   assert.equal(asked(item, error('java.util'))?.band, 'known')
   assert.equal(asked(item, error('java.text'))?.band, 'similar')
 })
+
+test('the cause below a message of ChromeDriver tells two problems apart', () => {
+  const error = (cause: string): string =>
+    `org.openqa.selenium.SessionNotCreatedException: session not created\nfrom ${cause}`
+  const item = learnt(error('timeout: the renderer sent nothing'), 'Give the browser more memory.')
+  assert.equal(asked(item, error('timeout: the renderer sent nothing'))?.band, 'known')
+  assert.notEqual(asked(item, error('unknown error: the profile is damaged'))?.band, 'known')
+})
