@@ -105,7 +105,8 @@ const ENCLOSING = [
   /^(?:\[SQLITE_\w{1,30}\] )?SQL error or missing database \((.+)\)$/,
   // RabbitMQ in Go
   /^Exception \(\d{3}\) Reason: "(.+)"$/,
-  // gRPC in Python and .NET
+  // gRPC in Go, Python and .NET
+  /^(?:(?:rpc error: )?code = \w{1,20} desc = )?connection error: desc = "(?:transport: )?(.+)"$/,
   /^<_\w{1,40} of RPC that terminated with:\s+status = \S{1,60}\s+details = "(.+?)"(?:\s|$)/,
   /^Status\(StatusCode="\w{1,20}", Detail="(.+?)"[,)]/,
   // Kubernetes in Java and JavaScript, Docker in Python, and CloudFormation

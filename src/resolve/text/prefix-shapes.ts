@@ -221,7 +221,7 @@ function loggers(): Shape[] {
     shape('clock', String.raw`^\[?\d\d:\d\d:\d\d(?:[.,]\d{1,6})?\]?:? `),
     unique('clock', String.raw`(?:\d{1,2}:\d\d:\d\d [AP]M|\[\d\d:\d\d:\d\d\]) (?=\[|\w+:)`, { unique: 'line' }),
     unique('logger', String.raw`\d{1,2}:\d\d[AP]M (?<level>[A-Z]{3}) `),
-    unique('logger', String.raw`(?<level>ERRO|WARN|INFO|DEBU|FATA|PANI|TRAC)\[\d{4}\] `),
+    unique('logger', String.raw`(?<level>ERRO|WARN|INFO|DEBU|FATA|PANI|TRAC)\[(?:\d{4}|${STAMP})\] `),
     unique('logger', String.raw`(?<level>ERROR: {4}|INFO: {5}|WARNING: {2}|DEBUG: {4})(?! )`),
     unique('logger', String.raw`(?<level>TRACE|DEBUG|INFO|WARNING|ERROR|CRITICAL):[a-zA-Z_][\w.]{0,80}:`, {
       not: /^\w+:\w*(?:Error|Exception):/,

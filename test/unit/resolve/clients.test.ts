@@ -110,6 +110,7 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
     ),
     'Grpc.Core.RpcException: Status(StatusCode="FailedPrecondition", Detail="%s")',
     'rpc error: code = FailedPrecondition desc = %s',
+    'rpc error: code = Unavailable desc = connection error: desc = "transport: %s"',
   ],
   'exceeded quota: the namespace allows no more pods': [
     'Error: INSTALLATION FAILED: 1 error occurred:\n\t* %s',

@@ -285,3 +285,8 @@ test('the cause below a message of ChromeDriver tells two problems apart', () =>
   assert.equal(asked(item, error('timeout: the renderer sent nothing'))?.band, 'known')
   assert.notEqual(asked(item, error('unknown error: the profile is damaged'))?.band, 'known')
 })
+
+test('a full timestamp of Logrus is no part of the message', () => {
+  const { primary } = understand({ text: 'ERRO[2026-01-02T03:04:05+01:00] the ledger is locked' })
+  assert.equal(primary?.message, 'the ledger is locked')
+})
