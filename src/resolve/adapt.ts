@@ -63,9 +63,6 @@ const INSTALLS = String.raw`(?:sudo )?(?:(?:npm|pnpm|yarn|bun) (?:install|i|add)
 const INSTALL_IT = /^(?:install|add) (?:it|the (?:missing )?(?:package|module|dependency))\.?$/i
 const INSTALLS_IN_WORDS = String.raw`(?:install|enable|install and enable) (?:the )?(?:PHP extension |package |module )?`
 
-/** A cheap test that avoids building the patterns for a specific name. */
-const INSTALLS_SOMETHING = new RegExp(`^(?:${INSTALLS}|${INSTALLS_IN_WORDS})`, 'i')
-
 /** Returns the errors in a fix's sample. Cached, because the same fixes are shown repeatedly. */
 const occurrencesOf = remembering((text) => parse(text).occurrences.slice(0, SUMMARIES_MAX), {
   charsMax: 10_000,
@@ -143,8 +140,7 @@ const textOf = ({ action, avoid, cause, commands, verify }: Adapted['solution'])
 
 /** Returns the values that differ at the same position in two messages; none when the messages are not similar. */
 function differences(known: Occurrence, asked: Occurrence): readonly Substitution[] {
-  if (known.type !== undefined && asked.type !== undefined && known.type !== asked.type) return []
-  if (differ(unreachedService(known), unreachedService(asked))) return []
+  if (differ(known.type, asked.type) || differ(unreachedService(known), unreachedService(asked))) return []
   const isSame = known.template === asked.template
   if (!isSame && similarity(templateWords(known.template), templateWords(asked.template)) < SIMILARITY_MIN) return []
   const isParallel = isSame || known.params.map(kindOf).join() === asked.params.map(kindOf).join()
@@ -304,7 +300,6 @@ export function withoutOtherNames<Solution extends Commands>(
 }
 
 function onlyInstalls({ solution: { action, commands = [] }, to }: Substituted): boolean {
-  if (!INSTALLS_SOMETHING.test(action) && !INSTALL_IT.test(action)) return false
   const name = String.raw`${PREFIXED}${RegExp.escape(to)}`
   const command = new RegExp(`^${INSTALLS}${name}$`)
   const words = new RegExp(`^(?:${INSTALLS}${name}|${INSTALLS_IN_WORDS}${name})(?:\\.?$|: )`, 'i')

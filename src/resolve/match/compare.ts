@@ -52,10 +52,11 @@ export interface Comparison {
   readonly isQuoted: boolean
   /** The item has few words of the message: it matches by the text around the error. */
   readonly isAround: boolean
-  /** The error is clear, and the item is about another line near it, such as a warning. */
+  /**
+   * The item is about another line near the error, such as a warning. If the error leaves its cause open, that line
+   * may give it, so this holds only for an item that matches by a short title: "npm install".
+   */
   readonly isAboutOtherLine: boolean
-  /** The messages differ, and the title is too short to name a problem: "npm install". */
-  readonly isByTitle: boolean
   /** The item is a long note that shares only words with the text: neither a fingerprint nor its title or a quote. */
   readonly isLongNote: boolean
   /** A long note has most words of the message, or is far ahead of all other candidates. */
@@ -177,8 +178,8 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
         isLookAlike,
         isQuoted: isSample && repeats(variant.template),
         isAround,
-        isAboutOtherLine: isAround && levels.size === 0 && isClear,
-        isByTitle: isAround && levels.size === 0 && stated < STATED_MIN && weightOf(title) < TITLE_WEIGHT_MIN,
+        isAboutOtherLine:
+          isAround && levels.size === 0 && (isClear || (stated < STATED_MIN && weightOf(title) < TITLE_WEIGHT_MIN)),
         isLongNote: isLong && isByWords && templateSimilarity < SIMILAR_TITLE_MIN,
         standsOut,
         libraries,
