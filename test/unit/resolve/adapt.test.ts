@@ -161,3 +161,14 @@ test('a fix is not turned against production, a shared branch or another file, n
   assert.equal(asked(drift('staging'), ['Apply it', './apply envs/staging/main.tf'], drift('production')), undefined)
   assert.equal(asked(PORT(3000), ['Free port 3000 and wait 3000 ms'], PORT(8080)), undefined)
 })
+
+test('does not adapt a fix for another type of error or another service', () => {
+  const refused = (port: number): string => `Error: connect ECONNREFUSED 127.0.0.1:${port}`
+  assert.equal(asked(refused(5432), ['Open port 5432', 'ufw allow 5432'], refused(6379)), undefined)
+  assert.equal(asked("TypeError: no plugin 'alpha'", ['Enable alpha'], "RangeError: no plugin 'beta'"), undefined)
+})
+
+test('does not adapt a fix whose patch has the value', () => {
+  const solution = { action: 'Free port 3000', patch: '--- a/.env\n+++ b/.env\n-PORT=3000\n+PORT=3001' }
+  assert.equal(adapted(fix(PORT(3000), '', { solution }), understand({ text: PORT(8080) }).detail.primary), undefined)
+})

@@ -127,6 +127,8 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
     python('selenium.common.exceptions.WebDriverException: Message: %s'),
     'Selenium::WebDriver::Error::UnknownError:\n  %s',
     "System.InvalidOperationException: '%s'",
+    "ERROR: Unable to obtain connection from database (jdbc:h2:mem:shop) for user 'shop': %s",
+    'PHP Fatal error:  require_once(): %s in /srv/index.php on line 3',
     '2026-01-02 03:04:05,123 ERROR Uncaught exception: %s',
     '2026-01-02 03:04:05.123 UTC [12] WARNING:  %s',
     '2026/01/02 03:04:05 [error] 7#7: *2 %s, client: 10.0.0.2, server: shop, request: "GET / HTTP/1.1", host: "shop"',

@@ -84,3 +84,9 @@ test('a fix that sets permissions does not fit a Windows drive in WSL', () => {
   assert.deepEqual(misfits('git update-index --chmod=+x run.sh', onDrive), [])
   assert.deepEqual(fitOf({ error: { sample: onDrive }, solution: { action: run } }, {}, onDrive).misfits, [])
 })
+
+test('a command for any Linux does not make the package manager beside it fit', () => {
+  assert.deepEqual(misfits('apt install nginx && systemctl start nginx', `FROM alpine:3.20\n${MISSING}`), [
+    'Alpine here, known fix is for Debian or Ubuntu',
+  ])
+})
