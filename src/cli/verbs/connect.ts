@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { stateHome } from '../../common/files/index.ts'
+import { lockFile, stateHome } from '../../common/files/index.ts'
 import { asSwarmError, shellWord, SwarmError } from '../../common/index.ts'
 import {
   type Change,
@@ -21,7 +21,6 @@ import {
   type SelfTestResult,
   tryServer,
 } from '../../agents/connect/index.ts'
-import { lockFile } from '../../node/config/index.ts'
 import { type Common, knownNodes, nameArgs, pickNode, runsElsewhere, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { cacheWarning, launcherHere, settingsVariable, which } from '../launcher.ts'

@@ -1,4 +1,5 @@
 export { agentHomes } from './agent-homes.ts'
+export { lockFile } from './edit-lock.ts'
 export { noteStateDir, stateDirsElsewhere } from './elsewhere.ts'
 export { fileToWrite, outputError } from './file-to-write.ts'
 export { runGit } from './git.ts'

@@ -15,4 +15,3 @@ export {
 } from './load.ts'
 export { Config, type ListenAddress, listenAddress } from './schema.ts'
 export { checkSettings, SettingsFile } from './settings-file.ts'
-export { lockFile } from './file-lock.ts'

@@ -11,7 +11,7 @@ import {
 import { basename, dirname, join } from 'node:path'
 import type { Document } from 'yaml'
 import { codeOf, fieldDiffs, messageOf, nearest, SwarmError } from '../../common/index.ts'
-import { lockFile } from './file-lock.ts'
+import { lockFile } from '../../common/files/index.ts'
 import { leafKeys, loadConfig, parseYaml, readSettings, readValue, settingOf, type Settings, TYPED } from './load.ts'
 
 /** Earlier versions kept beside the file. */

@@ -1,8 +1,9 @@
 import { existsSync, lstatSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { makeDirectory, tryRemove } from '../../common/files/index.ts'
-import { codeOf } from '../../common/index.ts'
+import { codeOf } from '../index.ts'
+import { makeDirectory } from './make-directory.ts'
+import { tryRemove } from './try-remove.ts'
 
 /** Age at which a lock counts as the leftover of a killed process; a change takes far less. Milliseconds. */
 const STALE_MS = 10_000
