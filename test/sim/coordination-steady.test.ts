@@ -145,3 +145,30 @@ test('the only voter does not hand its vote to a standby that has left', () => {
   world.stop(last).crash(first).run(50).restart(last)
   assert.equal(view(world.run(30), last).leader?.id, last)
 })
+
+for (const nodes of [2, 3])
+  test(`a drain lasts when the only voter of ${nodes} nodes dies and returns`, () => {
+    const world = simulate({ seed: 1, nodes }).run(150)
+    const drained = world.names.find((name) => name !== view(world, name).leader?.id) ?? assert.fail()
+    world.wait(drained, 'drain-node', { node: drained, on: true })
+    const [voter, ...others] = view(world.run(50), drained).voters
+    assert.ok(voter && others.length === 0)
+    const assertDrained = (expected: readonly string[]): void => {
+      for (const name of world.alive) {
+        const { draining, leader } = view(world, name)
+        assert.ok(leader, name)
+        assert.deepEqual(
+          draining.map(({ id }) => id),
+          expected,
+          name,
+        )
+      }
+    }
+    world.crash(voter.id).run(400)
+    assertDrained([drained])
+    world.restart(voter.id).run(200)
+    assertDrained([drained])
+    world.wait(drained, 'drain-node', { node: drained, on: false })
+    world.run(20)
+    assertDrained([])
+  })

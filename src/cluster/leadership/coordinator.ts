@@ -622,7 +622,7 @@ export class Coordinator {
     const local = this.#member
     if (!local || this.#creating) return
     this.#note('info', `${why}: continues alone`)
-    this.#create(foundingState(this.#parts, local.whole, this.#parts.random))
+    this.#create(foundingState(this.#parts, local.whole, this.#parts.random, this.#isReachable))
   }
 
   #stepJoin(joining: JoinProcess): void {

@@ -13,17 +13,22 @@ import type { LeaderRequests } from './leader-requests.ts'
 /**
  * Returns the initial state of a new history with this node as its only voter. With `from`, the history is a fork
  * that inherits its parent's data. A fork's indexes start above the parent's, so that setting versions are not
- * reused.
+ * reused. Drained members stay drained if `isHere` is true for them; the others may be lost.
  */
 export function foundingState(
   { name, role, self, topics }: Self,
   from: { readonly state: SwarmState; readonly index: number } | null,
   random: Random,
+  isHere: (member: MemberId) => boolean = () => false,
 ): RaftState {
   const lineage = newHistory(self, from?.state.lineage ?? null, random)
   const member = newMember(self, random)
   const state = genesis(lineage, (from?.state.gen ?? 0) + 1, from && legacyOf(from.state, from.index))
-  state.roster[member] = { member, node: self, name, role, topics: [...topics], draining: false }
+  const drained = Object.values(from?.state.roster ?? {}).filter(({ draining }) => draining)
+  // An enrolment replaces the node's entry, and keeps its drain.
+  for (const entry of drained) if (isHere(entry.member)) state.roster[entry.member] = entry
+  const draining = drained.some(({ node }) => node === self)
+  state.roster[member] = { member, node: self, name, role, topics: [...topics], draining }
   if (from?.state.dropped) state.dropped = from.state.dropped
   const config = { voters: [member], outgoing: [], learners: [], learnersNext: [] }
   return {
