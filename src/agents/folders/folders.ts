@@ -3,7 +3,7 @@ import { existsSync, realpathSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, isAbsolute, join, sep } from 'node:path'
 import { z } from 'zod'
-import { asSwarmError, type Clock, DAY_MS, messageOf, SwarmError } from '../../common/index.ts'
+import { asSwarmError, type Clock, Coalescer, DAY_MS, messageOf, SwarmError } from '../../common/index.ts'
 import { readSecret, replaceSecret, restore } from '../../common/files/index.ts'
 import { holdsSecret, redact } from '../../safety/index.ts'
 import {
@@ -105,7 +105,7 @@ export class Folders {
   readonly #changed = new WeakSet<SharedFolder>()
   #key: string | undefined
   #timer: NodeJS.Timeout | undefined
-  #turn: Promise<void> = Promise.resolve()
+  readonly #rounds = new Coalescer(() => this.#round())
   #isLooking = false
   #isUnsaved = false
   /** The error of the last look; it is logged once. */
@@ -152,7 +152,7 @@ export class Folders {
   async stop(): Promise<void> {
     clearInterval(this.#timer)
     this.#timer = undefined
-    await this.#turn
+    await this.#rounds.settled
   }
 
   list(): readonly FolderView[] {
@@ -222,7 +222,7 @@ export class Folders {
   async remove(name: string): Promise<void> {
     if (!this.#folders.has(name))
       throw new SwarmError('SWARM_NOT_FOUND', `no folder is shared as "${name}"`, 'See `mcp-swarm folders`.')
-    await this.#turn
+    await this.#rounds.settled
     this.#save([...this.#folders.values()].filter((one) => one.name !== name))
     this.#folders.delete(name)
     if (this.#folders.size === 0) await this.stop()
@@ -254,18 +254,20 @@ export class Folders {
 
   /** Scans for local changes, notifies the peers, and pulls their changes. Calls run one at a time. */
   look(): Promise<void> {
-    return (this.#turn = this.#turn.then(async () => {
-      this.#isLooking = true
-      try {
-        await this.#exchange()
-        this.#trouble = undefined
-      } catch (error) {
-        const { message } = asSwarmError(error)
-        if (message !== this.#trouble) this.#parts.remark('warn', `shared folders: ${message}`)
-        this.#trouble = message
-      }
-      this.#isLooking = false
-    }))
+    return this.#rounds.run()
+  }
+
+  async #round(): Promise<void> {
+    this.#isLooking = true
+    try {
+      await this.#exchange()
+      this.#trouble = undefined
+    } catch (error) {
+      const { message } = asSwarmError(error)
+      if (message !== this.#trouble) this.#parts.remark('warn', `shared folders: ${message}`)
+      this.#trouble = message
+    }
+    this.#isLooking = false
   }
 
   async #exchange(): Promise<void> {
