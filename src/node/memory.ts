@@ -8,6 +8,7 @@ import {
   FRAME_BYTES_MAX,
   isItemId,
   isNodeId,
+  issueText,
   type ItemId,
   type NodeId,
   ok,
@@ -110,7 +111,12 @@ export function serveMemory(
     const op = MemoryOp.safeParse(input)
     if (!service || !op.success)
       return done(
-        failed(new SwarmError('SWARM_BAD_INPUT', op.error?.issues[0]?.message ?? 'there is no memory on this node')),
+        failed(
+          new SwarmError(
+            'SWARM_BAD_INPUT',
+            op.error ? issueText(op.error.issues[0]) : 'there is no memory on this node',
+          ),
+        ),
       )
     void answered(answerWithinFrame(service, op.data, { node: from, isOwn: false, isGuest: isGuest(from) }), done)
   }
