@@ -71,7 +71,7 @@ function noticesOf(
     },
     swarm.waiting !== null && {
       kind: 'info',
-      text: `This node ${swarm.waiting.waits}.${swarm.waiting.words ? ` Approve it on a member that shows these words: ${swarm.waiting.words}` : ''}`,
+      text: `This node ${swarm.waiting.waits.replace(/^this node /, '')}.${swarm.waiting.words ? ` Approve it on a member that shows these words: ${swarm.waiting.words}` : ''}`,
     },
     ...degraded.map((text): Notice => ({ kind: 'bad', text, href: '#/activity?tab=logs', link: 'See the log' })),
     ...forDoctor(status).map((text): Notice => ({

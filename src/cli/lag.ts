@@ -1,11 +1,11 @@
 import { call, type Common, type Reply } from './client.ts'
 import { counted, plain, say } from './print.ts'
 
-type Status = Pick<Reply<'GET /v1/status'>, 'coordination' | 'knowledge' | 'reason' | 'swarm'>
+type Status = Pick<Reply<'GET /v1/status'>, 'coordination' | 'knowledge' | 'swarm'>
 
 /** Returns why the node's own swarm does not accept it; undefined for a member. */
-export const exclusionText = ({ reason }: Status): string | undefined =>
-  reason?.startsWith('this node is excluded') ? `${plain(reason)}; see \`mcp-swarm status\`` : undefined
+export const exclusionText = ({ swarm: { excluded } }: Status): string | undefined =>
+  excluded && `${plain(excluded)}; see \`mcp-swarm status\``
 
 /** A node that has heard from no leader yet counts 0 members. */
 const isCutOff = ({ coordination, knowledge }: Status): boolean =>
@@ -14,7 +14,7 @@ const isCutOff = ({ coordination, knowledge }: Status): boolean =>
 /** Returns why a result may lack items; undefined if there is no reason. */
 export function lagText(status: Status): string | undefined {
   const { knowledge, swarm } = status
-  if (exclusionText(status)) return exclusionText(status)
+  if (swarm.excluded) return exclusionText(status)
   if (swarm.waiting?.words)
     return 'this node waits to join a swarm, whose items are missing here: see `mcp-swarm status`'
   if (knowledge.missing > 0)
@@ -34,7 +34,7 @@ export async function sayLag(flags: Common): Promise<void> {
 /** Warns, before a decision for the whole swarm, if no other node will hear of it. */
 export async function sayUnheard(flags: Common): Promise<void> {
   const status = await call(flags, 'GET /v1/status')
-  if (exclusionText(status))
+  if (status.swarm.excluded)
     say('the other nodes do not apply this, because they exclude this one; run it on a member')
   else if (isCutOff(status))
     say('the other nodes apply this only when this one reaches them; if it is urgent, run it on one of them too')

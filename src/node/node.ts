@@ -466,6 +466,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       },
       waiting: entering.waiting,
       searching: entering.isSearching,
+      excluded: entering.exclusion,
     },
     certificateOf: (id) => admission.certificateOf(nodeId(id)),
     peopleHelped: () => engine.peopleHelped(),

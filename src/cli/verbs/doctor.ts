@@ -38,7 +38,6 @@ import {
   stateOf,
 } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { exclusionText } from '../lag.ts'
 import { launcherHere, which } from '../launcher.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
 import { programOf, unitCommand } from '../units.ts'
@@ -316,7 +315,7 @@ function describe(status: Status, nodes: Members): readonly Check[] {
   const aboutVectors =
     vectorsText(vectors) ?? `${counted(vectors.items, 'item')} in ${vectors.space}, without a model`
   const isCutOff = swarm.nodes <= 1 && discovery.some(({ tried = [] }) => tried.length > 0)
-  const readmit = exclusionText(status) && 'see the line "membership"'
+  const readmit = swarm.excluded && 'see the line "membership"'
   const findPeers = isCutOff
     ? 'check that a node runs at an address in the line "join", and that this machine can reach it; for a new address: mcp-swarm restart --join HOST:PORT'
     : 'start another node; across networks: mcp-swarm start --join HOST:PORT'

@@ -12,7 +12,6 @@ import {
 } from '../../common/index.ts'
 import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { exclusionText } from '../lag.ts'
 import {
   ageText,
   ago,
@@ -35,12 +34,11 @@ import { allConflicts } from './versions.ts'
 
 export type Status = Reply<'GET /v1/status'>
 
-function memberText(reply: Status): string {
-  const { certificate } = reply.swarm
+function memberText({ certificate, excluded }: Status['swarm']): string {
   const until = certificate.expires.slice(0, 10)
   const may = `${certificate.roles.join(', ')}${certificate.may_admit ? '; may admit others' : ''}`
   if (Date.parse(certificate.expires) <= Date.now()) return paint('red', `its certificate expired on ${until}`)
-  return exclusionText(reply) ? paint('red', 'no') : `until ${until}, as ${may}`
+  return excluded ? paint('red', 'no') : `until ${until}, as ${may}`
 }
 
 /** Warns of a lost swarm key, or advises a backup of it while some members are too old to accept a replacement. */
@@ -215,7 +213,7 @@ export async function status(flags: Common): Promise<number> {
     ['memories', reply.memory !== null && memoryText(reply.memory)],
     ['questions', questions && QUESTIONS[questions]],
     ['personality', personality && paint('yellow', personality)],
-    ['member', memberText(reply)],
+    ['member', memberText(swarm)],
     ['', expiry && paint('yellow', `${expiry.why}: ${expiry.next}`)],
     ['key', keyText(reply)],
     ['api', `${reply.api.url}, ${reply.api.socket}`],

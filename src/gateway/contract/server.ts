@@ -59,6 +59,7 @@ const Status = replyShape({
       .nullable()
       .describe('What this node waits for before it can join a swarm; null when it does not.'),
     searching: z.boolean().describe('True until the node has asked the swarms on this network once since its start.'),
+    excluded: z.string().optional().describe('Why the swarm does not accept this node; absent for a member.'),
     nodes: count,
   }),
   coordination: Coordination,
