@@ -102,7 +102,7 @@ async function answersTo(node: LocalNode, text: string): Promise<Answers> {
   return { resolve: isQuestion ? answer : resolve, guide, memories: others.slice(0, MEMORIES_MAX) }
 }
 
-/** Returns nothing when no node has a memory, or the question must not leave this node. */
+/** Returns nothing when no node has a memory, the memory refuses the question, or it must not leave this node. */
 async function recall(node: LocalNode, text: string, project: string | undefined): Promise<readonly Memory[]> {
   const { memory, questions } = await call(node, 'GET /v1/status')
   if (questions === 'local' && !memory) return []
@@ -110,7 +110,7 @@ async function recall(node: LocalNode, text: string, project: string | undefined
     const { memories } = await call(node, 'GET /v1/memories', { query: { q: text, limit: SEARCHED_MAX, project } })
     return memories.filter(({ score = 0 }) => score >= MEMORY_LIKE)
   } catch (error) {
-    if (asSwarmError(error).code === 'SWARM_NO_NODE') return []
+    if (['SWARM_NO_NODE', 'SWARM_BAD_INPUT'].includes(asSwarmError(error).code)) return []
     throw error
   }
 }

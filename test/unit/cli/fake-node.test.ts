@@ -658,3 +658,12 @@ test('with --json, a partial result and the error are one object', async (t) => 
   const imported = await printed('memory', 'import')
   assert.deepEqual([imported.errors, imported.error.code], [problem.errors, problem.code])
 })
+
+test('ask answers without a memory that refuses the question', async (t) => {
+  const home = await homeWith(t, ({ url = '' }, reply) =>
+    url.startsWith('/v1/memories')
+      ? reply.writeHead(400).end('{"code":"SWARM_BAD_INPUT","detail":"text: it is empty"}')
+      : reply.end('{"verdict":"nothing","fixes":[]}'),
+  )
+  assert.match((await home.cli(['ask', 'which port', '--json', ...NODE])).stdout, /"verdict":"nothing"/)
+})
