@@ -53,9 +53,11 @@ export function swarmKeysPort(parts: {
 /** Addresses that other machines cannot use. */
 const isLocal = (address: string): boolean => /^\/ip4\/127\.|^\/ip6\/(?:::1|fe80)/.test(address)
 
-/** Marks a node as degraded while its swarm does not accept it. */
+/** Marks a node as degraded while its swarm does not accept it. A node that stops keeps its stage, for /readyz. */
 export const withExclusion = (status: NodeStatus, { exclusion }: SwarmEntry): NodeStatus =>
-  exclusion ? { ...status, stage: 'degraded', reason: [exclusion, status.reason].filter(Boolean).join('; ') } : status
+  exclusion && status.stage !== 'draining' && status.stage !== 'stopped'
+    ? { ...status, stage: 'degraded', reason: [exclusion, status.reason].filter(Boolean).join('; ') }
+    : status
 
 /** Requests that write for the whole swarm, and whose reply has a note for the author. */
 const WRITES = new Set<keyof Exchange>(['share', 'widen', 'edit', 'delete', 'restore-version', 'merge', 'outcome'])
@@ -70,7 +72,8 @@ export const notingExclusion =
       throw new SwarmError('SWARM_FORBIDDEN', entry.exclusion, 'Run it on a member, or see `mcp-swarm status`.')
     const reply = await ask(kind, input)
     if (!entry.exclusion || !WRITES.has(kind)) return reply
-    const { note } = reply as { readonly note?: string | null }
+    const { note, visibility } = reply as { readonly note?: string | null; readonly visibility?: string }
+    if (visibility === 'private') return reply
     return Object.assign({}, reply, {
       note: `not sent to other nodes, because ${entry.exclusion}${note ? `; ${note}` : ''}`,
     })
