@@ -198,7 +198,7 @@ function ignoredPermissions(solution: Item['solution'], sample: string, text: st
   const [command] = /(?<![\w-])ch(?:mod|own|grp)\b/.exec(fixText) ?? []
   if (command === undefined || /\bWSL/i.test(fixText) || WINDOWS_DRIVE.test(`${fixText}\n${sample}`)) return undefined
   const ends = endsOf(text)
-  return WINDOWS_DRIVE.test(ends) && !LINUX_PATH.test(ends)
+  return WINDOWS_DRIVE.test(ends) && !LINUX_PATH.test(`${fixText}\n${ends}`)
     ? `Windows drive in WSL here, where ${command} may have no effect`
     : undefined
 }

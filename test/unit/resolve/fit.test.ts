@@ -90,3 +90,8 @@ test('a command for any Linux does not make the package manager beside it fit', 
     'Alpine here, known fix is for Debian or Ubuntu',
   ])
 })
+
+test('a fix that sets the permissions of a Linux path fits in any folder of WSL', () => {
+  const text = 'kim@pc:/mnt/c/shop$ git pull\nPermission denied (publickey).'
+  assert.deepEqual(misfits('chmod 600 ~/.ssh/id_rsa', text), [])
+})
