@@ -114,7 +114,7 @@ const fitsLabel = (slot: string, { kind }: Param): boolean =>
 
 /** Returns the value for a slot: a package without version and subpath, a host without its port. */
 function valueFor(slot: string, { kind, value }: Param): string {
-  if (kind === 'package') return withoutVersion(value)
+  if (kind === 'package' && slot !== 'version') return withoutVersion(value)
   if (PACKAGES.has(slot)) return packageOf(value)
   return kind === 'host' ? value.replace(/(?<=[^:]|::):\d{1,5}$/, '') : value
 }

@@ -103,3 +103,8 @@ test('treats a slot anywhere in inline code as part of a command', () => {
   assert.equal(action('Run `npm install {module} --save`.', 'zod'), 'Run `npm install zod --save`.')
   assert.equal(action('Run `npm ci`, as {module} is missing.', 'a b'), 'Run `npm ci`, as a b is missing.')
 })
+
+test('the slot for a version keeps the version of a package', () => {
+  const error = (spec: string): string => `error: no matching version ${spec}`
+  assert.equal(run(error('vue@3.9.0'), 'npm view {version}', error('react@18.9.0')), 'npm view react@18.9.0')
+})
