@@ -204,8 +204,9 @@ export const isHeading = (message: string): boolean => /^(?!.*[.!?] ).*:$/.test(
 
 /** A cause that is printed on the same line as its label. */
 const CAUSED_BY = /^\s+Caused by: (\S.*)/i
-/** A cause as ChromeDriver prints it: `from timeout: REASON`. */
-const FROM_STATUS = /^\s*from [a-z][a-z ]{3,30}: (\S+ \S.*)/
+/** A cause as ChromeDriver prints it: `from timeout: REASON`. The loading status is only where a fault was noticed. */
+const FROM_STATUS =
+  /^\s*from (?:timeout|disconnected|(?:unknown|javascript) error|(?:no such|invalid) [a-z ]{4,20}): (?!cannot determine loading)(\S+ \S.*)/
 /** A file that cannot be opened, as Rust reports it. Only the message before it names the file. */
 export const OS_ERROR =
   /^(?:No such file|(?:Is|Not) a directory|The system cannot find|Permission denied|Access is denied|Operation not permitted)[^:]{0,40} \(os error \d{1,2}\)$/

@@ -290,3 +290,18 @@ test('a full timestamp of Logrus is no part of the message', () => {
   const { primary } = understand({ text: 'ERRO[2026-01-02T03:04:05+01:00] the ledger is locked' })
   assert.equal(primary?.message, 'the ledger is locked')
 })
+
+test('a sentence that starts with "from" is no cause', () => {
+  const text = "ModuleNotFoundError: No module named 'yaml'\nfrom my terminal: python runs inside conda"
+  assert.equal(understand({ text }).primary?.message, "No module named 'yaml'")
+})
+
+test('a crash of Chrome is the same problem with and without the step that noticed it', () => {
+  const crash =
+    'selenium.common.exceptions.WebDriverException: Message: unknown error: session deleted because of page crash'
+  const item = learnt(
+    `${crash}\nfrom unknown error: cannot determine loading status\nfrom tab crashed`,
+    'Enlarge /dev/shm.',
+  )
+  assert.equal(asked(item, `${crash}\nfrom tab crashed`)?.band, 'known')
+})
