@@ -49,6 +49,8 @@ const EVERY_MS = 2_000
 const FIRST_MS_MAX = 3_000
 /** Random delay, so that two nodes do not keep asking each other at the same moment. Milliseconds. */
 const JITTER_MS = 500
+/** Rounds between two checks of a connected member's files and certificate, to keep an idle node quiet. */
+const MEMBER_CHECK_EVERY = 5
 
 /** Reply of a lone node that may be about to give up its swarm. */
 const BUSY = 'it is asking to join another swarm itself; it is asked again in a moment'
@@ -207,6 +209,8 @@ export class SwarmEntry {
     const { clock, config, key, state, token } = this.#parts
     const { swarm } = admission.authority
     const round = this.#rounds++
+    const isSettled = this.#waiting === null && !admission.isAlone && (await node.unreached()) === undefined
+    if (isSettled && round % MEMBER_CHECK_EVERY !== 0) return false
     // Another node of this user on this machine joined another swarm: all of them follow.
     const current = currentSwarm(state)
     if (current !== undefined && current !== swarm) return true
