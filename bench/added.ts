@@ -49,8 +49,9 @@ const coordinator = new Coordinator({
 function perform(effects: readonly CoordinationEffect[]): void {
   for (const effect of effects) {
     if (effect.do === 'create')
-      perform(coordinator.created(effect.life, effect.state, { ok: true, value: undefined }))
-    if (effect.do === 'write') perform(coordinator.written(effect.life, effect.id, { ok: true, value: undefined }))
+      perform(coordinator.created(effect.generation, effect.state, { ok: true, value: undefined }))
+    if (effect.do === 'write')
+      perform(coordinator.written(effect.generation, effect.id, { ok: true, value: undefined }))
   }
 }
 

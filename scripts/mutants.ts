@@ -79,15 +79,15 @@ async function admission(): Promise<Trials> {
 }
 
 async function raft(ticks: number): Promise<Trials> {
-  const { life } = await import('../test/sim/raft.test.ts')
+  const { runSeed } = await import('../test/sim/raft.test.ts')
   const { scenarios } = await import('../test/mutants/directed.ts')
-  return { randomRun: (seed) => life(seed, ticks), scenarios }
+  return { randomRun: (seed) => runSeed(seed, ticks), scenarios }
 }
 
 async function coordination(): Promise<Trials> {
-  const { life } = await import('../test/sim/coordination.test.ts')
+  const { runSeed } = await import('../test/sim/coordination.test.ts')
   const { stories } = await import('../test/support/swarm-stories.ts')
-  return { randomRun: life, scenarios: stories }
+  return { randomRun: runSeed, scenarios: stories }
 }
 
 function run(task: Task): Promise<Outcome> {

@@ -49,7 +49,7 @@ async function work(): Promise<void> {
   const { only, seedLast } = workerData as { readonly only: string | undefined; readonly seedLast: number }
   const { withoutTests } = await import('../test/mutants/hooks.ts')
   withoutTests()
-  const { life } = await import('../test/sim/raft.test.ts')
+  const { runSeed } = await import('../test/sim/raft.test.ts')
   const coordination = await import('../test/sim/coordination.test.ts')
   const { RaftWorld } = await import('../test/support/raft-world.ts')
   const { simulateAdmission } = await import('../test/sim/admission.ts')
@@ -58,7 +58,7 @@ async function work(): Promise<void> {
   const { simulateWire } = await import('../test/sim/wire.ts')
   const { story, World } = await import('../src/simulation/index.ts')
   const kinds = [
-    { kind: 'raft', one: (seed: number) => life(seed, RAFT_TICKS), end: watchTranscript(RaftWorld.prototype) },
+    { kind: 'raft', one: (seed: number) => runSeed(seed, RAFT_TICKS), end: watchTranscript(RaftWorld.prototype) },
     {
       kind: 'swarm',
       one: (seed: number) => story({ seed, nodes: 3 + (seed % 4) }),
@@ -69,7 +69,7 @@ async function work(): Promise<void> {
       one: (seed: number) => simulateKnowledge({ seed, nodes: 2 + (seed % 4) }),
       end: watchTranscript(World.prototype),
     },
-    { kind: 'coordination', one: coordination.life, end: watchTranscript(World.prototype) },
+    { kind: 'coordination', one: coordination.runSeed, end: watchTranscript(World.prototype) },
     { kind: 'admission', one: simulateAdmission, end: () => [] },
     { kind: 'team', one: simulateTeam, end: watchTranscript(World.prototype) },
     {

@@ -94,17 +94,21 @@ async function check(
     .split('\n')
     .filter((line) => line.trim() !== '')
   const ended = { ...about, ms: Math.round(performance.now() - started) }
-  const said = (some: readonly string[]): string =>
+  const excerpt = (some: readonly string[]): string =>
     some.map((line) => line.trim().slice(0, EVIDENCE_CHARS)).join('\n')
   if (isLate)
-    return { ...ended, state: 'failed', evidence: said([`stopped after ${ended.ms / 1000} s`, ...lines.slice(-1)]) }
+    return {
+      ...ended,
+      state: 'failed',
+      evidence: excerpt([`stopped after ${ended.ms / 1000} s`, ...lines.slice(-1)]),
+    }
   if (/^fatal: not a git repository/m.test(output))
     return { ...ended, ...unchecked('the check searches a git repository, and this folder is none: git init') }
   if (code !== 0)
     return lines.length === 0
       ? { ...ended, state: 'open', evidence: 'nothing found' }
-      : { ...ended, state: 'failed', evidence: said([...outputLines(lines), `exit code ${code}`]) }
-  return { ...ended, state: 'done', evidence: said(lines.length === 0 ? ['exit code 0'] : lines.slice(0, 1)) }
+      : { ...ended, state: 'failed', evidence: excerpt([...outputLines(lines), `exit code ${code}`]) }
+  return { ...ended, state: 'done', evidence: excerpt(lines.length === 0 ? ['exit code 0'] : lines.slice(0, 1)) }
 }
 
 /** Returns the lines that describe the problem; a test runner's last lines are often about itself. */

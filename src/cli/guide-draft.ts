@@ -52,8 +52,8 @@ export async function draftGuide(range: string, cwd = process.cwd()) {
 }
 
 function refuseRange(range: string, error: unknown): never {
-  const said = String((error as { readonly stderr?: string }).stderr ?? error)
-  const why = `git cannot read ${range}: ${said.trim().split('\n')[0]}`
+  const stderr = String((error as { readonly stderr?: string }).stderr ?? error)
+  const why = `git cannot read ${range}: ${stderr.trim().split('\n')[0]}`
   throw new SwarmError('SWARM_BAD_INPUT', why, 'Name two commits or branches of this repository: main..feature')
 }
 

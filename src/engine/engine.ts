@@ -39,7 +39,7 @@ import { Collisions } from './collisions.ts'
 import type { Effect, Restored, RestoreInput } from './effects.ts'
 import { guideForPeer } from './guide.ts'
 import { decideGuest, writeCard } from './outcomes.ts'
-import { answer, type Exchange, isAboutTasks, type Request } from './requests.ts'
+import { answer, type RequestMap, isAboutTasks, type Request } from './requests.ts'
 import { resolveForPeer } from './resolve.ts'
 import { ban, redeem, sendCommand } from './swarm-requests.ts'
 import { Indexer, withoutGaps } from './indexer.ts'
@@ -304,10 +304,13 @@ export class Engine {
   }
 
   /** Sends a request to this node. */
-  ask<Kind extends keyof Exchange>(kind: Kind, input: Exchange[Kind]['input']): Promise<Exchange[Kind]['reply']> {
+  ask<Kind extends keyof RequestMap>(
+    kind: Kind,
+    input: RequestMap[Kind]['input'],
+  ): Promise<RequestMap[Kind]['reply']> {
     return new Promise((resolve, reject) => {
       this.request({ kind, input } as Request, (result) => {
-        if (result.ok) resolve(result.value as Exchange[Kind]['reply'])
+        if (result.ok) resolve(result.value as RequestMap[Kind]['reply'])
         else reject(result.error)
       })
     })
@@ -390,8 +393,8 @@ export class Engine {
   }
 
   /** Returns true if a node's items are hidden because it was revoked, withdrawn or blocked. */
-  isShutOut(node: NodeId): boolean {
-    return this.#trust.authors.isShutOut(node, this.#trust.now)
+  isExcluded(node: NodeId): boolean {
+    return this.#trust.authors.isExcluded(node, this.#trust.now)
   }
 
   /** Returns true if an item is stored here and offered without a warning. */
@@ -806,13 +809,13 @@ export class Engine {
       case 'write':
         return raft.write(
           effect.batch,
-          this.#queued((result) => this.#perform(this.#coordinator.written(effect.life, effect.id, result))),
+          this.#queued((result) => this.#perform(this.#coordinator.written(effect.generation, effect.id, result))),
         )
       case 'create':
         return raft.create(
           effect.state,
           this.#queued((result) => {
-            this.#perform(this.#coordinator.created(effect.life, effect.state, result))
+            this.#perform(this.#coordinator.created(effect.generation, effect.state, result))
             this.#noticeGroup()
           }),
         )

@@ -99,24 +99,24 @@ type Handlers = typeof handlers
 type InputOf<Handler> = Handler extends (node: RequestContext, input: infer Input) => unknown ? Input : never
 type ReplyOf<Reply> = Reply extends Steps<infer Ended> ? Ended : Reply
 
-type Exchanges = {
+type HandlerTypes = {
   readonly [Kind in keyof Handlers]: {
     readonly input: InputOf<Handlers[Kind]>
     readonly reply: ReplyOf<ReturnType<Handlers[Kind]>>
   }
 }
 /** Input and reply of each request, by kind. */
-export interface Exchange extends Exchanges {}
+export interface RequestMap extends HandlerTypes {}
 
 export type Request = {
-  [Kind in keyof Exchange]: { readonly kind: Kind; readonly input: Exchange[Kind]['input'] }
-}[keyof Exchange]
+  [Kind in keyof RequestMap]: { readonly kind: Kind; readonly input: RequestMap[Kind]['input'] }
+}[keyof RequestMap]
 
 /** Sends a request to the engine. */
-export type Ask = <Kind extends keyof Exchange>(
+export type Ask = <Kind extends keyof RequestMap>(
   kind: Kind,
-  input: Exchange[Kind]['input'],
-) => Promise<Exchange[Kind]['reply']>
+  input: RequestMap[Kind]['input'],
+) => Promise<RequestMap[Kind]['reply']>
 
 const TASK_REQUESTS: ReadonlySet<string> = new Set(['post-request', 'get-request', 'list-requests', 'cancel-request'])
 export const isAboutTasks = (kind: string): boolean => TASK_REQUESTS.has(kind)

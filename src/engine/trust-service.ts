@@ -242,15 +242,15 @@ export class TrustService {
   /** Number of items that are hidden because an author is revoked, blocked or withdrawn. */
   get hidden(): number {
     const { authors, judge, ledger, now } = this
-    const shutOut = new Set([...ledger.authors].filter((node) => authors.isShutOut(node, now)))
-    if (shutOut.size === 0) return 0
-    const isBy = (claim: Pick<Claim, 'origin'>): boolean => shutOut.has(authors.of(claim))
+    const excluded = new Set([...ledger.authors].filter((node) => authors.isExcluded(node, now)))
+    if (excluded.size === 0) return 0
+    const isBy = (claim: Pick<Claim, 'origin'>): boolean => excluded.has(authors.of(claim))
     const isHidden = (item: ItemId): boolean => {
       const claim = judge.standingClaim(item, now)
       if (!claim || claim.deleted) return false
       return isBy(claim) || (claim.derived.length > 0 && EXCLUDED.has(judge.verdict(item, now).state))
     }
-    const of = [ledger.version, ...shutOut].join()
+    const of = [ledger.version, ...excluded].join()
     if (this.#hidden.of !== of)
       this.#hidden = { of, count: [...ledger.writtenOrDerived(isBy)].filter(isHidden).length }
     return this.#hidden.count
@@ -384,7 +384,7 @@ export class TrustService {
   }
 
   #isDistrusted(node: NodeId, now = this.now): boolean {
-    return this.authors.isShutOut(node, now) || this.authors.isGuest(node, now)
+    return this.authors.isExcluded(node, now) || this.authors.isGuest(node, now)
   }
 
   /** Records an answer and returns its receipt. */

@@ -221,10 +221,10 @@ export function mountEvidence(mount: Mount, { ask }: GatewayParts, personalities
 
 /** A caller with the scope `admin` speaks for the node's owner; others are anonymous. */
 export const outcomeInput = (
-  { item, receipt, ...said }: z.output<typeof OutcomeBody>,
+  { item, receipt, ...fields }: z.output<typeof OutcomeBody>,
   { scopes }: Caller,
 ): OutcomeInput => ({
-  ...said,
+  ...fields,
   of: receipt ?? item ?? '',
   item,
   anonymous: !scopes.includes('admin'),

@@ -2,7 +2,7 @@ import { isUserQuestion } from '../common/index.ts'
 import {
   type Answer,
   type Ask,
-  type Exchange,
+  type RequestMap,
   type Fix,
   type GuideAnswer,
   type GuideInput,
@@ -63,7 +63,7 @@ export function remembering(ask: Ask, memory: QuestionRecorder): Ask {
     const added = adding(known, answer)
     return added.length === 0 ? answer : { ...answer, recalled: added }
   }
-  function remembered(kind: keyof Exchange, input: unknown): Promise<unknown> {
+  function remembered(kind: keyof RequestMap, input: unknown): Promise<unknown> {
     return kind === 'resolve' || kind === 'guide' ? around(kind, input as AskedQuestion) : ask(kind, input as never)
   }
   return remembered as Ask

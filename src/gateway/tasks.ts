@@ -1,7 +1,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { covers } from './access/index.ts'
 import { asSwarmError, type ErrorCode, iso, SwarmError } from '../common/index.ts'
-import type { Answer, Exchange, Explanation, GuideAnswer, TaskCaller, TaskRequestView } from '../engine/index.ts'
+import type { Answer, RequestMap, Explanation, GuideAnswer, TaskCaller, TaskRequestView } from '../engine/index.ts'
 import { idempotencyKeyIn, nextOf, openCursor, openStream, readBody, readId, SCHEMA } from './http.ts'
 import type { GatewayParts } from './parts.ts'
 import { problemOf } from './problem.ts'
@@ -73,7 +73,7 @@ export function mountTasks(mount: Mount, parts: GatewayParts): void {
 /** Returns the request when it has ended, changed since `past`, after `waitMs`, or when the node stops. */
 async function waitForTask(
   { ask, clock, load }: GatewayParts,
-  query: Omit<Exchange['get-request']['input'], 'waitMs'>,
+  query: Omit<RequestMap['get-request']['input'], 'waitMs'>,
   waitMs: number,
 ): Promise<TaskRequestView> {
   const until = clock.now() + waitMs
@@ -90,7 +90,7 @@ async function stream(
   reply: FastifyReply,
   first: TaskRequestView,
   parts: GatewayParts,
-  query: Pick<Exchange['get-request']['input'], 'id' | 'asker'>,
+  query: Pick<RequestMap['get-request']['input'], 'id' | 'asker'>,
 ): Promise<void> {
   const raw = openStream(reply)
   const closed = new Promise<null>((resolve) => raw.once('close', () => resolve(null)))
@@ -127,7 +127,7 @@ function questionOf(kind: Posted['kind'], input: unknown): Pick<Posted, 'kind' |
   const read = readBody(ResolveBody, input, undefined, ['input'])
   return { kind, input: resolveInput(read, 'api'), tokens: read.max_tokens ?? null }
 }
-type Posted = Exchange['post-request']['input']
+type Posted = RequestMap['post-request']['input']
 
 /** Lists each field explicitly, because a task has fields that clients must not see. */
 const requestView = ({ answer, id, kind, problem, state, tokens, ...task }: TaskRequestView): object => ({

@@ -304,8 +304,8 @@ export class MemoryService {
         'private memories stay on their node, but that node has no memory of its own',
         'Choose the visibility project or swarm, or start that node with --with memory.',
       )
-    const { projects, questionId, ...said } = given
-    const { found, value } = outbound('database', said.visibility, plainDeep(said))
+    const { projects, questionId, ...fields } = given
+    const { found, value } = outbound('database', fields.visibility, plainDeep(fields))
     const [project = null] = projects
     if (value.visibility === 'project' && project === null)
       throw new SwarmError(

@@ -1,6 +1,6 @@
 import { rolesFor, ticketId } from '../cluster/admission/index.ts'
 import { failed, naturalOrder, type NodeId, nodeId, ok, shortHash, SwarmError } from '../common/index.ts'
-import type { Engine, EngineParts, Exchange, NodeStatus } from '../engine/index.ts'
+import type { Engine, EngineParts, RequestMap, NodeStatus } from '../engine/index.ts'
 import type { StatePaths } from '../common/files/index.ts'
 import type { SwarmKeys, ReportPeers, Reports, SettingsFilePort } from '../gateway/index.ts'
 import { createIdentity, encodeToken, generateNodeKey } from '../network/index.ts'
@@ -60,9 +60,9 @@ export const withExclusion = (status: NodeStatus, { exclusion }: SwarmEntry): No
     : status
 
 /** Requests that write for the whole swarm, and whose reply has a note for the author. */
-const WRITES = new Set<keyof Exchange>(['share', 'widen', 'edit', 'delete', 'restore-version', 'merge', 'outcome'])
+const WRITES = new Set<keyof RequestMap>(['share', 'widen', 'edit', 'delete', 'restore-version', 'merge', 'outcome'])
 /** Requests that an excluded node would confirm as its own leader, without any effect on the swarm. */
-const DECISIONS = new Set<keyof Exchange>(['write-setting', 'drain-node', 'remove-node', 'set-guest'])
+const DECISIONS = new Set<keyof RequestMap>(['write-setting', 'drain-node', 'remove-node', 'set-guest'])
 
 /** Tells the author of a write, whether user or agent, if the swarm does not accept this node. */
 export const notingExclusion =

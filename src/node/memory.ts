@@ -175,7 +175,7 @@ export function memoryFor(
   }
   const trust: Trust = {
     guestSince: (author) => engine.guestSince(author),
-    isShutOut: (author) => engine.isShutOut(author),
+    isExcluded: (author) => engine.isExcluded(author),
     isGone: (item) => !engine.isConfirmed(item) && !isBuiltIn(item),
     item: (id) => engine.ask('get', id).catch(() => undefined),
   }
@@ -322,7 +322,7 @@ const promised = (embedder: Embedder): MemoryEmbedder => ({
     }),
 })
 
-interface Trust extends Pick<Engine, 'guestSince' | 'isShutOut'> {
+interface Trust extends Pick<Engine, 'guestSince' | 'isExcluded'> {
   /** Returns whether an item was deleted, has failed, or is by an author who does not count. */
   isGone(item: ItemId): boolean
   /** Returns the present version of a shared item. */
@@ -338,7 +338,7 @@ const ITEM = /\((k_\w{1,40})\)/g
 const itemsIn = ({ response, source }: Omit<Written, 'node'>): readonly ItemId[] =>
   source === 'request' ? Array.from(response.matchAll(ITEM), ([, id = '']) => id).filter(isItemId) : []
 
-const isByExcluded = (trust: Trust, { node }: Written): boolean => isNodeId(node) && trust.isShutOut(node)
+const isByExcluded = (trust: Trust, { node }: Written): boolean => isNodeId(node) && trust.isExcluded(node)
 
 /** isHidden returns true if a memory's author is excluded here, or the item that it repeats is gone. */
 const isHidden = (trust: Trust, memory: Written): boolean =>

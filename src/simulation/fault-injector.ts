@@ -43,8 +43,8 @@ export function healthyCore(world: World): readonly NodeId[] | null {
     for (let attempt = 0; attempt < 8; attempt++) {
       const core = world.names
         .filter((name) => world.node(name).isAwake)
-        .map((name) => ({ name, lot: world.random.next() }))
-        .sort((a, b) => a.lot - b.lot)
+        .map((name) => ({ name, order: world.random.next() }))
+        .sort((a, b) => a.order - b.order)
         .slice(0, size)
         .map(({ name }) => name)
       if (canElect(world, core)) return core
@@ -54,10 +54,10 @@ export function healthyCore(world: World): readonly NodeId[] | null {
 
 /** Returns whether one of these nodes can win an election with only their votes. */
 function canElect(world: World, core: readonly NodeId[]): boolean {
-  const seats = core.flatMap((name) => world.node(name).groupMember ?? [])
-  return seats.some((candidate) => {
+  const groupMembers = core.flatMap((name) => world.node(name).groupMember ?? [])
+  return groupMembers.some((candidate) => {
     if (candidate.kind !== 'voter') return false
-    const peers = seats.filter(({ lineage }) => lineage === candidate.lineage)
+    const peers = groupMembers.filter(({ lineage }) => lineage === candidate.lineage)
     const { last, lastTerm } = candidate.raft.log
     const electors = peers.filter(({ raft: { log } }) =>
       log.lastTerm !== lastTerm ? log.lastTerm < lastTerm : log.last <= last,

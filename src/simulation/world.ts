@@ -1,7 +1,7 @@
 import { assert, type NodeId, nodeId, type Random, type Result, seededRandom } from '../common/index.ts'
 import type {
   Answer,
-  Exchange,
+  RequestMap,
   NewItem,
   NodeEvent,
   NodeStatus,
@@ -289,18 +289,18 @@ export class World {
   }
 
   /** Sends a request and waits for the answer. Throws when it is refused. */
-  wait<Kind extends keyof Exchange>(
+  wait<Kind extends keyof RequestMap>(
     name: string,
     kind: Kind,
-    input: Exchange[Kind]['input'],
-  ): Exchange[Kind]['reply'] {
+    input: RequestMap[Kind]['input'],
+  ): RequestMap[Kind]['reply'] {
     let result: Result<unknown> | undefined
     this.ask(name, { kind, input } as Request, (answer) => (result = answer))
     const until = this.timeline.now + ANSWER_MS_MAX
     while (this.timeline.step(until)) if (result) break
     assert(result !== undefined, `${name} never answered`)
     assert(result.ok, `${name} refused: ${result.ok ? '' : result.error.message}`)
-    return result.value as Exchange[Kind]['reply']
+    return result.value as RequestMap[Kind]['reply']
   }
 
   /** Returns whether all running nodes hold the same revisions. */

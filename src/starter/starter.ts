@@ -14,10 +14,10 @@ import {
   type Answer,
   type Changed,
   answerOf,
-  type Engine,
+  type Ask,
   type Edit,
   edited,
-  type Exchange,
+  type RequestMap,
   type Explanation,
   firstFixes,
   type Fix,
@@ -53,8 +53,6 @@ import {
 import { KNOWN_MIN, Matcher, POSSIBLE_MAX } from './matcher.ts'
 import { fittedTo, loadPack, type Pack } from './pack.ts'
 
-type Ask = Engine['ask']
-
 /** Fixes that come with this program. They are not items of the swarm: they are neither counted, listed nor copied. */
 export class Starter {
   readonly #items: ReadonlyMap<ItemId, Item>
@@ -72,7 +70,7 @@ export class Starter {
   }
 
   /** Returns one of them as an item; undefined for another id. */
-  item(id: ItemId): Exchange['get']['reply'] | undefined {
+  item(id: ItemId): RequestMap['get']['reply'] | undefined {
     const head = this.#head(id)
     const view = head && viewOf(head)
     return view && { ...view, version: NO_VERSION, trust: trustOf(VERDICT), copies: 0 }
@@ -319,7 +317,7 @@ function builtInError(kind: keyof typeof BUILT_IN, id: string): SwarmError {
  */
 export function withStarter(ask: Ask, starter: Load): Ask {
   /** Returns the built-in item that the swarm did not find; throws any other error again. */
-  const builtIn = (id: string, error: unknown): Exchange['get']['reply'] => {
+  const builtIn = (id: string, error: unknown): RequestMap['get']['reply'] => {
     const item = asSwarmError(error).code === 'SWARM_NOT_FOUND' && isItemId(id) && starter()?.item(id)
     if (item) return item
     throw error
@@ -349,7 +347,7 @@ export function withStarter(ask: Ask, starter: Load): Ask {
           'To change an edited copy, use the id of the copy.',
         )
       // An edit names no project, so the copy stays here where items are shared by project.
-      const share = (item: NewItem): Promise<Exchange['share']['reply']> =>
+      const share = (item: NewItem): Promise<RequestMap['share']['reply']> =>
         ask('share', item).catch((refusal: unknown) => {
           if (asSwarmError(refusal).code !== 'SWARM_BAD_INPUT') throw refusal
           return ask('share', { ...item, visibility: 'private' })
@@ -372,7 +370,7 @@ export function withStarter(ask: Ask, starter: Load): Ask {
     ask(kind, input).catch((error: unknown) => {
       throw builtInError(kind, builtIn(id, error).id)
     })
-  const either = async (kind: keyof Exchange, input: unknown): Promise<unknown> => {
+  const either = async (kind: keyof RequestMap, input: unknown): Promise<unknown> => {
     if (kind === 'resolve' || kind === 'explain')
       return orBuiltIn(starter, kind, input, await ask(kind, input as ResolveInput))
     if (kind === 'guide') return guide(input as GuideInput)
@@ -393,7 +391,7 @@ export function withStarter(ask: Ask, starter: Load): Ask {
         'Name the item that you tried.',
       )
     }
-    if (kind === 'delete') return about(kind, input as never, (input as Exchange['delete']['input']).id)
+    if (kind === 'delete') return about(kind, input as never, (input as RequestMap['delete']['input']).id)
     if (kind === 'list' && (input as ListInput).starter)
       return starter()?.list(input as ListInput) ?? { items: [], next: null }
     if (kind === 'get') return ask(kind, input as ItemId).catch((error: unknown) => builtIn(input as ItemId, error))

@@ -45,9 +45,9 @@ export function knowledgeWrites(db: Database) {
       `WITH all_of AS (
          SELECT more, row_number() OVER (ORDER BY hlc DESC, priority DESC, origin DESC, seq DESC) = 1 AS wins,
            lower(hex(substr(revision_hash(item, origin, seq, hlc, priority, deleted, body, more), 1, 8))) AS id,
-           CASE WHEN deleted THEN '' WHEN json_valid(body) THEN json_remove(body, '$.provenance') ELSE body END AS said
+           CASE WHEN deleted THEN '' WHEN json_valid(body) THEN json_remove(body, '$.provenance') ELSE body END AS content
          FROM revisions WHERE item = ?)
-       SELECT count(DISTINCT said) - 1 FROM all_of WHERE wins OR id NOT IN (${FOLLOWED})`,
+       SELECT count(DISTINCT content) - 1 FROM all_of WHERE wins OR id NOT IN (${FOLLOWED})`,
     )
     .pluck()
   const setCopies = db.prepare('UPDATE heads SET copies = ? WHERE item = ?')

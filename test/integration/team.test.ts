@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process'
 import { cpSync, rmSync } from 'node:fs'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
-import type { Answer, Exchange, Fix } from '../../src/engine/index.ts'
+import type { Answer, RequestMap, Fix } from '../../src/engine/index.ts'
 import type { Status } from '../../src/cli/verbs/status.ts'
 import { Home, type RunOptions, until } from '../support/cli.ts'
 import { effort } from '../support/effort.ts'
@@ -32,8 +32,8 @@ async function done(home: Home, args: readonly string[], options: RunOptions = {
 const fixOf = async (home: Home, error = THERE): Promise<Fix | undefined> =>
   (await home.ask<Answer>('/v1/resolve', { body: { error } })).fixes[0]
 const statusOf = (home: Home): Promise<Status> => home.status<Status>()
-const conflictsOf = async (home: Home): Promise<Exchange['conflicts']['reply']['conflicts']> =>
-  (await home.ask<Exchange['conflicts']['reply']>('/v1/conflicts')).conflicts
+const conflictsOf = async (home: Home): Promise<RequestMap['conflicts']['reply']['conflicts']> =>
+  (await home.ask<RequestMap['conflicts']['reply']>('/v1/conflicts')).conflicts
 
 /** A request with an API key, sent on the node's machine. */
 async function call<Reply>(home: Home, key: string, path: string, body?: object): Promise<Reply> {

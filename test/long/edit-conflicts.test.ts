@@ -2,13 +2,13 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import type { Answer, Exchange } from '../../src/engine/index.ts'
+import type { Answer, RequestMap } from '../../src/engine/index.ts'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
 import { THERE } from '../support/errors.ts'
 import { atTerminal, edit, get, inSync, office } from '../support/edits.ts'
 
-const conflictsOf = async (home: Home, name: string): Promise<Exchange['conflicts']['reply']['conflicts']> =>
-  (await home.json<Exchange['conflicts']['reply']>(['knowledge', 'conflicts', '--name', name])).conflicts
+const conflictsOf = async (home: Home, name: string): Promise<RequestMap['conflicts']['reply']['conflicts']> =>
+  (await home.json<RequestMap['conflicts']['reply']>(['knowledge', 'conflicts', '--name', name])).conflicts
 
 /** Runs one node after the other, so that neither knows of the other's edits. */
 async function apart(home: Home, onAlpha: () => Promise<unknown>, onBeta: () => Promise<unknown>): Promise<void> {

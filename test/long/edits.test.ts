@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import type { Answer, Exchange } from '../../src/engine/index.ts'
+import type { Answer, RequestMap } from '../../src/engine/index.ts'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
 import { ACTION, HERE, THERE } from '../support/errors.ts'
 import { atTerminal, edit, get, inSync, office } from '../support/edits.ts'
@@ -47,7 +47,13 @@ test('a deleted item stays deleted on a node that was offline, and can be restor
   const restored = await home.cli(['knowledge', 'restore', id, before.version.slice(0, 8), '--name', 'beta'])
   assert.equal(restored.code, 0, restored.stderr)
   await inSync(home)
-  const { versions } = await home.json<Exchange['versions']['reply']>(['knowledge', 'history', id, '--name', 'alpha'])
+  const { versions } = await home.json<RequestMap['versions']['reply']>([
+    'knowledge',
+    'history',
+    id,
+    '--name',
+    'alpha',
+  ])
   assert.deepEqual(
     versions.map(({ change }) => change),
     ['restored', 'deleted', 'created'],
@@ -167,7 +173,7 @@ test('REST: expected versions, scopes for editing and deleting, and reasons for 
   assert.deepEqual([gone.status, gone.body['detail']], [404, 'the item was deleted'])
   const versions = (await ask('agent', 'GET', `${path}/versions`)).body[
     'versions'
-  ] as Exchange['versions']['reply']['versions']
+  ] as RequestMap['versions']['reply']['versions']
   assert.deepEqual(
     versions.map(({ agent, change }) => [change, agent]),
     [

@@ -6,7 +6,7 @@ import { type Mutant, mutate } from './mutant.ts'
  * never on disk.
  */
 
-/** `life` is exported by a test file; importing it must not run the tests there. */
+/** `runSeed` is exported by a test file; importing it must not run the tests there. */
 export function withoutTests(): void {
   const nothing = 'data:text/javascript,export const test = () => {}'
   registerHooks({

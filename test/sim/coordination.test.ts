@@ -16,7 +16,7 @@ function register(seed: number): void {
 const nodesOf = (seed: number): number => (seed % 16 === 0 ? 10 : 1 + (seed % 7))
 
 /** Runs a whole swarm under faults, then one setting that many clients write. */
-export function life(seed: number): void {
+export function runSeed(seed: number): void {
   simulateSwarm({ seed, nodes: nodesOf(seed) })
   register(seed)
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type ItemId, nodeId, type Result, seededRandom } from '../../src/common/index.ts'
-import type { Changed, Exchange, Request } from '../../src/engine/index.ts'
+import type { Changed, RequestMap, Request } from '../../src/engine/index.ts'
 import { newRecordId } from '../../src/knowledge/index.ts'
 import { answerForAgent } from '../../src/render/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
@@ -28,15 +28,15 @@ const edit = (world: World, name: string, id: ItemId, action: string): Changed =
   world.wait(name, 'edit', { ...by, id, patch: { solution: { action } } })
 const action = (world: World, name: string, id: ItemId): string | undefined =>
   world.wait(name, 'get', id).solution?.action
-const history = (world: World, name: string, id: ItemId): Exchange['versions']['reply'] =>
+const history = (world: World, name: string, id: ItemId): RequestMap['versions']['reply'] =>
   world.wait(name, 'versions', id)
 const states = (world: World, name: string, id: ItemId): readonly string[] =>
   history(world, name, id).versions.map(({ change, state }) => `${change} ${state}`)
-const refusal = <Kind extends keyof Exchange>(
+const refusal = <Kind extends keyof RequestMap>(
   world: World,
   name: string,
   kind: Kind,
-  input: Exchange[Kind]['input'],
+  input: RequestMap[Kind]['input'],
 ): string => {
   try {
     world.wait(name, kind, input)

@@ -1,5 +1,5 @@
 import { assert, HISTORY_KEPT, type ItemId, nodeOf, pick, seededRandom } from '../../src/common/index.ts'
-import type { Exchange, TrustParts } from '../../src/engine/index.ts'
+import type { RequestMap, TrustParts } from '../../src/engine/index.ts'
 import { type Revision, revisionId, versionsOf } from '../../src/knowledge/index.ts'
 import { NO_FAULTS, type Faults } from '../../src/simulation/faults.ts'
 import { isOne } from '../../src/simulation/swarm.ts'
@@ -45,9 +45,9 @@ const ONE_OWNER: TrustParts = { facts: () => ({ owner: 'all', admitted: 0, stand
  * 5. every node lists all items that are not deleted.
  */
 export function simulateKnowledge({ nodes, seed, storeFailure = 0 }: RunOptions): KnowledgeVerdict {
-  const life = new KnowledgeSimulation(seed, nodes)
-  life.trouble(storeFailure)
-  return life.judge()
+  const simulation = new KnowledgeSimulation(seed, nodes)
+  simulation.trouble(storeFailure)
+  return simulation.judge()
 }
 
 class KnowledgeSimulation {
@@ -167,7 +167,7 @@ class KnowledgeSimulation {
     assert(sync.conflicts === conflicts, `${name} counts ${sync.conflicts} conflicts of ${conflicts}`)
     const shown = new Set<string>()
     for (let after: string | undefined; ;) {
-      const page: Exchange['conflicts']['reply'] = this.#world.wait(name, 'conflicts', {
+      const page: RequestMap['conflicts']['reply'] = this.#world.wait(name, 'conflicts', {
         limit: 10,
         ...(after === undefined ? {} : { after }),
       })

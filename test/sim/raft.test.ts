@@ -5,7 +5,7 @@ import { calmRaft, drawRaftFaults, RaftWorld } from '../support/raft-world.ts'
 import { effort } from '../support/effort.ts'
 
 /** Runs faults, then a repair: there must be one leader, progress, and every acknowledged entry on all nodes. */
-export function life(seed: number, ticks = 6000, draw = drawRaftFaults): RaftWorld {
+export function runSeed(seed: number, ticks = 6000, draw = drawRaftFaults): RaftWorld {
   const random = seededRandom(seed ^ 0x4a4f)
   const world = new RaftWorld({
     seed,
@@ -56,7 +56,7 @@ test('a group elects one leader, and another one when it dies', () => {
 })
 
 test('a group loses nothing under the faults that each seed draws', () => {
-  for (let seed = 1; seed <= effort(12, 40); seed++) life(seed, 3000)
+  for (let seed = 1; seed <= effort(12, 40); seed++) runSeed(seed, 3000)
 })
 
 test('a group loses nothing under faults that are so rare that they find it quiescent', () => {
@@ -70,5 +70,5 @@ test('a group loses nothing under faults that are so rare that they find it quie
     hint: 0.0002,
   }
   for (let seed = 1; seed <= effort(4, 100); seed++)
-    life(seed, 12_000, (random) => ({ ...drawRaftFaults(random), ...rare, change: 0.0002, burst: 0, point: 0 }))
+    runSeed(seed, 12_000, (random) => ({ ...drawRaftFaults(random), ...rare, change: 0.0002, burst: 0, point: 0 }))
 })

@@ -1,5 +1,5 @@
 import { assert, type ItemId, type NodeId, nodeOf, pick, revisionHash } from '../../src/common/index.ts'
-import type { Changed, Exchange, Reported, Request, Shared } from '../../src/engine/index.ts'
+import type { Changed, RequestMap, Reported, Request, Shared } from '../../src/engine/index.ts'
 import { type Revision, revisionId } from '../../src/knowledge/index.ts'
 import type { World } from '../../src/simulation/world.ts'
 
@@ -67,7 +67,11 @@ export class Writers {
     )
   }
 
-  #change<Kind extends 'edit' | 'delete' | 'merge'>(name: NodeId, kind: Kind, input: Exchange[Kind]['input']): void {
+  #change<Kind extends 'edit' | 'delete' | 'merge'>(
+    name: NodeId,
+    kind: Kind,
+    input: RequestMap[Kind]['input'],
+  ): void {
     if (kind === 'delete') this.doomed.add(input.id)
     this.#ask(name, { kind, input } as Request, (reply: Changed) => {
       if (!reply.changed) return

@@ -26,7 +26,7 @@ interface Host {
   members: Members
   /** `gone`: the process has ended. `mute`: no network. */
   state: 'runs' | 'frozen' | 'gone' | 'mute'
-  life: number
+  generation: number
   busyUntil: number
   /** Events that arrived while it was frozen. */
   waiting: (() => void)[]
@@ -94,7 +94,14 @@ export class MembershipWorld {
       random: this.#random,
       self: { id, name, role: 'auto', version: '1', since: this.timeline.now },
     })
-    const host: Host = { id, members, state: 'runs', life: (before?.life ?? 0) + 1, busyUntil: 0, waiting: [] }
+    const host: Host = {
+      id,
+      members,
+      state: 'runs',
+      generation: (before?.generation ?? 0) + 1,
+      busyUntil: 0,
+      waiting: [],
+    }
     this.hosts.set(id, host)
     for (const other of this.hosts.values()) if (other !== host && other.state === 'runs') this.#connect(host, other)
     this.timeline.after(this.#random.below(TICK_MS), () => this.#tick(host, this.timeline.now))
@@ -230,9 +237,9 @@ export class MembershipWorld {
 
   /** Runs something at a host when its event loop is free, unless the node restarted in between. */
   #later(host: Host, ms: number, run: (at: Host) => readonly MembersEffect[]): void {
-    const { life } = host
+    const { generation } = host
     const arrive = (): void => {
-      if (host.life !== life || this.hosts.get(host.id) !== host) return
+      if (host.generation !== generation || this.hosts.get(host.id) !== host) return
       if (host.state === 'frozen') return void host.waiting.push(arrive)
       if (host.state !== 'runs') return
       const wait = host.busyUntil - this.timeline.now

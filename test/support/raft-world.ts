@@ -109,7 +109,7 @@ class Machine {
   readonly patience: number
   disk: Disk
   raft: Raft | undefined
-  life = 0
+  generation = 0
   /** Requested writes that are not done, in order. */
   writes: { readonly effect: Extract<RaftEffect, { do: 'persist' }>; readonly due: number }[] = []
   /** Messages that wait for a write. */
@@ -142,7 +142,7 @@ export class RaftWorld {
     readonly at: number
     readonly from: MemberId
     readonly to: MemberId
-    readonly life: number
+    readonly generation: number
     readonly message: RaftMessage
   }[] = []
   #apart = new Set<string>()
@@ -220,7 +220,7 @@ export class RaftWorld {
     const survived = this.random.below(machine.writes.length + 1)
     for (const { effect } of machine.writes.slice(0, survived)) this.#write(machine, effect)
     machine.raft = undefined
-    machine.life += 1
+    machine.generation += 1
     for (const other of this.machines.values()) if (other.raft) this.#lost(other, member)
   }
 
@@ -280,9 +280,9 @@ export class RaftWorld {
     this.#nemesis()
     const due = this.#flights.filter(({ at }) => at <= this.now)
     this.#flights = this.#flights.filter(({ at }) => at > this.now)
-    for (const { from, life, message, to } of due) {
+    for (const { from, generation, message, to } of due) {
       const machine = this.machine(to)
-      if (!machine.raft || machine.life !== life || this.#apart.has(`${from} ${to}`)) continue
+      if (!machine.raft || machine.generation !== generation || this.#apart.has(`${from} ${to}`)) continue
       this.#perform(machine, machine.raft.receive(from, message))
     }
     for (const machine of this.machines.values()) {
@@ -421,7 +421,7 @@ export class RaftWorld {
         at: this.now + 1 + this.random.below(this.faults.delayMax),
         from,
         to,
-        life: target.life,
+        generation: target.generation,
         message: structuredClone(message),
       })
   }

@@ -1,6 +1,6 @@
 import type { InjectOptions, LightMyRequestResponse } from 'fastify'
 import { SwarmError } from '../../src/common/index.ts'
-import type { Exchange } from '../../src/engine/index.ts'
+import type { RequestMap } from '../../src/engine/index.ts'
 import { Traffic } from '../../src/gateway/traffic.ts'
 import type { StatusFacts } from '../../src/gateway/index.ts'
 import { NO_FAULTS, simulate, type World } from '../../src/simulation/index.ts'
@@ -14,15 +14,15 @@ const ANSWER_MS_MAX = 60_000
 
 /** Returns a function that asks a complete engine on simulated time: time passes until it answers. */
 export function asker(world: World, name: string) {
-  return <Kind extends keyof Exchange>(
+  return <Kind extends keyof RequestMap>(
     kind: Kind,
-    input: Exchange[Kind]['input'],
-  ): Promise<Exchange[Kind]['reply']> => {
-    const { promise, reject, resolve } = Promise.withResolvers<Exchange[Kind]['reply']>()
+    input: RequestMap[Kind]['input'],
+  ): Promise<RequestMap[Kind]['reply']> => {
+    const { promise, reject, resolve } = Promise.withResolvers<RequestMap[Kind]['reply']>()
     const open = new Set(['answer'])
     world.ask(name, { kind, input } as Request, (result) => {
       open.clear()
-      if (result.ok) resolve(result.value as Exchange[Kind]['reply'])
+      if (result.ok) resolve(result.value as RequestMap[Kind]['reply'])
       else reject(result.error)
     })
     const until = world.timeline.now + ANSWER_MS_MAX

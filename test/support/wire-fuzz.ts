@@ -46,11 +46,11 @@ export function fuzzNode(cases: number, seed?: number): void {
     { minLength: FRAMES_PER_LIFE, maxLength: FRAMES_PER_LIFE },
   )
   const before = heap()
-  let life = 0
+  let run = 0
   fc.assert(
     fc.property(frames, (sent) => {
-      life += 1
-      const world = simulate({ seed: life, nodes: 3 }).run(30)
+      run += 1
+      const world = simulate({ seed: run, nodes: 3 }).run(30)
       for (const { frame, from, wait } of sent) {
         world.node('a').engine?.accept({ kind: 'frame', peer: nodeId(from), frame })
         world.run(wait)

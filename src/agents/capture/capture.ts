@@ -1,5 +1,5 @@
 import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
-import type { Answer, Exchange, ItemView } from '../../engine/index.ts'
+import type { Answer, RequestMap, ItemView } from '../../engine/index.ts'
 import { shortenedOutput } from '../../resolve/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 import { appliedOf, hasFailed, hasWorked, isApplied, isEditOf, knownIn, type ShownFix } from './applied.ts'
@@ -47,8 +47,8 @@ export type CaptureMode = 'off' | 'ask' | 'on'
 interface Parts {
   readonly ask: <Kind extends 'delete' | 'get' | 'outcome' | 'resolve' | 'share'>(
     kind: Kind,
-    input: Exchange[Kind]['input'],
-  ) => Promise<Exchange[Kind]['reply']>
+    input: RequestMap[Kind]['input'],
+  ) => Promise<RequestMap[Kind]['reply']>
   readonly workspace: Workspace
   readonly history: History
   readonly clock: Clock

@@ -192,9 +192,9 @@ function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
     } catch (error) {
       if (codeOf(error) === 'ENOENT')
         throw wrongUsage('Git is not installed', 'Install it, or name two lockfiles: mcp-swarm forecast OLD NEW')
-      const said = String((error as { readonly stderr?: unknown }).stderr ?? error)
+      const stderr = String((error as { readonly stderr?: unknown }).stderr ?? error)
       throw wrongUsage(
-        `git: ${said.trim().split('\n')[0]}`,
+        `git: ${stderr.trim().split('\n')[0]}`,
         existsSync(join(repositoryOf(process.cwd()), '.git', 'shallow'))
           ? 'This clone is shallow. Fetch both revisions with their history (git fetch --unshallow), or name two lockfiles.'
           : 'Run it in a Git repository with a commit, or name two lockfiles.',

@@ -254,9 +254,9 @@ export class Coordinator {
     })
   }
 
-  written(life: number, id: number, result: Result<void>): readonly CoordinationEffect[] {
+  written(generation: number, id: number, result: Result<void>): readonly CoordinationEffect[] {
     return this.#run(() => {
-      if (life !== this.#generation) return
+      if (generation !== this.#generation) return
       if (result.ok) return this.#member?.written(id)
       // The state of the log is unknown, so this member sends nothing until the log has been reopened.
       this.#logProblem = `the Raft log cannot be written: ${result.error.why}`
@@ -266,9 +266,9 @@ export class Coordinator {
     })
   }
 
-  created(life: number, state: RaftState, result: Result<void>): readonly CoordinationEffect[] {
+  created(generation: number, state: RaftState, result: Result<void>): readonly CoordinationEffect[] {
     return this.#run(() => {
-      if (life !== this.#generation) return
+      if (generation !== this.#generation) return
       this.#creating = false
       if (!result.ok) {
         this.#logProblem = `the Raft log cannot be created: ${result.error.why}`
@@ -462,19 +462,20 @@ export class Coordinator {
   #enterGroup(state: RaftState): void {
     this.#generation += 1
     this.#joining = null
-    const life = this.#generation
-    const later = (run: () => void): void => void this.#deferred.push(() => void (life === this.#generation && run()))
+    const generation = this.#generation
+    const later = (run: () => void): void =>
+      void this.#deferred.push(() => void (generation === this.#generation && run()))
     const local = new GroupMember(
       {
-        life,
+        generation,
         timing: this.#parts.timing,
         patience: (voters, roster) => electionDelayOf(state.self, this.#parts.role, voters, roster),
         roundTrip: (member) => this.#parts.roundTrip?.(nodeOfMember(member)) ?? 0,
         random: this.#parts.random,
         // Effects of a previous group member must not reach the current one's log.
-        emit: (effect) => void (life === this.#generation && this.#out.push(effect)),
+        emit: (effect) => void (generation === this.#generation && this.#out.push(effect)),
         applied: (key, command, outcome) => later(() => this.#applied(key, command, outcome)),
-        turned: (turned, term, leader) => later(() => this.#roleChanged(turned, term, leader)),
+        roleChanged: (newRole, term, leader) => later(() => this.#roleChanged(newRole, term, leader)),
         voted: (term, vote) => this.#report(this.#elections.voted(term, vote === state.self, this.#nameOf(vote))),
         read: (id, isConfirmed) => later(() => this.#server?.read(id, isConfirmed)),
         stuck: (why) => later(() => this.#stuck(why)),
@@ -515,7 +516,7 @@ export class Coordinator {
     this.#presenceSender.roleChanged(this.#tick, role, leader !== null, this.#peers)
     const local = this.#member
     const own = leader === local?.member
-    this.#report(this.#elections.turned({ role, term, own, leader: leader && this.#nameOf(leader) }))
+    this.#report(this.#elections.roleChanged({ role, term, own, leader: leader && this.#nameOf(leader) }))
     if (role === 'leader' && local && this.#duties === null) this.#duties = this.#lead(local)
     else if (role !== 'leader') {
       this.#duties = null
@@ -615,7 +616,7 @@ export class Coordinator {
     this.#leaveGroup()
     this.#creating = true
     this.#joining = null
-    this.#out.push({ do: 'create', life: this.#generation, state })
+    this.#out.push({ do: 'create', generation: this.#generation, state })
   }
 
   #fork(why: string): void {

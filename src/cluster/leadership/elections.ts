@@ -4,7 +4,7 @@ import { PRIORITY } from './autopilot.ts'
 import type { Peers } from './peers.ts'
 import type { GroupMember } from './group-member.ts'
 
-interface Turn {
+interface RoleChange {
   readonly role: RaftRole
   readonly term: number
   /** Name of the leader; null when there is none. */
@@ -37,18 +37,18 @@ export class Elections {
     this.#leads = false
   }
 
-  /** Reports a vote for another node; `turned` reports this node's own candidacy. */
+  /** Reports a vote for another node; `roleChanged` reports this node's own candidacy. */
   voted(term: number, own: boolean, name: string): ElectionNews | null {
     return own ? null : { level: 'info', text: `election: votes for ${name} in term ${term}` }
   }
 
   /** Called for an observer, which learns the leader from group members. */
   observed(leader: string, term: number): ElectionNews | null {
-    return this.turned({ role: 'follower', term, leader, own: false })
+    return this.roleChanged({ role: 'follower', term, leader, own: false })
   }
 
   /** Returns the log line for a change of role or leader, if there is one. */
-  turned({ leader, own, role, term }: Turn): ElectionNews | null {
+  roleChanged({ leader, own, role, term }: RoleChange): ElectionNews | null {
     const led = this.#leads
     this.#leads = role === 'leader'
     const asking = this.#asking

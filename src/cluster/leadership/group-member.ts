@@ -28,7 +28,8 @@ const RECENT_UNITS_MAX = 128 * 1024
 type Fetched = Extract<CoordinationMessage, { kind: 'fetched' }>
 
 interface GroupMemberParts {
-  readonly life: number
+  /** Local counter that tells this member from those it replaced; unrelated to the replicated `gen`. */
+  readonly generation: number
   readonly timing: Timing
   /** See `electionDelayOf`. */
   readonly patience: (voters: readonly MemberId[], roster: SwarmState['roster']) => number
@@ -39,7 +40,7 @@ interface GroupMemberParts {
   readonly applied: (key: string, command: Command, outcome: Outcome) => void
   /** Called when a vote of this member is being written to disk. */
   readonly voted: (term: number, vote: MemberId) => void
-  readonly turned: (role: RaftRole, term: number, leader: MemberId | null) => void
+  readonly roleChanged: (role: RaftRole, term: number, leader: MemberId | null) => void
   readonly read: (id: number, isConfirmed: boolean) => void
   /** Called when an entry cannot be read: nothing after it is applied. */
   readonly stuck: (why: string) => void
@@ -236,13 +237,13 @@ export class GroupMember {
   }
 
   #perform(effects: readonly RaftEffect[]): void {
-    const { emit, life, read, turned } = this.#parts
+    const { emit, generation, read, roleChanged } = this.#parts
     for (const effect of effects) {
       switch (effect.do) {
         case 'persist': {
           const { entries, hard, id, snapshot } = effect
           if (hard?.vote) this.#parts.voted(hard.term, hard.vote)
-          emit({ do: 'write', life, id, batch: { hard, entries, snapshot } })
+          emit({ do: 'write', generation, id, batch: { hard, entries, snapshot } })
           break
         }
         case 'send':
@@ -256,7 +257,7 @@ export class GroupMember {
           if (effect.snapshot.index > this.#applied.index) this.#restore(effect.snapshot, effect.snapshot.data)
           break
         case 'state':
-          turned(effect.role, effect.term, effect.leader)
+          roleChanged(effect.role, effect.term, effect.leader)
           break
         case 'read':
           this.#reads.push(effect)

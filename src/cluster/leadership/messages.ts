@@ -203,9 +203,9 @@ export type CoordinationEffect =
   /** Send to every connected peer. */
   | { readonly do: 'tell'; readonly message: CoordinationMessage }
   /** Write to the log on disk; answered by `written` with the same numbers. */
-  | { readonly do: 'write'; readonly life: number; readonly id: number; readonly batch: RaftBatch }
+  | { readonly do: 'write'; readonly generation: number; readonly id: number; readonly batch: RaftBatch }
   /** Create a new log and set the old one aside; answered by `created`. */
-  | { readonly do: 'create'; readonly life: number; readonly state: RaftState }
+  | { readonly do: 'create'; readonly generation: number; readonly state: RaftState }
   /** Read the disk again after a failed write; answered by `opened`. */
   | { readonly do: 'reopen' }
   /** This machine just woke from a long sleep; persist the time for the next start. */

@@ -311,7 +311,7 @@ export type Move =
 /** Decides the move of a node without a history, `age` ticks after its start. It listens until tick `listenUntil`. */
 export function founderMove(
   self: Self & { readonly wasAdmitted?: boolean | undefined },
-  lot: string,
+  tieBreaker: string,
   peers: Peers,
   age: number,
   listenUntil: number,
@@ -322,7 +322,7 @@ export function founderMove(
   if (age < listenUntil || (peers.count === 0 && age < FOUND_ALONE_AFTER)) return null
   const others = peers.presences.map(([, presence]) => presence)
   if (self.wasAdmitted && others.length === 0 && age < FOUND_ADMITTED_AFTER) return null
-  const first = isFounder({ role: self.role, lot }, others)
+  const first = isFounder({ role: self.role, lot: tieBreaker }, others)
   return first || age >= listenUntil + FOUNDER_WAIT ? { kind: 'found' } : null
 }
 

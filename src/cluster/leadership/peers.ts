@@ -153,14 +153,14 @@ export function placeOf(local: GroupMember): GroupPosition {
 /** Returns this node's presence message. */
 export const presenceOf = (
   { name, role, topics }: Self,
-  lot: string,
+  tieBreaker: string,
   local: GroupMember | null,
   sleeps: boolean,
 ): Presence => ({
   kind: 'presence',
   role,
   name,
-  lot,
+  lot: tieBreaker,
   topics: [...topics],
   talents: [],
   ...(sleeps ? { sleeps } : {}),

@@ -119,7 +119,7 @@ export class Authors {
   }
 
   /** True when a node is revoked, blocked or withdrawn, so that its items and reports are ignored. */
-  isShutOut(node: NodeId, now: number): boolean {
+  isExcluded(node: NodeId, now: number): boolean {
     const standing = this.fact(node, now).standing
     return standing === 'revoked' || this.#isBlocked(node, now) || this.withdrawal(node, now) !== undefined
   }
@@ -127,7 +127,7 @@ export class Authors {
   /** Returns the reports on an item that count: dated after their author's admission, and not in the future. */
   reportsOn(item: ItemId, now: number): readonly Report[] {
     return [...this.#parts.ledger.outcomes.of(item)].flatMap(([node, reports]) => {
-      if (this.isShutOut(node, now)) return []
+      if (this.isExcluded(node, now)) return []
       const since = this.fact(node, now).admitted - ADMITTED_SLACK_MS
       return reports.filter(({ at }) => at >= since && at <= now + AHEAD_MS_MAX)
     })

@@ -165,7 +165,7 @@ export class Judge {
   standingClaim(item: ItemId, now: number): AuthorClaim | undefined {
     const all = this.ledger.claims(item)
     if (all.length < 2) return all[0]
-    const allowed = all.filter((one) => !this.authors.isShutOut(this.authors.of(one), now))
+    const allowed = all.filter((one) => !this.authors.isExcluded(this.authors.of(one), now))
     const members = allowed.filter((one) => !this.authors.isGuest(this.authors.of(one), now))
     if (members.length > 0) return newestOf(members)
     const [first] = allowed.toSorted((a, b) => a.first - b.first || (a.origin < b.origin ? -1 : 1))
@@ -185,7 +185,7 @@ export class Judge {
   /** Returns the member who first wrote a version's solution, or else its author. An edit thus keeps the evidence. */
   writerOf(claim: AuthorClaim, now: number): NodeId {
     const { authors } = this
-    const isMember = (node: NodeId): boolean => !authors.isGuest(node, now) && !authors.isShutOut(node, now)
+    const isMember = (node: NodeId): boolean => !authors.isGuest(node, now) && !authors.isExcluded(node, now)
     const since = (one: AuthorClaim): number => firstWrote(one, claim.solution) ?? Infinity
     const [first = claim] = this.ledger
       .claims(claim.item)
@@ -251,7 +251,7 @@ export class Judge {
   #collidesWith(item: ItemId, now: number): ItemId | undefined {
     const other = this.#collisions.get(item)
     const claim = other && this.standingClaim(other, now)
-    if (!claim || claim.deleted || this.authors.isShutOut(this.authors.of(claim), now)) return undefined
+    if (!claim || claim.deleted || this.authors.isExcluded(this.authors.of(claim), now)) return undefined
     return this.#decided(other, now)?.decide === 'reject' ? undefined : other
   }
 

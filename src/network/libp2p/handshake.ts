@@ -97,13 +97,13 @@ class HandshakeRefusal extends Error {
   override name = 'Refused'
 }
 
-interface Exchange {
+interface HandshakeSteps {
   outbound(frames: Frames, peer: NodeId, options: Options): Promise<void>
   inbound(frames: Frames, peer: NodeId, from: string, options: Options): Promise<void>
   ended(from: string): void
 }
 
-function encrypter(components: Components, exchange: Exchange): ConnectionEncrypter {
+function encrypter(components: Components, steps: HandshakeSteps): ConnectionEncrypter {
   const inner = noise()(components)
   const framed = ({ connection }: SecuredConnection): Frames =>
     lpStream(withoutLengthErrors(connection), { maxDataLength: GATE_BYTES_MAX + 64 })
@@ -112,17 +112,17 @@ function encrypter(components: Components, exchange: Exchange): ConnectionEncryp
     async secureOutbound(connection, options) {
       const secured = await inner.secureOutbound(inOnePiece(connection), options)
       const frames = framed(secured)
-      await exchange.outbound(frames, peerOf(secured), options)
+      await steps.outbound(frames, peerOf(secured), options)
       return { ...secured, connection: frames.unwrap() }
     },
     async secureInbound(connection, options) {
       try {
         const secured = await inner.secureInbound(inOnePiece(connection), options)
         const frames = framed(secured)
-        await exchange.inbound(frames, peerOf(secured), addressOf(connection), options)
+        await steps.inbound(frames, peerOf(secured), addressOf(connection), options)
         return { ...secured, connection: frames.unwrap() }
       } finally {
-        exchange.ended(addressOf(connection))
+        steps.ended(addressOf(connection))
       }
     },
   }

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { asSwarmError, fetchFailure, plainDeep, SwarmError } from '../../common/index.ts'
 import { type Outbound, outbound, riskOf } from '../../safety/index.ts'
-import type { DraftedGuide, Exchange } from '../../engine/index.ts'
+import type { Ask, DraftedGuide, RequestMap } from '../../engine/index.ts'
 
 interface AdviserOptions {
   /** Base URL, without `/chat/completions`; http or https. */
@@ -108,18 +108,13 @@ function stepsIn(text: string): DraftedGuide['steps'] {
 const unusable = (why: string): SwarmError =>
   new SwarmError('SWARM_ADVISER', `the adviser drafted no guide: ${why}`, 'Check adviser.url and adviser.model.')
 
-type Ask = <Kind extends keyof Exchange>(
-  kind: Kind,
-  input: Exchange[Kind]['input'],
-) => Promise<Exchange[Kind]['reply']>
-
 /**
  * Adds a draft to answers for goals without a guide. If the adviser fails, the answer is still returned and `note` gets
  * the reason.
  */
 export function withAdviser(ask: Ask, adviser: Adviser | undefined, note: (text: string) => void): Ask {
   if (!adviser) return ask
-  const guide = async (input: Exchange['guide']['input']): Promise<Exchange['guide']['reply']> => {
+  const guide = async (input: RequestMap['guide']['input']): Promise<RequestMap['guide']['reply']> => {
     const answer = await ask('guide', input)
     if (answer.guide || !input.goal) return answer
     const stack = input.stack?.length ? `\nStack: ${input.stack.join(', ')}` : ''
@@ -131,7 +126,7 @@ export function withAdviser(ask: Ask, adviser: Adviser | undefined, note: (text:
       return answer
     }
   }
-  const either = (kind: keyof Exchange, input: unknown): Promise<unknown> =>
-    kind === 'guide' ? guide(input as Exchange['guide']['input']) : ask(kind, input as never)
+  const either = (kind: keyof RequestMap, input: unknown): Promise<unknown> =>
+    kind === 'guide' ? guide(input as RequestMap['guide']['input']) : ask(kind, input as never)
   return either as Ask
 }

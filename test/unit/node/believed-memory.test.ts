@@ -53,7 +53,7 @@ async function memoryBy(t: TestContext): Promise<MemoryPort> {
 }
 
 test('memories of withdrawn and blocked authors are not shown', async (t) => {
-  const trust = { guestSince: () => undefined, ...NO_ITEMS, isShutOut: (node: string) => node === EVE }
+  const trust = { guestSince: () => undefined, ...NO_ITEMS, isExcluded: (node: string) => node === EVE }
   const { send } = realGateway({ behind: { memory: trustedMemories(await memoryBy(t), trust) } })
   const get = async (url: string): Promise<string> => (await send('GET', url)).body
   assert.match(await get('/v1/memories/disk'), /by Anna/)
@@ -70,15 +70,15 @@ test('memories of withdrawn and blocked authors are not shown', async (t) => {
 })
 
 test('a tag is found in upper and lower case', async (t) => {
-  const trust = { guestSince: () => undefined, ...NO_ITEMS, isShutOut: () => false }
+  const trust = { guestSince: () => undefined, ...NO_ITEMS, isExcluded: () => false }
   const { send } = realGateway({ behind: { memory: trustedMemories(await realMemory(t), trust) } })
   await send('POST', '/store_response', { question: 'What about disk?', response: 'prune', tags: ['Ops'] })
   assert.match((await send('GET', '/v1/memories?q=disk&tag=ops')).body, /prune/)
 })
 
 test('similar questions are named, except those of such authors', async (t) => {
-  const similarWhen = async (isShutOut: (node: string) => boolean): Promise<string> => {
-    const trust = { guestSince: () => undefined, ...NO_ITEMS, isShutOut }
+  const similarWhen = async (isExcluded: (node: string) => boolean): Promise<string> => {
+    const trust = { guestSince: () => undefined, ...NO_ITEMS, isExcluded }
     const { send } = realGateway({ behind: { memory: trustedMemories(await memoryBy(t), trust) } })
     const { body, statusCode } = await send('GET', '/v1/memories/what-about-disk')
     assert.equal(statusCode, 404)
@@ -92,7 +92,7 @@ test('memories have the marks of items: by a guest, destructive, suspicious', as
   const trust = {
     guestSince: (node: string) => (node === EVE ? 1 : undefined),
     ...NO_ITEMS,
-    isShutOut: () => false,
+    isExcluded: () => false,
   }
   const { send } = realGateway({ behind: { memory: trustedMemories(await memoryBy(t), trust) } })
   const memory = (await send('GET', '/v1/memories/disk')).json<Record<string, unknown>>()
@@ -119,7 +119,7 @@ async function nodeMemory(
     },
     engine: {
       guestSince: () => undefined,
-      isShutOut: () => false,
+      isExcluded: () => false,
       isConfirmed: (id: string) => id === GOOD,
       ask: async () => item,
     },
@@ -148,7 +148,7 @@ test('a search does not find the text that a remembered fix or guide had before 
   const memory = trustedMemories(await realMemory(t), {
     ...NO_ITEMS,
     guestSince: () => undefined,
-    isShutOut: () => false,
+    isExcluded: () => false,
     // The clock of the memory is not that of the simulation.
     item: (id) =>
       ask('get', id).then((item) => ({ ...item, provenance: { ...item.provenance, at: Infinity } }) as never),
@@ -201,8 +201,8 @@ test('hidden memories and those of guests do not take the place of an answer', a
     return { hits: hits.map((one) => ({ ...one, node: one.question_id === 'right' ? ANNA : EVE })) }
   }
   for (const eve of [
-    { isShutOut: (node: string) => node === EVE, guestSince: () => undefined },
-    { isShutOut: () => false, guestSince: (node: string) => (node === EVE ? 1 : undefined) },
+    { isExcluded: (node: string) => node === EVE, guestSince: () => undefined },
+    { isExcluded: () => false, guestSince: (node: string) => (node === EVE ? 1 : undefined) },
   ]) {
     const memory = trustedMemories({ ...store, ask: ask as never }, { ...NO_ITEMS, ...eve })
     const { hits } = await memory.ask({ op: 'search', text: DISK.question, mode: 'hybrid', projects: [], limit: 1 })
@@ -234,7 +234,7 @@ test('an answer does not inherit the visibility of one that was remembered autom
 })
 
 test('a text that stays hidden because of its first author is not reported as known', async (t) => {
-  const trust = { guestSince: () => undefined, ...NO_ITEMS, isShutOut: (node: string) => node === EVE }
+  const trust = { guestSince: () => undefined, ...NO_ITEMS, isExcluded: (node: string) => node === EVE }
   const { send } = realGateway({ behind: { memory: trustedMemories(await memoryBy(t), trust) } })
   const store = () => send('POST', '/v1/memories', { question: 'Which port?', response: 'by Eve: 8080' })
   await store()

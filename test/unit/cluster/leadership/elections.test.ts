@@ -9,14 +9,14 @@ const turn = (role: 'pre-candidate' | 'candidate' | 'leader', term: number) =>
 test('an election is logged step by step, and counted', () => {
   const seen = new Elections()
   const reported = [
-    seen.turned(follower(1, 'ana')),
-    seen.turned(follower(1, null)),
-    seen.turned(turn('pre-candidate', 1)),
-    seen.turned(turn('candidate', 2)),
-    seen.turned(turn('leader', 2)),
-    seen.turned(follower(3, null)),
+    seen.roleChanged(follower(1, 'ana')),
+    seen.roleChanged(follower(1, null)),
+    seen.roleChanged(turn('pre-candidate', 1)),
+    seen.roleChanged(turn('candidate', 2)),
+    seen.roleChanged(turn('leader', 2)),
+    seen.roleChanged(follower(3, null)),
     seen.voted(3, false, 'bob'),
-    seen.turned(follower(3, 'bob')),
+    seen.roleChanged(follower(3, 'bob')),
   ]
   assert.deepEqual(
     reported.map((one) => one && `${one.level}: ${one.text}`),
@@ -37,20 +37,24 @@ test('an election is logged step by step, and counted', () => {
 test('repeated failed elections do not fill the log', () => {
   const seen = new Elections()
   const levels = [1, 2, 3].map(() => {
-    const reported = seen.turned(turn('pre-candidate', 4))
-    seen.turned(follower(4, null))
+    const reported = seen.roleChanged(turn('pre-candidate', 4))
+    seen.roleChanged(follower(4, null))
     return reported?.level
   })
   assert.deepEqual(levels, ['info', 'debug', 'debug'])
-  seen.turned(follower(5, 'ana'))
-  assert.equal(seen.turned(turn('pre-candidate', 5))?.level, 'info', 'and is reported anew after a user led')
+  seen.roleChanged(follower(5, 'ana'))
+  assert.equal(
+    seen.roleChanged(turn('pre-candidate', 5))?.level,
+    'info',
+    'it is reported again once there has been a leader',
+  )
 })
 
 test('the same leader of the same term is logged once', () => {
   const seen = new Elections()
   assert.ok(seen.observed('ana', 1))
   assert.equal(seen.observed('ana', 1), null)
-  assert.equal(seen.turned(follower(1, 'ana')), null)
+  assert.equal(seen.roleChanged(follower(1, 'ana')), null)
   assert.ok(seen.observed('ana', 2))
   assert.equal(seen.counts.seen, 2)
 })

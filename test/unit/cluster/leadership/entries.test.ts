@@ -131,7 +131,7 @@ function started(keep: readonly Entry[] = []) {
   const state = foundingState(self, null, random)
   const seat = new GroupMember(
     {
-      life: 1,
+      generation: 1,
       timing: timings.lan,
       patience: () => 0,
       random,
@@ -139,7 +139,7 @@ function started(keep: readonly Entry[] = []) {
         if (effect.do === 'write') written.push(...(effect.batch.entries ?? []))
       },
       applied: nothing,
-      turned: nothing,
+      roleChanged: nothing,
       voted: nothing,
       read: nothing,
       stuck: (why) => stuck.push(why),

@@ -17,13 +17,13 @@ function seatAt(gen: number): GroupMember {
   const nothing = (): void => {}
   return new GroupMember(
     {
-      life: 1,
+      generation: 1,
       timing: timings.lan,
       patience: () => 0,
       random,
       emit: nothing,
       applied: nothing,
-      turned: nothing,
+      roleChanged: nothing,
       voted: nothing,
       read: nothing,
       stuck: nothing,
