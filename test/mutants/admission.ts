@@ -2,11 +2,11 @@ import type { Mutant } from './mutant.ts'
 
 const module = 'cluster/admission'
 
-/** Rules that keep excluded machines out on every node, numbered as in src/cluster/admission/DESIGN.md. */
+/** Rules that keep excluded machines out on every node; see src/cluster/admission/DESIGN.md. */
 export const admission: readonly Mutant[] = [
   {
-    name: 'what is known is reported once per connection',
-    why: 'R2: a frame that is lost keeps a revoked node in for as long as the connection stands',
+    name: 'trust digest sent only once per connection',
+    why: 'after one lost frame, a peer accepts a revoked node for as long as the connection lasts',
     module,
     file: 'admission.ts',
     find: 'for (const peer of this.#up) this.#sendDigest(peer)\n',
@@ -14,8 +14,8 @@ export const admission: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'who learns of a revocation does not cut',
-    why: 'R3: the connection that stands goes on',
+    name: 'revoked peer not disconnected',
+    why: 'a revoked node keeps its open connections',
     module,
     file: 'admission.ts',
     find: '    this.#disconnectInvalid()\n    this.#persist()',
@@ -23,8 +23,8 @@ export const admission: readonly Mutant[] = [
     seedsMax: 10,
   },
   {
-    name: 'a revocation is not kept',
-    why: 'R2: a crash lets the revoked node in again, at who had heard of it',
+    name: 'revocation not persisted',
+    why: 'after a crash, a node accepts the revoked node again',
     module,
     file: 'admission.ts',
     find: '    this.#disconnectInvalid()\n    this.#persist()',
@@ -32,8 +32,8 @@ export const admission: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'of two revocations of one node the first heard stays',
-    why: 'R2: two halves spare different nodes for ever',
+    name: 'first revocation received wins, not the earliest',
+    why: 'two sides of a partition that revoked the same node never agree on which nodes remain members',
     module,
     file: 'authority.ts',
     find: 'if (earlier || (!known',
@@ -41,8 +41,8 @@ export const admission: readonly Mutant[] = [
     seedsMax: 150,
   },
   {
-    name: 'a revocation by who was revoked since is refused',
-    why: 'R2: which ones count depends on the order in which they were heard',
+    name: 'revocation refused if its issuer was revoked later',
+    why: 'the revocation list depends on the order of arrival',
     module,
     file: 'authority.ts',
     find: 'if (this.#brokenChain(revocation.by, revocation.mandates, 0) !== null) return false',
@@ -51,8 +51,8 @@ export const admission: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'a new key brings no new certificates',
-    why: 'K1: after the grace no node is a member',
+    name: 'certificates not renewed after a key rotation',
+    why: 'no certificate is valid after the grace period',
     module,
     file: 'renewal.ts',
     find: 'const isDue = isOld ||',
@@ -60,8 +60,8 @@ export const admission: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'an answer to a digest is not given',
-    why: 'R2: both know that they differ, and no node says how',
+    name: 'differing trust digest ignored',
+    why: 'peers with different revocation lists never exchange them',
     module,
     file: 'admission.ts',
     find: 'if (message.digest !== this.authority.digest) this.#sendTrustLists(from)',

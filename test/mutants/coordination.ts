@@ -3,13 +3,13 @@ import type { Mutant } from './mutant.ts'
 const module = 'cluster/leadership'
 
 /**
- * How swarms form, merge and lose members, and requests to leaders. Rules are numbered as in
+ * How swarms form, merge and lose members, and requests to leaders. See
  * src/cluster/leadership/DESIGN.md.
  */
 export const coordination: readonly Mutant[] = [
   {
-    name: 'enrolment raises no generation',
-    why: 'J2: a node obeys an older leader than before',
+    name: 'enrolment does not raise the generation',
+    why: 'a node that changes history follows a leader of an older generation',
     module,
     file: 'state.ts',
     find: 'state.gen = Math.max(state.gen, floor + 1)',
@@ -18,8 +18,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'removed-while-away',
   },
   {
-    name: 'every lineage ranks below the other',
-    why: 'M1, S4: two lineages yield to each other, and no node is left',
+    name: 'each history ranks below the other',
+    why: 'both histories freeze, and neither absorbs the other',
     module,
     file: 'cluster-history.ts',
     find: 'order(Number(a.mature), Number(b.mature)) || order(a.root, b.root) || order(b.depth, a.depth) || order(a.id, b.id)',
@@ -28,8 +28,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'bridged-1-1',
   },
   {
-    name: 'a fork outranks the lineage it left',
-    why: 'Q6: who was away comes back to a swarm that asks it to yield',
+    name: 'fork outranks its parent history',
+    why: 'a returning parent history is absorbed by its fork instead of absorbing it',
     module,
     file: 'cluster-history.ts',
     find: 'order(b.depth, a.depth)',
@@ -38,8 +38,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'parent-returns',
   },
   {
-    name: 'who moves brings the committed part only',
-    why: 'Q2: after a restart it is not known what was committed',
+    name: 'unapplied entries dropped on a change of history',
+    why: 'a restarted node does not know the commit index, so it loses acknowledged writes',
     module,
     file: 'group-member.ts',
     find: 'of from > last ? [] : this.#raft.log.slice(from, last, last)) {',
@@ -48,8 +48,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'never-forks-alone',
   },
   {
-    name: 'what a new member brings is not taken over',
-    why: 'Q2: decisions of a lineage without a leader are lost with it',
+    name: 'data of an enrolling member not absorbed',
+    why: 'the writes of a history without a leader are lost',
     module,
     file: 'server.ts',
     find: 'if (!legacy) return enter()',
@@ -57,8 +57,8 @@ export const coordination: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'absorbed settings win always',
-    why: 'M4: the older writing hides the later one',
+    name: 'absorbed settings always win',
+    why: 'an older write replaces a later one in a merge',
     module,
     file: 'state.ts',
     find: 'const wins = !ours || ours.at < theirs.at || (ours.at === theirs.at && ours.lineage < theirs.lineage)',
@@ -66,8 +66,8 @@ export const coordination: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'absorbed settings win never',
-    why: 'M4: the later writing of the other lineage is lost',
+    name: 'absorbed settings never win',
+    why: 'a later write of the absorbed history is lost',
     module,
     file: 'state.ts',
     find: 'const wins = !ours || ours.at < theirs.at || (ours.at === theirs.at && ours.lineage < theirs.lineage)',
@@ -75,8 +75,8 @@ export const coordination: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'what lost is not listed',
-    why: 'M4: a decision vanishes without a word',
+    name: 'merge conflict not listed',
+    why: 'the losing write disappears unreported',
     module,
     file: 'state.ts',
     find: 'if (ours && !same && !known && ours.value !== theirs.value) {',
@@ -85,8 +85,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'parent-returns',
   },
   {
-    name: 'stamps follow the clock back',
-    why: 'M4: with a clock that was set, the later writing counts as the older one',
+    name: 'timestamps of a setting can decrease',
+    why: 'after a clock is set back, the later write counts as the older one',
     module,
     file: 'state.ts',
     find: 'at: Math.max(at, (held?.at ?? 0) + 1),',
@@ -94,8 +94,8 @@ export const coordination: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'only the named lineage may absorb',
-    why: 'M3: it is gone, and the frozen one waits for ever',
+    name: 'only the original target may absorb a frozen history',
+    why: 'if the target is gone, the frozen history cannot merge into another',
     module,
     file: 'leader-duties.ts',
     find: 'if (!state.frozen || this.#otherVisibleTicks % HAND_OVER_EVERY !== 0) return',
@@ -105,8 +105,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'merge-other-leader-absorbs',
   },
   {
-    name: 'a frozen lineage decides on',
-    why: 'M2: what was handed over is not final',
+    name: 'frozen history accepts writes',
+    why: 'writes after the handover are missing from the merged history',
     module,
     file: 'state.ts',
     find: "state.frozen ? ({ ok: false, why: 'frozen' } as const) : change(state, command, at)",
@@ -114,8 +114,8 @@ export const coordination: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'a frozen lineage waits for ever',
-    why: 'M6: who was to take it over is gone',
+    name: 'frozen history never forks',
+    why: 'it stays frozen if the history that should absorb it is gone',
     module,
     file: 'coordinator.ts',
     find: 'ticks >= FORK_AFTER && this.#fork(',
@@ -124,8 +124,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'frozen-target-dies',
   },
   {
-    name: 'members of an absorbed lineage stay',
-    why: 'M5: they follow a leader who decides nothing any more',
+    name: 'members stay in an absorbed history',
+    why: 'they follow a leader that refuses all writes',
     module,
     file: 'moves.ts',
     find: 'if (place.absorbed.includes(local.lineage)) return',
@@ -134,8 +134,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'bridged-3-3',
   },
   {
-    name: 'a sole voter leads at once',
-    why: 'B6: its swarm may have gone on without it',
+    name: 'restarted sole voter leads without listening first',
+    why: 'its swarm may have forked and elected another leader',
     module,
     file: 'coordinator.ts',
     find: '(isNew(state) ? 1 : SOLE_PROBE)',
@@ -144,8 +144,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'sole-voter-restarted-late',
   },
   {
-    name: 'a standby forks although the voter is here',
-    why: 'Q3: two leaders in one office',
+    name: 'standby forks while the voter is connected',
+    why: 'one connected swarm has two leaders',
     module,
     file: 'moves.ts',
     find: 'if (peers.isUp(gone)) return null',
@@ -154,8 +154,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'sole-voter-hangs',
   },
   {
-    name: 'a standby forks although it must not',
-    why: 'Q3: `recovery.fork` is `never`, as its log says',
+    name: 'standby reads recovery.fork from applied state only',
+    why: 'it forks although an unapplied entry in its log sets `never`',
     module,
     file: 'moves.ts',
     find: 'settingOf(local.whole.state,',
@@ -164,8 +164,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'never-forks-alone',
   },
   {
-    name: 'a fork keeps its generation',
-    why: 'Q4, F1: tokens of the parent and of the fork cannot be reported apart',
+    name: 'fork does not raise the generation',
+    why: 'fencing tokens of the fork do not outrank those of its parent',
     module,
     file: 'moves.ts',
     find: '(from?.state.gen ?? 0) + 1',
@@ -174,8 +174,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'sole-voter-killed',
   },
   {
-    name: 'sets of voters may be even',
-    why: 'A1: one more failure is not survived, and one more vote is needed',
+    name: 'even number of voters allowed',
+    why: 'the quorum grows without tolerating another failure',
     module,
     file: 'autopilot.ts',
     find: '(count % 2 === 1 ? count : count - 1)',
@@ -183,8 +183,8 @@ export const coordination: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'workers vote',
-    why: 'B5: a node that comes and goes decides',
+    name: 'workers become voters',
+    why: 'the quorum depends on short-lived nodes',
     module,
     file: 'autopilot.ts',
     find: 'healthy && !leaving && priority > 0',
@@ -192,8 +192,8 @@ export const coordination: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'who is drained keeps its vote',
-    why: 'A4: it had to hand its work over',
+    name: 'drained node stays a voter',
+    why: 'the quorum depends on a node that is about to stop',
     module,
     file: 'leader-duties.ts',
     find: 'leaving: draining,',
@@ -202,8 +202,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'leader-drained',
   },
   {
-    name: 'who was removed stays where it is',
-    why: 'R15: it waits for a group that goes on without it',
+    name: 'removed member does not enrol again',
+    why: 'it never rejoins the group after it returns',
     module,
     file: 'moves.ts',
     find: "if (!(local.member in local.state.roster) && own && local.kind === 'observer')",
@@ -212,8 +212,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'removed-while-away',
   },
   {
-    name: 'a sole voter stops without a word',
-    why: 'L3: its standby has to take it for dead first',
+    name: 'sole voter stops without a handover',
+    why: 'there is no leader until the standby detects the failure and forks',
     module,
     file: 'autopilot.ts',
     find: 'if (!standby || voters.length > 1) return false',
@@ -222,8 +222,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'sole-voter-stops',
   },
   {
-    name: 'who is left out by an uncommitted entry rests',
-    why: 'R14 a: no other node can finish the change',
+    name: 'voter demoted before its removal is committed',
+    why: 'no other node can finish the configuration change',
     module,
     file: 'group-member.ts',
     find: "if (this.#raft.mayCampaign && this.#raft.log.last >= this.#applied.index) return 'voter'",
@@ -232,7 +232,7 @@ export const coordination: readonly Mutant[] = [
     directed: 'sole-voter-dies-while-it-hands-over',
   },
   {
-    name: 'a member is called as before',
+    name: 'member id reused',
     why: 'a node that lost its disk votes twice in a term',
     module,
     file: 'cluster-history.ts',
@@ -242,8 +242,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'wiped-disk',
   },
   {
-    name: 'founded while the disk cannot be read',
-    why: 'B1: a member that has a log is another one of its own swarm',
+    name: 'history founded while the log is unreadable',
+    why: 'a node that already has a log starts a second history in its swarm',
     module,
     file: 'coordinator.ts',
     find: '  #reopenLater(): void {\n    this.#isLogUnknown = true',
@@ -252,8 +252,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'disk-full-for-a-moment',
   },
   {
-    name: 'welcomed before the enrolment is committed',
-    why: 'J2: a leader without a quorum lets in who the swarm does not know',
+    name: 'enrolment confirmed before it is committed',
+    why: 'a leader without a quorum accepts a member that the roster lacks',
     module,
     file: 'server.ts',
     find: '(reply) => {\n        if (reply?.outcome.ok) later(welcome)\n      })',
@@ -261,8 +261,8 @@ export const coordination: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'a message leaves before its write is done',
-    why: 'R2: what was promised is not on the disk after a crash',
+    name: 'message sent before its write is persisted',
+    why: 'a crash loses a granted vote or an acknowledged entry',
     module,
     file: 'group-member.ts',
     find: 'if (effect.after > this.#written) this.#held.push(effect)',
@@ -271,8 +271,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'disks-that-hang-acknowledge-nothing',
   },
   {
-    name: 'reads from the own copy',
-    why: 'R10: a leader that was replaced and does not know it answers with what was',
+    name: 'read served without ReadIndex',
+    why: 'a deposed leader returns stale data',
     module,
     file: 'server.ts',
     find: 'if (this.#local.read(id)) return\n    this.#reads.delete(id)\n    answer(null)',
@@ -280,8 +280,8 @@ export const coordination: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'a repeated write is another one',
-    why: 'R11: an answer that was lost on the way hides what was written since',
+    name: 'retried write applied twice',
+    why: 'a retry after a lost reply overwrites later writes',
     module,
     file: 'state.ts',
     find: 'state.answered = [...state.answered.slice(1 - ANSWERED_MAX), [key, outcome]]',
@@ -290,8 +290,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'key-outlives-the-cut-log',
   },
   {
-    name: 'keys are forgotten when the log is cut',
-    why: 'R11: a repeated write is another one, 1,000 entries later',
+    name: 'idempotency keys missing from the snapshot',
+    why: 'a write that is retried after log compaction is applied twice',
     module,
     file: 'group-member.ts',
     find: 'this.#perform(this.#raft.compact(JSON.stringify(this.#state)))',
@@ -300,8 +300,8 @@ export const coordination: readonly Mutant[] = [
     directed: 'key-outlives-the-cut-log',
   },
   {
-    name: 'an observer that is far behind stays there',
-    why: 'the entries it lacks are gone everywhere',
+    name: 'lagging observer ignores the snapshot',
+    why: 'it never catches up, because the entries it lacks were compacted',
     module,
     file: 'group-member.ts',
     find: 'if (whole && whole.index > this.#applied.index) this.#restore',

@@ -17,7 +17,7 @@ function settled(learners = ''): RaftScript {
 }
 
 const isVote = ({ message }: Flight): boolean => message.kind.includes('vote')
-const isNotTheWord = ({ message }: Flight): boolean => message.kind !== 'timeout-now'
+const isNotTimeoutNow = ({ message }: Flight): boolean => message.kind !== 'timeout-now'
 
 /** Elects a leader, of whose messages none has arrived. */
 const justElected = (script: RaftScript, name = 'a'): RaftScript => {
@@ -53,7 +53,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.deepEqual(votesFor(script), ['a'])
   },
 
-  'a vote leaves when it is on the disk': () => {
+  'a vote is sent only after it is persisted': () => {
     const script = fresh().hang('b')
     script.hear('b', 'a', asksForVote)
     assert.deepEqual(votesFor(script), [])
@@ -61,14 +61,14 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.deepEqual(votesFor(script), ['a'])
   },
 
-  'a vote for itself counts when it is on the disk': () => {
+  'a candidate counts its own vote only after it is persisted': () => {
     const script = new RaftScript({ voters: ['a'] }).hang('a').campaign('a')
     assert.equal(script.core('a').status.role, 'candidate')
     script.flush('a', 1)
     assert.equal(script.core('a').status.role, 'leader')
   },
 
-  'the write of an entry that was replaced meanwhile is not the write of the new one': () => {
+  'the write of a replaced entry does not make its replacement stable': () => {
     const script = fresh()
     script.hear('b', 'a', { kind: 'heartbeat', term: 1, commit: 0, round: 0 })
     script.hang('b')
@@ -90,7 +90,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.equal(script.core('b').status.last, 2)
   },
 
-  'a member that does not hear the leader deposes no leader': () => {
+  'a member that receives no heartbeats does not depose the leader': () => {
     const script = settled().mute('a', 'c').pass(100)
     leadersAre(script, 'a', 1)
     assert.equal(script.core('b').status.term, 1)
@@ -120,7 +120,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.deepEqual(script.core('a').log.snapshot.config, groupOf(names('abc'), ['d']))
   },
 
-  'who lacks entries raises no term': () => {
+  'a node with an outdated log does not raise the term': () => {
     const script = settled().isolate('c')
     script.propose('a', 'x')
     // b would vote for it, but for the log.
@@ -138,25 +138,25 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     )
   },
 
-  'a closed connection to the leader elects another at once': () => {
+  'a closed connection to the leader starts an election at once': () => {
     const script = settled().isolate('a').peerLost('b', 'a').peerLost('c', 'a')
     // No time passes on c, so it must grant the vote because its connection is closed too.
     script.pass(4, ['b'])
     leadersAre(script, 'ab', 1)
   },
 
-  'a leader that slept leads no more': () => {
+  'a leader steps down after a suspend': () => {
     const script = settled()
     script.resumed('a')
     assert.deepEqual(script.leaders, [])
   },
 
-  'a new leader commits what it found, without a proposal': () => {
+  'a new leader commits entries of older terms without a proposal': () => {
     const script = new RaftScript({ voters: names('abc'), logs: { a: [1, 1], b: [1, 1] } }).elect('a').pass(4)
     assert.equal(script.core('c').status.commit, 3)
   },
 
-  'entries of an older term are committed with one of the own, not before (figure 8)': () => {
+  'entries of an older term are committed only with one of the current term (figure 8)': () => {
     // More than one append message holds, so that the old entries reach a majority before the new one.
     const old = [1, ...Array.from({ length: 100 }, () => 2)]
     const script = new RaftScript({
@@ -171,13 +171,13 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.equal(leader.log.termAt(leader.status.commit), leader.status.term)
   },
 
-  'an acknowledgement of an older term counts for nothing': () => {
+  'an acknowledgement of an older term is ignored': () => {
     const script = justElected(new RaftScript({ voters: names('abc'), hard: { a: { term: 1, vote: null } } }))
     script.hear('a', 'b', { kind: 'append-reply', term: 1, ok: true, index: 1, hintIndex: 0, hintTerm: 0 })
     assert.equal(script.core('a').status.commit, 0)
   },
 
-  'a configuration goes with its entry': () => {
+  'a configuration is rolled back when its entry is truncated': () => {
     const script = fresh()
     const append = { kind: 'append', prevIndex: 0, prevTerm: 0, commit: 0 } as const
     const config = { ...groupOf(['a'], names('bc')), outgoing: names('abc').map(memberId) }
@@ -187,7 +187,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.deepEqual(script.core('b').log.config, groupOf(names('abc')))
   },
 
-  'while joint, both sets commit': () => {
+  'a commit in joint consensus needs both majorities': () => {
     for (const apart of ['def', 'bc']) {
       const script = settled('def').isolate(...names(apart))
       const before = script.core('a').status.commit
@@ -197,7 +197,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     }
   },
 
-  'while joint, both sets elect': () => {
+  'an election in joint consensus needs both majorities': () => {
     for (const [candidate, apart] of [
       ['a', 'def'],
       ['d', 'abc'],
@@ -210,7 +210,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     }
   },
 
-  'an append says nothing of what stands after it': () => {
+  'a follower neither acknowledges nor commits entries beyond an append': () => {
     const script = new RaftScript({ voters: names('abc'), logs: { b: [1, 1, 1] } })
     script.hear('b', 'a', { kind: 'append', term: 3, prevIndex: 1, prevTerm: 1, entries: [], commit: 3 })
     assert.deepEqual(
@@ -220,7 +220,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.equal(script.core('b').status.commit, 1)
   },
 
-  'a snapshot in parts arrives as it was': () => {
+  'a snapshot arrives intact despite duplicated chunks': () => {
     const data = Array.from({ length: 40 }, (_, at) => `${at}`).join(' ')
     const script = new RaftScript({ voters: names('abc'), limits: { chunkUnitsMax: 16 } })
     script.elect('a').pass(4).crash('c').propose('a', 'x')
@@ -235,13 +235,13 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.equal(script.core('c').log.snapshot.data, data)
   },
 
-  'a leader that hears no node stops': () => {
+  'a leader that receives no replies steps down': () => {
     const script = settled().mute('b', 'a').mute('c', 'a').pass(100)
     assert.notEqual(script.core('a').status.role, 'leader')
     assert.equal(script.leaders.length, 1)
   },
 
-  'a leader whose disk hangs stops': () => {
+  'a leader with a stalled disk steps down': () => {
     const script = settled().hang('a')
     script.propose('a', 'x')
     script.pass(100)
@@ -249,7 +249,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.equal(script.leaders.length, 1)
   },
 
-  'a transfer waits until the target has everything': () => {
+  'a transfer waits until the target has caught up': () => {
     const script = settled().mute('a', 'c')
     script.propose('a', 'x')
     script.deliver().heal().transfer('a', 'c')
@@ -265,7 +265,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.notEqual(script.propose('a', 'x'), null)
   },
 
-  'a read is answered by a majority that was asked after it': () => {
+  'a read waits for a majority to answer a later heartbeat': () => {
     const script = settled()
     while (script.waiting('heartbeat').length === 0) script.tick('a')
     const asked = script.flights.splice(0)
@@ -280,7 +280,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.match(script.transcript, /a may answer read 1 with the state at 1$/m)
   },
 
-  'a read of a leader that is none any more is lost, not forgotten': () => {
+  'a leader that steps down fails its pending reads': () => {
     const script = settled().isolate('a')
     assert.ok(script.read('a', 1))
     script.pass(60)
@@ -288,7 +288,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.match(script.transcript, /a cannot answer read 1$/m)
   },
 
-  'a new leader reads nothing before it knows what is committed': () => {
+  'a new leader refuses reads until it commits an entry of its term': () => {
     const script = justElected(fresh())
     assert.equal(script.read('a', 1), false)
     script.deliver()
@@ -301,8 +301,8 @@ export const scenarios: Readonly<Record<string, () => void>> = {
       script.propose('a', `x${count}`)
       script.deliver()
     }
-    const said = script.transcript.match(/a -x c .*append/g) ?? []
-    assert.ok(said.length <= 8, `${said.length} appends`)
+    const appends = script.transcript.match(/a -x c .*append/g) ?? []
+    assert.ok(appends.length <= 8, `${appends.length} appends`)
   },
 
   'a change waits for an entry of the term and for the change before it': () => {
@@ -320,7 +320,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.notEqual(script.change('a', names('abc'), names('de')), null)
   },
 
-  'only who is caught up becomes a voter': () => {
+  'a learner becomes a voter only after it has caught up': () => {
     const script = settled('d').isolate('d')
     for (let count = 0; count < 30; count++) {
       script.propose('a', `x${count}`)
@@ -331,7 +331,7 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.notEqual(script.change('a', names('abd'), ['c']), null)
   },
 
-  'a leader outside of the new set hands over, and stays a learner': () => {
+  'a demoted leader transfers leadership and stays a learner': () => {
     const script = settled('d')
     assert.notEqual(script.change('a', names('bcd'), ['a']), null)
     // No time passes, so no time-out expires.
@@ -343,23 +343,23 @@ export const scenarios: Readonly<Record<string, () => void>> = {
     assert.equal(script.core('a').status.commit, index)
   },
 
-  'a leader that goes says so until it is heard': () => {
+  'a demoted leader resends a lost TimeoutNow': () => {
     const script = settled('d')
     assert.notEqual(script.change('a', names('bcd'), ['a']), null)
-    script.deliver(isNotTheWord).lose()
+    script.deliver(isNotTimeoutNow).lose()
     leadersAre(script, 'a', 1)
     script.pass(2, ['a'])
     leadersAre(script, 'b', 2)
   },
 
-  'a leader that finds no successor stops': () => {
+  'a demoted leader steps down when its transfer fails': () => {
     const script = settled('d')
     assert.notEqual(script.change('a', names('bcd'), ['a']), null)
-    script.deliver(isNotTheWord).lose().isolate('b').pass(10, ['a'])
+    script.deliver(isNotTimeoutNow).lose().isolate('b').pass(10, ['a'])
     assert.deepEqual(script.leaders, [])
   },
 
-  'a leader that goes hands over to who has everything': () => {
+  'a demoted leader transfers leadership to the most up-to-date voter': () => {
     const script = settled('d').mute('a', 'b')
     assert.notEqual(script.change('a', names('bcd'), ['a']), null)
     script.deliver().heal()

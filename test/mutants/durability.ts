@@ -1,10 +1,10 @@
 import type { Mutant } from './mutant.ts'
 
-/** Data that must be on disk before the next step (R2). */
+/** Data that must be on disk before the next step. */
 export const durability: readonly Mutant[] = [
   {
     name: 'vote not persisted',
-    why: 'after a restart it votes again in the same term',
+    why: 'a restarted node votes again in the same term',
     file: 'raft.ts',
     find: 'this.#vote = from\n      this.#persistHard()',
     replace: 'this.#vote = from',
@@ -20,7 +20,7 @@ export const durability: readonly Mutant[] = [
     seedsMax: 50,
   },
   {
-    name: 'term not persisted on follow',
+    name: 'term not persisted on becoming a follower',
     why: 'entries of a term reach the disk before the term does',
     file: 'raft.ts',
     find: 'this.#vote = null\n      this.#persistHard()',
@@ -28,8 +28,8 @@ export const durability: readonly Mutant[] = [
     seedsMax: 50,
   },
   {
-    name: 'vote forgotten at the start',
-    why: 'the vote is written, and not read: it votes twice',
+    name: 'vote not restored at startup',
+    why: 'a restarted node ignores its persisted vote and votes twice in a term',
     file: 'raft.ts',
     find: 'this.#vote = hard.vote',
     replace: 'this.#vote = null',
@@ -37,12 +37,12 @@ export const durability: readonly Mutant[] = [
   },
   {
     name: 'vote sent before it is on the disk',
-    why: 'a crash between the two gives a second vote',
+    why: 'a node that crashes before the write can vote twice in a term',
     file: 'raft.ts',
     find: "{ kind: 'vote-reply', term: this.#term, granted })",
     replace: "{ kind: 'vote-reply', term: this.#term, granted }, 0)",
     seedsMax: 50,
-    directed: 'a vote leaves when it is on the disk',
+    directed: 'a vote is sent only after it is persisted',
   },
   {
     name: 'own vote counted before it is on the disk',
@@ -51,7 +51,7 @@ export const durability: readonly Mutant[] = [
     find: 'this.#ownVote = this.#persistHard()',
     replace: 'this.#persistHard()\n    this.#countVote(this.#self, true)',
     seedsMax: 100,
-    directed: 'a vote for itself counts when it is on the disk',
+    directed: 'a candidate counts its own vote only after it is persisted',
   },
   {
     name: 'own vote not recorded',
@@ -78,8 +78,8 @@ export const durability: readonly Mutant[] = [
     seedsMax: 3000,
   },
   {
-    name: 'apply before stable',
-    why: 'an answer goes out for an entry that is not on this disk',
+    name: 'entry applied before it is on the disk',
+    why: 'a client gets a reply for an entry that this node has not persisted',
     file: 'raft.ts',
     find: 'Math.min(this.#log.commit, this.#log.stable)',
     replace: 'this.#log.commit',
@@ -87,15 +87,15 @@ export const durability: readonly Mutant[] = [
   },
   {
     name: 'write of a replaced entry counts for the new one',
-    why: 'asynchronous writes: the entry was replaced, and came back; the disk has it, and then another before it again',
+    why: 'an entry is replaced and appended again; its first write marks it stable, though a pending write overwrites it',
     file: 'raft.ts',
     find: '    this.#writing = this.#writing.filter(({ index }) => index < first.index)\n',
     replace: '',
     seedsMax: 0,
-    directed: 'the write of an entry that was replaced meanwhile is not the write of the new one',
+    directed: 'the write of a replaced entry does not make its replacement stable',
   },
   {
-    name: 'stable not taken back on truncate',
+    name: 'stable index not lowered on truncation',
     why: 'the replacement counts as synced because the entry it replaced was',
     file: 'log.ts',
     find: '    this.stable = Math.min(this.stable, index - 1)\n',

@@ -2,11 +2,11 @@ import type { Mutant } from './mutant.ts'
 
 const module = 'knowledge'
 
-/** Rules that keep the copies equal and complete, numbered as in src/knowledge/DESIGN.md. */
+/** Rules that keep the copies equal and complete; see src/knowledge/DESIGN.md. */
 export const knowledge: readonly Mutant[] = [
   {
-    name: 'who was away collects like everybody',
-    why: 'horizon 4: it forgets tombstones that it never had, and brings back what they deleted',
+    name: 'garbage collection ignores a checksum mismatch',
+    why: 'a returning node skips the deletions that it missed, so deleted items come back',
     module,
     file: 'garbage-collection.ts',
     find: 'if (result.value === this.#wanted.sum) return',
@@ -15,8 +15,8 @@ export const knowledge: readonly Mutant[] = [
     directed: 'return-after-collection',
   },
   {
-    name: 'who was away drops nothing',
-    why: 'horizon 3: what is dead for all lives on with one, and copies never agree',
+    name: 'returning node keeps revisions that peers collected',
+    why: 'deleted items survive on one node, and replicas never converge',
     module,
     file: 'garbage-collection.ts',
     find: 'const most = Math.floor(all.length / 2) + 1',
@@ -24,8 +24,8 @@ export const knowledge: readonly Mutant[] = [
     seedsMax: 150,
   },
   {
-    name: 'a correction has the time of the clock alone',
-    why: 'rule 6: it loses to what it corrects, when that was written with a clock that was ahead',
+    name: 'timestamp of a correction ignores its predecessor',
+    why: 'a correction loses to a version that was written with a clock that was ahead',
     module,
     file: 'clock.ts',
     find: 'return Math.max(this.#last, above + 1)',
@@ -33,8 +33,8 @@ export const knowledge: readonly Mutant[] = [
     seedsMax: 60,
   },
   {
-    name: 'numbers of collected revisions are forgotten',
-    why: 'horizon 2: a node that restarts gives a number twice',
+    name: 'sequence numbers of collected revisions forgotten',
+    why: 'a restarted node uses a sequence number twice',
     module,
     file: 'holdings.ts',
     find: 'if (!sure.has(origin) && !reported.has(origin)) return this.held(origin)',
@@ -42,8 +42,8 @@ export const knowledge: readonly Mutant[] = [
     seedsMax: 150,
   },
   {
-    name: 'a correction follows nothing',
-    why: 'lineage: every correction is a conflict',
+    name: 'correction does not name the versions it replaces',
+    why: 'every correction appears as a conflict',
     module,
     file: 'revision.ts',
     find: 'const direct = replaced.map(revisionId)',
