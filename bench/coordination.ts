@@ -27,7 +27,7 @@ type Condition = (replies: readonly LeaderReply[]) => boolean
 const agreed = (nodes: readonly HostNode[], condition: Condition = () => true): Promise<number> =>
   timed(() =>
     until(
-      'they agree',
+      'the nodes agree',
       async () => {
         const replies = await agreement(nodes)
         return replies !== undefined && condition(replies)
@@ -90,13 +90,13 @@ async function joins(whole: Scope): Promise<number[]> {
     for (let run = 0; run < runs; run++) {
       progress(`a fifth node joins, ${run + 1} of ${runs}`)
       joining.launch()
-      await until('it answers', async () => (await joining.leader()) !== undefined)
+      await until('the new node answers', async () => (await joining.leader()) !== undefined)
       const since = performance.now()
       const lists = async (node: HostNode): Promise<boolean> => {
         const { nodes: seen } = await node.api.ask<Seen>({ method: 'GET', path: '/v1/nodes' })
         return seen.some(({ health, name }) => name === joining.name && health === 'healthy')
       }
-      await until('all list it', async () => (await Promise.all(others.map(lists))).every(Boolean))
+      await until('all nodes list the new node', async () => (await Promise.all(others.map(lists))).every(Boolean))
       all.push(performance.now() - since)
       await joining.end('SIGTERM')
       await sleep(1_000)
@@ -135,9 +135,13 @@ async function succession(whole: Scope): Promise<Succession> {
         const { nodes: seen } = await other.api.ask<Seen>({ method: 'GET', path: '/v1/nodes' })
         return seen.some((node) => node.name === sole.name && node.health === 'dead')
       }
-      await until('it is seen dead', health)
+      await until('the killed voter is reported dead', health)
       all.dead.push(performance.now() - since)
-      await until('the other leads', async () => (await other.leader())?.state === 'leader', TIMEOUT_MS)
+      await until(
+        'the surviving node is the leader',
+        async () => (await other.leader())?.state === 'leader',
+        TIMEOUT_MS,
+      )
       all.coordinates.push(performance.now() - since)
     })
   }
@@ -167,7 +171,7 @@ async function bridge(whole: Scope, count: number): Promise<Bridge> {
         return swarm.nodes === nodes.length
       }
       const seen = until(
-        'all see all',
+        'all nodes see each other',
         async () => (await Promise.all(nodes.map(sees))).every(Boolean),
         TIMEOUT_MS,
       ).then(() => all.seen.push(performance.now() - since))

@@ -81,7 +81,7 @@ await bench(async (scope) => {
   await untilIndexed(gateway, items)
   const known = JSON.stringify({ error: errorAt(4711 % items, '/srv/ci/shop') })
   const { text } = await client.ask('POST', '/v1/resolve', known)
-  if (!text.includes(actionAt(4711 % items))) throw new Error(`not the answer: ${text.slice(0, 300)}`)
+  if (!text.includes(actionAt(4711 % items))) throw new Error(`unexpected answer: ${text.slice(0, 300)}`)
   const several = Array.from({ length: 2_000 }, (_, at) =>
     JSON.stringify({ error: errorAt((at * 7919) % items, '/srv/ci/shop') }),
   )

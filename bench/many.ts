@@ -32,7 +32,7 @@ await bench(async (scope) => {
   const { nodes } = hostSwarm(scope, machines)
   for (let at = 0; at < machines; at += STARTS)
     await Promise.all(nodes.slice(at, at + STARTS).map((one) => one.start()))
-  await until('all name one leader', async () => (await agreement(nodes)) !== undefined, 180_000)
+  await until('all nodes agree on a leader', async () => (await agreement(nodes)) !== undefined, 180_000)
   const cpuMs = (): number =>
     nodes.reduce((sum, node) => {
       if (!node.isRunning) return sum
@@ -49,7 +49,7 @@ await bench(async (scope) => {
   const allIndexed = async (): Promise<void> => {
     for (const { api, name } of nodes)
       await until(
-        `${name} finds all`,
+        `${name} finds all items`,
         async () => !(await api.ask<Held>({ method: 'GET', path: '/v1/status' })).knowledge.indexing,
         300_000,
       )

@@ -66,7 +66,7 @@ export async function commandTime(
   const child = spawn(file, args, { stdio: 'ignore', ...(cwd ? { cwd } : {}), ...(env ? { env } : {}) })
   const [ended] = (await once(child, 'exit')) as [number | null]
   const ms = performance.now() - start
-  if (ended !== code) throw new Error(`${command.join(' ')}: ended with ${ended}, not ${code}`)
+  if (ended !== code) throw new Error(`${command.join(' ')}: exited with ${ended}, expected ${code}`)
   return ms
 }
 

@@ -45,7 +45,7 @@ await bench(async (scope) => {
     const start = performance.now()
     for (let call = 0; call < BATCH; call++) {
       const { message } = await speech.withMessage(body, from, 'hit')
-      if (message !== gardener.phrases.hit) throw new Error(`it said ${message}`)
+      if (message !== gardener.phrases.hit) throw new Error(`unexpected message: ${message}`)
     }
     each.push(((performance.now() - start) * 1_000) / BATCH)
   }
@@ -58,11 +58,11 @@ await bench(async (scope) => {
   const names = ['silent', 'silent-too', 'speaking'] as const
   const clients = names.map((name) => new Client(scope, socketOf(home, name)))
   const [silent] = clients
-  if (!silent) throw new Error('no node')
+  if (!silent) throw new Error('no node was started')
   await fill(silent, 0, ITEMS)
   for (const client of clients)
     await until(
-      'all have all',
+      'every node has all items',
       async () => (await client.json<Status>('GET', '/v1/status')).knowledge.items === ITEMS,
       120_000,
     )

@@ -25,7 +25,10 @@ await bench(async (scope) => {
   await home.start('alpha')
   await home.start('beta')
   const [a, b] = ['alpha', 'beta'].map((name) => new Client(scope, socketOf(home, name))) as [Client, Client]
-  await until('they found each other', async () => (await b.json<Status>('GET', '/v1/status')).swarm.nodes === 2)
+  await until(
+    'the nodes discover each other',
+    async () => (await b.json<Status>('GET', '/v1/status')).swarm.nodes === 2,
+  )
   await sleep(3_000)
   progress(`${writes} writes, one every ${every} ms`)
   const anchor: number[] = []

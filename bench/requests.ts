@@ -24,7 +24,7 @@ await bench(async (scope) => {
   for (const name of NODES) await home.start(name)
   const statusOf = (name: string): Promise<Status> => home.json<Status>(['status', '--name', name])
   for (const name of NODES)
-    await until(`${name} sees all`, async () => (await statusOf(name)).swarm.nodes === NODES.length, 60_000)
+    await until(`${name} sees all nodes`, async () => (await statusOf(name)).swarm.nodes === NODES.length, 60_000)
   const all = NODES.map((name) => socketOf(home, name))
   const [gate = ''] = all
   await call(gate, 'POST', '/v1/items', { error: 'Error: ENOSPC: no space left on device, write', action: 'rotate' })
@@ -82,7 +82,7 @@ await bench(async (scope) => {
   stage.isOver = true
   await killing
   for (const name of NODES)
-    await until(`${name} sees all`, async () => (await statusOf(name)).swarm.nodes === NODES.length, 60_000)
+    await until(`${name} sees all nodes`, async () => (await statusOf(name)).swarm.nodes === NODES.length, 60_000)
 
   progress('all nodes are asked again')
   let twice = 0

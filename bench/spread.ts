@@ -137,7 +137,7 @@ async function latency(scope: Scope, title: string, [a, b]: readonly [Machine, M
   await there.start('beta', ...flags(b, apart))
   const one = new Client(scope, socketOf(here, 'alpha'))
   const other = new Client(scope, socketOf(there, 'beta'))
-  await until('they found each other', async () => {
+  await until('the nodes discover each other', async () => {
     try {
       return (await other.json<Status>('GET', '/v1/status')).swarm.nodes === 2
     } catch (error) {

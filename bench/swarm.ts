@@ -31,7 +31,7 @@ async function untilUp(t: TestContext, prefixes: readonly (readonly string[])[],
   for (const [at, prefix] of prefixes.entries()) {
     const options = registry ? { registryDir: join(directory, 'registry') } : {}
     const node = startNode(t, { identity: join(directory, `${at}`), token, prefix, options })
-    await node.until('the start', (said) => said.some(({ is }) => is === 'started'))
+    await node.until('the node has started', (said) => said.some(({ is }) => is === 'started'))
     started.push(node)
   }
   for (const node of started) await node.until('up', (said) => peersUp(said).length === 1)
@@ -143,7 +143,7 @@ await test('figures', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'swarm-bench-'))
   t.after(() => rmSync(directory, { recursive: true, force: true }))
   const idle = startNode(t, { identity: join(directory, 'identity'), token: aToken(), options: {} })
-  await idle.until('the start', (said) => said.some(({ is }) => is === 'started'))
+  await idle.until('the node has started', (said) => said.some(({ is }) => is === 'started'))
   const bare = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1e6)'])
   await new Promise((resolve) => setTimeout(resolve, 3_000))
   figures['resident memory, idle node, MiB'] = Math.round(residentMiB(idle.pid))

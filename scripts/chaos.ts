@@ -38,7 +38,7 @@ const faults = FAULTS.filter(({ unable }) => unable === undefined)
 for (const { name, unable } of FAULTS) if (unable !== undefined) log(`without "${name}": ${unable}`)
 log(`five voters; ${minutes} minutes, seed ${seed}`)
 // Outcomes are reported before the faults begin: one dated by a clock that is ahead would count only later.
-await until('all reports are made', () => trial.knowledge.hasReported)
+await until('all outcomes are reported', () => trial.knowledge.hasReported)
 const end = performance.now() + minutes * 60_000
 while (performance.now() < end) {
   const fault = faults[random.below(faults.length)]

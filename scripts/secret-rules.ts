@@ -34,7 +34,8 @@ const lines = readRules(readFileSync(file, 'utf8'))
   .map(({ entropy, id, keywords, regex }) => {
     const source = toJavaScript(regex)
     void new RegExp(source, 'g')
-    if (source.includes('`') || source.includes('${')) throw new Error(`${id}: not for a template string`)
+    if (source.includes('`') || source.includes('${'))
+      throw new Error(`${id}: the pattern cannot be embedded in a template string`)
     return [id, entropy, keywords.map((word) => word.toLowerCase()).join(','), source].join('\t')
   })
 writeFileSync(

@@ -108,7 +108,7 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const)
 const scope = { after: (close: () => unknown): void => stack.defer(async () => void (await close())) }
 const { nodes } = hostSwarm(scope, NODES, () => ({ flags: ['--with', 'memory'] }))
 await Promise.all(nodes.map((node) => node.start()))
-await until('all name one leader', async () => (await agreement(nodes)) !== undefined, 60_000)
+await until('all nodes agree on a leader', async () => (await agreement(nodes)) !== undefined, 60_000)
 await nodes[0]?.api.ask({ method: 'PUT', path: '/v1/settings/deletes.keep', body: { value: KEEP_S } })
 
 const over = new AbortController()

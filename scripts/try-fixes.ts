@@ -219,7 +219,9 @@ for (const trial of trials) {
   const wrong = tryFix(trial, (output) => {
     const found = starter.answer(understand({ text: output }), 3).fixes.map(({ title }) => title)
     const title = titles.get(trial.id) ?? ''
-    return found.includes(title) ? undefined : `leads to ${found[0] ?? 'nothing'}: ${output.trim().slice(0, 300)}`
+    return found.includes(title)
+      ? undefined
+      : `the error resolves to ${found[0] ?? 'nothing'}: ${output.trim().slice(0, 300)}`
   })
   if (wrong === undefined) passed.add(trial.id)
   else failed.push(`${trial.id}: ${wrong}`)

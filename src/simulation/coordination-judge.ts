@@ -83,14 +83,14 @@ export class CoordinationJudge {
   /** Checks that voter sets are odd and that at most one configuration change is in progress. */
   #checkConfig({ config, isLeading, member, raft: { log } }: GroupMember): void {
     const { outgoing, voters } = config
-    assert(voters.length % 2 === 1 || voters.length === 0, `${member} knows an even set of voters`)
-    assert(outgoing.length % 2 === 1 || outgoing.length === 0, `${member} comes from an even set of voters`)
+    assert(voters.length % 2 === 1 || voters.length === 0, `${member} has an even number of voters`)
+    assert(outgoing.length % 2 === 1 || outgoing.length === 0, `${member} has an even number of outgoing voters`)
     // Only a leader of this term knows what is committed.
     if (!isLeading || log.configIndex <= log.commit) return
     const before = log.configAt(log.configIndex - 1)
     assert(
       JSON.stringify(before) === JSON.stringify(log.committedConfig) || log.configAt(log.commit) === before,
-      `${member} has two changes of the group under way`,
+      `${member} has two configuration changes in progress`,
     )
   }
 
@@ -99,7 +99,7 @@ export class CoordinationJudge {
     const at = `${groupMember.lineage} ${index}`
     const state = shortHash(JSON.stringify(groupMember.state), 20)
     const known = this.#states.get(at)
-    assert(known === undefined || known === state, `${groupMember.member} has another state at entry ${index}`)
+    assert(known === undefined || known === state, `${groupMember.member} has a diverging state at entry ${index}`)
     this.#checkMonotonic(groupMember, index)
     if (known !== undefined) return
     this.#states.set(at, state)
@@ -108,7 +108,7 @@ export class CoordinationJudge {
     if (!frozen) return
     const legacy = shortHash(JSON.stringify(settings), 20)
     const final = this.#frozen.get(groupMember.lineage)
-    assert(final === undefined || final === legacy, `a frozen lineage changed (${groupMember.lineage})`)
+    assert(final === undefined || final === legacy, `a frozen history changed (${groupMember.lineage})`)
     this.#frozen.set(groupMember.lineage, legacy)
     this.#checkMerge(groupMember.lineage, frozen.id)
   }
@@ -122,7 +122,7 @@ export class CoordinationJudge {
     assert(mature || !before.mature, `${member}: a mature history became immature`)
     assert(
       before.bans.every((ban) => bans.includes(ban as NodeId)),
-      `${member}: a ban was taken back`,
+      `${member}: a ban was lost`,
     )
   }
 
@@ -134,7 +134,7 @@ export class CoordinationJudge {
       const known = members.get(member)
       assert(
         known?.removed == null || index < known.removed,
-        `${member} counts again in ${lineage}, after it was removed`,
+        `${member} is a member of ${lineage} again after it was removed`,
       )
       if (!known) members.set(member, { seen: index, removed: null })
       else known.seen = Math.max(known.seen, index)
@@ -158,10 +158,10 @@ export class CoordinationJudge {
   /** Checks that a frozen history never changes its merge target, and that merges form no cycle. */
   #checkMerge(from: string, to: string): void {
     const known = this.#mergeTargets.get(from)
-    assert(known === undefined || known === to, `${from} yielded to ${known}, and then to ${to}`)
+    assert(known === undefined || known === to, `${from} froze to merge into ${known}, and then into ${to}`)
     this.#mergeTargets.set(from, to)
     for (let next = this.#mergeTargets.get(to); next !== undefined; next = this.#mergeTargets.get(next))
-      assert(next !== to && next !== from, `lineages yield to each other in a ring: ${from}, ${to}`)
+      assert(next !== to && next !== from, `histories merge into each other in a cycle: ${from}, ${to}`)
   }
 
   acknowledged(key: string, value: string, at: number): void {
@@ -179,7 +179,7 @@ export class CoordinationJudge {
         const now = held.get(key)
         const text = JSON.stringify(now?.value)
         const isLater = key.startsWith(CONTESTED) && now?.at != null && now.at >= at
-        assert(text === value || isLater, `${name} has ${text} for ${key}, acknowledged was ${value}`)
+        assert(text === value || isLater, `${name} has ${text} for ${key}, but ${value} was acknowledged`)
       }
   }
 }

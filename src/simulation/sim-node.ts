@@ -123,7 +123,7 @@ export class SimNode {
     return this.#disk
   }
   set disk(disk: MemoryDisk) {
-    assert(!this.#engine, 'the disk of a running node does not change by itself')
+    assert(!this.#engine, 'cannot replace the disk of a running node')
     this.#disk = disk
   }
   get isAwake(): boolean {
@@ -355,7 +355,7 @@ export class SimNode {
 
   /** Damages the disk of a stopped node. Having lost its votes, the node must return as a new member. */
   damage(how: Damage): void {
-    assert(!this.#engine, 'the disk of a running node does not fail')
+    assert(!this.#engine, 'cannot damage the disk of a running node')
     this.#groupMember = null
     if (how === 'wipe') {
       this.#raft = undefined

@@ -71,7 +71,7 @@ export function simulateSwarm({ nodes, seed }: { readonly seed: number; readonly
   const ticksToOne = converge(world)
   checkEnd(world)
   const { sent, unasked } = world.traffic
-  assert(unasked <= UNASKED_MAX && sent <= SENT_MAX, `a node sent ${sent} frames in a second, ${unasked} unasked`)
+  assert(unasked <= UNASKED_MAX && sent <= SENT_MAX, `a node sent ${sent} frames in a second, ${unasked} unsolicited`)
   world.say(`one swarm after ${ticksToOne} ticks; ${world.judge.writes} writes, none lost`)
   const { lineages, writes } = world.judge
   return {
@@ -131,7 +131,7 @@ function checkIsolatedQuorum(world: World): void {
   }
   if (taken.length > 0) return
   for (const name of core) world.say(describe(world, name))
-  assert(false, `a quorum decided nothing in ${CORE_TICKS_MAX} ticks:\n${world.transcript.slice(-40).join('\n')}`)
+  assert(false, `a quorum committed nothing in ${CORE_TICKS_MAX} ticks:\n${world.transcript.slice(-40).join('\n')}`)
 }
 
 /** Waits until the swarm has converged. Meanwhile undrains nodes and removes the members that are gone for good. */
@@ -145,7 +145,10 @@ function converge(world: World): number {
     steady = isOne(world) ? steady + 1 : 0
   }
   if (steady === 0) for (const name of world.names) world.say(describe(world, name))
-  assert(steady > 0, `not one after ${CONVERGE_TICKS_MAX} ticks:\n${world.transcript.slice(-60).join('\n')}`)
+  assert(
+    steady > 0,
+    `the swarm did not converge within ${CONVERGE_TICKS_MAX} ticks:\n${world.transcript.slice(-60).join('\n')}`,
+  )
   return Math.round((world.timeline.now - before) / 100) - steady
 }
 

@@ -99,7 +99,7 @@ export class World {
 
   node(name: string): SimNode {
     const node = this.#nodes.get(nodeId(name))
-    assert(node !== undefined, `there is no node ${name} in this world`)
+    assert(node !== undefined, `there is no node ${name} in this simulation`)
     return node
   }
 
@@ -127,7 +127,7 @@ export class World {
       this.run(1)
     }
     const end = this.transcript.slice(-12).join('\n')
-    assert(holds(this), `not so after ${ticksMax} ticks:\n${end}`)
+    assert(holds(this), `condition not met within ${ticksMax} ticks:\n${end}`)
     return this
   }
 

@@ -139,7 +139,7 @@ class AdmissionWorld {
       },
       frame: (peer, frame) => {
         const decoded = decode(frame)
-        assert(decoded.ok, 'nodes of one version understand each other')
+        assert(decoded.ok, 'a message from a node of the same version does not parse')
         const message = decoded.value
         if (!node.admission || !node.up.has(peer) || node.admission.isRevoked(peer)) return
         switch (message.kind) {
@@ -235,7 +235,10 @@ class AdmissionWorld {
       }
     const { revocations } = node.admission?.authority.trustLists ?? node.disk
     const kept = revocations.length === node.disk.revocations.length
-    assert(kept, `${node.id} knows of ${revocations.length} revocations and has kept ${node.disk.revocations.length}`)
+    assert(
+      kept,
+      `${node.id} knows of ${revocations.length} revocations but has persisted ${node.disk.revocations.length}`,
+    )
   }
 
   #join(at: SimAdmissionNode): void {
@@ -337,7 +340,7 @@ export function simulateAdmission(seed: number): AdmissionVerdict {
   const before = settled(world)
   // The first machine is never revoked here.
   const [first] = before.members
-  assert(first?.id === 'n0', 'it is a member')
+  assert(first?.id === 'n0', 'n0 is not a member')
   world.rekey(first)
   rest(world)
   const { members, out } = settled(world)
@@ -359,7 +362,7 @@ function settled(world: AdmissionWorld): {
   readonly out: readonly NodeId[]
 } {
   const first = world.nodes.get(nodeId('n0'))?.admission
-  assert(first !== undefined, 'it runs')
+  assert(first !== undefined, 'n0 is not running')
   // Members ignore revocations by a revoked node.
   const out = [...world.nodes.keys()].filter((id) => first.isRevoked(id))
   // Nodes that a revoked member admitted may be out as well.
@@ -367,10 +370,13 @@ function settled(world: AdmissionWorld): {
     ({ admission, id }) => admission && judged(first, id, admission.shown) === null,
   )
   for (const one of members) {
-    assert(one.admission?.authority.digest === first.authority.digest, `${one.id} knows something else`)
+    assert(
+      one.admission?.authority.digest === first.authority.digest,
+      `${one.id} and n0 have different trust digests`,
+    )
     for (const other of members)
       assert(one === other || one.up.has(other.id), `${one.id} is not connected to ${other.id}`)
-    for (const peer of one.up) assert(!out.includes(peer), `${one.id} is connected to ${peer}, who is out`)
+    for (const peer of one.up) assert(!out.includes(peer), `${one.id} is connected to ${peer}, which is not a member`)
   }
   return { members, out }
 }
@@ -405,7 +411,7 @@ export function admissionYears(seed: number, years: number): AdmissionVerdict {
     }
     if (day % 30 === 0) together(world)
   }
-  assert(world.isReplaced, 'the members replaced the key that was lost')
+  assert(world.isReplaced, 'the members did not replace the lost key')
   return { transcript: world.transcript, members: world.nodes.size, revoked: 0 }
 }
 

@@ -61,8 +61,8 @@ test('an edit becomes a new version on every node, which replaces the one before
     assert.deepEqual(states(world, name, id), ['edited present', 'created past'])
     assert.equal(world.resolve(name, ERROR).fixes[0]?.solution?.action, 'rotate them daily')
   }
-  assert.equal(world.wait('a', 'get', id).solution?.cause, 'the logs', 'what was not named stays')
-  assert.equal(edit(world, 'a', id, 'rotate them daily').changed, false, 'the same again is nothing new')
+  assert.equal(world.wait('a', 'get', id).solution?.cause, 'the logs', 'fields that the edit omits are unchanged')
+  assert.equal(edit(world, 'a', id, 'rotate them daily').changed, false, 'repeating an edit creates no version')
   assert.equal(world.wait('a', 'edit', { ...by, id, patch: { solution: { cause: null } } }).changed, true)
   assert.equal(world.wait('a', 'get', id).solution?.cause, undefined)
 })
@@ -109,11 +109,15 @@ test('edits in two halves of a divided swarm are a conflict until a node merges 
   edit(world, 'c', id, 'there')
   settle(world.heal())
   for (const name of ['a', 'b', 'c', 'd']) {
-    assert.equal(action(world, name, id), 'there', 'the newest counts')
+    assert.equal(action(world, name, id), 'there', 'the newest version wins')
     assert.equal(world.wait(name, 'get', id).copies, 1)
     const answer = world.resolve(name, ERROR)
     assert.equal(answer.fixes[0]?.copies, 1)
-    assert.match(answerForAgent(answer), /^Another version of it exists; .* conflicts k_/m, 'agents hear of it')
+    assert.match(
+      answerForAgent(answer),
+      /^Another version of it exists; .* conflicts k_/m,
+      'the answer for agents mentions the conflict',
+    )
     assert.deepEqual(states(world, name, id), ['edited present', 'edited other', 'created past'])
     const { conflicts } = world.wait(name, 'conflicts', { limit: 10 })
     assert.deepEqual(
@@ -373,7 +377,7 @@ test('an edited error is parsed again', () => {
   assert.ok(!item.newer)
   assert.equal(item.error?.code, 'EACCES')
   assert.equal(world.resolve('a', error).fixes[0]?.id, id)
-  assert.equal(item.id, id, 'it stays the item it was')
+  assert.equal(item.id, id, 'the item keeps its id')
 })
 
 test('an item that would be too large for other nodes is not published, and later ones reach them', () => {

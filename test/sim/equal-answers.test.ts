@@ -49,7 +49,7 @@ test('every node gives the same answer with the same confidence, also after abse
       for (const [at, there] of others.entries())
         assert.deepEqual(alike(there), alike(here), `${name} on ${['b', 'c'][at]}`)
     }
-  assert.ok(known > learnt.length, `${known} answers are no proof`)
+  assert.ok(known > learnt.length, `${known} known answers: too few to prove anything`)
   for (const { goal } of goals()) {
     const [here, ...others] = ['a', 'b', 'c'].map((node): GuideAnswer => world.wait(node, 'guide', { goal }))
     const of = ({ guide, match, others: more }: GuideAnswer): object => [

@@ -41,7 +41,7 @@ export function returnAfterCollection(): void {
   world.run(50)
   world.wait('a', 'remove-node', { node: 'c' })
   world.runUntil((now) => collected(now, 'a') > 0 && collected(now, 'b') > 0, { ticksMax: 3_000 })
-  assert.ok(known(world, 'c', lost), 'it has not heard of the deletion')
+  assert.ok(known(world, 'c', lost), 'the absent node has not received the deletion')
   world.heal()
   world.runUntil(
     (now) => now.replicasEqual() && now.alive.every((name) => known(now, name, own) && !known(now, name, lost)),

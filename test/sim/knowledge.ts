@@ -106,7 +106,7 @@ class KnowledgeSimulation {
     })
     const [first = 'a', ...others] = world.names
     const rows = rowsOf(world, first)
-    for (const name of others) assert(rowsOf(world, name) === rows, `${name} and ${first} differ on their disks`)
+    for (const name of others) assert(rowsOf(world, name) === rows, `${name} and ${first} store different data`)
     const held = byItem(world, first)
     const records = new Set(world.node(first).disk.rows.map(({ revision }) => revision.item as string))
     for (const vote of this.#writers.votes) assert(records.has(vote), `the vote ${vote} was acknowledged and is lost`)
@@ -128,7 +128,7 @@ class KnowledgeSimulation {
     const should = versionsOf(all).winner
     const is = versionsOf(held).winner
     const replaced = new Set(held.flatMap(({ follows = [] }) => follows))
-    assert(!is || !replaced.has(revisionId(is)), `${item}: a correction lost to what it corrects`)
+    assert(!is || !replaced.has(revisionId(is)), `${item}: a correction lost to the version that it replaces`)
     const isForgotten = !writes.every(({ revision }) => ids.has(revisionId(revision)))
     const last = writes.filter(({ revision }) => revision.deleted)
     // A node may have deleted it and crashed before the answer.
@@ -143,7 +143,7 @@ class KnowledgeSimulation {
       `a version of ${item} was acknowledged and is lost, and was never deleted`,
     )
     if (!isForgotten || isLong) {
-      assert((should && revisionId(should)) === (is && revisionId(is)), `${item}: another version counts`)
+      assert((should && revisionId(should)) === (is && revisionId(is)), `${item}: the wrong version is current`)
       return false
     }
     // The present version was written by a node that did not know of the deletion, and delivered after it was forgotten.
@@ -164,7 +164,7 @@ class KnowledgeSimulation {
 
   #judgeConflicts(name: string, conflicts: number): void {
     const { sync } = this.#world.status(name)
-    assert(sync.conflicts === conflicts, `${name} counts ${sync.conflicts} conflicts of ${conflicts}`)
+    assert(sync.conflicts === conflicts, `${name} counts ${sync.conflicts} conflicts, expected ${conflicts}`)
     const shown = new Set<string>()
     for (let after: string | undefined; ;) {
       const page: RequestMap['conflicts']['reply'] = this.#world.wait(name, 'conflicts', {
@@ -175,7 +175,7 @@ class KnowledgeSimulation {
       if (page.next === null) break
       after = page.next
     }
-    assert(shown.size === conflicts, `${name} shows ${shown.size} conflicts of ${conflicts}`)
+    assert(shown.size === conflicts, `${name} shows ${shown.size} conflicts, expected ${conflicts}`)
   }
 
   #judgeIndex(name: string, held: ReadonlyMap<ItemId, readonly Revision[]>): void {

@@ -22,7 +22,7 @@ function detection(nodes: number, seeds: number, how: 'kill' | 'unplug' | 'freez
       world.until('all are healthy', () => world.allHealthy(), 20_000)
       world.run(3_000 + seed * 137)
       world[how]('n1')
-      return world.until('all know it', allSay(world, 'n1', 'dead'), 60_000)
+      return world.until('all nodes report n1 dead', allSay(world, 'n1', 'dead'), 60_000)
     }),
   )
 }
@@ -96,7 +96,7 @@ test('a frozen process is dead, healthy again within 2 s of its return, and neve
     const world = new MembershipWorld({ seed, nodes: 5 })
     world.run(5_000)
     world.freeze('n1')
-    world.until('all know it', allSay(world, 'n1', 'dead'), 10_000)
+    world.until('all nodes report n1 dead', allSay(world, 'n1', 'dead'), 10_000)
     world.run(seed * 500)
     world.thaw('n1')
     world.until('all are healthy', () => world.allHealthy(), 2_000)
@@ -132,7 +132,7 @@ test('a stopped node has left for all after one message', () => {
     const world = new MembershipWorld({ seed, nodes: 5 })
     world.run(5_000)
     world.stop('n1')
-    assert.ok(world.until('all know it', allSay(world, 'n1', 'left'), 100) <= 10)
+    assert.ok(world.until('all nodes report that n1 left', allSay(world, 'n1', 'left'), 100) <= 10)
     world.run(30_000)
     assert.deepEqual([...world.views('n1')], ['left'])
   }
@@ -178,7 +178,7 @@ test('a calm node of 5 or of 50 sends less than two messages a second, and measu
     world.run(10_000)
     world.sent.clear()
     world.run(60_000)
-    for (const [id, sent] of world.sent) assert.ok(sent <= 60 * 2 + 60, `${id} sent ${sent} in a minute`)
+    for (const [id, sent] of world.sent) assert.ok(sent <= 60 * 2 + 60, `${id} sent ${sent} messages in a minute`)
     const sum = [...world.sent.values()].reduce((all, some) => all + some, 0)
     assert.ok(sum / nodes / 60 <= 2.1, `${sum / nodes / 60} a second`)
     for (const id of world.ids)

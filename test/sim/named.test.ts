@@ -49,7 +49,7 @@ test('the owner of an answer can replace it', () => {
 test('a public item gets no private version', () => {
   const world = simulate({ seed: 4, nodes: 1 }).run(20)
   const kept = world.share('a', { ...guide('secret plan'), visibility: 'private' })
-  assert.notEqual(world.share('a', guide('open')).id, kept.id, 'what is private has a name of its own')
+  assert.notEqual(world.share('a', guide('open')).id, kept.id, 'private items have a separate namespace')
   world.wait('a', 'widen', { id: kept.id, visibility: 'swarm' })
   assert.throws(
     () => world.share('a', { ...guide('second plan'), visibility: 'private' }),

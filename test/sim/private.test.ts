@@ -58,7 +58,7 @@ test('no byte of a private item or its outcomes leaves its node, which still fin
     trouble(world, seed)
     world.runUntil(() => world.replicasEqual(), { ticksMax: 600 }).run(30)
     const sent = text()
-    assert.ok(sent.includes('open words of a'), `seed ${seed}: nothing was overheard`)
+    assert.ok(sent.includes('open words of a'), `seed ${seed}: the captured traffic lacks the public item`)
     assert.ok(!sent.includes('quiet words'), `seed ${seed}: private words were sent`)
     assert.ok(!sent.includes('private-'), `seed ${seed}: a private origin was named`)
     for (const { id } of kept) assert.ok(!sent.includes(id), `seed ${seed}: ${id} was named`)

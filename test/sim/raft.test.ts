@@ -31,7 +31,7 @@ export function runSeed(seed: number, ticks = 6000, draw = drawRaftFaults): Raft
   assert.ok(leader)
   const members = world.machine(leader).raft?.log.config
   assert.ok(members && members.outgoing.length === 0, 'a joint configuration was not left')
-  assert.ok(members.voters.includes(leader), `${leader} leads, and is no voter`)
+  assert.ok(members.voters.includes(leader), `${leader} is the leader but not a voter`)
   assert.equal(
     members.voters.length + members.learners.length,
     world.machines.size,

@@ -70,7 +70,7 @@ export function simulateRegister({
     world.run(1)
   }
   world.calmDown().run(LAST_ANSWERS)
-  assert(world.judge.lineages.size === lineages, 'a lineage was founded though none may fork')
+  assert(world.judge.lineages.size === lineages, 'a history was founded although forks are disabled')
   return { transcript: world.transcript, history: clients.flatMap(({ history }) => history) }
 }
 

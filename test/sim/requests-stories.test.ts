@@ -158,7 +158,7 @@ suite('durable tasks', () => {
         { ticksMax: 100 },
       )
       if (view.ended !== null) break
-      assert.ok(crash < 3, 'it goes on after three crashes')
+      assert.ok(crash < 3, 'the task is still retried after three crashes')
       world.crash(view.node ?? '')
     }
     assert.deepEqual([view.state, view.problem?.code], ['failed', 'SWARM_GAVE_UP'])

@@ -109,6 +109,6 @@ test('a removed node is not listed any more, also if the swarm had continued wit
     world.run(50)
     assert.ok(!rest.some(sees))
     world.restart(gone).run(300)
-    assert.ok(rest.every(sees), 'it returned')
+    assert.ok(rest.every(sees), 'all peers see the restarted node')
   }
 })

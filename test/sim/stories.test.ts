@@ -143,7 +143,7 @@ test('a disk that forgets acknowledged writes is detected within some seeds', (t
       return error instanceof BrokenInvariant
     }
   })
-  assert.ok(caught, 'the checks see nothing: they prove nothing')
+  assert.ok(caught, 'the checks missed the injected fault')
 })
 
 test('runs with crashes, cuts, losses and wrong clocks: no acknowledged write is lost, and all nodes agree', () => {

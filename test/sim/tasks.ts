@@ -115,9 +115,9 @@ class Client {
       this.#world.wait(name, 'get-request', { id: seen.id, asker: ASKER, waitMs: 0, past: null }),
     )
     for (const other of others)
-      assert(isEqual(first, other), `${this.#name}: one node tells ${taskText(first)}, another ${taskText(other)}`)
+      assert(isEqual(first, other), `${this.#name}: one node reports ${taskText(first)}, another ${taskText(other)}`)
     this.isOther = !isEqual(seen, first)
-    assert(!isWhole || !this.isOther, `${this.#name} saw ${taskText(seen)}, and all tell ${taskText(first)}`)
+    assert(!isWhole || !this.isOther, `${this.#name} saw ${taskText(seen)}, but all nodes report ${taskText(first)}`)
   }
 
   #post(): void {

@@ -133,9 +133,9 @@ class Team {
     for (const one of world.names)
       for (const other of world.names)
         assert(one === other || this.#letsIn(one, other), `${one} refuses ${other}: ${this.#refusal(one, other)}`)
-    assert(isOne(world), 'there is no one leader of all')
+    assert(isOne(world), 'the nodes do not agree on a leader')
     const rows = rowsOf(world, first)
-    for (const name of others) assert(rowsOf(world, name) === rows, `${name} and ${first} differ on their disks`)
+    for (const name of others) assert(rowsOf(world, name) === rows, `${name} and ${first} store different data`)
     const held = byItem(world, first)
     this.#judgeShown()
     for (const item of this.#writers.written.keys()) this.#judgeWritten(item, held.get(item) ?? [])
@@ -156,7 +156,7 @@ class Team {
   #judgeShown(): void {
     const shown = this.#world.names.map((name) => {
       const { items } = this.#world.wait(name, 'list', { limit: ITEMS_MAX })
-      assert(items.length < ITEMS_MAX, 'the list is whole')
+      assert(items.length < ITEMS_MAX, 'the item list may be truncated')
       return items
         .map(({ id, version }) => `${id} ${version}`)
         .sort()
@@ -190,7 +190,7 @@ class Team {
   #refusal(node: NodeId, peer: NodeId): string | null {
     const shown = this.#admissions.get(peer)?.shown
     const judged = this.#admissions.get(node)?.judge(peer, shown ?? '')
-    return judged?.ok === true ? null : (judged?.error.why ?? 'it never ran')
+    return judged?.ok === true ? null : (judged?.error.why ?? 'the node was never started')
   }
 
   #admission(node: NodeId, clock: Clock): { admission: Admission; keepAdmission: (kept: StoredAdmission) => void } {

@@ -13,5 +13,6 @@ test('no frame contains a secret, a private item or the name of a project, whate
     sums.routed += routed
     sums.copied += copied
   }
-  for (const [what, sum] of Object.entries(sums)) assert.ok(sum > SEEDS, `${what}: ${sum} prove nothing`)
+  for (const [what, sum] of Object.entries(sums))
+    assert.ok(sum > SEEDS, `${what}: ${sum} are too few to prove anything`)
 })

@@ -80,7 +80,7 @@ export class Writers {
       const follows = new Set(written?.revision.follows)
       assert(
         reply.follows.every((id) => follows.has(id)),
-        `${reply.version} does not name what it replaces`,
+        `${reply.version} does not name the version that it replaces`,
       )
     })
   }

@@ -108,7 +108,7 @@ export class Home {
   async ask<Reply>(path: string, { body, name = '*' }: { body?: object; name?: string } = {}): Promise<Reply> {
     const [socketPath, another] = globSync(join(this.dir, 'nodes', name, 'api.sock'))
     if (socketPath === undefined) throw new Error(`no node runs in ${this.dir}`)
-    if (another !== undefined) throw new Error(`which node? ${socketPath} or ${another}`)
+    if (another !== undefined) throw new Error(`more than one node is running: ${socketPath} and ${another}`)
     const api = new Api({ socketPath })
     try {
       if (body) return await api.ask<Reply>({ method: 'POST', path, body })

@@ -8,7 +8,7 @@ import type { Scope } from './scope.ts'
 export type Item = ItemView & { readonly copies: number }
 
 export const inSync = (home: Home): Promise<void> =>
-  until('both hold the same', async () => {
+  until('both nodes have converged', async () => {
     const [a, b] = await Promise.all(['alpha', 'beta'].map((name) => home.status(name)))
     return a?.swarm.nodes === 2 && b?.swarm.nodes === 2 && a.knowledge.digest === b.knowledge.digest
   })

@@ -89,7 +89,7 @@ export class Trial {
     const before = said()
     let silenceMs = await this.suffer(fault, ms)
     for (const times of [2, 8]) if (felt && said() === before) silenceMs = await this.suffer(fault, times * ms)
-    if (felt) await until(`a node says ${felt}`, () => said() > before)
+    if (felt) await until(`a node logs ${felt}`, () => said() > before)
     return silenceMs
   }
 

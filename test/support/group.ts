@@ -111,7 +111,7 @@ export class Group {
   async agree(names: readonly string[], msMax?: number): Promise<string> {
     let leader: string | null | undefined
     await until(
-      `${names.join(', ')} name one leader`,
+      `${names.join(', ')} agree on a leader`,
       async () => {
         const views = await Promise.all(names.map((name) => this.look(name)))
         const [first] = views

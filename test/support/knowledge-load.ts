@@ -44,16 +44,17 @@ export function losses(told: Acknowledged, nodes: readonly Seen[]): readonly str
   const wrong: string[] = []
   const requests = new Map<string, string>()
   for (const { digest, items, memories, node, requests: answers, tried } of nodes) {
-    if (digest !== nodes[0]?.digest) wrong.push(`${node} has another copy of the knowledge than ${nodes[0]?.node}`)
+    if (digest !== nodes[0]?.digest) wrong.push(`${node} has diverged from ${nodes[0]?.node}`)
     for (const id of told.items)
       if (!items.has(id) && !told.deleted.has(id)) wrong.push(`${node} lost the item ${id}`)
     for (const id of told.deleted) if (items.has(id)) wrong.push(`${node} has the deleted item ${id}`)
     for (const id of told.reported)
       if (!tried.has(id) && !told.deleted.has(id)) wrong.push(`${node} lost the report about ${id}`)
-    for (const [id, by] of told.memories) if (by === node && !memories.has(id)) wrong.push(`${node} forgot ${id}`)
+    for (const [id, by] of told.memories)
+      if (by === node && !memories.has(id)) wrong.push(`${node} lost the memory ${id}`)
     for (const id of told.requests) {
       const answer = answers.get(id)
-      if (answer === undefined) wrong.push(`${node} does not know what came of the request ${id}`)
+      if (answer === undefined) wrong.push(`${node} has no result for the request ${id}`)
       else if ((requests.get(id) ?? answer) !== answer) wrong.push(`the request ${id} was answered twice`)
       else requests.set(id, answer)
     }

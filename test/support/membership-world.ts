@@ -172,7 +172,8 @@ export class MembershipWorld {
   until(what: string, holds: () => boolean, msMax: number): number {
     const from = this.timeline.now
     while (!holds()) {
-      if (this.timeline.now - from > msMax) throw new Error(`not in ${msMax} ms: ${what}\n${this.story()}`)
+      if (this.timeline.now - from > msMax)
+        throw new Error(`timed out after ${msMax} ms waiting until: ${what}\n${this.story()}`)
       this.run(1)
     }
     return this.timeline.now - from

@@ -43,7 +43,7 @@ export class Office {
   until(what: string, holds: () => boolean, secondsMax = 120): this {
     const { timeline } = this.world
     const end = timeline.now + secondsMax * 1000
-    while (!holds()) assert.ok(timeline.step(end), `${what}: not within ${secondsMax} s\n${this.text}`)
+    while (!holds()) assert.ok(timeline.step(end), `${what}: timed out after ${secondsMax} s\n${this.text}`)
     return this
   }
 
@@ -164,6 +164,6 @@ export class Office {
 
   #within(what: string, holds: () => boolean, secondsMax: number): this {
     for (let tick = 0; tick < secondsMax * 10 && !holds(); tick++) this.world.run(1)
-    return holds() ? this : assert.fail(`${what}: not within ${secondsMax} s\n${this.tell().text}`)
+    return holds() ? this : assert.fail(`${what}: timed out after ${secondsMax} s\n${this.tell().text}`)
   }
 }

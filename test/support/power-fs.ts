@@ -83,7 +83,7 @@ export class PowerFs implements RaftFs {
 
   async #call<T>(act: () => T): Promise<T> {
     this.calls += 1
-    if (this.calls >= this.#dies) throw new PowerLost('the power is gone')
+    if (this.calls >= this.#dies) throw new PowerLost('simulated power failure')
     return act()
   }
 

@@ -35,4 +35,4 @@ export function watchedFs(before: (call: string) => void): RaftFs {
 }
 
 export const systemError = (code: string): Error =>
-  Object.assign(new Error(`${code}: as the system says it`), { code })
+  Object.assign(new Error(`${code}: simulated system error`), { code })

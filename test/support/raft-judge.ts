@@ -58,13 +58,13 @@ export class RaftJudge {
     // Leader completeness: it holds everything that was committed in earlier terms. A candidate of an old term may
     // still win after a later term committed more; no node follows it.
     const last = this.#committedIn.findLastIndex((committed) => committed < term) + 1
-    assert.ok(log.last >= last, `${member} leads term ${term} without what was committed`)
+    assert.ok(log.last >= last, `${member} leads term ${term} but lacks committed entries`)
     const entry = last > log.snapshot.index ? log.slice(last, last, 1)[0] : undefined
     if (entry)
       assert.equal(
         JSON.stringify(entry),
         this.#committed[last - 1],
-        `${member} leads term ${term} with another entry ${last}`,
+        `${member} leads term ${term} with a conflicting entry at index ${last}`,
       )
     return known === undefined
   }
@@ -85,11 +85,11 @@ export class RaftJudge {
     const text = JSON.stringify(entry)
     const known = this.#committed[index - 1]
     if (known === undefined) {
-      assert.equal(this.#committed.length, index - 1, 'a hole in what is committed')
+      assert.equal(this.#committed.length, index - 1, 'the committed log has a gap')
       this.#committed.push(text)
       this.#committedIn.push(raft.status.term)
       this.#onMajority(member, raft.log, index, text)
-    } else assert.equal(text, known, `${member} applied another entry ${index}`)
+    } else assert.equal(text, known, `${member} applied a conflicting entry at index ${index}`)
     assert.ok(holds(this.#disk(member), index, text), `${member} applied ${index} before it was on its disk`)
     const pending = body.kind === 'data' ? this.#pending.get(body.key) : undefined
     if (body.kind === 'data' && pending?.index === index && pending.term === term) this.acknowledged.add(body.key)
@@ -124,6 +124,6 @@ export class RaftJudge {
   answered(read: number, index: number): void {
     const least = this.#reads.get(read)
     this.#reads.delete(read)
-    assert.ok(least === undefined || index >= least, `a read at ${index} misses what was committed up to ${least}`)
+    assert.ok(least === undefined || index >= least, `a read at ${index} misses entries committed up to ${least}`)
   }
 }

@@ -206,7 +206,7 @@ export class RaftScript {
       if (!flight) return this
       this.#arrive(flight)
     }
-    assert.fail('the members do not stop talking')
+    assert.fail('the message queue never drains')
   }
 
   /** Delivers the messages that wait at this moment, and none of the replies. */
@@ -482,7 +482,11 @@ export class RaftScript {
     assert.equal(entry.index, member.applied + 1, `${member.id} applies out of order`)
     member.applied = entry.index
     const text = entryWords(entry)
-    assert.equal(text, this.#applied.get(entry.index) ?? text, `${member.id} applies another entry ${entry.index}`)
+    assert.equal(
+      text,
+      this.#applied.get(entry.index) ?? text,
+      `${member.id} applies a conflicting entry at index ${entry.index}`,
+    )
     this.#applied.set(entry.index, text)
   }
 }

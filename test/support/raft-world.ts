@@ -264,7 +264,10 @@ export class RaftWorld {
 
   runUntil(holds: () => boolean, ticksMax: number): this {
     for (let tick = 0; tick < ticksMax && !holds(); tick++) this.tick()
-    assert.ok(holds(), `not within ${ticksMax} ticks\n${this.transcript.slice(-25).join('\n')}\n${this.describe()}`)
+    assert.ok(
+      holds(),
+      `condition not met within ${ticksMax} ticks\n${this.transcript.slice(-25).join('\n')}\n${this.describe()}`,
+    )
     return this
   }
 
@@ -276,7 +279,7 @@ export class RaftWorld {
 
   tick(): void {
     this.now += 1
-    assert.ok(this.#flights.length < FLIGHTS_MAX, 'messages breed')
+    assert.ok(this.#flights.length < FLIGHTS_MAX, 'too many messages in flight')
     this.#nemesis()
     const due = this.#flights.filter(({ at }) => at <= this.now)
     this.#flights = this.#flights.filter(({ at }) => at > this.now)

@@ -141,7 +141,7 @@ export class ReconcileWorld {
       if (holds()) return this.tick
       this.#step()
     }
-    throw new Error(`not after ${ticksMax} ticks`)
+    throw new Error(`timed out after ${ticksMax} ticks`)
   }
 
   get allEqual(): boolean {
@@ -223,7 +223,7 @@ export class ReconcileWorld {
 
   #answer(self: NodeId, token: number, read: () => StoreAnswer): void {
     const { broken } = this.node(self)
-    const why = failed(new SwarmError('SWARM_STORE_IO', 'the disk is gone'))
+    const why = failed(new SwarmError('SWARM_STORE_IO', 'simulated disk failure'))
     this.#at(1, () => this.perform(self, this.node(self).reconciler.loaded(token, broken ? why : read())))
   }
 

@@ -198,7 +198,7 @@ export function meet(mine: Side, theirs: Side, options: MeetingOptions = {}): Re
   let end: SessionEnd | undefined
   let todo = [...session.start()]
   for (let step = 0; end === undefined; step++) {
-    if (step > 100_000) throw new Error('a session without an end')
+    if (step > 100_000) throw new Error('the reconciliation session does not terminate')
     const effect = todo.shift()
     if (!effect) {
       answerer.tick()

@@ -9,7 +9,7 @@ export function assertRefused({ code, stderr, stdout }: Finished, expected: Erro
   assert.match(lines.at(-2) ?? '', /^ {2}next: \S/, stderr)
   assert.match(lines.at(-3) ?? '', /^error: /, stderr)
   assert.match(stderr, says)
-  assert.doesNotMatch(stderr, /^\s+at .+:\d+/m, 'no stack')
+  assert.doesNotMatch(stderr, /^\s+at .+:\d+/m, 'the error output contains a stack trace')
   assert.equal(code, errorTable[expected].exit, stderr)
   // With --json the error is on standard output too.
   if (stdout !== '') assert.equal((JSON.parse(stdout) as { error: { code: string } }).error.code, expected)

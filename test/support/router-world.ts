@@ -119,7 +119,7 @@ export class RouterWorld {
 
   #oldest(node: NodeId): number {
     const id = this.sent.find(({ to }) => to === node)?.id
-    assert.ok(id !== undefined, `${node} was asked nothing`)
+    assert.ok(id !== undefined, `${node} received no request`)
     this.#forget(id)
     return id
   }

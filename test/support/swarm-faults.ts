@@ -77,7 +77,7 @@ export const crash: Fault = {
 }
 
 export const pause: Fault = {
-  name: 'the leader stands still',
+  name: 'the leader is paused',
   felt: /election: leads term/,
   async run(world, ms) {
     const victim = await leader(world)
@@ -88,7 +88,7 @@ export const pause: Fault = {
 }
 
 export const unplugged: Fault = {
-  name: "the cable of the leader's host is out",
+  name: "the leader's host is disconnected",
   felt: /election: leads term/,
   async run(world, ms) {
     const victim = await leader(world)
@@ -101,7 +101,7 @@ export const unplugged: Fault = {
 const noNft = spawnSync('nft', ['-v']).status === 0 ? {} : { unable: 'it needs nft' }
 
 export const deaf: Fault = {
-  name: 'the leader is heard, and hears no node',
+  name: 'the leader can send but not receive',
   felt: /election: leads term/,
   ...noNft,
   async run(world, ms) {
@@ -110,7 +110,7 @@ export const deaf: Fault = {
 }
 
 export const lossy: Fault = {
-  name: 'every host loses 30 % of what it is sent',
+  name: 'every host loses 30 % of incoming packets',
   ...noNft,
   async run(world, ms) {
     await Promise.all(world.nodes.map(({ at }) => filtered(world, at, 'numgen random mod 100 < 30 drop', ms)))

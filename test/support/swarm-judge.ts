@@ -80,13 +80,13 @@ export async function judge(
   msMax: number,
 ): Promise<void> {
   await until(
-    'one lineage, one leader, and all have applied the same',
+    'all nodes agree on history, leader and applied index',
     async () => new Set((await agreement(nodes))?.map(({ applied }) => applied)).size === 1,
     msMax,
   )
   await watch.stop()
   assert.deepEqual(watch.wrong, [])
-  assert.equal(watch.lineages, 1, 'no node continued without the others')
+  assert.equal(watch.lineages, 1, 'no node forked the history')
   oneLeaderByLogs(nodes, watch.since)
   for (const node of nodes) {
     const { settings } = await node.api.ask<Settings>({ method: 'GET', path: '/v1/settings' })

@@ -72,10 +72,14 @@ export function startNode(t: TestContext, { prefix = [], ...settings }: NodeProc
           .slice(-25)
           .join('\n')
       const timer = setTimeout(
-        () => held.reject(new Error(`waited in vain: ${what}\n${story()}\n${errors}`)),
+        () => held.reject(new Error(`timed out waiting until: ${what}\n${story()}\n${errors}`)),
         PATIENCE_MS,
       )
-      gone.then(() => held.reject(new Error(`the node ended: ${what}\n${story()}\n${errors}`))).catch(() => {})
+      gone
+        .then(() =>
+          held.reject(new Error(`the node exited while the test waited until: ${what}\n${story()}\n${errors}`)),
+        )
+        .catch(() => {})
       waiting.add(check)
       try {
         await held.promise

@@ -16,7 +16,7 @@ function meeting(seed: number): { readonly office: Office; readonly lower: NodeI
   const office = Office.halves(seed, 3, 3)
   const leaders = office.world.names.filter((name) => office.view(name).state === 'leader')
   office.world.bridge()
-  office.until('one freezes', () => leaders.some((name) => seatOf(office, name)?.state.frozen))
+  office.until('one history is frozen', () => leaders.some((name) => seatOf(office, name)?.state.frozen))
   const lower = leaders.find((name) => seatOf(office, name)?.state.frozen)
   const upper = leaders.find((name) => name !== lower)
   assert.ok(lower !== undefined && upper !== undefined)
@@ -92,7 +92,7 @@ export const stories: Readonly<Record<string, () => Office>> = {
     office.write('a', 'x.a', 1).write('b', 'x.b', 2).write('c', 'x.c', 3).tell()
     const frozen = (): NodeId | undefined => office.world.alive.find((name) => seatOf(office, name)?.state.frozen)
     office.world.bridge()
-    office.until('one freezes', () => frozen() !== undefined)
+    office.until('one history is frozen', () => frozen() !== undefined)
     const target = seatOf(office, frozen() ?? '')?.state.frozen?.id
     const gone = office.world.names.find((name) => seatOf(office, name)?.lineage === target)
     assert.ok(gone)
@@ -419,12 +419,12 @@ export const stories: Readonly<Record<string, () => Office>> = {
       const seat = seatOf(office, 'a')
       return !!seat && seat.config.outgoing.length === 0 && !seat.config.voters.includes(seat.member)
     }
-    office.until('it left the set', left).world.cut(['a'])
+    office.until('a is no longer a voter', left).world.cut(['a'])
     const synced = (): boolean => {
       const log = seatOf(office, 'a')?.raft.log
       return !!log && log.stable >= log.configIndex
     }
-    office.until('that is on its disk', synced).world.crash('a')
+    office.until('a has persisted the configuration', synced).world.crash('a')
     office.world.run(100).heal().restart('a')
     office.agree(['a', 'b']).write('b', 'x.b', 'goes on')
     return office.settle().tell()
@@ -450,7 +450,7 @@ export const stories: Readonly<Record<string, () => Office>> = {
     // A repeated write is one write, also when the first one is only in the state (1,000 entries later).
     const office = new Office({ seed: 32, nodes: 1 }).settle().writeMany('a', 900)
     office.writeOnce('a', 'x.k', 'first', 'k1').writeMany('a', 200)
-    assert.ok((seatOf(office, 'a')?.raft.log.snapshot.index ?? 0) > 900, 'the log was not cut')
+    assert.ok((seatOf(office, 'a')?.raft.log.snapshot.index ?? 0) > 900, 'the log was not compacted')
     office.world.crash('a').run(10).restart('a')
     office.settle().write('a', 'x.k', 'second').writeOnce('a', 'x.k', 'first', 'k1')
     assert.equal(office.read('a', 'x.k'), 'second')

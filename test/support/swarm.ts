@@ -61,7 +61,10 @@ export class Witness implements TransportEvents {
     const check = (): void => {
       if (holds()) held.resolve()
     }
-    const timer = setTimeout(() => held.reject(new Error(`waited in vain: ${what}\n${this.#story()}`)), PATIENCE_MS)
+    const timer = setTimeout(
+      () => held.reject(new Error(`timed out waiting until: ${what}\n${this.#story()}`)),
+      PATIENCE_MS,
+    )
     this.#waiting.add(check)
     try {
       await held.promise

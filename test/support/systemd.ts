@@ -57,7 +57,7 @@ export async function bootSystemd(t: Scope): Promise<Container> {
     return finished(spawn('nsenter', [...enter, 'env', '-i', ...env, 'sh', '-ec', script]))
   }
   const root = runAs(0, '/root')
-  await until('it has booted', async () => (await root('systemctl is-active basic.target')).code === 0)
+  await until('the container has booted', async () => (await root('systemctl is-active basic.target')).code === 0)
   // A login through PAM would start the user's manager, but /etc is empty.
   const { code, stderr } = await root(`
     echo user:x:${USER_ID}:${USER_ID}::/home/user:/bin/sh >>/etc/passwd

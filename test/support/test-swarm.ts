@@ -56,7 +56,7 @@ export class TestSwarm {
       trustLists: { revocations: [], successions: [] },
     })
     const issuer = issuerOf(authority, createIdentity(this.root), { identity, mandates: null })
-    if (issuer === null) throw new Error('the key of the swarm may admit')
+    if (issuer === null) throw new Error('the swarm key cannot issue certificates')
     const made = issue(swarm, issuer, { node: key.self, name, roles, owner, admitted }, this.clock, lifeMs)
     return { ...made, revocations: [], successions: [], blocked: [], known: [] }
   }

@@ -63,7 +63,7 @@ export function fuzzNode(cases: number, seed?: number): void {
     { numRuns: lives, endOnFailure: true, ...(seed === undefined ? {} : { seed }) },
   )
   const grown = heap() - before
-  if (global.gc) assert.ok(grown < HEAP_BYTES_MAX, `${Math.round(grown / 1024 / 1024)} MiB are kept`)
+  if (global.gc) assert.ok(grown < HEAP_BYTES_MAX, `the heap grew by ${Math.round(grown / 1024 / 1024)} MiB`)
 }
 
 const ADMISSION_KINDS: readonly string[] = [
@@ -107,7 +107,7 @@ export function fuzzAdmission(cases: number, seed?: number): void {
         assert.notEqual(JoinReply.parse(answers[0]).is, 'admitted')
       }
       admission.tick()
-      assert.equal(admission.shown, before, 'its own certificate is what it was')
+      assert.equal(admission.shown, before, 'the certificate of the node is unchanged')
       assert.deepEqual(admission.authority.trustLists, { revocations: [], successions: [] })
       assert.deepEqual(
         admission.known.map(({ node }) => node),

@@ -22,12 +22,12 @@ const seen = (node: string, changed: Partial<Seen> = {}): Seen => ({
 test('the judge of fault runs finds each planted loss', () => {
   assert.deepEqual(losses(told, [seen('n0'), seen('n1')]), [])
   const planted: readonly [changed: Partial<Seen>, says: string][] = [
-    [{ digest: 'e' }, 'n0 has another copy of the knowledge than n1'],
+    [{ digest: 'e' }, 'n0 has diverged from n1'],
     [{ items: new Set(['k_a']) }, 'n0 lost the item k_b'],
     [{ items: new Set(['k_a', 'k_b', 'k_c']) }, 'n0 has the deleted item k_c'],
     [{ tried: new Set() }, 'n0 lost the report about k_a'],
-    [{ memories: new Set() }, 'n0 forgot q'],
-    [{ requests: new Map() }, 'n0 does not know what came of the request t_1'],
+    [{ memories: new Set() }, 'n0 lost the memory q'],
+    [{ requests: new Map() }, 'n0 has no result for the request t_1'],
     [{ requests: new Map([['t_1', 'failed']]) }, 'the request t_1 was answered twice'],
   ]
   for (const [changed, says] of planted) assert.deepEqual(losses(told, [seen('n1'), seen('n0', changed)]), [says])

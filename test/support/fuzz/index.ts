@@ -76,7 +76,7 @@ export async function fuzz(scope: Scope, counts: FuzzCounts, seed: number): Prom
   // Bounded, because an agent that asks ten thousand questions a day runs for months.
   const mib = (bytes: number): number => Math.round(bytes / 1_048_576)
   const memory = [mib(early.memory_bytes), mib(late.memory_bytes)] as const
-  assert.ok(memory[1] - memory[0] < GROWTH_MAX, `it grew from ${memory[0]} to ${memory[1]} MiB`)
+  assert.ok(memory[1] - memory[0] < GROWTH_MAX, `memory grew from ${memory[0]} to ${memory[1]} MiB`)
   await fc.assert(
     fc.asyncProperty(lastCases, (one) => judge(target, one)),
     { seed, numRuns: counts.last },
