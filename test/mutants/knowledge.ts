@@ -34,12 +34,13 @@ export const knowledge: readonly Mutant[] = [
   },
   {
     name: 'sequence numbers of collected revisions forgotten',
-    why: 'a restarted node uses a sequence number twice',
+    why: 'a node fetches collected revisions again, and uses a sequence number twice',
     module,
     file: 'holdings.ts',
     find: 'if (!sure.has(origin) && !reported.has(origin)) return this.held(origin)',
     replace: 'if (sure.size + reported.size >= 0) return this.held(origin)',
-    seedsMax: 150,
+    seedsMax: 0,
+    directed: 'return-after-collection',
   },
   {
     name: 'correction does not name the versions it replaces',

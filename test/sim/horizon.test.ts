@@ -98,3 +98,22 @@ longTest("a member's deletion that was forgotten does not hide the same fix from
   assert.equal(item(world, 'b', 'the quota is exceeded'), id)
   assert.ok(known(world.run(20), 'a', id))
 })
+
+for (const restarts of [false, true])
+  test(`a node does not reuse the numbers of collected revisions${restarts ? ' after a restart' : ''}`, () => {
+    const world = swarm(1)
+    const before = rows(world, 'a')
+    remove(world, 'a', item(world, 'a', 'the quota is exceeded'))
+    const ids = () => world.node('a').disk.rows.map(({ revision }) => `${revision.origin} ${revision.seq}`)
+    const used = ids()
+    world.runUntil((now) => now.alive.every((name) => rows(now, name) === before), { ticksMax: 1_500 })
+    if (restarts) world.stop('a').run(10).restart('a').run(50)
+    const next = item(world, 'a', 'the disk is full')
+    assert.deepEqual(
+      ids()
+        .slice(before)
+        .map((id) => used.includes(id)),
+      [false],
+    )
+    world.runUntil((now) => now.alive.every((name) => known(now, name, next)), { ticksMax: 20 })
+  })
