@@ -51,7 +51,7 @@ test('a closed output pipe is no error, an unwritable output is one', async (t) 
   await home.cli(['share', '--action', ACTION], { input: HERE })
   for (const args of ['knowledge', 'logs -n 500', '--help', 'status --json', 'simulate --seed 1 --runs 5']) {
     const { stderr, stdout } = shell(home, `( "$0" ${args}; echo "exit $?" >&2 ) | head -1`)
-    assert.equal(stderr, 'exit 0\n', args)
+    assert.match(stderr, args.startsWith('logs') ? /^(?:\d{4}-\d\d-\d\d .*\n)+exit 0\n$/ : /^exit 0\n$/, args)
     assert.equal(stdout.split('\n').length, 2, args)
   }
   assert.equal(shell(home, `( "$0" status; echo "exit $?" >&2 ) | true`).stderr, 'exit 0\n')
