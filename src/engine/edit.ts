@@ -8,7 +8,7 @@ import {
   SwarmError,
 } from '../common/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
-import { type Draft, following, Item, type Revision, revisionId } from '../knowledge/index.ts'
+import { type Draft, following, Item, type Revision, revisionId, unknownFields } from '../knowledge/index.ts'
 import { beforeRedaction } from '../resolve/index.ts'
 import { checkedItem, readError, titleFrom, withCheck, withStepIds } from './draft-item.ts'
 import type { Changed, Shared } from './answers/index.ts'
@@ -273,7 +273,11 @@ function* write(
   const proposal = proposalNote(node, id, revision)
   const notes = deleted
     ? []
-    : [wasOfGuest && node.trust.verdict(id).standing !== 'new' && ADOPTED, keptCommandsNote(before, text.item)]
+    : [
+        wasOfGuest && node.trust.verdict(id).standing !== 'new' && ADOPTED,
+        keptCommandsNote(before, text.item),
+        unknownFieldNote(before, text.item),
+      ]
   return {
     row,
     reply: {
@@ -286,6 +290,16 @@ function* write(
       note: proposal ?? (notes.filter(Boolean).join('; ') || null),
     },
   }
+}
+
+/** Warns of a nested field that the edit added and that is probably misspelt. */
+function unknownFieldNote(before: Item | undefined, after: Item): string | undefined {
+  const earlier = new Set(before && unknownFields(before))
+  const added = unknownFields(after).find((field) => !earlier.has(field))
+  return (
+    added &&
+    `the field \`${added.slice(0, 80)}\` is unknown and has no effect; correct or remove it, or \`import\` may refuse the item`
+  )
 }
 
 const editingOf = ({ clock, name }: RequestContext, { agent, source }: ItemChange) => ({

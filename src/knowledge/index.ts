@@ -35,6 +35,7 @@ export {
   proseOf,
   slugOf,
   SOLUTION_ID_CHARS,
+  unknownFields,
 } from './item.ts'
 export {
   type Decision,

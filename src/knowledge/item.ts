@@ -1,5 +1,13 @@
 import { z } from 'zod'
-import { ITEM_LIMITS as MAX, type ItemId, itemId, joinLines, shortHash, VISIBILITIES } from '../common/index.ts'
+import {
+  isObject,
+  ITEM_LIMITS as MAX,
+  type ItemId,
+  itemId,
+  joinLines,
+  shortHash,
+  VISIBILITIES,
+} from '../common/index.ts'
 
 /* The schema of an item, one per kind; unknown fields are kept. `docs/schema` is generated from these objects. */
 
@@ -145,6 +153,20 @@ export const Item = z.discriminatedUnion('kind', [
   z.looseObject({ kind: z.literal('qa'), ...common, qa: QaBody.optional() }),
 ])
 export type Item = z.infer<typeof Item>
+
+/** Returns the paths of the fields that this version keeps but does not use: `solution.comands`. */
+export function unknownFields(item: Item): readonly string[] {
+  const walk = (schema: unknown, value: unknown, path: readonly string[]): string[] => {
+    if (schema === undefined) return [path.join('.')]
+    if (schema instanceof z.ZodOptional) return walk(schema.unwrap(), value, path)
+    if (schema instanceof z.ZodArray && Array.isArray(value))
+      return value.flatMap((one) => walk(schema.element, one, path))
+    if (!(schema instanceof z.ZodObject) || !isObject(value)) return []
+    return Object.entries(value).flatMap(([field, inner]) => walk(schema.shape[field], inner, [...path, field]))
+  }
+  const ofKind = Item.options.find(({ shape }) => shape.kind.value === item.kind)
+  return walk(ofKind, item, [])
+}
 
 const DRAFT = 'https://json-schema.org/draft/2020-12/schema'
 

@@ -226,3 +226,16 @@ test('a title that repeats the error follows it, and a title of its own stays', 
     ['the import for a customer broke', 'Import'],
   )
 })
+
+test('an edit warns once of a misspelt nested field', () => {
+  const world = simulate({ seed: 1, nodes: 1 }).run(50)
+  const { id } = world.share('a', { error: 'Error: the cache is stale', action: 'clear the cache' })
+  const noteOf = (patch: Record<string, unknown>): string =>
+    world.wait('a', 'edit', { id, source: 'cli', patch }).note ?? ''
+  assert.match(noteOf({ solution: { comands: ['make clean'] } }), /`solution.comands` is unknown/)
+  assert.equal(
+    noteOf({ applies: { packages: { vite: '5' } }, error: 'TypeError: the cache is old\n    at f (/a/b.js:1:2)' }),
+    '',
+  )
+  assert.match(noteOf({ solution: { commands: [{ run: 'make clean', wy: 'stale' }] } }), /`solution.commands.wy`/)
+})
