@@ -433,7 +433,7 @@ longTest('nodes trust names the purges of the guest that take effect', async (t)
       { id: 'w_a', author: { name: 'ana' }, counts },
       { id: 'w_b', author: { name: 'ben' }, counts: true },
     ]
-    reply.end(JSON.stringify({ name: 'eve', purges, knowledge: { lag: [{}] } }))
+    reply.end(JSON.stringify({ name: 'eve', purges, swarm: {}, knowledge: { lag: [{}] } }))
   })
   const { stderr } = await home.cli(['nodes', 'trust', 'eve', ...NODE])
   assert.equal(stderr, 'its purge of ana takes effect: mcp-swarm purge --show w_a\n')
