@@ -241,11 +241,9 @@ export class Capture {
     const { workspace } = this.#parts
     // The user may have turned capture off for a subfolder since the failure.
     const hidden = before === undefined ? [] : await this.#hiddenOf(await copiedSubfoldersOf(root))
-    const [tree, unseen] =
-      before === undefined
-        ? []
-        : await Promise.all([workspace.snapshot(root, success.to, hidden), workspace.unseenWrittenAt(root, hidden)])
-    const isEditUnseen = unseen?.some(isEdit) ?? false
+    // One after the other: a file that a snapshot adds between two listings would look like one with a filter.
+    const tree = before && (await workspace.snapshot(root, success.to, hidden))
+    const isEditUnseen = before !== undefined && (await workspace.unseenWrittenAt(root, hidden)).some(isEdit)
     const changes = before && tree && !isEditUnseen && (await workspace.changes(root, before, tree))
     const allChanges = !failure.isTreeLate && changes
     const effective = allChanges ? withoutUndoing(steps, allChanges) : steps
