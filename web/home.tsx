@@ -58,6 +58,16 @@ function noticesOf(
   // The count in the status lacks the proposals of guests.
   const toChoose = conflicts?.conflicts.length ?? 0
   const { coordination, degraded, swarm } = status
+  const own = degraded
+    .filter((text) => text !== swarm.excluded)
+    .map((text): Notice => ({ kind: 'bad', text, href: '#/activity?tab=logs', link: 'See the log' }))
+  if (swarm.waiting)
+    own.unshift({
+      kind: swarm.excluded ? 'bad' : 'info',
+      text: `This node ${swarm.waiting.waits.replace(/^this node /, '')}.${swarm.waiting.words ? ` Approve it on a member that shows these words: ${swarm.waiting.words}` : ''}`,
+    })
+  // The missing leader and the silent peers of an excluded node are only consequences.
+  if (swarm.excluded) return own
   const silent = all.filter(({ health }) => health === 'suspect' || health === 'dead').map(({ name }) => name)
   const away = [...silent, ...unreachedIn(view, all)]
   const reachable = coordination.voters.filter(({ connected, id }) => connected || id === status.node.id).length
@@ -69,11 +79,7 @@ function noticesOf(
       href: '#/nodes',
       link: 'See the nodes',
     },
-    swarm.waiting !== null && {
-      kind: 'info',
-      text: `This node ${swarm.waiting.waits.replace(/^this node /, '')}.${swarm.waiting.words ? ` Approve it on a member that shows these words: ${swarm.waiting.words}` : ''}`,
-    },
-    ...degraded.map((text): Notice => ({ kind: 'bad', text, href: '#/activity?tab=logs', link: 'See the log' })),
+    ...own,
     ...forDoctor(status).map((text): Notice => ({
       kind: 'warn',
       text: `Run "mcp-swarm doctor" on ${status.node.name}: ${text}.`,
