@@ -1,6 +1,8 @@
 import { z } from 'zod'
 import { ANSWER_BYTES_MAX, Task, TaskHead, taskId, INPUT_BYTES_MAX } from './task.ts'
 
+/* On the wire a task is called `errand`, because released nodes expect that name. */
+
 /** Limits per message: copies, and heads, which are much smaller. */
 export const BATCH_MAX = 64
 export const HEADS_MAX = 500
