@@ -62,6 +62,7 @@ export type Find = (query: SearchQuery) => readonly Candidate[]
 export function finderOf({ documents, ...index }: FixedIndex): Find {
   const withPrint = new Map(index.fingerprints)
   const withTerm = new Map(index.postings)
+  const rows = Uint32Array.from(documents, ({ row }) => row)
   return ({ fingerprints, limit, terms }) => {
     const scores = new Uint32Array(documents.length)
     for (const term of terms) {
@@ -74,7 +75,7 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
     const prints = new Map<number, string[]>()
     for (const print of fingerprints)
       for (const at of withPrint.get(print) ?? []) prints.set(at, [...(prints.get(at) ?? []), print])
-    const places = new Set([...prints.keys(), ...bestPlaces(scores, limit)])
+    const places = new Set([...prints.keys(), ...bestPlaces(scores, rows, limit)])
     const rarity = ({ fingerprints: shared }: Candidate): number =>
       shared.reduce((sum, print) => sum + 1 / (withPrint.get(print)?.length ?? 1), 0)
     return [...places]
@@ -95,20 +96,17 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
   }
 }
 
-/** Returns the positions of the `limit` greatest scores above 0, and of any that equal the last of them. */
-function bestPlaces(scores: Uint32Array, limit: number): readonly number[] {
+/** Returns the positions of the `limit` greatest scores above 0. Later rows win ties: a common word causes thousands. */
+function bestPlaces(scores: Uint32Array, rows: Uint32Array, limit: number): readonly number[] {
+  const best = (all: number[]): number[] =>
+    all.sort((a, b) => (scores[b] ?? 0) - (scores[a] ?? 0) || (rows[b] ?? 0) - (rows[a] ?? 0)).slice(0, limit)
   let places: number[] = []
   let threshold = 1
-  const prune = (): void => {
-    threshold =
-      Uint32Array.from(places, (at) => scores[at] ?? 0)
-        .sort()
-        .at(-limit) ?? threshold
-    places = places.filter((at) => (scores[at] ?? 0) >= threshold)
-  }
   // Sorting all scores would take longer than computing them.
   for (let at = 0; at < scores.length; at++)
-    if ((scores[at] ?? 0) >= threshold && places.push(at) % (4 * limit) === 0) prune()
-  prune()
-  return places
+    if ((scores[at] ?? 0) >= threshold && places.push(at) === 4 * limit) {
+      places = best(places)
+      threshold = scores[places[limit - 1] ?? at] ?? threshold
+    }
+  return best(places)
 }
