@@ -1,4 +1,5 @@
 import { distinctTerms, remembering } from '../../common/index.ts'
+import { MESSAGE_CHARS_MAX } from '../limits.ts'
 
 /* Words are compared and stored as signed 32-bit hashes, which V8 keeps without allocating. */
 
@@ -94,7 +95,7 @@ export function similarity(a: readonly number[], b: readonly number[]): number {
 
 /** Memoizes a function of a template. That of a question is compared with many, and candidates share most of theirs. */
 export const byTemplate = <Value extends object | string>(make: (template: string) => Value): typeof make =>
-  remembering(make, { charsMax: 1_000, totalMax: 50_000 })
+  remembering(make, { charsMax: 2 * MESSAGE_CHARS_MAX, totalMax: 50_000 })
 
 /** Returns the words of a template, without placeholders. */
 export const templateWords = byTemplate((template): readonly number[] =>
