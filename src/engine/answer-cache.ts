@@ -1,5 +1,5 @@
 import { type Clock, RecentMap, SharedWork, type Steps } from '../common/index.ts'
-import type { ConfirmedSample } from '../resolve/index.ts'
+import { type ConfirmedSample, type Problem, type ProblemInput, understand } from '../resolve/index.ts'
 import type { ResolveInput } from './inputs.ts'
 import type { Answer } from './answers/index.ts'
 
@@ -46,4 +46,25 @@ export class AnswerCache {
     if (isKnown) this.#known.set(key, { made: { ...made, answer, missing: 0 }, at })
     return made
   }
+}
+
+/** Limits of the cache of parsed questions: entries, and characters of their texts. The newest one always stays. */
+const PARSED = { entriesMax: 16, charsMax: 2_000_000 }
+/** The parsed questions, newest first. */
+const parsed: (ProblemInput & { readonly problem: Problem })[] = []
+
+/**
+ * Parses a question, or returns the result for an equal recent one. The built-in fixes, hooks and `run` need the same
+ * text again within moments, and a megabyte of log blocks the node for 0.2 s.
+ */
+export function problemOf({ command, exitCode, report, text }: ProblemInput): Problem {
+  const input = { command, exitCode, report, text }
+  if (report) return understand(input)
+  const known = parsed.find((one) => one.text === text && one.command === command && one.exitCode === exitCode)
+  if (known) return known.problem
+  const problem = understand(input)
+  parsed.unshift({ ...input, problem })
+  const chars = (): number => parsed.reduce((sum, one) => sum + (one.text?.length ?? 0), 0)
+  while (parsed.length > PARSED.entriesMax || (parsed.length > 1 && chars() > PARSED.charsMax)) parsed.pop()
+  return problem
 }

@@ -1,7 +1,8 @@
 export { type SimilarGroup, similarGroups } from './swarm-jobs.ts'
 export { draftItem } from './draft-item.ts'
 export { type Edit, edited } from './edit.ts'
-export { answerOf, firstFixes, isKnownFix, verdictOf } from './resolve.ts'
+export { answerOf, firstFixes, isKnownFix, shortenedQuestion, verdictOf } from './resolve.ts'
+export { problemOf } from './answer-cache.ts'
 export { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from './budget.ts'
 export { guideAnswer, namedGuide, NO_GUIDE } from './guide.ts'
 export type { ExportMetadata, GuideInput, NewItem, ResolveInput, TaskCaller, WidenInput } from './inputs.ts'
@@ -31,7 +32,6 @@ export type {
   VersionHead,
 } from './answers/index.ts'
 export { isComplaint } from '../resolve/guide/index.ts'
-export { shortenedOutput } from '../resolve/index.ts'
 export { type ErrorReport, isGeneric } from '../resolve/index.ts'
 export type { Member } from '../cluster/membership/index.ts'
 export type { TransportReport } from '../network/index.ts'

@@ -19,8 +19,8 @@ import {
   rank,
   sampleOf,
   SIMILAR_MIN,
-  understand,
   scoreEach,
+  storedExcerpt,
 } from '../resolve/index.ts'
 import type { ResolveInput } from './inputs.ts'
 import { byItem, conditionsShown, newerView, readItem, type SeenItem, viewOf } from './item-view.ts'
@@ -33,7 +33,7 @@ import {
   type NodeResult,
   TEXT_CHARS_MAX,
 } from '../router/index.ts'
-import type { MadeAnswer } from './answer-cache.ts'
+import { type MadeAnswer, problemOf } from './answer-cache.ts'
 import { withDoubts, withLag } from './catch-up.ts'
 import { findCandidates, offeredOf, scoredApart, trustGroups } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
@@ -231,7 +231,7 @@ export function* resolve(node: RequestContext, input: ResolveInput): Steps<Answe
 }
 
 function* makeAnswer(node: RequestContext, input: ResolveInput): Steps<MadeAnswer> {
-  const problem = understand(input)
+  const problem = problemOf(input)
   if (isEmpty(problem)) return { answer: answerOf(problem), met: undefined, missing: 0 }
 
   const audience = node.scopes.audience(input)
@@ -309,7 +309,7 @@ export function nodesOf(
 
 /** Searches this node's items on behalf of a peer, which builds its own answer. Private items are left out. */
 export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Steps<readonly Finding[]> {
-  const problem = understand(input)
+  const problem = problemOf(input)
   if (isEmpty(problem)) return []
   const audience = node.scopes.audience({ ...input, forOthers: true })
   const matches = yield* findMatches(node, problem, audience)
@@ -386,6 +386,13 @@ const withRuntimes = (env: Environment, { environment }: Problem): Environment =
   runtime: { ...Object.fromEntries(environment.map(({ name, version }) => [name, version])), ...env.runtime },
 })
 
+/** Shortens a long question to the lines around its error, and keeps the runtimes that the other lines name. */
+export function shortenedQuestion(input: ResolveInput, charsMax: number): ResolveInput {
+  if ((input.text?.length ?? 0) <= charsMax) return input
+  const problem = problemOf(input)
+  return { ...input, text: storedExcerpt(problem.detail, charsMax), env: withRuntimes(input.env ?? {}, problem) }
+}
+
 function fitsOf(heads: readonly StoredRevision[], input: ResolveInput, problem: Problem): ReadonlyMap<ItemId, Fit> {
   const env = withRuntimes(input.env ?? {}, problem)
   const text = input.text ?? input.report?.stack
@@ -416,7 +423,7 @@ const EXPLAINED_MAX = 30
 
 /** Shows how an error was parsed and how each candidate was judged, including those that are not offered. */
 export function* explain(node: RequestContext, input: ResolveInput): Steps<Explanation> {
-  const problem = understand(input)
+  const problem = problemOf(input)
   const audience = node.scopes.audience(input)
   const query = { ...problem.query, limit: EXPLAINED_MAX }
   const own = yield* findCandidates(node, { ...query, projects: audience.projects }, askedText(problem))

@@ -6,7 +6,7 @@ import {
   isKnownFix,
   type NodeEvent,
   type ResolveInput,
-  shortenedOutput,
+  shortenedQuestion,
 } from '../engine/index.ts'
 import { formOf } from './error-counts.ts'
 
@@ -55,10 +55,9 @@ export class AwaitedFixes {
     if (problem === null || (isFixed && this.#questions.size === 0)) return
     const form = formOf(problem)
     if (isFixed) return void this.#questions.delete(form)
-    const text = input.text && shortenedOutput(input.text, problem.message, QUESTION_CHARS)
     this.#questions.set(form, {
       at: this.#parts.clock.now(),
-      input: { ...input, text, limit: undefined, strict: true, isLocal: true },
+      input: { ...shortenedQuestion(input, QUESTION_CHARS), limit: undefined, strict: true, isLocal: true },
     })
   }
 

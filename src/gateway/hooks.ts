@@ -21,7 +21,7 @@ import {
   textIn,
   withoutWrapping,
 } from '../agents/capture/index.ts'
-import { type Answer, type Fix, isGeneric } from '../engine/index.ts'
+import { type Answer, type Fix, isGeneric, problemOf } from '../engine/index.ts'
 import type { CommandPlace } from '../agents/runs/index.ts'
 import { projectHere } from '../common/files/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
@@ -163,7 +163,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     // The receipt of the first answer has one item, so an agent needs to name none in its report.
     const all = answer.more > 0 ? await askAgain('resolve', { ...asked, limit: KNOWN_MAX }) : answer
     const { failures, shown } = contextOf(event)
-    const failure = `${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(output)}`
+    const failure = `${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(problemOf(question))}`
     const times = answer.problem ? (failures.get(failure)?.times ?? 0) + 1 : 1
     failures.set(failure, { times, command, problem: answer.problem })
     // A failure that comes again gets the next known fix.
@@ -349,7 +349,8 @@ const commandOf = ({ tool_input: input }: Event): string | undefined =>
 function outputOfFailure(event: Event): string | undefined {
   const { error, exit_code: exit, tool_response: response } = event
   if (exit === 0) return undefined
-  if (error !== undefined && error.trim() !== '') return withoutWrapping(error)
+  if (error !== undefined && error.trim() !== '')
+    return event.hook_event_name === RUN ? error : withoutWrapping(error)
   // Claude Code reports failures with a separate event.
   if (typeof response === 'object' && response !== null && 'stdout' in response) return undefined
   const text = textIn(response)

@@ -31,6 +31,7 @@ import {
   type ListInput,
   type NewItem,
   type OutcomeInput,
+  problemOf,
   type ResolveInput,
   trustOf,
   UNTRIED,
@@ -47,7 +48,6 @@ import {
   PLAIN_CONFIDENCE,
   type Problem,
   SURE_MIN,
-  understand,
   withoutOtherNames,
 } from '../resolve/index.ts'
 import { KNOWN_MIN, Matcher, POSSIBLE_MAX } from './matcher.ts'
@@ -266,7 +266,7 @@ function withBuiltInFixes(starter: Load, input: ResolveInput, shared: Answer): A
   if (shared.fixes.some(isKnownFix)) return shared
   const pack = starter()
   if (pack === undefined) return shared
-  const problem = understand(input)
+  const problem = problemOf(input)
   const own = pack.answer(problem, limit, strict || shared.fixes.some(isKnown))
   // `ci` without a node has no other answer that names the error.
   if (own.fixes.length === 0) return { ...shared, problem: shared.problem ?? own.problem }
@@ -302,7 +302,7 @@ function explained(starter: Load, input: ResolveInput, shared: Explanation): Exp
   const hasKnown = shared.candidates.some(
     ({ band, doubt, held, kind }) => band === 'known' && held === null && !doubt && /^(?:fix|pitfall)$/.test(kind),
   )
-  const own = starter()?.explain(understand(input), hasKnown ? 'a shared fix is known' : null) ?? []
+  const own = starter()?.explain(problemOf(input), hasKnown ? 'a shared fix is known' : null) ?? []
   return { ...shared, candidates: [...shared.candidates, ...own].toSorted((a, b) => b.confidence - a.confidence) }
 }
 

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os'
 import { join, resolve, sep } from 'node:path'
-import { isPassed, showsError, understand } from '../../resolve/index.ts'
+import { isPassed, type Problem, showsError } from '../../resolve/index.ts'
 import { riskOf } from '../../safety/index.ts'
 import { NONE_FAILED, TIMED_OUT, withoutWrapping } from './hook-forms.ts'
 import { type Command, READING_CMDLET } from './steps.ts'
@@ -123,13 +123,10 @@ function linesKeptBy(filter: string): number {
   return cut ? Number(cut[1] ?? LINES_BY_DEFAULT) : 0
 }
 
-const ERROR_CHARS = 64 * 1024
-
 /**
  * Returns what tells failures with one message apart: the file, the number of errors, and the line if the message has no
  * parameters, as with many failed tests.
  */
-export function placeOfError(output: string): string {
-  const { occurrences, primary } = understand({ text: output.slice(-ERROR_CHARS), exitCode: 1 })
+export function placeOfError({ occurrences, primary }: Problem): string {
   return `${primary?.file} ${occurrences.length} ${primary?.params.length === 0 ? primary.line : ''}`
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type Done, failed, ok, type Result, SwarmError, waitFor } from '../../../src/common/index.ts'
-import { AnswerCache, type MadeAnswer } from '../../../src/engine/answer-cache.ts'
+import { AnswerCache, type MadeAnswer, problemOf } from '../../../src/engine/answer-cache.ts'
 import type { Answer, Fix, ResolveInput } from '../../../src/engine/index.ts'
 import { runSteps } from '../../../src/engine/request-runner.ts'
 
@@ -93,4 +93,21 @@ test('an answer that was begun before an item was stored is neither shared nor r
   node.version += 1
   for (const done of begun.splice(0)) done(ok(KNOWN))
   assert.equal(isMade(QUESTION), true)
+})
+
+test('an equal question is parsed once, and another command, exit code or report anew', () => {
+  const problem = problemOf(QUESTION)
+  for (const other of [{ command: 'make' }, { exitCode: 2 }, { text: 'Error: y' }, { report: { message: 'z' } }])
+    assert.notEqual(problemOf({ ...QUESTION, ...other }), problem)
+  assert.equal(problemOf({ ...QUESTION }), problem)
+})
+
+test('parsed questions make room for many or long later ones, and the newest always stays', () => {
+  const first = problemOf(QUESTION)
+  for (let exitCode = 100; exitCode < 116; exitCode++) problemOf({ ...QUESTION, exitCode })
+  const second = problemOf(QUESTION)
+  assert.notEqual(second, first)
+  const long = { text: `${'.'.repeat(2_000_000)}\nError: x` }
+  assert.equal(problemOf(long), problemOf(long))
+  assert.notEqual(problemOf(QUESTION), second)
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LEARN_AGENT } from '../../../src/common/index.ts'
-import type { Ask, NodeEvent } from '../../../src/engine/index.ts'
+import { type Ask, type NodeEvent, problemOf, shortenedQuestion } from '../../../src/engine/index.ts'
 import { AwaitedFixes } from '../../../src/gateway/awaited-fixes.ts'
 
 test('a fix that arrives for an open error is reported, but no built-in one and no note', async () => {
@@ -37,4 +37,13 @@ test('a fix that arrives for an open error is reported, but no built-in one and 
   fixes = known
   await awaited.learned()
   assert.equal(told.length, 1, 'the past errors that `learn` looks up are not open')
+})
+
+test('a long log is remembered as the lines around its error, with its runtimes', () => {
+  const progress = 'Compiling the next module\n'.repeat(200)
+  const text = `Node.js v22.1.0\n${progress}TypeError: total is not a function\n${progress}`
+  const short = shortenedQuestion({ text, env: { os: 'linux' } }, 2_000)
+  assert.ok((short.text?.length ?? Infinity) <= 2_000)
+  assert.equal(problemOf(short).primary?.message, 'total is not a function')
+  assert.deepEqual(short.env, { os: 'linux', runtime: { node: '22.1.0' } })
 })
