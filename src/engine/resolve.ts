@@ -101,8 +101,11 @@ function doubtShown({ confirmed, standing, tally: { count, own } }: WeightedMatc
 export const isKnownFix = ({ band, solution }: Pick<Fix, 'band' | 'solution'>): boolean =>
   band === 'known' && solution !== undefined
 
-const isSoundFix = ({ differs, doubt, solution, suspicious }: Fix): boolean =>
-  solution !== undefined && !doubt && suspicious.length === 0 && !differs.includes(FAILED_BEFORE)
+/** Returns true if a match did not help against this question, or is suspicious. */
+export const hasWarning = ({ differs, suspicious }: Pick<Fix, 'differs' | 'suspicious'>): boolean =>
+  differs.includes(FAILED_BEFORE) || suspicious.length > 0
+
+const isSoundFix = (fix: Fix): boolean => fix.solution !== undefined && !fix.doubt && !hasWarning(fix)
 
 export const verdictOf = (fixes: readonly Fix[]): Answer['verdict'] =>
   fixes.length === 0 ? 'nothing' : fixes.some(({ band }) => band === 'known') ? 'known' : 'possible'
@@ -159,32 +162,34 @@ export function answerOf(
     const view = head && viewOf(head, { error: false, as })
     return view && { ...view, ...(adaptation ? { adaptation } : {}) }
   }
-  const all = matches.flatMap((weighed): Fix[] => {
+  const all: Fix[] = []
+  for (const weighed of matches) {
     const { band: before, match, verdict } = weighed
     const head = stored.get(match.item)
+    // Screening a long page takes milliseconds. A note cannot be adapted, so it never enters a full answer.
+    const isFull = strict || all.filter((fix) => !hasWarning(fix)).length >= (limit ?? Infinity)
+    if (!head || (isFull && before !== 'known' && !readItem(head.revision.body)?.solution)) continue
     const item = seen(match.item)
-    if (!head || !item) return []
+    if (!item) continue
     const { adaptation } = item
     const text = proseOf(item)
     const misfits = fits?.get(match.item)?.misfits ?? []
     const adaptedBand = adaptation?.isSame ? (verdict.confirmed ? 'known' : 'unconfirmed') : 'similar'
     const isChanged = adaptation?.isAction && (!weighed.isForAnyName || adaptation.installs)
     const band = isChanged && !match.differs.includes(FAILED_BEFORE) ? adaptedBand : before
-    return [
-      {
-        ...shownFields(weighed, head, item),
-        confidence: band === 'similar' ? match.confidence : Math.max(match.confidence, KNOWN_MIN),
-        band: item.suspicious.length > 0 || misfits.length > 0 ? 'similar' : band,
-        differs: [...misfits, ...match.differs],
-        ...(item.solution ? { solution: item.solution } : {}),
-        ...(adaptation
-          ? { adapted: { from: adaptation.from, to: adaptation.to, action: redact(plain(adaptation.action)).text } }
-          : {}),
-        ...(text ? { text } : {}),
-        copies: 0,
-      },
-    ]
-  })
+    all.push({
+      ...shownFields(weighed, head, item),
+      confidence: band === 'similar' ? match.confidence : Math.max(match.confidence, KNOWN_MIN),
+      band: item.suspicious.length > 0 || misfits.length > 0 ? 'similar' : band,
+      differs: [...misfits, ...match.differs],
+      ...(item.solution ? { solution: item.solution } : {}),
+      ...(adaptation
+        ? { adapted: { from: adaptation.from, to: adaptation.to, action: redact(plain(adaptation.action)).text } }
+        : {}),
+      ...(text ? { text } : {}),
+      copies: 0,
+    })
+  }
   const best = surestFirst(all)
   const known = best.filter(({ band }) => band === 'known')
   // Many pages may have a section on the subject of a how-to question. They leave a place for the best fix.

@@ -24,6 +24,7 @@ import {
   type GuideAnswer,
   guideAnswer,
   type GuideInput,
+  hasWarning,
   isKnownFix,
   namedGuide,
   NO_GUIDE,
@@ -41,15 +42,7 @@ import {
 } from '../engine/index.ts'
 import { match, readGoal, sharesSubject } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
-import {
-  FAILED_BEFORE,
-  isHowTo,
-  type Match,
-  PLAIN_CONFIDENCE,
-  type Problem,
-  SURE_MIN,
-  withoutOtherNames,
-} from '../resolve/index.ts'
+import { isHowTo, type Match, PLAIN_CONFIDENCE, type Problem, SURE_MIN, withoutOtherNames } from '../resolve/index.ts'
 import { KNOWN_MIN, Matcher, POSSIBLE_MAX } from './matcher.ts'
 import { fittedTo, loadPack, type Pack } from './pack.ts'
 
@@ -435,10 +428,6 @@ function joined(shared: Answer, own: Answer, limit: number): Answer {
     more: shared.more + Math.max(0, fixes.length - limit),
   }
 }
-
-/** Returns true if a shared match did not help against this question, or is suspicious. */
-const hasWarning = ({ differs, suspicious }: Pick<Fix, 'differs' | 'suspicious'>): boolean =>
-  differs.includes(FAILED_BEFORE) || suspicious.length > 0
 
 /** A colleague's possible match counts as this many times as likely as a built-in one: it knows the project. */
 const SHARED_FACTOR = 2
