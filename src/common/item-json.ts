@@ -37,8 +37,6 @@ export function asShared(json: Fields): Fields {
   const { scope } = json
   return {
     ...rest,
-    // A private item stays private when it goes through a file.
-    ...(isObject(scope) && scope['visibility'] !== undefined ? { visibility: scope['visibility'] } : {}),
     ...(isObject(error) ? { error: error['sample'] ?? error['message'] } : error === undefined ? {} : { error }),
     ...(isObject(solution)
       ? {
@@ -47,6 +45,8 @@ export function asShared(json: Fields): Fields {
         }
       : {}),
     ...(isObject(guide) ? { guide: withoutStepRisks(guide) } : {}),
+    // A private item stays private when it goes through a file.
+    ...(isObject(scope) && scope['visibility'] !== undefined ? { visibility: scope['visibility'] } : {}),
   }
 }
 

@@ -54,6 +54,7 @@ export function draftItem(
     slug,
     guide: clean.guide && guideOf(withAvoided(clean.guide, clean), title),
     qa,
+    ...withRisks(clean.content),
     applies,
     scope: by.scope,
     provenance: {

@@ -296,10 +296,7 @@ function* write(
 function unknownFieldNote(before: Item | undefined, after: Item): string | undefined {
   const earlier = new Set(before && unknownFields(before))
   const added = unknownFields(after).find((field) => !earlier.has(field))
-  return (
-    added &&
-    `the field \`${added.slice(0, 80)}\` is unknown and has no effect; correct or remove it, or \`import\` may refuse the item`
-  )
+  return added && `the field \`${added.slice(0, 80)}\` is unknown and has no effect; correct or remove it`
 }
 
 const editingOf = ({ clock, name }: RequestContext, { agent, source }: ItemChange) => ({

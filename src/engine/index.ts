@@ -12,7 +12,7 @@ export { Engine, type Input, type NodeStatus } from './engine.ts'
 export type { EngineParts } from './parts.ts'
 export type { Restored } from './effects.ts'
 export type { Ask, RequestMap, Request } from './requests.ts'
-export { ITEM_KINDS, proseOf } from '../knowledge/index.ts'
+export { Item, ITEM_KINDS, proseOf, unknownFields } from '../knowledge/index.ts'
 export { conditionsShown, isForOtherLanguage, type ItemView, viewOf } from './item-view.ts'
 export type { ItemPage, ListInput } from './list.ts'
 export type {

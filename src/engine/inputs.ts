@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { ItemId } from '../common/index.ts'
+import type { Fields, ItemId } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import type { Environment, ErrorReport } from '../resolve/index.ts'
 import type { DeepReadonly } from './answers/index.ts'
@@ -42,6 +42,8 @@ export interface NewItem extends Omit<DeepReadonly<z.output<typeof ShareBody>>, 
   readonly source: Item['provenance']['source']
   /** Installed package versions; the packages that the error names become part of `applies`. */
   readonly installed?: Readonly<Record<string, string>> | undefined
+  /** Content of an exported item. It is kept as it is, because an edit allows more than the input for a new item. */
+  readonly content?: Fields | undefined
   /** The exported form of an imported item; `restore` lets it replace newer versions. */
   readonly imported?: (ExportMetadata & { readonly restore: boolean }) | undefined
 }

@@ -48,7 +48,7 @@ export function* share(node: RequestContext, input: NewItem): Steps<Shared> {
 }
 
 function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem) {
-  if (!input.action?.trim() && !input.text?.trim() && !input.guide && !input.qa)
+  if (!input.action?.trim() && !input.text?.trim() && !input.guide && !input.qa && !input.content)
     throw new SwarmError(
       'SWARM_EMPTY_INPUT',
       'an action, text, guide or answer is missing',

@@ -3,6 +3,7 @@ import type { z } from 'zod'
 import {
   asShared,
   asSwarmError,
+  authored,
   counted,
   type Fields,
   isObject,
@@ -10,7 +11,7 @@ import {
   type ItemId,
   SwarmError,
 } from '../common/index.ts'
-import type { ListInput } from '../engine/index.ts'
+import { Item, type ListInput, type NewItem, unknownFields } from '../engine/index.ts'
 import { covers } from './access/index.ts'
 import { type ImportCounts, type Line, sendLines, takeLines } from './ndjson.ts'
 import type { GatewayParts } from './parts.ts'
@@ -81,11 +82,11 @@ async function imported(
   const sections = new Map<string, ItemId>()
   let indexed: Promise<unknown> | undefined
   const taken = await takeLines(lines, AT_ONCE, async (value) => {
-    const given = isObject(value) ? withoutBlankText(asShared(value)) : value
+    const { content, given } = isObject(value) ? readLine(value) : { given: value }
     // Assigning a file to a project must not send its private items to other nodes.
     const isKept = visibility === 'project' && isObject(given) && given['visibility'] === 'private'
     const body = readBody(ShareBody, isObject(given) && !isKept ? { ...given, ...overrides } : given, ITEM_DEPTH_MAX)
-    const item = { ...body, source: 'import' as const, imported: { ...exportedOf(value), restore } }
+    const item = { ...body, content, source: 'import' as const, imported: { ...exportedOf(value), restore } }
     // The item of a section is found through the index. If that is still behind, the section may become a second item.
     if (item.imported.find) await (indexed ??= ask('list', { limit: 1, complete: true }).catch(() => {}))
     const { duplicate, id, kept = false, updated = false } = await retryOnOverload(() => ask('share', item))
@@ -95,6 +96,16 @@ async function imported(
   if (taken.lines === 0) throw new SwarmError('SWARM_EMPTY_INPUT', 'there are no items in it', NEXT)
   if (taken.failed === taken.lines) throw new WrongFields('no line could be imported', taken.errors, NEXT)
   return sections.size > 0 ? { ...taken, sections: Object.fromEntries(sections) } : taken
+}
+
+/** Splits a line into input for a new item and, if it is a valid exported item, the content to keep as it is. */
+function readLine(line: Fields): { readonly given: Fields } & Pick<NewItem, 'content'> {
+  const { data: item } = Item.safeParse({ ...authored(line), v: line['v'], provenance: line['provenance'] })
+  // Other fields at the top, such as `visibility`, were added by hand and must be checked.
+  if (!item || unknownFields(item).some((path) => !path.includes('.')))
+    return { given: withoutBlankText(asShared(line)) }
+  const { guide, qa, solution, text, ...rest }: Fields = item
+  return { given: asShared({ ...rest, scope: line['scope'] }), content: { guide, qa, solution, text } }
 }
 
 /** Drops a blank text, which an edited item may have but a new one may not. */

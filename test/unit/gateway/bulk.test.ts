@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { test } from 'node:test'
+import { asShared, authored, type Fields } from '../../../src/common/index.ts'
 import { type Line, linesOf } from '../../../src/gateway/ndjson.ts'
 import { NO_FAULTS } from '../../../src/simulation/index.ts'
 import { gatewayBench } from '../../support/gateway.ts'
@@ -307,4 +308,42 @@ test('a fix whose text was emptied by an edit can be exported and imported', asy
   await from.send('PATCH', `/v1/items/${id}`, { text: '' }, { 'if-match': '*' })
   const { body } = await from.send('GET', '/v1/knowledge')
   assert.equal((await post(realGateway(), body)).json<Taken>().added, 1)
+})
+
+const FIX = { error: 'Error: the basket has no owner', action: 'Restart it', visibility: 'private' }
+
+/** Shares and edits an item, and returns its exported line. */
+async function editedLine(bench: RealBench, item: object, patch: object): Promise<string> {
+  const { id } = (await bench.send('POST', '/v1/items', item)).json<{ id: string }>()
+  assert.equal((await bench.send('PATCH', `/v1/items/${id}`, patch)).statusCode, 200)
+  return (await bench.send('GET', '/v1/knowledge?private=1')).body
+}
+
+for (const [item, patch] of [
+  [FIX, { solution: null }],
+  [FIX, { solution: { comands: ['make'] } }],
+  [FIX, { solution: { visibility: 'swarm', title: 'inner' } }],
+  [FIX, { solution: { verify: { run: 'make reset', risk: 'destructive' } } }],
+  [{ text: 'old' }, { text: '    indented\n' }],
+  [{ title: 'Release', guide: { steps: [{ do: 'tag it' }] } }, { guide: { steps: [{ do: 'tag it', note: 'x' }] } }],
+] as const)
+  test(`an import does not change an item after the edit ${JSON.stringify(patch)}`, async () => {
+    const [from, to] = [realGateway(), realGateway()]
+    const line = await editedLine(from, item, patch)
+    assert.deepEqual(outcome((await post(from, line)).json()), { ...NONE, known: 1 })
+    await post(to, line)
+    const [before, after] = [JSON.parse(line), (await to.send('GET', '/v1/knowledge?private=1')).json()].map(
+      (one: Fields) => [one['id'], one['scope'], authored(one)],
+    )
+    assert.deepEqual(after, before)
+  })
+
+test('an exported line that was changed by hand is redacted and checked', async () => {
+  const line = JSON.parse(await editedLine(realGateway(), FIX, { solution: { visibility: 'swarm' } })) as Fields
+  assert.equal(asShared(line)['visibility'], 'private')
+  const to = realGateway()
+  assert.match((await post(to, JSON.stringify({ ...line, visiblity: 'private' }))).body, /unknown field `visiblity`/)
+  await post(to, JSON.stringify({ ...line, text: 'password=a1b2c3' }))
+  const edit = await to.send('PATCH', `/v1/items/${String(line['id'])}`, {})
+  assert.deepEqual(edit.json<Fields>()['redacted'], [], 'no secret was stored')
 })
