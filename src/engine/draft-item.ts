@@ -172,7 +172,12 @@ export const titleFrom = (error: NonNullable<Item['error']>): string =>
 
 function asTitle(lines: readonly string[]): string {
   const line = (lines.find((one) => one.trim() !== '') ?? '').trim()
-  return line.length > ITEM_LIMITS.titleMax ? `${line.slice(0, ITEM_LIMITS.titleMax - 1)}…` : line
+  if (line.length <= ITEM_LIMITS.titleMax) return line
+  // Readers redact the title again, and a placeholder that was cut grows back.
+  for (let end = ITEM_LIMITS.titleMax - 1; ; end--) {
+    const title = `${line.slice(0, end)}…`
+    if (redact(title).text.length <= ITEM_LIMITS.titleMax) return title
+  }
 }
 
 const FIELDS = 'See docs/schema for the fields of each kind and their limits.'

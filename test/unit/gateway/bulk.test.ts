@@ -347,3 +347,12 @@ test('an exported line that was changed by hand is redacted and checked', async 
   const edit = await to.send('PATCH', `/v1/items/${String(line['id'])}`, {})
   assert.deepEqual(edit.json<Fields>()['redacted'], [], 'no secret was stored')
 })
+
+test('an item whose title was cut inside a placeholder can be edited and imported', async () => {
+  const line = await editedLine(
+    realGateway(),
+    { text: `${'word '.repeat(37)}password=a1b2c3 fails` },
+    { tags: ['x'] },
+  )
+  assert.equal((await post(realGateway(), line)).json<Taken>().added, 1)
+})
