@@ -192,7 +192,8 @@ const isCommand = (value: object): value is Command => typeof (value as Partial<
 /** Returns all commands in an item. Skips `applies`, where a package may be named `run`. */
 function commandsIn(value: unknown, name?: string): readonly Command[] {
   if (typeof value !== 'object' || value === null || name === 'applies') return []
-  return isCommand(value) ? [value] : Object.entries(value).flatMap(([field, inner]) => commandsIn(inner, field))
+  const nested = Object.entries(value).flatMap(([field, inner]) => commandsIn(inner, field))
+  return isCommand(value) ? [value, ...nested] : nested
 }
 
 /** Fields that contain no prose. Commands are checked separately. */
@@ -221,8 +222,9 @@ function textsIn(value: unknown): readonly string[] {
 export function withRisks<Value>(value: Value, name?: string): Value {
   if (typeof value !== 'object' || value === null || name === 'applies') return value
   if (Array.isArray(value)) return value.map((one: unknown) => withRisks(one)) as Value
-  if (isCommand(value)) return { ...value, risk: worse(value.risk ?? 'none', riskOf(value.run)) }
-  return Object.fromEntries(
+  // A stray field `run` makes any part look like a command, so its fields are rated too.
+  const rated = Object.fromEntries(
     Object.entries(value).map(([field, inner]: [string, unknown]) => [field, withRisks(inner, field)]),
   ) as Value
+  return isCommand(value) ? { ...rated, risk: worse(value.risk ?? 'none', riskOf(value.run)) } : rated
 }

@@ -356,3 +356,8 @@ test('an item whose title was cut inside a placeholder can be edited and importe
   )
   assert.equal((await post(realGateway(), line)).json<Taken>().added, 1)
 })
+
+test('a stray field `run` does not hide a destructive command', async () => {
+  const line = await editedLine(realGateway(), FIX, { solution: { run: 'ls', commands: [{ run: 'rm -rf /' }] } })
+  assert.deepEqual((JSON.parse(line) as Fields)['destructive'], ['rm -rf /'])
+})
