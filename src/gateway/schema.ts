@@ -14,7 +14,7 @@ import { type ErrorReport, type ExportMetadata, ITEM_KINDS, ITEM_STATES, TASK_KI
 import { SCOPES } from './access/index.ts'
 import { TOPICS } from './live/index.ts'
 import { CHANGES_MAX, LEVELS } from './reports.ts'
-import { MEMORY_MODES } from '../memory/index.ts'
+import { MEMORY_MODES, redactedMax } from '../memory/index.ts'
 import { LANGUAGE, PERSONALITY_NAME } from '../personality/index.ts'
 
 /*
@@ -493,19 +493,18 @@ export const MemoryImportQuery = z.strictObject({
   restore: flag.describe('Replace newer and deleted memories too.'),
 })
 
-/** Limits a redacted text. Placeholders count as one character, because they can be longer than their secrets. */
-const redactedMax = (max: number) =>
-  z.refine<string>(
-    (text) => text.length <= max || Array.from(text.replaceAll(/<[a-z-]{1,20}>/g, '*')).length <= max,
-    `at most ${max} characters are allowed`,
-  )
-
 /** Fields read from an exported line; the others are computed again. */
 export const MemoryLine = z.object({
   ...StoreBody.omit({ project: true }).shape,
   question: z.string().trim().min(1).check(redactedMax(MEMORY_LIMITS.question)),
   response: z.string().trim().min(1).check(redactedMax(MEMORY_LIMITS.response)),
   context: z.string().check(redactedMax(MEMORY_LIMITS.context)).optional(),
+  tags: z
+    .array(z.string().trim().check(redactedMax(MEMORY_LIMITS.tag)))
+    .max(MEMORY_LIMITS.tags)
+    .optional(),
+  model: z.string().check(redactedMax(MEMORY_LIMITS.model)).optional(),
+  agent: z.string().trim().check(redactedMax(100)).optional(),
   project_name: project,
   /** For a project whose name is unknown. The key is valid in this `swarm` only. */
   project_key: line(MEMORY_LIMITS.project).optional(),

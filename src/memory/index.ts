@@ -10,6 +10,8 @@ export {
   MemoryReply,
   MemoryShape,
   MemoryStatus,
+  PROJECT_KEYS_MAX,
+  redactedMax,
   type SimilarMemoryView,
   type MemoryView,
 } from './operations.ts'

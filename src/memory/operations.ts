@@ -3,10 +3,27 @@ import { z } from 'zod'
 
 /* Operations on a memory, here or on another node: plain data. Both sides validate what they receive. */
 
+/** Limits a redacted text. Placeholders count as one character, because they can be longer than their secrets. */
+export const redactedMax = (max: number) =>
+  z.refine<string>(
+    (text) => text.length <= max || Array.from(text.replaceAll(/<[a-z-]{1,20}>/g, '*')).length <= max,
+    `at most ${max} characters are allowed`,
+  )
+
+/** A text that its sender has redacted. It may have doubled at most, so that a reply with it fits into a frame. */
+const redacted = (max: number) => [redactedMax(max), z.maxLength(2 * max)]
+
+/** Keys of a project in one operation for another node; released versions refuse more. */
+export const PROJECT_KEYS_MAX = 8
+
 const questionId = z.string().regex(/^[\w.:@-]{1,128}$/, 'a question id is 1 to 128 letters, digits and . _ : @ -')
 const project = z.string().min(1).max(MEMORY_LIMITS.project)
-const projects = z.array(project).max(8)
-const tag = z.string().trim().min(1).max(MEMORY_LIMITS.tag)
+const projects = z.array(project).max(PROJECT_KEYS_MAX)
+const tag = z
+  .string()
+  .trim()
+  .min(1)
+  .check(...redacted(MEMORY_LIMITS.tag))
 const limit = z.int().min(1).max(100)
 const count = z.int().min(0)
 
@@ -14,17 +31,34 @@ const count = z.int().min(0)
 export const GivenMemory = z.strictObject({
   /** Derived from the question's words when missing. */
   questionId: questionId.optional(),
-  question: z.string().trim().min(1).max(MEMORY_LIMITS.question),
-  response: z.string().trim().min(1).max(MEMORY_LIMITS.response),
-  context: z.string().max(MEMORY_LIMITS.context).optional(),
+  question: z
+    .string()
+    .trim()
+    .min(1)
+    .check(...redacted(MEMORY_LIMITS.question)),
+  response: z
+    .string()
+    .trim()
+    .min(1)
+    .check(...redacted(MEMORY_LIMITS.response)),
+  context: z
+    .string()
+    .check(...redacted(MEMORY_LIMITS.context))
+    .optional(),
   tags: z.array(tag).max(MEMORY_LIMITS.tags).optional(),
   /** Keys of the project, the current one first. */
   projects,
   visibility: z.enum(VISIBILITIES),
-  model: z.string().max(MEMORY_LIMITS.model).optional(),
+  model: z
+    .string()
+    .check(...redacted(MEMORY_LIMITS.model))
+    .optional(),
   tokens: z.int().min(0).optional(),
   source: z.enum(['api', 'mcp', 'cli', 'request', 'import']),
-  agent: z.string().max(100).optional(),
+  agent: z
+    .string()
+    .check(...redacted(100))
+    .optional(),
   /**
    * For an import, which replaces nothing newer: the time of the answer, milliseconds since 1970. Null if unknown;
    * any stored version then stays. Never sent to another node, because released versions refuse unknown fields.
@@ -43,7 +77,11 @@ export const MemoryOp = z.discriminatedUnion('op', [
   z.strictObject({ op: z.literal('history'), questionId, projects, limit }),
   z.strictObject({
     op: z.literal('search'),
-    text: z.string().trim().min(1).max(MEMORY_LIMITS.question),
+    text: z
+      .string()
+      .trim()
+      .min(1)
+      .check(...redacted(MEMORY_LIMITS.question)),
     mode: z.enum(MEMORY_MODES),
     projects,
     /** Limits the result to this project. */

@@ -306,6 +306,9 @@ export class MemoryService {
       )
     const { projects, questionId, ...fields } = given
     const { found, value } = outbound('database', fields.visibility, plainDeep(fields))
+    if (value.question.trim() === '' || value.response.trim() === '')
+      throw new SwarmError('SWARM_BAD_INPUT', 'the question or the answer has only invisible characters', 'Add text.')
+    value.tags &&= value.tags.filter((tag) => tag.trim() !== '')
     const [project = null] = projects
     if (value.visibility === 'project' && project === null)
       throw new SwarmError(

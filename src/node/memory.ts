@@ -34,6 +34,7 @@ import {
   MemoryReply,
   MemoryService,
   type MemoryView,
+  PROJECT_KEYS_MAX,
   questionIdOf,
   questionKey,
   type Recalled,
@@ -171,7 +172,7 @@ export function memoryFor(
   }
   const projects = (url: string | undefined): string[] => {
     if (url !== undefined) service?.noteProject(url)
-    return [...scopes.keys(url)]
+    return scopes.keys(url).slice(0, service ? Infinity : PROJECT_KEYS_MAX)
   }
   const trust: Trust = {
     guestSince: (author) => engine.guestSince(author),
