@@ -509,7 +509,7 @@ export async function textOf(response: IncomingMessage): Promise<string> {
   return Buffer.concat(await Array.fromAsync<Buffer>(response)).toString('utf8')
 }
 
-/** Longer headers would be refused: the limit is 16 KiB for all of them. */
+/** Longer headers would be refused by released nodes, whose limit is 16 KiB for all of them. */
 const HEADER_CHARS_MAX = 10_000
 
 /**

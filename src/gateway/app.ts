@@ -31,6 +31,8 @@ import { mountAccess } from './access-routes.ts'
 const BODY_BYTES_MAX = 1024 * 1024
 /** Longest parameter in a path: the name of a shared folder. Fastify's default of 100 is too short for a question id too. */
 const PARAM_CHARS_MAX = 300
+/** Limit of address and headers on the owner's socket. The longest search text takes 240,000 bytes in a URL. */
+const SOCKET_HEADER_BYTES_MAX = 256 * 1024
 
 /** Options of every HTTP server. Times in milliseconds. */
 export const HTTP_SERVER = {
@@ -50,6 +52,7 @@ export interface App {
 
 /** Creates the HTTP application with all routes. `serve` creates the server when it is not a plain one. */
 export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: FastifyServerFactory): App {
+  const http = kind === 'socket' ? { ...HTTP_SERVER, maxHeaderSize: SOCKET_HEADER_BYTES_MAX } : HTTP_SERVER
   const app = fastify({
     bodyLimit: BODY_BYTES_MAX,
     forceCloseConnections: 'idle',
@@ -64,7 +67,7 @@ export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: Fast
       sendProblem(request, reply, fromFastify(error))
     },
     genReqId: (raw) => requestIdIn(raw.headers) ?? randomUUID(),
-    ...(serve ? { serverFactory: serve } : { http: HTTP_SERVER }),
+    ...(serve ? { serverFactory: serve } : { http }),
   })
   const routes = collectRoutes(app)
   // A foreign web page can send text/plain without a preflight request, but not JSON.

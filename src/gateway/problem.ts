@@ -99,7 +99,11 @@ function garbage(code: string | undefined): SwarmError {
     case 'ERR_HTTP_REQUEST_TIMEOUT':
       return new SwarmError('SWARM_SLOW_SENDER', 'the request was incomplete for too long', 'Send it in one piece.')
     case 'HPE_HEADER_OVERFLOW':
-      return new SwarmError('SWARM_LONG_HEADERS', 'the headers are larger than 16 KiB', 'Send fewer headers.')
+      return new SwarmError(
+        'SWARM_LONG_HEADERS',
+        'the address and the headers are larger than 16 KiB (256 KiB on the socket)',
+        'Shorten the search text, or send fewer headers.',
+      )
     default:
       return badInput('this is not HTTP', 'Send an HTTP/1.1 request.')
   }

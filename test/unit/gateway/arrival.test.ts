@@ -137,3 +137,10 @@ test('a refusal keeps the connection if the body arrived', async (t) => {
   assert.equal(text.match(/HTTP\/1\.1 4\d\d /g)?.length, 20)
   assert.deepEqual(warnings, [])
 })
+
+test("the owner's socket takes the longest search text in an address", async (t) => {
+  const { port } = await listening(t, { kind: 'socket' })
+  const start = `GET /v1/memories?q=${encodeURIComponent('漢'.repeat(20_000))} HTTP/1.1`
+  const { heard } = talk(t, port, `${start}\r\nHost: localhost\r\nConnection: close\r\n\r\n`)
+  assert.match(await heard, /^HTTP\/1\.1 (?!431)/)
+})
