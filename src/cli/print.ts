@@ -144,6 +144,3 @@ export function printError(thrown: unknown, verbose = false): number {
   if (verbose) say(error.cause instanceof Error ? (error.cause.stack ?? '') : (error.stack ?? ''))
   return error.exit
 }
-
-/** Shortens the id of a node to its two ends. */
-export const shortId = (id: string): string => `${id.slice(0, 6)}…${id.slice(-6)}`

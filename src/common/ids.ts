@@ -39,6 +39,12 @@ export const privateOriginOf = (origin: OriginId): OriginId =>
 export const isPrivateOrigin = (origin: OriginId): boolean => origin.includes(PRIVATE)
 export const nodeOf = (origin: OriginId): NodeId => origin.slice(0, origin.lastIndexOf('.')) as NodeId
 
+/** Shortens a node id for display. All ids begin alike, so the end is kept too. */
+export const shortId = (id: string): string => `${id.slice(0, 6)}…${id.slice(-6)}`
+/** Returns whether a text is the start of a node id, or the id as it is displayed. */
+export const abbreviates = (text: string, id: string): boolean =>
+  (text.length >= 6 && id.startsWith(text)) || text === shortId(id)
+
 /** A node's name is also the name of its folder. */
 export const NODE_NAME = /^[a-z0-9][a-z0-9._-]{0,62}$/
 export const NODE_NAME_RULE = 'use 1 to 63 characters of a-z 0-9 . _ -, starting with a letter or digit'

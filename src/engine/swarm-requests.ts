@@ -1,4 +1,5 @@
 import {
+  abbreviates,
   type Done,
   failed,
   type NodeId,
@@ -246,7 +247,7 @@ export const membersOf = ({
 /** Maximum number of ids listed in an error. */
 const IDS_MAX = 5
 
-/** findMember returns the one member with this name, id or id prefix. */
+/** findMember returns the one member with this name, id or abbreviated id. */
 export function findMember<One extends NamedMember>(
   name: string,
   all: readonly One[],
@@ -254,7 +255,7 @@ export function findMember<One extends NamedMember>(
     new SwarmError('SWARM_NOT_FOUND', `no member is called ${called}`, 'See `mcp-swarm nodes`.'),
 ): One {
   const exact = all.filter((one) => [one.name, one.node, one.member].includes(name))
-  const found = exact.length > 0 ? exact : all.filter(({ node }) => name.length >= 6 && node.startsWith(name))
+  const found = exact.length > 0 ? exact : all.filter(({ node }) => abbreviates(name, node))
   const [one, ...more] = found
   const called = `"${name.slice(0, 80)}"`
   if (!one) throw unknown(called)

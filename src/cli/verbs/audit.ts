@@ -6,13 +6,14 @@ import {
   type AuditPage,
   iso,
   nearest,
+  shortId,
   SwarmError,
 } from '../../common/index.ts'
 import { readAudit } from '../../node/audit/index.ts'
 import { call, pickNode, refuseUnreadable, type Reply, START_OR_NAME } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { timeOf } from '../input.ts'
-import { columns, counted, paint, plain, say, shortId, show, wrongUsage } from '../print.ts'
+import { columns, counted, paint, plain, say, show, wrongUsage } from '../print.ts'
 
 /** Entries shown by default. */
 const LIMIT = 50

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { naturalOrder, SwarmError } from '../../common/index.ts'
+import { naturalOrder, shortId, SwarmError } from '../../common/index.ts'
 import { call, type Common, type Reply, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { counted, type Detail, details, joinLines, paint, plain, shortId, show } from '../print.ts'
+import { counted, type Detail, details, joinLines, paint, plain, show } from '../print.ts'
 
 type Leader = Reply<'GET /v1/status'>['coordination']
 type LeaderNode = NonNullable<Leader['leader']>

@@ -1,5 +1,5 @@
 import { nodeFlags } from '../../common/files/index.ts'
-import { SwarmError } from '../../common/index.ts'
+import { shortId, SwarmError } from '../../common/index.ts'
 import { lagText } from '../../render/index.ts'
 import {
   call,
@@ -23,7 +23,6 @@ import {
   paint,
   plain,
   say,
-  shortId,
   show,
   since,
   warn,

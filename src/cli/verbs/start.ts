@@ -21,7 +21,7 @@ import type { Flags } from '../commands.ts'
 import { flagText } from '../flags.ts'
 import { keepHeapSmall } from '../heap.ts'
 import { ignoresHangup } from '../launcher.ts'
-import { counted, dim, out, paint, plain, printError, say, shortId, show, warn, wrongUsage } from '../print.ts'
+import { counted, dim, out, paint, plain, printError, say, show, warn, wrongUsage } from '../print.ts'
 import { installedText, type Unit, unitCommand, unitOf } from '../units.ts'
 import { updates } from '../updates.ts'
 import { configHere, runningSettings, type SavedSettings, savedSettings } from './config.ts'
@@ -42,7 +42,7 @@ import {
   takeLock,
   userId,
 } from '../../common/files/index.ts'
-import { shellWord, SwarmError } from '../../common/index.ts'
+import { shellWord, shortId, SwarmError } from '../../common/index.ts'
 import {
   COMMAND_LINE,
   loadConfig,

@@ -1,8 +1,9 @@
+import { shortId } from '../../common/index.ts'
 import { call, type Common, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readInput } from '../input.ts'
 import { sayLag, sayUnheard } from '../lag.ts'
-import { cannotCombine, columns, counted, joinLines, plain, shortId, show, table, wrongUsage } from '../print.ts'
+import { cannotCombine, columns, counted, joinLines, plain, show, table, wrongUsage } from '../print.ts'
 
 export async function outcome(of: string, result: string, flags: Flags<'outcome'>): Promise<number> {
   const isReceipt = of.startsWith('r_')

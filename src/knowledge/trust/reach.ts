@@ -1,4 +1,4 @@
-import type { ItemId } from '../../common/index.ts'
+import { abbreviates, type ItemId } from '../../common/index.ts'
 import { isNewer } from '../index.ts'
 import type { Authors } from './authors.ts'
 import type { WriterTest } from './claims.ts'
@@ -60,6 +60,5 @@ export function authorsCalled(ledger: Ledger, authors: Authors, name: string, no
   const nodes = [...ledger.authors]
   if (nodes.some((node) => node === name || authors.fact(node, now).owner === name)) return [name]
   const found = nodes.filter((node) => authors.nameOf(node, now) === name)
-  return found.length > 0 ? found : nodes.filter((node) => name.length >= PREFIX_MIN && node.startsWith(name))
+  return found.length > 0 ? found : nodes.filter((node) => abbreviates(name, node))
 }
-const PREFIX_MIN = 6
