@@ -72,7 +72,7 @@ export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
       throw new SwarmError(
         'SWARM_UNAUTHORIZED',
         `${name} does not accept ${key ? 'the key in SWARM_API_KEY' : 'requests without a key'}`,
-        'Make a key there with `mcp-swarm keys new`, and set SWARM_API_KEY to it.',
+        'Make a key there with `mcp-swarm keys new --label ci`, and set SWARM_API_KEY to it.',
       )
     if ((reply.statusCode ?? 500) >= 400) throw fromProblem(answer as Problem)
     return answer as Reply<`POST ${Path}`>

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { decodeConsole } from '../common/index.ts'
+import { decodeConsole, shellWord } from '../common/index.ts'
 import { say, wrongUsage } from './print.ts'
 
 /** True when both input and output are a terminal. */
@@ -57,7 +57,7 @@ export async function editText<Result>({ again, name, send, text }: Edit<Result>
     discard()
     return result
   } catch (error) {
-    say(`  your text is saved in ${file}${again ? `; use it with: ${again(file)}` : ''}`)
+    say(`  your text is saved in ${file}${again ? `; use it with: ${again(shellWord(file))}` : ''}`)
     throw error
   }
 }

@@ -208,7 +208,7 @@ function wrongScope(request: FastifyRequest, reply: FastifyReply): Refusal {
   return new SwarmError(
     'SWARM_FORBIDDEN',
     `this needs the scope ${needed}, but the key has ${scopes.join(', ')}`,
-    `Use another key, or create one: mcp-swarm keys new --scope ${needed}`,
+    `Use another key, or create one: mcp-swarm keys new --scope ${needed} --label NAME`,
   )
 }
 

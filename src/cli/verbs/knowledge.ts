@@ -283,7 +283,7 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
     throw new SwarmError(
       'SWARM_BAD_INPUT',
       `${id} is not visible to the whole swarm, but the merged item would be`,
-      'Publish it first: mcp-swarm knowledge publish',
+      `Publish it first: mcp-swarm knowledge publish ${id}`,
     )
   if (visibilityOf(into) !== 'swarm')
     throw new SwarmError(

@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, linkSync, openSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { codeOf, SwarmError } from '../index.ts'
+import { codeOf, shellWord, SwarmError } from '../index.ts'
 import { makeDirectory } from './make-directory.ts'
 import { stateError } from './state-error.ts'
 import { tryRemove } from './try-remove.ts'
@@ -26,7 +26,7 @@ export function readSecret(file: string, what: string, bytesMax = SECRET_BYTES_M
         'SWARM_STATE_DIR',
         `${what} ${file} can be read by others (mode ${(mode & 0o777).toString(8)})`,
         // An executable key suggests a file system that shows the same mode for all files.
-        `chmod 600 ${file}${mode & 0o100 ? NO_PERMISSIONS : ''}`,
+        `chmod 600 ${shellWord(file)}${mode & 0o100 ? NO_PERMISSIONS : ''}`,
       )
     }
     if (size > bytesMax) {

@@ -231,7 +231,7 @@ export class Keyring {
       throw new SwarmError(
         'SWARM_CONFLICT',
         `the key ${id} is ${stateOf(record, now)}`,
-        'Create a new one with `mcp-swarm keys new`.',
+        'Create a new one with `mcp-swarm keys new --label NAME`.',
       )
     const key = mintKey(id, this.#parts.bytes)
     const until = now + graceMs

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict'
+import { rmSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { test } from 'node:test'
+import { editText } from '../../../src/cli/text-editor.ts'
 import { nodeId } from '../../../src/common/index.ts'
 import { findMember } from '../../../src/engine/swarm-requests.ts'
 import { authorsCalled } from '../../../src/knowledge/trust/index.ts'
@@ -10,4 +13,15 @@ test('a node is found by its id as `nodes` prints it', () => {
   assert.equal(findMember('12D3Ko…5hVb6K', members).node, ids[1])
   const authors = { fact: () => ({}), nameOf: () => 'laptop' }
   assert.deepEqual(authorsCalled({ authors: ids } as never, authors as never, '12D3Ko…5hVb6K', 0), [ids[1]])
+})
+
+test('the command that submits a refused text again quotes its file', async (t) => {
+  const { env } = process
+  t.after(() => (process.env = env))
+  process.env = { ...env, VISUAL: 'true' }
+  let word = ''
+  const send = () => Promise.reject(new Error('refused'))
+  await assert.rejects(editText({ name: 'my text.json', text: '', again: (file) => (word = file), send }))
+  assert.match(word, /^'.*mcp-swarm-\w+.my text\.json'$/)
+  rmSync(dirname(word.slice(1, -1)), { recursive: true })
 })

@@ -93,13 +93,13 @@ test('the identity file is created once, for this user only', () => {
 })
 
 test('a readable or damaged identity file is refused with a next step', () => {
-  const file = join(scratch(), 'identity')
+  const file = join(scratch(), 'my identity')
   loadOrCreateIdentity(file)
   chmodSync(file, 0o644)
   const open = codeOf(() => loadOrCreateIdentity(file))
   assert.equal(open.code, 'SWARM_STATE_DIR')
   assert.match(open.why, /can be read by others \(mode 644\)/)
-  assert.equal(open.next, `chmod 600 ${file}`)
+  assert.equal(open.next, `chmod 600 '${file}'`)
   chmodSync(file, 0o600)
   for (const bytes of ['', 'half a key', 'x'.repeat(10_000)]) {
     writeFileSync(file, bytes)
