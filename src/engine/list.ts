@@ -6,9 +6,10 @@ import {
   isItemId,
   isNodeId,
   nearest,
-  nodeOf,
   type NodeId,
+  nodeOf,
   shortHash,
+  shortId,
   type Steps,
   SwarmError,
   type Visibility,
@@ -238,7 +239,7 @@ function nodesOfAuthor(trust: TrustService, called: string): readonly string[] {
 
 function nodesNamed({ authors, ledger, now }: TrustService, called: string): readonly string[] {
   const nameOf = (node: NodeId): string => authors.nameOf(node, now) ?? node
-  const named = [...ledger.authors].filter((node) => node === called || nameOf(node) === called)
+  const named = [...ledger.authors].filter((node) => [node, shortId(node), nameOf(node)].includes(called))
   if (named.length > 0) return named
   // The id of a node that wrote nothing is not an error; its list is empty.
   if (isNodeId(called) && called.length >= NODE_ID_CHARS_MIN) return [called]

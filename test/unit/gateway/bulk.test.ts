@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { test } from 'node:test'
-import { asShared, authored, type Fields } from '../../../src/common/index.ts'
+import { asShared, authored, type Fields, shortId } from '../../../src/common/index.ts'
 import { type Line, linesOf } from '../../../src/gateway/ndjson.ts'
 import { NO_FAULTS } from '../../../src/simulation/index.ts'
 import { gatewayBench } from '../../support/gateway.ts'
@@ -360,4 +360,11 @@ test('an item whose title was cut inside a placeholder can be edited and importe
 test('a stray field `run` does not hide a destructive command', async () => {
   const line = await editedLine(realGateway(), FIX, { solution: { run: 'ls', commands: [{ run: 'rm -rf /' }] } })
   assert.deepEqual((JSON.parse(line) as Fields)['destructive'], ['rm -rf /'])
+})
+
+test('an export is filtered by the id of a node as it is printed', async () => {
+  const bench = realGateway()
+  const line = await editedLine(bench, { text: 'old' }, { text: 'new' })
+  const node = encodeURIComponent(shortId((JSON.parse(line) as { writtenBy: string }).writtenBy))
+  assert.equal((await bench.send('GET', `/v1/knowledge?node=${node}`)).body, line)
 })
