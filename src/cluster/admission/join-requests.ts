@@ -1,5 +1,6 @@
 import { wordlist } from '@scure/bip39/wordlists/english.js'
 import {
+  abbreviates,
   type Clock,
   failed,
   isNodeId,
@@ -202,7 +203,7 @@ export class JoinRequests {
       if (Math.abs(now - seen) > (approved ? APPROVED_MS : PENDING_TTL_MS)) this.#waiting.delete(peer)
   }
 
-  /** Finds a request by name, id, id prefix or its four words. */
+  /** Finds a request by name, id, abbreviated id or its four words. */
   find(name: string): Result<Waiting> {
     this.#dropExpired()
     const all = [...this.#waiting.values()].filter(({ approved }) => approved === null)
@@ -212,7 +213,7 @@ export class JoinRequests {
       .split(/[\s-]+/)
       .join(' ')
     const exact = all.filter((one) => one.name === name || one.node === name || one.words === phrase)
-    const found = exact.length > 0 ? exact : all.filter((one) => name.length >= 6 && one.node.startsWith(name))
+    const found = exact.length > 0 ? exact : all.filter((one) => abbreviates(name, one.node))
     const [one, ...more] = found
     if (one && more.length === 0) return ok(one)
     return failed(

@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { test } from 'node:test'
 import { editText } from '../../../src/cli/text-editor.ts'
+import { JoinRequests } from '../../../src/cluster/admission/join-requests.ts'
 import { nodeId } from '../../../src/common/index.ts'
 import { findMember } from '../../../src/engine/swarm-requests.ts'
 import { authorsCalled } from '../../../src/knowledge/trust/index.ts'
@@ -13,6 +14,10 @@ test('a node is found by its id as `nodes` prints it', () => {
   assert.equal(findMember('12D3Ko…5hVb6K', members).node, ids[1])
   const authors = { fact: () => ({}), nameOf: () => 'laptop' }
   assert.deepEqual(authorsCalled({ authors: ids } as never, authors as never, '12D3Ko…5hVb6K', 0), [ids[1]])
+  const pending = new JoinRequests({ swarm: nodeId('swarm'), clock: { now: () => 0 }, blocked: [] })
+  for (const id of ids)
+    pending.ask(id, '', { v: 1, swarm: null, of: null, name: 'laptop', role: 'auto', version: '', ticket: null })
+  assert.deepEqual(pending.block('12D3Ko…5hVb6K'), { ok: true, value: ids[1] })
 })
 
 test('the command that submits a refused text again quotes its file', async (t) => {
