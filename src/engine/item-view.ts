@@ -1,6 +1,7 @@
 import {
   isDeeper,
   isItemId,
+  ITEM_BYTES_MAX,
   ITEM_DEPTH_MAX,
   ITEM_LIMITS,
   nodeOf,
@@ -37,7 +38,7 @@ const CONDITIONS_CHARS_MAX = 200
  * Limits of the cache of parsed bodies, about 10 MB. A question reads its best matches several times, and questions
  * repeat.
  */
-const REMEMBERED = { charsMax: 10_000, totalMax: 1_000_000 }
+const REMEMBERED = { charsMax: ITEM_BYTES_MAX, totalMax: 1_000_000 }
 
 /**
  * viewOf returns an item as a reader sees it; undefined for a deletion, for an unreadable item, and when `as` returns

@@ -73,8 +73,8 @@ export interface ItemPage extends Lag {
 /** Hits per index query when filters may discard most of them. */
 const FILTERED_HITS = 1000
 const HITS = 100
-/** Items read at once. */
-const READ_MAX = 100
+/** Items read and screened at once. A long page takes 5 ms, and a leader must not pause for 250. */
+const READ_MAX = 20
 /** Maximum number of index queries per page. After that the page ends short, and its cursor continues from there. */
 const ROUNDS_MAX = 16
 /** Time for the index after the longest wait for other nodes; both together stay below a request's time-out. Ticks. */
