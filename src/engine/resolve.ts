@@ -1,4 +1,4 @@
-import { FIXES_MAX, type ItemId, nodeOf, type Steps } from '../common/index.ts'
+import { FIXES_MAX, type ItemId, lazily, nodeOf, type Steps } from '../common/index.ts'
 import { outbound, plain, redact } from '../safety/index.ts'
 import { type Item, proseOf, type StoredRevision } from '../knowledge/index.ts'
 import {
@@ -291,7 +291,7 @@ function errorLookUp(input: ResolveInput, problem: Problem, { others, projects }
   }
   return {
     about: 'error',
-    input: isSmall && !isLocal ? question : null,
+    input: isSmall && !isLocal ? lazily(question) : null,
     topic: tool && TOPIC.test(tool) ? tool : undefined,
     key: JSON.stringify(['error', problem.query, problem.detail.context, command, projects, others]),
   }
