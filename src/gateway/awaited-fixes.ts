@@ -24,6 +24,7 @@ const ERROR_CHARS = 200
 
 interface AwaitedParts {
   readonly clock: Clock
+  /** Asks without the built-in fixes, which are no news and take most of the time. */
   readonly ask: Ask
   /** True while new items cannot be found yet. */
   readonly isIndexing: () => boolean
@@ -70,14 +71,15 @@ export class AwaitedFixes {
     const { ask, clock, isIndexing, tell } = this.#parts
     for (let waited = 0; isIndexing() && waited < INDEX_MS_MAX; waited += INDEX_POLL_MS) await sleep(INDEX_POLL_MS)
     for (const [form, { at, input }] of this.#questions) {
-      const { fixes, problem } =
-        clock.now() - at < AGE_MS_MAX ? await ask('resolve', input) : { fixes: [], problem: null }
+      if (clock.now() - at >= AGE_MS_MAX) {
+        this.#questions.delete(form)
+        continue
+      }
+      const { fixes, problem } = await ask('resolve', input)
       const fix = fixes.find(isKnownFix)
-      // A built-in fix is not news: it was available when the question was first asked.
-      if (problem !== null && (!fix || fix.starter)) continue
+      if (!fix || !problem) continue
       this.#questions.delete(form)
-      if (fix && problem)
-        tell({ type: 'fixed', item: fix.id, from: fix.from.node, error: problem.message.slice(0, ERROR_CHARS) })
+      tell({ type: 'fixed', item: fix.id, from: fix.from.node, error: problem.message.slice(0, ERROR_CHARS) })
     }
   }
 }

@@ -537,7 +537,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     isSharing: config.questions !== 'local',
     peers: reportPeers(engine),
   })
-  awaited = new AwaitedFixes({ clock, ask, isIndexing: () => engine.status().indexLag, tell: emit })
+  awaited = new AwaitedFixes({
+    clock,
+    ask: engine.ask.bind(engine),
+    isIndexing: () => engine.status().indexLag,
+    tell: emit,
+  })
   const gatewayParts = {
     folders,
     capture,

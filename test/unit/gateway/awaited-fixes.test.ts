@@ -4,27 +4,29 @@ import { LEARN_AGENT } from '../../../src/common/index.ts'
 import { type Ask, type NodeEvent, problemOf, shortenedQuestion } from '../../../src/engine/index.ts'
 import { AwaitedFixes } from '../../../src/gateway/awaited-fixes.ts'
 
-test('a fix that arrives for an open error is reported, but no built-in one and no note', async () => {
+test('a fix that arrives for an open error is reported, but no note', async () => {
   const told: NodeEvent[] = []
   const note = { id: 'k_note', band: 'known', from: { node: 'beta' } }
   const solution = { action: 'restart it' }
+  let now = 1_000
   let fixes: readonly object[] = [note]
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the parts of an answer that are read
   const ask = (() =>
     Promise.resolve({
-      problem: { message: 'it broke', tool: null },
+      // An answer names an unrecognised error only if something matches it.
+      problem: fixes.length > 0 ? { message: 'it broke', tool: null } : null,
       verdict: 'known',
       fixes,
     })) as unknown as Ask
   const awaited = new AwaitedFixes({
     ask,
-    clock: { now: () => 1_000 },
+    clock: { now: () => now },
     isIndexing: () => false,
     tell: (event) => told.push(event),
   })
   await awaited.noting(ask)('resolve', { text: 'it broke' })
   await awaited.learned()
-  fixes = [{ id: 'k_built_in', band: 'known', solution, starter: true, from: { node: 'mcp-swarm' } }]
+  fixes = []
   await awaited.learned()
   assert.deepEqual(told, [])
   fixes = [note, { id: 'k_shared', band: 'known', solution, from: { node: 'beta' } }]
@@ -32,11 +34,18 @@ test('a fix that arrives for an open error is reported, but no built-in one and 
   assert.deepEqual(told, [{ type: 'fixed', item: 'k_shared', from: 'beta', error: 'it broke' }])
 
   const known = fixes
-  fixes = []
+  fixes = [note]
   await awaited.noting(ask)('resolve', { text: 'it broke', agent: LEARN_AGENT })
   fixes = known
   await awaited.learned()
   assert.equal(told.length, 1, 'the past errors that `learn` looks up are not open')
+
+  fixes = [note]
+  await awaited.noting(ask)('resolve', { text: 'it broke' })
+  now += 8 * 3_600_000
+  fixes = known
+  await awaited.learned()
+  assert.equal(told.length, 1, 'an error is forgotten after eight hours')
 })
 
 test('a long log is remembered as the lines around its error, with its runtimes', () => {
