@@ -260,6 +260,8 @@ export class AuditLog {
 
   /** Writes at a fixed position, so that a partial line is overwritten when the disk has space again. */
   async #write(bytes: Buffer): Promise<void> {
+    // Another program, such as logrotate, may have emptied the file. A write beyond its end would leave zeros.
+    this.#size = Math.min(this.#size, (await this.#handle.stat()).size)
     if (this.#size > 0 && this.#size + bytes.length > (this.#options.bytesMax ?? FILE_BYTES_MAX)) await this.#rotate()
     if (this.#mayBeTorn) await this.#handle.truncate(this.#size)
     this.#mayBeTorn = true

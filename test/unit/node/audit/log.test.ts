@@ -222,3 +222,15 @@ test('an entry is acknowledged although later ones keep arriving', async (t) => 
   await log.close()
   assert.ok(wasDone)
 })
+
+test('the chain continues after logrotate has copied and emptied the open file', async (t) => {
+  const { file, open } = place(t)
+  const log = await open()
+  await log.record(auditEvent('a'))
+  writeFileSync(`${file}.1`, readFileSync(file))
+  truncateSync(file)
+  await log.record(auditEvent('b'))
+  await log.close()
+  assert.deepEqual(await subjects(file), ['a', 'b'])
+  assert.ok((await readAudit(file, ALL)).chain.ok)
+})
