@@ -1,11 +1,14 @@
 import { existsSync, lstatSync, rmSync, writeFileSync } from 'node:fs'
+import { hostname } from 'node:os'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { codeOf } from '../index.ts'
+import { isRunning, pidNamespace } from './lock.ts'
 import { makeDirectory } from './make-directory.ts'
+import { readText } from './read.ts'
 import { tryRemove } from './try-remove.ts'
 
-/** Age at which a lock counts as the leftover of a killed process; a change takes far less. Milliseconds. */
+/** Age at which any lock counts as a leftover, also that of another machine; a change takes far less. Milliseconds. */
 const STALE_MS = 10_000
 const POLL_MS = 20
 
@@ -15,9 +18,13 @@ export async function lockFile(file: string): Promise<Disposable | undefined> {
   for (;;) {
     try {
       makeDirectory(dirname(lock))
-      const held = lstatSync(lock, { throwIfNoEntry: false })
-      if (held && Math.abs(Date.now() - held.mtimeMs) > STALE_MS) rmSync(lock, { force: true })
+      if (isLeftover(lock)) rmSync(lock, { force: true })
       writeFileSync(lock, '', { flag: 'wx' })
+      try {
+        writeFileSync(lock, holderText(process.pid))
+      } catch {
+        // On a full disk the lock stays empty, and still holds.
+      }
       return { [Symbol.dispose]: () => void tryRemove(lock) }
     } catch (error) {
       // The caller's own write reports a full disk or missing permissions.
@@ -26,4 +33,16 @@ export async function lockFile(file: string): Promise<Disposable | undefined> {
     // oxlint-disable-next-line no-await-in-loop -- polling
     await sleep(POLL_MS)
   }
+}
+
+/** Names a process, and the place where its id is valid. */
+const holderText = (pid: number): string => `${pid} ${hostname()} ${pidNamespace() ?? ''}`
+
+function isLeftover(lock: string): boolean {
+  const held = lstatSync(lock, { throwIfNoEntry: false })
+  if (!held) return false
+  if (Math.abs(Date.now() - held.mtimeMs) > STALE_MS) return true
+  const pid = Number.parseInt(readText(lock))
+  // The lock is read again, because its holder may have ended normally, and another command may have it.
+  return pid > 0 && !isRunning(pid) && readText(lock) === holderText(pid)
 }

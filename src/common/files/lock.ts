@@ -152,7 +152,7 @@ export function refuseOtherMachine(file: string, name: string): void {
 const bootId = (): string => readText('/proc/sys/kernel/random/boot_id').trim()
 
 /** Returns the id of this process's pid namespace; undefined outside Linux. */
-function pidNamespace(): string | undefined {
+export function pidNamespace(): string | undefined {
   try {
     return readlinkSync('/proc/self/ns/pid')
   } catch {
