@@ -6,7 +6,7 @@ import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { allIds, formerKeyFile } from './membership.ts'
 import type { Engine } from '../engine/index.ts'
-import { makeDirectory, namesIn, type NodePaths } from '../common/files/index.ts'
+import { makeDirectory, namesIn, type NodePaths, unfinished } from '../common/files/index.ts'
 import type { BackupFacts, BackupPort, BackupView, RestoreOptions, RestoreView } from '../gateway/index.ts'
 import { type CopySource, isDraft, type MadeBackup, makeBackup, type Manifest, readBackup } from '../storage/index.ts'
 
@@ -68,6 +68,8 @@ export function createBackups(parts: BackupsParts): Backups {
     restoring = true
     try {
       return await restoreFile(parts, options)
+    } catch (thrown) {
+      throw unfinished(thrown, paths.knowledge, 'not all items were restored')
     } finally {
       restoring = false
       engine.expectRestored(0)

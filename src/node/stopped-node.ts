@@ -1,7 +1,14 @@
 import { copyFileSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { isPrivateOrigin, type OriginId, readJson, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
-import { makeDirectory, type NodePaths, stateError, type StatePaths } from '../common/files/index.ts'
+import {
+  makeDirectory,
+  type NodePaths,
+  stateError,
+  type StatePaths,
+  tryRemove,
+  unfinished,
+} from '../common/files/index.ts'
 import type { RestoreOptions } from '../gateway/index.ts'
 import { type MemoryStore, moveMemories } from '../memory/index.ts'
 import { lockNode } from './lock.ts'
@@ -75,7 +82,9 @@ async function moved(from: Source, to: MemoryStore, onProgress: MoveOptions['onP
       `${target} is read-only`,
       'Name the primary server, and a user who may write.',
     )
-  const result = await moveMemories(from, to, onProgress)
+  const result = await moveMemories(from, to, onProgress).catch((thrown: unknown) => {
+    throw unfinished(thrown, target, 'not all memories were copied')
+  })
   const missing = result.versions - result.verified
   if (missing === 0) return { ...result, from: source, to: target }
   throw new SwarmError(
@@ -104,15 +113,15 @@ export async function restoreLater(
   const draft = `${paths.restore}.new`
   try {
     makeDirectory(paths.dir)
-    const release = await lockNode(paths, name)
+    const release = await lockNode(paths, name, 'restore')
     try {
       copyFileSync(file, draft)
       rmSync(paths.restorePrivate, { force: true })
       renameSync(draft, paths.restore)
       if (withPrivate) writeFileSync(paths.restorePrivate, '')
     } finally {
+      tryRemove(draft)
       release()
-      if (existsSync(draft)) rmSync(draft)
     }
   } catch (thrown) {
     throw stateError(paths.restore, thrown)

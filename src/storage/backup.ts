@@ -4,7 +4,7 @@ import { accessSync, closeSync, constants, existsSync, linkSync, openSync, renam
 import { open } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { fileToWrite, syncDirectory } from '../common/files/index.ts'
+import { fileToWrite, syncDirectory, unfinished } from '../common/files/index.ts'
 import { codeOf, type Done, SwarmError } from '../common/index.ts'
 import type { CopyState } from './knowledge-service.ts'
 import { explain, removeDatabase } from './database-file.ts'
@@ -109,7 +109,7 @@ export async function makeBackup(
     publish(draft, file, force)
     return { file, bytes: statSync(file).size, manifest }
   } catch (thrown) {
-    throw explain(thrown, file)
+    throw unfinished(explain(thrown, file), file, 'no backup was made')
   } finally {
     removeDatabase(draft)
   }

@@ -11,7 +11,7 @@ import {
   subfoldersOf,
   transcripts,
 } from '../../agents/capture/index.ts'
-import { projectHere } from '../../common/files/index.ts'
+import { projectHere, unfinished } from '../../common/files/index.ts'
 import { asSwarmError, FIXES_MAX, LEARN_AGENT, messageOf, oneLine } from '../../common/index.ts'
 import { modeOf } from '../../node/index.ts'
 import { firstLine } from '../../render/index.ts'
@@ -100,7 +100,7 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
       } catch (error) {
         // With `share.visibility: project`, the node refuses the fixes of a folder without a project.
         const { code, why } = asSwarmError(error)
-        if (code !== 'SWARM_BAD_INPUT') throw error
+        if (code !== 'SWARM_BAD_INPUT') throw unfinished(error, node.paths.knowledge, 'not all fixes were saved')
         skipped.add(`${cwd}: ${why}`)
       }
     }

@@ -36,7 +36,7 @@ export {
 export { cloneHere, gitFolderOf, PROJECT_SETTING, projectHere } from './project.ts'
 export { namesIn, readText } from './read.ts'
 export { OutboxFile } from './outbox-file.ts'
-export { fileReason, readReason, stateError } from './state-error.ts'
+export { fileReason, readReason, stateError, unfinished } from './state-error.ts'
 export { newestLines, Tail } from './tail.ts'
 export { createSecret, readSecret, replaceSecret, restore, syncDirectory } from './secret-file.ts'
 export { tryRemove } from './try-remove.ts'

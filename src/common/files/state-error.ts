@@ -44,3 +44,13 @@ export function fileReason(thrown: unknown): string {
       return messageOf(thrown)
   }
 }
+
+/** Rewords a full disk for a command that the node does not continue. `result` says what the command leaves behind. */
+export const unfinished = (thrown: unknown, place: string, result: string): unknown =>
+  thrown instanceof SwarmError && thrown.code === 'SWARM_DISK_FULL'
+    ? new SwarmError(
+        thrown.code,
+        `the disk of ${place} is full, so ${result}`,
+        'Free some space on that disk, then run the command again.',
+      )
+    : thrown

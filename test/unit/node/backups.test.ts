@@ -93,11 +93,21 @@ longTest('a restore at the start that a full disk stops counts as missing, and i
     record: () => {},
   } as never).start()
   t.after(stop)
-  assert.match(await remarked.promise, /is incomplete/)
+  assert.match(await remarked.promise, /is incomplete.*not all items were restored/)
   assert.ok(missing > 0)
   isFull = false
   remarked = Promise.withResolvers()
   t.mock.timers.tick(60_000)
   assert.match(await remarked.promise, /3 new/)
   assert.equal(missing, 0)
+})
+
+test('a backup to a full disk asks to run the command again', async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), 'backups-'))
+  t.after(() => rmSync(dir, { recursive: true }))
+  const source = { copyTo: () => Promise.reject(new SwarmError('SWARM_DISK_FULL', 'no space')) }
+  await assert.rejects(makeBackup(source, join(dir, 'a'), {} as never, false), {
+    code: 'SWARM_DISK_FULL',
+    next: /run the command again/,
+  })
 })
