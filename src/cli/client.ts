@@ -317,8 +317,9 @@ export async function send(node: LocalNode, route: string, asked: CallOptions): 
     try {
       return await sendOnce(node, route, asked)
     } catch (error) {
+      const holder = holderOf(node.paths.lock)
       // A stream of lines cannot be sent again.
-      if (!isNotListening(error) || !holderOf(node.paths.lock) || asked.lines || Date.now() >= until)
+      if (!isNotListening(error) || !holder || holder.command || asked.lines || Date.now() >= until)
         throw unreachable(error, node)
       await sleep(STARTING_EVERY_MS)
     }
@@ -398,11 +399,18 @@ export function unreachable(error: unknown, node: LocalNode): unknown {
   const { name, paths } = node
   const code = codeOf(error)
   if (['ENOENT', 'EPERM'].includes(code) && hasHiddenHolder(paths.lock)) return hiddenError(node)
+  const holder = holderOf(paths.lock)
+  if (isNotListening(error) && holder?.command)
+    return new SwarmError(
+      'SWARM_NO_NODE',
+      `"${name}" is not running, and \`mcp-swarm ${holder.command}\` uses its files`,
+      'Wait until it has finished.',
+    )
   if (isNotListening(error))
     return new SwarmError(
       'SWARM_NO_NODE',
       `nothing answers at ${paths.socket}`,
-      holderOf(paths.lock)
+      holder
         ? `Its process runs: try again in a moment, or see \`mcp-swarm logs ${nodeFlags({ name, paths })}\`.`
         : `Start it with \`${startCommand(node)}\`.`,
     )
@@ -420,7 +428,7 @@ export function unreachable(error: unknown, node: LocalNode): unknown {
       ? new SwarmError(
           'SWARM_TIMEOUT',
           `node "${name}" is suspended, for example by Ctrl-Z`,
-          `Resume it with \`kill -CONT ${holderOf(paths.lock)?.pid}\`.`,
+          `Resume it with \`kill -CONT ${holder?.pid}\`.`,
         )
       : new SwarmError(
           'SWARM_TIMEOUT',

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { makeDirectory, stateError } from '../../common/files/index.ts'
+import { lockFile, makeDirectory, stateError } from '../../common/files/index.ts'
 import { type AuditAction, DAY_MS, SwarmError } from '../../common/index.ts'
 import {
   keyAuditEvent,
@@ -145,7 +145,7 @@ async function ask<Answer>(
   offline: (ring: Keyring) => KeyChange<Answer>,
 ): Promise<Answer> {
   const node = pickNode(flags)
-  if (node.holder) return call<string>(node, route, asked)
+  if (node.holder && !node.holder.command) return call<string>(node, route, asked)
   if (!existsSync(node.paths.dir))
     throw new SwarmError('SWARM_NO_NODE', `there is no node "${node.name}" here`, START_OR_NAME)
   const { checkBody } = await import('../../gateway/index.ts')
@@ -153,7 +153,9 @@ async function ask<Answer>(
   const { name, paths } = node
   const clock = { now: () => Date.now() }
   const { lockNode, openKeyring } = await import('../../node/index.ts')
-  const release = await lockNode(paths, name)
+  // Other `keys` commands wait here; the node's lock would refuse them.
+  using _lock = await lockFile(paths.keys)
+  const release = await lockNode(paths, name, 'keys')
   try {
     const { auditEvent, reply } = offline(openKeyring(paths, clock))
     if (auditEvent) {

@@ -277,14 +277,14 @@ export async function rekey(flags: Flags<'nodes rekey'>): Promise<number> {
 
 export async function newIdentity(flags: Common): Promise<number> {
   const { holder, name, paths } = pickNode(flags)
-  if (holder)
+  if (holder && !holder.command)
     throw new SwarmError(
       'SWARM_CONFLICT',
       `"${name}" is running`,
       `Stop it first: mcp-swarm stop ${nodeFlags({ name, paths })}`,
     )
   const { lockNode, renewIdentity } = await import('../../node/index.ts')
-  const release = await lockNode(paths, name)
+  const release = await lockNode(paths, name, 'nodes new-identity')
   try {
     const { id, isMember } = renewIdentity({ paths, state: stateOf(flags) }, { now: Date.now })
     return show(flags, { schema: 1, name, id, member: isMember }, () => `${name} has a new identity: ${id}`, [

@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { takeLock } from '../../../src/common/files/index.ts'
 import { Home } from '../../support/cli.ts'
 import { longTest } from '../../support/effort.ts'
 
@@ -16,4 +19,17 @@ longTest('the JSON of a key has its schema while no node runs', async (t) => {
   const keys = (...args: string[]) => home.json<{ id: string; schema: number }>(['keys', ...args])
   const { id, schema } = await keys('new', '--label', 'ci')
   assert.deepEqual([schema, (await keys('rotate', id)).schema, (await keys('revoke', id)).schema], [1, 1, 1])
+})
+
+longTest('simultaneous commands each make their key while no node runs', async (t) => {
+  const home = new Home(t)
+  await Promise.all(Array.from({ length: 8 }, (_, at) => home.cli(['keys', 'new', '--label', `ci${at}`])))
+  assert.equal((await home.json<{ keys: object[] }>(['keys'])).keys.length, 9)
+})
+
+test('a command that holds the lock of a stopped node is not taken for the node', async (t) => {
+  const home = new Home(t)
+  t.after(takeLock(join(home.dir, 'nodes/atlas/lock'), 'atlas', 'memory migrate'))
+  for (const args of [['keys'], ['status'], ['nodes', 'new-identity']])
+    assert.match((await home.cli(args)).stderr, /`mcp-swarm memory migrate` uses/)
 })
