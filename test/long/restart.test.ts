@@ -127,13 +127,17 @@ test('restart in another folder keeps the files that were named by relative path
     assert.equal((await home.json<{ value: string }>(['config', 'get', key])).value, file)
 })
 
-test('`config set` suggests a restart only if that applies the setting', async (t) => {
+test('`config set` and `rollback` suggest a restart only if that applies the setting', async (t) => {
   const home = new Home(t)
   await home.startWith({ MCP_SWARM_SPECIALIZE: 'go' }, 'alpha', '--log-level', 'debug')
   const set = async (...args: string[]): Promise<string> => (await home.cli(['config', 'set', ...args])).stderr
   assert.match(await set('log.level', 'warn'), /"debug" from the command line, and a restart keeps that/)
   assert.match(await set('specialize', 'sql'), /from MCP_SWARM_SPECIALIZE[^]*without that variable/)
   assert.match(await set('backup.keep', '3'), /^restart the node to apply it/)
+  const rollback = async (number: string) => (await home.cli(['config', 'rollback', number])).stderr
+  assert.match(await rollback('1'), /^restart the node to apply it/)
+  await set('log.level', 'error')
+  assert.match(await rollback('1'), /"debug" from the command line, and a restart keeps that/)
 })
 
 test('of two starts at the same moment, only the one whose flags apply succeeds', async (t) => {

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
 import { nodeFlags, readReason, readText, stateDirFlag } from '../../common/files/index.ts'
 import { asSwarmError, decodeConsole, nearest, readJson, SwarmError } from '../../common/index.ts'
 import {
@@ -133,21 +134,34 @@ async function setOwn(key: string, text: string | undefined, flags: Flags<'confi
   )
   if (text !== undefined && from !== file.path && !flags.json)
     warn(`${from} sets it too, and takes precedence over ${file.path}`)
-  const node = pickNode(flags)
-  const running = savedSettings(node)?.settings.find((one) => one.key === key)
-  const isKept = running && (running.from === COMMAND_LINE || running.from.startsWith('MCP_SWARM_'))
-  if (!isKept || valueText(running.value) === valueText(value)) return remindOfRestart(flags)
-  warn(`the node has ${key} = ${valueText(running.value)} from ${running.from}, and a restart keeps that`)
-  const again = serviceOf(node) ? 'install the service again' : 'stop the node, and start it'
-  say(`to apply the change, ${again} without that ${running.from === COMMAND_LINE ? 'flag' : 'variable'}`)
-  return 0
+  return remindOfRestart(flags, [{ key, value }])
 }
 
-/** Reminds the user to restart a running node, which reads its settings only at start. Returns the exit code. */
-function remindOfRestart(flags: Common): number {
+type Changed = readonly Pick<ShownSetting, 'key' | 'value'>[]
+
+/** Returns the settings to which the file gives another value than its text `before`, which may be invalid. */
+async function changedIn({ path, text }: SettingsFile, before: string): Promise<Changed> {
+  const shown = async (yaml: string) =>
+    shownSettings(loadConfig([{ origin: 'user', name: path, settings: await checkSettings(path, yaml) }]))
+  const old = await shown(before).catch(() => shown(''))
+  return (await shown(text)).filter((one) => !old.some((other) => isDeepStrictEqual(one, other)))
+}
+
+/** Says how changes reach a running node, which reads its settings only at start. Returns the exit code. */
+function remindOfRestart(flags: Common, changed: Changed): number {
   const node = pickNode(flags)
+  const kept = (savedSettings(node)?.settings ?? []).filter(
+    ({ from, key, value }) =>
+      (from === COMMAND_LINE || from.startsWith('MCP_SWARM_')) &&
+      changed.some((one) => one.key === key && valueText(one.value) !== valueText(value)),
+  )
+  for (const { from, key, value } of kept) {
+    warn(`the node has ${key} = ${valueText(value)} from ${from}, and a restart keeps that`)
+    const again = serviceOf(node) ? 'install the service again' : 'stop the node, and start it'
+    say(`to apply the change, ${again} without that ${from === COMMAND_LINE ? 'flag' : 'variable'}`)
+  }
   const which = flags.name === undefined ? stateDirFlag(node.paths) : ` ${nodeFlags(node)}`
-  if (node.holder) say(`restart the node to apply it: mcp-swarm restart${which}`)
+  if (node.holder && kept.length === 0) say(`restart the node to apply it: mcp-swarm restart${which}`)
   return 0
 }
 
@@ -213,7 +227,7 @@ export async function configEdit(flags: Common): Promise<number> {
   const text = before || '# Settings of mcp-swarm: see docs/config.md\n'
   await editText({ name: 'config.yaml', text, send: (edited) => file.write(edited, before) })
   out(`saved ${file.path}`)
-  return remindOfRestart(flags)
+  return remindOfRestart(flags, await changedIn(file, before))
 }
 
 /** Lists earlier versions. It shows no values, which may be secrets. */
@@ -241,10 +255,11 @@ export async function configRollback(number: number | undefined, flags: Common):
   const version = file.versions[(number ?? 1) - 1]
   if (!version)
     throw new SwarmError('SWARM_NOT_FOUND', 'there is no such earlier version', 'See `mcp-swarm config history`.')
+  const before = file.text
   await file.write(readFileSync(version.file, 'utf8'))
   const restored = { schema: 1, file: file.path, restored: version.at }
   show(flags, restored, () => `restored ${file.path} as it was before ${version.at}`)
-  return remindOfRestart(flags)
+  return remindOfRestart(flags, await changedIn(file, before))
 }
 
 const notANodeSetting = (key: string): SwarmError => {
