@@ -141,12 +141,27 @@ export function revoke(
   return { node: id, name, admitted: spared, undone }
 }
 
+interface Rekey extends ByActor {
+  readonly next: Signer
+  /** The key in the file `swarm.key`. */
+  readonly stored: NodeId | undefined
+  readonly graceMs: number
+}
+
 /** Replaces the swarm's key. `failure` is returned, not thrown, because the caller must keep the new key even then. */
 export function* rekey(
   node: RequestContext,
-  { actor, graceMs, next }: ByActor & { readonly next: Signer; readonly graceMs: number },
+  { actor, graceMs, next, stored }: Rekey,
 ): Steps<{ readonly until: number; readonly failure: SwarmError | undefined }> {
-  const { until } = admissionOf(node).hasKey
+  const { authority, hasKey } = admissionOf(node)
+  // The swarm accepts only one successor of a key.
+  if (hasKey && stored !== undefined && stored !== authority.root)
+    throw new SwarmError(
+      'SWARM_CONFLICT',
+      'swarm.key was replaced since this node started, for example by another node of this machine',
+      'Run the command on that node, or restart this one first.',
+    )
+  const { until } = hasKey
     ? decide(node, (admission) => admission.rekey(next, graceMs, actor))
     : yield* waitFor<{ readonly until: number }>((done) =>
         node.perform(admissionOf(node).replaceKey(next, graceMs, actor, done)),

@@ -1,10 +1,10 @@
 import { rolesFor, ticketId } from '../cluster/admission/index.ts'
 import { failed, naturalOrder, type NodeId, nodeId, ok, shortHash, SwarmError } from '../common/index.ts'
 import type { Engine, EngineParts, RequestMap, NodeStatus } from '../engine/index.ts'
-import type { StatePaths } from '../common/files/index.ts'
+import { lockFile, type StatePaths } from '../common/files/index.ts'
 import type { SwarmKeys, ReportPeers, Reports, SettingsFilePort } from '../gateway/index.ts'
 import { createIdentity, encodeToken, generateNodeKey } from '../network/index.ts'
-import { dropPrepared, prepareRoot, replaceRoot } from './membership.ts'
+import { dropPrepared, prepareRoot, readRoot, replaceRoot } from './membership.ts'
 import { readFileSync } from 'node:fs'
 import { loadConfig, readSources, SettingsFile, shownSettings, userSettingsFile } from './config/index.ts'
 import { outbound } from '../safety/index.ts'
@@ -33,16 +33,20 @@ export function swarmKeysPort(parts: {
     async rekey({ actor, graceMs }) {
       if (isRekeying)
         throw new SwarmError('SWARM_CONFLICT', 'another key is being signed at the moment', 'Try again in a moment.')
+      isRekeying = true
+      using held = new DisposableStack()
+      held.defer(() => (isRekeying = false))
+      // All nodes of the state directory share the key files.
+      held.use(await lockFile(state.swarmKey))
+      const stored = readRoot(state)?.self
       const key = generateNodeKey()
       prepareRoot(state, key)
-      isRekeying = true
       const { failure, until } = await engine
-        .ask('rekey', { next: createIdentity(key), graceMs, actor })
+        .ask('rekey', { next: createIdentity(key), stored, graceMs, actor })
         .catch((error: unknown) => {
           dropPrepared(state)
           throw error
         })
-        .finally(() => (isRekeying = false))
       replaceRoot(state)
       if (failure) throw failure
       return { until }

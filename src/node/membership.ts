@@ -324,7 +324,7 @@ function readParsed<Value>(
   return parsed.data
 }
 
-const readRoot = ({ swarmKey: file }: StatePaths): NodeKey | undefined =>
+export const readRoot = ({ swarmKey: file }: StatePaths): NodeKey | undefined =>
   readKey(file, 'Restore it from a backup, or move it away, start the node, and run: mcp-swarm nodes rekey')
 
 function readKey(file: string, next?: string): NodeKey | undefined {

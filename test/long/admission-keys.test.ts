@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { cpSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { encodeNodeKey, generateNodeKey } from '../../src/network/index.ts'
 import { Home, until } from '../support/cli.ts'
 import { whyNoNetwork } from '../support/netns.ts'
 import { hosts, nodes, pending, status } from '../support/admission-hosts.ts'
@@ -106,4 +107,11 @@ test('a machine restored from before a new swarm key says that it has lost the k
   assert.equal(await warns(bert, 'status'), false)
   await until('the advice works', async () => (await anna.cli(['nodes', 'rekey'])).code === 0)
   assert.equal(await warns(anna, 'status'), false)
+})
+
+test('a node signs no second successor of a key that another node of its machine has replaced', async (t) => {
+  const home = new Home(t)
+  await home.start('anna')
+  writeFileSync(join(home.dir, 'swarm.key'), encodeNodeKey(generateNodeKey()))
+  assert.match((await home.cli(['nodes', 'rekey'])).stderr, /swarm.key was replaced/)
 })

@@ -191,3 +191,20 @@ test('a second rekey does not delete the key that the members are signing', asyn
   await first
   assert.equal(machine.open().root?.self, asked[0])
 })
+
+test('two nodes of one state directory replace the key one after the other', async () => {
+  const machine = new Machine()
+  const first = machine.open().root?.self
+  const asked: { next: { self: string }; stored: string }[] = []
+  const ask = async (_kind: string, input: (typeof asked)[number]) => ({ until: asked.push(input) })
+  const rekey = () =>
+    swarmKeysPort({ engine: { ask } as never, state: machine.state, addresses: async () => [] }).rekey({
+      actor: 'anna',
+      graceMs: 0,
+    })
+  await Promise.all([rekey(), rekey()])
+  assert.deepEqual(
+    [...asked.map(({ stored }) => stored), machine.open().root?.self],
+    [first, ...asked.map(({ next }) => next.self)],
+  )
+})
