@@ -61,6 +61,7 @@ const sharedFolder = (
   /** Messages about files of other machines that cannot be written, by path. */
   unwritten: new Map<string, string>(),
 })
+type Entries = readonly (readonly [path: string, version: Version])[]
 type SharedFolder = ReturnType<typeof sharedFolder>
 
 export interface FolderPeers {
@@ -118,11 +119,23 @@ export class Folders {
     try {
       const { folders, key } = JSON.parse(Buffer.from(bytes).toString('utf8')) as {
         readonly key: string
-        readonly folders: readonly { name: string; path: string; files: Record<string, Version>; mounts?: string[] }[]
+        readonly folders: readonly {
+          name: string
+          path: string
+          files: Record<string, Version>
+          mounts?: string[]
+          incoming?: Entries
+        }[]
       }
       this.#key = key
-      for (const { files, mounts, name, path } of folders)
-        this.#folders.set(name, sharedFolder(name, path, new Map(sharedOf(Object.entries(files))), mounts))
+      for (const { files, incoming = [], mounts, name, path } of folders) {
+        const written = incoming.filter(([file, { hash }]) => {
+          const content = readContent(path, file)
+          return content !== undefined && hashOf(content) === hash
+        })
+        const versions = new Map(sharedOf([...Object.entries(files), ...written]))
+        this.#folders.set(name, sharedFolder(name, path, versions, mounts))
+      }
     } catch {
       throw new SwarmError(
         'SWARM_STATE_DIR',
@@ -185,13 +198,7 @@ export class Folders {
         'Remove them first (mcp-swarm folders remove), or use the key of this machine on the other one.',
       )
     const path = checkedPath(given.path)
-    for (const other of this.#folders.values())
-      if (other.name === name || overlap(path, other.path))
-        throw new SwarmError(
-          'SWARM_CONFLICT',
-          `${other.path} is shared already as "${other.name}"`,
-          'See `mcp-swarm folders`.',
-        )
+    this.#refuseShared(name, path)
     if (overlap(path, realpathSync(this.#parts.nodes)))
       throw new SwarmError(
         'SWARM_BAD_INPUT',
@@ -206,6 +213,8 @@ export class Folders {
       )
     if (key !== undefined) this.#key = key
     const others = await Promise.all(this.#parts.peers.list().map(({ id }) => this.#ask(id, { ask: 'list', name })))
+    // Another call may have added it while the peers were asked.
+    this.#refuseShared(name, path)
     const isShared = others.some((reply) => reply && !reply.isUnknown)
     const folder = sharedFolder(name, path)
     // Time 0 makes the files of machines that already share it win; differing local files become conflict copies.
@@ -216,6 +225,16 @@ export class Folders {
     this.start()
     await this.look()
     return viewOf(folder)
+  }
+
+  #refuseShared(name: string, path: string): void {
+    for (const other of this.#folders.values())
+      if (other.name === name || overlap(path, other.path))
+        throw new SwarmError(
+          'SWARM_CONFLICT',
+          `${other.path} is shared already as "${other.name}"`,
+          'See `mcp-swarm folders`.',
+        )
   }
 
   /** Stops sharing. The files stay on all machines. */
@@ -372,10 +391,21 @@ export class Folders {
     // A file written into a missing folder would create it, and all its other files would count as deleted.
     if (theirs.length > 0) this.#scan(folder)
     const { isMissing, listing } = folder
+    if (!isMissing && contents.size > 0) this.#saveIncoming(folder, wanted)
     for (const [path, version] of theirs)
       if (!isMissing && !isSkipped(listing, path)) this.#merge(folder, path, version, contents.get(path))
     this.#dropTombstones(folder)
     return reply === undefined ? undefined : reply !== null
+  }
+
+  /** Records versions before their files are written. After a crash these would look like edits, and win over newer ones. */
+  #saveIncoming({ name }: SharedFolder, versions: Entries): void {
+    try {
+      this.#save(undefined, new Map([[name, versions]]))
+    } catch {
+      // The save at the end of the round reports a full disk.
+    }
+    this.#isUnsaved = true
   }
 
   #merge(folder: SharedFolder, path: string, theirs: Version, content: Buffer | undefined): void {
@@ -446,12 +476,13 @@ export class Folders {
   }
 
   /** A folder is added or removed only after this has succeeded. */
-  #save(all = [...this.#folders.values()]): void {
+  #save(all = [...this.#folders.values()], incoming?: ReadonlyMap<string, Entries>): void {
     const folders = all.map(({ files, listing: { mounts }, name, path }) => ({
       name,
       path,
       mounts,
       files: Object.fromEntries(files),
+      incoming: incoming?.get(name),
     }))
     replaceSecret(
       this.#parts.file,
@@ -463,7 +494,7 @@ export class Folders {
 }
 
 /** Drops paths that lead out of the folder, and files that only earlier releases share. */
-const sharedOf = (files: readonly (readonly [string, Version])[]) => files.filter(([path]) => isInside(path))
+const sharedOf = (files: Entries) => files.filter(([path]) => isInside(path))
 
 function viewOf({
   copies,

@@ -459,3 +459,38 @@ test('an empty disk that is mounted over a shared folder gets its files', async 
   for (const one of [ana, ben]) await one.look()
   assert.deepEqual([ana.read('notes.md'), ben.read('notes.md')], ['tabs', 'tabs'])
 })
+
+test('a file that was fetched just before a crash does not win over a later edit', async (t) => {
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  ben.write('notes.md', 'first')
+  await ben.folders.add({ name: 'memory', path: ben.file('.') })
+  await ana.folders.add({ name: 'memory', path: ana.file('.'), key: ben.folders.key })
+  // The warning of a conflict marks a moment in the middle of the fetch.
+  const file = ben.file('../folders.json')
+  let atCrash = ''
+  ben.said.push = () => (atCrash ||= readFileSync(file, 'utf8')).length
+  network.isCut = true
+  ben.write('other.md', 'mine')
+  await ben.look()
+  ana.write('notes.md', 'second')
+  ana.write('other.md', 'theirs')
+  await ana.look()
+  network.isCut = false
+  await ben.look()
+  await Promise.all([ana.folders.stop(), ben.folders.stop()])
+  network.isCut = true
+  ana.write('notes.md', 'third')
+  await ana.look()
+  writeFileSync(file, atCrash)
+  await ben.restart()
+  network.isCut = false
+  await ben.look()
+  await ana.look()
+  assert.deepEqual([ana.read('notes.md'), ben.read('notes.md')], ['third', 'third'])
+})
+
+test('of two folders that are added at once under one name, the second is refused', async (t) => {
+  const [ana] = machines(t, ['laptop']) as [Machine]
+  const add = (path: string) => ana.folders.add({ name: 'memory', path: ana.file(path) })
+  await Promise.all([add('a'), assert.rejects(add('b'), /is shared already/)])
+})
