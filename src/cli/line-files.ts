@@ -78,10 +78,14 @@ export function refuseExisting(file: string, { force }: { readonly force?: boole
 }
 
 /** Writes a file that only this user can read, and gives it its name when it is complete. */
-export async function writeAtomically(target: string, content: AsyncIterable<Uint8Array>): Promise<void> {
+export async function writeAtomically(
+  target: string,
+  content: AsyncIterable<Uint8Array> | Iterable<string>,
+  mode = 0o600,
+): Promise<void> {
   const part = `${target}.${crypto.randomUUID().slice(0, 8)}.part`
   try {
-    await pipeline(content, createWriteStream(part, { mode: 0o600, flush: true }))
+    await pipeline(content, createWriteStream(part, { mode, flush: true }))
     renameSync(part, target)
   } catch (error) {
     rmSync(part, { force: true })

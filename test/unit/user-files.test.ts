@@ -114,6 +114,7 @@ test('connecting and disconnecting an agent restores its file, or the file is re
         if (!isRefusal(error)) throw error
       }
       for (const change of connections.disconnecting(client, place)) connections.release(change)
+      connections.save()
       assert.deepEqual(readFileSync(file), text)
     }),
     RUNS,

@@ -22,6 +22,7 @@ import {
   replaceSecret,
   restore,
   statePaths,
+  tryRemove,
 } from '../../common/files/index.ts'
 import { type Client, CLIENTS, NO_SERVER, type Place, type Scope, type Server } from './clients.ts'
 import {
@@ -200,7 +201,7 @@ export class Connections {
     })
   }
 
-  /** Applies a change from `disconnecting`, and removes its record; with `isDryRun` only in memory. */
+  /** Applies a change from `disconnecting`, unless `isDryRun`, and removes its record. Call `save` afterwards. */
   release(change: Change, isDryRun = false): void {
     const { after, client, file } = change
     if (isChanged(change) && !isDryRun) {
@@ -209,13 +210,16 @@ export class Connections {
     }
     const folder = this.#written.find((one) => one.file === file)?.folder
     if (folder !== undefined && !isDryRun) removeEmptyFolders(file, folder)
-    const left = this.#written.flatMap((one) => {
+    this.#written = this.#written.flatMap((one) => {
       if (one.file !== file) return [one]
       const clients = one.clients.filter((other) => other !== client)
       return clients.length > 0 ? [{ ...one, clients }] : []
     })
-    if (isDryRun) this.#written = left
-    else if (this.#written.length > 0) this.#keep(left)
+  }
+
+  /** Saves the records that are left. Without any it needs no space, so that `uninstall` works on a full disk. */
+  save(): void {
+    if (this.#written.length > 0 || !tryRemove(this.#file)) this.#keep(this.#written)
   }
 
   /** Records one more client for a file that is already written. Our entries stay until all its clients are disconnected. */

@@ -215,6 +215,7 @@ export async function disconnect(names: readonly string[], flags: Flags<'disconn
     }
   }
   if (exit !== 0 && done.length === 0) return exit
+  if (done.length > 0 && !flags.dryRun) connections.save()
   show(flags, { schema: 1, changes: done.map(changeView) }, () => {
     if (done.length === 0) return names.length > 0 ? 'no agent is connected' : unrecordedText(place)
     if (flags.dryRun) return joinLines(...done.filter(isChanged).map(diffText))

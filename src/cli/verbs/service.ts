@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, realpathSync, rmSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -7,6 +7,7 @@ import { startService } from '../background.ts'
 import { type Common, defaultName, nameArgs, pickNode, stateOf, validName } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { cacheWarning, launcherHere, settingsVariable } from '../launcher.ts'
+import { writeAtomically } from '../line-files.ts'
 import { type Detail, details, out, paint, show, warn, wrongUsage } from '../print.ts'
 import {
   inScope,
@@ -24,7 +25,7 @@ import {
 import { configHere } from './config.ts'
 import { givenSettings, startArgs, warnOfOtherNames } from './start.ts'
 import { SwarmError } from '../../common/index.ts'
-import { expandHome, nodeFlags } from '../../common/files/index.ts'
+import { expandHome, fileReason, fileToWrite, nodeFlags } from '../../common/files/index.ts'
 import { NO_TOKEN, readSources, SYSTEM_SETTINGS, userSettingsFile } from '../../node/config/index.ts'
 
 /* Text of a systemd unit. */
@@ -191,15 +192,32 @@ async function untilUnloaded(name: string): Promise<void> {
   while (loadedAgent(name) !== undefined && performance.now() < until) await sleep(POLL_MS)
 }
 
+/** Stops a service, if it is loaded. */
+const unload = (name: string): void => void spawnSync('launchctl', ['bootout', `${userDomain()}/${name}`])
+
+/** Writes a unit or a property list. If that fails, the installed one stays. */
+async function writeService(file: string, text: string): Promise<void> {
+  try {
+    mkdirSync(dirname(file), { recursive: true })
+    await writeAtomically(fileToWrite(file), [text], 0o644)
+  } catch (error) {
+    throw new SwarmError(
+      'SWARM_OUTPUT_FILE',
+      `${file}: ${fileReason(error)}`,
+      'Correct that, then run the command again.',
+    )
+  }
+}
+
 /** Writes the property list, replaces a running service, and returns the file. */
 export async function installAgent(service: Service, log: string): Promise<string> {
   const file = plistFile(service.name)
-  if (existsSync(file)) {
-    removeAgent(service.name)
+  const isInstalled = existsSync(file)
+  await writeService(file, plistText(service, log))
+  if (isInstalled) {
+    unload(service.name)
     await untilUnloaded(service.name)
   }
-  mkdirSync(dirname(file), { recursive: true })
-  writeFileSync(file, plistText(service, log))
   control('launchctl', 'bootstrap', userDomain(), file)
   return file
 }
@@ -207,8 +225,7 @@ export async function installAgent(service: Service, log: string): Promise<strin
 /** Stops the service and removes its file, which it returns. Throws SWARM_NOT_FOUND. */
 export function removeAgent(name: string): string {
   const file = requireAgent(name)
-  // Fails for a service that is not loaded.
-  spawnSync('launchctl', ['bootout', `${userDomain()}/${name}`])
+  unload(name)
   rmSync(file)
   return file
 }
@@ -292,8 +309,7 @@ export async function serviceInstall(flags: Flags<'service install'>): Promise<n
   // The service prints this warning too, but only to the journal.
   if (unit.scope === 'user' && flags.name === undefined && (await configHere()).config.name === undefined)
     warnOfOtherNames(stateOf(flags), defaultName(stateOf(flags)), unit)
-  mkdirSync(dirname(unit.file), { recursive: true })
-  writeFileSync(unit.file, text)
+  await writeService(unit.file, text)
   systemctl(unit, 'daemon-reload')
   // The manager may lack this shell's XDG_CONFIG_HOME, or reach the same file through a link.
   const loaded = systemctl(unit, 'show', unit.name, '--property=FragmentPath', '--value').trim()

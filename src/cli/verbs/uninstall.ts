@@ -8,11 +8,12 @@ import { namesIn, refuseOtherMachine, type StatePaths, temporaryFolder } from '.
 import { call, hiddenNodes, knownNodes, type LocalNode, startCommand, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { launcherHere, ownCommand } from '../launcher.ts'
-import { counted, joinLines, paint, say, show, wrongUsage } from '../print.ts'
+import { counted, joinLines, paint, say, show, warn, wrongUsage } from '../print.ts'
+import { installedText, unitAt } from '../units.ts'
 
 /** Files that nodes and commands create in a state directory. Other files there belong to the user. */
 const OWN =
-  /^(?:(?:connections\.json|swarm\.json|swarm\.key|mcp-swarm.*\.log)(?:\..*)?|nodes|registry|program|elsewhere)$/
+  /^(?:(?:connections\.(?:json|lock)|swarm\.json|swarm\.key|mcp-swarm.*\.log)(?:\..*)?|nodes|registry|program|elsewhere)$/
 
 /** `dev` is a common name: it is ours only if it is the state directory of `mcp-swarm dev`. */
 const isOwn = (root: string, name: string): boolean =>
@@ -115,9 +116,12 @@ export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
   } catch {
     // The folder has files of the user, or is a link or a mount point.
   }
+  const left = [undefined, ...nodes].filter((name) => installedText(unitAt('user', name)) !== '')
+  for (const name of left)
+    warn(`a service is left, and may start a new node: mcp-swarm service uninstall${name ? ` --name ${name}` : ''}`)
   return show(flags, { schema: 1, done: true, nodes, files }, () =>
     joinLines(
-      `${paint('green', '✓')} removed all files of mcp-swarm, its service, and the settings of your agents`,
+      `${paint('green', '✓')} removed all files of mcp-swarm${left.length > 0 ? '' : ', its service,'} and the settings of your agents`,
       `  the program is left: npm uninstall -g mcp-swarm, or remove ${launcherHere() ?? 'its folder'}`,
     ),
   )

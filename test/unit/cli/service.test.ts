@@ -13,6 +13,7 @@ import {
 } from '../../../src/cli/verbs/service.ts'
 import { Home, LAUNCHER } from '../../support/cli.ts'
 import { longTest } from '../../support/effort.ts'
+import { smallDisk } from '../../support/small-disk.ts'
 
 const analyzer = spawnSync('systemd-analyze', ['--version']).status === 0
 const service: Service = {
@@ -207,4 +208,38 @@ esac`
   writeFileSync(join(home.dir, 'state/nodes/atlas/lock'), JSON.stringify({ pid: process.pid }))
   const { code, stderr } = await install()
   assert.equal(code, 0, stderr)
+})
+
+const fill = (disk: string): void => assert.throws(() => writeFileSync(join(disk, 'fill'), Buffer.alloc(2 ** 20)))
+
+test('an install on a full disk leaves nothing that stops the next one', async (t) => {
+  const disk = smallDisk(t, '64k')
+  if (!disk) return
+  const { env, home } = withSystemctl(t)
+  const install = () => home.cli(['service', 'install'], { env: { ...env, XDG_CONFIG_HOME: disk } })
+  fill(disk)
+  assert.match((await install()).stderr, /the disk is full/)
+  writeFileSync(join(disk, 'fill'), '')
+  assert.equal((await install()).code, 0)
+})
+
+longTest('`mcp-swarm uninstall` works on a full disk', async (t) => {
+  const disk = smallDisk(t, '64k')
+  if (!disk) return
+  const home = new Home(t)
+  const env = { HOME: home.dir, TMPDIR: home.dir, XDG_STATE_HOME: home.dir, MCP_SWARM_STATE_DIR: disk }
+  assert.equal((await home.cli(['connect', 'codex', '--no-test'], { env })).code, 0)
+  fill(disk)
+  const { code, stderr } = await home.cli(['uninstall', '--yes'], { env })
+  assert.equal(code, 0, stderr)
+})
+
+longTest('`mcp-swarm uninstall` names a service that it could not remove', async (t) => {
+  const { env, home } = withSystemctl(t)
+  const options = { env: { ...env, HOME: home.dir, TMPDIR: home.dir, XDG_STATE_HOME: home.dir } }
+  await home.cli(['service', 'install'], options)
+  writeFileSync(join(home.dir, 'bin/systemctl'), '#!/bin/sh\nexit 1\n')
+  const { stderr, stdout } = await home.cli(['uninstall', '--yes'], options)
+  assert.doesNotMatch(stdout, /its service/)
+  assert.match(stderr, /a service is left/)
 })

@@ -19,6 +19,7 @@ function newUser() {
     const connections = new Connections(home)
     for (const client of clientsNamed(names))
       for (const change of connections.disconnecting(client, place)) connections.release(change)
+    connections.save()
   }
   return { home, connect, disconnect }
 }

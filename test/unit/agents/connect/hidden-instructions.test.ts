@@ -42,6 +42,7 @@ function homeWith(t: TestContext, files: Readonly<Record<string, string>>, agent
     },
     disconnect() {
       for (const change of connections.disconnecting(client, place)) connections.release(change)
+      connections.save()
     },
     faults: () =>
       inspect(client, place, connections.filesOf(client), { sockets: [], faultOf: () => undefined }).faults.map(
