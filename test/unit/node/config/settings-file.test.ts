@@ -79,7 +79,7 @@ test('a change on a full disk says so, and leaves no empty version to roll back 
   const disk = smallDisk(t, '4k')
   if (!disk) return
   const file = new SettingsFile(join(disk, 'config.yaml'))
-  await file.set('role', 'backup')
+  writeFileSync(file.path, 'role: backup\n')
   await assert.rejects(file.set('role', 'worker'), { code: 'SWARM_DISK_FULL' })
   assert.deepEqual([file.text, file.versions], ['role: backup\n', []])
 })
