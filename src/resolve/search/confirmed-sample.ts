@@ -56,6 +56,7 @@ export const updated = (sample: ConfirmedSample): ConfirmedSample => ({
     .replaceAll(SPLIT_VERSION, '<version>')
     .replace(/^Cannot read property <q> of (undefined|null)$/, 'Cannot read properties of $1 (reading <q>)')
     .replace(/\(from versions: (?!none).*/, '(from other versions)')
+    .replace(/^(<q>|<path>): (?:command )?not found$/, sample.tool === 'bash' ? 'command not found: $1' : '$&')
     .replace(/\.$/, ''),
 })
 /** A version after a hyphen, of which only the start was masked: `rails-<n>.4`. */

@@ -86,6 +86,7 @@ export function toDocument(
     ...(error.fingerprints ?? []).filter((one) => levelOf(one) !== undefined),
     ...quotes.flatMap((template) => fingerprints({ ...BARE, template }).get('message') ?? []),
     ...reported.flatMap(currentFingerprints),
+    ...reported.flatMap(({ template }) => fingerprints({ ...BARE, template }).get('message') ?? []),
   ]
   const runs = (solution?.commands ?? []).map(({ run }) => run)
   const fields = [title, question, ...tags, solution?.action, solution?.cause, ...runs]

@@ -126,9 +126,10 @@ const QUOTED: readonly (readonly [tool: string, pattern: RegExp])[] = [
   ],
   ['git', /^(?:remote: )?(?:fatal|error): ((?!Could not read from remote|\[Circular ).{3,400})$/],
   ['npm', /^(?:<ref )?\S{0,60}\s?((?:\w+Error|Error|ERR!|error): .{3,400})$/],
-  ['bash', /^sh: (?:\d+|line \d+): (.{3,300})$/],
+  ['bash', /^sh: (?:\d+: |line \d+: |(?=\S{1,200} (?:command )?not found$))(.{3,300})$/],
   ['powershell', /^(The (?:token|term|string) .{3,400})$/],
 ]
+const NOT_FOUND = /^([\w.+/@-]{1,200}): (?:command )?not found$/
 
 /** Reads a block of `npm error` or `npm ERR!` lines as one error. */
 const readNpmBlock: ContextReader = (draft, lines, at) => {
@@ -154,15 +155,12 @@ const readNpmBlock: ContextReader = (draft, lines, at) => {
   const found = { ...draft, message, end }
   // npm only repeats the exit code of the script it ran; the cause is in that script's output.
   if (/^(?:\d{1,3}|ELIFECYCLE)$/.test(code ?? '') || (code === undefined && message === '')) {
-    const quoted = QUOTED.flatMap(([tool, pattern]) =>
-      details.flatMap(
-        (line) =>
-          pattern
-            .exec(line)
-            ?.slice(1, 2)
-            .map((text) => ({ ...draft, tool, message: text, weight: WEIGHT.tool - 2, end })) ?? [],
-      ),
-    )[0]
+    const [quoted] = QUOTED.flatMap(([tool, pattern]) =>
+      details
+        .flatMap((line) => pattern.exec(line)?.[1] ?? [])
+        .map((text) => (tool === 'bash' ? text.replace(NOT_FOUND, "command not found: '$1'") : text))
+        .map((text) => ({ ...draft, tool, message: text, weight: WEIGHT.tool - 2, end })),
+    )
     return {
       ...found,
       message: message || 'Lifecycle script failed',

@@ -49,7 +49,7 @@ const readCauseChain: ContextReader = (draft, lines, at) => {
   for (let next = at + 1; next < at + 60 && !/^(?:error|warning)\b/.test(lines[next] ?? ''); next++) {
     // The anyhow crate numbers several causes, indented by four spaces. The frames of a backtrace have only three.
     const isNumbered = start > at && /^ {4}[1-9]: /.test(lines[next + 1] ?? '')
-    const isReason = isNumbered || /^\s*(?:Caused by:$|thread '.*panicked at )/.test(lines[next] ?? '')
+    const isReason = isNumbered || /^\s*(?:Caused by:$|thread '.*panicked at (?!'\S))/.test(lines[next] ?? '')
     // Long panic messages begin with an empty line.
     const firstLine = lines.slice(next + 1, next + 4).find((line) => line.trim() !== '')
     const reason = isReason ? (firstLine ?? '').trim().replace(/^\d{1,3}: /, '') : ''
