@@ -57,6 +57,9 @@ export interface Compared {
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 const REFUSAL =
   /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: (?:cannot execute: required file )?not found|<path>, missing and no known rule|(?:can't locate|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
+/** A message whose first file is missing. */
+const MISSING_FILE =
+  /^[^<]{0,200}(?:(?:not|n't|unable to) (?:find|resolve)(?: (?!in |at |from )[a-z]{1,12}){0,2}:? <path>|<path>:? (?:file |was )?(?:not found|does not exist|no such file))/i
 /** Share of the text's words that an item with the same verdict must have. */
 const AROUND_MIN = 0.9
 /** A limit of PHP that is reached in an installed package. The file differs from run to run. */
@@ -162,7 +165,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const deciding = decidingParams(primary)
   const [version, amount, reporter] = [highestVersion(detail), amountOf(detail), reportingService(detail)]
   const [service, isLocal] = [unreachedService({ params, template }), isLocalLookup({ params, template })]
-  const target = REFUSAL.test(template) ? targetOf(params) : undefined
+  const target = REFUSAL.test(template) || MISSING_FILE.test(template) ? targetOf(params) : undefined
   const isBareReason = REASON.test(template) && params.length === 0
   const subjects = REASON.test(template) ? params.map(({ value }) => fileName(value)) : []
   const isVerdict = VERDICT.test(template)

@@ -9,16 +9,18 @@ import { basename } from '../parse/place.ts'
 /** Kinds of values that name something; paths, addresses and numbers differ on every machine. */
 export const NAMING: ReadonlySet<Param['kind']> = new Set(['name', 'function', 'package'])
 const namesOf = rememberingWeakly((params: readonly Param[]): readonly string[] =>
-  params.flatMap(({ kind, value }) => (NAMING.has(kind) && isName(value) ? [unversioned(value)] : [])),
+  params.flatMap(({ kind, value }) => (NAMING.has(kind) && isName(value) ? [bareName(value)] : [])),
 )
 /** Returns false for quoted data, `[MCP] Sta`, and for generated names: `stmt_1`, `7c3f90ab41de`. */
 const isName = (value: string): boolean => (NAME.test(value) || TRAIT_BOUND.test(value)) && !GENERATED.test(value)
-const NAME = /^[\w@$./:#\\=*+-]{2,}$/
+/** A name, also that of a function or with the required version: `parse()`, `rake (~> 13)`. */
+const NAME = /^[\w@$./:#\\=*+-]{2,}(?:\(\)| \([~<>=][^()]{1,40}\))?$/
 /** A type with a trait that it lacks: `Uuid: Serialize`. */
 const TRAIT_BOUND = /^\S+: (?:\w+::)*[A-Z]\S*$/
 const GENERATED = /^(?=.*\d)[\da-f]{7,}$|^(?!x86_64$)(?:[a-z]|[a-z_]+_)\d+_*$/
 /** Returns a name in lower case, without a version in it: `glibc` for `GLIBC_2.34`. */
 const unversioned = (name: string): string => name.toLowerCase().replaceAll(/(?:[ @_-]|==)?v?\d+(?:\.\d+)+/g, '')
+const bareName = (name: string): string => unversioned(name.replace(/ ?\(.*/, ''))
 
 export const hasNames = (params: readonly Param[]): boolean => namesOf(params).length > 0
 
@@ -45,7 +47,7 @@ export const fileName = (path: string): string => basename(path).replace(/(?::\d
 
 /** Returns whether the first message has a name that the second lacks. */
 export function namesDiffer(ours: readonly Param[], theirs: readonly Param[]): boolean {
-  const known = new Set(theirs.map(({ value }) => unversioned(value)))
+  const known = new Set(theirs.map(({ value }) => bareName(value)))
   return known.size > 0 && namesOf(ours).some((name) => !known.has(name))
 }
 
@@ -115,7 +117,8 @@ const WORKLOADS = 'container|pod|deployment|statefulset|job|release'
 const labelled = (kinds: string): RegExp =>
   new RegExp(String.raw`\b(?:${kinds})(?:e?s)?(?:\.apps)?(?: with)?(?: named?)?:? [(['"\x60]?$`, 'i')
 
-export const MISSING = /not (?:found|exist|available)|n't exist|no such|unknown|undefined|missing|(?:not|n't) find/i
+export const MISSING =
+  /not (?:found|exist|available)|n't exist|no such|unknown|undefined|missing|(?:not|n't|unable to) find/i
 const FORBIDDEN = /denied|deny|not (?:authorized|allowed|permitted)|\bcannot \w+ resource/i
 const FAILING = /\b(?:failed|unhealthy|exited|crash\w*|back-?off|terminated|killed|deadline|not (?:running|ready))\b/i
 
