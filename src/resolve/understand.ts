@@ -20,6 +20,7 @@ import { throwerOf } from './parse/place.ts'
 import { asPrinted } from './plain.ts'
 import { choose } from './primary.ts'
 import type { SearchQuery } from './search/search.ts'
+import { unwrappedGuesses } from './text/clean.ts'
 import { isPassed } from './text/document-like.ts'
 import { indent, isFrame, shortType } from './parse/tool.ts'
 
@@ -78,6 +79,8 @@ export interface Detail {
   readonly peer: string | undefined
   /** The last exception of a chain in Python, as a problem of its own: people often share only that line. */
   readonly outer: Problem | undefined
+  /** Other readings of the primary error, in case its rows were wrapped. */
+  readonly unwrapped: readonly Problem[]
   /** The text also shows the exception that caused the primary error. */
   readonly hasCause: boolean
   /** The program that the failed command ran. */
@@ -88,6 +91,8 @@ export interface Detail {
 
 /** Candidates requested from the index. */
 const CANDIDATES = 60
+/** Longest text that is read again as wrapped: about a screen. UTF-16 units. */
+const GUESSED_CHARS_MAX = 4_000
 /** Number of secondary errors whose fingerprints are looked up too. */
 const SECONDARY_MAX = 5
 const SECONDARY_LEVELS: readonly Level[] = ['exact', 'template', 'code']
@@ -109,7 +114,7 @@ const understandText = remembering((text) => understandUncached({ text }), {
   entriesMax: 600,
 })
 
-function understandUncached(input: ProblemInput): Problem {
+function understandUncached(input: ProblemInput, isGuess = false): Problem {
   const { environment, occurrences, lines, origins, outer, hasCause = false } = read(input)
   const primary = occurrences[0] ?? null
   const vague = primary === null || isVague(primary)
@@ -135,8 +140,14 @@ function understandUncached(input: ProblemInput): Problem {
   const contextTerms = distinctTerms(expanded === context ? context : `${context}\n${expanded}`)
   const all = [...new Set([...distinctTerms(errorText), ...contextTerms])]
   const summaries = shown.map((one) => summary(one, origins))
+  const unwrapped = isGuess || !summaries[0] ? [] : unwrappedReadings(input, summaries[0])
+  const sought = new Set([...prints.keys(), ...unwrapped.flatMap((one) => one.primary?.fingerprints ?? [])])
   return {
-    query: { fingerprints: [...prints.keys()], terms: all.slice(0, QUERY_TERMS_MAX), limit: CANDIDATES },
+    query: {
+      fingerprints: [...sought].slice(0, QUERY_FINGERPRINTS_MAX),
+      terms: all.slice(0, QUERY_TERMS_MAX),
+      limit: CANDIDATES,
+    },
     primary: summaries[0] ?? null,
     occurrences: summaries,
     environment,
@@ -155,11 +166,22 @@ function understandUncached(input: ProblemInput): Problem {
       thrower: primary === null ? undefined : throwerOf(lines, primary),
       peer: primary === null ? undefined : peerOf(lines, primary),
       outer: outer?.language === 'python' ? understand({ report: { ...outer, cause: undefined } }) : undefined,
+      unwrapped,
       hasCause,
       program: programOf(input.command),
       hasExitCode: input.exitCode !== undefined,
     },
   }
+}
+
+/** Reads a short text again with its full rows joined. Joining may hide the error, so another one does not count. */
+function unwrappedReadings({ text = '', ...rest }: ProblemInput, { message }: OccurrenceSummary): readonly Problem[] {
+  if (text.length > GUESSED_CHARS_MAX) return []
+  const bare = (part: string): string => part.replaceAll(/\s/g, '')
+  return unwrappedGuesses(text.split(/\r?\n/))
+    .map((guess) => understandUncached({ ...rest, text: guess }, true))
+    .filter(({ primary }) => primary !== null && primary.message !== message)
+    .filter(({ detail, primary }) => bare(`${primary?.message}${detail.ownLines}`).includes(bare(message)))
 }
 
 function read({ text = '', report, exitCode }: ProblemInput): {

@@ -71,12 +71,15 @@ export interface ScoredCandidate {
 
 /** Returns all candidates, best first, also those that are not shown. */
 export function judged(problem: Problem, candidates: readonly Candidate[]): readonly ScoredCandidate[] {
+  const guesses = problem.detail.unwrapped.map((one) => compared(one, candidates))
   const all = compared(problem, candidates).flatMap((comparisons, at) => {
     const candidate = candidates[at]
     if (!candidate) return []
     const scored = (best: Comparison): ScoredCandidate => ({ candidate, best, ...judge(best) })
-    // A known fix for the cause of an exception ranks above one for the exception.
-    const outer = comparedWithOuter(problem, candidate)
+    // A guess counts only if it gives the item's message, and the item is not reported to fail for the text as it is.
+    const guessed = comparisons[0]?.hasFailed ? [] : guesses.flatMap((one) => one[at] ?? [])
+    // A known fix for the cause of an exception ranks above one for the exception, or for a guess.
+    const outer = [...comparedWithOuter(problem, candidate), ...guessed.filter((one) => one.isSameTemplate)]
       .map(scored)
       .map((one) => ({ ...one, confidence: Math.min(one.confidence, KNOWN_MIN) }))
     return [...comparisons.map(scored), ...outer].reduce((top, one) => (one.confidence > top.confidence ? one : top))

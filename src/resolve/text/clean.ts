@@ -237,6 +237,19 @@ function rejoin(text: NumberedLines): NumberedLines {
   return { lines: out, origins: outOrigins }
 }
 
+/** Joins rows as if they were wrapped within words, and as if between words. Unlike `rejoin`, it needs no evidence. */
+export function unwrappedGuesses(rows: readonly string[]): readonly string[] {
+  const longest = Math.max(...rows.map((row) => (row.trim().includes(' ') ? row.length : 0)))
+  const width = COMMON_WIDTHS.values().find((one) => one >= longest) ?? Infinity
+  // A row that is one column short has lost a space at its end.
+  const within = (row: string): string => ['', ' '][width - row.length] ?? '\n'
+  const between = (row: string, next: string): string =>
+    /^\S/.test(next) && row.length + next.search(/ |$/) >= width && !startsNewLine(row, next) ? ' ' : '\n'
+  return [within, between]
+    .map((gap) => rows.reduce((text, next, at) => text + gap(rows[at - 1] ?? '', next) + next))
+    .filter((text) => text !== rows.join('\n'))
+}
+
 /** The end of a sentence. A terminal seldom wraps exactly there. */
 const SENTENCE_END = /(?: [a-z]{5,20}|['"`)])\.$/
 
