@@ -1,4 +1,4 @@
-import { asSwarmError, isItemId, NEAR_MAX, type Steps, waitFor } from '../common/index.ts'
+import { asSwarmError, isItemId, NEAR_MAX, RecentMap, type Steps, waitFor } from '../common/index.ts'
 import type { StoredRevision } from '../knowledge/index.ts'
 import {
   type Embedded,
@@ -20,6 +20,8 @@ import { visibilityOf } from './scopes.ts'
 const LETTERS = 'letters1'
 /** Pause after a failure, ticks of 100 ms. */
 const EMBED_RETRY_TICKS = 50
+/** Questions whose vectors are kept. Up to 20 unanswered ones are asked again whenever items arrive. */
+const QUESTIONS_MAX = 64
 /** A text that is embedded to learn the model's vector space. */
 const PROBE = [outbound('endpoint', 'swarm', 'error').value]
 
@@ -38,6 +40,7 @@ export interface EmbeddingIndexerParts {
  */
 export class EmbeddingIndexer {
   readonly #parts: EmbeddingIndexerParts
+  readonly #questions = new RecentMap<string, NonNullable<SearchQuery['vector']>>(QUESTIONS_MAX)
   #space: string | undefined
   #embedded = 0
   #left = 0
@@ -97,11 +100,16 @@ export class EmbeddingIndexer {
   withVector(query: SearchQuery, text: string | undefined, go: (query: SearchQuery) => void): void {
     const { embedder } = this.#parts
     if (!embedder || this.#space === undefined || text === undefined || text === '') return go(query)
+    // Items with similar vectors come in addition to the others.
+    const limit = query.limit + NEAR_MAX
+    const known = this.#questions.get(text)
+    if (known) return go({ ...query, limit, vector: known })
     embedder.embed([outbound('endpoint', 'swarm', text).value], 'question', (made) => {
       const values = made.ok ? made.value.vectors[0] : undefined
       if (!made.ok || values === undefined) return go(query)
-      // Items with similar vectors come in addition to the others.
-      go({ ...query, limit: query.limit + NEAR_MAX, vector: { space: made.value.space, values } })
+      const vector = { space: made.value.space, values }
+      this.#questions.set(text, vector)
+      go({ ...query, limit, vector })
     })
   }
 

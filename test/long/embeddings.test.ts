@@ -44,10 +44,12 @@ test('a node embeds public texts, continues after a restart, and starts again wi
   assert.ok(server.texts.some((text) => text.includes('failed to push')))
   assert.ok(!server.texts.some((text) => text.includes('kumquat')))
 
-  await t.test('a question is embedded, and the answer shows the effect', async () => {
+  await t.test('a question is embedded once, and the answer shows the effect', async () => {
     const { candidates } = await home.json<Explanation>(on('explain'), { input: THERE })
     assert.ok(candidates[0]?.weights.some(({ name, adds }) => name === 'meaning' && adds > 0))
-    assert.ok(server.texts.length > 0)
+    const calls = server.asked.length
+    assert.deepEqual((await home.json<Explanation>(on('explain'), { input: THERE })).candidates, candidates)
+    assert.equal(server.asked.length, calls)
   })
 
   await t.test('doctor tries the endpoint, and the key is never shown', async () => {
@@ -62,10 +64,11 @@ test('a node embeds public texts, continues after a restart, and starts again wi
   })
 
   await t.test('a silent endpoint does not affect answers', async () => {
-    const before = await home.json<Answer>(on('resolve'), { input: THERE })
+    const calls = server.asked.length
     server.deviation = () => {}
-    const [fix] = (await home.json<Answer>(on('resolve'), { input: THERE })).fixes
-    assert.equal(fix?.id, before.fixes[0]?.id)
+    const [fix] = (await home.json<Answer>(on('resolve'), { input: OTHER })).fixes
+    assert.equal(server.asked.length, calls + 1)
+    assert.match(fix?.title ?? '', /failed to push/)
     assert.equal(fix?.band, 'known')
     server.deviation = undefined
   })
