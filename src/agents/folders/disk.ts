@@ -13,6 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join, sep } from 'node:path'
+import { syncDirectory } from '../../common/files/index.ts'
 import { sha256 } from '../../common/index.ts'
 
 /* Reads and writes the files of a shared folder. */
@@ -164,12 +165,23 @@ export function writeContent(root: string, path: string, content: Uint8Array): v
   mkdirSync(dirname(file), { recursive: true })
   const draft = join(dirname(file), `${basename(file)}.${randomBytes(4).toString('hex')}.mcp-swarm-new`)
   try {
-    writeFileSync(draft, content, { flag: 'wx', mode: (before?.mode ?? 0o600) & 0o777 })
+    // A power failure would otherwise leave an empty file, which counts as an edit and goes to the other machines.
+    writeFileSync(draft, content, { flag: 'wx', mode: (before?.mode ?? 0o600) & 0o777, flush: true })
     renameSync(draft, file)
   } catch (error) {
     rmSync(draft, { force: true })
     throw error
   }
+}
+
+/** Makes the names of files durable. A file that a power failure removes would count as deleted. */
+export function syncNames(root: string, paths: readonly string[]): void {
+  for (const folder of new Set(paths.map((path) => dirname(absolutePath(root, path)))))
+    try {
+      syncDirectory(folder)
+    } catch {
+      // Some network drives cannot sync a folder.
+    }
 }
 
 export const removeFile = (root: string, path: string): void => rmSync(absolutePath(root, path), { force: true })

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { existsSync, realpathSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, isAbsolute, join, sep } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
 import { asSwarmError, type Clock, Coalescer, DAY_MS, messageOf, SwarmError } from '../../common/index.ts'
 import { readSecret, replaceSecret, restore } from '../../common/files/index.ts'
@@ -19,6 +20,7 @@ import {
   readContent,
   removeEmptied,
   removeFile,
+  syncNames,
   writeContent,
 } from './disk.ts'
 import { Answer, ENTRIES_MAX, Question } from './messages.ts'
@@ -392,8 +394,12 @@ export class Folders {
     if (theirs.length > 0) this.#scan(folder)
     const { isMissing, listing } = folder
     if (!isMissing && contents.size > 0) this.#saveIncoming(folder, wanted)
-    for (const [path, version] of theirs)
-      if (!isMissing && !isSkipped(listing, path)) this.#merge(folder, path, version, contents.get(path))
+    for (const [path, version] of isMissing ? [] : theirs) {
+      if (!isSkipped(listing, path)) this.#merge(folder, path, version, contents.get(path))
+      // Each write waits for the disk, and hundreds must not block the node.
+      await setImmediate()
+    }
+    syncNames(folder.path, [...contents.keys()])
     this.#dropTombstones(folder)
     return reply === undefined ? undefined : reply !== null
   }
