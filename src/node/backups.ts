@@ -1,7 +1,7 @@
 import { existsSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join, sep } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { asSwarmError, HOUR_MS, iso, isPrivateOrigin, type NodeId, SwarmError } from '../common/index.ts'
+import { asSwarmError, HOUR_MS, iso, isPrivateOrigin, type NodeId, shellWord, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { allIds, formerKeyFile } from './membership.ts'
@@ -84,7 +84,7 @@ export function createBackups(parts: BackupsParts): Backups {
     if (larger !== undefined)
       remark(
         'warn',
-        `the new backup is much smaller than an older one; if items are lost: mcp-swarm restore ${larger}`,
+        `the new backup is much smaller than an older one; if items are lost: mcp-swarm restore ${shellWord(larger)}`,
       )
   }
 

@@ -177,7 +177,7 @@ export async function configValidate(file: string | undefined, flags: Common): P
   const needsKey = file !== undefined && config.api.listen.length > 0
   return show(flags, { schema: 1, valid: true }, () => `${file ?? 'the configuration'} is valid`, [
     lacking && withNext(`A start would fail: ${lacking.why}`, lacking.next),
-    needsKey && 'With api.listen a node starts only after an API key was created: mcp-swarm keys new',
+    needsKey && 'With api.listen a node starts only after an API key was created: mcp-swarm keys new --label NAME',
   ])
 }
 
