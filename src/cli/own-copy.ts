@@ -1,8 +1,8 @@
 import {
-  copyFileSync,
   existsSync,
   linkSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   statfsSync,
@@ -153,6 +153,7 @@ function linkOrCopy(from: string, to: string): void {
   try {
     linkSync(from, to)
   } catch {
-    copyFileSync(from, to)
+    // A copy counts as complete once it has its name, also after a power failure.
+    writeFileSync(to, readFileSync(from), { flush: true })
   }
 }

@@ -22,7 +22,8 @@ else {
 
 function unpack(): string | undefined {
   const manifest = JSON.parse(getAsset('build.json', 'utf8')) as Manifest
-  const put = (file: string, to: string): void => writeFileSync(to, new Uint8Array(getRawAsset(file)))
+  const put = (file: string, to: string): void =>
+    writeFileSync(to, new Uint8Array(getRawAsset(file)), { flush: true })
   const usual = programsIn(stateDirOf(args))
   const reasons: string[] = []
   for (const parent of [() => usual, temporary]) {

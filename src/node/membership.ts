@@ -1,4 +1,4 @@
-import { copyFileSync, existsSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { z } from 'zod'
 import {
@@ -163,7 +163,7 @@ export function enterSwarm({ paths, state }: MembershipPaths, membership: Member
   keepMembership(paths, { certificate, mandates, ...trustLists, blocked: [], known: [] })
   if (before?.swarm === swarm) return
   const aside = before && swarmTag(before.swarm)
-  if (aside) copyFileSync(state.swarm, `${state.swarm}.${aside}`)
+  if (aside) replaceSecret(`${state.swarm}.${aside}`, readFileSync(state.swarm), 'the old swarm file')
   const formerGroups = groupsOf(before ? [before] : setAside(state))
   const file: SwarmFile = { v: 1, swarm, group, founded, ways: ways.slice(0, 8), formerGroups }
   replaceSecret(state.swarm, Buffer.from(JSON.stringify(file)), 'the swarm file')

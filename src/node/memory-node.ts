@@ -50,7 +50,7 @@ export function memoryNodeChooser(
     if (!chosen) return undefined
     if (!used.includes(chosen)) used = [...used, chosen].slice(-USED_MAX)
     try {
-      if (JSON.stringify(used) !== before) writeFileSync(file, JSON.stringify(used), { mode: 0o600 })
+      if (JSON.stringify(used) !== before) writeFileSync(file, JSON.stringify(used), { mode: 0o600, flush: true })
     } catch (error) {
       remark('warn', `${file} cannot be saved: ${fileReason(error)}`)
     }

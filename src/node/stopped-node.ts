@@ -1,4 +1,5 @@
-import { copyFileSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { createReadStream, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
 import { isPrivateOrigin, type OriginId, readJson, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import {
@@ -115,7 +116,7 @@ export async function restoreLater(
     makeDirectory(paths.dir)
     const release = await lockNode(paths, name, 'restore')
     try {
-      copyFileSync(file, draft)
+      await writeFile(draft, createReadStream(file), { mode: 0o600, flush: true })
       rmSync(paths.restorePrivate, { force: true })
       renameSync(draft, paths.restore)
       if (withPrivate) writeFileSync(paths.restorePrivate, '')

@@ -314,7 +314,7 @@ function replace(file: string, text: string): string | undefined {
     const real = realFile(file)
     const mode = statSync(real, { throwIfNoEntry: false })?.mode
     const draft = `${real}.mcp-swarm`
-    writeFileSync(draft, text, { mode: mode ?? (text.startsWith('#!') ? 0o755 : 0o644) })
+    writeFileSync(draft, text, { mode: mode ?? (text.startsWith('#!') ? 0o755 : 0o644), flush: true })
     // The umask applies to new files only.
     if (mode !== undefined) chmodSync(draft, mode & 0o777)
     try {

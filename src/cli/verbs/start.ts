@@ -177,9 +177,9 @@ function saveSettings(paths: NodePaths, all: readonly ShownSetting[], isDefault:
   const config = process.env['MCP_SWARM_CONFIG'] && resolve(userSettingsFile(process.env))
   const saved: SavedSettings = { pid: process.pid, settings, config, start: startOf(settings, config) }
   try {
-    writeFileSync(paths.started, JSON.stringify(saved), { mode: 0o600 })
+    writeFileSync(paths.started, JSON.stringify(saved), { mode: 0o600, flush: true })
     const id = isDefault ? machineId() : ''
-    if (id !== '' && readText(paths.machine) !== id) writeFileSync(paths.machine, id, { mode: 0o600 })
+    if (id !== '' && readText(paths.machine) !== id) writeFileSync(paths.machine, id, { mode: 0o600, flush: true })
   } catch {
     // A node also runs on a full disk.
   }

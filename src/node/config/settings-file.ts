@@ -119,8 +119,8 @@ export class SettingsFile {
     const earlier = join(this.#history, `${new Date().toISOString().replaceAll(':', '_')}.yaml`)
     try {
       mkdirSync(this.#history, { recursive: true, mode: 0o700 })
-      if (before !== '') writeFileSync(earlier, before, { mode: 0o600 })
-      writeFileSync(draft, text, { mode: 0o600 })
+      if (before !== '') writeFileSync(earlier, before, { mode: 0o600, flush: true })
+      writeFileSync(draft, text, { mode: 0o600, flush: true })
       // Settings may include secrets.
       chmodSync(draft, 0o600)
       renameSync(draft, target)
