@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream'
+import { setImmediate } from 'node:timers/promises'
 import { TextDecoder } from 'node:util'
 import type { FastifyReply } from 'fastify'
 import { asSwarmError, codeOf, SwarmError } from '../common/index.ts'
@@ -12,6 +13,8 @@ const LINE_BYTES_MAX = 1024 * 1024
 /** Greatest announced length of an import; a chunked one has no limit. */
 export const LINE_BODIES_BYTES_MAX = 4 * 1024 * 1024 * 1024
 const NEWLINE = 0x0a
+/** Time after which lines that have arrived wait for other work, such as a leader's heartbeats. Milliseconds. */
+const TURN_MS = 40
 
 /** Line numbers start at 1. `value`: the parsed JSON; `wrong`: why the line is invalid. */
 export type Line =
@@ -41,12 +44,16 @@ export async function* linesOf(body: unknown, idleMs = BODY_MS): AsyncGenerator<
     bytes = 0
     return found ? [found] : []
   }
+  let turnEnd = performance.now() + TURN_MS
   for await (const chunk of chunksOf(body, idleMs)) {
     let from = 0
     for (let at = chunk.indexOf(NEWLINE); at >= 0; at = chunk.indexOf(NEWLINE, from)) {
       add(chunk.subarray(from, at))
       from = at + 1
       yield* ended()
+      if (performance.now() < turnEnd) continue
+      await setImmediate()
+      turnEnd = performance.now() + TURN_MS
     }
     add(chunk.subarray(from))
   }

@@ -368,3 +368,15 @@ test('an export is filtered by the id of a node as it is printed', async () => {
   const node = encodeURIComponent(shortId((JSON.parse(line) as { writtenBy: string }).writtenBy))
   assert.equal((await bench.send('GET', `/v1/knowledge?node=${node}`)).body, line)
 })
+
+test('other work gets its turn between slow lines that have arrived together', async (t) => {
+  let now = 0
+  t.mock.method(performance, 'now', () => now)
+  const order: (number | string)[] = []
+  for await (const { line } of linesOf(Readable.from([Buffer.from('{}\n{}\n{}\n')]))) {
+    if (line === 1) setImmediate(() => order.push('other'))
+    order.push(line)
+    now += 30
+  }
+  assert.deepEqual(order, [1, 2, 'other', 3])
+})
