@@ -32,7 +32,8 @@ function bench(t: TestContext) {
     clock: new HandClock(),
     modeOf: async () => 'on',
   })
-  const failed = t.mock.method(capture, 'failed')
+  // A hook answers without waiting for the end of these.
+  const background = [t.mock.method(capture, 'failed'), t.mock.method(capture, 'passed')]
   const ask = async () => ({ fixes: [], problem: { tool: null, message: ERROR }, receipt: null })
   const { app } = gatewayBench({ kind: 'socket', behind: { capture, ask } }).app
   t.after(() => app.close())
@@ -43,7 +44,7 @@ function bench(t: TestContext) {
     const after = { hook_event_name: 'PostToolUse', tool_response: { stdout: '' }, ...end }
     for (const one of [{ hook_event_name: 'PreToolUse' }, after])
       await app.inject({ method: 'POST', url: '/v1/hooks', payload: { ...event, ...one } })
-    await Promise.all(failed.mock.calls.map(async ({ result }) => result))
+    for (const { mock } of background) for (const { result } of mock.calls) await result
   }
   return { root, run, shared }
 }
