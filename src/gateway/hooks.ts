@@ -163,9 +163,12 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     // The receipt of the first answer has one item, so an agent needs to name none in its report.
     const all = answer.more > 0 ? await askAgain('resolve', { ...asked, limit: KNOWN_MAX }) : answer
     const { failures, shown } = contextOf(event)
-    const failure = `${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(problemOf(question))}`
+    // Hashed and copied, because a slice of a string keeps the whole log in memory.
+    const failure = sha256(
+      `${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(problemOf(question))}`,
+    )
     const times = answer.problem ? (failures.get(failure)?.times ?? 0) + 1 : 1
-    failures.set(failure, { times, command, problem: answer.problem })
+    failures.set(failure, { times, command, problem: structuredClone(answer.problem) })
     // A failure that comes again gets the next known fix.
     const isSeen = ({ id }: Fix): boolean => shown.get(id) === true
     const next = times > 1 && answer.fixes.every(isSeen) ? all : answer

@@ -126,8 +126,9 @@ export class Capture {
       ran,
       since: this.#parts.clock.now(),
       root,
-      output: shortenedOutput(output, problem.message, OUTPUT_CHARS),
-      problem: problem.message,
+      // Copied, because a slice of a string keeps the whole log in memory.
+      output: structuredClone(shortenedOutput(output, problem.message, OUTPUT_CHARS)),
+      problem: structuredClone(problem.message),
       tree: undefined,
       installed: {},
       reflogChars: reflogOf(root).then(({ length }) => length),

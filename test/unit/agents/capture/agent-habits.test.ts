@@ -3,8 +3,11 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { Capture, History } from '../../../../src/agents/capture/index.ts'
 import { repositoryOf } from '../../../../src/agents/capture/workspace.ts'
+import { longTest } from '../../../support/effort.ts'
 import { gatewayBench, HandClock } from '../../../support/gateway.ts'
 
 /* From the events of agents to the commands that are shared, in a project whose files do not change. */
@@ -34,8 +37,12 @@ function bench(t: TestContext) {
   })
   // A hook answers without waiting for the end of these.
   const background = [t.mock.method(capture, 'failed'), t.mock.method(capture, 'passed')]
-  const ask = async () => ({ fixes: [], problem: { tool: null, message: ERROR }, receipt: null })
-  const { app } = gatewayBench({ kind: 'socket', behind: { capture, ask } }).app
+  const ask = async (_kind: string, { text }: { text: string }) => ({
+    fixes: [],
+    problem: { tool: null, message: text.slice(-ERROR.length) },
+    receipt: null,
+  })
+  const { app } = gatewayBench({ kind: 'socket', behind: { capture, ask: ask as never } }).app
   t.after(() => app.close())
   let calls = 0
   /** Sends the events before and after a command. `end`: fields of the second one. */
@@ -45,6 +52,7 @@ function bench(t: TestContext) {
     for (const one of [{ hook_event_name: 'PreToolUse' }, after])
       await app.inject({ method: 'POST', url: '/v1/hooks', payload: { ...event, ...one } })
     for (const { mock } of background) for (const { result } of mock.calls) await result
+    for (const { mock } of background) mock.resetCalls()
   }
   return { root, run, shared }
 }
@@ -157,4 +165,19 @@ test('a command in the background, which may have failed, is a step only if noth
   assert.deepEqual(await stepsKept(['npm run codegen &'], ['make schema']), [])
   assert.deepEqual(await stepsKept(['docker compose up', BACKGROUND]), ['docker compose up'])
   assert.deepEqual(await stepsKept(['npm ci', BACKGROUND], ['npm ci'], ['make schema']), ['npm ci', 'make schema'])
+})
+
+longTest('an open failure does not keep its whole log in memory', async (t) => {
+  const { run } = bench(t)
+  setFlagsFromString('--expose-gc')
+  const collect = runInNewContext('gc') as () => void
+  const error = `${'copied a file, '.repeat(50)}\n`.repeat(1_000) + ERROR
+  const heapAfter = async (target: string): Promise<number> => {
+    for (let n = 0; n < 10; n++) await run(`make ${target}${n}`, {}, { ...FAILS, error })
+    collect()
+    return process.memoryUsage().heapUsed
+  }
+  const before = await heapAfter('a')
+  const logsKept = ((await heapAfter('b')) - before) / error.length
+  assert.ok(logsKept < 5, `${logsKept} of 10`)
 })
