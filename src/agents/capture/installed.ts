@@ -97,11 +97,33 @@ const npmPackages: Reader = (text) => {
   ])
 }
 
+/** A line of YAML as pnpm writes it: a key, alone or with a text or `{}`. */
+const YAML_ENTRY = /^( *)(?:'([^']*)'|([\w.][^\s:]*)):(?: '([^']*)'| ([\w^~<=/.](?:[^ ]| (?!#))*)| \{\})?$/
+
+/** Parses YAML. Nested maps of texts are read line by line, since the library takes 0.3 s for those of a monorepo. */
+function yamlMaps(text: string): unknown {
+  const root: Record<string, unknown> = Object.create(null)
+  let open = [{ indent: -1, map: root }]
+  for (const line of text.match(/.+/g) ?? []) {
+    const entry = YAML_ENTRY.exec(line)
+    if (!entry) return parseYaml(text)
+    const [, { length: indent } = '', quotedKey = '', key = quotedKey, quoted, value = quoted] = entry
+    const map: typeof root = Object.create(null)
+    open = open.filter((one) => one.indent < indent)
+    const parent = open.at(-1)?.map ?? root
+    parent[key] = value ?? map
+    open.push({ indent, map })
+  }
+  return root
+}
+
 /** Parses only the `importers` at the top as YAML; the rest of the file would take a second. */
 const pnpmPackages: Reader = (file) => {
   // Since pnpm 11, a document with the packages of pnpm itself may come first.
   const text = file.split(/^---$/m).at(-1) ?? ''
-  const { importers, ...root } = fields(parseYaml(text.split(/^(?:packages|snapshots):/m)[0] ?? ''))
+  const [head = ''] = text.split(/^(?:packages|snapshots):/m, 1)
+  // The settings above the importers may have lists.
+  const { importers, ...root } = fields(yamlMaps(head.slice(Math.max(0, head.search(/^importers:/m)))))
   const direct = [root, ...Object.values(fields(importers))].flatMap(dependenciesOf).map(([name, entry]): Entry => {
     // The version of an alias begins with the name of its package.
     const version = String(isObject(entry) ? entry['version'] : entry).replace(
@@ -230,17 +252,29 @@ export function lockedPackages(file: string, text: string, manifest = (): string
   return { language, versions: versionsByName(reader && text !== '' ? reader(text, manifest) : []) }
 }
 
-const parsedFiles = new RecentMap<string, { readonly changed: number; readonly versions: Collected }>(FILES_MAX)
+const parsedFiles = new RecentMap<string, { readonly changed: string; readonly versions: Promise<Collected> }>(
+  FILES_MAX,
+)
 
 /** Returns a file's versions, cached. Empty if the file is missing, too large or malformed: versions are a hint. */
 async function read(file: string, reader: Reader): Promise<Collected> {
   try {
-    const { mtimeMs: changed, size } = await stat(file)
+    const { mtimeMs, size } = await stat(file)
+    // A file that was read while it was being written may still have the same time.
+    const changed = `${mtimeMs} ${size}`
     const known = parsedFiles.get(file)
-    if (known?.changed === changed) return known.versions
-    const versions = size > FILE_BYTES_MAX ? NONE : collected(reader(decodeConsole(await readFile(file))))
+    if (known?.changed === changed) return await known.versions
+    if (size > FILE_BYTES_MAX) return NONE
+    const versions = readFile(file).then(
+      (bytes) => collected(reader(decodeConsole(bytes))),
+      () => {
+        // Unlike a malformed file, it may become readable without a change.
+        parsedFiles.delete(file)
+        return NONE
+      },
+    )
     parsedFiles.set(file, { changed, versions })
-    return versions
+    return await versions
   } catch {
     return NONE
   }

@@ -146,3 +146,25 @@ test('a project has the versions that it runs with, and knows which packages are
     ['g:b 2.0', 'e 1.0', 'c.io 1.0.0 indirect', 'd 1.0.0 indirect'],
   )
 })
+
+test('a lockfile is parsed once, even for concurrent requests or if it is malformed', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'locks-'))
+  t.after(() => rmSync(folder, { recursive: true, force: true }))
+  const { mock } = t.mock.method(JSON, 'parse')
+  for (const text of ['{"packages":', '{"packages":{}}']) {
+    writeFileSync(join(folder, 'package-lock.json'), text)
+    await Promise.all([installedIn(folder), installedIn(folder)])
+    await installedIn(folder)
+    assert.equal(mock.calls.filter((call) => call.arguments[0] === text).length, 1, text)
+  }
+})
+
+test('the importers of pnpm are read in any style of YAML, but not with a merge conflict', () => {
+  const versionIn = (entry: string) =>
+    lockedPackages('pnpm-lock.yaml', `importers:\n  x: {}\n\n  .:\n    dependencies:\n      ${entry}\n`).versions.get(
+      '@a/b',
+    )
+  for (const entry of [`'@a/b':\n        version: 1.0.0`, `"@a/b": "1.0.0"`, `'@a/b': {version: 1.0.0}`])
+    assert.deepEqual(versionIn(entry), ['1.0.0'], entry)
+  assert.throws(() => versionIn(`'@a/b': 1.0.0\n=======\n      '@a/b': 2.0.0`))
+})
