@@ -1,7 +1,8 @@
 import { copyFileSync, existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { lstat, stat } from 'node:fs/promises'
+import { lstat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import { readText, runGit } from '../../common/files/index.ts'
 import { DAY_MS, shortHash } from '../../common/index.ts'
 import { type Command, GENERATED, inAnyClone } from './steps.ts'
@@ -127,6 +128,9 @@ export function commitOf(root: string): string | undefined {
 const NOT_CODE =
   /\.(?:gradle|json|kts|lock\w*|log|md|mod|sum|toml|txt|xml|ya?ml)$|(?:^|\/)(?:Gemfile$|Pipfile$|mix\.exs$|\.pnp\.|(?:\.yarn|coverage|vendor)\/)/
 
+/** Files that are checked before other work gets its turn. Asynchronous checks take several times as long. */
+const FILES_AT_ONCE = 100
+
 /** Returns whether code of the repository around a folder was written after a time; false if Git cannot list it. */
 export async function isEditedSince(cwd: string, at: number): Promise<boolean> {
   const root = repositoryOf(cwd)
@@ -134,8 +138,16 @@ export async function isEditedSince(cwd: string, at: number): Promise<boolean> {
   const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ...skipped]
   const names = await git(root, args, {}).catch(() => '')
   const code = names.split('\0').filter((name) => name !== '' && !NOT_CODE.test(name) && !GENERATED.test(name))
-  const found = await Promise.all(code.map((name) => stat(join(root, name)).catch(() => undefined)))
-  return found.some((one) => one?.isFile() && one.mtimeMs > at)
+  for (const [index, name] of code.entries()) {
+    if (index % FILES_AT_ONCE === 0) await setImmediate()
+    try {
+      const found = statSync(join(root, name), { throwIfNoEntry: false })
+      if (found?.isFile() && found.mtimeMs > at) return true
+    } catch {
+      // Its folder cannot be read.
+    }
+  }
+  return false
 }
 
 /** Returns whether these lines of a reflog replaced files. A commit and a new branch do not; a stash does. */
