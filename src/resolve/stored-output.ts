@@ -38,6 +38,11 @@ export function shortenedOutput(text: string, message: string, charsMax: number)
   const end = text.slice(-charsMax)
   if (end === text || understand({ text: end }).primary?.message === message) return end
   // A key must be redacted while it is whole: the excerpt may begin inside it.
-  const { detail } = understand({ text: redact(beforeRedaction(text)).text })
+  const redacted = redact(beforeRedaction(text)).text
+  // Parsing all of a long log again takes as long as redacting it.
+  const at = redacted.indexOf(message)
+  const near =
+    at < 0 ? undefined : understand({ text: redacted.slice(Math.max(0, at - charsMax / 2), at + charsMax / 2) })
+  const { detail } = near?.primary?.message === message ? near : understand({ text: redacted })
   return detail.primary ? storedExcerpt(detail, charsMax) : end
 }
