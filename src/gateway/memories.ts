@@ -1,8 +1,10 @@
+import { setImmediate } from 'node:timers/promises'
 import type { z } from 'zod'
 import { iso, isObject, reach, SwarmError } from '../common/index.ts'
 import {
   contentOf,
   type GivenMemory,
+  inTurns,
   isStoredByCaller,
   type MemoryReplies,
   type MemoryView,
@@ -35,7 +37,7 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
 
   const historyOf = async (questionId: string, project: string | undefined): Promise<readonly object[]> => {
     const projects = memory.projects(project)
-    return (await memory.ask({ op: 'history', questionId, projects, limit: HISTORY_MAX })).memories.map(shown)
+    return allShown((await memory.ask({ op: 'history', questionId, projects, limit: HISTORY_MAX })).memories)
   }
   mount('GET /get_knowledge/:question_id', async ({ params, query: { history, project, rev } }) => {
     const questionId = idIn(params)
@@ -56,10 +58,13 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
     const filter = { projects, limit, tag, only: here ? (projects[0] ?? '-') : undefined }
     if (q !== undefined) {
       const { hits } = await memory.ask({ op: 'search', text: q, mode, ...filter })
-      return { memories: hits.map(({ score, ...one }) => ({ ...shown(one), score })), next: null }
+      return {
+        memories: await inTurns(hits, ({ score, ...one }) => ({ ...shown(one), score }), setImmediate),
+        next: null,
+      }
     }
     const page = await memory.ask({ op: 'list', ...filter, after: openCursor(LIST, cursor) })
-    return { memories: page.memories.map(shown), next: nextOf(call, LIST, page.next) }
+    return { memories: await allShown(page.memories), next: nextOf(call, LIST, page.next) }
   })
 
   mount('PATCH /v1/memories/:question_id', async ({ body: { project, ...changes }, params }) => {
@@ -176,6 +181,9 @@ export function shown(memory: MemoryView): object {
     ...(suspicious.length > 0 ? { suspicious } : {}),
   }
 }
+
+const allShown = (memories: readonly MemoryView[]): Promise<readonly object[]> =>
+  inTurns(memories, shown, setImmediate)
 
 /** Formats times as in all answers. */
 const body = ({ created, updated, ...memory }: MemoryView): object => ({

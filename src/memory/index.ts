@@ -15,7 +15,7 @@ export {
   type SimilarMemoryView,
   type MemoryView,
 } from './operations.ts'
-export { contentOf, isStoredByCaller, type Memory, questionIdOf, questionKey } from './record.ts'
+export { contentOf, inTurns, isStoredByCaller, type Memory, questionIdOf, questionKey } from './record.ts'
 export type {
   Audience,
   Draft,

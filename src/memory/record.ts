@@ -53,3 +53,23 @@ export const contentOf = ({
   readonly response: string
   readonly context?: string | null | undefined
 }): string => sha256(JSON.stringify([questionKey(question), response, context ?? null]))
+
+/** Characters that are redacted and screened before other work gets its turn: about 25 ms. */
+const CHARS_PER_TURN = 64_000
+
+/** Converts memories, and awaits `pause` between long ones: a page of 100 would block a node for over a second. */
+export async function inTurns<One extends Pick<Memory, 'context' | 'question' | 'response'>, Converted>(
+  memories: readonly One[],
+  convert: (memory: One) => Converted,
+  pause: (() => Promise<void>) | undefined,
+): Promise<Converted[]> {
+  const converted: Converted[] = []
+  let chars = 0
+  for (const one of memories) {
+    chars += one.question.length + one.response.length + (one.context?.length ?? 0)
+    if (chars >= CHARS_PER_TURN) await pause?.()
+    chars %= CHARS_PER_TURN
+    converted.push(convert(one))
+  }
+  return converted
+}

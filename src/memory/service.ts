@@ -21,7 +21,7 @@ import {
   type MemoryView,
   type SimilarMemoryView,
 } from './operations.ts'
-import { contentOf, isStoredByCaller, type Memory, questionIdOf, questionKey } from './record.ts'
+import { contentOf, inTurns, isStoredByCaller, type Memory, questionIdOf, questionKey } from './record.ts'
 import type { Audience, Draft, MemoryFilter, MemoryStore, MemoryVector, Retention, VersionVector } from './store.ts'
 
 /** Retries for an unreachable store: after 1 s, 2 s, up to 30 s. */
@@ -78,6 +78,8 @@ export interface MemoryParts {
   /** Names of the projects that callers of this node named. */
   readonly projects?: Outbox<string>
   readonly clock: Clock
+  /** Resolves once other work has had its turn. */
+  readonly pause?: () => Promise<void>
   /** Id of this node. */
   readonly node: string
   /** Earlier ids of this node. */
@@ -217,10 +219,12 @@ export class MemoryService {
     return (await this.#answer(op, asker)) as MemoryReplies[Op]
   }
 
-  /** Returns similar past questions, best first. Rejects with the store's errors. */
+  /** Returns similar past questions, best first, as `withoutAnswer` leaves them. Rejects with the store's errors. */
   async recall(question: string, projects: readonly string[], asker: Asker): Promise<readonly Recalled[]> {
     const hits = await this.#search(question, 'hybrid', RANKED_MIN, audienceOf(projects, asker, this.#parts), {})
-    return hits.filter(({ score }) => score >= RECALL_MIN).map(hitReply)
+    return hits
+      .filter(({ score }) => score >= RECALL_MIN)
+      .map(({ memory, score }) => hitReply({ ...withoutAnswer(memory), score }))
   }
 
   /** Stores a question and its answer for a caller that does not wait. A failure is counted and logged, not thrown. */
@@ -235,6 +239,7 @@ export class MemoryService {
 
   async #answer(op: MemoryOp, asker: Asker): Promise<MemoryReplies[MemoryOp['op']]> {
     const audience = audienceOf('projects' in op ? op.projects : [], asker, this.#parts)
+    const { pause } = this.#parts
     switch (op.op) {
       case 'store':
         return this.#put(op.memory, asker)
@@ -246,11 +251,12 @@ export class MemoryService {
       }
       case 'history': {
         const memories = await this.#useStore((store) => store.history(op.questionId, audience, op.limit))
-        return { memories: memories.map(memoryReply) }
+        return { memories: await inTurns(memories, memoryReply, pause) }
       }
       case 'search': {
         const hits = await this.#search(op.text, op.mode, op.limit, audience, filterOf(op))
-        return { hits: hits.map(hitReply) }
+        const scored = hits.map(({ memory, score }) => ({ ...memory, score }))
+        return { hits: await inTurns(scored, hitReply, pause) }
       }
       case 'list': {
         const { after, limit } = op
@@ -259,7 +265,7 @@ export class MemoryService {
           store.list({ ...audience, ...filterOf(op), limit, after, forExport }),
         )
         const reply = forExport ? (one: Memory) => ({ ...memoryReply(one), project: one.project }) : memoryReply
-        return { memories: page.memories.map(reply), next: page.next }
+        return { memories: await inTurns(page.memories, reply, pause), next: page.next }
       }
       case 'pin':
         await this.#refuseGuest(op.questionId, audience, asker)
@@ -605,7 +611,19 @@ const memoryReply = ({ context, question, response, tags, ...memory }: Memory): 
   updated: memory.updated,
 })
 
-const hitReply = ({ memory, score }: Scored): Recalled => ({ ...memoryReply(memory), score: rounded(score) })
+/**
+ * Reduces a caller's answer to the ids of the items that it names, which saves redacting a text that is not shown. An
+ * answer of a node stays, to be compared with its item.
+ */
+const withoutAnswer = (memory: Memory): Memory =>
+  isStoredByCaller(memory)
+    ? { ...memory, context: null, response: memory.response.match(/\(k_\w+\)/g)?.join(' ') ?? '' }
+    : memory
+
+const hitReply = ({ score, ...memory }: Memory & Pick<Scored, 'score'>): Recalled => ({
+  ...memoryReply(memory),
+  score: rounded(score),
+})
 
 const letterVector = ({
   question,
@@ -619,7 +637,7 @@ const letterVector = ({
 
 const similar = ({ memory, score }: Scored): SimilarMemoryView => ({
   question_id: memory.questionId,
-  question: memoryReply(memory).question.slice(0, 500),
+  question: memoryReply(withoutAnswer(memory)).question.slice(0, 500),
   score: rounded(score),
 })
 const isSimilar = ({ score }: { readonly score: number }): boolean => score >= SIMILAR_MIN

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
 import { readFileSync } from 'node:fs'
 import {
   asSwarmError,
@@ -91,6 +91,7 @@ export async function openMemory(
     outbox,
     projects,
     clock,
+    pause: setImmediate,
     node,
     // On a server, a former identity may still be in use: by the machine whose state directory was copied.
     formerNodes: url === '' ? formerIds(paths) : [],

@@ -39,6 +39,7 @@ interface Bench {
   /** True while its server cannot be reached. */
   isAway: boolean
   now: number
+  pauses: number
 }
 
 /** A service on a real store in a file, which can be disconnected. */
@@ -52,7 +53,7 @@ async function bench(t: TestContext, embedder?: MemoryEmbedder, entriesMax = 3):
     read: (value) => value as Draft,
   })
   const notes: string[] = []
-  const world = { isAway: false, now: 1_800_000_000_000 }
+  const world = { isAway: false, pauses: 0, now: 1_800_000_000_000 }
   const open: MemoryStore = new Proxy(store, {
     get: (real, name) => {
       const method: unknown = Reflect.get(real, name, real)
@@ -70,6 +71,7 @@ async function bench(t: TestContext, embedder?: MemoryEmbedder, entriesMax = 3):
     },
     outbox,
     clock: { now: () => world.now },
+    pause: async () => void world.pauses++,
     node: 'me',
     retention: { ageMsMax: null, countMax: 1_000 },
     note: (_level, text) => void notes.push(text),
@@ -493,4 +495,17 @@ test('a memory is found by a part of a Chinese or Japanese sentence', async (t) 
   }
   const asked = ['代理服务', '証明書の更新', 'ふりがな', '画面を表示します']
   assert.deepEqual(await Promise.all(asked.map(found)), ['zh', 'ja', 'ja', ''])
+})
+
+test('long answers are redacted with pauses, and left out where only their questions are shown', async (t) => {
+  const world = await bench(t)
+  const { service } = world
+  const [question, item] = ['how to deploy the shop', '(k_abcdefghijklmnop)']
+  for (const n of [1, 2]) await service.keep(given(`${question} ${n}`, item.padStart(40_000, 'word ')), OWN)
+  await service.answer({ op: 'list', projects: [], limit: 1 }, OWN)
+  assert.equal(world.pauses, 0)
+  await service.answer({ op: 'list', projects: [], limit: 2 }, OWN)
+  await service.answer({ op: 'search', text: question, mode: 'hybrid', projects: [], limit: 2 }, OWN)
+  assert.equal(world.pauses, 2)
+  assert.equal((await service.recall(question, [], OWN))[0]?.response, item)
 })
