@@ -20,7 +20,7 @@ const TRAIT_BOUND = /^\S+: (?:\w+::)*[A-Z]\S*$/
 const GENERATED = /^(?=.*\d)[\da-f]{7,}$|^(?!x86_64$)(?:[a-z]|[a-z_]+_)\d+_*$/
 /** Returns a name in lower case, without a version in it: `glibc` for `GLIBC_2.34`. */
 const unversioned = (name: string): string => name.toLowerCase().replaceAll(/(?:[ @_-]|==)?v?\d+(?:\.\d+)+/g, '')
-const bareName = (name: string): string => unversioned(name.replace(/ ?\(.*/, ''))
+const bareName = (name: string): string => unversioned(name.replace(/ ?\([^()]*\)$/, ''))
 
 export const hasNames = (params: readonly Param[]): boolean => namesOf(params).length > 0
 

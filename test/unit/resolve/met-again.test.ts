@@ -80,3 +80,8 @@ test('an outcome of an earlier release for such a command is found', () => {
   assert.equal(old.meta, indexed(sample).meta)
   assert.ok(old.fingerprints.some((print) => problem.query.fingerprints.includes(print)))
 })
+
+test('a trait bound with parentheses is compared as a whole', () => {
+  const text = 'error[E0277]: the trait bound `Option<()>: Serialize` is not satisfied'
+  assert.ok(!isKnown(text, text.replace('Serialize', 'IntoResponse')))
+})
