@@ -243,8 +243,12 @@ export function unwrappedGuesses(rows: readonly string[]): readonly string[] {
   const width = COMMON_WIDTHS.values().find((one) => one >= longest) ?? Infinity
   // A row that is one column short has lost a space at its end.
   const within = (row: string): string => ['', ' '][width - row.length] ?? '\n'
+  // A space would turn a quoted name into data, which is not compared.
+  const endsInName = (row: string): boolean => row.length === width && /[\s(=[]['"`‘][^\s'"`’]*$/.test(row)
   const between = (row: string, next: string): string =>
-    /^\S/.test(next) && row.length + next.search(/ |$/) >= width && !startsNewLine(row, next) ? ' ' : '\n'
+    /^\S/.test(next) && row.length + next.search(/ |$/) >= width && !startsNewLine(row, next) && !endsInName(row)
+      ? ' '
+      : '\n'
   return [within, between]
     .map((gap) => rows.reduce((text, next, at) => text + gap(rows[at - 1] ?? '', next) + next))
     .filter((text) => text !== rows.join('\n'))

@@ -85,3 +85,9 @@ test('a trait bound with parentheses is compared as a whole', () => {
   const text = 'error[E0277]: the trait bound `Option<()>: Serialize` is not satisfied'
   assert.ok(!isKnown(text, text.replace('Serialize', 'IntoResponse')))
 })
+
+test('a name that is wrapped in its middle still decides', () => {
+  const start = 'TypeError: LogisticRegression.__init__() got an unexpected keyword argument'
+  assert.ok(isKnown(`${start} 'quokka'`, `${start} 'quo\nkka'`))
+  assert.ok(!isKnown(`${start} 'multi_class'`, `${start} 'quo\nkka'`))
+})
