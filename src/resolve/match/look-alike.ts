@@ -60,6 +60,8 @@ const REFUSAL =
 /** A message whose first file is missing. */
 const MISSING_FILE =
   /^[^<]{0,200}(?:(?:not|n't|unable to) (?:find|resolve)(?: (?!in |at |from )[a-z]{1,12}){0,2}:? <path>|<path>:? (?:file |was )?(?:not found|does not exist|no such file))/i
+/** An asset that TypeScript has no declaration for. The file itself is not missing. */
+const UNDECLARED_ASSET = /\.(?:svg|png|jpe?g|gif|webp|s?css|less|vue|svelte|mdx?)' or its corresponding type/
 /** Share of the text's words that an item with the same verdict must have. */
 const AROUND_MIN = 0.9
 /** A limit of PHP that is reached in an installed package. The file differs from run to run. */
@@ -165,7 +167,8 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const deciding = decidingParams(primary)
   const [version, amount, reporter] = [highestVersion(detail), amountOf(detail), reportingService(detail)]
   const [service, isLocal] = [unreachedService({ params, template }), isLocalLookup({ params, template })]
-  const target = REFUSAL.test(template) || MISSING_FILE.test(template) ? targetOf(params) : undefined
+  const isMissing = MISSING_FILE.test(template) && !UNDECLARED_ASSET.test(message)
+  const target = REFUSAL.test(template) || isMissing ? targetOf(params) : undefined
   const isBareReason = REASON.test(template) && params.length === 0
   const subjects = REASON.test(template) ? params.map(({ value }) => fileName(value)) : []
   const isVerdict = VERDICT.test(template)

@@ -91,3 +91,10 @@ test('a name that is wrapped in its middle still decides', () => {
   assert.ok(isKnown(`${start} 'quokka'`, `${start} 'quo\nkka'`))
   assert.ok(!isKnown(`${start} 'multi_class'`, `${start} 'quo\nkka'`))
 })
+
+test('a missing declaration for an asset is the same problem for any file', () => {
+  const text = (file: string): string =>
+    `src/a.ts(1,2): error TS2307: Cannot find module './${file}' or its corresponding type declarations.`
+  assert.ok(isKnown(text('logo.svg'), text('icon.svg')))
+  assert.ok(!isKnown(text('cart.service'), text('menu.service')))
+})
