@@ -43,6 +43,7 @@ const OUTPUT_FIELD = /[{,]\s{0,40}["']?(?:stdout|stderr|output|logs_content)["']
 /** The result of an MCP tool, and each text in it. */
 const MCP_RESULT = /^\{[^[]{0,200}"content": ?\[\s{0,40}\{\s{0,40}"type": ?"text"/
 const MCP_TEXT = /,\s{0,40}"text": ?(?=")/g
+const ERROR_FIELD = /"error": ?["{]/
 const FIELDS_MAX = 4
 /** A reason beside the output, as a log record or a response body has it. GitHub's tool reports its own success there. */
 const REASON_FIELD = /[{,]\s{0,40}["'](?:err|error|msg|message)["']: ?["'](?!["']|Job logs)/
@@ -53,9 +54,9 @@ const FAILURE = /(?:error|exception|fatal|panic|failed|denied|cannot|not found|n
 /** Returns the output in the result of a tool: `{"exit_code": 1, "stderr": "…"}`. */
 export function outputOfResult(result: string): string | undefined {
   const text = result.trim().replace(FENCED, '$1')
-  const isOfMcp = MCP_RESULT.test(text) && text.search(OUTPUT_FIELD) < 0
+  const isOfMcp = MCP_RESULT.test(text) && text.search(OUTPUT_FIELD) < 0 && !ERROR_FIELD.test(text)
   if (!RESULT.test(text) || !(isOfMcp || OF_PROCESS.test(text))) return undefined
-  const fields = matchesIn(text, isOfMcp ? MCP_TEXT : OUTPUT_FIELD).slice(0, FIELDS_MAX)
+  const fields = isOfMcp ? matchesIn(text, MCP_TEXT) : matchesIn(text, OUTPUT_FIELD).slice(0, FIELDS_MAX)
   const outputs = fields.map(({ 0: key, index }) => stringAt(text, index + key.length).trimEnd())
   const output = outputs.filter(Boolean).join('\n')
   if (output === '') return fields.length === 0 || TEXT_FIELD.test(text) ? undefined : ''

@@ -98,3 +98,13 @@ test('a missing declaration for an asset is the same problem for any file', () =
   assert.ok(isKnown(text('logo.svg'), text('icon.svg')))
   assert.ok(!isKnown(text('cart.service'), text('menu.service')))
 })
+
+test('an error beside the texts of an MCP result, or in its fifth text, is read', () => {
+  const message = 'the basket has no owner'
+  const content = (...texts: string[]) => texts.map((text) => ({ type: 'text', text }))
+  for (const result of [
+    { content: content('Tool failed'), error: { message } },
+    { content: content('one', 'two', 'three', 'four', `Error: ${message}`) },
+  ])
+    assert.equal(read(JSON.stringify(result))?.message, message)
+})
