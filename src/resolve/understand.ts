@@ -1,4 +1,4 @@
-import { distinctTerms, remembering } from '../common/index.ts'
+import { distinctTerms, lazily, remembering } from '../common/index.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
 import { isGeneric } from './match/generic.ts'
@@ -140,13 +140,13 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
   const contextTerms = distinctTerms(expanded === context ? context : `${context}\n${expanded}`)
   const all = [...new Set([...distinctTerms(errorText), ...contextTerms])]
   const summaries = shown.map((one) => summary(one, origins))
-  const unwrapped = isGuess || !summaries[0] ? [] : unwrappedReadings(input, summaries[0])
-  const sought = new Set([...prints.keys(), ...unwrapped.flatMap((one) => one.primary?.fingerprints ?? [])])
+  // Only a search needs the guesses; indexing an item does not.
+  const unwrapped = lazily(() => (isGuess || !summaries[0] ? [] : unwrappedReadings(input, summaries[0])))
+  const terms = all.slice(0, QUERY_TERMS_MAX)
   return {
-    query: {
-      fingerprints: [...sought].slice(0, QUERY_FINGERPRINTS_MAX),
-      terms: all.slice(0, QUERY_TERMS_MAX),
-      limit: CANDIDATES,
+    get query() {
+      const sought = new Set([...prints.keys(), ...unwrapped().flatMap((one) => one.primary?.fingerprints ?? [])])
+      return { fingerprints: [...sought].slice(0, QUERY_FINGERPRINTS_MAX), terms, limit: CANDIDATES }
     },
     primary: summaries[0] ?? null,
     occurrences: summaries,
@@ -166,7 +166,9 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
       thrower: primary === null ? undefined : throwerOf(lines, primary),
       peer: primary === null ? undefined : peerOf(lines, primary),
       outer: outer?.language === 'python' ? understand({ report: { ...outer, cause: undefined } }) : undefined,
-      unwrapped,
+      get unwrapped() {
+        return unwrapped()
+      },
       hasCause,
       program: programOf(input.command),
       hasExitCode: input.exitCode !== undefined,

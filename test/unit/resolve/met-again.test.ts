@@ -108,3 +108,13 @@ test('an error beside the texts of an MCP result, or in its fifth text, is read'
   ])
     assert.equal(read(JSON.stringify(result))?.message, message)
 })
+
+test('indexing an item does not read its rows joined', (t) => {
+  const row = 'ERROR: Could not open requirements file: [Errno 2] No such file or directory:'
+  const text = `${row}\n'lazy.txt'`
+  const split = t.mock.method(String.prototype, 'split')
+  const isJoined = (): boolean => split.mock.calls.some((call) => call.this === `${row} 'lazy.txt'`)
+  toDocument(fix(text), itemId('a'), 1)
+  assert.ok(!isJoined())
+  assert.ok(understand({ text }).query && isJoined())
+})
