@@ -101,8 +101,8 @@ async function imported(
 /** Splits a line into input for a new item and, if it is a valid exported item, the content to keep as it is. */
 function readLine(line: Fields): { readonly given: Fields } & Pick<NewItem, 'content'> {
   const { data: item } = Item.safeParse({ ...authored(line), v: line['v'], provenance: line['provenance'] })
-  // Other fields at the top, such as `visibility`, were added by hand and must be checked.
-  if (!item || unknownFields(item).some((path) => !path.includes('.')))
+  // Other fields at the top were added by hand and must be checked. A misplaced `private` counts too.
+  if (!item || item.solution?.['visibility'] === 'private' || unknownFields(item).some((path) => !path.includes('.')))
     return { given: withoutBlankText(asShared(line)) }
   const { guide, qa, solution, text, ...rest }: Fields = item
   return { given: asShared({ ...rest, scope: line['scope'] }), content: { guide, qa, solution, text } }

@@ -380,3 +380,14 @@ test('other work gets its turn between slow lines that have arrived together', a
   }
   assert.deepEqual(order, [1, 2, 'other', 3])
 })
+
+test('an exported line that was marked private inside its solution is not published', async () => {
+  const line = await editedLine(
+    realGateway(),
+    { ...FIX, visibility: 'swarm' },
+    { solution: { visibility: 'private' } },
+  )
+  const to = realGateway()
+  assert.equal((await post(to, line)).json<Taken>().added, 1)
+  assert.equal((await to.send('GET', '/v1/knowledge')).body, '')
+})
