@@ -145,7 +145,7 @@ async function ask<Answer>(
   offline: (ring: Keyring) => KeyChange<Answer>,
 ): Promise<Answer> {
   const node = pickNode(flags)
-  if (node.holder && !node.holder.command) return call<string>(node, route, asked)
+  if (node.holder && node.holder.command !== 'keys') return call<string>(node, route, asked)
   if (!existsSync(node.paths.dir))
     throw new SwarmError('SWARM_NO_NODE', `there is no node "${node.name}" here`, START_OR_NAME)
   const { checkBody } = await import('../../gateway/index.ts')

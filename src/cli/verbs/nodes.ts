@@ -1,4 +1,4 @@
-import { nodeFlags } from '../../common/files/index.ts'
+import { nodeFlags, refuseCommand } from '../../common/files/index.ts'
 import { shortId, SwarmError } from '../../common/index.ts'
 import { lagText } from '../../render/index.ts'
 import {
@@ -277,7 +277,8 @@ export async function rekey(flags: Flags<'nodes rekey'>): Promise<number> {
 
 export async function newIdentity(flags: Common): Promise<number> {
   const { holder, name, paths } = pickNode(flags)
-  if (holder && !holder.command)
+  refuseCommand(holder, name, 'SWARM_CONFLICT')
+  if (holder)
     throw new SwarmError(
       'SWARM_CONFLICT',
       `"${name}" is running`,

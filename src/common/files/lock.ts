@@ -214,11 +214,15 @@ function hold(file: string): () => void {
   }
 }
 
-/** Throws SWARM_ALREADY_RUNNING if a command holds the lock, and not a node. */
-export function refuseCommand(holder: Holder | undefined, name: string): void {
+/** Throws if a command holds the lock, and not a node. */
+export function refuseCommand(
+  holder: Holder | undefined,
+  name: string,
+  code: SwarmError['code'] = 'SWARM_ALREADY_RUNNING',
+): void {
   if (holder?.command)
     throw new SwarmError(
-      'SWARM_ALREADY_RUNNING',
+      code,
       `\`mcp-swarm ${holder.command}\` uses the files of "${name}", as process ${holder.pid}`,
       'Wait until it has finished.',
     )

@@ -30,6 +30,9 @@ longTest('simultaneous commands each make their key while no node runs', async (
 test('a command that holds the lock of a stopped node is not taken for the node', async (t) => {
   const home = new Home(t)
   t.after(takeLock(join(home.dir, 'nodes/atlas/lock'), 'atlas', 'memory migrate'))
-  for (const args of [['keys'], ['status'], ['nodes', 'new-identity']])
-    assert.match((await home.cli(args)).stderr, /`mcp-swarm memory migrate` uses/)
+  for (const [command, exit] of Object.entries({ keys: 3, status: 3, 'nodes new-identity': 6 })) {
+    const { code, stderr } = await home.cli(command.split(' '))
+    assert.match(stderr, /`mcp-swarm memory migrate` uses/)
+    assert.equal(code, exit, command)
+  }
 })
