@@ -77,7 +77,7 @@ export function refuseExisting(file: string, { force }: { readonly force?: boole
     throw new SwarmError('SWARM_CONFLICT', `${file} exists already`, 'Choose another name, or add --force.')
 }
 
-/** Writes a file that only this user can read, and gives it its name when it is complete. */
+/** Writes a file, by default for this user only, and gives it its name when it is complete. */
 export async function writeAtomically(
   target: string,
   content: AsyncIterable<Uint8Array> | Iterable<string>,

@@ -199,7 +199,7 @@ const unload = (name: string): void => void spawnSync('launchctl', ['bootout', `
 async function writeService(file: string, text: string): Promise<void> {
   try {
     mkdirSync(dirname(file), { recursive: true })
-    await writeAtomically(fileToWrite(file), [text], 0o644)
+    await writeAtomically(fileToWrite(file), [text], statSync(file, { throwIfNoEntry: false })?.mode ?? 0o644)
   } catch (error) {
     throw new SwarmError(
       'SWARM_OUTPUT_FILE',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import {
@@ -242,4 +242,14 @@ longTest('`mcp-swarm uninstall` names a service that it could not remove', async
   const { stderr, stdout } = await home.cli(['uninstall', '--yes'], options)
   assert.doesNotMatch(stdout, /its service/)
   assert.match(stderr, /a service is left/)
+})
+
+test('a second install keeps the permissions of the unit', async (t) => {
+  const { env, home } = withSystemctl(t)
+  const install = () => home.cli(['service', 'install'], { env: { ...env, XDG_CONFIG_HOME: home.dir } })
+  const file = join(home.dir, 'systemd/user/mcp-swarm.service')
+  await install()
+  chmodSync(file, 0o600)
+  assert.equal((await install()).code, 0)
+  assert.equal(statSync(file).mode & 0o777, 0o600)
 })
