@@ -1,8 +1,7 @@
 import { copyFileSync, existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { lstat } from 'node:fs/promises'
+import { lstat, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
-import { setImmediate } from 'node:timers/promises'
 import { readText, runGit } from '../../common/files/index.ts'
 import { DAY_MS, shortHash } from '../../common/index.ts'
 import { type Command, GENERATED, inAnyClone } from './steps.ts'
@@ -128,7 +127,7 @@ export function commitOf(root: string): string | undefined {
 const NOT_CODE =
   /\.(?:gradle|json|kts|lock\w*|log|md|mod|sum|toml|txt|xml|ya?ml)$|(?:^|\/)(?:Gemfile$|Pipfile$|mix\.exs$|\.pnp\.|(?:\.yarn|coverage|vendor)\/)/
 
-/** Files that are checked before other work gets its turn. Asynchronous checks take several times as long. */
+/** Files that are checked together. Starting 20,000 checks blocks the node for more than 0.1 s. */
 const FILES_AT_ONCE = 100
 
 /** Returns whether code of the repository around a folder was written after a time; false if Git cannot list it. */
@@ -138,14 +137,10 @@ export async function isEditedSince(cwd: string, at: number): Promise<boolean> {
   const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ...skipped]
   const names = await git(root, args, {}).catch(() => '')
   const code = names.split('\0').filter((name) => name !== '' && !NOT_CODE.test(name) && !GENERATED.test(name))
-  for (const [index, name] of code.entries()) {
-    if (index % FILES_AT_ONCE === 0) await setImmediate()
-    try {
-      const found = statSync(join(root, name), { throwIfNoEntry: false })
-      if (found?.isFile() && found.mtimeMs > at) return true
-    } catch {
-      // Its folder cannot be read.
-    }
+  while (code.length > 0) {
+    const some = code.splice(-FILES_AT_ONCE)
+    const found = await Promise.all(some.map((name) => stat(join(root, name)).catch(() => undefined)))
+    if (found.some((one) => one?.isFile() && one.mtimeMs > at)) return true
   }
   return false
 }
