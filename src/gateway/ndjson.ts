@@ -13,8 +13,11 @@ const LINE_BYTES_MAX = 1024 * 1024
 /** Greatest announced length of an import; a chunked one has no limit. */
 export const LINE_BODIES_BYTES_MAX = 4 * 1024 * 1024 * 1024
 const NEWLINE = 0x0a
-/** Time after which lines that have arrived wait for other work, such as a leader's heartbeats. Milliseconds. */
-const TURN_MS = 40
+/**
+ * Processor time after which further lines wait for other work, such as a leader's heartbeats. Microseconds. Elapsed
+ * time would split the lines into small commits on a busy machine, and each commit costs every node.
+ */
+const TURN_US = 100_000
 
 /** Line numbers start at 1. `value`: the parsed JSON; `wrong`: why the line is invalid. */
 export type Line =
@@ -44,20 +47,28 @@ export async function* linesOf(body: unknown, idleMs = BODY_MS): AsyncGenerator<
     bytes = 0
     return found ? [found] : []
   }
-  let turnEnd = performance.now() + TURN_MS
+  const endLongTurn = turnLimiter()
   for await (const chunk of chunksOf(body, idleMs)) {
     let from = 0
     for (let at = chunk.indexOf(NEWLINE); at >= 0; at = chunk.indexOf(NEWLINE, from)) {
       add(chunk.subarray(from, at))
       from = at + 1
       yield* ended()
-      if (performance.now() < turnEnd) continue
-      await setImmediate()
-      turnEnd = performance.now() + TURN_MS
+      await endLongTurn()
     }
     add(chunk.subarray(from))
   }
   yield* ended()
+}
+
+/** Returns a function that waits for the next turn of the event loop if this one has taken `TURN_US`. */
+function turnLimiter(): () => Promise<void> {
+  let turn: { readonly since: number; readonly ended: Promise<unknown> } | undefined
+  return async () => {
+    const { user } = process.threadCpuUsage()
+    turn ??= { since: user, ended: setImmediate().then(() => (turn = undefined)) }
+    if (user - turn.since >= TURN_US) await turn.ended
+  }
 }
 
 function read(line: number, bytes: Buffer, decoder: TextDecoder): Line | undefined {

@@ -370,15 +370,15 @@ test('an export is filtered by the id of a node as it is printed', async () => {
 })
 
 test('other work gets its turn between slow lines that have arrived together', async (t) => {
-  let now = 0
-  t.mock.method(performance, 'now', () => now)
+  let user = 0
+  t.mock.method(process, 'threadCpuUsage', () => ({ user, system: 0 }))
   const order: (number | string)[] = []
-  for await (const { line } of linesOf(Readable.from([Buffer.from('{}\n{}\n{}\n')]))) {
+  for await (const { line } of linesOf(Readable.from([Buffer.from('{}\n'.repeat(5))]))) {
     if (line === 1) setImmediate(() => order.push('other'))
     order.push(line)
-    now += 30
+    user += 60_000
   }
-  assert.deepEqual(order, [1, 2, 'other', 3])
+  assert.deepEqual(order, [1, 2, 3, 'other', 4, 5])
 })
 
 test('an exported line that was marked private inside its solution is not published', async () => {
