@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { ANSWER_BYTES_MAX, Task, TaskHead, taskId, INPUT_BYTES_MAX } from './task.ts'
 
-/* On the wire a task is called `errand`, because released nodes expect that name. */
+/* Messages between nodes use the name `errand` for a task, because released nodes expect it. */
 
 /** Limits per message: copies, and heads, which are much smaller. */
 export const BATCH_MAX = 64
