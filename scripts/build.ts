@@ -75,6 +75,8 @@ const forNode = {
   format: 'esm',
   platform: 'node',
   target: 'node24',
+  // esbuild would turn patterns with `\p{…}` into calls of `RegExp`, which are slow and stay even if unused.
+  supported: { 'regexp-unicode-property-escapes': true },
   sourcemap: 'linked',
   sourcesContent: false,
   minifySyntax: true,
@@ -87,16 +89,31 @@ const forNode = {
   // CommonJS inside the bundle asks for node's own modules by require. Native modules are looked for relative to
   // __dirname: those of better-sqlite3 in ../prebuilds, those of classic-level in prebuilds.
   banner: {
-    js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url); const __dirname = import.meta.dirname + '/level';",
+    js: "const require = (name) => process.getBuiltinModule('node:module').createRequire(import.meta.url)(name); const __dirname = import.meta.dirname + '/level';",
   },
   metafile: true,
   logLevel: 'warning',
 } satisfies BuildOptions
 
+/** Sources that `main.ts` imports on demand, by the names of their built files. */
+const parts: Record<string, string> = {}
+const withoutParts: Plugin = {
+  name: 'without-parts',
+  setup: (bundler) =>
+    bundler.onResolve({ filter: /\.ts$/ }, ({ kind, path, resolveDir }) => {
+      if (kind !== 'dynamic-import') return undefined
+      const name = basename(path, '.ts')
+      parts[name] = join(resolveDir, path)
+      return { external: true, path: `./${name}.js` }
+    }),
+}
+// Built alone, so that it imports no shared file: the first import of a process takes 5 ms.
+await build({ ...forNode, entryPoints: ['src/cli/main.ts'], plugins: [withoutParts] })
+
 const program = await build({
   ...forNode,
   entryPoints: {
-    main: 'src/cli/main.ts',
+    ...parts,
     'knowledge-worker': 'src/storage/knowledge-worker.ts',
     'backup-worker': 'src/storage/backup-worker.ts',
     'requests-worker': 'src/storage/requests-worker.ts',
