@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
-import { dirname, isAbsolute, join, resolve } from 'node:path'
+import { dirname, isAbsolute, join, resolve, sep } from 'node:path'
 import { shellWord, shortHash } from '../index.ts'
 
 /** The kernel's limit for the path of a Unix socket, without the final zero byte (Linux 108, macOS 104). */
@@ -56,73 +56,75 @@ export function statePaths(env: NodeJS.ProcessEnv, flag?: string) {
 
 export function nodePaths(state: StatePaths, name: string) {
   const dir = join(state.nodes, name)
+  // `join` would normalise the folder for each file, which costs every command 2 ms.
+  const inDir = (file: string): string => `${dir}${sep}${file}`
   return {
     dir,
-    lock: join(dir, 'lock'),
+    lock: inDir('lock'),
     /** Exists from the moment an agent starts the node until the hook after its first command, which waits for the node. */
-    starting: join(dir, 'starting'),
+    starting: inDir('starting'),
     /** Flags and variables of the node, for a start after it hung, was killed or was shut down. `stop` removes it. */
-    started: join(dir, 'started.json'),
+    started: inDir('started.json'),
     /** Id of the machine on which this is the node that starts without a name. */
-    machine: join(dir, 'machine'),
-    identity: join(dir, 'node.key'),
+    machine: inDir('machine'),
+    identity: inDir('node.key'),
     /** The node's certificate, and the revocations it knows. */
-    membership: join(dir, 'membership.json'),
+    membership: inDir('membership.json'),
     /** The swarm that the node asked to join, and whose four words it showed to the user. */
-    asked: join(dir, 'asked'),
-    origin: join(dir, 'origin.json'),
+    asked: inDir('asked'),
+    origin: inDir('origin.json'),
     /** When the machine last woke up from a long sleep. */
-    slept: join(dir, 'slept'),
+    slept: inDir('slept'),
     /** When another machine last had all changes of this node. */
-    synced: join(dir, 'synced.json'),
-    knowledge: join(dir, 'knowledge.db'),
-    search: join(dir, 'search.db'),
+    synced: inDir('synced.json'),
+    knowledge: inDir('knowledge.db'),
+    search: inDir('search.db'),
     /** Durable tasks and their results. */
-    requests: join(dir, 'requests.db'),
+    requests: inDir('requests.db'),
     /** The memory module's own file, entries that wait to be stored, and the names of its projects. */
-    memory: join(dir, 'memory.db'),
-    memoryOutbox: join(dir, 'memory-waits.jsonl'),
-    memoryProjects: join(dir, 'memory-projects.jsonl'),
+    memory: inDir('memory.db'),
+    memoryOutbox: inDir('memory-waits.jsonl'),
+    memoryProjects: inDir('memory-projects.jsonl'),
     /** The nodes whose memory a node without the module has used. */
-    memoryNodes: join(dir, 'memory-nodes.json'),
-    peers: join(dir, 'peers'),
+    memoryNodes: inDir('memory-nodes.json'),
+    peers: inDir('peers'),
     /** One folder per swarm that this node belonged to. */
-    raft: join(dir, 'raft'),
+    raft: inDir('raft'),
     /** The owner's key in full; for all others only what is needed to verify them. */
-    apiKey: join(dir, 'api.key'),
-    keys: join(dir, 'keys.json'),
+    apiKey: inDir('api.key'),
+    keys: inDir('keys.json'),
     /** Key of the TLS listener, when the user gave none. */
-    tlsKey: join(dir, 'tls.key'),
-    tlsCert: join(dir, 'tls.crt'),
-    log: join(dir, 'node.log'),
-    audit: join(dir, 'audit.log'),
+    tlsKey: inDir('tls.key'),
+    tlsCert: inDir('tls.crt'),
+    log: inDir('node.log'),
+    audit: inDir('audit.log'),
     /** Which items this node showed to whom. */
-    shown: join(dir, 'shown.jsonl'),
+    shown: inDir('shown.jsonl'),
     /** Browser sessions, as hashes. */
-    sessions: join(dir, 'sessions.json'),
+    sessions: inDir('sessions.json'),
     /** Counts how often the node was asked about each error. */
-    errors: join(dir, 'errors.jsonl'),
+    errors: inDir('errors.jsonl'),
     /** Commands that failed and worked in this user's projects, and Git snapshots of those projects' files. */
-    history: join(dir, 'history.jsonl'),
-    workspaces: join(dir, 'workspaces'),
+    history: inDir('history.jsonl'),
+    workspaces: inDir('workspaces'),
     /** Finished commands, with their environment. */
-    runs: join(dir, 'runs.jsonl'),
+    runs: inDir('runs.jsonl'),
     /** Effects of package upgrades on projects. */
-    upgrades: join(dir, 'upgrades.jsonl'),
+    upgrades: inDir('upgrades.jsonl'),
     /**
      * Folders synchronised with the user's other machines, with their key; and the texts that synchronisation
      * overwrote.
      */
-    folders: join(dir, 'folders.json'),
-    replaced: join(dir, 'replaced'),
+    folders: inDir('folders.json'),
+    replaced: inDir('replaced'),
     /** Which item each section of an imported Markdown page became. */
-    imports: join(dir, 'imports'),
+    imports: inDir('imports'),
     /** Automatic backups. */
-    backups: join(dir, 'backups'),
+    backups: inDir('backups'),
     /** A backup to be restored at the next start. */
-    restore: join(dir, 'restore.backup'),
+    restore: inDir('restore.backup'),
     /** Exists if that backup was given with `--private`. */
-    restorePrivate: join(dir, 'restore.private'),
+    restorePrivate: inDir('restore.private'),
     socket: socketOf(dir),
   }
 }

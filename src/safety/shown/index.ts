@@ -48,6 +48,8 @@ export function safeMarkdown(text: string): string {
 
 /** Repeats until nothing changes, because removing a part may join its surroundings. */
 function safeProse(prose: string): string {
+  // Every pattern needs one of these characters, and compiling them takes a millisecond.
+  if (!/[<[]/.test(prose)) return prose
   let text = prose
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const before = text
