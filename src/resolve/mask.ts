@@ -194,9 +194,12 @@ const BARE: readonly Wording[] = [
 ]
 const likelyWordings = prefilter(BARE, ([pattern]) => pattern)
 
+/** Text in the quotes of other languages. */
+const FOREIGN_QUOTES = /»[^«»]{1,400}«|«[^«»]{1,400}»|„[^„“”]{1,400}[“”]|「[^「」]{1,400}」/g
+
 /** Returns a message with its names in quotes, and in one wording where tools have several for one error. */
 function reworded(message: string, tool: string): string {
-  let text = message
+  let text = message.replaceAll(FOREIGN_QUOTES, (hit) => `‘${hit.slice(1, -1).trim()}’`)
   for (const wording of wordingOf(tool)) text = text.replace(...wording)
   let likely = likelyWordings(text)
   for (const wording of BARE) {

@@ -3,6 +3,7 @@ import type { Param } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
 import { isExit } from '../parse/noise.ts'
 import type { Shown, Variant } from '../search/meta.ts'
+import { FOREIGN, FOREIGN_MISSING } from '../text/translated.ts'
 import type { Detail } from '../understand.ts'
 import { FAULT, isGeneric, VERDICT } from './generic.ts'
 import {
@@ -167,7 +168,10 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const deciding = decidingParams(primary)
   const [version, amount, reporter] = [highestVersion(detail), amountOf(detail), reportingService(detail)]
   const [service, isLocal] = [unreachedService({ params, template }), isLocalLookup({ params, template })]
-  const isMissing = MISSING_FILE.test(template) && !UNDECLARED_ASSET.test(message)
+  const isMissing =
+    (MISSING_FILE.test(template) && !UNDECLARED_ASSET.test(message)) ||
+    FOREIGN_MISSING.test(template) ||
+    (REASON.test(template) && FOREIGN.test(template))
   const target = REFUSAL.test(template) || isMissing ? targetOf(params) : undefined
   const isBareReason = REASON.test(template) && params.length === 0
   const subjects = REASON.test(template) ? params.map(({ value }) => fileName(value)) : []
@@ -263,9 +267,12 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   }
 }
 
-/** Tokens that are not words but identify the problem: an HTTP status, an operator, a missing semicolon, a carriage return after `#!`, the first byte of a file format. */
+/**
+ * Tokens that identify the problem but have little or no weight: an HTTP status, an operator, a missing semicolon, a
+ * carriage return after `#!`, the first byte of a file format, the state of a file.
+ */
 const MARK =
-  /\b[45]\d\d\b|^expected (?:semicolon|<q>)|^<q> expected|with an explicit deny|because no(?= \S+ policy)|(?<=decode byte )(?:0x\w\w|<id>)|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)/
+  /\b[45]\d\d\b|^expected (?:semicolon|<q>)|^<q> expected|with an explicit deny|because no(?= \S+ policy)|(?<=decode byte )(?:0x\w\w|<id>)|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)|: (?:No such file or directory|File exists|(?:Is|Not) a directory)$/
 const markOf = (template: string): string | undefined => MARK.exec(template)?.[0]
 
 /** Returns whether two values are both known, and not equal. */

@@ -1,8 +1,9 @@
-import { rememberingWeakly, shortHash } from '../../common/index.ts'
+import { anyOf, rememberingWeakly, shortHash } from '../../common/index.ts'
 import { mask } from '../mask.ts'
 import type { Occurrence, Param } from '../occurrence.ts'
 import { similarity, templateWords, weightOf } from './words.ts'
 import { basename } from '../parse/place.ts'
+import { FOREIGN, FOREIGN_FAILURE, FOREIGN_MISSING } from '../text/translated.ts'
 
 /* Compares the names in two messages, each given by its parameters. */
 
@@ -117,14 +118,24 @@ const WORKLOADS = 'container|pod|deployment|statefulset|job|release'
 const labelled = (kinds: string): RegExp =>
   new RegExp(String.raw`\b(?:${kinds})(?:e?s)?(?:\.apps)?(?: with)?(?: named?)?:? [(['"\x60]?$`, 'i')
 
-export const MISSING =
-  /not (?:found|exist|available)|n't exist|no such|unknown|undefined|missing|(?:not|n't|unable to) find/i
+export const MISSING = anyOf(
+  [
+    /not (?:found|exist|available)|n't exist|no such|unknown|undefined|missing|(?:not|n't|unable to) find/,
+    FOREIGN_MISSING,
+  ],
+  { flags: 'i' },
+)
 const FORBIDDEN = /denied|deny|not (?:authorized|allowed|permitted)|\bcannot \w+ resource/i
 const FAILING = /\b(?:failed|unhealthy|exited|crash\w*|back-?off|terminated|killed|deadline|not (?:running|ready))\b/i
+
+/** The text before the name of a user, a branch or an unused variable in other languages. */
+const FOREIGN_OWN =
+  /(?:benutzer|utilisateur|usu[aá]rio|пользователь|用户|ユーザー|branche(?: nommée)?|\brama(?: llamada)?|ветка|分支|variable inutilisée|неиспользуемая переменная|未使用的变量|使用されない変数) {0,2}['"‘«»] ?$/i
 
 /** The text before each kind of name, and the messages in which that name decides. */
 const KINDS: readonly (readonly [label: RegExp, decisive: readonly RegExp[]])[] = [
   [labelled(ACCOUNTS_AND_BRANCHES), [MISSING]],
+  [FOREIGN_OWN, [MISSING]],
   [labelled(VARIABLES), [MISSING]],
   [labelled(RESOURCES), [MISSING, FORBIDDEN]],
   [labelled(WORKLOADS), [MISSING, FORBIDDEN, FAILING]],
@@ -185,9 +196,10 @@ const EXPLAINING_WEIGHT_MIN = 45
 const ABOUT_OTHERS =
   /\b(?:options?|arg|depend(?!ent on)\w+|packages?|modules?|providers?|repo|deprecated|removed|resolve|interpret|be found|no match\w*)\b/i
 
+/** Returns whether a message explains its cause. Only English can be judged: all other words count as rare. */
 const explainsItself = (template: string): boolean =>
   weightOf(templateWords(template)) >= EXPLAINING_WEIGHT_MIN &&
-  ![MISSING, FORBIDDEN, ABOUT_OTHERS].some((pattern) => pattern.test(template))
+  ![MISSING, FORBIDDEN, ABOUT_OTHERS, FOREIGN].some((pattern) => pattern.test(template))
 
 /** Returns the parameters of an error without the names that differ between people who have the same problem. */
 export function decidingParams(error: Occurrence | null): readonly Param[] {
@@ -210,7 +222,7 @@ const BAD_DATA = /\b(?:constraint|be null|too long|truncated|out of range)\b/i
 
 /** Returns whether a message is about a thing that is missing, forbidden or rejected, so that its name decides. */
 export const isAboutItsNames = (template: string): boolean =>
-  [MISSING, FORBIDDEN, ABOUT_OTHERS, REJECTED, BAD_DATA].some((pattern) => pattern.test(template))
+  [MISSING, FORBIDDEN, ABOUT_OTHERS, REJECTED, BAD_DATA, FOREIGN_FAILURE].some((pattern) => pattern.test(template))
 
 /**
  * Faults that only the user's own code has. A duplicate is none of them: it is as often a clash between two libraries,

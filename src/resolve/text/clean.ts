@@ -10,6 +10,7 @@ import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LI
 import type { LinesWithLevels, NumberedLines, Severity } from './log-level.ts'
 import { unwrapPowershell } from './powershell.ts'
 import { dedent, dedentHooks, peel, quiet } from './prefix.ts'
+import { translated } from './translated.ts'
 
 /** Text without escapes and log prefixes. */
 export interface CleanedText {
@@ -289,50 +290,3 @@ const repaired = (text: string): string =>
     }
     return run
   })
-
-/**
- * Operating system and shell error messages, as glibc and bash print them in other languages. Fixes are shared under
- * the English wording.
- */
-const REASONS: Readonly<Record<string, string>> = {
-  'No such file or directory':
-    'Adresář nebo soubor neexistuje|Datei oder Verzeichnis nicht gefunden|No existe el (?:fichero|archivo) o el directorio|Aucun fichier ou (?:dossier|répertoire) de ce type|File o directory non esistente|そのようなファイルやディレクトリはありません|그런 파일이나 디렉터리가 없습니다|Bestand of map bestaat niet|Nie ma takiego pliku ani katalogu|Ficheiro ou (?:pasta|directoria) inexistente|Arquivo ou diretório inexistente|Нет такого файла или каталога|Filen eller katalogen finns inte|Böyle bir dosya ya da dizin yok|Немає такого файла або каталогу|没有那个文件或目录|沒有此一檔案或目錄',
-  'Permission denied':
-    'Operace zamítnuta|Keine Berechtigung|Permiso denegado|Permission non accordée|Permesso negato|許可がありません|허가 거부|Toegang geweigerd|Brak dostępu|Permissão (?:recusada|negada)|Отказано в доступе|Åtkomst nekas|Erişim engellendi|Відмовлено у доступі|权限不够|拒絕不符權限的操作',
-  'Connection refused':
-    "Spojení odmítnuto|Verbindungsaufbau abgelehnt|Conexión rehusada|Connexion refusée|Connessione rifiutata|接続を拒否されました|연결이 거부됨|Verbinding is geweigerd|Połączenie odrzucone|Ligação recusada|Conexão recusada|В соединении отказано|Förbindelsen förvägrad|Bağlantı reddedildi|У з'єднанні відмовлено|拒绝连接|連線被拒絕",
-  'No space left on device':
-    'Na zařízení není volné místo|Auf dem Gerät ist kein Speicherplatz mehr verfügbar|No queda espacio en el dispositivo|Aucun espace disponible sur le périphérique|Spazio esaurito sul device|デバイスに空き領域がありません|장치에 남은 공간이 없음|Geen ruimte meer over op apparaat|Brak miejsca na urządzeniu|Sem espaço livre no dispositivo|Não há espaço disponível no dispositivo|На устройстве не осталось свободного места|Enheten är full|Aygıt üzerinde boş yer yok|Недостатньо місця на пристрої|设备上没有空间|裝置上已無多餘空間',
-  'Address already in use':
-    'Adresa je užívána|Die Adresse wird bereits verwendet|La dirección ya se está usando|Adresse déjà utilisée|Indirizzo già in uso|アドレスは既に使用中です|주소가 이미 사용 중입니다|Adres is al in gebruik|Adres jest już w użyciu|Endereço já em uso|Адрес уже используется|Adressen redan upptagen|Adres zaten kullanımda|Адресу вже використано|地址已在使用|位址已經有在使用',
-  // Windows
-  'is not recognized as an internal or external command':
-    "n['’]est pas reconnu en tant que commande interne|no se reconoce como un comando interno o externo|não é reconhecido como um comando interno|non è riconosciuto come comando interno o esterno|не является внутренней или внешней|不是内部或外部命令|不是內部或外部命令",
-  'No connection could be made because the target machine actively refused it':
-    '由于目标计算机积极拒绝，无法连接。?|Es konnte keine Verbindung hergestellt werden, da der Zielcomputer die Verbindung verweigerte|Подключение не установлено, т\\.к\\. конечный компьютер отверг запрос на подключение|対象のコンピューターによって拒否されたため、接続できませんでした。?',
-  'The system cannot find the file specified':
-    'Das System kann die angegebene Datei nicht finden|Le fichier spécifié est introuvable|El sistema no puede encontrar el archivo especificado|O sistema não pode encontrar o arquivo especificado|Не удается найти указанный файл|指定されたファイルが見つかりません。?|系统找不到指定的文件。?',
-  // Labels of git and PostgreSQL
-  fatal: '(?<![^\\n])(?:Schwerwiegend|ödesdigert|onulmaz|фатална грешка|致命錯誤)(?=: )',
-  error: '(?<![^\\n])(?:(?:Fehler|fel|hata|kesalahan|грешка|錯誤)(?=: )|erreur (?=: ))',
-  ERROR: '(?:FEHLER|ERREUR|ERRORE|ОШИБКА|ПОМИЛКА|오류|错误)(?=: {2})',
-  line: '(?<=sh: )(?:řádek|Zeile|línea|ligne|riga|regel|linia|linha|строка|рядок|satır)(?= \\d)',
-  'command not found':
-    'příkaz nenalezen|(?:Kommando|Befehl) nicht gefunden\\.?|orden no encontrada|commande introuvable|comando non trovato|コマンドが見つかりません|명령어를 찾을 수 없음|opdracht niet gevonden|nie znaleziono polecenia|comando não encontrado|команда не найдена|kommandot finns inte|komut yok|команду не знайдено|未找到命令|指令找不到',
-}
-const ENGLISH = Object.keys(REASONS)
-const TRANSLATIONS = new RegExp(
-  Object.values(REASONS)
-    .map((translations) => `(${translations})`)
-    .join('|'),
-  'g',
-)
-
-/** Longer texts are not translated: they are CI logs, which are in English. UTF-16 units. */
-const TRANSLATED_CHARS_MAX = 200_000
-
-/** Replaces localized system error messages with their English originals. */
-const translated = (text: string): string =>
-  text.length > TRANSLATED_CHARS_MAX
-    ? text
-    : text.replaceAll(TRANSLATIONS, (match: string, ...groups: unknown[]) => ENGLISH[groups.indexOf(match)] ?? match)

@@ -1,6 +1,7 @@
 import { WEIGHT } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
 import { findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+import { FOREIGN_FAILURE } from '../text/translated.ts'
 
 /** Messages that a shell prints when a signal ends a program. */
 const SIGNALS: Readonly<Record<string, string>> = {
@@ -82,7 +83,8 @@ export const shells: readonly Tool[] = [
             / \((?:os error )?\d{1,3}\)$|^(?:jq: )?error(?: \(at [^)]{1,60}\))?: |^-e expression #\d+, char \d+: /g,
             '',
           )
-          const isError = PROGRAMS.has(draft.tool) && (KEYWORD.test(message) || GNU_KEYWORD.test(message))
+          const isError =
+            PROGRAMS.has(draft.tool) && [KEYWORD, GNU_KEYWORD, FOREIGN_FAILURE].some((words) => words.test(message))
           if (!isError || message === 'command not found' || NOT_STARTED.test(`${draft.tool}: ${message}`))
             return undefined
           return SECONDARY.test(message)
