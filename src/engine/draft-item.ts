@@ -48,13 +48,13 @@ export function draftItem(
     kind: kindOf(clean),
     title,
     tags,
-    error: read?.error,
     solution: clean.action === undefined ? undefined : solutionOf(clean, clean.action),
     text,
     slug,
     guide: clean.guide && guideOf(withAvoided(clean.guide, clean), title),
     qa,
     ...withRisks(clean.content),
+    error: withExported(read?.error, clean.content?.error),
     applies,
     scope: by.scope,
     provenance: {
@@ -76,6 +76,17 @@ export function draftItem(
     redacted: found,
     shortened: isShortened ? [{ field: 'error' as const, kept: kept.length, of: whole.length }] : [],
   }
+}
+
+/**
+ * Returns a parsed error with the fields of its export, which may have been set by hand. A message that the sample lacks
+ * means that the sample was edited in the file; the old fields would keep what the user removed from it.
+ */
+function withExported(parsed: Item['error'], exported: Item['error']): Item['error'] {
+  if (!parsed || !exported) return parsed ?? exported
+  const { sample = '' } = parsed
+  if (exported.message === undefined) return { ...parsed, ...exported, sample }
+  return exported.message === parsed.message || sample.includes(exported.message) ? { ...exported, sample } : parsed
 }
 
 const visibleLength = (text: string): number => plain(text).replaceAll(/\s/g, '').length

@@ -43,7 +43,7 @@ export interface NewItem extends Omit<DeepReadonly<z.output<typeof ShareBody>>, 
   /** Installed package versions; the packages that the error names become part of `applies`. */
   readonly installed?: Readonly<Record<string, string>> | undefined
   /** Content of an exported item. It is kept as it is, because an edit allows more than the input for a new item. */
-  readonly content?: Fields | undefined
+  readonly content?: (Fields & Pick<Item, 'error'>) | undefined
   /** The exported form of an imported item; `restore` lets it replace newer versions. */
   readonly imported?: (ExportMetadata & { readonly restore: boolean }) | undefined
 }

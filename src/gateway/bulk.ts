@@ -105,7 +105,8 @@ function readLine(line: Fields): { readonly given: Fields } & Pick<NewItem, 'con
   if (!item || item.solution?.['visibility'] === 'private' || unknownFields(item).some((path) => !path.includes('.')))
     return { given: withoutBlankText(asShared(line)) }
   const { guide, qa, solution, text, ...rest }: Fields = item
-  return { given: asShared({ ...rest, scope: line['scope'] }), content: { guide, qa, solution, text } }
+  const error = item.error && { ...item.error, sample: undefined }
+  return { given: asShared({ ...rest, scope: line['scope'] }), content: { error, guide, qa, solution, text } }
 }
 
 /** Drops a blank text, which an edited item may have but a new one may not. */

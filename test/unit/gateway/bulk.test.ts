@@ -321,6 +321,8 @@ async function editedLine(bench: RealBench, item: object, patch: object): Promis
 
 for (const [item, patch] of [
   [FIX, { solution: null }],
+  [FIX, { error: { tool: 'shop', code: 'E42', type: null, message: 'has no owner' } }],
+  [{ text: 'old' }, { error: { code: 'E42' } }],
   [FIX, { solution: { comands: ['make'] } }],
   [FIX, { solution: { visibility: 'swarm', title: 'inner' } }],
   [FIX, { solution: { verify: { run: 'make reset', risk: 'destructive' } } }],
@@ -390,4 +392,11 @@ test('an exported line that was marked private inside its solution is not publis
   const to = realGateway()
   assert.equal((await post(to, line)).json<Taken>().added, 1)
   assert.equal((await to.send('GET', '/v1/knowledge')).body, '')
+})
+
+test('a word that was removed from an exported sample does not stay in the message', async () => {
+  const line = await editedLine(realGateway(), FIX, { title: 'No owner' })
+  const to = realGateway()
+  await post(to, line.replace('basket', 'cart'))
+  assert.match((await to.send('GET', '/v1/knowledge?private=1')).body, /"message":"the cart/)
 })
