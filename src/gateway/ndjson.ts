@@ -167,7 +167,8 @@ const stopped = ({ code, next, why }: SwarmError, line: number): SwarmError =>
   new SwarmError(
     code,
     `${why} (line ${line})`,
-    `${next === undefined ? '' : `${next} `}Earlier lines were saved: send everything again.`,
+    // The other hint comes last, because it may end with a command.
+    `Earlier lines were saved, and sending everything again is safe. ${next ?? ''}`.trim(),
   )
 
 /** Sends pages as JSON lines. Each page is one chunk; the next is read when it was sent. */

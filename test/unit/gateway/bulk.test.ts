@@ -275,13 +275,13 @@ test('an interrupted import says where it stopped', async () => {
   // The wait for other nodes, and thirty lines.
   let left = 31
   const bench = gatewayBench({
-    fails: () => (left-- > 0 ? undefined : new SwarmError('SWARM_DISK_FULL', 'the disk is full')),
+    fails: () => (left-- > 0 ? undefined : new SwarmError('SWARM_DISK_FULL', 'the disk is full', 'Run: df')),
   })
   const answer = await post(bench, '{"text":"x"}\n'.repeat(1_000))
   assert.equal(answer.statusCode, 507)
   const { next, detail } = answer.json<{ next: string; detail: string }>()
   assert.match(detail, /\(line 31\)/)
-  assert.match(next, /Earlier lines were saved/)
+  assert.match(next, /^Earlier lines were saved.*\. Run: df$/)
   assert.ok(bench.asked.length < 300, String(bench.asked.length))
 })
 
