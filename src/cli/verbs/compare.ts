@@ -4,13 +4,24 @@ import { counted, paint, plain, show } from '../print.ts'
 import { unansweredText } from './nodes.ts'
 import { EXIT_NOTHING_KNOWN } from './resolve.ts'
 
+const LITERAL = /'[^']*'|"[^"$`]*"|\\./g
+/** Syntax that the user's shell would apply to `mcp-swarm run` instead of passing it on. */
+const SHELL_SYNTAX = /[&|;<>()$`*\n]|^\s*\w+=/
+
+/** Returns how to run a command line so that it is recorded. */
+function runText(command: string): string {
+  if (!SHELL_SYNTAX.test(command.replaceAll(LITERAL, ''))) return `mcp-swarm run -- ${command}`
+  const inShell = `sh -c ${shellWord(command)}`
+  return `mcp-swarm run -- ${inShell}\nSuch runs count as another command: mcp-swarm compare -- ${inShell}`
+}
+
 export async function compare(words: readonly string[], flags: Common): Promise<number> {
   // A single argument is a whole command line that the user quoted.
   const command = words.length === 1 ? words.join('') : words.map(shellWord).join(' ')
   const reply = await call(flags, 'POST /v1/compare', { body: { command }, headers: environmentHeader() })
   const { candidates = [], differences, fails, missing, passes, recorded } = reply
   const title = paint('bold', plain(command))
-  const hint = (how: string): string => `${how}: mcp-swarm run -- ${plain(command)}`
+  const hint = (how: string): string => `${how}: ${plain(runText(command))}`
   const text = (): string => {
     if (!recorded) return `${title} cannot be compared: commands such as ls, git and curl are not recorded`
     if (fails + passes === 0)

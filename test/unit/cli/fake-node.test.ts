@@ -667,3 +667,10 @@ test('ask answers without a memory that refuses the question', async (t) => {
   )
   assert.match((await home.cli(['ask', 'which port', '--json', ...NODE])).stdout, /"verdict":"nothing"/)
 })
+
+test('compare suggests a shell for a line with several commands', async (t) => {
+  const none = '{"recorded":true,"fails":0,"passes":0,"missing":[],"differences":[]}'
+  const home = await homeWith(t, (_request, reply) => reply.end(none))
+  const { stdout } = await home.cli(['compare', ...NODE, 'a && b'])
+  assert.match(stdout, /run .*-- sh -c 'a && b'\n.*compare .*-- sh -c 'a && b'\n$/)
+})
