@@ -33,6 +33,7 @@ import {
   expandHome,
   holderOf,
   nodeFlags,
+  refuseCommand,
   type NodePaths,
   nodePaths,
   readText,
@@ -379,6 +380,7 @@ export async function restart(flags: Flags<'restart'>): Promise<number> {
   // Validated before the stop, so that a wrong flag changes nothing.
   const given = givenSettings(flags)
   const node = await runningNode(flags)
+  refuseCommand(node.holder, node.name, 'SWARM_NO_NODE')
   refuseMainProcess(node, node.holder.pid)
   const unit = unitOf(node.holder.pid)
   if (unit?.isOwn && installedText(unit) !== '') return restartService(node, unit, flags)

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, SwarmError } from '../../common/index.ts'
-import { holderOf, nodeFlags } from '../../common/files/index.ts'
+import { holderOf, nodeFlags, refuseCommand } from '../../common/files/index.ts'
 import {
   call,
   hiddenError,
@@ -25,14 +25,18 @@ const NOTICE_MS = 5_000
 /** Leaving takes 3 s at most, longer on a busy machine. Milliseconds. */
 const LEAVE_MS_MAX = 10_000
 
+/** Returns false also if a command such as `restore` holds the node's lock. */
+const isRunning = ({ holder }: LocalNode): boolean => holder !== undefined && !holder.command
+
 export async function stop(flags: Flags<'stop'>): Promise<number> {
   // An open agent session would start a killed node again.
   for (const node of flags.all ? knownNodes(stateOf(flags)) : [pickNode(flags)])
-    if (!node.holder && !runsElsewhere(node) && !(await runsHidden(node)) && forgetStart(node))
+    if (!isRunning(node) && !runsElsewhere(node) && !(await runsHidden(node)) && forgetStart(node))
       say(`${node.name} had ended already; a new agent session starts it without its earlier flags and variables`)
   const targets: readonly LocalNode[] = flags.all
-    ? knownNodes(stateOf(flags)).filter(({ holder }) => holder)
+    ? knownNodes(stateOf(flags)).filter(isRunning)
     : [await runningNode(flags)]
+  for (const { holder, name } of targets) refuseCommand(holder, name, 'SWARM_NO_NODE')
   const [hidden] = targets.length === 0 ? await hiddenNodes(stateOf(flags)) : []
   if (hidden) throw hiddenError(hidden)
   // Nodes leave one at a time, so that each can hand over to the remaining ones.

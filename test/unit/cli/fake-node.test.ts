@@ -674,3 +674,13 @@ test('compare suggests a shell for a line with several commands', async (t) => {
   const { stdout } = await home.cli(['compare', ...NODE, 'a && b'])
   assert.match(stdout, /run .*-- sh -c 'a && b'\n.*compare .*-- sh -c 'a && b'\n$/)
 })
+
+test("stop and restart leave a command alone that holds the node's lock", async (t) => {
+  const command = spawn('cat')
+  t.after(() => command.kill())
+  const home = await homeWith(t, (_request, reply) => reply.end('{}'), { pid: command.pid, command: 'restore' })
+  for (const verb of ['stop', 'restart'])
+    assert.match((await home.cli([verb, ...NODE])).stderr, /`mcp-swarm restore` uses the files/)
+  assert.equal((await home.cli(['stop', '--all', '--state-dir', 'state'])).stdout, 'no node is running\n')
+  assert.equal(command.signalCode, null)
+})
