@@ -224,11 +224,11 @@ your fixes helped 3 people this week, most of all "Cannot find module 'left-pad'
 $ mcp-swarm keys new --label "build server" --scope read --ttl 90d`,
   'keys rotate': `$ mcp-swarm keys rotate 88d2e87d --grace 0s`,
   'keys revoke': `$ mcp-swarm keys revoke 88d2e87d`,
-  audit: `Each node has its own log. BY is the socket's owner, a key, a user of this machine, or a node. Exit code 1: the log was changed; the line is named.
+  audit: `Each node has its own log. BY is the socket's owner, a key, a user of this machine, or a node. --since reads a time of day without Z as local time. Exit code 1: the log was changed; the line is named.
 $ mcp-swarm audit --limit 2
-TIME (UTC)           ACTION           BY      WHAT        DETAIL
-2026-11-22 17:02:42  node-started     user 0  alpha       version 0.2.0, process 4863
-2026-11-22 17:02:44  setting-changed  owner   voters.max  set to 3`,
+TIME (UTC)            ACTION           BY      WHAT        DETAIL
+2026-11-22 17:02:42Z  node-started     user 0  alpha       version 0.2.0, process 4863
+2026-11-22 17:02:44Z  setting-changed  owner   voters.max  set to 3`,
   jobs: `The job horizon removes deleted items for good; one node runs it for the whole swarm. Every node runs the other jobs itself: audit compares its knowledge with other nodes, fold finds duplicates among the newest 5,000 fixes, digest summarises yesterday, index and vectors build its search index.
 
 This command starts fold and digest, at most once a minute. If they are still working, run it again for their results.`,

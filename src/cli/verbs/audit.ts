@@ -59,7 +59,8 @@ const tableOf = (entries: AuditPage['entries'], actors: ReadonlyMap<string, stri
     : columns(
         ['TIME (UTC)', 'ACTION', 'BY', 'WHAT', 'DETAIL'],
         entries.map(({ action, actor, at, detail, subject }) => [
-          at.slice(0, 19).replace('T', ' '),
+          // Without the Z, `--since` would read it as local time.
+          `${at.slice(0, 19).replace('T', ' ')}Z`,
           plain(action),
           plain(actors.get(actor) ?? actor),
           plain(subject),

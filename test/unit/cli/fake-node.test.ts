@@ -684,3 +684,15 @@ test("stop and restart leave a command alone that holds the node's lock", async 
   assert.equal((await home.cli(['stop', '--all', '--state-dir', 'state'])).stdout, 'no node is running\n')
   assert.equal(command.signalCode, null)
 })
+
+test('a time that audit prints means the same in --since, in any time zone', async (t) => {
+  const entry = { at: '2026-11-22T17:02:42.000Z', action: 'node-started', actor: 'owner', subject: 'atlas' }
+  let since: unknown
+  const home = await homeWith(t, ({ url = '' }, reply) => {
+    since = new URL(url, 'http://localhost').searchParams.get('since')
+    reply.end(JSON.stringify({ entries: [entry], chain: { ok: true } }))
+  })
+  const [printed = ''] = /2026\S+ \S+/.exec((await home.cli(['audit', ...NODE])).stdout) ?? []
+  await home.cli(['audit', '--since', printed, ...NODE], { env: { TZ: 'Asia/Tokyo' } })
+  assert.equal(since, entry.at)
+})
