@@ -289,7 +289,7 @@ $ mcp-swarm uninstall --yes`,
   'personality show': `$ mcp-swarm personality show mentor --prompt`,
   'personality use': `An agent's name is its MCP client name, or the field "agent" of a REST request.
 $ mcp-swarm personality use mentor --agent claude-code`,
-  'personality edit': `If the node refuses the text, it stays in a file that the error names.
+  'personality edit': `--from takes the output of "personality show", also with --json. If the node refuses the text, it stays in a file that the error names.
 $ mcp-swarm personality edit mentor`,
   'personality new': `Starts with a copy of neutral.
 $ mcp-swarm personality new captain`,

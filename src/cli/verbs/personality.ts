@@ -20,6 +20,11 @@ const WHY: Readonly<Record<string, string>> = {
   default: 'none is chosen',
 }
 
+/** Removes the fields that the node adds to the output of `show --json`. */
+const editable = (shown: object): Fields =>
+  Object.fromEntries(Object.entries(shown).filter(([field]) => !COMPUTED.has(field)))
+const COMPUTED: ReadonlySet<string> = new Set(['boundaries', 'chosen_by', 'prompt', 'schema', 'version'])
+
 export async function personalityList(flags: Common): Promise<number> {
   const node = await runningNode(flags)
   const project = await projectHere()
@@ -65,17 +70,12 @@ export async function personalityShow(name: string | undefined, flags: Flags<'pe
     )
   }
   if (flags.prompt) return show(flags, chosen, ({ prompt }) => plain(prompt))
-  const {
-    boundaries: _fixed,
-    chosen_by: by,
-    prompt,
-    schema: _schema,
-    version,
-    ...spoken
-  } = chosen as typeof chosen & Fields
+  const { chosen_by: by, prompt, version } = chosen
   // Prints all languages, so that the output can be edited and passed to `edit --from`.
   const params = { name: chosen.name }
-  const fields = flags.lang ? spoken : (await call(node, 'GET /v1/personalities/:name', { params })).personality
+  const fields = flags.lang
+    ? editable(chosen)
+    : (await call(node, 'GET /v1/personalities/:name', { params })).personality
   return show(flags, chosen, () => stringify(fields).trimEnd().split('\n').map(plain).join('\n'), [
     `version ${version}; ${WHY[by] ?? by}`,
     `prompt: ${plain(prompt)}`,
@@ -118,8 +118,20 @@ export async function personalityEdit(name: string, flags: Flags<'personality ed
   // The edited text is based on the version that was shown.
   const expected = flags.ifVersion ?? (flags.from === undefined ? etag : undefined)
   return write('edit', name, flags, personality, (text) =>
-    call(node, 'PUT /v1/personalities/:name', { params, body: fieldsIn(text), expected }),
+    call(node, 'PUT /v1/personalities/:name', { params, body: edited(personality, fieldsIn(text)), expected }),
   )
+}
+
+/** Returns the new version. The output of `show --json` has one language, so the translations are added to it. */
+function edited({ language, translations }: Fields, given: Fields): Fields {
+  if (!('chosen_by' in given)) return given
+  if (given['language'] !== language && isObject(translations) && String(given['language']) in translations)
+    throw new SwarmError(
+      'SWARM_BAD_INPUT',
+      'the text is a translation, and would replace the original',
+      'Edit the output of `mcp-swarm personality show` without --lang and --json: it has all languages.',
+    )
+  return { translations, ...editable(given) }
 }
 
 /** Creates a personality, starting from a copy of `neutral`. */
@@ -128,7 +140,7 @@ export async function personalityNew(name: string, flags: Flags<'personality new
   const { personality } = await call(node, 'GET /v1/personalities/:name', { params: { name: 'neutral' } })
   const { translations: _translations, ...template } = personality
   return write('new', name, flags, { ...template, name }, (text) => {
-    const fields = fieldsIn(text)
+    const fields = editable(fieldsIn(text))
     if ((fields['name'] ?? name) !== name)
       throw new SwarmError(
         'SWARM_BAD_INPUT',

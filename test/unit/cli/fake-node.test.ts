@@ -696,3 +696,18 @@ test('a time that audit prints means the same in --since, in any time zone', asy
   await home.cli(['audit', '--since', printed, ...NODE], { env: { TZ: 'Asia/Tokyo' } })
   assert.equal(since, entry.at)
 })
+
+test('personality edit takes the output of show --json, and keeps the translations', async (t) => {
+  const personality = { name: 'calm', language: 'en', translations: { de: {} } }
+  const saved: unknown[] = []
+  const home = await homeWith(t, async (request, reply) => {
+    if (request.method === 'PUT') saved.push(await json(request))
+    reply.end(JSON.stringify({ personality }))
+  })
+  const shown = { schema: 1, name: 'calm', version: 1, boundaries: [], prompt: 'Speak.', chosen_by: 'name' }
+  for (const language of ['en', 'de'])
+    await home.cli(['personality', 'edit', 'calm', '--from', '-', ...NODE], {
+      input: JSON.stringify({ ...shown, language }),
+    })
+  assert.deepEqual(saved, [personality])
+})
