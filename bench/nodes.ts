@@ -79,7 +79,7 @@ export interface Reply {
 
 /** Keep-alive connections to a node's socket. */
 export class Client {
-  readonly #agent = new Agent({ keepAlive: true, maxSockets: 64 })
+  readonly #agent = new Agent({ keepAlive: true, maxSockets: 64, timeout: 30_000 })
   readonly #socket: string
 
   constructor(scope: Scope, socket: string) {

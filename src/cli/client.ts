@@ -504,7 +504,12 @@ export function httpCall(asked: HttpCall): Promise<IncomingMessage> {
   const watch = setTimeout(async () => {
     if (hangs && isOpen()) void ((await hangs()) && isOpen() ? giveUp() : watch.refresh())
   }, HANGS_EVERY_MS).unref()
-  call.once('error', reject)
+  call.once('error', (error: NodeJS.ErrnoException) => {
+    // The node closes idle connections. On a Unix socket, a failed read or write means that it has not read the request.
+    const isUnread = call.reusedSocket && !isRemote && !answer && error.syscall !== undefined
+    if (isUnread && !(body instanceof Readable)) resolve(httpCall(asked))
+    else reject(error)
+  })
   if (body instanceof Readable) body.once('error', (error) => call.destroy(error)).pipe(call)
   else call.end(body)
   return promise

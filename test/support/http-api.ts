@@ -18,7 +18,8 @@ export interface Answered {
 
 /** A client that keeps its connections open, as many as are needed at once. */
 export class Api {
-  readonly #agent = new Agent({ keepAlive: true })
+  // Without a time-out Node.js keeps an idle connection until the server closes it, which races with the next request.
+  readonly #agent = new Agent({ keepAlive: true, timeout: 30_000 })
   readonly #place: Place
 
   constructor(place: Place) {

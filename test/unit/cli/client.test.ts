@@ -1,9 +1,20 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { rmdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:http'
-import { test } from 'node:test'
-import { call, defaultName, fromProblem, hostName, pickNode, runningNode } from '../../../src/cli/client.ts'
+import { createServer, type RequestListener } from 'node:http'
+import { test, type TestContext } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
+import {
+  call,
+  defaultName,
+  fromProblem,
+  hostName,
+  httpCall,
+  keepAlive,
+  pickNode,
+  runningNode,
+  textOf,
+} from '../../../src/cli/client.ts'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
 import { scratch } from '../../support/swarm.ts'
 
@@ -120,4 +131,30 @@ test('the default node of an earlier host name yields to a container, and to a n
   rmSync(former.lock)
   writeFileSync(named.identity, '')
   assert.equal(defaultName(state, ownId), hostName())
+})
+
+/** Returns a server in the place of a node, and a request to it. */
+async function served(t: TestContext, answer: RequestListener) {
+  const paths = nodePaths(statePaths({}, scratch()), 'atlas')
+  makeDirectory(paths.dir)
+  const server = createServer(answer).listen(paths.socket)
+  t.after(() => server.close().closeAllConnections())
+  await once(server, 'listening')
+  const asked = { socketPath: paths.socket, method: 'POST', path: '/', body: '{}', silenceMsMax: 30_000 }
+  return { asked, node: { name: 'atlas', paths, holder: undefined }, server }
+}
+
+test('a request on a connection that the node has closed is sent again, unless the node has read it', async (t) => {
+  let count = 0
+  const { asked, server } = await served(t, (request, reply) =>
+    ++count === 3 ? request.socket.destroy() : reply.end('ok'),
+  )
+  const agent = keepAlive()
+  const ask = (): Promise<string> => httpCall({ ...asked, agent }).then(textOf)
+  await ask()
+  await setImmediate()
+  server.closeAllConnections()
+  assert.equal(await ask(), 'ok')
+  await setImmediate()
+  await assert.rejects(ask(), { code: 'ECONNRESET' })
 })
