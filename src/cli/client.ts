@@ -3,7 +3,7 @@ import type { Agent, IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
 import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
 import { codeOf, type ErrorCode, errorTable, NODE_NAME, NODE_NAME_RULE, SwarmError } from '../common/index.ts'
 import {
   hasHiddenHolder,
@@ -499,7 +499,19 @@ export function httpCall(asked: HttpCall): Promise<IncomingMessage> {
   // Destroying the request would make an answer that has begun fail with ECONNRESET.
   const giveUp = (): unknown =>
     (answer ?? call).destroy(Object.assign(new Error('no answer in time'), { code: 'ETIMEDOUT' }))
-  call.setTimeout(silenceMsMax, giveUp)
+  call.setTimeout(silenceMsMax).once('socket', (socket) => {
+    const traffic = (): number => socket.bytesRead + socket.bytesWritten
+    const onSilence = async (): Promise<void> => {
+      const before = traffic()
+      // After Ctrl-Z the timer fires before the waiting answer is read.
+      await setImmediate()
+      // Unread data means that the reader is slow, for example a pager.
+      if (answer?.readableLength) socket.setTimeout(silenceMsMax)
+      else if (traffic() === before) giveUp()
+    }
+    socket.on('timeout', onSilence)
+    call.once('close', () => socket.off('timeout', onSilence))
+  })
   const isOpen = (): boolean => !call.destroyed && !answer?.complete
   const watch = setTimeout(async () => {
     if (hangs && isOpen()) void ((await hangs()) && isOpen() ? giveUp() : watch.refresh())

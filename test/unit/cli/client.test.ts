@@ -158,3 +158,21 @@ test('a request on a connection that the node has closed is sent again, unless t
   await setImmediate()
   await assert.rejects(ask(), { code: 'ECONNRESET' })
 })
+
+test('an answer that arrived while the command was suspended is not a time-out', async (t) => {
+  const { asked } = await served(t, async (_request, reply) => {
+    reply.end('ok')
+    await setImmediate()
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 550)
+  })
+  assert.equal(await httpCall({ ...asked, silenceMsMax: 500 }).then(textOf), 'ok')
+})
+
+test('a slow reader causes no time-out, but a node that stops sending afterwards does', async (t) => {
+  const { asked } = await served(t, (_request, reply) => reply.write('first'))
+  const answer = await httpCall({ ...asked, silenceMsMax: 500 })
+  await once(answer.socket, 'timeout')
+  await setImmediate()
+  assert.equal(answer.destroyed, false)
+  await assert.rejects(textOf(answer), { code: 'ETIMEDOUT' })
+})
