@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { accessSync, constants, existsSync } from 'node:fs'
 import type { Agent, IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
@@ -328,6 +329,8 @@ export async function send(node: LocalNode, route: string, asked: CallOptions): 
 async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Promise<IncomingMessage> {
   const { body, expected, headers, lines, timeoutMs = TIMEOUT_MS } = asked
   const [method = '', pattern = ''] = route.split(' ')
+  // The node closes a silent connection, and the program before the pipe may be asking for a password.
+  if (lines) await once(lines, 'readable')
   const response = await httpCall({
     socketPath: node.paths.socket,
     method,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { rmdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
+import { PassThrough } from 'node:stream'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import {
@@ -175,4 +176,16 @@ test('a slow reader causes no time-out, but a node that stops sending afterwards
   await setImmediate()
   assert.equal(answer.destroyed, false)
   await assert.rejects(textOf(answer), { code: 'ETIMEDOUT' })
+})
+
+test('an import connects when its input begins, or ends empty', async (t) => {
+  const { node, server } = await served(t, async (request, reply) => reply.end(`[${await textOf(request)}]`))
+  for (const text of ['1', '']) {
+    const lines = new PassThrough()
+    const calling = call(node, 'POST /v1/knowledge', { lines })
+    await call(node, 'GET /livez')
+    server.closeAllConnections()
+    lines.end(text)
+    assert.equal(JSON.stringify(await calling), `[${text}]`)
+  }
 })
