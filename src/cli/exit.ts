@@ -17,3 +17,15 @@ export function preventHangAtExit(): void {
     if (heapTotal + external >= HEAP_BYTES_MIN) garbageCollector()()
   })
 }
+
+const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+
+/** Runs `cleanUp` before a signal ends this process. Returns a function that cancels this. */
+export function beforeSignal(cleanUp: () => void): () => void {
+  const interrupt = (signal: NodeJS.Signals): void => {
+    cleanUp()
+    process.kill(process.pid, signal)
+  }
+  for (const signal of ENDING_SIGNALS) process.once(signal, interrupt)
+  return () => ENDING_SIGNALS.forEach((signal) => process.off(signal, interrupt))
+}

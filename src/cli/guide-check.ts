@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { gitFolderOf, projectHere, readText } from '../common/files/index.ts'
 import { readJson } from '../common/index.ts'
 import { call, type LocalNode } from './client.ts'
+import { beforeSignal } from './exit.ts'
 import { filesHere, type PlacedFile } from './guide-files.ts'
 import { HeadAndTail } from './input.ts'
 import { openPipes, outputEnded, spawnPiped } from './pipes.ts'
@@ -38,7 +39,6 @@ const RUN_MS_MAX = 5 * 60_000
 const OUTPUT_BYTES = 64 * 1024
 const EVIDENCE_LINES = 3
 const EVIDENCE_CHARS = 200
-const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 const NO_TIME = 'no time left'
 
 /**
@@ -128,11 +128,7 @@ async function shell(command: string, cwd: string, msMax: number): Promise<Check
   const pipes = await openPipes(true)
   const isWindows = process.platform === 'win32'
   // Ctrl-C does not reach another process group.
-  const interrupt = (signal: NodeJS.Signals): void => {
-    kill()
-    process.kill(process.pid, signal)
-  }
-  for (const signal of ENDING_SIGNALS) process.once(signal, interrupt)
+  const stopWatching = beforeSignal(() => kill())
   const child = spawnPiped(command, [], {
     cwd,
     shell: true,
@@ -164,7 +160,7 @@ async function shell(command: string, cwd: string, msMax: number): Promise<Check
   }, msMax)
   const end = (code: number | null, more = ''): void => {
     clearTimeout(timer)
-    for (const signal of ENDING_SIGNALS) process.off(signal, interrupt)
+    stopWatching()
     resolve({ code, isLate, output: `${kept.end().bytes.toString('utf8')}${more}` })
   }
   child.on('error', (error) => end(null, error.message))

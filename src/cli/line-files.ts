@@ -18,6 +18,7 @@ import { type Common, type Query, runningNode, send } from './client.ts'
 import { counted, wrongUsage } from './print.ts'
 import { fileToWrite, outputError } from '../common/files/index.ts'
 import { asUtf8, decodeConsole, type Fields, isObject, readJson, SwarmError, ITEM_LIMITS } from '../common/index.ts'
+import { beforeSignal } from './exit.ts'
 import { isBinary, unreadable } from './input.ts'
 import { itemsOfPage, type PageItem } from './markdown-items.ts'
 import { progress } from './progress.ts'
@@ -84,12 +85,15 @@ export async function writeAtomically(
   mode = 0o600,
 ): Promise<void> {
   const part = `${target}.${crypto.randomUUID().slice(0, 8)}.part`
+  const stopWatching = beforeSignal(() => rmSync(part, { force: true }))
   try {
     await pipeline(content, createWriteStream(part, { mode, flush: true }))
     renameSync(part, target)
   } catch (error) {
     rmSync(part, { force: true })
     throw error
+  } finally {
+    stopWatching()
   }
 }
 

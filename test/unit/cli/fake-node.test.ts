@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFile, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync, rmSync, mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync, rmSync, mkdirSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
@@ -9,7 +9,7 @@ import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import { promisify } from 'node:util'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
-import { Home, LAUNCHER } from '../../support/cli.ts'
+import { Home, LAUNCHER, until } from '../../support/cli.ts'
 import { longTest } from '../../support/effort.ts'
 import { cloneOf } from '../../support/projects.ts'
 
@@ -710,4 +710,14 @@ test('personality edit takes the output of show --json, and keeps the translatio
       input: JSON.stringify({ ...shown, language }),
     })
   assert.deepEqual(saved, [personality])
+})
+
+test('Ctrl-C during an export leaves no partial file', async (t) => {
+  const home = await homeWith(t, (_request, reply) => reply.write('{}\n'))
+  const command = home.spawn(['export', 'items', ...NODE])
+  const files = (): string[] => globSync('items*', { cwd: home.dir })
+  await until('the export has begun', () => files().length > 0)
+  command.kill('SIGINT')
+  assert.deepEqual(await once(command, 'exit'), [null, 'SIGINT'])
+  assert.deepEqual(files(), [])
 })
