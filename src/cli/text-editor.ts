@@ -6,6 +6,9 @@ import { dirname, join } from 'node:path'
 import { decodeConsole, shellWord } from '../common/index.ts'
 import { say, wrongUsage } from './print.ts'
 
+/** Exit code of a program that Ctrl-C has ended. */
+const EXIT_INTERRUPTED = 130
+
 /** True when both input and output are a terminal. */
 export const isAtTerminal = (): boolean => process.stdin.isTTY && process.stdout.isTTY
 
@@ -47,6 +50,7 @@ export async function editText<Result>({ again, name, send, text }: Edit<Result>
   const code = await exitOf(command, file)
   if (code !== 0) {
     discard()
+    if (code === EXIT_INTERRUPTED) process.kill(process.pid, 'SIGINT')
     throw wrongUsage(
       `the editor "${command}" ended with exit code ${code}; nothing was changed`,
       'Set EDITOR to a working editor, or use flags or --from.',
@@ -64,11 +68,14 @@ export async function editText<Result>({ again, name, send, text }: Edit<Result>
 
 /** Runs the editor in a shell, as Git does, because the command may have arguments. */
 async function exitOf(command: string, file: string): Promise<number> {
+  // Ctrl-C is for the editor: ed and Emacs cancel a step with that signal, and continue.
+  const ignore = (): void => {}
+  process.on('SIGINT', ignore)
   const child =
     process.platform === 'win32'
       ? spawn(`${command} "${file}"`, { shell: true, stdio: 'inherit' })
-      : spawn('sh', ['-c', `${command} "$@"`, command, file], { stdio: 'inherit' })
-  await once(child, 'close')
+      : spawn('sh', ['-c', `trap : INT; ${command} "$@"`, command, file], { stdio: 'inherit' })
+  await once(child, 'close').finally(() => process.off('SIGINT', ignore))
   // Without an exit code it was ended by a signal.
   return child.exitCode ?? 128
 }
