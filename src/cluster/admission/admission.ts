@@ -391,20 +391,19 @@ export class Admission {
       mandates.filter(({ by }) => by === node),
     )
     const staying = withAdmitted ? [] : [...delegates, ...children].map((one) => one.node)
-    // Always spares this node first, which the revoked node may have admitted.
-    const spared = [...new Set([identity.self, ...staying])].slice(0, SPARED_MAX)
-    const revocation = signRevocation(
-      {
-        swarm,
-        node,
-        mandates: [...issuer.mandates],
-        at: clock.now(),
-        spared,
-      },
-      issuer.signer,
-    )
-    this.#mergeTrustLists({ revocations: [revocation], successions: [] }, actor)
-    const named = children.filter((one) => withAdmitted || spared.includes(one.node))
+    const exclude = (revoked: NodeId): void => {
+      // Always spares this node first, which the revoked node may have admitted.
+      const spared = [...new Set([identity.self, ...staying])].slice(0, SPARED_MAX)
+      const draft = { swarm, node: revoked, mandates: [...issuer.mandates], at: clock.now(), spared }
+      this.#mergeTrustLists({ revocations: [signRevocation(draft, issuer.signer)], successions: [] }, actor)
+    }
+    const isValid = (one: Certificate): boolean => this.authority.judge(one.node, one).ok
+    const isOwn = (one: Certificate): boolean =>
+      one.mandates.some((link) => link.by === node && link.node === identity.self)
+    exclude(node)
+    // The first revocation of a node is final, so the nodes that it spared need revocations of their own.
+    if (withAdmitted) for (const one of children) if (isValid(one) && !isOwn(one)) exclude(one.node)
+    const named = children.filter((one) => isValid(one) !== withAdmitted)
     return this.#decided(ok({ spared: named.map(({ name }) => name) }))
   }
 

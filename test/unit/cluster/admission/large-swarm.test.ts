@@ -186,3 +186,29 @@ test('a guest asks for a certificate when its own is due, not every member every
   team.tick(guest, 46 * DAY_MS)
   assert.equal(guest.certificate.issued, team.now)
 })
+
+test('the nodes that a revocation spared can be revoked by repeating it with them', () => {
+  const team = new Team()
+  const { founder } = team
+  const [lost, witness] = [team.join(founder), team.join(founder)]
+  const child = team.join(lost)
+  team.connect(founder, lost, witness, child)
+  const revoke = (withAdmitted: boolean) => {
+    team.now += 1_000
+    const { effects, result } = founder.revoke(idOf(lost), withAdmitted, 'owner')
+    team.perform(founder, effects)
+    return { named: unwrap(result).spared.length, accepted: [founder, witness].map((one) => accepts(one, child)) }
+  }
+  assert.deepEqual(revoke(false), { named: 1, accepted: [true, true] })
+  assert.deepEqual(revoke(true), { named: 1, accepted: [false, false] })
+  assert.deepEqual(revoke(false), { named: 0, accepted: [false, false] })
+})
+
+test('a node that the revoking node admitted stays, and is not reported as revoked', () => {
+  const team = new Team()
+  const lost = team.join(team.founder)
+  const revoking = team.join(lost)
+  const own = team.join(revoking)
+  assert.deepEqual(unwrap(revoking.revoke(idOf(lost), true, 'owner').result).spared, [])
+  assert.ok(accepts(revoking, own))
+})
