@@ -15,7 +15,7 @@ import type { AdmissionMessage } from './messages.ts'
 
 /** Time to wait for votes; members vote automatically. Milliseconds. */
 const VOTE_TIMEOUT_MS = 3_000
-/** Minimum time between votes for two different keys; longer than any round. Milliseconds. */
+/** Minimum time between votes for the keys of two different members; longer than any round. Milliseconds. */
 const REVOTE_MS = 60_000
 
 type DraftAppointment = Omit<Appointment, 'votes'>
@@ -43,7 +43,7 @@ export class KeyRecovery {
   /** Connected nodes: true if one holds the swarm's key, undefined if it does not understand appointments. */
   readonly #peers = new Map<NodeId, boolean | undefined>()
   #round: Round | null = null
-  #signed: { readonly to: NodeId; readonly at: number } | null = null
+  #signed: { readonly maker: NodeId; readonly at: number } | null = null
 
   constructor(parts: KeyRecoveryParts) {
     this.#parts = parts
@@ -105,7 +105,7 @@ export class KeyRecovery {
     const wish: DraftAppointment = { swarm: authority.swarm, from: authority.root, to, at, until: at + graceMs }
     const asked = electors().flatMap(({ node }) => (this.reads(node) ? [node] : []))
     const votes = [signAppointment(wish, mine.mandates, signer)]
-    this.#signed = { to, at }
+    this.#signed = { maker: signer.self, at }
     this.#round = { wish, votes, waiting: new Set(asked), ends: at + VOTE_TIMEOUT_MS, done }
     for (const node of asked) this.#parts.send(node, { kind: 'appoint', wish })
     this.tick()
@@ -116,12 +116,13 @@ export class KeyRecovery {
     const { authority, clock, electors, issuer, signer } = this.#parts
     const now = clock.now()
     const mine = issuer()
-    const isFree = this.#signed === null || this.#signed.to === wish.to || now - this.#signed.at > REVOTE_MS
+    // A member runs one round at a time, so its new request means that its earlier round is over.
+    const isFree = this.#signed === null || this.#signed.maker === from || now - this.#signed.at > REVOTE_MS
     const isValid =
       wish.swarm === authority.swarm && wish.from === authority.root && Math.abs(wish.at - now) < REVOTE_MS
     const mayAsk = electors().some(({ node }) => node === from)
     const agrees = mine !== null && this.agrees && isFree && isValid && mayAsk
-    if (agrees) this.#signed = { to: wish.to, at: now }
+    if (agrees) this.#signed = { maker: from, at: now }
     const vote = agrees ? signAppointment(wish, mine.mandates, signer) : null
     this.#parts.send(from, { kind: 'appointed', to: wish.to, vote })
   }

@@ -181,3 +181,18 @@ test('a new member is reported as a returning founder only when all holders of t
   const back = swarm.admission(generateNodeKey())
   assert.deepEqual([back, back].map(warnsOf), [true, false])
 })
+
+test('a member can try again at once after too few have signed, but another one must wait', () => {
+  const members = new Members(5)
+  members.connect(1, 2)
+  assert.match(why(members.replace(1)), /^2 of 5/)
+  members.connect(3)
+  assert.ok(members.replace(1)?.ok)
+  assert.equal(members.roots(1, 2, 3), 1)
+
+  const rivals = new Members(5)
+  rivals.connect(1, 2)
+  rivals.replace(1)
+  rivals.connect(3)
+  assert.match(why(rivals.replace(2)), /^2 of 5/)
+})
