@@ -1,4 +1,4 @@
-import type { Clock, NodeId } from '../../common/index.ts'
+import { BoundedMap, type Clock, type NodeId } from '../../common/index.ts'
 import type { Role } from '../membership/index.ts'
 import { type Authority, SKEW_MS } from './authority.ts'
 import {
@@ -86,6 +86,8 @@ const EVERY_MS = 60_000
 const SOON_MS = 2_000
 /** Wait before asking the same member for a longer delegation again. Milliseconds. */
 const DELEGATION_RETRY_MS = 86_400_000
+/** Number of asked members remembered; as many as a swarm can have. */
+const ASKED_MAX = 1_000
 
 export interface Issued {
   readonly certificate: Certificate
@@ -99,7 +101,7 @@ export interface Issued {
 export class Renewal {
   readonly #authority: Authority
   readonly #clock: Clock
-  readonly #asked = new Map<NodeId, number>()
+  readonly #asked = new BoundedMap<NodeId, number>(ASKED_MAX)
   #certificate: Certificate
   #mandates: readonly IssuerDelegation[] | null
   #nextCheckAt = 0

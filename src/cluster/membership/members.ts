@@ -1,5 +1,12 @@
 import { createPeer, isGone, type Member, type MembersEffect, MembershipContext, type Peer, view } from './context.ts'
-import { CLOCK_SKEW_MS_MAX, type Clock, type NodeId, type Random, unreachable } from '../../common/index.ts'
+import {
+  BoundedMap,
+  CLOCK_SKEW_MS_MAX,
+  type Clock,
+  type NodeId,
+  type Random,
+  unreachable,
+} from '../../common/index.ts'
 import type { Health, MembershipMessage } from './messages.ts'
 import { type OwnState, Prober } from './prober.ts'
 import { GossipQueue, HealthVerdicts } from './verdicts.ts'
@@ -101,6 +108,8 @@ export function isLater(version: string, than: string): boolean {
 
 /** Interval for asking again for a missing hello. Ticks of 100 ms. */
 const HELLO_TICKS = 10
+/** Number of removed nodes remembered; short-lived workers add one each. */
+const REMOVED_MAX = 2_000
 
 interface MembersParts {
   readonly clock: Clock
@@ -115,7 +124,7 @@ export class Members {
   readonly #prober: Prober
   readonly #verdicts: HealthVerdicts
   /** Nodes removed from the swarm while offline. After a restart it is refilled from the Raft log. */
-  readonly #removed = new Set<NodeId>()
+  readonly #removed = new BoundedMap<NodeId, true>(REMOVED_MAX)
 
   constructor({ clock, random, self }: MembersParts) {
     this.#self = self
@@ -213,7 +222,7 @@ export class Members {
   /** Marks an offline node as removed from the swarm, until it reconnects. */
   forget(id: NodeId): void {
     const peer = this.#context.peers.get(id)
-    if (!peer || (isGone(peer) && !peer.connected)) this.#removed.add(id)
+    if (!peer || (isGone(peer) && !peer.connected)) this.#removed.set(id, true)
   }
 
   isRemoved(id: NodeId): boolean {

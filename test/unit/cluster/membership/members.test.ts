@@ -139,3 +139,13 @@ test('gone peers are at the end of the list', () => {
     ],
   )
 })
+
+test('only the nodes that were removed last are remembered', () => {
+  const { members } = new OneMember()
+  const runners = Array.from({ length: 3_000 }, (_, index) => nodeId(`r${index}`))
+  for (const id of runners) members.forget(id)
+  assert.deepEqual(
+    runners.filter((id) => members.isRemoved(id)),
+    runners.slice(-2_000),
+  )
+})
