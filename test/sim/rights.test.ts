@@ -112,3 +112,15 @@ test('a removed node is not listed any more, also if the swarm had continued wit
     assert.ok(rest.every(sees), 'all peers see the restarted node')
   }
 })
+
+test('a worker brings no drain from another history', () => {
+  const world = withWorker(1).run(60)
+  const view = (name: string) => world.status(name).coordination
+  const [voter, standby] = view('a').leader?.id === 'a' ? (['a', 'b'] as const) : (['b', 'a'] as const)
+  world.cut([voter]).runUntil(() => view('c').leader?.id === standby, { ticksMax: 900 })
+  assert.equal(outcome(world, standby, drain(standby)), 'done')
+  world.run(20).crash(standby).heal()
+  world.runUntil(() => view('c').leader?.id === voter, { ticksMax: 900 })
+  assert.deepEqual(view(voter).draining, [])
+  world.restart(standby).runUntil(() => view(voter).draining.length === 1, { ticksMax: 900 })
+})

@@ -101,6 +101,9 @@ const key = z.string().max(80).refine(isSettingKey)
 /** A value as JSON text, so that a node that does not know the key keeps it unchanged. */
 const value = z.string().max(DOCUMENT_BYTES_MAX)
 
+/** Number of nodes whose last drain or removal is carried through a merge. */
+export const DECISIONS_MAX = 100
+
 export const TOPICS_MAX = 16
 export const topic = z.string().regex(/^[a-z0-9][a-z0-9.+#-]{0,39}$/)
 

@@ -3,12 +3,14 @@ import type { MemberId, RaftFound, RaftRole, RaftState, Timing } from '../../raf
 import { Absences } from './absences.ts'
 import { LeaderRequests } from './leader-requests.ts'
 import type { Command, Legacy } from './commands.ts'
+import { entriesFor } from './decisions.ts'
 import { LeaderDuties } from './leader-duties.ts'
 import type {
   Ask,
   AskBody,
   CoordinationEffect,
   CoordinationMessage,
+  Decision,
   GroupPosition,
   Presence,
   Reply,
@@ -33,8 +35,8 @@ import { nodeOfMember, serialOf, shortOf } from './cluster-history.ts'
 import { type ElectionNews, Elections, whyNoLeader, whyNotMember } from './elections.ts'
 import { GroupMember, LogFollower } from './group-member.ts'
 import { handOverLeadership, electionDelayOf, rankAfter } from './autopilot.ts'
-import { changeBy, ID_CHARS, legacyFrom, mayAsk, type Rights, Server } from './server.ts'
-import type { Outcome, SwarmState } from './state.ts'
+import { changeBy, ID_CHARS, legacyFrom, mayAsk, mayBring, type Rights, Server } from './server.ts'
+import { datedKey, type Outcome, type SwarmState } from './state.ts'
 
 /*
  * The coordinator core: decides whether this node founds, joins or leads a Raft group.
@@ -304,7 +306,12 @@ export class Coordinator {
 
   /** Sends a request to the leader, wherever it is. The key makes a repeated write take effect once. */
   ask(key: string, body: AskBody, done: (result: Result<Reply>) => void): readonly CoordinationEffect[] {
-    return this.#run(() => this.#requests.start(key, body, done))
+    return this.#run(() => this.#request(key, body, done))
+  }
+
+  readonly #request: LeaderRequests['start'] = (key, body, done) => {
+    const isDecision = body.do === 'command' && (body.command.do === 'drain' || body.command.do === 'drop')
+    this.#requests.start(isDecision ? datedKey(key, this.#parts.clock.now()) : key, body, done)
   }
 
   /** Makes the voters check on their leader, which they rarely do while the group is quiescent. */
@@ -350,7 +357,7 @@ export class Coordinator {
   leave(done: Done<LeaveResult>): readonly CoordinationEffect[] {
     this.#stopping = true
     this.#leaving = new LeaveProcess({
-      asks: this.#requests,
+      asks: { start: this.#request },
       random: this.#parts.random,
       done,
       handOver: () => handOverLeadership(this.#member, this.#peers),
@@ -567,8 +574,21 @@ export class Coordinator {
   }
 
   #legacyFrom(from: NodeId, legacy: Legacy): Legacy {
-    const role = this.#peers.presences.find(([node]) => node === from)?.[1].role
-    return legacyFrom(from, role, legacy, this.#parts.rights)
+    return legacyFrom(from, this.#roleOf(from), legacy, this.#parts.rights)
+  }
+
+  #roleOf(peer: NodeId): Presence['role'] | undefined {
+    return this.#peers.presences.find(([node]) => node === peer)?.[1].role
+  }
+
+  /** Proposes another history's decisions, ahead of its legacy. Returns false if the log takes no entry at present. */
+  #adopt(local: GroupMember, from: NodeId, decisions: readonly Decision[] = []): boolean {
+    const { random, rights, self } = this.#parts
+    if (decisions.length === 0 || !mayBring(from, this.#roleOf(from), rights)) return true
+    // Includes uncommitted entries, because the sender repeats its message.
+    const { state } = local.whole
+    const entries = entriesFor(decisions, state, (node) => node === self || this.#peers.isUp(node), random)
+    return !state.frozen && entries.every(({ command, key }) => local.propose(key, command))
   }
 
   /** Audits changes requested by other nodes; the API audits local requests. */
@@ -623,7 +643,7 @@ export class Coordinator {
     const local = this.#member
     if (!local || this.#creating) return
     this.#note('info', `${why}: continues alone`)
-    this.#create(foundingState(this.#parts, local.whole, this.#parts.random, this.#isReachable))
+    this.#create(foundingState(this.#parts, local.whole, this.#parts.random))
   }
 
   #stepJoin(joining: JoinProcess): void {
@@ -671,7 +691,7 @@ export class Coordinator {
       case 'hand-over':
         if (local?.lineage !== message.to || !local.isLeading || local.state.frozen) return
         if (local.state.absorbed.includes(message.legacy.lineage)) this.#send(from, this.#presence())
-        else
+        else if (this.#adopt(local, from, message.decisions))
           this.#duties?.propose(`absorb ${message.legacy.lineage}`, {
             do: 'absorb',
             legacy: this.#legacyFrom(from, message.legacy),
@@ -716,6 +736,7 @@ export class Coordinator {
     const server = this.#server
     if (!local.isLeading || !server) return this.#send(from, this.#presence())
     if (local.state.bans.includes(from)) return this.#note('warn', `${enrol.name} is revoked and was not admitted`)
+    if (!this.#adopt(local, from, join.decisions)) return
     // Deferred: the reply contains the state after this entry, and the group member must not be re-entered.
     server.enrol(
       { ...join, legacy: join.legacy && this.#legacyFrom(from, join.legacy) },

@@ -2,6 +2,7 @@ import type { NodeId, Random } from '../../common/index.ts'
 import type { MemberId } from '../../raft/index.ts'
 import { type Candidate, isFit, plan, preferred, PRIORITY } from './autopilot.ts'
 import type { Command } from './commands.ts'
+import { decisionsOf } from './decisions.ts'
 import type { CoordinationEffect, Presence } from './messages.ts'
 import { compareRanks, nodeOfMember, rankOf, serialOf } from './cluster-history.ts'
 import type { Peers } from './peers.ts'
@@ -232,7 +233,12 @@ export class LeaderDuties {
     emit({
       do: 'send',
       to: leader && peers.isUp(leader) ? leader : other.node,
-      message: { kind: 'hand-over', to: other.place.lineage.id, legacy: legacyOf(state, local.applied.index) },
+      message: {
+        kind: 'hand-over',
+        to: other.place.lineage.id,
+        legacy: legacyOf(state, local.applied.index),
+        decisions: decisionsOf(state),
+      },
     })
   }
 }

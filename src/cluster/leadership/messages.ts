@@ -3,7 +3,7 @@ import { type AuditEvent, NODE_NAME, type NodeId } from '../../common/index.ts'
 import { node, ROLES } from '../membership/index.ts'
 import type { RaftBatch, RaftMessage, RaftState } from '../../raft/index.ts'
 import { ClusterHistory, count, historyId, member } from './cluster-history.ts'
-import { Command, Enrolled, Legacy, shortKey, topic, TOPICS_MAX } from './commands.ts'
+import { Command, DECISIONS_MAX, Enrolled, Legacy, shortKey, topic, TOPICS_MAX } from './commands.ts'
 
 const id = z.string().min(1).max(80)
 /** Sum of the limits of settings and roster, plus headroom. UTF-16 units. */
@@ -116,6 +116,17 @@ const Presence = z.object({
 export type Presence = z.infer<typeof Presence>
 export type GroupPosition = NonNullable<Presence['place']>
 
+/** The last drain or removal of a node. With neither `drained` nor `removed`, it was returned to service. */
+const Decision = z.object({
+  node,
+  at: count,
+  drained: z.object({ name: Enrolled.shape.name, role: Enrolled.shape.role }).optional(),
+  removed: flag,
+})
+export type Decision = z.infer<typeof Decision>
+/** Sent with a legacy. Older versions omit and ignore the field. */
+const decisions = z.array(Decision).max(DECISIONS_MAX).optional()
+
 /** Asks to be enrolled. `legacy`: the sender's data from a history that has no leader. */
 const Join = z.object({
   kind: z.literal('join'),
@@ -123,6 +134,7 @@ const Join = z.object({
   enrol: Enrolled,
   floor: count,
   legacy: Legacy.nullable(),
+  decisions,
 })
 /** The committed state that a new member starts with. */
 const Joined = z.object({
@@ -179,7 +191,7 @@ const Answered = z.object({
 export type Reply = NonNullable<z.infer<typeof Answered>['reply']>
 
 /** Carries a frozen history's data. Its leader repeats this until the receiver's presence lists it as absorbed. */
-const HandOver = z.object({ kind: z.literal('hand-over'), to: historyId, legacy: Legacy })
+const HandOver = z.object({ kind: z.literal('hand-over'), to: historyId, legacy: Legacy, decisions })
 
 export const coordinationMessages = [
   RaftFrame,

@@ -3,6 +3,7 @@ import { type Peers, placeOf, type Self } from './peers.ts'
 import type { MemberId, RaftFound, RaftState } from '../../raft/index.ts'
 import { PRIORITY } from './autopilot.ts'
 import { isDocumentKey } from './commands.ts'
+import { decisionsOf } from './decisions.ts'
 import { type HistoryId, newHistory, newMember, nodeOfMember, serialOf } from './cluster-history.ts'
 import type { CoordinationMessage, GroupPosition, Presence } from './messages.ts'
 import { genesis, legacyOf, settingOf, type SwarmState } from './state.ts'
@@ -13,23 +14,26 @@ import type { LeaderRequests } from './leader-requests.ts'
 /**
  * Returns the initial state of a new history with this node as its only voter. With `from`, the history is a fork
  * that inherits its parent's data. A fork's indexes start above the parent's, so that setting versions are not
- * reused. Drained members stay drained if `isHere` is true for them; the others may be lost.
+ * reused. Drained members stay drained.
  */
 export function foundingState(
   { name, role, self, topics }: Self,
   from: { readonly state: SwarmState; readonly index: number } | null,
   random: Random,
-  isHere: (member: MemberId) => boolean = () => false,
 ): RaftState {
   const lineage = newHistory(self, from?.state.lineage ?? null, random)
   const member = newMember(self, random)
   const state = genesis(lineage, (from?.state.gen ?? 0) + 1, from && legacyOf(from.state, from.index))
   const drained = Object.values(from?.state.roster ?? {}).filter(({ draining }) => draining)
   // An enrolment replaces the node's entry, and keeps its drain.
-  for (const entry of drained) if (isHere(entry.member)) state.roster[entry.member] = entry
+  for (const entry of drained) {
+    const placeholder = newMember(entry.node, random)
+    if (entry.node !== self) state.roster[placeholder] = { ...entry, member: placeholder }
+  }
   const draining = drained.some(({ node }) => node === self)
   state.roster[member] = { member, node: self, name, role, topics: [...topics], draining }
   if (from?.state.dropped) state.dropped = from.state.dropped
+  if (from?.state.decided) state.decided = from.state.decided
   const config = { voters: [member], outgoing: [], learners: [], learnersNext: [] }
   return {
     group: lineage.id,
@@ -108,8 +112,9 @@ export class JoinProcess {
     const enrol = { member: this.#member, node: self, name, role, topics: [...topics] }
     const whole = this.#dormant && local ? local.whole : null
     const legacy = whole && legacyOf(whole.state, whole.index)
+    const decisions = whole ? decisionsOf(whole.state) : []
     this.#sentIndex = whole?.index ?? 0
-    return { to: to.node, message: { kind: 'join', lineage, enrol, floor: local?.state.gen ?? 0, legacy } }
+    return { to: to.node, message: { kind: 'join', lineage, enrol, floor: local?.state.gen ?? 0, legacy, decisions } }
   }
 
   /** Returns the initial log if this is the awaited reply and its generation is higher than this node's. */
@@ -236,7 +241,7 @@ export interface LeaveResult {
 }
 
 interface LeavingParts {
-  readonly asks: LeaderRequests
+  readonly asks: Pick<LeaderRequests, 'start'>
   readonly random: Random
   readonly done: Done<LeaveResult>
   /** Makes another node lead, if one can. */

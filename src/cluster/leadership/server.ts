@@ -44,12 +44,13 @@ export function mayAsk(from: NodeId, key: string, body: AskBody, state: SwarmSta
   }
 }
 
-/**
- * Filters the data that a node brings from another history. Workers and guests bring no data, because they could
- * otherwise bypass `mayAsk` and write settings.
- */
+/** Returns whether a node may bring data from another history. Workers and guests could bypass `mayAsk` with it. */
+export const mayBring = (from: NodeId, role: Role | undefined, rights: Rights): boolean =>
+  rights.mayGovern(from) || (role === 'gateway' && !rights.isGuest(from))
+
+/** Filters the data that a node brings from another history. */
 export function legacyFrom(from: NodeId, role: Role | undefined, legacy: Legacy, rights: Rights): Legacy {
-  if (rights.mayGovern(from) || (role === 'gateway' && !rights.isGuest(from))) return legacy
+  if (mayBring(from, role, rights)) return legacy
   const { gen, index, lineage } = legacy
   return { lineage, index, gen, settings: {}, bans: [] }
 }

@@ -1,5 +1,6 @@
 import {
   type Command,
+  DECISIONS_MAX,
   DOCUMENTS_FRAME_BYTES_MAX,
   DOCUMENTS_GONE_MAX,
   DOCUMENTS_MAX,
@@ -102,6 +103,11 @@ export interface SwarmState {
   bans: readonly NodeId[]
   /** Nodes that left or were removed, newest last. For display only, because older versions do not update it. */
   dropped?: readonly NodeId[]
+  /**
+   * Time of each node's last drain or removal, for merges. Older versions do not update it, so the outcome of an entry
+   * must not depend on it.
+   */
+  decided?: readonly (readonly [node: NodeId, at: number])[]
   /** Uses of join tokens. Missing in states of older versions. */
   tickets?: Tickets
   /** Missing before the first garbage collection. */
@@ -168,7 +174,21 @@ export function apply(
   if (known) return known[1]
   const outcome = state.frozen ? ({ ok: false, why: 'frozen' } as const) : change(state, command, at)
   state.answered = [...state.answered.slice(1 - ANSWERED_MAX), [key, outcome]]
+  if (!state.frozen) recordDecision(state, key, command)
   return outcome
+}
+
+/** Appends the time of a drain or removal to its key, because older releases refuse new fields in a command. */
+export const datedKey = (key: string, at: number): string => `${key} @${Math.floor(at)}`
+
+function recordDecision(state: SwarmState, key: string, command: Command): void {
+  const at = / @(\d{1,15})$/.exec(key)?.[1]
+  if (at === undefined || (command.do !== 'drain' && command.do !== 'drop')) return
+  const node = command.do === 'drain' ? command.node : nodeOfMember(command.member)
+  const decided = new Map(state.decided)
+  // A decision is later than the one it replaces, whatever the clocks say.
+  decided.set(node, Math.max(Number(at), (decided.get(node) ?? 0) + 1))
+  state.decided = [...decided].sort(([, a], [, b]) => a - b).slice(-DECISIONS_MAX)
 }
 
 function change(state: SwarmState, command: Command, { index, term }: { term: number; index: number }): Outcome {

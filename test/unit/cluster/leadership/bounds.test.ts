@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { FRAME_BYTES_MAX, nodeId, seededRandom } from '../../../../src/common/index.ts'
 import { newHistory, newMember } from '../../../../src/cluster/leadership/cluster-history.ts'
 import {
+  DECISIONS_MAX,
   DOCUMENT_BYTES_MAX,
   DOCUMENTS_FRAME_BYTES_MAX,
   DOCUMENTS_GONE_MAX,
@@ -32,7 +33,7 @@ function fullest(): SwarmState {
   let index = 1
   const run = (command: Parameters<typeof apply>[2]): void => {
     index += 1
-    apply(state, `${command.do} ${index} ${'k'.repeat(30)}`, command, { index, term: 1 })
+    apply(state, `${command.do} ${index} ${'k'.repeat(30)} @1800000000000`, command, { index, term: 1 })
   }
   for (let member = 0; member < ROSTER_MAX; member++)
     run({
@@ -77,6 +78,7 @@ longTest('the largest state fits one frame, and is read unchanged', () => {
   const full = fullest()
   assert.equal(Object.keys(full.settings).length, SETTINGS_MAX + DOCUMENTS_MAX)
   assert.equal(full.dropped?.length, DROPPED_MAX)
+  assert.equal(full.decided?.length, DECISIONS_MAX)
   const state = JSON.stringify(full)
   const config = { voters: [], outgoing: [], learners: [], learnersNext: [] }
   const member = newMember(nodeId('12D3KooWx'), seededRandom(2))

@@ -1,0 +1,39 @@
+import type { NodeId, Random } from '../../common/index.ts'
+import { newMember } from './cluster-history.ts'
+import type { Command } from './commands.ts'
+import type { Decision } from './messages.ts'
+import { datedKey, type SwarmState } from './state.ts'
+
+/*
+ * Carries drains and removals through a merge; for each node the later decision wins. Older releases refuse new fields
+ * in a legacy, so decisions are sent beside it, and the absorbing leader repeats them as ordinary commands.
+ */
+
+const entryOf = ({ roster }: SwarmState, node: NodeId) => Object.values(roster).find((one) => one.node === node)
+
+/** Returns the decisions that a history hands to another. */
+export const decisionsOf = (state: SwarmState): Decision[] =>
+  (state.decided ?? []).map(([node, at]) => {
+    const entry = entryOf(state, node)
+    if (entry?.draining) return { node, at, drained: { name: entry.name, role: entry.role } }
+    return { node, at, removed: !entry && state.dropped?.includes(node) === true }
+  })
+
+/** Returns the entries that repeat another history's later decisions. A running node is not removed. */
+export function entriesFor(
+  decisions: readonly Decision[],
+  state: SwarmState,
+  isRunning: (node: NodeId) => boolean,
+  random: Random,
+): readonly { readonly key: string; readonly command: Command }[] {
+  const decided = new Map(state.decided)
+  return decisions.flatMap(({ at, drained, node, removed }) => {
+    if (at <= (decided.get(node) ?? 0) || state.bans.includes(node) || (removed && isRunning(node))) return []
+    const entry = entryOf(state, node)
+    const member = entry?.member ?? newMember(node, random)
+    const commands: Command[] = [removed ? { do: 'drop', member } : { do: 'drain', node, on: drained !== undefined }]
+    // Only a member can be drained. The node's own enrolment replaces this one, and keeps the drain.
+    if (drained && !entry) commands.unshift({ do: 'enrol', member, node, ...drained, topics: [], floor: 0 })
+    return commands.map((command) => ({ key: datedKey(`${command.do} merged ${node.slice(-16)}`, at), command }))
+  })
+}
