@@ -106,3 +106,24 @@ export const IN_ASSIGNMENTS: Secret = {
     return isHarmless(fallback) ? hit : `${name}${between}${mark}${open}<secret>${close}${mark}`
   },
 }
+
+const TRANSLATED_NAME = anyCase(
+  'passwort|kennwort|mot[ _]de[ _]passe|contrase[ñÑ]a|contrasena|senha|[пП]ароль|密[码碼]|パスワード|비밀번호|password(?=：|: ?[«»„“「])',
+)
+/** French typography uses spaces that do not break. */
+const SPACE = String.raw`[ \u00a0\u202f]`
+const PASSWORD_CHAR = String.raw`[\w!#$%*+./=?@^~-]`
+
+/**
+ * Passwords after a name or the punctuation of another language. No list has the ordinary words of these languages, so a
+ * value counts only if it has a digit, and is not a call, a path or a date.
+ */
+export const IN_TRANSLATIONS: Secret = {
+  kind: 'secret',
+  hints: ['=', ':', '：'],
+  pattern: new RegExp(
+    String.raw`(?<start>(?:${TRANSLATED_NAME})["']?${SPACE}?[=:：]${SPACE}{0,3}(?:["'»„“「]|«${SPACE}?)?)(?![./=~]|\d{4}-\d\d-)(?<value>${PASSWORD_CHAR}{6,200})(?!${PASSWORD_CHAR}|[([]|: )`,
+    'g',
+  ),
+  replace: (hit, { start = '', value = '' }) => (/\d/.test(value) && !isHarmless(value) ? `${start}<secret>` : hit),
+}

@@ -1,5 +1,5 @@
 import { IN_ARGUMENTS } from './arguments.ts'
-import { IN_ASSIGNMENTS } from './assignments.ts'
+import { IN_ASSIGNMENTS, IN_TRANSLATIONS } from './assignments.ts'
 import { HOSTS } from './hosts.ts'
 import { AFTER_NAMES, GENERATED_VALUES } from './near-names.ts'
 import { BOUNDARY, isHarmless, put, type Secret, FETCHED } from './secret.ts'
@@ -195,6 +195,7 @@ export const SECRETS: readonly Secret[] = [
     replace: put('<token>'),
   },
   IN_ASSIGNMENTS,
+  IN_TRANSLATIONS,
   AFTER_NAMES,
   GENERATED_VALUES,
   {

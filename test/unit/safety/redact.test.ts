@@ -437,3 +437,35 @@ test('a quoted command that fetches a secret is kept, unless it may hold one', (
     assert.doesNotMatch(redact(`TOKEN="${value}"`).text, /hunter/, value)
   assert.doesNotMatch(redact("TOKEN='$(my hunter2x)'").text, /hunter/)
 })
+
+test('a password is redacted after a translated name or colon', () => {
+  const forms = [
+    'password：%',
+    'password: « % »',
+    '用户：root，密码：%，端口：3306',
+    'Пароль: %',
+    'DB_SENHA=%',
+    '{"contraseña": "%"}',
+    'mot de passe\u00a0: «\u00a0%\u00a0»',
+    'Kennwort: „%“',
+  ]
+  for (const form of forms) {
+    const redacted = form.replace('%', '<secret>')
+    assert.equal(redact(form.replace('%', 'Winter#24')).text, redacted)
+    assert.equal(redact(redacted).text, redacted)
+  }
+})
+
+test('messages and code after a translated name stay', () => {
+  const texts = [
+    'Passwort: su: Fehler bei der Authentifizierung',
+    'Passwort: python3: Befehl nicht gefunden',
+    'Passwort: /usr/bin/python3 fehlt',
+    '密码：至少8个字符',
+    'Last change of senha: 2026-03-01',
+    'senha = hashlib.sha256(texto)',
+    'senha=$SENHA_2',
+    'Contraseña:\nora12345 no responde',
+  ]
+  for (const text of texts) assert.equal(redact(text).text, text)
+})
