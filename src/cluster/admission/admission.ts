@@ -390,19 +390,22 @@ export class Admission {
     const delegates = [this.certificate, ...children].flatMap(({ mandates }) =>
       mandates.filter(({ by }) => by === node),
     )
-    const staying = withAdmitted ? [] : [...delegates, ...children].map((one) => one.node)
-    const exclude = (revoked: NodeId): void => {
+    const exclude = (revoked: NodeId, staying: readonly { readonly node: NodeId }[]): void => {
       // Always spares this node first, which the revoked node may have admitted.
-      const spared = [...new Set([identity.self, ...staying])].slice(0, SPARED_MAX)
+      const spared = [...new Set([identity.self, ...staying.map((one) => one.node)])].slice(0, SPARED_MAX)
       const draft = { swarm, node: revoked, mandates: [...issuer.mandates], at: clock.now(), spared }
       this.#mergeTrustLists({ revocations: [signRevocation(draft, issuer.signer)], successions: [] }, actor)
     }
     const isValid = (one: Certificate): boolean => this.authority.judge(one.node, one).ok
-    const isOwn = (one: Certificate): boolean =>
-      one.mandates.some((link) => link.by === node && link.node === identity.self)
-    exclude(node)
+    const isOwn = ({ mandates }: Certificate): boolean =>
+      mandates.findLast((link) => link.node === node || link.node === identity.self)?.node === identity.self
+    const ownLinks = (from: NodeId) =>
+      [...this.certificate.mandates, ...issuer.mandates].filter(({ by }) => by === from)
+    exclude(node, withAdmitted ? [] : [...delegates, ...children])
     // The first revocation of a node is final, so the nodes that it spared need revocations of their own.
-    if (withAdmitted) for (const one of children) if (isValid(one) && !isOwn(one)) exclude(one.node)
+    // These must not break this node's chain.
+    if (withAdmitted)
+      for (const one of children) if (isValid(one) && !isOwn(one)) exclude(one.node, ownLinks(one.node))
     const named = children.filter((one) => isValid(one) !== withAdmitted)
     return this.#decided(ok({ spared: named.map(({ name }) => name) }))
   }

@@ -212,3 +212,22 @@ test('a node that the revoking node admitted stays, and is not reported as revok
   assert.deepEqual(unwrap(revoking.revoke(idOf(lost), true, 'owner').result).spared, [])
   assert.ok(accepts(revoking, own))
 })
+
+test('a repeated revocation keeps a revoking node far down the chain, and the nodes that it admitted', () => {
+  const team = new Team()
+  const { founder } = team
+  const lost = team.join(founder)
+  const child = team.join(lost)
+  const grandchild = team.join(child)
+  const revoking = team.join(grandchild)
+  const own = team.join(revoking)
+  team.connect(revoking, founder, child, grandchild)
+  for (const withAdmitted of [false, true]) {
+    team.now += 1_000
+    team.perform(revoking, revoking.revoke(idOf(lost), withAdmitted, 'owner').effects)
+  }
+  assert.deepEqual(
+    [child, grandchild, revoking, own].map((one) => accepts(founder, one)),
+    [false, false, true, true],
+  )
+})
