@@ -1,6 +1,6 @@
 import type { NodeId, Random } from '../../common/index.ts'
 import { newMember } from './cluster-history.ts'
-import type { Command } from './commands.ts'
+import { type Command, DECISIONS_MAX } from './commands.ts'
 import type { Decision } from './messages.ts'
 import { datedKey, type SwarmState } from './state.ts'
 
@@ -27,11 +27,15 @@ export function entriesFor(
   random: Random,
 ): readonly { readonly key: string; readonly command: Command }[] {
   const decided = new Map(state.decided)
+  // A full list may have lost the decision that replaced an older one.
+  const oldest = decided.size < DECISIONS_MAX ? 0 : Math.min(...decided.values())
   return decisions.flatMap(({ at, drained, node, removed }) => {
-    if (at <= (decided.get(node) ?? 0) || state.bans.includes(node) || (removed && isRunning(node))) return []
+    if (at <= (decided.get(node) ?? oldest) || state.bans.includes(node)) return []
     const entry = entryOf(state, node)
     const member = entry?.member ?? newMember(node, random)
-    const commands: Command[] = [removed ? { do: 'drop', member } : { do: 'drain', node, on: drained !== undefined }]
+    // A running node's removal becomes a drain that changes only the time, so that it is not repeated later.
+    const on = removed ? entry?.draining === true : drained !== undefined
+    const commands: Command[] = [removed && !isRunning(node) ? { do: 'drop', member } : { do: 'drain', node, on }]
     // Only a member can be drained. The node's own enrolment replaces this one, and keeps the drain.
     if (drained && !entry) commands.unshift({ do: 'enrol', member, node, ...drained, topics: [], floor: 0 })
     return commands.map((command) => ({ key: datedKey(`${command.do} merged ${node.slice(-16)}`, at), command }))
