@@ -31,11 +31,17 @@ export async function sayLag(flags: Common): Promise<void> {
   if (text !== undefined) say(text)
 }
 
+/** Returns true if the node knows of others. One that continues alone does not count them as members. */
+async function knowsOthers(flags: Common): Promise<boolean> {
+  const { nodes, unreached } = await call(flags, 'GET /v1/nodes')
+  return nodes.length > 1 || unreached.length > 0
+}
+
 /** Warns, before a decision for the whole swarm, if no other node will hear of it. */
 export async function sayUnheard(flags: Common): Promise<void> {
   const status = await call(flags, 'GET /v1/status')
   if (status.swarm.excluded)
     say('the other nodes do not apply this, because they exclude this one; run it on a member')
-  else if (isCutOff(status))
+  else if (isCutOff(status) || (status.knowledge.lag.length === 0 && (await knowsOthers(flags))))
     say('the other nodes apply this only when this one reaches them; if it is urgent, run it on one of them too')
 }

@@ -271,6 +271,7 @@ export async function rekey(flags: Flags<'nodes rekey'>): Promise<number> {
   const until = reply.old_key_counts_until
   return show(flags, reply, () => `the swarm has a new key; the old one is valid until ${until}`, [
     'Members that connect before then get new certificates automatically. Others must ask to join again.',
+    'Until then a machine with the old key can join without approval, and stay. Check afterwards: mcp-swarm nodes',
     'Tokens of the machine that had the old key are invalid at once, other tokens by then. For a new one: mcp-swarm token new',
   ])
 }

@@ -425,6 +425,19 @@ longTest('decisions on a node that is cut off say that the others do not apply t
   }
 })
 
+longTest('a standby that continues alone warns that others do not hear it; a single node does not', async (t) => {
+  const status = { knowledge: { lag: [] }, coordination: { members: 1 }, swarm: {}, name: 'eve', admitted: [] }
+  for (const [nodes, unreached, warns] of [
+    [[{}, {}], [], true],
+    [[{}], [{}], true],
+    [[{}], [], false],
+  ] as const) {
+    const home = await homeWith(t, (_request, reply) => reply.end(JSON.stringify({ ...status, nodes, unreached })))
+    const { code, stderr } = await home.cli(['nodes', 'remove', 'eve', '--revoke', ...NODE])
+    assert.deepEqual([code, /apply this only when this one reaches them/.test(stderr)], [0, warns])
+  }
+})
+
 longTest('nodes trust names the purges of the guest that take effect', async (t) => {
   let counts = false
   const home = await homeWith(t, ({ method }, reply) => {
