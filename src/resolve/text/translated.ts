@@ -14,7 +14,7 @@ const REASONS: Readonly<Record<string, string>> = {
   'Connection refused':
     "Spojení odmítnuto|Verbindungsaufbau abgelehnt|Conexión rehusada|Connexion refusée|Connessione rifiutata|接続を拒否されました|연결이 거부됨|Verbinding is geweigerd|Połączenie odrzucone|Ligação recusada|Conexão recusada|В соединении отказано|Förbindelsen förvägrad|Bağlantı reddedildi|У з'єднанні відмовлено|拒绝连接|連線被拒絕",
   'No space left on device':
-    'Na zařízení není volné místo|Auf dem Gerät ist kein Speicherplatz mehr verfügbar|No queda espacio en el dispositivo|Aucun espace disponible sur le périphérique|Spazio esaurito sul device|デバイスに空き領域がありません|장치에 남은 공간이 없음|Geen ruimte meer over op apparaat|Brak miejsca na urządzeniuço livre no dispositivo|Não há espaço disponível no dispositivo|На устройстве не осталось свободного места|Enheten är full|Aygıt üzerinde boş yer yok|Недостатньо місця на пристрої|设备上没有空间|裝置上已無多餘空間',
+    'Na zařízení není volné místo|Auf dem Gerät ist kein Speicherplatz mehr verfügbar|No queda espacio en el dispositivo|Aucun espace disponible sur le périphérique|Spazio esaurito sul device|デバイスに空き領域がありません|장치에 남은 공간이 없음|Geen ruimte meer over op apparaat|Brak miejsca na urządzeniu|Sem espaço livre no dispositivo|Não há espaço disponível no dispositivo|На устройстве не осталось свободного места|Enheten är full|Aygıt üzerinde boş yer yok|Недостатньо місця на пристрої|设备上没有空间|裝置上已無多餘空間',
   'Address already in use':
     'Adresa je užívána|Die Adresse wird bereits verwendet|La dirección ya se está usando|Adresse déjà utilisée|Indirizzo già in uso|アドレスは既に使用中です|주소가 이미 사용 중입니다|Adres is al in gebruik|Adres jest już w użyciu|Endereço já em uso|Адрес уже используется|Adressen redan upptagen|Adres zaten kullanımda|Адресу вже використано|地址已在使用|位址已經有在使用',
   // Windows
@@ -58,6 +58,9 @@ const LABELS = {
   note: 'Anmerkung|nota|замечание|附注|備考',
 }
 
+/** A count after a label: zero, or a number that ends the line or comes before another count. */
+const COUNT = / {0,9}(?:0(?![\w.:])|(?:\d{1,9}[,，、]?|keine)$|\d{1,9}[,，、; ][^:\n]{1,30}: {1,9}\d)/
+
 /** Returns the rules that replace the translations of a table by their key. `before` has one group, which is kept. */
 const rulesOf = (table: Readonly<Record<string, string>>, before: string, after = ''): Rule[] =>
   Object.entries(table).map(([english, others]) => [
@@ -74,8 +77,7 @@ const RULES: readonly Rule[] = [
   // PostgreSQL
   [/(?:ВАЖНО|致命错误): {2}/g, 'FATAL:  '],
   [/(?:FEHLER|ERREUR|ERRORE|ОШИБКА|ПОМИЛКА|오류|错误): {2}/g, 'ERROR:  '],
-  // A number after a label is a count.
-  ...rulesOf(LABELS, '(^|[:|\\]] ?)', ' ?(?=:(?: |$)(?! {0,9}\\d{1,9}(?:[,，、]|$)))'),
+  ...rulesOf(LABELS, '(^|[:|\\]] ?)(?<!Error: |Exception: )', ` ?(?=:(?: |$)(?!${COUNT.source}))`),
 
   // bash
   [
@@ -119,10 +121,13 @@ const likelyRules = prefilter(RULES, ([pattern]) => pattern)
 /** Longer texts are not translated: they are CI logs, which are in English. UTF-16 units. */
 const TRANSLATED_CHARS_MAX = 200_000
 
+/** A full-width colon in a quoted word. It is part of a name, or the character that a compiler rejects. */
+const QUOTED_COLON = / ['"`‘][^\s'"`’：]{0,200}：[^\s'"`’]{0,200}['"`’]/
+
 /** Replaces labels and common messages in other languages with their English originals. */
 export function translated(text: string): string {
   if (text.length > TRANSLATED_CHARS_MAX) return text
-  const plain = text.replaceAll(/： ?/g, ': ')
+  const plain = QUOTED_COLON.test(text) ? text : text.replaceAll(/： ?/g, ': ')
   return likelyRules(plain).reduce((result, rule) => result.replaceAll(...rule), plain)
 }
 

@@ -60,6 +60,8 @@ export const isUnixProgram = (name: string): boolean => PROGRAMS.has(name) || /^
 /** Words besides `KEYWORD` that indicate an error from a GNU program. */
 const GNU_KEYWORD =
   /error|\bnot\b|operand|only |expects?\b|extra |range|overwrite|same file|itself|must |too |bad |exists|Is a |looks like/i
+/** File names in a message; they may be in any language. */
+const FILE_NAMES = / ['‘][^'‘’]*['’]|^\S*\.\w+: /g
 /** Follow-up messages, warnings and usage hints, which are not errors in themselves. */
 const SECONDARY =
   /^(?:\d+ compile errors?|Exiting with failure|Error is not recoverable|Child returned|Error exit delayed|connection unexpectedly|Removing leading|WARNING: |warning: |[Tt]ry |option may|file changed as we read it|see |[Uu]sage)/
@@ -84,7 +86,10 @@ export const shells: readonly Tool[] = [
             '',
           )
           const isError =
-            PROGRAMS.has(draft.tool) && [KEYWORD, GNU_KEYWORD, FOREIGN_FAILURE].some((words) => words.test(message))
+            PROGRAMS.has(draft.tool) &&
+            (KEYWORD.test(message) ||
+              GNU_KEYWORD.test(message) ||
+              FOREIGN_FAILURE.test(message.replaceAll(FILE_NAMES, ' ')))
           if (!isError || message === 'command not found' || NOT_STARTED.test(`${draft.tool}: ${message}`))
             return undefined
           return SECONDARY.test(message)

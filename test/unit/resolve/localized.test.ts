@@ -85,3 +85,33 @@ for (const [message, stored, asked, isKnown] of PAIRS)
     assert.equal(ask({ text: error })[0]?.band, 'known')
     assert.equal(ask({ text: message.replace('%', asked) })[0]?.band === 'known', isKnown)
   })
+
+test('a full disk is read in Polish and Portuguese', () => {
+  for (const reason of ['Brak miejsca na urządzeniu', 'Sem espaço livre no dispositivo'])
+    assert.deepEqual(parse(`cp: a: ${reason}`).cleaned.lines, ['cp: a: No space left on device'])
+})
+
+test("the user's own names and characters are not translated", () => {
+  for (const text of [
+    "if x：\nSyntaxError: invalid character '：' (U+FF1A)",
+    "Error: ENOENT: no such file or directory, open '/a/第一章：x.md'",
+    'ValueError: nota: must be between 0 and 10',
+  ])
+    assert.equal(parse(text).cleaned.lines.join('\n'), text)
+})
+
+for (const line of [
+  'Tests: Fehler: 0 Warnungen: 0',
+  '错误：0 警告：0',
+  'エラー: 0 件',
+  'Ergebnis: Fehler: keine',
+  "mkdir: created directory '未命名'",
+  'grep: docs/未来.pdf: binary file matches',
+])
+  test(`the cause ranks above ${line}`, () => {
+    assert.equal(parse(`${line}\nupload failed: the bucket is locked\n${line}`).occurrences[0]?.start, 1)
+  })
+
+test('a status after a label is not a count', () => {
+  assert.deepEqual(parse('Fehler: 404, Seite fehlt').cleaned.lines, ['error: 404, Seite fehlt'])
+})
