@@ -108,7 +108,7 @@ export const IN_ASSIGNMENTS: Secret = {
 }
 
 const TRANSLATED_NAME = anyCase(
-  'passwort|kennwort|mot[ _]de[ _]passe|contrase[ñÑ]a|contrasena|senha|[пП]ароль|密[码碼]|パスワード|비밀번호|password(?=：|: ?[«»„“「])',
+  'passwort|kennwort|mot[ _]de[ _]passe|contrase[ñÑ]a|contrasena|senha|[пП]ароль|密[码碼]|パスワード|비밀번호|(?:passw(?:or)?d|secret|token|api[_-]?key)(?=：|: ?[«»„“「])',
 )
 /** French typography uses spaces that do not break. */
 const SPACE = String.raw`[ \u00a0\u202f]`

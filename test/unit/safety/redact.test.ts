@@ -441,6 +441,7 @@ test('a quoted command that fetches a secret is kept, unless it may hold one', (
 test('a password is redacted after a translated name or colon', () => {
   const forms = [
     'password：%',
+    'accessToken：%',
     'password: « % »',
     '用户：root，密码：%，端口：3306',
     'Пароль: %',
