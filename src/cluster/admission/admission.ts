@@ -401,6 +401,17 @@ export class Admission {
       mandates.findLast((link) => link.node === node || link.node === identity.self)?.node === identity.self
     const ownLinks = (from: NodeId) =>
       [...this.certificate.mandates, ...issuer.mandates].filter(({ by }) => by === from)
+    const isBelowOthers = ownLinks(node).some((link) => link.node !== identity.self)
+    if (withAdmitted && isBelowOthers && !this.authority.isRevoked(node))
+      return this.#decided(
+        failed(
+          new SwarmError(
+            'SWARM_CONFLICT',
+            'this node would be excluded too, because it was admitted through that one',
+            'Revoke it without --with-admitted first, then with it.',
+          ),
+        ),
+      )
     exclude(node, withAdmitted ? [] : [...delegates, ...children])
     // The first revocation of a node is final, so the nodes that it spared need revocations of their own.
     // These must not break this node's chain.

@@ -231,3 +231,17 @@ test('a repeated revocation keeps a revoking node far down the chain, and the no
     [false, false, true, true],
   )
 })
+
+test('a revocation that would exclude the revoking node is refused', () => {
+  const team = new Team()
+  const { founder } = team
+  const lost = team.join(founder)
+  const child = team.join(lost)
+  const revoking = team.join(child)
+  team.connect(revoking, founder, child)
+  team.now += 1_000
+  const { effects, result } = revoking.revoke(idOf(lost), true, 'owner')
+  team.perform(revoking, effects)
+  assert.ok(accepts(founder, revoking))
+  assert.throws(() => unwrap(result), { code: 'SWARM_CONFLICT' })
+})
