@@ -189,6 +189,7 @@ export async function nodesRemove(node: string, flags: Flags<'nodes remove'>): P
   return show(flags, reply, () => text, [
     !swarm.has_key &&
       'if its machine has swarm.key, as the founder does, it can return without approval; to prevent that: mcp-swarm nodes rekey --grace 1m',
+    withAdmitted && 'nodes that it admitted with swarm.key stay members; to see who is left: mcp-swarm nodes',
     'its items are hidden on all nodes; to list them: mcp-swarm knowledge list --status quarantined',
     'to share a good one as your own: mcp-swarm knowledge get ID | mcp-swarm share',
     ...changeLines(
