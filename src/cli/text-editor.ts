@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { decodeConsole, shellWord } from '../common/index.ts'
+import { codeOf, decodeConsole, shellWord } from '../common/index.ts'
 import { say, wrongUsage } from './print.ts'
 
 /** Exit code of a program that Ctrl-C has ended. */
@@ -35,6 +35,8 @@ interface Edit<Result> {
   readonly text: string
   /** Returns the command that submits the saved file again after it was refused. */
   readonly again?: (file: string) => string
+  /** The versions that the text is based on, as the value of `--expected` in that command. */
+  readonly expected?: string
   readonly send: (text: string) => Promise<Result>
 }
 
@@ -42,7 +44,7 @@ interface Edit<Result> {
  * Opens a text in `$VISUAL` or `$EDITOR`, in a file that only this user can read, and sends what was saved. The file stays if
  * that fails, so that nothing is lost. Throws SWARM_USAGE when the editor fails.
  */
-export async function editText<Result>({ again, name, send, text }: Edit<Result>): Promise<Result> {
+export async function editText<Result>({ again, expected, name, send, text }: Edit<Result>): Promise<Result> {
   const file = join(mkdtempSync(join(tmpdir(), 'mcp-swarm-')), name)
   const discard = (): void => rmSync(dirname(file), { recursive: true, force: true })
   writeFileSync(file, text, { mode: 0o600 })
@@ -61,7 +63,12 @@ export async function editText<Result>({ again, name, send, text }: Edit<Result>
     discard()
     return result
   } catch (error) {
-    say(`  your text is saved in ${file}${again ? `; use it with: ${again(shellWord(file))}` : ''}`)
+    const retry = again?.(shellWord(file))
+    const hint =
+      expected && codeOf(error) === 'SWARM_CONFLICT'
+        ? `; to replace the newer version with it: ${retry}`
+        : `; use it with: ${retry}${expected ? ` --expected ${expected}` : ''}`
+    say(`  your text is saved in ${file}${retry ? hint : ''}`)
     throw error
   }
 }

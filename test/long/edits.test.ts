@@ -94,9 +94,29 @@ test('an item is changed by flags, a file and an editor, but not from an outdate
   assert.match(await inEditor('true'), /nothing was changed/)
   writeFileSync(script, 'echo "{" > "$1"\n')
   assert.match(await inEditor(`sh ${script}`), /your text is saved in \/.*\.json[\s\S]*SWARM_BAD_JSON/)
+  writeFileSync(script, `sed -i s/fourth/mine/ "$1"; ${LAUNCHER} knowledge edit ${id} --title theirs\n`)
+  const [, retry = ''] =
+    /replace the newer version with it: mcp-swarm (.*)/.exec(await inEditor(`sh ${script}`)) ?? []
+  assert.equal((await get(home, 'alpha', id)).title, 'theirs')
+  await home.cli(retry.split(' '))
+  assert.equal((await get(home, 'alpha', id)).title, 'mine')
   const silent = await home.cli(['knowledge', 'edit', id])
   assert.equal(silent.code, 2)
   assert.match(silent.stderr, /no terminal to open an editor/)
+})
+
+test('a confirmation deletes only the version that it showed', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha', '--no-mdns')
+  const { id } = await home.json<{ id: string }>(['share', '--action', ACTION], { input: HERE })
+  const deleting = (answer: () => Promise<string>): Promise<string> =>
+    atTerminal(home, `${LAUNCHER} knowledge delete ${id}`, {}, answer)
+  assert.match(await deleting(async () => 'n'), /nothing was deleted/)
+  assert.match(
+    await deleting(() => edit(home, 'alpha', id, '--title', 'corrected').then(() => 'y')),
+    /changed meanwhile/,
+  )
+  assert.match(await deleting(async () => 'y'), /delete "corrected"[^]*deleted k_/)
 })
 
 test('REST: expected versions, scopes for editing and deleting, and reasons for every refusal', async (t) => {

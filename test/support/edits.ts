@@ -31,10 +31,16 @@ export async function atTerminal(
   home: Home,
   command: string,
   env: Readonly<Record<string, string>>,
+  answer?: () => Promise<string>,
 ): Promise<string> {
   const child = spawn('script', ['-qec', command, '/dev/null'], { env: { ...home.env, ...env }, stdio: 'pipe' })
   let text = ''
   child.stdout.on('data', (chunk: Buffer) => (text += chunk.toString()))
-  await once(child, 'close')
+  const closed = once(child, 'close')
+  if (answer) {
+    await until('the command asks', async () => text.includes('[y/N]'))
+    child.stdin.write(`${await answer()}\n`)
+  }
+  await closed
   return text
 }

@@ -1,5 +1,5 @@
 import { authored, type Fields, isWhole, SwarmError } from '../../common/index.ts'
-import type { Common } from '../client.ts'
+import type { Common, Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { givenError, readInput } from '../input.ts'
 import { change, firstGiven, getItem, objectIn, patchBetween, readObject, showChanged, versionIn } from '../items.ts'
@@ -35,7 +35,8 @@ export async function knowledgeEdit(id: string, flags: Flags<'knowledge edit'>):
   return editText({
     name: `${id}.json`,
     text: `${JSON.stringify(before, null, 2)}\n`,
-    again: (file) => `mcp-swarm knowledge edit ${id} --from ${file} --expected ${item.version}`,
+    again: (file) => `mcp-swarm knowledge edit ${id} --from ${file}`,
+    expected: item.version,
     send: async (text) => {
       const patch = patchBetween(before, authored(objectIn(text, EXAMPLE)))
       if (Object.keys(patch).length > 0) return send(patch, item.version)
@@ -87,11 +88,13 @@ function withoutUndefined(fields: Fields): Fields | undefined {
 }
 
 export async function knowledgeDelete(id: string, flags: Flags<'knowledge delete'>): Promise<number> {
-  if (!flags.yes && !(await confirmDeletion(id, flags))) {
+  const shown = flags.yes ? undefined : await getItem(id, flags)
+  if (shown && !(await confirmDeletion(shown, flags))) {
     show(flags, { schema: 1, id, changed: false }, () => 'nothing was deleted')
     return 1
   }
-  const reply = await change(flags, 'DELETE /v1/items/:id', id, { expected: flags.expected })
+  // The item may have changed while the question was open.
+  const reply = await change(flags, 'DELETE /v1/items/:id', id, { expected: flags.expected ?? shown?.version })
   const { changed, counts, follows, note, visibility } = reply
   const done = counts ? 'deleted' : 'proposed to delete'
   return show(flags, reply, () => (changed ? `${done} ${id}` : `${id} was deleted already`), [
@@ -102,8 +105,7 @@ export async function knowledgeDelete(id: string, flags: Flags<'knowledge delete
   ])
 }
 
-async function confirmDeletion(id: string, flags: Common): Promise<boolean> {
-  const { scope, title } = await getItem(id, flags)
+async function confirmDeletion({ scope, title }: Reply<'GET /v1/items/:id'>, flags: Common): Promise<boolean> {
   const what = `delete "${plain(title).slice(0, 100)}"${scope?.visibility === 'private' ? '' : ' on every node'}`
   if (!isAtTerminal() || flags.json) throw wrongUsage(`this would ${what}`, 'Confirm with --yes.')
   return /^y(?:es)?$/i.test((await answerTo(`${what}? [y/N] `))?.trim() ?? '')

@@ -318,8 +318,8 @@ export async function knowledgeMerge(id: string, flags: Flags<'knowledge merge'>
   return editText({
     name: `${id}.json`,
     text,
-    again: (file) =>
-      `mcp-swarm knowledge merge ${id} --from ${file} --expected ${versions.map(({ version }) => version).join()}`,
+    again: (file) => `mcp-swarm knowledge merge ${id} --from ${file}`,
+    expected: versions.map(({ version }) => version).join(),
     send: async (edited) => {
       if (edited !== text) return send(objectIn(edited, EXAMPLE))
       // The user changed nothing, so nothing is decided.
