@@ -11,7 +11,7 @@ import {
 } from '../common/index.ts'
 import { plain, plainDeep, redact, redactDeep } from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
-import { beforeRedaction, levelOf, packagesNamed, storedExcerpt, understand } from '../resolve/index.ts'
+import { beforeRedaction, levelOf, packagesNamed, storedExcerpt, translated, understand } from '../resolve/index.ts'
 import type { NewGuide, NewItem } from './inputs.ts'
 import { withRisks } from './item-view.ts'
 
@@ -67,7 +67,8 @@ export function draftItem(
     },
   }
   const [kept, whole] = [read?.error.sample ?? '', clean.error?.trim() ?? '']
-  const isShortened = visibleLength(kept) < visibleLength(whole)
+  // The sample has English labels, which may be shorter.
+  const isShortened = visibleLength(kept) < Math.min(visibleLength(whole), visibleLength(translated(whole)))
   return {
     /** Not validated yet. */
     item,

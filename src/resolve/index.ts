@@ -28,6 +28,7 @@ export {
 } from './match/rank.ts'
 export { beforeRedaction, shortenedOutput, storedExcerpt } from './stored-output.ts'
 export { isPassed } from './text/document-like.ts'
+export { translated } from './text/translated.ts'
 export { languageOfTool, related, type Runtime } from './parse/all.ts'
 export { languageOf, languagesDiffer } from './parse/place.ts'
 export { passageOf } from './passage.ts'

@@ -178,3 +178,8 @@ test('an error that loses only white space is not reported as shortened', () => 
   const error = 'npm ERR! code E401  \r\nnpm ERR! Unable to authenticate\r\n\r\n\r\nnpm ERR! log\n'
   assert.deepEqual(drafted({ action: 'x', error }).shortened, [])
 })
+
+test('an error whose reason is stored in English is not reported as shortened', () => {
+  const error = 'cat: notes.txt: Datei oder Verzeichnis nicht gefunden'
+  assert.deepEqual(drafted({ action: 'x', error }).shortened, [])
+})
