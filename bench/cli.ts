@@ -29,8 +29,8 @@ await bench(async (scope) => {
     { what: 'node -e 0', command: [process.execPath, '-e', '0'], samples: [] },
     { what: 'version, without the launcher', command: [process.execPath, main, 'version'], samples: [] },
     { what: 'version', command: [LAUNCHER, 'version'], aim: 60, samples: [] },
-    { what: 'resolve, a known fix', command: [LAUNCHER, 'resolve', known], aim: 200, samples: [] },
-    { what: 'resolve, nothing known', command: [LAUNCHER, 'resolve', UNKNOWN], code: 4, aim: 200, samples: [] },
+    { what: 'resolve, a known fix', command: [LAUNCHER, 'resolve', known], aim: 60, samples: [] },
+    { what: 'resolve, nothing known', command: [LAUNCHER, 'resolve', UNKNOWN], code: 4, aim: 60, samples: [] },
     { what: 'status', command: [LAUNCHER, 'status'], samples: [] },
   ]
   progress(`${rounds} rounds of ${cases.length} commands`)
