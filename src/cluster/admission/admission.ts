@@ -176,8 +176,7 @@ export class Admission {
   /** Members that may admit others, as far as this node has met them; includes this node and disconnected ones. */
   get electors(): readonly Certificate[] {
     return [this.certificate, ...this.known].filter(
-      (one) =>
-        mayAdmit(one.roles) && this.#guestSince(one.node) === undefined && this.authority.judge(one.node, one).ok,
+      (one) => mayAdmit(one.roles) && this.#guestSince(one.node) === undefined && this.#isValid(one),
     )
   }
   /** Time at which this node's right to admit expires; null for the swarm's key and for a node without the right. */
@@ -370,7 +369,7 @@ export class Admission {
     return this.#decided(ok(ticket))
   }
 
-  /** Revokes `node`. The nodes that it admitted stay members (`spared`) unless `withAdmitted` is set. */
+  /** Revokes `node`. `spared` names the nodes that it admitted and that stay or, with `withAdmitted`, go with it. */
   revoke(
     node: NodeId,
     withAdmitted: boolean,
@@ -378,46 +377,28 @@ export class Admission {
   ): AdmissionResult<{ readonly spared: readonly string[] }> {
     const issuer = this.#issuer
     const { clock, identity, swarm } = this.#parts
+    const { self } = identity
     if (!issuer) return this.#decided(failed(mayNotAdmit()))
-    if (node === identity.self)
-      return this.#decided(
-        failed(
-          new SwarmError('SWARM_CONFLICT', 'a node cannot revoke itself', 'Use `mcp-swarm stop --leave` there.'),
-        ),
-      )
-    const children = this.#admittedBy(node)
-    // A chain needs the node that got its delegation from the revoked one, even if that node has another by now.
-    const delegates = [this.certificate, ...children].flatMap(({ mandates }) =>
-      mandates.filter(({ by }) => by === node),
-    )
-    const exclude = (revoked: NodeId, staying: readonly { readonly node: NodeId }[]): void => {
+    if (node === self) return this.#decided(failed(REVOKES_ITSELF))
+    const ownChains = [this.certificate, issuer]
+    if (withAdmitted && !this.isRevoked(node) && delegatesOf(node, ownChains).some((one) => one !== self))
+      return this.#decided(failed(EXCLUDES_ITSELF))
+    const exclude = (revoked: NodeId, staying: readonly NodeId[]): void => {
       // Always spares this node first, which the revoked node may have admitted.
-      const spared = [...new Set([identity.self, ...staying.map((one) => one.node)])].slice(0, SPARED_MAX)
+      const spared = [...new Set([self, ...staying])].slice(0, SPARED_MAX)
       const draft = { swarm, node: revoked, mandates: [...issuer.mandates], at: clock.now(), spared }
       this.#mergeTrustLists({ revocations: [signRevocation(draft, issuer.signer)], successions: [] }, actor)
     }
-    const isValid = (one: Certificate): boolean => this.authority.judge(one.node, one).ok
-    const isOwn = ({ mandates }: Certificate): boolean =>
-      mandates.findLast((link) => link.node === node || link.node === identity.self)?.node === identity.self
-    const ownLinks = (from: NodeId) =>
-      [...this.certificate.mandates, ...issuer.mandates].filter(({ by }) => by === from)
-    const isBelowOthers = ownLinks(node).some((link) => link.node !== identity.self)
-    if (withAdmitted && isBelowOthers && !this.authority.isRevoked(node))
-      return this.#decided(
-        failed(
-          new SwarmError(
-            'SWARM_CONFLICT',
-            'this node would be excluded too, because it was admitted through that one',
-            'Revoke it without --with-admitted first, then with it.',
-          ),
-        ),
-      )
-    exclude(node, withAdmitted ? [] : [...delegates, ...children])
-    // The first revocation of a node is final, so the nodes that it spared need revocations of their own.
-    // These must not break this node's chain.
-    if (withAdmitted)
-      for (const one of children) if (isValid(one) && !isOwn(one)) exclude(one.node, ownLinks(one.node))
-    const named = children.filter((one) => isValid(one) !== withAdmitted)
+    const children = this.#admittedBy(node)
+    if (withAdmitted) {
+      exclude(node, [])
+      // The first revocation of a node is final, so the nodes that it spared need revocations of their own.
+      for (const one of children) {
+        const admitter = one.mandates.findLast((link) => link.node === node || link.node === self)?.node
+        if (admitter !== self && this.#isValid(one)) exclude(one.node, delegatesOf(one.node, ownChains))
+      }
+    } else exclude(node, [...delegatesOf(node, [this.certificate, ...children]), ...children.map((one) => one.node)])
+    const named = children.filter((one) => this.#isValid(one) !== withAdmitted)
     return this.#decided(ok({ spared: named.map(({ name }) => name) }))
   }
 
@@ -425,16 +406,7 @@ export class Admission {
   rekey(next: Signer, graceMs: number, actor: string): AdmissionResult<Succession> {
     const { clock, swarm } = this.#parts
     const old = this.#root
-    if (!old || old.self !== this.authority.root)
-      return this.#decided(
-        failed(
-          new SwarmError(
-            'SWARM_FORBIDDEN',
-            "the swarm's key is not on this machine",
-            'Run it on the machine with the file swarm.key in its state directory.',
-          ),
-        ),
-      )
+    if (!old || !this.hasKey) return this.#decided(failed(KEY_ELSEWHERE))
     const at = clock.now()
     const succession = signSuccession({ swarm, to: next.self, at, until: at + graceMs }, old)
     this.#root = next
@@ -463,6 +435,10 @@ export class Admission {
   get #issuer(): Issuer | null {
     if (this.#guestSince(this.#parts.identity.self) !== undefined) return null
     return issuerOf(this.authority, this.#root, { identity: this.#parts.identity, mandates: this.#renewal.mandates })
+  }
+
+  #isValid(certificate: Certificate): boolean {
+    return this.authority.judge(certificate.node, certificate).ok
   }
 
   /** A member may ask again: the reply to its last join request, or its files, may be lost. */
@@ -762,6 +738,25 @@ interface AdmissionResult<T> {
   readonly effects: readonly AdmissionEffect[]
 }
 
+/** Returns the nodes that got their delegation in these chains from `by`. A chain breaks unless they are spared. */
+const delegatesOf = (by: NodeId, chains: readonly Pick<Issuer, 'mandates'>[]): NodeId[] =>
+  chains.flatMap(({ mandates }) => mandates.filter((link) => link.by === by).map(({ node }) => node))
+
+const REVOKES_ITSELF = new SwarmError(
+  'SWARM_CONFLICT',
+  'a node cannot revoke itself',
+  'Use `mcp-swarm stop --leave` there.',
+)
+const EXCLUDES_ITSELF = new SwarmError(
+  'SWARM_CONFLICT',
+  'this node would be excluded too, because it was admitted through that one',
+  'Revoke it without --with-admitted first, then with it.',
+)
+const KEY_ELSEWHERE = new SwarmError(
+  'SWARM_FORBIDDEN',
+  "the swarm's key is not on this machine",
+  'Run it on the machine with the file swarm.key in its state directory.',
+)
 const mayNotAdmit = (): SwarmError =>
   new SwarmError(
     'SWARM_FORBIDDEN',
