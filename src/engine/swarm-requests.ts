@@ -89,7 +89,7 @@ export function* writeSetting(
 /** Transfers leadership to the named voter, or to any voter. */
 export function* stepDown(node: RequestContext, { to }: { readonly to: string | null }): Steps<LeaderView> {
   checkPermission(node)
-  const next = to === null ? null : findMember(to, membersOf(node)).node
+  const next = to === null ? null : findEnrolled(node, to).node
   const { outcome } = yield* askLeader(node, 'step-down', { do: 'step-down', to: next })
   if (outcome.ok) return showLeader(node)
   const state = next === showLeader(node).leader?.id ? 'leads already' : 'is not a connected voter'
@@ -111,7 +111,8 @@ export function* removeNode(node: RequestContext, { node: name }: { readonly nod
     (node.coordinator.peers.hasMember(member) && !gone.some((one) => one.member === member)) ||
     member.startsWith(`${node.self}.`)
   const away = roster.filter((one) => one.name === name && !isRunning(one.member))
-  const { member } = findMember(name, [gone, away].find(({ length }) => length > 0) ?? roster)
+  const stopped = gone.length > 0 ? gone : away
+  const { member } = stopped.length > 0 ? findMember(name, stopped) : findEnrolled(node, name)
   if (isRunning(member))
     throw new SwarmError(
       'SWARM_CONFLICT',
@@ -126,7 +127,7 @@ export function* drainNode(
   { node: name, on }: { readonly node: string; readonly on: boolean },
 ): Steps<LeaderView> {
   checkPermission(node)
-  return yield* command(node, { do: 'drain', node: findMember(name, membersOf(node)).node, on })
+  return yield* command(node, { do: 'drain', node: findEnrolled(node, name).node, on })
 }
 
 export const recover = ({ coordinate }: RequestContext, { look }: { readonly look: boolean }): Steps<RecoveryPoint> =>
@@ -184,6 +185,7 @@ function askLeader(node: RequestContext, what: string, question: AskBody, key: s
 function* command(node: RequestContext, change: Command): Steps<LeaderView> {
   const { outcome } = yield* askLeader(node, change.do, { do: 'command', command: change })
   if (!outcome.ok && outcome.why === 'unfit') throw NOT_AUTHORIZED
+  if (!outcome.ok && change.do === 'drain') throw NOT_ENROLLED
   return showLeader(node)
 }
 
@@ -197,6 +199,26 @@ const NOT_AUTHORIZED = new SwarmError(
   'this node may not change the swarm, because it is a guest, worker or gateway',
   'Use a full member with the role auto, leader or backup: see `mcp-swarm nodes`.',
 )
+
+const NOT_ENROLLED = new SwarmError(
+  'SWARM_NOT_FOUND',
+  'the leader does not list that node as a member',
+  'Try again when it is running and connected: see `mcp-swarm nodes`.',
+)
+
+/** Finds a member in the roster, which lacks the nodes that have not reached the leader yet. */
+function findEnrolled(node: RequestContext, name: string) {
+  return findMember(name, membersOf(node), () => {
+    const listed = [{ id: node.self, name: node.name }, ...node.members()].map((one) => ({
+      node: one.id,
+      name: one.name,
+    }))
+    // Throws for a name that `nodes` does not show either.
+    findMember(name, listed)
+    const { reason } = node.coordinator
+    return reason === null ? NOT_ENROLLED : new SwarmError('SWARM_NO_LEADER', reason, 'See `mcp-swarm leader`.')
+  })
+}
 
 function contradiction({ coordinator: { state } }: RequestContext, key: string, value: unknown): SwarmError {
   const [other, words] =

@@ -174,7 +174,9 @@ export function apply(
   if (known) return known[1]
   const outcome = state.frozen ? ({ ok: false, why: 'frozen' } as const) : change(state, command, at)
   state.answered = [...state.answered.slice(1 - ANSWERED_MAX), [key, outcome]]
-  if (!state.frozen) recordDecision(state, key, command)
+  // A merge would take a refused drain for a return to service.
+  const isRefusedDrain = !outcome.ok && command.do === 'drain' && command.on
+  if (!state.frozen && !isRefusedDrain) recordDecision(state, key, command)
   return outcome
 }
 

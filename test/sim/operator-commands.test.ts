@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { simulate, type World } from '../../src/simulation/index.ts'
+
+const view = (world: World, name: string) => world.status(name).coordination
+const set = (world: World, at: string, key: string, value: number) =>
+  world.wait(at, 'write-setting', { key, value, expect: null, idempotencyKey: null })
+const SOON = { ticksMax: 300 }
+
+/** Returns a swarm of three voters. */
+function formed(votersMin: number) {
+  const world = simulate({ seed: 1, nodes: 3 })
+  world.runUntil(() => view(world, 'a').voters.length === 3, SOON)
+  set(world, 'a', 'voters.min', votersMin)
+  const leader = view(world.run(10), 'a').leader?.id ?? ''
+  const [second = '', third = ''] = world.names.filter((name) => name !== leader)
+  return { world, leader, second, third }
+}
+
+test('without a leader, commands about a new node report the missing leader', () => {
+  const { leader, second, third, world } = formed(1)
+  const node = world.crash(second).crash(third).run(50).grow('auto')
+  world.run(50)
+  for (const at of [leader, node]) {
+    assert.throws(() => world.wait(at, 'drain-node', { node, on: true }), /has no leader/)
+    assert.throws(() => world.wait(at, 'remove-node', { node }), /has no leader/)
+    assert.throws(() => world.wait(at, 'step-down', { to: node }), /has no leader/)
+    assert.throws(() => world.wait(at, 'drain-node', { node: 'typo', on: true }), /no member is called/)
+  }
+})
+
+test('a drain that a recovery overtakes fails, and does not undo a drain on the other side', () => {
+  const { leader, second, third, world } = formed(1)
+  world.cut([third]).run(50).wait(leader, 'drain-node', { node: second, on: true })
+  world.timeline.after(1_000, () => world.ask(third, { kind: 'recover', input: { look: false } }, () => {}))
+  assert.throws(() => world.wait(third, 'drain-node', { node: second, on: true }), /the leader does not list/)
+  world.heal().runUntil(() => view(world, third).lineage === view(world, leader).lineage, SOON)
+  assert.equal(view(world, leader).draining[0]?.id, second)
+})
