@@ -37,3 +37,20 @@ test('a drain that a recovery overtakes fails, and does not undo a drain on the 
   world.heal().runUntil(() => view(world, third).lineage === view(world, leader).lineage, SOON)
   assert.equal(view(world, leader).draining[0]?.id, second)
 })
+
+test('if a merge leaves voters.min above voters.max, the later one sets both', () => {
+  const writes = [
+    ['voters.max', 1],
+    ['voters.min', 3],
+  ] as const
+  for (const [earlier, later] of [writes, [writes[1], writes[0]] as const]) {
+    const { leader, third, world } = formed(1)
+    world.cut([third]).run(50).wait(third, 'recover', { look: false })
+    set(world, leader, earlier[0], earlier[1])
+    set(world.run(10), third, later[0], later[1])
+    const isSettled = (name: string): boolean =>
+      view(world, name).voters.length === later[1] &&
+      writes.every(([key]) => world.wait(name, 'setting', { key, local: true }).value === later[1])
+    world.heal().runUntil(() => world.names.every(isSettled), SOON)
+  }
+})

@@ -7,7 +7,7 @@ import type { CoordinationEffect, Presence } from './messages.ts'
 import { compareRanks, nodeOfMember, rankOf, serialOf } from './cluster-history.ts'
 import type { Peers } from './peers.ts'
 import type { GroupMember } from './group-member.ts'
-import { legacyOf, settingOf, type SwarmState } from './state.ts'
+import { legacyOf, settingOf, type SwarmState, versionOf } from './state.ts'
 
 /** Members per topic; a router asks the first few. */
 const SPECIALISTS_MAX = 8
@@ -97,7 +97,7 @@ export class LeaderDuties {
     for (const member of this.#seen.keys()) if (!local.state.roster[member]) this.#seen.delete(member)
     for (const [purpose, at] of this.#proposed) if (this.#tick - at >= ROUND) this.#proposed.delete(purpose)
     if (local.state.frozen) return
-    this.#adjustVoters()
+    if (!this.#alignVoterLimits()) this.#adjustVoters()
     if (!local.state.mature && this.#tick >= MATURE_AFTER) this.propose('mature', { do: 'mature' })
     this.#updateRoster()
     this.#updateTopics()
@@ -135,6 +135,19 @@ export class LeaderDuties {
         caughtUp: local.raft.status.peers.some((peer) => peer.member === member && peer.caughtUp),
       }
     })
+  }
+
+  /** Gives both limits the later value if a merge left `voters.min` above `voters.max`. Returns true if it did. */
+  #alignVoterLimits(): boolean {
+    const { emit, local } = this.#parts
+    const { 'voters.min': min, 'voters.max': max } = local.state.settings
+    if (!min?.value || !max?.value || Number(min.value) <= Number(max.value)) return false
+    const [key, { value }] = min.at < max.at ? ['voters.min', max] : ['voters.max', min]
+    const [expect, by] = [versionOf(local.state, key), nodeOfMember(local.member)]
+    emit({ do: 'note', level: 'warn', text: `a merge left voters.min above voters.max: sets ${key} to ${value}` })
+    // The write keeps the old time, so that a user's later one wins the next merge.
+    this.propose(key, { do: 'set', key, value, expect, at: 0, by })
+    return true
   }
 
   #adjustVoters(): void {
