@@ -126,8 +126,8 @@ export class CoordinationJudge {
     )
   }
 
-  /** Checks that a removed member never returns under the same id. */
-  #checkRoster({ lineage, state: { roster } }: GroupMember, index: number): void {
+  /** Checks that a removed member never returns under the same id once it has lost its vote. */
+  #checkRoster({ applied, lineage, state: { roster } }: GroupMember, index: number): void {
     const members = this.#members.get(lineage) ?? new Map<string, { seen: number; removed: number | null }>()
     this.#members.set(lineage, members)
     for (const member of Object.keys(roster)) {
@@ -139,7 +139,9 @@ export class CoordinationJudge {
       if (!known) members.set(member, { seen: index, removed: null })
       else known.seen = Math.max(known.seen, index)
     }
-    for (const [member, known] of members) if (!(member in roster) && index > known.seen) known.removed ??= index
+    for (const [member, known] of members)
+      if (!(member in roster) && index > known.seen && !applied.config.voters.some((one) => one === member))
+        known.removed ??= index
   }
 
   /** Checks that each fencing token belongs to one assignment. */

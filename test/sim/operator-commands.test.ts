@@ -54,3 +54,16 @@ test('if a merge leaves voters.min above voters.max, the later one sets both', (
     world.heal().runUntil(() => world.names.every(isSettled), SOON)
   }
 })
+
+test('a removed voter that voters.min kept is a member again when it returns', () => {
+  for (const how of ['remove', 'leave']) {
+    const { leader, third, world } = formed(3)
+    if (how === 'leave') world.wait(third, 'leave', null)
+    world.run(150).crash(third).run(50)
+    if (how === 'remove') world.wait(leader, 'remove-node', { node: third })
+    const enrolled = (): number => Object.keys(world.node(leader).groupMember?.state.roster ?? {}).length
+    assert.equal(enrolled(), 2, how)
+    world.restart(third).runUntil(() => enrolled() === 3, SOON)
+    world.wait(leader, 'drain-node', { node: third, on: true })
+  }
+})

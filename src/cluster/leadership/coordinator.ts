@@ -787,6 +787,8 @@ export class Coordinator {
 
   #presence(): Presence {
     const sleeps = sleepsAtTimes(this.#sleptAt, this.#parts.clock.now())
-    return presenceOf(this.#parts, this.#tieBreaker, this.#member, sleeps)
+    const local = this.#member
+    const returned = !this.#stopping && local?.kind === 'voter' && !(local.member in local.state.roster)
+    return { ...presenceOf(this.#parts, this.#tieBreaker, local, sleeps), ...(returned ? { returned } : {}) }
   }
 }

@@ -7,7 +7,7 @@ import type { CoordinationEffect, Presence } from './messages.ts'
 import { compareRanks, nodeOfMember, rankOf, serialOf } from './cluster-history.ts'
 import type { Peers } from './peers.ts'
 import type { GroupMember } from './group-member.ts'
-import { legacyOf, settingOf, type SwarmState, versionOf } from './state.ts'
+import { legacyOf, settingOf, versionOf } from './state.ts'
 
 /** Members per topic; a router asks the first few. */
 const SPECIALISTS_MAX = 8
@@ -179,31 +179,31 @@ export class LeaderDuties {
       this.#transferred = this.#tick
   }
 
-  /** Connected members with their roster entries and presence messages. */
-  get #connectedMembers(): readonly (readonly [SwarmState['roster'][MemberId], Presence])[] {
+  /** The presence messages of this node and its peers, with their member ids. */
+  get #connected(): readonly (Presence & { readonly node: NodeId; readonly member: MemberId })[] {
     const { own, peers, local } = this.#parts
-    const reports = [
-      [local.member, own()] as const,
-      ...peers.presences.map(([, presence]) => [presence.place?.member, presence] as const),
-    ]
-    return reports.flatMap(([member, presence]) => {
-      const entry = member && local.state.roster[member]
-      return entry ? [[entry, presence] as const] : []
-    })
+    const others = peers.presences.flatMap(([node, now]) =>
+      now.place && nodeOfMember(now.place.member) === node ? [{ ...now, node, member: now.place.member }] : [],
+    )
+    return [{ ...own(), node: nodeOfMember(local.member), member: local.member }, ...others]
   }
 
-  /** Updates the roster for members that were started with another role, name or topics. */
+  /** Enrols members that have another role, name or topics, and removed voters that return before they are replaced. */
   #updateRoster(): void {
-    for (const [{ member, name, node, role, topics }, now] of this.#connectedMembers) {
-      if (now.name === name && now.role === role && now.topics.join() === topics.join()) continue
-      const enrol = { member, node, name: now.name, role: now.role, topics: now.topics, floor: 0 }
-      this.propose(`enrol ${serialOf(member)}`, { do: 'enrol', ...enrol })
+    const { config, state } = this.#parts.local
+    for (const { member, name, node, returned, role, topics } of this.#connected) {
+      const entry = state.roster[member]
+      const isDue = entry
+        ? name !== entry.name || role !== entry.role || topics.join() !== entry.topics.join()
+        : returned && config.voters.includes(member) && !state.bans.includes(node)
+      if (isDue)
+        this.propose(`enrol ${serialOf(member)}`, { do: 'enrol', member, node, name, role, topics, floor: 0 })
     }
   }
 
   #updateTopics(): void {
-    const here = this.#connectedMembers.filter(([{ draining }]) => !draining)
-    const table = specialists(here.map(([{ node }, { topics }]) => ({ node, topics })))
+    const { roster } = this.#parts.local.state
+    const table = specialists(this.#connected.filter(({ member }) => roster[member]?.draining === false))
     if (JSON.stringify(table) !== JSON.stringify(this.#parts.local.state.topics))
       this.propose('specialise', { do: 'specialise', table })
   }

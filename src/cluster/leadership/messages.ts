@@ -92,6 +92,8 @@ const Presence = z.object({
   sleeps: flag,
   /** True when the sender needs the leader, so that a quiescent group must wake up. */
   wake: flag,
+  /** True when the sender is a voter that was removed from the roster, and is not leaving. */
+  returned: flag,
   /** Null: not in a history yet. */
   place: z
     .strictObject({

@@ -171,11 +171,11 @@ export const presenceOf = (
  * Returns the part of a presence whose change is broadcast. Omits fields that change with every log entry and, for
  * observers, with every election.
  */
-function newsOf({ place, sleeps }: Presence): string {
+function newsOf({ place, returned, sleeps }: Presence): string {
   if (place === null) return 'no place'
   const { absorbed, frozen, lineage, member, seat } = place
   if (seat === 'observer') return JSON.stringify([lineage.id, member, frozen, absorbed, sleeps])
-  return JSON.stringify({ ...place, last: null, applied: null, sleeps })
+  return JSON.stringify({ ...place, last: null, applied: null, returned, sleeps })
 }
 
 export const isInConfig = ({ learners, outgoing, voters }: GroupConfig, member: MemberId): boolean =>
