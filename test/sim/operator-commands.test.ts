@@ -67,3 +67,10 @@ test('a removed voter that voters.min kept is a member again when it returns', (
     world.wait(leader, 'drain-node', { node: third, on: true })
   }
 })
+
+test('a drained leader that voters.min keeps as a voter transfers its leadership', () => {
+  const { leader, second, third, world } = formed(3)
+  for (const node of [second, leader]) world.wait(leader, 'drain-node', { node, on: true })
+  world.runUntil(() => view(world, leader).leader?.id === third, SOON)
+  assert.equal(view(world, third).voters.length, 3)
+})

@@ -138,16 +138,15 @@ export function plan({ candidates, config, votersMax, votersMin, young }: Situat
   return target(voters)
 }
 
-/** Returns the voter that should lead instead: one with a higher priority that was stable for a minute. */
+/** Returns the voter that should lead instead: any for a drained leader, otherwise a stable one of higher priority. */
 export function preferred(config: GroupConfig, candidates: readonly Candidate[], leader: MemberId): MemberId | null {
   const own = candidates.find(({ member }) => member === leader)
-  const better = candidates
-    .filter(
-      ({ healthy, leaving, member, since }) =>
-        config.voters.includes(member) && healthy && !leaving && since >= PREFER_AFTER,
-    )
-    .sort((a, b) => b.priority - a.priority || (a.member < b.member ? -1 : 1))[0]
-  return better && better.priority > (own?.priority ?? 0) ? better.member : null
+  const isDrained = own?.leaving && config.voters.includes(leader)
+  const [better] = candidates
+    .filter((one) => config.voters.includes(one.member) && isFit(one))
+    .filter(({ priority, since }) => isDrained || (since >= PREFER_AFTER && priority > (own?.priority ?? 0)))
+    .sort((a, b) => b.priority - a.priority || (a.member < b.member ? -1 : 1))
+  return better?.member ?? null
 }
 
 const priorityOf = (roster: SwarmState['roster'], member: MemberId): number =>

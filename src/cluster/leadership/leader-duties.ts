@@ -43,6 +43,8 @@ const HAND_OVER_EVERY = 20
 const MATURE_AFTER = 360_000
 /** Minimum time between two transfers started by the autopilot. */
 const TRANSFER_EVERY = 30_000
+/** The same for a drained leader; longer than its predecessor needs to stop. */
+const DRAINED_TRANSFER_EVERY = 500
 
 /** Voters of a group whose changes take so many messages that they delay writes on busy machines. */
 const LARGE_GROUP = 5
@@ -175,7 +177,8 @@ export class LeaderDuties {
       return this.wake()
     }
     const better = preferred(config, candidates, local.member)
-    if (better && !target && this.#tick - this.#transferred >= TRANSFER_EVERY && local.transfer(better))
+    const pause = roster[local.member]?.draining ? DRAINED_TRANSFER_EVERY : TRANSFER_EVERY
+    if (better && !target && this.#tick - this.#transferred >= pause && local.transfer(better))
       this.#transferred = this.#tick
   }
 
