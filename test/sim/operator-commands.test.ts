@@ -74,3 +74,12 @@ test('a drained leader that voters.min keeps as a voter transfers its leadership
   world.runUntil(() => view(world, leader).leader?.id === third, SOON)
   assert.equal(view(world, third).voters.length, 3)
 })
+
+test('a new node replaces a dead voter before a drained one', () => {
+  const { leader, second, third, world } = formed(3)
+  world.wait(leader, 'drain-node', { node: second, on: true })
+  const node = world.crash(third).run(100).grow('auto')
+  const voters = () => view(world, leader).voters.map(({ id }) => id)
+  world.runUntil(() => voters().length === 3 && voters().includes(node), SOON)
+  assert.deepEqual(voters().sort(), [leader, second, node].sort())
+})

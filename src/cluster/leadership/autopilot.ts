@@ -110,7 +110,8 @@ export function plan({ candidates, config, votersMax, votersMin, young }: Situat
     return !candidate || isUnfit(candidate) || (!candidate.healthy && candidate.since >= REPLACE_AFTER)
   })
   const left = eligible.map(({ member }) => member).filter((member) => voters.includes(member))
-  const first = lost[0]
+  // A drained voter still votes, so a dead one is replaced first.
+  const first = lost.find((member) => !known.get(member)?.healthy) ?? lost[0]
   if (first !== undefined) {
     const replacement = eligible.find(({ caughtUp, member }) => learners.includes(member) && caughtUp)
     if (replacement) return target([...voters.filter((member) => member !== first), replacement.member])
