@@ -53,6 +53,8 @@ const LISTEN_JITTER = 20
 const LISTEN_AFTER_CONNECT = 30
 /** Longest wait, however many peers connect. */
 const LISTEN_MAX = 300
+/** Wait for a group of several voters that went out of sight; enough for a reboot. Its minority would join a new history. */
+const LISTEN_AFTER_VOTER = 30_000
 /** Time that a restarted sole voter listens, in case its swarm has continued without it. */
 const SOLE_PROBE = 100
 const REOPEN_AFTER = 500
@@ -614,8 +616,11 @@ export class Coordinator {
 
   #stepHistory(): void {
     if (this.#joining) return this.#stepJoin(this.#joining)
-    if (!this.#member)
+    if (!this.#member) {
+      if (this.#peers.places.some(({ place }) => place.seat !== 'observer' && place.voters.length > 1))
+        this.#listenUntil = this.#tick + LISTEN_AFTER_VOTER
       return this.#move(founderMove(this.#parts, this.#tieBreaker, this.#peers, this.#tick, this.#listenUntil))
+    }
     if (this.#tick % 10 !== 0) return
     const leaderless = this.leader === null ? this.#tick - this.#lastLeaderTick : 0
     this.#move(memberMove(this.#parts, this.#member, this.#peers, leaderless))
