@@ -1,4 +1,5 @@
 import { distinctTerms, lazily, remembering } from '../common/index.ts'
+import { redact } from '../safety/index.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
 import { isGeneric } from './match/generic.ts'
@@ -61,7 +62,7 @@ export interface Detail {
   readonly excerpt: string
   /** The lines of the error itself. */
   readonly ownLines: string
-  /** The excerpt without frames and noise. */
+  /** The excerpt without frames and noise, redacted. */
   readonly context: string
   /** Hashes of the words of the error, then of its context. */
   readonly hashes: readonly number[]
@@ -126,9 +127,9 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
   const ofCaller = new Set(isSpecific ? exits.flatMap(({ start, end }) => lines.slice(start, end)) : [])
   const relevant = around.filter((line) => !isStack(line) && !ofCaller.has(line) && (vague || !isNoise(line)))
   // If every line is noise, all of them are searched.
-  const context = (relevant.some((line) => line.trim() !== '') ? relevant : around)
-    .join('\n')
-    .slice(0, TEXT_CHARS_MAX)
+  const searched = relevant.some((line) => line.trim() !== '') ? relevant : around
+  // Stored errors and questions to other nodes are redacted, so the words of a home directory must not count here.
+  const context = redact(searched.join('\n').slice(0, TEXT_CHARS_MAX)).text
   const shown = occurrences.slice(0, SUMMARIES_MAX).map((one) => ({ one, prints: fingerprints(one) }))
   const prints = lookups(shown)
   const errorText =
@@ -333,7 +334,7 @@ function notesOf(lines: readonly string[], primary: Occurrence | null): readonly
 /** Returns the words of some lines that an error's message lacks. */
 function wordsBeside({ message }: Occurrence, lines: readonly string[]): readonly string[] {
   const inMessage = new Set(distinctTerms(message))
-  return distinctTerms(lines.join('\n')).filter((term) => !inMessage.has(term))
+  return distinctTerms(redact(lines.join('\n')).text).filter((term) => !inMessage.has(term))
 }
 
 /** An error as structured data. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Answer, GuideAnswer } from '../../src/engine/index.ts'
+import type { Answer, GuideAnswer, NewItem, ResolveInput } from '../../src/engine/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 import { goals, guides } from '../support/guides.ts'
 import { fixtures } from '../support/resolve-fixtures.ts'
@@ -58,5 +58,30 @@ test('every node gives the same answer with the same confidence, also after abse
       more,
     ]
     for (const there of others) assert.deepEqual(of(there), of(here as GuideAnswer), goal)
+  }
+})
+
+/** Returns a swarm in which `a` has shared the items, and `b` is a gateway. */
+function swarmWith(...items: readonly Omit<NewItem, 'source'>[]): World {
+  const world = simulate({ seed: 12, nodes: 2, roles: ['auto', 'gateway'] }).run(30)
+  for (const item of items) world.share('a', item)
+  return settle(world)
+}
+
+function durableAnswer(world: World, input: ResolveInput): Answer {
+  const asker = { key: 'owner', all: true }
+  const task = { kind: 'resolve', input, tokens: null, withinMs: 60_000, name: null, asker } as const
+  const { id } = world.wait('a', 'post-request', task)
+  return world.run(20).wait('a', 'get-request', { id, asker, waitMs: 0, past: null }).answer as Answer
+}
+
+const ERROR = 'FATAL: invoice sync failed: tax service returned an empty rate table'
+
+test('an error with a home directory gets the same answer directly, through a gateway and as a durable request', () => {
+  for (const text of [`Reading /home/mia/shop/rates.csv\n${ERROR}`, `${ERROR}\n  in /Users/mia.lindqvist/rates`]) {
+    const world = swarmWith({ error: text, action: 'Seed the rates' })
+    const direct = alike(world.resolve('a', text))
+    assert.deepEqual(alike(world.resolve('b', text)), direct)
+    assert.deepEqual(alike(durableAnswer(world, { text })), direct)
   }
 })
