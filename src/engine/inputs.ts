@@ -29,6 +29,8 @@ export interface ResolveInput extends Question {
   readonly exitCode?: number | undefined
   /** The environment of the error. Fixes for another one come last, with a note. */
   readonly env?: Environment | undefined
+  /** The folder of the home directories that redaction has replaced with `~`, in a durable request. */
+  readonly homes?: string | undefined
   /** Fixes in the answer: 1 to 10, by default 3. */
   readonly limit?: number | undefined
   /** Show only known fixes. */

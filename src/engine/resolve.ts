@@ -398,9 +398,14 @@ export function shortenedQuestion(input: ResolveInput, charsMax: number): Resolv
   return { ...input, text: storedExcerpt(problem.detail, charsMax), env: withRuntimes(input.env ?? {}, problem) }
 }
 
+/** Returns the folder of the first home directory in a text, such as `C:\Users`. It shows the system, but no user. */
+export const homesIn = (text = ''): string | undefined =>
+  /(?<![\w.~-])(?:(?:\/mnt\/[a-z]|[A-Z]:\\?)?[\\/]Users|\/home)\b/.exec(text)?.[0]
+
 function fitsOf(heads: readonly StoredRevision[], input: ResolveInput, problem: Problem): ReadonlyMap<ItemId, Fit> {
   const env = withRuntimes(input.env ?? {}, problem)
-  const text = input.text ?? input.report?.stack
+  const [given, homes] = [input.text ?? input.report?.stack, homesIn(input.homes)]
+  const text = homes ? given?.replaceAll(/~(?=[\\/])/g, `${homes}/user`) : given
   return new Map(
     heads.map(({ revision: { body, item } }) => [item as ItemId, fitOf(readItem(body) ?? {}, env, text)]),
   )

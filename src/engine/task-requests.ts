@@ -26,11 +26,11 @@ import {
   type TaskView,
 } from '../router/tasks/index.ts'
 import { outbound, outboundJson, redactDeep } from '../safety/index.ts'
-import type { WithCaller, NewTaskRequest } from './inputs.ts'
+import type { WithCaller, NewTaskRequest, ResolveInput } from './inputs.ts'
 import { NO_GUIDE } from './guide.ts'
 import type { EngineParts } from './parts.ts'
 import type { RequestContext } from './request-context.ts'
-import { verdictOf } from './resolve.ts'
+import { homesIn, verdictOf } from './resolve.ts'
 import { membersOf } from './swarm-requests.ts'
 import type { Answer, Explanation, GuideAnswer } from './answers/index.ts'
 
@@ -148,7 +148,8 @@ function questionOf(
   const { project, ...rest } = input
   // Clones of a project in one swarm have the same first key, whatever swarms their nodes were in before.
   const projects = scopes.keys(project).slice(0, 1)
-  const joined = 'text' in rest && rest.text ? { ...rest, text: beforeRedaction(rest.text) } : rest
+  const { report, text }: ResolveInput = rest
+  const joined = { ...rest, text: text && beforeRedaction(text), homes: homesIn(text ?? report?.stack) }
   const question = outbound('peers', 'swarm', { ...joined, projects, forOthers: true }).value
   // Uses the format of release 0.1.0, so that a retry after an upgrade is recognised.
   const { value } = redactDeep(rest)

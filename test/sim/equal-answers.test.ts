@@ -85,3 +85,19 @@ test('an error with a home directory gets the same answer directly, through a ga
     assert.deepEqual(alike(durableAnswer(world, { text })), direct)
   }
 })
+
+test('a durable request knows the system that only the home directory shows', () => {
+  for (const [folder, action, band] of [
+    ['C:\\Users\\mia\\', 'brew install rates', 'similar'],
+    ['/home/mia/', 'brew install rates', 'similar'],
+    ['/Users/mia/', 'brew install rates', 'known'],
+    ['/Users/mia/', 'apt install rates', 'similar'],
+    ['/mnt/c/Users/mia/', 'chmod 600 rates.csv', 'similar'],
+  ]) {
+    const world = swarmWith({ error: ERROR, action })
+    const text = `Reading ${folder}rates.csv\n${ERROR}`
+    const durable = durableAnswer(world, { text })
+    assert.equal(durable.fixes[0]?.band, band, folder)
+    assert.deepEqual(alike(durable), alike(world.resolve('a', text)))
+  }
+})
