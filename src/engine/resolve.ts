@@ -6,6 +6,8 @@ import {
   adapted,
   askedText,
   beforeRedaction,
+  type Candidate,
+  type CandidateScores,
   type Environment,
   FAILED_BEFORE,
   filledIn,
@@ -336,10 +338,12 @@ function* findMatches(
     { ...problem.query, projects: audience.projects, limit: CANDIDATES, except },
     askedText(problem),
   )
-  const groups = trustGroups(node, offeredOf(node, candidates, audience), candidates)
-  // The best matches may all be hidden, so they are cut only after their items were judged.
-  return scoredApart(groups, (some, isTrusted) => rank(problem, some, Infinity, isTrusted))
+  return rankGroups(problem, trustGroups(node, offeredOf(node, candidates, audience), candidates))
 }
+
+/** Returns all matches: the best ones may be hidden, so they are cut only after their items were judged. */
+const rankGroups = (problem: Problem, groups: readonly (readonly Candidate[])[]): readonly Finding[] =>
+  scoredApart(groups, (some, isTrusted) => rank(problem, some, Infinity, isTrusted))
 
 /** Maximum number of further searches for a fix that fits the environment. */
 const FIT_SEARCHES_MAX = 10
@@ -444,6 +448,18 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
   const scores = scoredApart(groups, (some, isTrusted) => scoreEach(problem, some, isTrusted))
   const stored = yield* node.heads(candidates.map(({ item }) => item))
   const [heads, fits] = [byItem(stored), fitsOf(stored, input, problem)]
+  // The words of a typed question, adapting and screening can change the band and confidence that an answer shows.
+  const matches = node.trust.weigh(rankGroups(problem, groups))
+  const { fixes } = answerOf(problem, { matches, heads: stored, fits })
+  const asShown = (score: CandidateScores): CandidateScores => {
+    const { band, confidence } = fixes.find(({ id }) => id === score.item) ?? score
+    return {
+      ...score,
+      band: band === 'unconfirmed' ? 'known' : band,
+      confidence,
+      capped: score.capped && confidence < KNOWN_MIN,
+    }
+  }
   return {
     recognised: isRecognised(problem),
     occurrences: problem.occurrences,
@@ -451,6 +467,7 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
     terms: problem.query.terms,
     floors: { similar: SIMILAR_MIN, known: KNOWN_MIN },
     candidates: scores
+      .map(asShown)
       .toSorted((a, b) => b.confidence - a.confidence)
       .flatMap((match): ExplainedCandidate[] => {
         const head = heads.get(match.item)
