@@ -260,7 +260,7 @@ function withBuiltInFixes(starter: Load, input: ResolveInput, shared: Answer): A
   const pack = starter()
   if (pack === undefined) return shared
   const problem = problemOf(input)
-  const own = pack.answer(problem, limit, strict || shared.fixes.some(isKnown))
+  const own = pack.answer(problem, Math.max(limit, LIMIT), strict || shared.fixes.some(isKnown))
   // `ci` without a node has no other answer that names the error.
   if (own.fixes.length === 0) return { ...shared, problem: shared.problem ?? own.problem }
   // Fixes that only have the words of a how-to question add nothing to a likely answer of the team.
@@ -433,14 +433,14 @@ function joined(shared: Answer, own: Answer, limit: number): Answer {
 const SHARED_FACTOR = 2
 
 /**
- * Orders possible matches. Built-in ones that are much likelier come first, but leave a place for the best shared one.
- * Shared ones that did not help against this error, or are suspicious, come last.
+ * Orders possible matches. Built-in ones that are much likelier come first, but leave one of several places for the
+ * best shared one. Shared ones that did not help against this error, or are suspicious, come last.
  */
 function likeliestFirst(all: readonly Fix[], builtIn: readonly Fix[], limit: number): readonly Fix[] {
   const last = all.filter(hasWarning)
   const shared = all.filter((one) => !last.includes(one))
   const least = SHARED_FACTOR * (shared[0]?.confidence ?? 1)
-  const ahead = builtIn.filter(({ confidence }) => confidence > least).slice(0, limit - 1)
+  const ahead = builtIn.filter(({ confidence }) => confidence > least).slice(0, Math.max(1, limit - 1))
   return [...ahead, ...shared, ...builtIn.filter((one) => !ahead.includes(one)), ...last]
 }
 

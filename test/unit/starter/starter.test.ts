@@ -372,6 +372,19 @@ test('a likely built-in match comes before an unlikely one of a colleague, which
   assert.deepEqual(await titles(0.5, 2), ['ours', own.title])
 })
 
+test('a limit of one gives the first fix of the usual answer, and counts the others', async () => {
+  for (const [text, confidence] of [
+    [READ_ONLY, 0.05],
+    [READ_ONLY, 0.5],
+    ['CORS error', 0.5],
+  ] as const) {
+    const ask = asks(sharedFor(READ_ONLY, { band: 'similar', confidence }))
+    const [usual, one] = [await ask('resolve', { text }), await ask('resolve', { text, limit: 1 })]
+    assert.equal(one.fixes[0]?.title, usual.fixes[0]?.title)
+    assert.equal(1 + one.more, usual.fixes.length + usual.more)
+  }
+})
+
 test('an outcome without an item does not count for a shared fix that was listed below a built-in one', async () => {
   const text = 'ValueError: buffer source array is read-only'
   const [own] = starter.answer(understand({ text }), 1).fixes as readonly [Fix]
