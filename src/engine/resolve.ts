@@ -295,7 +295,7 @@ function errorLookUp(input: ResolveInput, problem: Problem, { others, projects }
     about: 'error',
     input: isSmall && !isLocal ? lazily(question) : null,
     topic: tool && TOPIC.test(tool) ? tool : undefined,
-    key: JSON.stringify(['error', problem.query, problem.detail.context, command, projects, others]),
+    key: JSON.stringify(['error', problem.query, problem.detail.excerpt, command, exitCode, projects, others]),
   }
 }
 

@@ -116,3 +116,24 @@ test('explain gives the band and confidence of the answer', () => {
     texts.map((text) => shown(world.resolve('a', text).fixes[0])),
   )
 })
+
+test('questions at the same time that differ only in their stack or exit code get their own answers', () => {
+  const crash = (file: string): string =>
+    `TypeError: Cannot read properties of undefined (reading 'id')\n    at total (/srv/shop/${file}.js:4:9)`
+  const text = 'how do I rotate the signing keys'
+  const inputs = [{ text: crash('cart') }, { text: crash('login') }, { text }, { text, exitCode: 1 }]
+  const [busy, quiet] = [1, 2].map(() =>
+    swarmWith(
+      { error: crash('cart'), action: 'Load the basket first' },
+      { title: 'Handbook', text: '## Rotate the signing keys\n\nRun the script.\n\n## Holidays\n\nAsk the team.' },
+    ),
+  ) as [World, World]
+  const answers: unknown[] = []
+  for (const [at, input] of inputs.entries())
+    busy.ask('b', { kind: 'resolve', input }, (result) => (answers[at] = result.ok && alike(result.value as Answer)))
+  busy.run(20)
+  assert.deepEqual(
+    answers,
+    inputs.map((input) => alike(quiet.wait('b', 'resolve', input))),
+  )
+})
