@@ -38,6 +38,12 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
     (await home.cli(['ask', `PS C:\\shop> pip install psycopg2\n${missing}`])).stdout,
     /possible matches.*\n.*\(Windows here, known fix is for macOS\)/,
   )
+  const indented =
+    '  File "/srv/shop/nightly.py", line 6, in rates\n    load()\nValueError: the rate table is empty\n'
+  await home.cli(['share', '--action', 'Seed the rates'], { input: indented.replace('nightly', 'weekly') })
+  const confidence = async (verb: string): Promise<string | undefined> =>
+    /"confidence": ?([\d.]+)/.exec((await home.cli([verb, '--json'], { input: indented })).stdout)?.[1]
+  assert.equal(await confidence('ask'), await confidence('resolve'))
   // The rest restarts the node with its built-in knowledge, so it belongs to the long run.
   if (effort(true, false)) return
   await home.cli(['restart', '--with', 'memory,personality'], { env: { MCP_SWARM_STARTER: 'true' } })

@@ -35,7 +35,7 @@ const TEAM_ITEM_MIN = 0.03
 export async function ask(words: readonly string[], flags: Flags<'ask'>): Promise<number> {
   const { text } = await readError(words, flags.file)
   const node = await runningNode(flags)
-  const best = bestOf(await answersTo(node, text.trim()))
+  const best = bestOf(await answersTo(node, text))
   const { guide, memories, resolve } = best
   const verdict = verdictOf(best)
   const hasFixes = resolve.verdict !== 'nothing' || verdict === 'nothing'
@@ -81,12 +81,13 @@ function remembered(memory: Memory): string {
   return `${head}\n${renderMemory(memory, MEMORY_CHARS)}`
 }
 
-async function answersTo(node: LocalNode, text: string): Promise<Answers> {
+async function answersTo(node: LocalNode, error: string): Promise<Answers> {
+  const text = error.trim()
   const isQuestion = text.length <= QUESTION_CHARS_MAX && text.split('\n').length <= QUESTION_LINES_MAX
   const [project, stack] = await Promise.all([projectHere(), stackHere()])
   const about = { agent: ASK_AGENT, project }
   const [resolve, guide, memories] = await Promise.all([
-    call(node, 'POST /v1/resolve', { body: { error: text, ...about } }),
+    call(node, 'POST /v1/resolve', { body: { error, ...about } }),
     isQuestion
       ? call(node, 'POST /v1/guide', {
           body: { goal: text, stack: stack.length > 0 ? stack : undefined, ...about },
