@@ -140,14 +140,13 @@ export function* cancelTask(
   return viewOf(node, yield* node.tasks.cancel(input.id, askerOf(node, input)))
 }
 
-/** Returns the question as other nodes store it: redacted, and with a key instead of the project's URL. */
+/** Returns the question as other nodes store it: redacted, and with keys instead of the project's URL. */
 function questionOf(
   { scopes }: RequestContext,
   { input }: Pick<NewTaskRequest, 'input'>,
 ): Pick<NewTask, 'input' | 'sameAs'> {
   const { project, ...rest } = input
-  // Clones of a project in one swarm have the same first key, whatever swarms their nodes were in before.
-  const projects = scopes.keys(project).slice(0, 1)
+  const projects = scopes.keys(project)
   const { report, text }: ResolveInput = rest
   const joined = { ...rest, text: text && beforeRedaction(text), homes: homesIn(text ?? report?.stack) }
   const question = outbound('peers', 'swarm', { ...joined, projects, forOthers: true }).value

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { decode, encode } from '../../../src/engine/index.ts'
+import { Scopes, SWARM_WIDE } from '../../../src/engine/scopes.ts'
+import { postTask } from '../../../src/engine/task-requests.ts'
+import type { NewTask } from '../../../src/router/tasks/index.ts'
 import { simulate } from '../../../src/simulation/index.ts'
 
 test('a copy of a task whose answer is not JSON does not stop the node that holds it', () => {
@@ -41,4 +44,16 @@ test('a copy of a task whose question is not JSON fails on the node that takes i
   world.crash('a')
   world.run(600)
   assert.equal(world.wait('b', 'get-request', { id, asker, waitMs: 0, past: null }).problem?.code, 'SWARM_WIRE')
+})
+
+test("a task names its project by the keys of the node's earlier swarms too", () => {
+  const scopes = new Scopes({ ...SWARM_WIDE, formerSalts: ['earlier'] })
+  const project = 'https://git.example/orchard/plum.git'
+  const tasks = {
+    *post({ input }: NewTask) {
+      yield (JSON.parse(input) as { projects: unknown }).projects
+    },
+  }
+  const steps = postTask({ scopes, tasks } as never, { input: { text: 'ENOSPC', project } } as never)
+  assert.deepEqual(steps.next().value, scopes.keys(project))
 })
