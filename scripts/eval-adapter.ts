@@ -8,15 +8,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { itemId } from '../src/common/index.ts'
-import { draftItem } from '../src/engine/index.ts'
+import { CANDIDATES, draftItem } from '../src/engine/index.ts'
 import { Item } from '../src/knowledge/index.ts'
 import {
   type Candidate,
   fitOf,
-  isShown,
   judged,
   KNOWN_MIN,
   type ConfirmedSample,
+  rank,
   sampleOf,
   toDocument,
   understand,
@@ -47,7 +47,6 @@ type Asked =
 /** Documents per call: as many as a node passes at once. */
 const SLICE = 64
 const JUDGED_LINES = 60
-const SAMPLE_CHARS_MAX = 16_384
 /** Highest confidence of a fix for another system, which a node shows as a possible match. */
 const MISFIT_MAX = KNOWN_MIN - 0.01
 
@@ -73,19 +72,18 @@ function toItem({
   title,
   tool,
 }: Given): readonly [Item, readonly ConfirmedSample[]] {
-  const samples = errors.map((error) => error.slice(0, SAMPLE_CHARS_MAX))
-  const isFix = samples.length > 0 && codes === undefined
-  const met = (isFix ? samples.slice(1) : samples).flatMap((text) => sampleOf(understand({ text })) ?? [])
-  const made =
-    isFix && isUntitled
-      ? draftItem({ error: samples[0], action: id, source: 'cli' }, { node: 'judge', at: 0 }).item.title
-      : title
+  const isFix = errors.length > 0 && codes === undefined
+  const met = (isFix ? errors.slice(1) : errors).flatMap((text) => sampleOf(understand({ text })) ?? [])
+  const shared = isFix
+    ? draftItem({ error: errors[0], action: id, source: 'cli' }, { node: 'judge', at: 0 }).item
+    : null
+  const made = shared && isUntitled ? shared.title : title
   const item = Item.parse({
     v: 1,
     kind: isFix ? 'fix' : 'note',
     title: (made ?? id).slice(0, 200) || id,
     error: {
-      ...(isFix ? { sample: samples[0] } : {}),
+      ...shared?.error,
       ...(codes?.[0] === undefined ? {} : { code: codes[0] }),
       ...(patterns?.[0] === undefined ? {} : { message: patterns[0].slice(0, 4000) }),
       ...(tool === undefined ? {} : { tool }),
@@ -135,7 +133,9 @@ async function answer(asked: Asked): Promise<object> {
     return { id: asked.id, results, abstain: fixes.length === 0 }
   }
   const found = await new Promise<readonly Candidate[]>((resolve, reject) => {
-    index.find(problem.query, (result) => (result.ok ? resolve(result.value) : reject(result.error)))
+    index.find({ ...problem.query, limit: CANDIDATES }, (result) =>
+      result.ok ? resolve(result.value) : reject(result.error),
+    )
   })
   const all = judged(problem, found).slice(0, asked.k ?? 10)
   return {
@@ -145,7 +145,7 @@ async function answer(asked: Asked): Promise<object> {
       return { id: item, confidence: misfits.length > 0 ? Math.min(confidence, MISFIT_MAX) : confidence }
     }),
     // The list is for measuring the order; users do not see items below the limit.
-    abstain: !all.some(isShown),
+    abstain: rank(problem, found).length === 0,
   }
 }
 

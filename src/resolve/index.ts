@@ -14,7 +14,6 @@ export type { Param, Role } from './occurrence.ts'
 export { packagesNamed } from './match/named-packages.ts'
 export {
   FAILED_BEFORE,
-  isShown,
   type ScoredCandidate,
   judged,
   KNOWN_MIN,

@@ -146,7 +146,7 @@ const isChanceMatch = ({ isAround, isSample, levels, secondaryLevels, features }
   features.around < CHANCE_SHARE_MAX &&
   features.meaning < MEANING_MIN
 
-export function isShown({ best, candidate, confidence }: ScoredCandidate): boolean {
+function isShown({ best, candidate, confidence }: ScoredCandidate): boolean {
   const { isUnlike, levels, features } = best
   if (candidate.score <= 0 && levels.size === 0) return false
   if (best.isLongNote && !best.standsOut) return false
