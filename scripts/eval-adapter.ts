@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { itemId } from '../src/common/index.ts'
-import { CANDIDATES, draftItem } from '../src/engine/index.ts'
+import { draftItem } from '../src/engine/index.ts'
 import { Item } from '../src/knowledge/index.ts'
 import {
   type Candidate,
@@ -133,9 +133,7 @@ async function answer(asked: Asked): Promise<object> {
     return { id: asked.id, results, abstain: fixes.length === 0 }
   }
   const found = await new Promise<readonly Candidate[]>((resolve, reject) => {
-    index.find({ ...problem.query, limit: CANDIDATES }, (result) =>
-      result.ok ? resolve(result.value) : reject(result.error),
-    )
+    index.find(problem.query, (result) => (result.ok ? resolve(result.value) : reject(result.error)))
   })
   const all = judged(problem, found).slice(0, asked.k ?? 10)
   return {

@@ -84,16 +84,12 @@ async function questions(isKnown: (at: number) => boolean): Promise<readonly Que
   await index.open()
   const known = problems.filter((_, at) => isKnown(at))
   const documents = known.map(({ family, fix, id, query }, at) => {
-    const made = draftItem({ error: query, action: fix, source: 'cli' }, { node: 'train', at: 0 }).item.title
-    const item = Item.parse({
-      v: 1,
-      kind: 'fix',
-      title: isUntitled ? made : family.slice(0, 200),
-      error: { sample: query.slice(0, 16_384) },
-      solution: { action: fix.slice(0, 4000) },
-      provenance: { node: 'train', source: 'import', at: 0 },
-    })
-    return toDocument(item, itemId(id), at + 1)
+    const title = isUntitled ? undefined : family.slice(0, 200)
+    const { item } = draftItem(
+      { title, error: query, action: fix.slice(0, 4000), source: 'cli' },
+      { node: 'train', at: 0 },
+    )
+    return toDocument(Item.parse(item), itemId(id), at + 1)
   })
   await promised<void>((done) => index.index(documents, [], documents.length, done))
   const out: Question[] = []

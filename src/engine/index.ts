@@ -1,7 +1,7 @@
 export { type SimilarGroup, similarGroups } from './swarm-jobs.ts'
 export { draftItem } from './draft-item.ts'
 export { type Edit, edited } from './edit.ts'
-export { answerOf, CANDIDATES, firstFixes, hasWarning, isKnownFix, shortenedQuestion, verdictOf } from './resolve.ts'
+export { answerOf, firstFixes, hasWarning, isKnownFix, shortenedQuestion, verdictOf } from './resolve.ts'
 export { problemOf } from './answer-cache.ts'
 export { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from './budget.ts'
 export { guideAnswer, namedGuide, NO_GUIDE } from './guide.ts'

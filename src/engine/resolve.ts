@@ -220,8 +220,6 @@ export function answerOf(
   }
 }
 
-/** Candidates requested from the index: enough for the ranking to correct the BM25 order. */
-export const CANDIDATES = 30
 /** Fixes in an answer, unless the caller asks for another number. */
 const LIMIT = 3
 /** Weight of an item that is meant for another environment. */
@@ -335,7 +333,7 @@ function* findMatches(
 ): Steps<readonly Finding[]> {
   const candidates = yield* findCandidates(
     node,
-    { ...problem.query, projects: audience.projects, limit: CANDIDATES, except },
+    { ...problem.query, projects: audience.projects, except },
     askedText(problem),
   )
   return rankGroups(problem, trustGroups(node, offeredOf(node, candidates, audience), candidates))
@@ -356,11 +354,12 @@ function* findPastMisfits(
   first: readonly Finding[],
 ): Steps<readonly Finding[]> {
   const except: ItemId[] = []
+  const half = problem.query.limit / 2
   let found = first
-  for (let searches = 0; searches < FIT_SEARCHES_MAX && found.length >= CANDIDATES / 2; searches++) {
+  for (let searches = 0; searches < FIT_SEARCHES_MAX && found.length >= half; searches++) {
     const known = node.trust.weigh(found).flatMap(({ band, match }) => (band === 'known' ? [match.item] : []))
     const fits = fitsOf(yield* node.heads(known), input, problem)
-    if (known.length < CANDIDATES / 2 || fits.values().some(({ misfits }) => misfits.length === 0)) break
+    if (known.length < half || fits.values().some(({ misfits }) => misfits.length === 0)) break
     except.push(...found.map(({ item }) => item))
     found = yield* findMatches(node, problem, node.scopes.audience(input), except)
   }

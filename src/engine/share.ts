@@ -19,7 +19,6 @@ import type { ExportMetadata, NewItem, WidenInput } from './inputs.ts'
 import { readItem, viewOf } from './item-view.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { EXCLUDED } from './trust-service.ts'
-import { CANDIDATES } from './resolve.ts'
 import { addedFields, saysOther, withFields, withSolutionId } from './solution-change.ts'
 import { noItem, proposalNote } from './versions.ts'
 import type { Shared, SimilarItem } from './answers/index.ts'
@@ -201,7 +200,7 @@ function* findSimilar(node: RequestContext, problem: Problem, item: Item, id: It
   const similar: SimilarItem[] = []
   try {
     const projects = item.scope?.project === undefined ? [] : [item.scope.project]
-    const candidates = yield* findCandidates(node, { ...problem.query, projects, limit: CANDIDATES })
+    const candidates = yield* findCandidates(node, { ...problem.query, projects })
     const matches = rank(problem, candidates, Infinity)
       .filter((match) => match.item !== id && match.band === 'known' && match.level !== 'lexical')
       .filter((match) => node.trust.verdict(match.item).state === 'offered')

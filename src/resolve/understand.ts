@@ -90,8 +90,8 @@ export interface Detail {
   readonly hasExitCode: boolean
 }
 
-/** Candidates requested from the index. */
-const CANDIDATES = 60
+/** Candidates requested from the index: enough for the ranking to correct the BM25 order. */
+const CANDIDATES = 30
 /** Longest text that is read again as wrapped: about a screen. UTF-16 units. */
 const GUESSED_CHARS_MAX = 4_000
 /** Number of secondary errors whose fingerprints are looked up too. */
