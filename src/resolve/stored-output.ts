@@ -29,8 +29,9 @@ export function storedExcerpt({ excerpt, ownLines, primary }: Detail, charsMax: 
   const [whole = '', ...shorter] = [excerpt, ownLines, ownLines.slice(-charsMax)].map((text) =>
     text.slice(0, charsMax),
   )
-  const isRead = (text: string): boolean => understand({ text }).primary?.template === primary?.template
-  return [whole, ...shorter].find(isRead) ?? whole
+  const withSame = (field: 'message' | 'template'): string | undefined =>
+    [whole, ...shorter].find((text) => understand({ text }).primary?.[field] === primary?.[field])
+  return withSame('message') ?? withSame('template') ?? whole
 }
 
 /** Shortens a text whose error has this message to its end, or to the lines around the error if that is further up. */

@@ -28,7 +28,7 @@ const PASSING = anyOf(
 const RUNNER_OUTPUT = anyOf(
   [
     // Prompts and echoed commands
-    /PS [A-Z]:\\[^>\n]{0,200}> ?|[A-Z]:\\[^>\n]{0,200}>|[❯➜] /,
+    /(?:PS )?(?:[A-Z]:|~)\\[^>\n]{0,200}>|PS ~>|[❯➜] /,
     /[\w.-]{1,60}@[\w.-]{1,60}[ :][^$#%\n]{0,200}[$#%] |\$ \S|\+ \S|#!\//,
     // npm and its scripts
     /> \S{1,100}@\d\S* \S|> (?:node|nx|npm|yarn|pnpm|\.\/|sh|bash|cross-env|tsc|vite|jest) ?|npm (?:error|ERR!)/,

@@ -6,7 +6,7 @@ import { newerView, readBody, viewOf } from '../../../src/engine/item-view.ts'
 import { asSwarmError, itemId, nodeId, originId } from '../../../src/common/index.ts'
 import { HERE, THERE } from '../../support/errors.ts'
 import { Item, newItemId, type Revision } from '../../../src/knowledge/index.ts'
-import { understand } from '../../../src/resolve/index.ts'
+import { storedExcerpt, understand } from '../../../src/resolve/index.ts'
 
 const by = { node: 'a', at: 5 }
 const drafted = (input: Omit<NewItem, 'source'>): ReturnType<typeof draftItem> =>
@@ -182,4 +182,19 @@ test('an error that loses only white space is not reported as shortened', () => 
 test('an error whose reason is stored in English is not reported as shortened', () => {
   const error = 'cat: notes.txt: Datei oder Verzeichnis nicht gefunden'
   assert.deepEqual(drafted({ action: 'x', error }).shortened, [])
+})
+
+test('a prompt in a home directory of Windows is ignored after redaction too', () => {
+  for (const prompt of ['PS C:\\Users\\dev\\shop> ', 'C:\\Users\\dev\\shop>', 'PS C:\\Users\\dev> ']) {
+    const error = `${prompt}node orders.js\nError: Cannot find module 'left-pad'`
+    const text = written({ action: 'x', error }).error?.sample ?? ''
+    assert.equal(understand({ text }).detail.context, "Error: Cannot find module 'left-pad'")
+  }
+})
+
+test('the sample is read as its own error, not as a neighbour with another name', () => {
+  const missing = (name: string): string => `Error: Cannot find module '${name}'`
+  const excerpt = `${missing('chalk')}\n${missing('left-pad')}`
+  const { detail } = understand({ text: missing('left-pad') })
+  assert.equal(storedExcerpt({ ...detail, excerpt }, 1_000), missing('left-pad'))
 })
