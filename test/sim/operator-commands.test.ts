@@ -91,3 +91,40 @@ test('a new node does not take over while the last of three voters restarts', ()
   for (const name of [leader, node]) assert.equal(view(world, name).leader, null)
   world.crash(leader).runUntil(() => view(world, node).leader?.id === node, { ticksMax: 3_200 })
 })
+
+test('recover refuses on every node but the one with the newest data, and says where to run it', () => {
+  const world = simulate({ seed: 1, nodes: 6, roles: ['auto', 'auto', 'auto', 'auto', 'auto', 'worker'] })
+  world.runUntil(() => view(world, 'a').voters.length === 5, SOON)
+  set(world, 'a', 'voters.min', 5)
+  set(world.run(10).crash('a').run(20), 'b', 'x.last', 1)
+  const late = world.run(10).crash('c').crash('d').crash('e').run(50).restart('a').grow('auto')
+  const recover = (at: string) => () => world.run(50).wait(at, 'recover', { look: false })
+  assert.throws(recover('a'), /b has newer data/)
+  assert.throws(recover('f'), /a worker cannot lead/)
+  assert.throws(recover(late), /no data to recover from/)
+  recover('b')()
+  world.runUntil(() => world.alive.every((name) => view(world, name).leader?.id === 'b'), SOON)
+  assert.equal(world.wait('a', 'setting', { key: 'x.last', local: false }).value, 1)
+})
+
+test('a node that leaves without a leader reports why it is still a member', () => {
+  const { leader, second, third, world } = formed(1)
+  const { why } = world.crash(second).crash(third).run(50).wait(leader, 'leave', null)
+  assert.match(why ?? '', /voters/)
+})
+
+test('a node with the role leader takes over once the other has led for five minutes', () => {
+  const world = simulate({ seed: 1, nodes: 2 }).run(50)
+  const node = world.grow('leader')
+  assert.notEqual(view(world.run(2_900), 'a').leader?.id, node)
+  world.runUntil(() => view(world, 'a').leader?.id === node, SOON)
+})
+
+test('a history that is an hour old absorbs a new one, whatever their ids', () => {
+  for (const seed of [1, 2, 3, 4]) {
+    const world = simulate({ seed, nodes: 2, asleep: true }).cut(['a']).restart('a').run(36_200)
+    const { lineage } = view(world, 'a')
+    assert.equal(view(world.restart('b').run(200), 'b').leader?.id, 'b')
+    world.heal().runUntil(() => view(world, 'b').lineage === lineage, SOON)
+  }
+})

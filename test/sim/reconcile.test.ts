@@ -33,6 +33,18 @@ test('a missing revision with a known number is found by its content', () => {
   world.runUntil((now) => now.replicasEqual() && now.status('c').items === 40, { ticksMax: 300 })
 })
 
+longTest('a node fetches many revisions that a peer wrongly reported as collected', () => {
+  const world = simulate({ seed: 1, nodes: 2 }).run(30).crash('b')
+  for (let n = 0; n < 4_200; n++) world.share('a', { error: error(n), action: `fix${n}` })
+  const numbers = world.node('a').disk.rows.map(({ revision: { origin, seq } }) => [origin, [[seq, seq]]] as const)
+  world
+    .node('b')
+    .disk.openKnowledge((run) => run())
+    .store.markGone(numbers, () => {})
+  assert.equal(world.restart('b').run(10).status('b').items, 0)
+  world.runUntil((now) => now.replicasEqual() && now.status('b').items === 4_200, { ticksMax: 600 })
+})
+
 /** Gives two nodes different revisions with one number, and returns their status once they agree. */
 function afterEquivocation(seed: number) {
   const world = simulate({ seed, nodes: 2 })

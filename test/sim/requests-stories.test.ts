@@ -41,6 +41,32 @@ suite('durable tasks', () => {
     }
   })
 
+  test('the owner returns with a new disk before it is missed: the holder takes the task over', () => {
+    const world = swarm(2)
+    const { id } = post(world)
+    world.pause('b', 1_500).damage('a', 'wipe').restart('a').run(16)
+    const { owner, state } = ended(world, 'b', id)
+    assert.deepEqual([owner, state], ['b', 'done'])
+  })
+
+  test('an answer is kept for a day, and then leaves both disks', () => {
+    const world = swarm(2)
+    ended(world, 'a', post(world).id)
+    const storedAfter = (hours: number): number[] => {
+      world
+        .run(30)
+        .crash('a')
+        .crash('b')
+        .run(hours * 36_000)
+        .restart('a')
+        .restart('b')
+        .run(150)
+      return world.names.map((name) => world.node(name).disk.openTasks((run) => run()).found.length)
+    }
+    assert.deepEqual(storedAfter(23), [1, 1])
+    assert.deepEqual(storedAfter(1), [0, 0])
+  })
+
   test('a holder that lost its disk gets the answer again', () => {
     const world = swarm(3)
     const { holder, id } = post(world)

@@ -41,7 +41,7 @@ const SOON = 10
 const MERGE_AFTER = 30
 const HAND_OVER_EVERY = 20
 const MATURE_AFTER = 360_000
-/** Minimum time between two transfers started by the autopilot. */
+/** Time that a leader stays before the autopilot transfers its leadership, and between two attempts. */
 const TRANSFER_EVERY = 30_000
 /** The same for a drained leader; longer than its predecessor needs to stop. */
 const DRAINED_TRANSFER_EVERY = 500
