@@ -69,7 +69,7 @@ const INNER: ReadonlyMap<string, RegExp> = tableOf({
   vagrant: /^ssh$/,
   adb: /^shell$/,
 })
-const ROOT = /^(?:sudo|doas|su|pkexec|runas|gsudo)$/
+const ROOT = /^(?:sudo|doas|su|runuser|pkexec|runas|gsudo)$/
 /** Flags of wrappers that take the next word. */
 const TAKES_WORD =
   /^-(?:[uUgCDhpRTrnIPLsde]|-user|-group|-chdir|-env|-workdir|-namespace|-container|-max-args|-replace|-delimiter|-signal|-kill-after|-package|-profile|-entrypoint|-name|-network|-volume|-publish|-output)$/

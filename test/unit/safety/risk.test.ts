@@ -249,6 +249,11 @@ rm -rf node_modules
 rm file.txt
 rm -r -f /
 sudo rm -rf /var/lib/docker
+su - postgres -c "dropdb shop"
+runuser -u postgres -- dropdb shop
+runuser -l postgres -c "dropdb shop"
+eval "rm -rf ~"
+{ echo a; } > /dev/sda
 \rm -rf x
 r\m -rf x
 $'rm' -rf x
