@@ -18,7 +18,7 @@ const FRAMES: readonly (readonly [tool: string, language: string, frame: RegExp]
 export const STACK = /^\s*(?:at |❯ |\.{3} \d|Suppressed: |--- End of )/
 const TYPE = String.raw`(?:[\w$]+\.)*[\w$]*(?:Error|Exception|Rejection|Warning)|(?:[a-z_]\w*\.)+[A-Z][\w$]*`
 /** Prefixes before the type: `Uncaught `, `Exception in thread "main" `, `Caused by: `. */
-const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled [Ee]xception[.:] |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |\[cause \d\]: |Caused by: |---> ){0,3})`
+const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled [Ee]xception[.:] |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |\[cause \d\]: |[Cc]aused by: |---> ){0,3})`
 /** First line of an exception: `TypeError [ERR_INVALID_ARG_TYPE]: message`. */
 const HEAD = new RegExp(
   String.raw`^\s*${LEAD}(?<bracket>\[)?(?!driver(?:Adapter)?Error: )(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|: (?<message>.*)|(?= \{$))`,
@@ -27,7 +27,7 @@ const HEAD = new RegExp(
 const LOOSE_HEAD = new RegExp(
   String.raw`^\s*${LEAD}(?<bracket>\[)?(?<type>[A-Z][\w$.]{1,80}|error)(?: \[(?<label>[A-Za-z][\w-]+)\])?: (?<message>.*)$`,
 )
-const CAUSE = /^\s*(?:\[cause\]|\[errors\]|Caused by:(?: |$)|---> )/
+const CAUSE = /^\s*(?:\[cause\]|\[errors\]|[Cc]aused by:(?: |$)|---> )/
 /** Gradle prints the cause on the next line. */
 const CAUSE_ALONE = /^\s*Caused by:$/
 /** Source lines that Vitest prints between an error and its cause. */
@@ -116,7 +116,7 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
   const named = typeAndCode(type, label)
   // Node.js prints an error without a stack in brackets, followed by its properties.
   const isStackless = lead.includes('[cause]') && message.endsWith('] {')
-  const isCause = isStackless || /Caused by|--->/.test(lead) || CAUSE_ALONE.test(lines[at - 1] ?? '')
+  const isCause = isStackless || /[Cc]aused by|--->/.test(lead) || CAUSE_ALONE.test(lines[at - 1] ?? '')
   const isStep = STEP.test(messageLines[0] ?? '')
   return {
     by: 'tool',

@@ -51,7 +51,7 @@ const INNER = /^.{1,300}?(?:[:.]|\)(?= fatal)) (?:ERROR|FATAL|Error|error|fatal)
 /** The key of the message in a debug-printed struct: `DbError { code: 42, message: "no such table" }`. */
 const MESSAGE_KEY = /\w ?\{.{0,600}?\bmessage: "(?=(?:[^"\\]|\\.){4})/
 /** The key of the error in a structured log line: `error="no such node"`. A short value is a state: "none". */
-const ERROR_KEY = /[\s,{](?:"(?:error|err)": ?|(?:error|err)=)"(?=(?:[^"\\]|\\.){8})/
+const ERROR_KEY = /(?:^(?=err)|[\s,{.])(?:"(?:error|err)": ?|(?:error|err)=)"(?=(?:[^"\\]|\\.){8})/
 /** A property of an object that Node.js printed; `KeyError: 'port'` is none. */
 const FIELD = /^\s*(?![A-Z]\w{0,40}(?:Error|Exception): )\w{1,40}: (?:'.*'|true|false|null|undefined|-?\d+),?$/
 const PROPERTY = /^\s*["']?(name|message|sqlMessage|reason|detail|code)["']?: (["'])(.{1,400})\2,?$/

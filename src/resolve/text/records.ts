@@ -8,23 +8,18 @@ const SHARE_MIN = 0.8
 
 type Fields = Readonly<Record<string, unknown>>
 
-const MESSAGES = ['msg', 'message', 'MESSAGE', 'textPayload', 'log', 'event', '@m', 'Message', 'short_message']
-const ERRORS = ['err', 'error', 'exception', 'Exception', '@x', 'exc_info']
-const STACKS = ['stack', 'stacktrace', 'stack_trace', 'error.stack_trace', 'exception.stacktrace', 'full_message']
+const names = (list: string): readonly string[] => list.split(/\s+/)
+const MESSAGES = names('msg message MESSAGE textPayload log event @m Message short_message @message')
+const ERRORS = names('err error exception Exception @x exc_info thrown error.message exception.message')
+const STACKS = names('stack stacktrace stack_trace backtrace error.stack_trace exception.stacktrace full_message')
+const LEVELS = names('level_name level severity lvl log.level levelname @l @level LogLevel logLevel PRIORITY')
+const STAMPS = names('time ts timestamp @timestamp date datetime t @t __REALTIME_TIMESTAMP asctime')
+/** Objects in which loggers and collectors keep the message or the level. */
+const ENVELOPES = names('fields @fields jsonPayload context')
 const STACK = /\n\s+at |^Traceback /
-const LEVELS = ['level', 'severity', 'lvl', 'log.level', 'levelname', '@l', 'LogLevel', 'PRIORITY']
-const STAMPS = [
-  'time',
-  'ts',
-  'timestamp',
-  '@timestamp',
-  'date',
-  'datetime',
-  't',
-  '@t',
-  '__REALTIME_TIMESTAMP',
-  'asctime',
-]
+/** The start of a stack that names no error, as in Go, Ruby, PHP and Rust. */
+const FRAMES_ONLY =
+  /^\s{0,20}(?:$|at |File "|#?0:? |goroutine \d|Error:? ?\n|\S{1,300}(?:\)|:in [`'][^'\n]{1,200}')(?:\n|$)|\S{1,300}(?:\(.{0,200}\))?\n\t\S{1,300}:\d)/
 
 const EXPORTED = /^\s+"(?:text|message|msg|log|line)": "(.*)",?$/
 const EXPORTED_MIN = 3
@@ -101,14 +96,21 @@ function jsonFields(line: string, isMostlyRecords: boolean): Fields | undefined 
     if (!isFields(value)) return undefined
     const printed = printedText(value)
     if (printed !== undefined) return { message: printed }
-    const has = (names: readonly string[]): boolean => names.some((name) => name in value)
+    const fields = fromMongodb(withoutEnvelope(value))
+    const has = (keys: readonly string[]): boolean => keys.some((key) => key in fields)
     const isRecord = (has(MESSAGES) || has(ERRORS)) && (isMostlyRecords || has(LEVELS) || has(STAMPS))
-    if (!isRecord) return undefined
-    const fields = fromMongodb(value)
-    return isResponse(fields, line) ? undefined : fields
+    return isRecord && !isResponse(fields, line) ? fields : undefined
   } catch {
     return undefined
   }
+}
+
+/** Returns a record with the fields of its envelope, if it lacks a message or a level without them. */
+function withoutEnvelope(record: Fields): Fields {
+  const isWhole = (fields: Fields): boolean => [MESSAGES, LEVELS].every((keys) => first(fields, keys) !== undefined)
+  const inner = first(record, ENVELOPES)
+  const merged = isFields(inner) && !isWhole(record) ? { ...inner, ...record } : record
+  return isWhole(merged) ? merged : record
 }
 
 /** Returns whether an object is the body of a failed request, which has the names of a record, but more reasons. */
@@ -119,9 +121,12 @@ function isResponse(fields: Fields, line: string): boolean {
   return !isLogged && !hasException && !STACK.test(messageOf(fields)) && bodyIn(line)?.isFailure === true
 }
 
-/** Returns the console text in a record of `go test -json`, of Cargo, or in the JSON report of Jest. */
+/** Returns the console text in a record of `go test -json`, Cargo, Terraform or Loguru, or in the JSON report of Jest. */
 function printedText(fields: Fields): string | undefined {
-  const { message, reason, testResults } = fields
+  const { diagnostic, message, reason, testResults } = fields
+  if (isFields(fields['record']) && typeof fields['text'] === 'string') return fields['text']
+  if (isFields(diagnostic) && '@message' in fields)
+    return `${text(fields['@message'])}\n\n${text(diagnostic['detail'])}`
   if ('Action' in fields && ('Package' in fields || 'ImportPath' in fields)) return text(fields['Output'])
   if (/^(?:compiler-(?:message|artifact)|build-(?:finished|script-executed))$/.test(text(reason)))
     return isFields(message) ? text(message['rendered']) : ''
@@ -144,8 +149,8 @@ const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const text = (value: unknown): string => (typeof value === 'string' ? value : '')
-const first = (fields: Fields, names: readonly string[]): unknown =>
-  names.map((name) => fields[name]).find((value) => value !== undefined)
+const first = (fields: Fields, keys: readonly string[]): unknown =>
+  keys.map((key) => fields[key]).find((value) => value !== undefined)
 
 function levelOf(fields: Fields): Severity {
   const level = givenLevel(fields)
@@ -170,16 +175,27 @@ function linesOf(fields: Fields): string[] {
 
 function messageOf(fields: Fields): string {
   const message = text(first(fields, MESSAGES))
-  const error = first(fields, ERRORS)
-  if (!isFields(error)) {
-    const stack = text(first(fields, STACKS)) || (STACK.test(text(error)) ? text(error) : '')
-    if (stack !== '') return stack
-    return typeof error === 'string' && !message.includes(error) ? `${message}\n${error}`.trim() : message
-  }
-  const stack = text(error['stack'] ?? error['stacktrace'] ?? error['stack_trace'] ?? error['backtrace'])
-  const head = `${text(error['type'] ?? error['name'] ?? error['class'] ?? error['kind']) || 'Error'}: ${text(error['message'] ?? error['msg'])}`
-  const code = text(error['code'])
-  return `${stack === '' ? head : stack}${code === '' ? '' : ` {\n  code: '${code}'\n}`}`
+  const error = errorOf(fields)
+  const inner = isFields(error) ? error : {}
+  const stack = text(first(inner, STACKS)) || text(first(fields, STACKS))
+  const code = text(inner['code']) && ` {\n  code: '${text(inner['code'])}'\n}`
+  if (!FRAMES_ONLY.test(stack)) return stack + code
+  const type = text(first(inner, ['type', 'name', 'class', 'kind', 'exc_type']))
+  // JSON.stringify drops the message of a JavaScript error.
+  const reason = text(first(inner, ['message', 'msg', 'exc_value']))
+  const head = type || reason || code ? `${type || 'Error'}: ${reason || message}` : withReason(message, text(error))
+  if (/^\s+File "/.test(stack)) return `${stack.trimEnd()}\n${head}`
+  // Other frames show where the record was logged, which is the same place for many errors.
+  return (/^\s+at /.test(stack) || /^(?:runtime\.go)?panic\b/m.test(stack) ? `${head}\n${stack}` : head) + code
+}
+
+const withReason = (message: string, error: string): string =>
+  STACK.test(error) ? error : message.includes(error) ? message : `${message}\n${error}`.trim()
+
+/** Returns the error of a record. One at the level of errors may have it in a group of fields. */
+function errorOf(fields: Fields): unknown {
+  const groups = givenLevel(fields) === 'error' ? Object.values(fields).filter(isFields) : []
+  return [fields, ...groups].flatMap((one) => first(one, ERRORS) ?? [])[0]
 }
 
 /** Maximum number of key-value pairs read per line. */
@@ -193,7 +209,8 @@ function logfmtFields(line: string): Readonly<Record<string, string>> | undefine
     while (line[at] === ' ') at += 1
     const equals = line.indexOf('=', at)
     if (equals === -1 || equals - at > 60 || line.slice(at, equals).includes(' ')) break
-    const key = line.slice(at, equals)
+    // slog puts the name of a group before its keys.
+    const key = line.slice(at, equals).replace(/^.*\.(?=err(?:or)?$)/, '')
     const end = line[equals + 1] === '"' ? closingQuote(line, equals + 1) + 1 : spaceFrom(line, equals + 1)
     fields[key] ??=
       line[equals + 1] === '"' ? unescaped(line.slice(equals + 2, end - 1)) : line.slice(equals + 1, end)
