@@ -24,7 +24,8 @@ import { basename, delimiter, dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { shortHash } from '../src/common/index.ts'
 import { understand } from '../src/resolve/index.ts'
-import { packOf, readEntries, readTrials, Starter, type Trial } from '../src/starter/index.ts'
+import { packOf, readEntries, Starter } from '../src/starter/index.ts'
+import { readTrials, type Trial } from './trials.ts'
 import { oneOf } from './options.ts'
 
 const project = join(import.meta.dirname, '..')

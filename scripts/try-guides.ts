@@ -10,7 +10,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { checkSteps } from '../src/cli/guide-check.ts'
 import { planOf } from '../src/resolve/guide/index.ts'
-import { packOf, readGuides, readSamples, type Step } from '../src/starter/index.ts'
+import { packOf, readGuides } from '../src/starter/index.ts'
+import { readSamples, type Step } from './trials.ts'
 import { oneOf } from './options.ts'
 
 const knowledge = join(import.meta.dirname, '../knowledge')
