@@ -14,7 +14,7 @@ import {
 } from '@modelcontextprotocol/server'
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { asSwarmError, isItemId, joinLines, RecentMap, tokenBound } from '../common/index.ts'
+import { asSwarmError, isItemId, joinLines, RecentMap, SwarmError, tokenBound } from '../common/index.ts'
 import {
   type Answer,
   ANSWER_TOKENS,
@@ -135,7 +135,12 @@ export function createMcp(parts: ListenerParts) {
     async handle(request: FastifyRequest): Promise<Response> {
       const { actor, scopes } = request.caller
       const authInfo = { token: '', clientId: actor, scopes: [...scopes], extra: { request } }
-      return handler.fetch(await webRequest(request), { authInfo })
+      // The SDK would answer a body that timed out as invalid JSON.
+      let failure: unknown
+      request.raw.once('error', (error) => (failure = error))
+      const response = await handler.fetch(await webRequest(request), { authInfo })
+      if (failure instanceof SwarmError) throw failure
+      return response
     },
     close: () => handler.close(),
   }

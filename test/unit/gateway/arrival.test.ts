@@ -72,8 +72,14 @@ test('sending single bytes does not extend the time', async (t) => {
   assert.match(await refused.heard, /^HTTP\/1\.1 401 /)
   const nowhere = talk(t, port, head(local, '/v1/nowhere', 1_000_000))
   assert.match(await nowhere.heard, /^HTTP\/1\.1 408 /)
-  const mcp = talk(t, port, head(local, '/mcp', 1_000_000))
-  assert.match(await mcp.heard, /^HTTP\/1\.1 4\d\d /)
+})
+
+test('a stalled MCP message is refused like any other body', async (t) => {
+  const { app, local, port } = await listening(t, { bodyMs: 50 })
+  // The first request loads MCP, which takes longer than that.
+  await app.app.inject({ url: '/mcp', headers: { host: 'localhost', 'x-api-key': local } })
+  for (const length of [100, 1_000_000])
+    assert.match(await talk(t, port, head(local, '/mcp', length)).heard, /^HTTP\/1\.1 408 [^]*connection: close/i)
 })
 
 test('a body in several parts is accepted', async (t) => {
