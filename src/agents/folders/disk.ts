@@ -12,7 +12,7 @@ import {
   type Stats,
   writeFileSync,
 } from 'node:fs'
-import { basename, dirname, join, sep } from 'node:path'
+import { dirname, join, sep } from 'node:path'
 import { syncDirectory } from '../../common/files/index.ts'
 import { sha256 } from '../../common/index.ts'
 
@@ -80,9 +80,9 @@ function isMountPoint(folder: string): boolean {
 
 export interface Listing {
   /** Size, modification time and inode of each file, by path. Undefined if the folder does not exist. */
-  readonly files: ReadonlyMap<string, string> | undefined
+  readonly files: Map<string, string> | undefined
   /** Files that are not shared, with the reason. */
-  readonly skipped: ReadonlyMap<string, string>
+  readonly skipped: Map<string, string>
   /** Folders that are mount points, or were in an earlier listing. */
   readonly mounts: readonly string[]
 }
@@ -153,6 +153,14 @@ export const readContent = (root: string, path: string): Buffer | undefined => {
   }
 }
 
+/** Leaves out a file that could not be read, until the next listing. Returns false if the file is gone. */
+export function skipUnreadable({ files, skipped }: Listing, root: string, path: string): boolean {
+  if (!statOf(absolutePath(root, path))?.isFile()) return false
+  files?.delete(path)
+  skipped.set(path, UNREADABLE)
+  return true
+}
+
 /** Replaces a file atomically. Refuses to write through links. */
 export function writeContent(root: string, path: string, content: Uint8Array): void {
   const file = absolutePath(root, path)
@@ -163,7 +171,7 @@ export function writeContent(root: string, path: string, content: Uint8Array): v
   const before = statOf(file)
   if (before && !before.isFile()) throw new Error(`${file} is not a regular file`)
   mkdirSync(dirname(file), { recursive: true })
-  const draft = join(dirname(file), `${basename(file)}.${randomBytes(4).toString('hex')}.mcp-swarm-new`)
+  const draft = join(dirname(file), `.${randomBytes(4).toString('hex')}.mcp-swarm-new`)
   try {
     // A power failure would otherwise leave an empty file, which counts as an edit and goes to the other machines.
     writeFileSync(draft, content, { flag: 'wx', mode: (before?.mode ?? 0o600) & 0o777, flush: true })
@@ -196,7 +204,7 @@ export function removeEmptied(root: string, path: string): void {
 
 /** Number of replaced or deleted files that are saved, across all folders; the oldest go first. A whole folder fits. */
 const REPLACED_MAX = FILES_MAX
-/** A file name has 255 bytes; a time and the ending of a draft take 48. */
+/** A file name has 255 bytes; a time takes 25. */
 const NAME = { bytesMax: 200, shortChars: 64 }
 
 /** Saves a file's content before a change from another machine replaces or deletes it. Returns the path of the copy. */

@@ -20,6 +20,7 @@ import {
   readContent,
   removeEmptied,
   removeFile,
+  skipUnreadable,
   syncNames,
   writeContent,
 } from './disk.ts'
@@ -349,6 +350,7 @@ export class Folders {
   #scanFile(folder: SharedFolder, path: string, at = this.#parts.clock.now()): void {
     const { remark, self } = this.#parts
     const content = readContent(folder.path, path)
+    if (!content && skipUnreadable(folder.listing, folder.path, path)) return
     const hash = content ? hashOf(content) : null
     const known = folder.files.get(path)
     const { secrets } = folder
@@ -423,7 +425,7 @@ export class Folders {
     this.#scanFile(folder, path)
     const mine = folder.files.get(path)
     const { isCopied, isTaken } = mergeVersions(mine, theirs)
-    if (!isTaken) return
+    if (!isTaken || isSkipped(folder.listing, path)) return
     const isNew = theirs.hash !== (mine?.hash ?? null)
     // The file changed on the peer during the fetch; the next pull gets it.
     if (isNew && theirs.hash !== null && (!content || hashOf(content) !== theirs.hash)) return

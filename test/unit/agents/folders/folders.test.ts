@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import {
+import fs, {
   chmodSync,
   existsSync,
   mkdirSync,
@@ -13,6 +13,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
@@ -493,4 +494,41 @@ test('of two folders that are added at once under one name, the second is refuse
   const [ana] = machines(t, ['laptop']) as [Machine]
   const add = (path: string) => ana.folders.add({ name: 'memory', path: ana.file(path) })
   await Promise.all([add('a'), assert.rejects(add('b'), /is shared already/)])
+})
+
+test('a file that opens but cannot be read is neither deleted elsewhere nor replaced', async (t) => {
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  ana.write('notes.md', 'one')
+  await ana.folders.add({ name: 'memory', path: ana.file('.') })
+  await ben.folders.add({ name: 'memory', path: ben.file('.'), key: ana.folders.key })
+  const read = fs.readFileSync
+  const broken = t.mock.method(fs, 'readFileSync', (file: string, encoding: 'utf8') => {
+    if (file === ana.file('notes.md')) throw new Error('EIO: i/o error, read')
+    return read(file, encoding)
+  })
+  const repair = (): void => {
+    broken.mock.restore()
+    syncBuiltinESMExports()
+  }
+  t.after(repair)
+  syncBuiltinESMExports()
+  ana.write('notes.md', 'from the laptop')
+  for (const one of [ana, ben, ana]) await one.look()
+  assert.equal(ben.read('notes.md'), 'one')
+  assert.deepEqual(ana.folders.list()[0]?.problems, ['notes.md is not shared: it cannot be read'])
+
+  ben.write('notes.md', 'from the desktop')
+  for (const one of [ben, ana]) await one.look()
+  repair()
+  for (const one of [ana, ben]) await one.look()
+  assert.equal(ben.read('notes.md'), 'from the laptop')
+})
+
+test('files arrive that have the longest name, or need several replies', async (t) => {
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  const names = ['a.md', `${'漢'.repeat(84)}.md`]
+  for (const name of names) ana.write(name, 'use tabs\n'.repeat(17_000))
+  await ana.folders.add({ name: 'memory', path: ana.file('.') })
+  await ben.folders.add({ name: 'memory', path: ben.file('.'), key: ana.folders.key })
+  assert.deepEqual(readdirSync(ben.file('.')).toSorted(), names)
 })
