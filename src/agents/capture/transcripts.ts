@@ -304,8 +304,10 @@ function openCodeEvents({ at, data, directory }: Fields): readonly Event[] {
   const input = fields(state['input'])
   if (part['type'] !== 'tool' || state['status'] !== 'completed') return []
   if (part['tool'] === 'apply_patch') return patched(input['patchText'], at)
+  // Tools that only read have a `filePath` too.
+  const written = input['newString'] ?? input['content']
   if (part['tool'] !== 'bash')
-    return edit(input['filePath'], input['oldString'], input['newString'] ?? input['content'], at)
+    return written === undefined ? [] : edit(input['filePath'], input['oldString'], written, at)
   const hasFailed = fields(state['metadata'])['exit'] !== 0
   return pastCommand(folderOf(directory, input), input['command'], textOf(state['output']), hasFailed, at)
 }

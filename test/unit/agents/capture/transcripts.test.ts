@@ -271,12 +271,19 @@ test('commands and patches of OpenCode are read from its database in XDG_DATA_HO
       ['bash', { input, output: 'error: no type', metadata: { exit: 2 } }],
       ['apply_patch', { input: { patchText } }],
       ['bash', { input, output: '', metadata: { exit: 0 } }],
+      ['bash', { input, output: 'error: no bool', metadata: { exit: 2 } }],
+      ['read', { input: { filePath: '.env' } }],
+      ['edit', { input: { filePath: 'a.c', oldString: 'int a;', newString: '#include <stdbool.h>\nint a;' } }],
+      ['bash', { input, output: '', metadata: { exit: 0 } }],
     ] as const
   ).entries())
     database
       .prepare("INSERT INTO part VALUES ('s', ?, ?)")
       .run(at, JSON.stringify({ type: 'tool', tool, state: { status: 'completed', ...state } }))
-  assert.deepEqual(fixesIn(home, { XDG_DATA_HOME: home }), [['/shop/lib', 'error: no type', '`#include <stdint.h>`']])
+  assert.deepEqual(fixesIn(home, { XDG_DATA_HOME: home }), [
+    ['/shop/lib', 'error: no type', '`#include <stdint.h>`'],
+    ['/shop/lib', 'error: no bool', '`#include <stdbool.h>`'],
+  ])
 })
 
 test('a step is not taken for the fix beside an edit by a command, or if it ran in another project', () => {
