@@ -73,7 +73,7 @@ function recordedIn(file: string): readonly WrittenFile[] {
   const bytes = readSecret(file, DESCRIPTION, Infinity)
   if (bytes === undefined) return []
   try {
-    return (JSON.parse(Buffer.from(bytes).toString('utf8')) as { written: WrittenFile[] }).written
+    return [...(JSON.parse(Buffer.from(bytes).toString('utf8')) as { written: WrittenFile[] }).written]
   } catch {
     throw new SwarmError('SWARM_STATE_DIR', `${DESCRIPTION} ${file} is damaged`, restore(file))
   }

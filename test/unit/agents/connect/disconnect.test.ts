@@ -71,3 +71,11 @@ test('without a record, the entry of another state directory stays, and so does 
   rmSync(join(other, 'connections.json'))
   assert.equal(changes(), 12)
 })
+
+test('a damaged record is named', () => {
+  const { disconnect, home } = newUser()
+  for (const text of ['{', '{}']) {
+    writeFileSync(join(home, 'connections.json'), text, { mode: 0o600 })
+    assert.throws(() => disconnect('claude'), /connections\.json is damaged/)
+  }
+})
