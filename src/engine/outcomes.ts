@@ -25,7 +25,7 @@ import { type ItemView, judgedView, readItem } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import { missingItem } from './versions.ts'
 import { visibilityOf } from './scopes.ts'
-import { isReceipt, readTriedError } from './receipts.ts'
+import { readTriedError } from './receipts.ts'
 
 /* Records about items and authors: outcomes, and decisions about guests and their items. */
 
@@ -116,11 +116,11 @@ function triedItem({ trust }: RequestContext, { error, item, of }: OutcomeInput)
       'Use the unchanged output of the tool, or omit it.',
     )
   if (isItemId(of)) return { item: of, met: given, solution: trust.solutionOf(of) }
-  const shown = isReceipt(of) ? trust.receipts.find(of) : undefined
+  const shown = trust.receipts.find(of)
   if (!shown)
     throw new SwarmError(
-      isReceipt(of) ? 'SWARM_NOT_FOUND' : 'SWARM_BAD_INPUT',
-      `${isReceipt(of) ? 'this node has no answer with the receipt' : 'not an item or a receipt:'} ${of.slice(0, 80)}`,
+      'SWARM_NOT_FOUND',
+      `this node has no answer with the receipt ${of}`,
       'Use the id of an item (k_…), or the receipt of an answer (r_…).',
     )
   const named = item ?? (shown.items.length === 1 ? shown.items[0] : undefined)

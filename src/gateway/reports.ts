@@ -239,15 +239,14 @@ export class Reports {
     return [{ node: self.id, name: self.name, reply: this.own(name, input) }, ...(await Promise.all(others))]
   }
 
-  /** Returns the report of one node; undefined if it does not answer in time, or is of an older version. */
+  /** Returns the report of a peer; undefined if it does not answer in time, or is of an older version. */
   async one<Name extends ReportName>(
     id: string,
     name: Name,
     input: ReportInput<Name>,
     msMax: number,
   ): Promise<Report<Name> | undefined> {
-    const { isSharing, peers, self } = this.#parts
-    if (id === self.id) return this.own(name, input)
+    const { isSharing, peers } = this.#parts
     if (!isSharing && UNSHARED[name]) return undefined
     const answered = peers.ask(id, { report: name, input }).catch(() => undefined)
     const late = new Promise((resolve) => void setTimeout(resolve, msMax).unref())

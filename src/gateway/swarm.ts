@@ -42,8 +42,6 @@ export function mountSwarm(mount: Mount, { ask, checkLeader, swarmKeys }: Gatewa
     return tagged(call, `"${setting.version}"`, settingView(setting))
   })
   mount('PUT /v1/settings/:key', async ({ audited, body: { value }, params: { key }, reply, request }) => {
-    if (value === undefined)
-      throw badInput('`value` is missing', 'Send {"value": …}; DELETE returns a setting to its default.')
     refuseDocument(key)
     const write = { key, value, ...(await conditions(request, key)) }
     const auditEvent = { action: 'setting-changed', subject: key, detail: `set to ${JSON.stringify(value)}` } as const
