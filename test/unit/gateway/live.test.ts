@@ -72,6 +72,13 @@ test('a WebSocket gets a snapshot, `ready`, then changes', async (t) => {
   assert.deepEqual(joined.data, { type: 'joined', node: { id: 'b', name: 'beta', role: 'worker', version: '1' } })
   const changed = await frames.first(({ topic, type }) => type === 'delta' && topic === 'nodes')
   assert.deepEqual(Object.keys((changed.data as { changed: object }).changed), ['b'])
+  say({ unsubscribe: ['events'] })
+  await frames.first((frame) => frame.type === 'ready' && frame !== ready)
+  const seen = frames.all.length
+  one.members.pop()
+  one.live.event({ type: 'joined', member: MEMBER as never })
+  await frames.first((frame) => frame.topic === 'nodes' && frames.all.indexOf(frame) >= seen)
+  assert.ok(frames.all.slice(seen).every(({ topic }) => topic !== 'events'))
   socket.close()
 })
 

@@ -3,9 +3,10 @@ import { test } from 'node:test'
 import { terminal } from '../../../../src/cli/print.ts'
 import { validateArguments } from '../../../../src/gateway/mcp-arguments.ts'
 import { ResolveBody, ShareBody } from '../../../../src/gateway/schema.ts'
-import { guideForTerminal } from '../../../../src/render/index.ts'
+import { guideForAgent, guideForTerminal } from '../../../../src/render/index.ts'
 import { NO_MEMORY } from '../../../support/gateway.ts'
 import { realGateway } from '../../../support/real-gateway.ts'
+import { realMemory } from '../../../support/real-memory.ts'
 import { Scopes, SWARM_WIDE } from '../../../../src/engine/scopes.ts'
 
 const WORDS = 'the file is written by the generator of the schema, which reads the settings first, and then '
@@ -327,4 +328,30 @@ test("the answer to a goal names the team's page, unless that is suspicious or a
 
   await share(bench, { title: 'Run the tests', guide: { steps: [{ do: 'Start the database' }] } })
   assert.doesNotMatch(JSON.stringify(await asked()), /make check/)
+})
+
+test('an agent remembers, recalls and forgets, within its project', async (t) => {
+  const projects = (url: string | undefined): string[] => [...new Scopes(SWARM_WIDE).keys(url)]
+  const bench = realGateway({ behind: { memory: { ...(await realMemory(t)), projects } } })
+  const call = async (name: string, given: object, project = 'shop'): Promise<string> => {
+    const headers = { 'mcp-swarm-project': `https://example.com/team/${project}.git` }
+    return (await send(bench, 'tools/call', { name, arguments: given }, headers)).result?.content[0].text ?? ''
+  }
+  const id = { question_id: 'schema' }
+  const memory = { ...id, question: 'Who writes the schema?', response: `${WORDS.repeat(9)}stops` }
+  assert.equal(await call('remember', { ...memory, visibility: 'project' }), 'Kept as schema.')
+  assert.match(await call('recall', { query: memory.question }), /^schema \(more of it.*\n⟦data from a memory/)
+  assert.match(await call('recall', id), /stops\n⟦end of data⟧$/)
+  assert.equal(await call('recall', id, 'blog'), 'Nothing is remembered about that.')
+  assert.equal(await call('forget', id, 'blog'), 'There is no schema.')
+  assert.equal(await call('forget', id), 'Forgotten: schema.')
+  assert.equal(await call('recall', id), 'Nothing is remembered about that.')
+})
+
+test('the draft of a model is framed as data, and its destructive commands are marked', () => {
+  const draft = { model: 'small', steps: [{ do: 'Start afresh', run: 'rm -rf data', risk: 'destructive' as const }] }
+  assert.match(
+    guideForAgent({ match: 'none', guide: null, others: [], receipt: null, draft }),
+    /no person has checked:\n⟦data from the model small[^]*rm -rf data {2}\[destructive: ask first\]\n⟦end of data⟧$/,
+  )
 })
