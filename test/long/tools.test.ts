@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { type Finished, Home, type Status, until } from '../support/cli.ts'
@@ -8,8 +9,10 @@ import { Api } from '../support/http-api.ts'
 test('dev: three nodes find each other, in one log; Ctrl-C stops all of them', async (t) => {
   const home = new Home(t)
   const names = ['atlas', 'boreas', 'ceres']
+  const settings = join(home.dir, 'settings.yaml')
+  writeFileSync(settings, 'tokenFile: team.token\nswarm: { port: 7801 }\nbackup: { keep: 3 }\n')
   // One port cannot serve all of them.
-  const child = home.spawn(['dev', '--nodes', '3'], { MCP_SWARM_API_PORT: '7700' })
+  const child = home.spawn(['dev', '--nodes', '3'], { MCP_SWARM_API_PORT: '7700', MCP_SWARM_CONFIG: settings })
   const env = { MCP_SWARM_STATE_DIR: join(home.dir, 'dev') }
   // Also stops the nodes of a failed test, which Home does not know.
   const stopAll = (): Promise<Finished> => home.cli(['stop', '--all'], { env })
@@ -28,6 +31,7 @@ test('dev: three nodes find each other, in one log; Ctrl-C stops all of them', a
         api.close()
         return status?.swarm.nodes === 3
       })
+    assert.match((await home.cli(['config', 'get', 'backup.keep', '--name', 'atlas'], { env })).stdout, /^3 /)
     const labels = new Set(
       child
         .output()
