@@ -16,7 +16,9 @@ const OUTPUT_BYTES = 16 * 1024 * 1024
 /** Generated files. */
 const GENERATED =
   /(?:^|\/)(?:package-lock\.json|npm-shrinkwrap\.json|yarn\.lock|pnpm-lock\.yaml|bun\.lock|poetry\.lock|uv\.lock|Cargo\.lock|go\.sum|Gemfile\.lock|composer\.lock)$/
-const TEST = /(?:^|\/)(?:tests?|spec|__tests__|e2e)\/|[._-](?:test|spec)\.\w+$|(?:^|\/)test_\w+\.py$/
+const TEST_FOLDER = /(?:^|\/)(?:tests?|spec|__tests__|e2e)\//
+const TEST_NAME = /[._-](?:test|spec)\.\w+$|(?:^|\/)test_\w+\.py$/
+const isTest = (path: string): boolean => TEST_FOLDER.test(path) || TEST_NAME.test(path)
 /** Test commands by file extension. */
 const RUNNERS: readonly (readonly [RegExp, (file: string) => string])[] = [
   [/\.py$/, (file) => `python -m pytest -q ${file}`],
@@ -107,8 +109,9 @@ async function installed(
 
 function stepOf({ body, files, subject }: Commit, packages: readonly string[]) {
   const paths = [...new Set(files.map(({ path }) => path))]
-  const test = paths.find((path) => TEST.test(path))
-  const created = files.find(({ isNew, path }) => isNew && !TEST.test(path))?.path
+  // Folders of tests also have data and support files, such as __init__.py.
+  const test = paths.find((path) => TEST_NAME.test(path)) ?? paths.find(isTest)
+  const created = files.find(({ isNew, path }) => isNew && !isTest(path))?.path
   const runner = test === undefined ? undefined : RUNNERS.find(([ending]) => ending.test(test))?.[1](shellWord(test))
   const verify = runner ?? (created === undefined ? undefined : `test -f ${shellWord(created)}`)
   const install = packages.length > 0 ? ` (npm install ${packages.join(' ')})` : ''

@@ -94,3 +94,10 @@ test('spaces at the start of a subject are dropped', async (t) => {
   commit(' feat:  limit requests', { 'src/limit.js': '1' })
   assert.equal((await draftGuide('main..feature', folder)).title, 'Limit requests')
 })
+
+test('the check of a step runs the test, not a support file beside it', async (t) => {
+  const { commit, folder } = repository(t)
+  commit('test the cart', { 'tests/__init__.py': '', 'tests/test_cart.py': '' })
+  const [step] = (await draftGuide('main..feature', folder)).guide.steps
+  assert.equal(step?.verify, 'python -m pytest -q tests/test_cart.py')
+})
