@@ -33,7 +33,7 @@ export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
   const here = address === undefined ? pickNode(flags) : undefined
   if (here && !here.holder) return undefined
   const name = address ?? 'the node of this machine'
-  const key = process.env['SWARM_API_KEY']
+  const key = process.env['SWARM_API_KEY']?.trim()
   return async <Path extends string>(path: Path, body: object, headers = {}) => {
     const reply = await httpCall({
       socketPath: address === undefined ? (here?.paths.socket ?? '') : new URL(address),
@@ -72,7 +72,7 @@ export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
       throw new SwarmError(
         'SWARM_UNAUTHORIZED',
         `${name} does not accept ${key ? 'the key in SWARM_API_KEY' : 'requests without a key'}`,
-        'Make a key there with `mcp-swarm keys new --label ci`, and set SWARM_API_KEY to it.',
+        'Make a key there with `mcp-swarm keys new --label ci --scope contribute`, and set SWARM_API_KEY to it.',
       )
     if ((reply.statusCode ?? 500) >= 400) throw fromProblem(answer as Problem)
     return answer as Reply<`POST ${Path}`>

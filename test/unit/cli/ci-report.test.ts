@@ -59,3 +59,13 @@ test('a long description in a report has a command whole, or not at all', (t) =>
     assert.equal(description, `${action}\n… (the rest is in the log)`)
   }
 })
+
+test('a key is sent without its line break; the suggested key may report outcomes', async (t) => {
+  const server = createPlainServer((_request, reply) => reply.writeHead(401).end('{}'))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.after(() => server.close())
+  process.env['SWARM_API_KEY'] = 'mcps_1\n'
+  const post = postTo({ node: `http://127.0.0.1:${(server.address() as AddressInfo).port}` })
+  delete process.env['SWARM_API_KEY']
+  await assert.rejects(async () => post?.('/v1/resolve', {}), { why: /the key in/, next: /--scope contribute/ })
+})
