@@ -105,7 +105,7 @@ export async function readInput(named: string | undefined, kind: 'console' | 'do
       kept.push(chunk)
     }
   } catch (error) {
-    throw error instanceof SwarmError ? error : unreadable(file ?? 'standard input', error)
+    throw unreadable(file ?? 'standard input', error)
   } finally {
     clearTimeout(hint)
   }

@@ -19,7 +19,7 @@ import {
 } from '../../node/config/index.ts'
 import { call, type Common, type LocalNode, pickNode, type Reply, serviceOf, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { ageText, columns, out, plain, say, show, warn, withNext, wrongUsage } from '../print.ts'
+import { ageText, columns, plain, say, show, warn, withNext, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
 /** Returns the settings that a node started in this folder would have. */
@@ -226,8 +226,9 @@ export async function configEdit(flags: Common): Promise<number> {
   const before = file.text
   const text = before || '# Settings of mcp-swarm: see docs/config.md\n'
   await editText({ name: 'config.yaml', text, send: (edited) => file.write(edited, before) })
-  out(`saved ${file.path}`)
-  return remindOfRestart(flags, await changedIn(file, before))
+  const changed = file.text !== before
+  show(flags, { schema: 1, file: file.path, changed }, () => (changed ? `saved ${file.path}` : 'nothing was changed'))
+  return changed ? remindOfRestart(flags, await changedIn(file, before)) : 0
 }
 
 /** Lists earlier versions. It shows no values, which may be secrets. */

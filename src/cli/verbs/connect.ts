@@ -106,7 +106,10 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
     }
   }
   lock.dispose()
-  const tried = flags.dryRun || !flags.test || done.length === 0 ? undefined : await selfTest(server, place)
+  const tried =
+    flags.dryRun || !flags.test || done.length === 0
+      ? undefined
+      : await tryServer(server, place.project).catch((error: unknown) => error as Error)
   if (tried instanceof Error) exit = asSwarmError(tried).exit
   if (flags.json)
     outJson({
@@ -124,11 +127,6 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
     )
   return exit
 }
-
-const selfTest = (server: Server, place: Place): Promise<SelfTestResult | Error> =>
-  tryServer(server, place.project).catch((error: unknown) =>
-    error instanceof Error ? error : new Error(String(error)),
-  )
 
 function listFound(found: readonly Client[], place: Place, flags: Flags<'connect'>): number {
   const connected = found.filter((client) => isConnected(client, place))
@@ -214,7 +212,7 @@ export async function disconnect(names: readonly string[], flags: Flags<'disconn
       exit = printError(error, flags.verbose)
     }
   }
-  if (exit !== 0 && done.length === 0) return exit
+  if (exit !== 0 && done.length === 0 && !flags.json) return exit
   if (done.length > 0 && !flags.dryRun) connections.save()
   show(flags, { schema: 1, changes: done.map(changeView) }, () => {
     if (done.length === 0) return names.length > 0 ? 'no agent is connected' : unrecordedText(place)

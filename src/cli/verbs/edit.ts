@@ -3,7 +3,7 @@ import type { Common, Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { givenError, readInput } from '../input.ts'
 import { change, firstGiven, getItem, objectIn, patchBetween, readObject, showChanged, versionIn } from '../items.ts'
-import { cannotCombine, out, plain, show, wrongUsage } from '../print.ts'
+import { cannotCombine, plain, show, wrongUsage } from '../print.ts'
 import { answerTo, editText, isAtTerminal, requireTerminal } from '../text-editor.ts'
 
 const EXAMPLE = 'Use the format of `mcp-swarm knowledge get`, or the fields to change: {"title": "…"}.'
@@ -40,8 +40,7 @@ export async function knowledgeEdit(id: string, flags: Flags<'knowledge edit'>):
     send: async (text) => {
       const patch = patchBetween(before, authored(objectIn(text, EXAMPLE)))
       if (Object.keys(patch).length > 0) return send(patch, item.version)
-      out('nothing was changed')
-      return 0
+      return show(flags, { schema: 1, id, changed: false }, () => 'nothing was changed')
     },
   })
 }

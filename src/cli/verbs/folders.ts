@@ -1,10 +1,11 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, relative, resolve, sep } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { shellWord } from '../../common/index.ts'
 import { call, type Common, type Reply, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
+import { readInput } from '../input.ts'
 import { counted, dim, paint, plain, show, wrongUsage } from '../print.ts'
 
 export async function folders(flags: Common): Promise<number> {
@@ -39,7 +40,7 @@ export async function foldersAdd(given: string, { as, key, ...flags }: Flags<'fo
 
 async function keyIn(file: string): Promise<string> {
   if (file === '-') return (await text(process.stdin)).trim()
-  if (existsSync(file)) return readFileSync(file, 'utf8').trim()
+  if (existsSync(file)) return (await readInput(file)).text.trim()
   throw wrongUsage(
     `there is no file ${file}`,
     'Write the output of `mcp-swarm folders key` on the other machine into a file, or pipe it in with --key -',

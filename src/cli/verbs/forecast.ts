@@ -129,7 +129,7 @@ function placeOf(
 
 /** Returns the changes of a lockfile: for each package that of the project's own version, or else that of a copy. */
 function changesOf({ after, before, file, manifest, oldFile }: LockfileChange) {
-  const old = packagesOf(oldFile, before, () => manifest('before'))
+  const old = packagesOf(oldFile, before, () => manifest('before'), `the earlier version of ${oldFile}`)
   const fresh = packagesOf(file, after, () => manifest('after'))
   const differing = (one: Locked, other: Locked) =>
     Object.fromEntries(
@@ -147,13 +147,13 @@ function changesOf({ after, before, file, manifest, oldFile }: LockfileChange) {
   return { language: fresh.language, changes: Object.fromEntries(changes) }
 }
 
-function packagesOf(file: string, text: string, manifest: () => string): Locked {
+function packagesOf(file: string, text: string, manifest: () => string, name = file): Locked {
   try {
     return lockedPackages(file, text, manifest)
   } catch {
     throw new SwarmError(
       'SWARM_BAD_INPUT',
-      `${file} is not a valid lockfile`,
+      `${name} is not a valid lockfile`,
       'Create it again with your package manager.',
     )
   }

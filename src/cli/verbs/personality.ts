@@ -4,7 +4,7 @@ import { type Fields, isObject, SwarmError } from '../../common/index.ts'
 import { call, type Common, type Reply, requireProject, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readInput } from '../input.ts'
-import { ageText, cannotCombine, columns, out, paint, plain, show, wrongUsage } from '../print.ts'
+import { ageText, cannotCombine, columns, paint, plain, show, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
 type PersonalityReply = Reply<'GET /v1/personalities/:name'>
@@ -169,8 +169,7 @@ async function write(
     again: (file) => `mcp-swarm personality ${verb} ${name} --from ${file}`,
     send: async (text) => {
       if (verb === 'new' || text !== shown) return send(text)
-      out('nothing was changed')
-      return 0
+      return show(flags, { schema: 1, name, changed: false }, () => 'nothing was changed')
     },
   })
 }

@@ -14,7 +14,7 @@ import type { Flags } from '../commands.ts'
 import { change, objectIn, patchBetween, readObject, showChanged, versionIn } from '../items.ts'
 import { sayLag } from '../lag.ts'
 import { type DiffLine, diffLines } from '../line-diff.ts'
-import { ageText, cannotCombine, columns, dim, out, paint, plain, say, show, wrongUsage } from '../print.ts'
+import { ageText, cannotCombine, columns, dim, paint, plain, say, show, wrongUsage } from '../print.ts'
 import { editText, requireTerminal } from '../text-editor.ts'
 
 type History = Reply<'GET /v1/items/:id/versions'>
@@ -323,8 +323,11 @@ export async function knowledgeMerge(id: string, flags: Flags<'knowledge merge'>
     send: async (edited) => {
       if (edited !== text) return send(objectIn(edited, EXAMPLE))
       // The user changed nothing, so nothing is decided.
-      out(
-        `nothing was changed, so nothing was merged; to keep one version: mcp-swarm knowledge merge ${id} --take <version>`,
+      show(
+        flags,
+        { schema: 1, id, changed: false },
+        () =>
+          `nothing was changed, so nothing was merged; to keep one version: mcp-swarm knowledge merge ${id} --take <version>`,
       )
       return 1
     },

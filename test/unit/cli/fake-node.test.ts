@@ -9,7 +9,7 @@ import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import { promisify } from 'node:util'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
-import { Home, LAUNCHER, until } from '../../support/cli.ts'
+import { finished, Home, LAUNCHER, until } from '../../support/cli.ts'
 import { longTest } from '../../support/effort.ts'
 import { cloneOf } from '../../support/projects.ts'
 
@@ -733,4 +733,51 @@ test('Ctrl-C during an export leaves no partial file', async (t) => {
   command.kill('SIGINT')
   assert.deepEqual(await once(command, 'exit'), [null, 'SIGINT'])
   assert.deepEqual(files(), [])
+})
+
+longTest('folders add reads a key that PowerShell wrote, and refuses a folder as key file', async (t) => {
+  let key: unknown
+  const home = await homeWith(t, async (request, reply) => {
+    key = ((await json(request)) as { key: string }).key
+    reply.end('{}')
+  })
+  const add = (file: string) => home.cli(['folders', 'add', 'notes', '--key', file, '--json', ...NODE])
+  writeFileSync(join(home.dir, 'key'), '\u{feff}folders-1\r\n', 'utf16le')
+  await add('key')
+  assert.equal(key, 'folders-1')
+  assert.equal((await add('state')).code, 2)
+})
+
+longTest('forecast says that the earlier lockfile is the invalid one', async (t) => {
+  const home = new Home(t)
+  writeFileSync(join(home.dir, 'old'), '<<<<<<<')
+  writeFileSync(join(home.dir, 'package-lock.json'), '{}')
+  assert.match(
+    (await home.cli(['forecast', 'old', 'package-lock.json'])).stderr,
+    /the earlier version of package-lock/,
+  )
+})
+
+longTest('disconnect --json prints an object when the only file cannot be read', async (t) => {
+  const home = new Home(t)
+  await home.cli(['connect', 'cursor', '--no-test'], { env: { HOME: home.dir } })
+  writeFileSync(join(home.dir, '.cursor/mcp.json'), '{"mcp-swarm')
+  const { code, stdout } = await home.cli(['disconnect', 'cursor', '--json'], { env: { HOME: home.dir } })
+  assert.deepEqual([code, stdout], [78, '{"schema":1,"changes":[]}\n'])
+})
+
+longTest('commands that open an editor say in JSON whether the text was changed', async (t) => {
+  const versions = [{ version: 'a' }, { version: 'b' }]
+  const answer = JSON.stringify({ personality: {}, versions, item: {}, at: null, by: { name: 'atlas' } })
+  const home = await homeWith(t, (_request, reply) => reply.end(answer))
+  const isChanged = async (command: string, editor: string): Promise<boolean> => {
+    const line = `"$LAUNCHER" ${command} --json ${NODE.join(' ')} 2>/dev/null`
+    const env = { ...home.env, LAUNCHER, VISUAL: editor }
+    const { stdout } = await finished(spawn('script', ['-qec', line, '/dev/null'], { cwd: home.dir, env }))
+    return (JSON.parse(stdout) as { changed: boolean }).changed
+  }
+  assert.equal(await isChanged('config edit', 'echo capture: ask >'), true)
+  const id = 'k_szywbfw2b2lus7bw'
+  for (const command of ['config edit', 'personality edit calm', `knowledge edit ${id}`, `knowledge merge ${id}`])
+    assert.equal(await isChanged(command, 'true'), false, command)
 })
