@@ -134,6 +134,13 @@ function printFound(found: readonly LearnedFix[], known: number): void {
 /** Asks which fixes to keep: numbers, `all`, or none. */
 async function chosen(found: readonly LearnedFix[]): Promise<readonly LearnedFix[]> {
   if (found.length === 0) return []
-  const answer = (await answerTo('save which? [all, or numbers such as 1 3; Enter for none] ')) ?? ''
-  return answer.trim() === 'all' ? found : found.filter((_one, at) => answer.split(/[\s,]+/).includes(String(at + 1)))
+  const answer = await answerTo('save which? [all, or numbers such as 1 3; Enter for none] ')
+  return selected(found, answer ?? '') ?? chosen(found)
+}
+
+/** Returns the entries that an answer selects; undefined if it is not understood. */
+export function selected<One>(all: readonly One[], answer: string): readonly One[] | undefined {
+  if (/^\s*all\s*$/i.test(answer)) return all
+  if (!/^(?:[\d\s,]*|\s*n(?:o|one)?\s*)$/i.test(answer)) return undefined
+  return all.filter((_one, at) => answer.split(/[\s,]+/).includes(String(at + 1)))
 }

@@ -60,7 +60,7 @@ async function fromFlags(flags: Flags<'share'>): Promise<object> {
   const error = (await givenError(flags)) ?? (isPiped ? await pipedError(errorFile) : undefined)
   if (question !== undefined && response === undefined)
     throw wrongUsage('--question needs an answer', 'Add --response "…".')
-  if (action?.trim() && ![error, question, step, text, title].some(Boolean))
+  if (action?.trim() && ![error?.trim(), question, step, text, title].some(Boolean))
     throw wrongUsage(
       'the error that this action fixes is missing',
       'Add --error "…" or --title "…", or pipe the output in: npm test 2>&1 | mcp-swarm share --action "…"',
