@@ -33,6 +33,7 @@ function reason({ code, expected, input, keys, maximum, message, minimum, origin
         ? 'it is empty'
         : `at least ${minimum}${unit} ${unit ? 'are' : 'is'} needed`
     case 'invalid_type': {
+      if (expected === 'nonoptional') return 'a value is needed'
       const received = / received (\w+)/.exec(message)?.[1]
       return received === undefined || received === 'undefined'
         ? `a value is needed (${expected})`
