@@ -61,7 +61,7 @@ export const GivenMemory = z.strictObject({
     .optional(),
   /**
    * For an import, which replaces nothing newer: the time of the answer, milliseconds since 1970. Null if unknown;
-   * any stored version then stays. Never sent to another node, because released versions refuse unknown fields.
+   * any stored version then stays. Nodes of release 0.1.0 refuse this field.
    */
   answered: z.int().min(0).nullable().optional(),
   /** True when the caller chose no visibility, so that an earlier answer's applies. Never sent to another node. */

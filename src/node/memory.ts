@@ -204,8 +204,6 @@ function memoryPort({ config: { share }, engine, memoryNode, own, projects, serv
           'private memories stay on this node, but it has no memory',
           `Start it with --with memory, ${share.visibility === 'project' ? 'store it from a clone of a project, ' : ''}or choose the visibility swarm.`,
         )
-      if (asked.op === 'store' && asked.memory.answered !== undefined)
-        return importOnPeer(this, asked.memory) as never
       const { found, value } = outbound('peers', visibility, forPeers(op))
       // Ids and tags are lookup keys, so they must not be changed by redaction.
       if (JSON.stringify(namesIn(value)) !== JSON.stringify(namesIn(op)))
@@ -215,7 +213,11 @@ function memoryPort({ config: { share }, engine, memoryNode, own, projects, serv
           'Choose another one, or start this node with --with memory.',
         )
       const question = { module: 'memory', input: value, reporter: memoryNode(), isWrite: isWrite(op) }
-      const reply = await engine.ask('ask-module', question)
+      const reply = await engine.ask('ask-module', question).catch((thrown: unknown) => {
+        const isImport = asked.op === 'store' && asked.memory.answered !== undefined
+        if (!isImport || asSwarmError(thrown).code !== 'SWARM_BAD_INPUT') throw thrown
+        return importWithoutTime(this, asked.memory)
+      })
       const read = MemoryReply[op.op].safeParse(reply)
       if (read.success) return withFound(read.data, found) as never
       throw new SwarmError(
@@ -247,11 +249,8 @@ const namesIn = (op: MemoryOp): readonly unknown[] =>
 const withFound = (reply: object, found: Redacted['found']): object =>
   'redacted' in reply && found.length > 0 ? { ...reply, redacted: found } : reply
 
-/**
- * Stores an imported memory on another node, unless that node has a newer one. The check runs here, because released
- * nodes refuse a memory with a timestamp.
- */
-async function importOnPeer(
+/** Stores an imported memory on a node of release 0.1.0, which refuses its time, unless that node has a newer one. */
+async function importWithoutTime(
   memory: MemoryPort,
   { answered, ...given }: GivenMemory,
 ): Promise<MemoryReplies['store']> {

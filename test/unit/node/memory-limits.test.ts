@@ -4,7 +4,7 @@ import { nodeId, type Result, unwrap } from '../../../src/common/index.ts'
 import { SWARM_WIDE } from '../../../src/engine/scopes.ts'
 import { MemoryLine } from '../../../src/gateway/schema.ts'
 import { memoryFor, serveMemory } from '../../../src/node/memory.ts'
-import { realGateway } from '../../support/real-gateway.ts'
+import { type RealBench, realGateway } from '../../support/real-gateway.ts'
 import { realMemory } from '../../support/real-memory.ts'
 
 /** Returns a text of this length that is longer after redaction. */
@@ -17,15 +17,19 @@ const GROWING = {
   agent: growing(100),
 }
 
-/** Creates the gateway of a node that uses the memory of another one. */
-async function throughPeer(t: TestContext, formerSalts: readonly string[] = []) {
+/** Creates the gateway of a node that uses the memory of another one, which does not know the field `unknown`. */
+async function throughPeer(t: TestContext, formerSalts: readonly string[] = [], unknown?: string) {
   const serve = serveMemory((await realMemory(t)).service, () => false)
   const from = nodeId('b')
+  const received = (input: unknown): unknown =>
+    unknown ? JSON.parse(JSON.stringify(input).replace(`"${unknown}":`, '"unknown":')) : input
   const engine = {
     guestSince: () => undefined,
     isExcluded: () => false,
     ask: async (_kind: string, { input }: { input: unknown }) =>
-      unwrap(await new Promise<Result<unknown>>((done) => serve({ from, module: 'memory', input, done }))),
+      unwrap(
+        await new Promise<Result<unknown>>((done) => serve({ from, module: 'memory', input: received(input), done })),
+      ),
   }
   const parts = { engine, memoryNode: () => undefined, config: { share: SWARM_WIDE, memory: {} } }
   const { memory } = memoryFor(from, { ...SWARM_WIDE, formerSalts }, parts as never, () => false)
@@ -52,4 +56,29 @@ test('a memory is stored only in a form that an import accepts', async (t) => {
   assert.equal((await send('POST', '/v1/memories', { question: 'q', response: '\u001b[0m' })).statusCode, 400)
   await send('POST', '/v1/memories', { ...GROWING, context: '', tokens: 1, tags: [...GROWING.tags, '\u200b'] })
   assert.equal(MemoryLine.parse((await send('GET', '/v1/memory/export')).json()).tags?.length, 1)
+})
+
+/** Imports answers to one question, and returns how many were added, updated and kept out. */
+async function imported({ send }: RealBench, ...lines: readonly object[]) {
+  const body = Buffer.from(lines.map((line) => JSON.stringify({ question: 'q', ...line })).join('\n'))
+  const reply = await send('POST', '/v1/memory/import', body, { 'content-type': 'application/x-ndjson' })
+  const { added, kept, updated } = reply.json<Record<string, number>>()
+  return { added, updated, kept }
+}
+const OLDER = { response: 'older', updated: '2026-01-01T00:00:00Z' }
+const NEWER = { response: 'newer', updated: '2026-02-01T00:00:00Z' }
+
+test('an import through another node compares the times of the answers, not of the imports', async (t) => {
+  assert.deepEqual(await imported(await throughPeer(t), OLDER, NEWER, OLDER), { added: 2, updated: 1, kept: 1 })
+})
+
+test('an import through a node of release 0.1.0 replaces nothing newer', async (t) => {
+  const gateway = await throughPeer(t, [], 'answered')
+  assert.deepEqual(await imported(gateway, NEWER, OLDER), { added: 1, updated: 0, kept: 1 })
+})
+
+test('a private memory is not sent to another node', async (t) => {
+  const { send } = await throughPeer(t)
+  const { body } = await send('POST', '/v1/memories', { question: 'q', response: 'r', visibility: 'private' })
+  assert.match(body, /private memories stay on this node/)
 })
