@@ -1,6 +1,6 @@
 import { SwarmError } from '../common/index.ts'
 import type { NodeContext } from './context.ts'
-import { readReason } from '../common/files/index.ts'
+import { readReason, unfinished } from '../common/files/index.ts'
 import { systemTimers } from '../network/index.ts'
 import { openKnowledgeStore, openRequestStore, openSearchIndex } from '../storage/index.ts'
 import { identityIfThere } from './state-dir.ts'
@@ -20,15 +20,18 @@ export async function openStores({ clock, paths }: NodeContext, onStop: (close: 
     onStop(() => search.close())
     return { search, indexed: await search.open() }
   }
+  const notStarted = (thrown: unknown): never => {
+    throw unfinished(thrown, paths.dir, 'the node did not start')
+  }
   const before = identityIfThere(paths.knowledge)
   const opening = store.open()
   const early = before === undefined ? undefined : openIndex(before)
-  const [stored, index, found] = await Promise.all([opening, early, requests.open()])
+  const [stored, index, found] = await Promise.all([opening, early, requests.open()]).catch(notStarted)
   const tasks = { store: requests, ...found }
   const now = identityIfThere(paths.knowledge) ?? ''
   if (index && now === before) return { store, stored, tasks, ...index }
   await index?.search.close()
-  return { store, stored, tasks, ...(await openIndex(now)) }
+  return { store, stored, tasks, ...(await openIndex(now).catch(notStarted)) }
 }
 
 const MIB = 1024 * 1024

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { nodePaths, OutboxFile, statePaths } from '../../src/common/files/index.ts'
+import { openStores } from '../../src/node/stores.ts'
 import { openKnowledgeStore, openSearchIndex } from '../../src/storage/index.ts'
 import { remount, smallDisk } from '../support/small-disk.ts'
 import { commit, everything, fixedClock, result, revision, revisions } from '../support/storage.ts'
@@ -93,4 +95,24 @@ test('a disk that became read-only: SWARM_STATE_DIR, and the file is unchanged',
   const store = openKnowledgeStore({ file, clock: fixedClock })
   t.after(() => store.close())
   assert.equal((await store.open()).items, 1)
+})
+
+test('a start that a full disk ends asks to run the command again', async (t) => {
+  const disk = smallDisk(t, '16k')
+  if (!disk) return
+  const context = { clock: fixedClock, paths: nodePaths(statePaths({}, disk), 'a') }
+  await assert.rejects(
+    openStores(context as never, (close) => t.after(close)),
+    { code: 'SWARM_DISK_FULL', next: /run the command again/ },
+  )
+})
+
+test('an outbox that is larger than the free space opens, and leaves no partial copy', async (t) => {
+  const disk = smallDisk(t, '1m')
+  if (!disk) return
+  const file = join(disk, 'waits')
+  writeFileSync(file, `"${'x'.repeat(1_000)}"\n`.repeat(700))
+  const outbox = await OutboxFile.open({ file, entriesMax: Infinity, bytesMax: Infinity, read: (one) => one })
+  await assert.rejects(outbox.drop(1), { code: 'SWARM_DISK_FULL' })
+  assert.deepEqual([outbox.size, readdirSync(disk)], [700, ['waits']])
 })

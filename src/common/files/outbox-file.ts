@@ -1,6 +1,7 @@
 import { open, readFile, rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { SwarmError } from '../index.ts'
+import { readJson, SwarmError } from '../index.ts'
+import { tryRemove } from './try-remove.ts'
 import { stateError } from './state-error.ts'
 
 export interface OutboxOptions<Entry> {
@@ -17,14 +18,15 @@ export class OutboxFile<Entry> {
   readonly #options: OutboxOptions<Entry>
   #entries: Entry[]
   #bytes: number
-  /** True after a failed append, which may have left a line without its end. */
-  #mayBeTorn = false
+  /** True after a crash or a failed append, which may have left a line without its end. */
+  #mayBeTorn: boolean
   #queue: Promise<unknown> = Promise.resolve()
 
-  private constructor(options: OutboxOptions<Entry>, entries: Entry[], bytes: number) {
+  private constructor(options: OutboxOptions<Entry>, text: string) {
     this.#options = options
-    this.#entries = entries
-    this.#bytes = bytes
+    this.#entries = text.split('\n').flatMap((line) => options.read(readJson(line)) ?? [])
+    this.#bytes = Buffer.byteLength(text)
+    this.#mayBeTorn = text !== '' && !text.endsWith('\n')
   }
 
   static async open<Entry>(options: OutboxOptions<Entry>): Promise<OutboxFile<Entry>> {
@@ -32,18 +34,7 @@ export class OutboxFile<Entry> {
       if (error.code === 'ENOENT') return ''
       throw stateError(options.file, error)
     })
-    const lines = text.split('\n').filter((line) => line !== '')
-    const entries = lines.flatMap((line) => {
-      try {
-        return options.read(JSON.parse(line)) ?? []
-      } catch {
-        return []
-      }
-    })
-    const outbox = new OutboxFile(options, entries, Buffer.byteLength(text))
-    // Removes a cut line, or the next one would be appended to it.
-    if (text !== '') await outbox.drop(0)
-    return outbox
+    return new OutboxFile(options, text)
   }
 
   get size(): number {
@@ -80,10 +71,13 @@ export class OutboxFile<Entry> {
       const left = this.#entries.slice(count)
       const text = left.map((entry) => `${JSON.stringify(entry)}\n`).join('')
       const { file } = this.#options
-      await synced(`${file}.new`, 'w', text)
-      await rename(`${file}.new`, file).catch((error: NodeJS.ErrnoException) => {
+      try {
+        await synced(`${file}.new`, 'w', text)
+        await rename(`${file}.new`, file)
+      } catch (error) {
+        tryRemove(`${file}.new`)
         throw stateError(file, error)
-      })
+      }
       await syncFolder(dirname(file))
       this.#entries = left
       this.#bytes = Buffer.byteLength(text)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { open as openFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -34,7 +34,6 @@ test('an incomplete or invalid line is skipped, and later ones are read', async 
   const outbox = await open(file)
   assert.deepEqual(outbox.oldest(9), [1, 2])
   await outbox.add(3)
-  assert.equal(readFileSync(file, 'utf8'), '1\n2\n3\n')
   appendFileSync(file, '\0\0\0')
   assert.deepEqual((await open(file)).oldest(9), [1, 2, 3])
 })
