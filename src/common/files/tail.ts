@@ -41,11 +41,17 @@ export class Tail {
   }
 }
 
-/** Returns the newest lines that are wanted; the first may be cut off. */
+/** Returns the newest lines that are wanted, also from before a rotation to `.1`; the first may be cut off. */
 export function newestLines(file: string, linesMax: number, isWanted: (line: string) => boolean): readonly string[] {
-  const tail = new Tail(file)
+  const left = TAIL_BYTES_MAX - statSync(file).size
+  const rotated = left > 0 && existsSync(`${file}.1`) ? endOf(`${file}.1`, left) : []
+  return [...rotated, ...endOf(file, TAIL_BYTES_MAX)].filter(isWanted).slice(-linesMax)
+}
+
+function endOf(file: string, bytesMax: number): readonly string[] {
+  const tail = new Tail(file, bytesMax)
   try {
-    return tail.read().filter(isWanted).slice(-linesMax)
+    return tail.read()
   } finally {
     tail.close()
   }
