@@ -6,7 +6,7 @@ import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { allIds, formerKeyFile } from './membership.ts'
 import type { Engine } from '../engine/index.ts'
-import { makeDirectory, namesIn, type NodePaths, unfinished } from '../common/files/index.ts'
+import { makeDirectory, namesIn, type NodePaths, stateError, unfinished } from '../common/files/index.ts'
 import type { BackupFacts, BackupPort, BackupView, RestoreOptions, RestoreView } from '../gateway/index.ts'
 import { type CopySource, isDraft, type MadeBackup, makeBackup, type Manifest, readBackup } from '../storage/index.ts'
 
@@ -58,7 +58,11 @@ export function createBackups(parts: BackupsParts): Backups {
   const make = async (file: string, force: boolean): Promise<BackupView> => {
     // A part of the knowledge must not replace a complete backup.
     if (force && existsSync(file)) await engine.ask('catch-up', null)
-    if (file.startsWith(paths.backups + sep)) makeDirectory(paths.backups)
+    try {
+      if (file.startsWith(paths.backups + sep)) makeDirectory(paths.backups)
+    } catch (thrown) {
+      throw stateError(paths.backups, thrown)
+    }
     const { name, self: id, source, swarm, version } = parts
     return viewOf(await makeBackup(source, file, { at: clock.now(), version, node: { id, name }, swarm }, force))
   }

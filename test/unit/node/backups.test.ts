@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -9,7 +9,7 @@ import { createBackups } from '../../../src/node/backups.ts'
 import { connect } from '../../../src/storage/connection.ts'
 import { makeBackup } from '../../../src/storage/index.ts'
 import { knowledgeLayout } from '../../../src/storage/knowledge-schema.ts'
-import { revisions } from '../../support/storage.ts'
+import { revisions, scratch } from '../../support/storage.ts'
 import { written } from '../../support/storage-files.ts'
 import { longTest } from '../../support/effort.ts'
 
@@ -110,4 +110,22 @@ test('a backup to a full disk asks to run the command again', async (t) => {
     code: 'SWARM_DISK_FULL',
     next: /run the command again/,
   })
+})
+
+test('an automatic backup to a disk that is not mounted reports the folder', async (t) => {
+  const dir = scratch(t)
+  symlinkSync(join(dir, 'unmounted'), join(dir, 'backups'))
+  const remarked = Promise.withResolvers<string>()
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const backups = createBackups({
+    clock: Date,
+    config: { backup: { everyHours: 24 } },
+    paths: { backups: join(dir, 'backups'), restore: join(dir, 'restore.backup') },
+    engine: { ask: () => Promise.resolve({}), status: () => ({ items: 1 }), expectRestored: () => {} },
+    remark: (_level: string, text: string) => remarked.resolve(text),
+  } as never)
+  t.after(backups.start())
+  t.mock.timers.tick(1_000)
+  assert.match(await remarked.promise, /automatic backup failed/)
+  assert.match(backups.facts.trouble ?? '', /cannot be used: .*backups: a file is in the way/)
 })
