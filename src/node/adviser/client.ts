@@ -45,7 +45,7 @@ export class Adviser {
 
   /** Aborts open requests. */
   close(): void {
-    this.#ended.abort()
+    this.#ended.abort(new SwarmError('SWARM_STOPPING', 'the node is shutting down'))
   }
 
   /** Returns drafted steps. Throws SWARM_ADVISER with the reason. */

@@ -120,3 +120,15 @@ test('a proxy that refuses the connection is named', async (t) => {
   const adviser = new Adviser({ url: 'https://model.invalid/v1', model: 'small', key: undefined, timeoutMs: 5_000 })
   assert.match((await drafted(adviser, 'build')).notes.join(), /the proxy answered with status 407.*HTTPS_PROXY/)
 })
+
+test('an answer that is too long gives no draft', async (t) => {
+  const { adviser } = await endpoint(t, STEPS.padEnd(300_000))
+  assert.match((await drafted(adviser, 'clean')).notes.join(), /too long/)
+})
+
+test('a draft that the stop of the node aborts does not blame the endpoint', async (t) => {
+  const { adviser } = await endpoint(t, STEPS)
+  const drafting = drafted(adviser, 'clean')
+  adviser.close()
+  assert.match((await drafting).notes.join(), /shutting down$/)
+})
