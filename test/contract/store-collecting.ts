@@ -103,6 +103,17 @@ export function collecting(place: StorePlace, opened: Opened): void {
     assert.deepEqual(await value<readonly string[]>((done) => store.conflicts('', 10, done)), [item])
   })
 
+  test('private versions are trimmed too, and push out no shared one, which other nodes keep', async (t) => {
+    const store = await opened(t)
+    const line = [revision({ seq: 1, item, hlc: 1 })]
+    for (let seq = 2; seq <= 30; seq++) {
+      const origin = seq > 10 ? privateOriginOf(ORIGIN) : ORIGIN
+      line.push(revision({ seq, item, origin, hlc: seq, follows: [revisionId(line.at(-1) as Revision)] }))
+    }
+    await commit(store, line)
+    assert.deepEqual(await collect(store, 100), [11, 12, 13])
+  })
+
   test('many deleted items are removed in steps, and nothing else', async (t) => {
     const store = await opened(t)
     const all = Array.from({ length: 600 }, (_, at) => [
