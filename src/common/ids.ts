@@ -33,9 +33,7 @@ export const originId = (node: NodeId, epoch: string): OriginId => `${node}.${ep
 const PRIVATE = '.private-'
 /** Returns the origin under which the same writer stores private revisions. */
 export const privateOriginOf = (origin: OriginId): OriginId =>
-  (isPrivateOrigin(origin)
-    ? origin
-    : `${nodeOf(origin)}${PRIVATE}${origin.slice(origin.lastIndexOf('.') + 1)}`) as OriginId
+  `${nodeOf(origin)}${PRIVATE}${origin.slice(origin.lastIndexOf('.') + 1)}` as OriginId
 export const isPrivateOrigin = (origin: OriginId): boolean => origin.includes(PRIVATE)
 export const nodeOf = (origin: OriginId): NodeId => origin.slice(0, origin.lastIndexOf('.')) as NodeId
 

@@ -1,4 +1,4 @@
-import { createServer } from 'node:net'
+import { type AddressInfo, createServer } from 'node:net'
 import { SwarmError } from '../../common/index.ts'
 
 /** Attempts to find a port that is free on every host. */
@@ -62,8 +62,7 @@ function probe(host: string, port: number): Promise<number | 'busy' | 'absent'> 
       resolve(error.code === 'EADDRINUSE' || error.code === 'EACCES' ? 'busy' : 'absent')
     })
     server.listen({ host, port, ipv6Only: host.includes(':') }, () => {
-      const address = server.address()
-      const got = typeof address === 'object' && address !== null ? address.port : port
+      const got = (server.address() as AddressInfo).port
       server.close(() => resolve(got))
     })
   })
