@@ -129,3 +129,13 @@ test('a node with the role backup makes backups, and keeps the configured number
   assert.match((await home.cli(['status'])).stdout, /backup +\d+ s ago, 2 backups kept/)
   assert.equal((await home.json<Restored>(['restore', join(backups, newest())])).refused, 0)
 })
+
+test('doctor warns while automatic backups fail', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha', '--no-mdns', '--role', 'backup')
+  writeFileSync(join(home.dir, 'nodes/alpha/backups'), '')
+  await home.cli(['share', '--text', 'something to back up'])
+  await until('doctor warns', async () =>
+    /! backup +automatic backups fail: .*a file is in the way/.test((await home.cli(['doctor'])).stdout),
+  )
+})

@@ -235,9 +235,13 @@ async function running(node: LocalNode): Promise<readonly Check[]> {
     const { nodes } = await call(node, 'GET /v1/nodes')
     const aboutApi = await apiWarnings(node, status)
     const { memory } = await memoryOf(node)
+    const { trouble } = status.backups
     return [
       ...describe(status, nodes),
       ...aboutApi.map(({ name, next, why }) => warning(name, why, next)),
+      ...(trouble
+        ? [warning('backup', `automatic backups fail: ${trouble}`, 'the node tries again every 10 minutes')]
+        : []),
       ...memoryChecks(memory),
       ...(memory?.facts?.backend === 'sqlite' ? separateMemories(status) : []),
     ]
