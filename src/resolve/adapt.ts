@@ -277,9 +277,14 @@ interface Commands {
   readonly verify?: { readonly run: string } | undefined
 }
 
+/** The port in a message that it is in use. */
+const BUSY_PORT =
+  /(?:\bport |:|', )(\d{2,5})(?=\)?:? (?:(?:is|was|bind:|address|already) ){1,3}in use| \(Errno::EADDRINUSE)/i
+
 /**
  * Removes commands that name a value of the fix's own error which the asked text lacks. A value that the fix's title
- * or action mentions, such as `node_modules`, is not just an example, so its commands stay.
+ * or action mentions, such as `node_modules`, is not just an example, so its commands stay. A command that only reads
+ * gets the port that is in use instead.
  */
 export function withoutOtherNames<Solution extends Commands>(
   solution: Solution,
@@ -287,15 +292,21 @@ export function withoutOtherNames<Solution extends Commands>(
   asked: string,
 ): Solution {
   const fixText = `${title} ${own?.action}`
-  const names = occurrencesOf(error?.sample ?? '')
-    .flatMap(({ params }) => params)
+  const params = occurrencesOf(error?.sample ?? '').flatMap((one) => one.params)
+  const names = params
     // A value with a space is a command that the error recommends.
     .filter(({ value }) => !value.includes(' '))
     .flatMap(({ kind, value }) =>
       REPLACEABLE.has(kind) && !asked.includes(value) && !hasWhole(fixText, value) ? [value] : [],
     )
   const isOwn = ({ run }: { readonly run: string }): boolean => !names.some((name) => hasWhole(run, name))
-  const { commands, verify } = solution
+  const [from, to] = [params.find(({ kind }) => kind === 'port')?.value, BUSY_PORT.exec(asked)?.[1]]
+  const { verify } = solution
+  const commands = solution.commands?.map((one) =>
+    from && to && names.includes(from) && riskOf(one.run) === 'none'
+      ? { ...one, run: replaceWhole(one.run, from, to) }
+      : one,
+  )
   return { ...solution, commands: commands?.filter(isOwn), verify: verify && isOwn(verify) ? verify : undefined }
 }
 

@@ -18,6 +18,19 @@ test('the built-in fixes have unique names, and the file stays small', () => {
   assert.ok(JSON.stringify(pack).length < 5_750_000)
 })
 
+test('a port in use gets the command for that port, whichever server reports it', () => {
+  for (const text of [
+    'listen tcp :8123: bind: address already in use',
+    'Error: listen tcp 0.0.0.0:8123: bind: address already in use',
+    'Error: Port 8123 is already in use',
+    "ERROR:    [Errno 48] error while attempting to bind on address ('0.0.0.0', 8123): address already in use",
+    'Address already in use - bind(2) for "0.0.0.0" port 8123 (Errno::EADDRINUSE)',
+  ]) {
+    const fix = firstOf(text)
+    assert.deepEqual([fix?.band, fix?.solution?.commands?.map(({ run }) => run)], ['known', ['lsof -i :8123']], text)
+  }
+})
+
 test('the advice of each fix is shown as it was written', () => {
   for (const { errors: _errors, ...advice } of entries) {
     const { suspicious, value } = inbound(advice)
