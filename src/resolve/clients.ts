@@ -70,7 +70,7 @@ const SUFFIXES = [
   // Laravel adds each template that was being rendered, and React Native its engine or a link to the stack.
   /(?: \(View: [^)]{1,400}\)){1,8}(?= \{"|$).*|, js engine: \w{1,20}.*| \[Component Stack\]$/,
   // The logs of winston and Laravel
-  / \{(?:"\w{1,30}":[^{},]{1,200},){0,9}"stack":".*/,
+  / \{(?:"\w{1,30}":[^{},]{1,200},){0,9}"stack":"\w{1,80}: .*/,
   / \{"(?:userId":\d{1,20},")?exception":"\[object\].*/,
   /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$| \(on \S{1,200}:27\d{3}\b.*/,
   /: SQLITE_[A-Z_]{3,30}$| \(code \d{1,5} SQLITE_.*/,

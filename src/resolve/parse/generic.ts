@@ -2,7 +2,7 @@ import { oneLine } from '../../common/index.ts'
 import { withoutBody } from '../clients.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import type { Step } from '../primary.ts'
-import { stringAfter } from '../text/escaped.ts'
+import { stringAfter, unescaped } from '../text/escaped.ts'
 import { type Body, bodyIn, bodyInProperties, isVague } from '../text/response-body.ts'
 import { STEP } from './exception.ts'
 import { isNoise } from './noise.ts'
@@ -51,7 +51,14 @@ const INNER = /^.{1,300}?(?:[:.]|\)(?= fatal)) (?:ERROR|FATAL|Error|error|fatal)
 /** The key of the message in a debug-printed struct: `DbError { code: 42, message: "no such table" }`. */
 const MESSAGE_KEY = /\w ?\{.{0,600}?\bmessage: "(?=(?:[^"\\]|\\.){4})/
 /** The key of the error in a structured log line: `error="no such node"`. A short value is a state: "none". */
-const ERROR_KEY = /(?:^(?=err)|[\s,{.])(?:"(?:error|err)": ?|(?:error|err)=)"(?=(?:[^"\\]|\\.){8})/
+const ERROR_KEY = /(?:^(?=err)|[\s,{])(?:"(?:error|err)"(?:: ?|=)|(?:error|err)=)"(?=(?:[^"\\]|\\.){8})/
+/** The same in a group of slog: `req.error="no such node"`. */
+const GROUP_ERROR_KEY = /\w [\w.]{1,60}\.err(?:or)?="(?=(?:[^"\\]|\\.){8})/
+/** The same without quotes, as Rust's tracing prints it: four words or more, up to the next key. */
+const BARE_ERROR = /[^,] err(?:or)?=([A-Za-z]{1,40}:?(?: (?![\w.]{1,40}=)\S{1,300}){3,80})/
+/** The exception in the fields after a line of Monolog or winston. */
+const FIELD_EXCEPTION =
+  /[{,]"(?:exception":"\[object\] \(|stack":")([\w\\]{1,200})(?:\(code: -?\w{1,12}\))?: (.{4,600}?)(?: at \S{1,300}:\d{1,7}[),]|\\n {4}at )/
 /** A property of an object that Node.js printed; `KeyError: 'port'` is none. */
 const FIELD = /^\s*(?![A-Z]\w{0,40}(?:Error|Exception): )\w{1,40}: (?:'.*'|true|false|null|undefined|-?\d+),?$/
 const PROPERTY = /^\s*["']?(name|message|sqlMessage|reason|detail|code)["']?: (["'])(.{1,400})\2,?$/
@@ -116,6 +123,10 @@ export function generic(lines: readonly string[], at: number): Draft | undefined
   }
   const quoted = INLINE_CODE.exec(line)?.[1]
   if (quoted !== undefined && KEYWORD.test(quoted)) return draft(quoted, WEIGHT.keyword + 8)
+  const field = FIELD_EXCEPTION.exec(line)
+  const thrown = unescaped(field?.[2] ?? '')
+  if (field && !isVague(thrown) && !line.slice(0, field.index).includes(thrown))
+    return draft(oneLine(thrown), WEIGHT.typed, { type: shortType(field[1] ?? '') })
   const typed = TYPED.exec(line)
   // A wrapping exception repeats the inner one, which is the one to keep: `RuntimeError: ValueError: message`.
   const { message = '', type: name } = NESTED_TYPE.exec(typed?.[3] ?? '')?.groups ?? {
@@ -150,8 +161,10 @@ export function generic(lines: readonly string[], at: number): Draft | undefined
   if (warning) return ADVICE.test(warning[1] ?? '') ? undefined : draft(warning[1] ?? '', WEIGHT.warning - 6)
   const body = bodyIn(line)
   if (body?.isFailure) return draft(body.reason, isExpected(body, next) ? WEIGHT.minor : WEIGHT.labelled)
-  const reason = stringAfter(line, ERROR_KEY)
+  const reason = stringAfter(line, ERROR_KEY) ?? stringAfter(line, GROUP_ERROR_KEY)
   if (reason) return draft(oneLine(reason), WEIGHT.labelled)
+  const bare = BARE_ERROR.exec(line)?.[1] ?? ''
+  if (bare.length >= REASON_CHARS_MIN && !OS_ERROR.test(bare)) return draft(bare, WEIGHT.labelled)
   // A paragraph or a series of errors names the problem first, so a later line weighs a little less.
   const above = lines[at - 1]?.slice(0, LONG_LINE_CHARS) ?? ''
   const labelled = LABELLED.exec(line)

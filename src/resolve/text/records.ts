@@ -10,16 +10,18 @@ type Fields = Readonly<Record<string, unknown>>
 
 const names = (list: string): readonly string[] => list.split(/\s+/)
 const MESSAGES = names('msg message MESSAGE textPayload log event @m Message short_message @message')
-const ERRORS = names('err error exception Exception @x exc_info thrown error.message exception.message')
-const STACKS = names('stack stacktrace stack_trace backtrace error.stack_trace exception.stacktrace full_message')
+const ERRORS = names('err error exception Exception @x exc_info thrown error.message error.reason exception.message')
+const STACKS = names('stack stacktrace stack_trace error.stack_trace exception.stacktrace full_message')
 const LEVELS = names('level_name level severity lvl log.level levelname @l @level LogLevel logLevel PRIORITY')
 const STAMPS = names('time ts timestamp @timestamp date datetime t @t __REALTIME_TIMESTAMP asctime')
 /** Objects in which loggers and collectors keep the message or the level. */
 const ENVELOPES = names('fields @fields jsonPayload context')
-const STACK = /\n\s+at |^Traceback /
-/** The start of a stack that names no error, as in Go, Ruby, PHP and Rust. */
+const STACK = /\n[ \t]+at |^Traceback /
+/** The start of a stack that names no error, as in Go, Ruby, PHP and Rust, or a single word. */
 const FRAMES_ONLY =
-  /^\s{0,20}(?:$|at |File "|#?0:? |goroutine \d|Error:? ?\n|\S{1,300}(?:\)|:in [`'][^'\n]{1,200}')(?:\n|$)|\S{1,300}(?:\(.{0,200}\))?\n\t\S{1,300}:\d)/
+  /^\s{0,20}(?:\S{0,300}$|at \S{1,300}(?: ?\(|:\d)|\sat |File ".{1,300}", line |\S{1,300}\.go:\d+ |#?0:? |goroutine \d|Error:? ?\n|\S{1,300}(?:\)|:in [`'][^'\n]{1,200}')(?:\n|$)|\S{1,300}(?:\(.{0,200}\))?\n\t\S{1,300}:\d)/
+/** An error that is very short, or that any call may return. */
+const COMMON_ERROR = /^(?:.{1,18}|.{0,12}(?:deadline|timed? ?out|no such file|not permitted|reset by).{0,14})$/i
 
 const EXPORTED = /^\s+"(?:text|message|msg|log|line)": "(.*)",?$/
 const EXPORTED_MIN = 3
@@ -110,7 +112,8 @@ function withoutEnvelope(record: Fields): Fields {
   const isWhole = (fields: Fields): boolean => [MESSAGES, LEVELS].every((keys) => first(fields, keys) !== undefined)
   const inner = first(record, ENVELOPES)
   const merged = isFields(inner) && !isWhole(record) ? { ...inner, ...record } : record
-  return isWhole(merged) ? merged : record
+  // In a response body, "level" may be the name of a rejected field.
+  return isWhole(merged) && !('errors' in record) ? merged : record
 }
 
 /** Returns whether an object is the body of a failed request, which has the names of a record, but more reasons. */
@@ -123,8 +126,8 @@ function isResponse(fields: Fields, line: string): boolean {
 
 /** Returns the console text in a record of `go test -json`, Cargo, Terraform or Loguru, or in the JSON report of Jest. */
 function printedText(fields: Fields): string | undefined {
-  const { diagnostic, message, reason, testResults } = fields
-  if (isFields(fields['record']) && typeof fields['text'] === 'string') return fields['text']
+  const { diagnostic, message, reason, record, testResults } = fields
+  if (isFields(record) && 'elapsed' in record && 'text' in fields) return text(fields['text'])
   if (isFields(diagnostic) && '@message' in fields)
     return `${text(fields['@message'])}\n\n${text(diagnostic['detail'])}`
   if ('Action' in fields && ('Package' in fields || 'ImportPath' in fields)) return text(fields['Output'])
@@ -150,7 +153,7 @@ const isFields = (value: unknown): value is Fields =>
 
 const text = (value: unknown): string => (typeof value === 'string' ? value : '')
 const first = (fields: Fields, keys: readonly string[]): unknown =>
-  keys.map((key) => fields[key]).find((value) => value !== undefined)
+  keys.map((key) => fields[key]).find((value) => value !== undefined && value !== null)
 
 function levelOf(fields: Fields): Severity {
   const level = givenLevel(fields)
@@ -175,27 +178,46 @@ function linesOf(fields: Fields): string[] {
 
 function messageOf(fields: Fields): string {
   const message = text(first(fields, MESSAGES))
-  const error = errorOf(fields)
+  const own = errorOf(fields)
+  const error = own ?? sideError(fields)
   const inner = isFields(error) ? error : {}
-  const stack = text(first(inner, STACKS)) || text(first(fields, STACKS))
+  const given = text(first(inner, ['message', 'msg', 'exc_value']))
+  // An error in a group of fields may only be the response to the failure, or an earlier one.
+  const reason = given && !own && saysLittle(given, message) ? withReason(message, given) : given
+  const outer = text(first(fields, STACKS))
+  const stack =
+    text(first(inner, [...STACKS, 'backtrace'])) || (FRAMES_ONLY.test(outer) || outer.includes(given) ? outer : '')
   const code = text(inner['code']) && ` {\n  code: '${text(inner['code'])}'\n}`
   if (!FRAMES_ONLY.test(stack)) return stack + code
   const type = text(first(inner, ['type', 'name', 'class', 'kind', 'exc_type']))
   // JSON.stringify drops the message of a JavaScript error.
-  const reason = text(first(inner, ['message', 'msg', 'exc_value']))
   const head = type || reason || code ? `${type || 'Error'}: ${reason || message}` : withReason(message, text(error))
   if (/^\s+File "/.test(stack)) return `${stack.trimEnd()}\n${head}`
   // Other frames show where the record was logged, which is the same place for many errors.
   return (/^\s+at /.test(stack) || /^(?:runtime\.go)?panic\b/m.test(stack) ? `${head}\n${stack}` : head) + code
 }
 
-const withReason = (message: string, error: string): string =>
-  STACK.test(error) ? error : message.includes(error) ? message : `${message}\n${error}`.trim()
+/** Returns whether an error, such as "EOF", is the same for many faults, so that it needs the message before it. */
+const saysLittle = (error: string, message: string): boolean =>
+  isVague(error) || (COMMON_ERROR.test(error) && !isVague(message))
 
-/** Returns the error of a record. One at the level of errors may have it in a group of fields. */
-function errorOf(fields: Fields): unknown {
-  const groups = givenLevel(fields) === 'error' ? Object.values(fields).filter(isFields) : []
-  return [fields, ...groups].flatMap((one) => first(one, ERRORS) ?? [])[0]
+function withReason(message: string, error: string): string {
+  if (STACK.test(error) || message === '') return error
+  if (message.includes(error) || /^(?:<?nil>?|null|none|true|false)$/i.test(error)) return message
+  if (saysLittle(error, message)) return `${message.replace(/[.:]$/, '')}: ${error}`
+  // The label ranks the error above the message, which often has a word such as "failed" too.
+  return `${message}\nERROR ${error}`
+}
+
+const errorOf = (fields: Fields): unknown => [first(fields, ERRORS)].flat()[0]
+
+/** Returns the reason that a record at the level of errors has in a group of fields, or under another name. */
+function sideError(fields: Fields): unknown {
+  if (givenLevel(fields) !== 'error') return undefined
+  const grouped = Object.entries(fields).map(([key, value]) =>
+    isFields(value) ? errorOf(value) : /\.err(?:or)?$/.test(key) && value,
+  )
+  return grouped.find(Boolean) ?? first(fields, ['panic', 'reason', 'message'])
 }
 
 /** Maximum number of key-value pairs read per line. */
@@ -209,8 +231,7 @@ function logfmtFields(line: string): Readonly<Record<string, string>> | undefine
     while (line[at] === ' ') at += 1
     const equals = line.indexOf('=', at)
     if (equals === -1 || equals - at > 60 || line.slice(at, equals).includes(' ')) break
-    // slog puts the name of a group before its keys.
-    const key = line.slice(at, equals).replace(/^.*\.(?=err(?:or)?$)/, '')
+    const key = line.slice(at, equals)
     const end = line[equals + 1] === '"' ? closingQuote(line, equals + 1) + 1 : spaceFrom(line, equals + 1)
     fields[key] ??=
       line[equals + 1] === '"' ? unescaped(line.slice(equals + 2, end - 1)) : line.slice(equals + 1, end)

@@ -28,7 +28,10 @@ const RECORDS: Readonly<Record<string, object | string>> = {
   "winston's simple format": `error: ${REASON} ${JSON.stringify({ service: 'shop', stack: JS })}`,
   Roarr: { context: { error: { message: REASON, stack: JS }, logLevel: 50 }, message: FAILED },
   structlog: { event: FAILED, level, exception: [{ exc_type: 'RuntimeError', exc_value: REASON, frames: [] }] },
-  Loguru: { text: `${FAILED}\nTraceback (most recent call last):\n${PYTHON}RuntimeError: ${REASON}\n`, record: {} },
+  Loguru: {
+    text: `${FAILED}\nTraceback (most recent call last):\n${PYTHON}RuntimeError: ${REASON}\n`,
+    record: { elapsed: {} },
+  },
   'Python for Elastic': {
     'log.level': level,
     message: FAILED,
@@ -37,6 +40,23 @@ const RECORDS: Readonly<Record<string, object | string>> = {
   Monolog: { message: FAILED, context: { exception: { class: 'RuntimeException', message: REASON } }, level: 400 },
   Log4j: { level, message: FAILED, thrown: { message: REASON, name: 'java.lang.IllegalStateException' } },
   'Google Cloud': { severity: 'ERROR', jsonPayload: { message: FAILED, error: REASON } },
+  'zap with a message that names a failure': { level, msg: 'cannot save the order', error: REASON, stacktrace: GO },
+  'zap with a panic': { level, msg: 'handler stopped', panic: REASON, stacktrace: GO },
+  'a logger with a reason': { level, msg: 'cannot save the order', reason: REASON },
+  'Elastic with a reason': { 'log.level': level, message: FAILED, 'error.reason': REASON },
+  'pino with two messages': { level: 50, msg: FAILED, message: REASON },
+  'a logger with a null error': { level, msg: FAILED, error: null, exception: REASON },
+  'a logger with a state in a group': { level, msg: REASON, last: { error: 'none' } },
+  'Rust without a backtrace': { level, msg: REASON, backtrace: 'disabled backtrace' },
+  'a deployment named in "stack"': { level, msg: REASON, stack: 'production' },
+  'a logger that adds its own stack': { level, err: { message: REASON }, stack: JS.replace(REASON, 'logged here') },
+  'slog with two errors': `level=ERROR msg="${FAILED}" last.error="nothing so far" error="${REASON}"`,
+  "slog's default format": `ERROR ${FAILED} req.error="${REASON}"`,
+  "slog's default format with two errors": `ERROR ${FAILED} last.error="nothing so far" error="${REASON}"`,
+  klogr: `"msg"="${FAILED}" "error"="${REASON}" "till"="north"`,
+  tracing: `ERROR shop::till: Weighing stopped. error=${REASON} till=north`,
+  "winston's simple format with another message": `error: ${FAILED} ${JSON.stringify({ stack: JS })}`,
+  Laravel: `local.ERROR: ${FAILED} {"cart":7,"exception":"[object] (RuntimeException(code: 0): ${REASON} at /app/a.php:3)`,
 }
 
 const ROUTINE = [
@@ -50,6 +70,44 @@ for (const [name, record] of Object.entries(RECORDS))
     for (const lines of [[line], [...ROUTINE, line, ...ROUTINE]])
       assert.equal(understand({ text: lines.join('\n') }).primary?.message, REASON)
   })
+
+const messageOf = (record: object | string): string =>
+  understand({ text: typeof record === 'string' ? record : JSON.stringify(record) }).primary?.message ?? ''
+
+test('a short or vague error is read together with the message', () => {
+  const msg = 'cannot weigh the order'
+  for (const error of [
+    'EOF',
+    'context deadline exceeded',
+    'weight is negative',
+    'Request failed with status code 500',
+  ])
+    for (const fields of [{ error }, { res: { error } }, { res: { error: { message: error } } }])
+      assert.equal(messageOf({ level, msg, ...fields }), `${msg}: ${error}`)
+  assert.equal(messageOf({ level, msg, error: 'no space left on device' }), 'no space left on device')
+  for (const error of ['No such file or directory (os error 2)', '2, The system cannot find the file specified'])
+    assert.match(messageOf(`ERROR ${msg} error=${error}`), /weigh/)
+})
+
+test('a response body with the field names of a logger keeps its reason', () => {
+  for (const body of [
+    { message: 'Validation failed', context: { level: 'field' }, errors: [{ message: REASON }] },
+    { error: 'Bad Request', detail: REASON, backtrace: ['shop.rb:1'] },
+    { error: REASON, text: 'apples', record: { id: 1 } },
+  ])
+    assert.equal(messageOf(body), REASON)
+})
+
+test('text that only looks like a stack is kept', () => {
+  for (const stack of ['at least one till is required', 'File "prices.csv" is missing'])
+    assert.equal(messageOf({ level, msg: FAILED, stack }), stack)
+  assert.match(messageOf('error: deploy failed {"stack":"shop","reason":"bucket is full"}'), /bucket is full/)
+})
+
+test('an error in a group of a quiet record, or in source code, is no failure', () => {
+  for (const line of ['level=info msg=done last.error="cannot find the entry"', '  this.error="fill in the form"'])
+    assert.equal(messageOf(`${line}\n${REASON}`), REASON)
+})
 
 test("zap's frames are kept only for a panic", () => {
   const read = (error: string, stacktrace: string) =>
