@@ -267,8 +267,8 @@ function teamcityFields(line: string): Readonly<Record<string, string>> | undefi
   const parts = [values['text'], values['message'], values['errorDetails'], values['details'], values['description']]
   const hasMessage = kind === 'testFailed' || kind === 'buildProblem' || kind === 'message'
   const text = hasMessage ? parts.filter((part) => part !== undefined && part !== '').join('\n') : ''
-  const status = values['status'] === 'NORMAL' ? 'info' : (values['status'] ?? (hasMessage ? 'error' : 'info'))
-  return { msg: text, level: text === '' ? '' : status }
+  const { status = kind === 'message' ? 'NORMAL' : 'error' } = values
+  return { msg: text, level: text && status.replace('NORMAL', 'info') }
 }
 
 const unescapeTeamcity = (value: string): string =>

@@ -127,3 +127,8 @@ test('a diagnostic of `terraform -json` is read like its text', () => {
   const text = JSON.stringify({ '@level': level, '@message': summary, diagnostic: { detail } })
   assert.equal(understand({ text }).primary?.message, `Unsupported argument: ${detail}`)
 })
+
+test('a message of TeamCity without a status is no error', () => {
+  const text = `##teamcity[message text='cache not found']\n##teamcity[buildProblem description='the licence has run out']`
+  assert.equal(understand({ text }).primary?.message, 'the licence has run out')
+})
