@@ -65,18 +65,25 @@ export function unwrapRecords({ lines, levels, origins }: LinesWithLevels): Peel
   const out: string[] = []
   const outLevels: Severity[] = []
   const outOrigins: number[] = []
+  /** Lines of quiet records that carry a failure: `level=info msg=reconcile err="no such host"`. */
+  const quietFailures: number[] = []
   let unpacked = 0
+  let hasError = false
   for (const [at, line] of lines.entries()) {
     const fields = looksLikeRecord(line) ? fieldsOf(line, isMostlyRecords) : undefined
     if (fields !== undefined) unpacked += 1
     // The level of a lone record is ignored: the user is asking about its message, even at a quiet level.
     const level = (nonBlank > 1 && fields && levelOf(fields)) || (levels[at] ?? '')
+    const isQuietFailure = level === 'quiet' && fields && text(errorOf(fields)).trim().includes(' ')
+    hasError ||= level === 'error' || (!fields && /(?:error|fatal|panic|exception): /i.test(line))
     for (const part of fields === undefined ? [line] : linesOf(fields)) {
+      if (isQuietFailure) quietFailures.push(out.length)
       out.push(part)
       outLevels.push(level)
       outOrigins.push(origins[at] ?? 0)
     }
   }
+  if (!hasError) for (const at of quietFailures) outLevels[at] = 'error'
   return unpacked === 0 ? undefined : { layer: 'json', lines: out, levels: outLevels, origins: outOrigins }
 }
 
@@ -156,12 +163,6 @@ const first = (fields: Fields, keys: readonly string[]): unknown =>
   keys.map((key) => fields[key]).find((value) => value !== undefined && value !== null)
 
 function levelOf(fields: Fields): Severity {
-  const level = givenLevel(fields)
-  // An info record can still carry a failure: `level=info msg=reconcile err="no such host"`.
-  return level === 'quiet' && text(first(fields, ERRORS)).trim().includes(' ') ? 'error' : level
-}
-
-function givenLevel(fields: Fields): Severity {
   const level = first(fields, LEVELS)
   if (typeof level === 'number') return numericSeverity(level)
   const word = text(level)
@@ -213,7 +214,7 @@ const errorOf = (fields: Fields): unknown => [first(fields, ERRORS)].flat()[0]
 
 /** Returns the reason that a record at the level of errors has in a group of fields, or under another name. */
 function sideError(fields: Fields): unknown {
-  if (givenLevel(fields) !== 'error') return undefined
+  if (levelOf(fields) !== 'error') return undefined
   const grouped = Object.entries(fields).map(([key, value]) =>
     isFields(value) ? errorOf(value) : /\.err(?:or)?$/.test(key) && value,
   )

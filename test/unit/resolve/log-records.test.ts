@@ -132,3 +132,12 @@ test('a message of TeamCity without a status is no error', () => {
   const text = `##teamcity[message text='cache not found']\n##teamcity[buildProblem description='the licence has run out']`
   assert.equal(understand({ text }).primary?.message, 'the licence has run out')
 })
+
+test('the error of an info record counts only if there is no other', () => {
+  const error = 'open /etc/shop/extra.yaml: no such file or directory'
+  const info = JSON.stringify({ level: 'info', msg: 'skipping the extra settings', error })
+  const read = (last: string) => understand({ text: [info, ...ROUTINE, last].join('\n') }).primary?.message
+  assert.equal(read(JSON.stringify({ level: 'fatal', msg: REASON })), REASON)
+  assert.equal(read(`Error: ${REASON}`), REASON)
+  assert.equal(read(JSON.stringify({ level: 'info', msg: 'done' })), error)
+})
