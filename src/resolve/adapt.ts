@@ -277,9 +277,17 @@ interface Commands {
   readonly verify?: { readonly run: string } | undefined
 }
 
-/** The port in a message that it is in use. */
-const BUSY_PORT =
-  /(?:\bport |:|', )(\d{2,5})(?=\)?:? (?:(?:is|was|bind:|address|already) ){1,3}in use| \(Errno::EADDRINUSE)/i
+/** A port after an address or the word "port", unlike a time or a line number. */
+const PORT = /(?:\bport |(?:(?:\.\d{1,3}){3}|localhost|[\]*: ]):|', )(\d{2,5})\b(?!\.\d)/i
+
+/** Returns the port in a message that it is in use. */
+const busyPort = (text: string): string | undefined =>
+  PORT.exec(
+    text
+      .split('\n')
+      .filter((line) => /\bin use|already allocated/i.test(line))
+      .join('\n'),
+  )?.[1]
 
 /**
  * Removes commands that name a value of the fix's own error which the asked text lacks. A value that the fix's title
@@ -300,10 +308,10 @@ export function withoutOtherNames<Solution extends Commands>(
       REPLACEABLE.has(kind) && !asked.includes(value) && !hasWhole(fixText, value) ? [value] : [],
     )
   const isOwn = ({ run }: { readonly run: string }): boolean => !names.some((name) => hasWhole(run, name))
-  const [from, to] = [params.find(({ kind }) => kind === 'port')?.value, BUSY_PORT.exec(asked)?.[1]]
+  const [from, to] = [params.find(({ kind }) => kind === 'port')?.value, busyPort(asked)]
   const { verify } = solution
   const commands = solution.commands?.map((one) =>
-    from && to && names.includes(from) && riskOf(one.run) === 'none'
+    from && to && names.includes(from) && riskOf(one.run.replace(/^sudo /, '')) === 'none'
       ? { ...one, run: replaceWhole(one.run, from, to) }
       : one,
   )

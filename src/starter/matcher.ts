@@ -19,8 +19,9 @@ import {
 } from '../resolve/index.ts'
 import { type Find, finderOf } from './fixed-index.ts'
 import { generalFingerprints } from './general-fixes.ts'
-import type { Pack } from './pack.ts'
+import { idOf, type Pack } from './pack.ts'
 import { hasKeywords, isBroad, isQuestion, preference, shareInTitle } from './questions.ts'
+import { statedReason } from './reasons.ts'
 import { fittingRefusal } from './refusals.ts'
 import { caseOf, specialFinder } from './special-cases.ts'
 import { wordOrderSimilarity } from './word-order.ts'
@@ -52,6 +53,8 @@ const WORDING_MIN = 0.75
 const WORDING_CONFIDENCE = 0.6
 /** Share of a question's words, by weight, that a title needs if the question came with a command. */
 const TITLE_SHARE_MIN = 0.75
+/** Confidence of the general fix for a reason of the system, by where the text states it. */
+const BY_REASON = { cause: KNOWN_MIN, message: 0.7, nearby: 0.45 }
 const CANDIDATES = 32
 /** Candidates for a question of one or two words. */
 const BROAD_CANDIDATES = 120
@@ -157,7 +160,43 @@ export class Matcher {
       const cap = isWeak(match) ? SAME_MIN : isCapped ? POSSIBLE_MAX : 1
       return [{ ...match, confidence: Math.min(match.confidence, cap) }]
     })
-    return this.#inOrder(problem, shown, same)
+    return this.#withReason(problem, this.#inOrder(problem, shown, same), candidates)
+  }
+
+  /** Adds the general fix for the system's reason, unless a fix is known. Fixes of the failed program stay before it. */
+  #withReason(problem: Problem, matches: readonly Match[], candidates: readonly Candidate[]): readonly Match[] {
+    const stated = matches.some(({ confidence }) => confidence >= KNOWN_MIN) ? undefined : statedReason(problem)
+    if (!stated) return matches
+    const { place, reason } = stated
+    const id = idOf(reason.fix)
+    if (!this.#items.has(id)) return matches
+    const { context, primary, program } = problem.detail
+    const words = `${program.name} ${context}`.toLowerCase().split(/[^a-z\d]+/)
+    const isCloser = ({ confidence, item, why }: Match): boolean => {
+      if (place === 'nearby') return confidence >= BY_REASON.nearby
+      if (confidence >= POSSIBLE_MAX || (confidence > SAME_MIN && why.some(isSameMessage))) return true
+      const tool = this.#items.get(item)?.error?.tool ?? ''
+      const faces = candidates.flatMap((one) => (one.item === item ? unpackMeta(one.meta).faces : []))
+      // A short name is part of other words by chance, unlike that in `rdkafka`.
+      const isOwn =
+        tool !== '' &&
+        (tool === primary?.tool || words.some((word) => word === tool || (tool.length > 4 && word.includes(tool))))
+      return isOwn && faces.some(({ template }) => reason.says.test(template))
+    }
+    const found = matches.find(({ item }) => item === id)
+    const closer = matches.slice(0, found && matches.indexOf(found)).filter(isCloser)
+    const confidence = Math.max(
+      found?.confidence ?? 0,
+      Math.min(BY_REASON[place], ...closer.map((one) => one.confidence)),
+    )
+    if (found && found === matches[0] && found.confidence === confidence) return matches
+    const band = confidence >= KNOWN_MIN ? 'known' : 'similar'
+    const rest = band === 'known' ? [] : matches.filter((one) => one !== found && !closer.includes(one))
+    return [
+      ...closer,
+      { item: id, row: 0, level: 'near', confidence, band, why: ['same reason'], differs: [] },
+      ...rest,
+    ]
   }
 
   /** Returns how the candidates were ranked, before the rules of `matches`. */

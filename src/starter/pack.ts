@@ -128,9 +128,12 @@ export function readEntries(folder: string): readonly Entry[] {
     )
 }
 
+/** Returns the id of the item of an entry. */
+export const idOf = (entry: string): ItemId => itemId(`k_${shortHash(`starter ${entry}`, 16)}`)
+
 export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] = []): Pack {
   const fixes = entries.map((entry, at) => {
-    const id = itemId(`k_${shortHash(`starter ${entry.id}`, 16)}`)
+    const id = idOf(entry.id)
     return { ...entry, id, documents: entry.errors.map((_, place) => toDocument(itemOf(entry, place), id, at + 1)) }
   })
   return {

@@ -1,0 +1,83 @@
+import { isHowTo, type Problem } from '../resolve/index.ts'
+
+/* Each program has its own words around a reason of the system, such as "Address already in use". */
+
+interface Reason {
+  /** The id of the general fix in `knowledge/`. */
+  readonly fix: string
+  readonly says: RegExp
+  /** Words in the same line that show another cause. */
+  readonly unless?: RegExp
+  /** The fix is known if the message also has this. Absent for a reason with several causes. */
+  readonly knownWith?: RegExp
+}
+
+const ALWAYS = /^/
+const LISTENS = /\b(?:bind|listen)/i
+
+export const REASONS: readonly Reason[] = [
+  {
+    fix: 'node-eaddrinuse',
+    says: /address (?:already )?in use|connection in use: \(/i,
+    unless: /mail|\bunix\b|\.sock\b|\b(?:IP|MAC) address|networking: address/i,
+    knownWith: /\b(?:bind|listen|socket|port\b|errno|os error)|AddrInUse/i,
+  },
+  {
+    fix: 'node-eacces-port',
+    says: /\b(?:bind(?:ing|Exception)?|listen(?:ing)?)\b.{0,100}permission denied|permission denied\W+bind\b/i,
+    unless:
+      /\bunix\b|\.sock\b|mount|[ '"]\.?\/\w|(?:[a-z*\] ]:|\.\d+:|port |', )\d{4,5}\b[^,]{0,30}(?:denied|EACCES)/i,
+    knownWith: /(?:[*\] ]:|(?:\.\d+){3}:|localhost:|port |', )[1-9]\d{1,2}\b/,
+  },
+  {
+    fix: 'node-eaddrnotavail',
+    says: /can(?:no|')t assign requested address/i,
+    unless: /connect|\bdial\b/i,
+    knownWith: LISTENS,
+  },
+  {
+    fix: 'no-space',
+    says: /no space left on device/i,
+    unless: /watch|notify|semaphore|semget|shm|shared memory|<\/torch_|cgroup|keyring/i,
+    knownWith: ALWAYS,
+  },
+  { fix: 'node-emfile', says: /too many open files/i, unless: /watch|notify|files in system/i, knownWith: ALWAYS },
+  { fix: 'read-only-fs', says: /read-only file ?system/i, knownWith: ALWAYS },
+  { fix: 'node-cert-expired', says: /certificate (?:has )?expired/i, unless: /signing/i, knownWith: /ssl|tls|x509/i },
+  { fix: 'tls-untrusted', says: /self.signed certificate|certificate verify failed|not signed by known authorit/i },
+  {
+    fix: 'node-enotfound',
+    says: /name or service not known|temporary failure in name resolution|nodename nor servname|no such host\b/i,
+    unless: /^sudo:/,
+  },
+  { fix: 'node-econnrefused-localhost', says: /connection refused/i },
+]
+
+/** Words of a test that only quotes a reason. */
+const QUOTES = /assert|\b(?:expect(?:ed|s)?|want(?:ed)?|should)\b|[✓✔]/i
+/** Words of a program that continues. */
+const WARNS = /\b(?:warn(?:ing)?|notice|info|debug|ignor(?:ed|ing)|falling back)\b/i
+
+interface Stated {
+  readonly reason: Reason
+  /** `cause`: the error has this one cause. `message`: it has the reason. `nearby`: only a line around it has. */
+  readonly place: 'cause' | 'message' | 'nearby'
+}
+
+const reasonIn = (line: string): Reason | undefined =>
+  REASONS.find(({ says, unless }) => says.test(line) && !unless?.test(line) && !QUOTES.test(line))
+
+/** Returns the reason of the system that an error states, if any. */
+export function statedReason({ detail }: Problem): Stated | undefined {
+  const { context, ownLines, primary } = detail
+  const message = `${primary?.type ?? ''} ${primary?.message ?? ''}`.trim()
+  // Go's "write /srv/a: …" only begins like a task.
+  if (QUOTES.test(message) || (isHowTo(detail) && !message.includes(': '))) return undefined
+  const reason = reasonIn(message)
+  if (reason) {
+    const isWarning = ownLines.split('\n').some((line) => reason.says.test(line) && WARNS.test(line))
+    return { reason, place: !isWarning && reason.knownWith?.test(message) ? 'cause' : 'message' }
+  }
+  const [nearby] = context.split('\n').flatMap((line) => (WARNS.test(line) ? [] : (reasonIn(line) ?? [])))
+  return nearby && { reason: nearby, place: 'nearby' }
+}

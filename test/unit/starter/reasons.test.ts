@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { Fix } from '../../../src/engine/index.ts'
+import { understand } from '../../../src/resolve/index.ts'
+import { idOf } from '../../../src/starter/pack.ts'
+import { REASONS } from '../../../src/starter/reasons.ts'
+import { entries, starter } from '../../support/built-in.ts'
+
+const fixesOf = (text: string): readonly Fix[] => starter.answer(understand({ text }), 3).fixes
+
+function assertFirst(band: Fix['band'], id: string, text: string): void {
+  const [fix] = fixesOf(text)
+  assert.deepEqual([fix?.band, fix?.title], [band, entries.find((entry) => entry.id === id)?.title], text)
+}
+
+test('each reason of the system has a fix', () => {
+  for (const { fix } of REASONS) assert.ok(starter.item(idOf(fix)), fix)
+})
+
+test('a reason with one cause has a known fix, whichever program states it', () => {
+  assertFirst('known', 'node-eaddrinuse', 'Failed to listen on 127.0.0.1:9137 (reason: Address already in use)')
+  assertFirst('known', 'node-eacces-port', 'nginx: [emerg] bind() to 0.0.0.0:80 failed (13: Permission denied)')
+  assertFirst('known', 'node-eaddrnotavail', 'java.net.BindException: Cannot assign requested address')
+  assertFirst('known', 'no-space', '2026/01/02 03:04:05 write /srv/report: no space left on device')
+  assertFirst('known', 'node-emfile', 'java.io.FileNotFoundException: big (Too many open files)')
+  assertFirst('known', 'read-only-fs', 'java.io.FileNotFoundException: /srv/report (Read-only file system)')
+  assertFirst('known', 'node-cert-expired', 'curl: (60) SSL certificate problem: certificate has expired')
+})
+
+test('a reason with several causes, in a warning or in another line gives a possible match', () => {
+  assertFirst('similar', 'node-enotfound', 'rsync: getaddrinfo: billing.test 873: Name or service not known')
+  assertFirst('similar', 'node-eacces-port', 'java.net.BindException: Permission denied')
+  assertFirst('similar', 'node-emfile', 'warning: cannot read the history: Too many open files')
+  const address = "('127.0.0.1', 9137)"
+  assertFirst(
+    'similar',
+    'node-eaddrinuse',
+    `[ERROR] Connection in use: ${address}\n[ERROR] Can't connect to ${address}`,
+  )
+})
+
+test('the fix of the failed program stays before the general one', () => {
+  assertFirst('similar', 'docker-no-space', 'Error response from daemon: mkdir /data/x: no space left on device')
+  const [fix] = fixesOf(
+    'Error response from daemon: failed to bind host port for 0.0.0.0:9090: address already in use',
+  )
+  assert.deepEqual(
+    fix?.solution?.commands?.map(({ run }) => run),
+    ['docker ps --filter publish=9090', 'sudo lsof -i :9090'],
+  )
+})
+
+test('a reason does not count if it is only quoted, or has another cause', () => {
+  for (const text of [
+    "AssertionError: expected 'ok' to equal 'No space left on device'",
+    'WARNING: cannot write cache: Read-only file system\nError: the ledger is unbalanced',
+    'tail: inotify_add_watch failed for a.log: No space left on device',
+    'dial tcp 10.0.0.2:80: connect: cannot assign requested address',
+    'listen unix /run/app.sock: bind: permission denied',
+    'listen tcp :8443: bind: permission denied',
+    'Error: Email address already in use',
+  ])
+    assert.ok(!fixesOf(text).some(({ why }) => why.includes('same reason')), text)
+})
