@@ -19,14 +19,14 @@ export const REASONS: readonly Reason[] = [
   {
     fix: 'node-eaddrinuse',
     says: /address (?:already )?in use|connection in use: \(/i,
-    unless: /mail|\bunix\b|\.sock\b|\b(?:IP|MAC) address|networking: address/i,
+    unless: /mail|\bdial\b|\bunix\b|\.sock\b|\b(?:IP|MAC) address|networking: address/i,
     knownWith: /\b(?:bind|listen|socket|port\b|errno|os error)|AddrInUse/i,
   },
   {
     fix: 'node-eacces-port',
     says: /\b(?:bind(?:ing|Exception)?|listen(?:ing)?)\b.{0,100}permission denied|permission denied\W+bind\b/i,
     unless:
-      /\bunix\b|\.sock\b|mount|[ '"]\.?\/\w|(?:[a-z*\] ]:|\.\d+:|port |', )\d{4,5}\b[^,]{0,30}(?:denied|EACCES)/i,
+      /\bunix\b|\.sock\b|mount|ldap|[ '"]\.?\/\w|(?:[a-z*\] ]:|\.\d+:|port |', )\d{4,5}\b[^,]{0,30}(?:denied|EACCES)/i,
     knownWith: /(?:[*\] ]:|(?:\.\d+){3}:|localhost:|port |', )[1-9]\d{1,2}\b/,
   },
   {
@@ -38,11 +38,16 @@ export const REASONS: readonly Reason[] = [
   {
     fix: 'no-space',
     says: /no space left on device/i,
-    unless: /watch|notify|semaphore|semget|shm|shared memory|<\/torch_|cgroup|keyring/i,
+    unless: /watch|notify|semaphore|semget|shm|shared memory|<\/torch_|cgroup|keyring|session key|mutex/i,
     knownWith: ALWAYS,
   },
   { fix: 'node-emfile', says: /too many open files/i, unless: /watch|notify|files in system/i, knownWith: ALWAYS },
-  { fix: 'read-only-fs', says: /read-only file ?system/i, knownWith: ALWAYS },
+  {
+    fix: 'read-only-fs',
+    says: /read-only file ?system/i,
+    unless: /setting key|\/(?:proc|sys|var\/task)\//,
+    knownWith: ALWAYS,
+  },
   { fix: 'node-cert-expired', says: /certificate (?:has )?expired/i, unless: /signing/i, knownWith: /ssl|tls|x509/i },
   { fix: 'tls-untrusted', says: /self.signed certificate|certificate verify failed|not signed by known authorit/i },
   {

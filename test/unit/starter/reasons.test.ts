@@ -59,6 +59,12 @@ test('a reason does not count if it is only quoted, or has another cause', () =>
     'listen unix /run/app.sock: bind: permission denied',
     'listen tcp :8443: bind: permission denied',
     'Error: Email address already in use',
+    'dial tcp 10.0.0.1:443: bind: address already in use',
+    'LDAP bind to 10.0.0.1:389 failed: permission denied',
+    'error: could not create session key: no space left on device',
+    "Couldn't create the rewrite-map mutex (28)No space left on device",
+    'sysctl: setting key "vm.max_map_count": Read-only file system',
+    "OSError: [Errno 30] Read-only file system: '/var/task/out.csv'",
   ])
     assert.ok(!fixesOf(text).some(({ why }) => why.includes('same reason')), text)
 })
