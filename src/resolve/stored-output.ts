@@ -26,7 +26,9 @@ export function beforeRedaction(text: string): string {
  * around the error are left out if they would hide it: they are too long, or have another error.
  */
 export function storedExcerpt({ excerpt, ownLines, primary }: Detail, charsMax: number): string {
-  const [whole = '', ...shorter] = [excerpt, ownLines, ownLines.slice(-charsMax)].map((text) =>
+  const at = excerpt.indexOf(ownLines)
+  const oneSided = at < 0 ? [] : [excerpt.slice(at), excerpt.slice(0, at + ownLines.length)]
+  const [whole = '', ...shorter] = [excerpt, ...oneSided, ownLines, ownLines.slice(-charsMax)].map((text) =>
     text.slice(0, charsMax),
   )
   const withSame = (field: 'message' | 'template'): string | undefined =>
