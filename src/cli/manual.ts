@@ -328,7 +328,7 @@ $ mcp-swarm connect --all`,
   disconnect: `Restores the agents' settings files, and removes the empty folders that "connect" created.`,
   hook: `"connect" uses this command in the agents' hooks if curl is not installed, and while an agent starts the node. It prints nothing if no node answers within 300 ms. After the agent's first command it waits for that node, until 10 s after its start.
 $ mcp-swarm hook < event.json`,
-  dev: `The nodes form a swarm of their own. They use a copy of your settings files without the token, admission, ports, addresses, discovery and the database of memories. Ctrl-C stops all of them.
+  dev: `The nodes form a swarm of their own. They use your settings, except the token, admission, ports, addresses, discovery and a database of memories that a file names. Ctrl-C stops all of them.
 $ mcp-swarm dev --nodes 3`,
   simulate: `Runs a swarm on simulated time with crashes, network failures and wrong clocks, and checks that no confirmed write is lost. The same seed gives the same result. Exit code 1: a check failed.
 $ mcp-swarm simulate --seed 7 --nodes 3 --runs 2`,

@@ -46,6 +46,26 @@ test('dev: three nodes find each other, in one log; Ctrl-C stops all of them', a
   }
 })
 
+test('dev: a restarted node applies changed settings, and still ignores the token', async (t) => {
+  const home = new Home(t)
+  const settings = join(home.dir, 'config.yaml')
+  writeFileSync(settings, 'tokenFile: team.token\n')
+  const files = { CONFIGURATION_DIRECTORY: home.dir }
+  const child = home.spawn(['dev', '--nodes', '1'], files)
+  const env = { ...files, MCP_SWARM_STATE_DIR: join(home.dir, 'dev') }
+  const atlas = (...args: string[]): Promise<Finished> => home.cli([...args, '--name', 'atlas'], { env })
+  try {
+    await until('it has started', () => child.output().includes('atlas started'), 30_000)
+    for (const keep of ['3', '4']) {
+      writeFileSync(settings, `tokenFile: team.token\nbackup: { keep: ${keep} }\n`)
+      assert.equal((await atlas('restart')).code, 0)
+      assert.equal((await atlas('config', 'get', 'backup.keep')).stdout, `${keep}  (${settings})\n`)
+    }
+  } finally {
+    await atlas('stop')
+  }
+})
+
 test('simulate: the same seed prints the same output, another seed another one', async (t) => {
   const home = new Home(t)
   const life = (seed: number): Promise<{ code: number; stdout: string }> =>

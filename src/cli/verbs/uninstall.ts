@@ -13,7 +13,7 @@ import { installedText, unitAt } from '../units.ts'
 
 /** Files that nodes and commands create in a state directory. Other files there belong to the user. */
 const OWN =
-  /^(?:(?:connections\.(?:json|lock)|swarm\.json|swarm\.key|mcp-swarm.*\.log)(?:\..*)?|nodes|registry|program|elsewhere|dev-settings)$/
+  /^(?:(?:connections\.(?:json|lock)|swarm\.json|swarm\.key|mcp-swarm.*\.log)(?:\..*)?|nodes|registry|program|elsewhere)$/
 
 /** `dev` is a common name: it is ours only if it is the state directory of `mcp-swarm dev`. */
 const isOwn = (root: string, name: string): boolean =>

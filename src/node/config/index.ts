@@ -1,5 +1,6 @@
 export {
   COMMAND_LINE,
+  DEV_VARIABLE,
   leafKeys,
   loadConfig,
   type LoadedConfig,

@@ -63,6 +63,22 @@ export const COMMAND_LINE = 'the command line'
 /** The origin of a value that a user has just typed, in `config set` or the dashboard. Errors do not name it. */
 export const TYPED = 'the new value'
 
+/** Variable that marks a node of `mcp-swarm dev`, with any value. A restart keeps it, like all that set something. */
+export const DEV_VARIABLE = 'MCP_SWARM_DEV_NODE'
+/** Settings of such nodes. They find each other through the state directory, and send no join requests. */
+const DEV_SOURCE: Source = {
+  origin: 'environment',
+  name: DEV_VARIABLE,
+  settings: { discovery: { beacon: false, mdns: false }, swarm: { hosts: ['127.0.0.1'] } },
+}
+
+/** Returns whether such nodes ignore a setting: they cannot share a port, nor use the user's swarm or database. */
+function isIgnoredInDev(key: string, source: Source): boolean {
+  if (source.origin === 'flag' || source === DEV_SOURCE) return false
+  if (key.startsWith('memory.url')) return source.origin !== 'environment'
+  return /^(?:token|admission|api\.(?:port|listen)|swarm\.|discovery\.)/.test(key)
+}
+
 /**
  * Merges the sources, strongest first, validates the result, and freezes it. Throws SWARM_BAD_CONFIG, or SWARM_USAGE
  * for a flag.
@@ -72,7 +88,7 @@ export function loadConfig(sources: readonly Source[]): LoadedConfig {
   const origins = new Map<string, string>()
   for (const source of sources)
     for (const [key, given] of leavesIn(source)) {
-      if (origins.has(key)) continue
+      if (origins.has(key) || (sources.includes(DEV_SOURCE) && isIgnoredInDev(key, source))) continue
       const value = FILE_SETTING.test(key) && typeof given === 'string' ? expandHome(given) : given
       origins.set(key, source.name)
       const [group = '', leaf] = key.split('.')
@@ -119,6 +135,7 @@ export async function readSources(flags: Settings, env: NodeJS.ProcessEnv, cwd: 
       'Create the file, or unset the variable.',
     )
   const sources: Source[] = [{ origin: 'flag', name: COMMAND_LINE, settings: flags }, ...fromEnvironment(env)]
+  if (env[DEV_VARIABLE]) sources.push(DEV_SOURCE)
   for (const [origin, file] of files)
     if (existsSync(file)) sources.push({ origin, name: file, settings: await parseYaml(file, readSettings(file)) })
   return sources
@@ -170,7 +187,7 @@ const fromEnvironment = (env: NodeJS.ProcessEnv): readonly Source[] =>
 
 const PREFIX = 'MCP_SWARM_'
 /** Variables that are not settings. */
-const OTHER_VARIABLES = ['MCP_SWARM_CONFIG', 'MCP_SWARM_STATE_DIR']
+const OTHER_VARIABLES = ['MCP_SWARM_CONFIG', 'MCP_SWARM_STATE_DIR', DEV_VARIABLE]
 
 const variableOf = (key: string): string =>
   `${PREFIX}${key
