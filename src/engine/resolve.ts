@@ -403,11 +403,11 @@ export function shortenedQuestion(input: ResolveInput, charsMax: number): Resolv
 
 /** Returns the folder of the first home directory in a text, such as `C:\Users`. It shows the system, but no user. */
 export const homesIn = (text = ''): string | undefined =>
-  /(?<![\w.~-])(?:(?:\/mnt\/[a-z]|[A-Z]:\\?)?[\\/]Users|\/home)\b/.exec(text)?.[0]
+  /(?<![\w.~-])(?:(?:\/mnt\/[a-z]|[A-Z]:\\?)[\\/]Users\b|\/(?:Users|home)(?=\/[^\s/]{1,80}\/))/.exec(text)?.[0]
 
 function fitsOf(heads: readonly StoredRevision[], input: ResolveInput, problem: Problem): ReadonlyMap<ItemId, Fit> {
   const env = withRuntimes(input.env ?? {}, problem)
-  const [given, homes] = [input.text ?? input.report?.stack, homesIn(input.homes)]
+  const [given, homes] = [input.text ?? input.report?.stack, input.homes && homesIn(`${input.homes}/user/`)]
   const text = homes ? given?.replaceAll(/~(?=[\\/])/g, `${homes}/user`) : given
   return new Map(
     heads.map(({ revision: { body, item } }) => [item as ItemId, fitOf(readItem(body) ?? {}, env, text)]),

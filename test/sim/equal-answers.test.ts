@@ -92,6 +92,8 @@ test('a durable request knows the system that only the home directory shows', ()
     ['/home/mia/', 'brew install rates', 'similar'],
     ['/Users/mia/', 'brew install rates', 'known'],
     ['/Users/mia/', 'apt install rates', 'similar'],
+    ['the page /home from /Users/mia/', 'brew install rates', 'known'],
+    ['GET /Users/42 from /home/mia/', 'apt install rates', 'known'],
     ['/mnt/c/Users/mia/', 'chmod 600 rates.csv', 'similar'],
   ]) {
     const world = swarmWith({ error: ERROR, action })
