@@ -106,6 +106,10 @@ test('dashboard: guides', { skip: whyNoBrowser() }, async (t) => {
   await t.test('built-in guides can be listed', async () => {
     await page.getByRole('link', { name: 'All items' }).click()
     await page.getByRole('link', { name: 'built-in items' }).click()
+    await page
+      .getByRole('row', { name: /built in/ })
+      .first()
+      .waitFor()
     await page.getByLabel('Words').fill('dark mode')
     await page.getByRole('button', { name: 'Search' }).click()
     await page.getByRole('row', { name: /Add dark mode.*built in/ }).waitFor()
