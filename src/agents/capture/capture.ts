@@ -9,6 +9,7 @@ import {
   causeOf,
   fixOf,
   isWrittenBy,
+  mayBeEdit,
   PROSE,
   quoted,
   type Success,
@@ -21,7 +22,15 @@ import { addsRunner } from './other-call.ts'
 import { type Command, inAnyClone, lastArgumentOf, type Period, SWITCHES } from './steps.ts'
 import { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
 import { hasUserStep } from './transcripts.ts'
-import { hasSwitched, mainFolderOf, realFolderOf, reflogOf, withoutLinks, type Workspace } from './workspace.ts'
+import {
+  type ChangedFile,
+  hasSwitched,
+  mainFolderOf,
+  realFolderOf,
+  reflogOf,
+  withoutLinks,
+  type Workspace,
+} from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
 export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished'> {
@@ -245,7 +254,8 @@ export class Capture {
     // One after the other: a file that a snapshot adds between two listings would look like one with a filter.
     const tree = before && (await workspace.snapshot(root, success.to, hidden))
     const isEditUnseen = before !== undefined && (await workspace.unseenWrittenAt(root, hidden)).some(isEdit)
-    const changes = before && tree && !isEditUnseen && (await workspace.changes(root, before, tree))
+    const wanted = { since: failure.since, mayBeEdit: (one: ChangedFile) => mayBeEdit(one, steps, success) }
+    const changes = before && tree && !isEditUnseen && (await workspace.changes(root, before, tree, wanted))
     const allChanges = !failure.isTreeLate && changes
     const effective = allChanges ? withoutUndoing(steps, allChanges) : steps
     const cause = allChanges ? causeOf(allChanges, effective, success, failure.output) : undefined

@@ -4,7 +4,7 @@ import { withoutKeys } from '../../safety/index.ts'
 import { isVariantOf } from './other-call.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
 import { isCheck, type Period, type Step } from './steps.ts'
-import type { FileChange } from './workspace.ts'
+import type { ChangedFile, FileChange } from './workspace.ts'
 
 /*
  * Decides what made a failing command succeed. If the cause is unclear, nothing is captured.
@@ -48,6 +48,16 @@ const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.com
 export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
   commands.some(({ from, to }) => at >= from - SLACK_MS.before && at <= to + SLACK_MS.after)
 
+const isEditedInline = (file: string, { edit }: Success): boolean => edit?.includes(basename(file)) ?? false
+
+const isByHand = ({ at, file }: ChangedFile, steps: readonly Step[], success: Success): boolean =>
+  isEditedInline(file, success) || !isWrittenBy([...steps, success], at)
+
+/** Returns false for a file that is no edit, whatever its lines are. */
+export const mayBeEdit = (changed: ChangedFile, steps: readonly Step[], success: Success): boolean =>
+  !LOCK.test(basename(changed.file)) &&
+  (changed.isSource === true || basename(changed.file) === 'go.mod' || isByHand(changed, steps, success))
+
 /** Returns the cause, or undefined if it is unclear. `output` is the output of the failed run. */
 export function causeOf(
   changes: readonly FileChange[],
@@ -57,21 +67,20 @@ export function causeOf(
 ): Cause | undefined {
   // Two agents work in one folder: it is unclear whose commands and edits helped.
   if (new Set([...all, success].flatMap(({ session }) => session ?? [])).size > 1) return undefined
-  const isEditedInline = ({ file }: Pick<FileChange, 'file'>): boolean =>
-    success.edit?.includes(basename(file)) ?? false
-  const edited = changes.filter(({ added, at, file, isSource, removed }) => {
+  const edited = changes.filter((change) => {
+    const { added, at, file, removed } = change
     // Without changed lines only the mode changed, or the file is binary.
-    if (added.length + removed.length === 0 || LOCK.test(basename(file))) return false
+    if (added.length + removed.length === 0 || !mayBeEdit(change, all, success)) return false
     const isNamed = output.includes(basename(file))
-    if (isEditedInline({ file }) || !isWrittenBy([...all, success], at)) return isNamed || !PROSE.test(file)
+    if (isByHand(change, all, success)) return isNamed || !PROSE.test(file)
     // `go mod tidy` rewrites go.mod but never adds a `replace` directive, so a new one is an edit by hand.
     if (basename(file) === 'go.mod' && added.some((line) => line.includes('=>') && !removed.includes(line)))
       return !all.some(({ command }) => /\bgo mod edit\b/.test(command))
     // Any command may run a formatter, whose time stamp hides the edit before it.
-    return isSource && (isNamed || isWrittenBy(all, at)) && withoutSpace(added) !== withoutSpace(removed)
+    return change.isSource && (isNamed || isWrittenBy(all, at)) && withoutSpace(added) !== withoutSpace(removed)
   })
   // The line edited a file that is ignored, or outside the project.
-  if (success.edit !== undefined && !edited.some(isEditedInline)) return undefined
+  if (success.edit !== undefined && !edited.some(({ file }) => isEditedInline(file, success))) return undefined
   // An attempt that did not help counts if a file it wrote is still changed, or if nothing followed: a service takes time to start.
   const isFollowed =
     all.some(({ isFailedAttempt }) => !isFailedAttempt) || edited.some(({ at }) => at > (all.at(-1)?.to ?? 0))

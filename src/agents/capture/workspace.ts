@@ -3,7 +3,7 @@ import { lstat, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { isWithin, readText, relativePath, runGit } from '../../common/files/index.ts'
-import { DAY_MS, shortHash } from '../../common/index.ts'
+import { DAY_MS, readJson, shortHash } from '../../common/index.ts'
 import { type Command, GENERATED, inAnyClone } from './steps.ts'
 
 /*
@@ -28,11 +28,18 @@ const KEPT_MS = 4 * DAY_MS
  */
 export const SKIPPED =
   `node_modules target .venv venv __pycache__ *.pyc .env* *.pem *.key *.log nohup.out .DS_Store *.swp *~
-  .idea .vscode .claude .cline .codex .cursor .gemini .opencode .qwen .hg .jj .sl .svn`.split(/\s+/)
+  .ipynb_checkpoints .idea .vscode .claude .cline .codex .cursor .gemini .opencode .qwen .hg .jj .sl .svn`.split(
+    /\s+/,
+  )
 
 /** Files of settings and keys. */
 const SETTINGS =
   /(?:^|\/)\.env|(?:rc|file)$|(?:config|settings)[\w.]*\.(?:[jt]s|php|py|rb)$|\.(?:cfg|conf|env|ini|json|key|mod|pem|properties|tfvars|toml|txt|work|xml|ya?ml|\w+proj)$/
+/** Data and reports, which programs write and no formatter does. */
+const OUTPUT =
+  /\.(?:aux|[ct]sv|info|jsonl|lcov|map|min\.\w+|ndjson|out|pid|sarif|svg|tap|tfstate(?:\.backup)?|trx)$|^(?:report\.html|db\/structure\.sql)$/
+/** Folders that a run of the tests replaces. */
+const REPORTS = /(?:^|\/)(?:htmlcov|lcov-report|playwright-report|test-results|TestResults|\.nyc_output)\//
 /** The header comment of a generated file. */
 const GENERATED_NOTE = /^[^]{0,1000}(?:generated|do not (?:edit|modify))/i
 
@@ -50,6 +57,10 @@ export interface FileChange {
   readonly isSource?: boolean
 }
 
+const NO_LINES = { added: [], removed: [], patch: '' }
+
+export type ChangedFile = Pick<FileChange, 'at' | 'file' | 'isSource'>
+
 /** Reads the output of `git diff`. */
 export const changesIn = (diff: string): readonly FileChange[] =>
   diff.split(/^(?=diff --git )/m).flatMap((patch) => {
@@ -64,12 +75,28 @@ export const changesIn = (diff: string): readonly FileChange[] =>
 const writtenAt = (root: string, file: string): number =>
   statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0
 
-const isSource = (root: string, { file, patch }: FileChange): boolean =>
-  /^--- a\//m.test(patch) &&
+/** Returns when a file was changed after `since`. `tar`, `cp -p` and `wget` set an earlier modification time. */
+async function changedAt(path: string, since: number): Promise<number> {
+  const { ctimeMs, mtimeMs } = await lstat(path).catch(() => ({ ctimeMs: 0, mtimeMs: 0 }))
+  return mtimeMs < since ? ctimeMs : mtimeMs
+}
+
+const isGenerated = (file: string): boolean => GENERATED.test(file) || REPORTS.test(file)
+
+const isSource = (root: string, file: string): boolean =>
   !basename(file).startsWith('.') &&
   !SETTINGS.test(file) &&
-  !GENERATED.test(file) &&
+  !OUTPUT.test(file) &&
+  !isGenerated(file) &&
   !GENERATED_NOTE.test(readText(join(root, file)))
+
+/** Returns the kernel and the code of a Jupyter notebook, without the results that each run saves in it. */
+function codeOfNotebook(text: string): string {
+  const { cells, metadata } = Object(readJson(text))
+  if (!Array.isArray(cells)) return text
+  const code = cells.filter((cell) => cell?.cell_type === 'code').map(({ source }) => [source].flat().join(''))
+  return JSON.stringify([metadata?.kernelspec?.name, code])
+}
 
 /** Returns a folder and those above it, the nearest first. */
 export const upFrom = (folder: string): readonly string[] =>
@@ -182,15 +209,47 @@ export class Workspace {
     return tree
   }
 
-  /** Returns the files that differ between two snapshots, or undefined if the diff is too large. */
-  async changes(root: string, before: string, after: string): Promise<readonly FileChange[] | undefined> {
+  /**
+   * Returns the files that differ between two snapshots, or undefined if the diff is too large. Only those that `mayBeEdit`
+   * accepts have lines, because a command may write any amount. `since` is the time of the first snapshot.
+   */
+  async changes(
+    root: string,
+    before: string,
+    after: string,
+    { since = 0, mayBeEdit = (_: ChangedFile): boolean => true } = {},
+  ): Promise<readonly FileChange[] | undefined> {
     if (before === after) return []
     try {
-      const diff = await this.#git(root, 'diff', '--no-color', '--no-ext-diff', '--no-renames', '-U2', before, after)
-      return changesIn(diff).map((one) => ({ ...one, at: writtenAt(root, one.file), isSource: isSource(root, one) }))
+      const files = await this.#changedFiles(root, [before, after], since)
+      const paths = files.filter(mayBeEdit).map(({ file }) => `:(literal)${file}`)
+      const args = ['diff', '--no-color', '--no-ext-diff', '--no-renames', '-U2', before, after, '--', ...paths]
+      const diffs = Map.groupBy(paths.length > 0 ? changesIn(await this.#git(root, ...args)) : [], ({ file }) => file)
+      return files.flatMap((one) => (diffs.get(one.file) ?? [NO_LINES]).map((diff) => ({ ...diff, ...one })))
     } catch {
       return undefined
     }
+  }
+
+  /** Lists the files that differ, without deleted generated files and without notebooks that were only run. */
+  async #changedFiles(root: string, trees: readonly string[], since: number): Promise<readonly ChangedFile[]> {
+    const list = await this.#git(root, 'diff-tree', '-r', '-z', '--name-status', ...trees)
+    const files: ChangedFile[] = []
+    for (const [, status, file = ''] of list.matchAll(/(\w)\0([^\0]+)\0/g)) {
+      if (status === 'D' && isGenerated(file)) continue
+      if (status === 'M' && file.endsWith('.ipynb')) {
+        const versions = await Promise.all(
+          trees.map((tree) => this.#git(root, 'cat-file', 'blob', `${tree}:${file}`)),
+        )
+        if (new Set(versions.map(codeOfNotebook)).size === 1) continue
+      }
+      files.push({
+        file,
+        at: await changedAt(join(root, file), since),
+        isSource: status !== 'A' && isSource(root, file),
+      })
+    }
+    return files
   }
 
   /**
