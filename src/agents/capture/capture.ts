@@ -135,9 +135,11 @@ export class Capture {
       ran,
       since: this.#parts.clock.now(),
       root,
-      // Copied, because a slice of a string keeps the whole log in memory.
-      output: structuredClone(shortenedOutput(output, problem.message, OUTPUT_CHARS)),
-      problem: structuredClone(problem.message),
+      // Copied, because a slice of a string keeps the whole log in memory. A string alone would not be copied.
+      ...structuredClone({
+        output: shortenedOutput(output, problem.message, OUTPUT_CHARS),
+        problem: problem.message,
+      }),
       tree: undefined,
       installed: {},
       reflogChars: reflogOf(root).then(({ length }) => length),
