@@ -28,12 +28,12 @@ const EDITS = /\b(?:add|set|edit|change|remove|replace)\b/i
 /** Commands whose effect ends with their shell. Agents start a new one for each call. */
 const FOR_SHELL = /^(?:export|source|cd|\.) /
 
-/** Returns the known fixes of an answer. A built-in one counts only in first place, since it gets no outcomes. */
+/** Returns the known fixes of an answer. Notes and built-in fixes get no outcomes, and must not keep a fix from being saved. */
 export const knownIn = ({ fixes, omitted, receipt }: Answer): readonly ShownFix[] =>
   fixes.flatMap(({ band, doubt, id, solution, starter, trust }, at) => {
     const isDoubted = band === 'unconfirmed' && doubt === 'failed' && trust !== 'new'
-    if ((band !== 'known' && !isDoubted) || receipt === null || (starter && at > 0)) return []
-    const { action = '', commands = [], patch } = solution ?? {}
+    if ((band !== 'known' && !isDoubted) || receipt === null || starter || !solution) return []
+    const { action, commands = [], patch } = solution
     const hasEdit = patch !== undefined || EDITS.test(action.replaceAll(/`[^`]*`/g, ''))
     // The rest of a shortened fix may ask for more edits.
     const isCut = at === 0 && omitted?.some((part) => part === 'action' || part === 'patch')

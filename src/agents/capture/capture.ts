@@ -274,7 +274,7 @@ export class Capture {
     if (hasWorked({ shown, steps: effective }, isEdited)) await this.#report(failure, 'worked')
     // A fix that has failed before does not explain a success that something else may explain.
     else if (shown?.isDoubted) return cause
-    return cause && (!shown || isOtherFix(cause, shown.commands)) ? cause : undefined
+    return cause && (!shown || isOtherFix(cause, shown)) ? cause : undefined
   }
 
   /** Keeps a fix that a person confirmed. */
@@ -426,9 +426,12 @@ function isStillValid({ at, fixed }: PastFailure, item: ItemView | undefined): b
 const short = (text: string): string => text.replaceAll(/\s+/g, ' ').slice(0, 80)
 
 /** Returns false if a cause may be the known fix in another form: an edit, or `pnpm add zod` for `npm install zod`. */
-export function isOtherFix({ files, steps }: Cause, known: readonly string[]): boolean {
-  const objects = new Set(known.map(lastArgumentOf))
-  return known.length > 0 && files.length === 0 && !steps.some((step) => objects.has(lastArgumentOf(step)))
+export function isOtherFix(
+  { files, steps }: Cause,
+  { action = '', commands }: Pick<ShownFix, 'action' | 'commands'>,
+): boolean {
+  const objects = new Set(commands.length > 0 ? commands.map(lastArgumentOf) : action.split(/[\s`'",;()]|\.(?!\S)/))
+  return files.length === 0 && !steps.some((step) => objects.has(lastArgumentOf(step)))
 }
 
 /** Returns whether `command` corrects a usage error: it shares at least half of the shorter command's words. */

@@ -177,6 +177,13 @@ export const hasSwitched = (reflog: string): boolean =>
     .matchAll(/^(\w+) (\w+) .*\t(\w+)/gm)
     .some(([, from, to, verb]) => verb !== 'commit' && (verb !== 'checkout' || from !== to))
 
+interface Selection {
+  /** Time of the first snapshot, milliseconds since 1970. */
+  readonly since: number
+  /** Selects the files whose lines are read: a command may write any amount. */
+  readonly mayBeEdit: (file: ChangedFile) => boolean
+}
+
 export class Workspace {
   readonly #folder: string
   /** The last snapshot of each project: when it was asked for, milliseconds since 1970, and its result. */
@@ -209,15 +216,12 @@ export class Workspace {
     return tree
   }
 
-  /**
-   * Returns the files that differ between two snapshots, or undefined if the diff is too large. Only those that `mayBeEdit`
-   * accepts have lines, because a command may write any amount. `since` is the time of the first snapshot.
-   */
+  /** Returns the files that differ between two snapshots, or undefined if the diff is too large. */
   async changes(
     root: string,
     before: string,
     after: string,
-    { since = 0, mayBeEdit = (_: ChangedFile): boolean => true } = {},
+    { since, mayBeEdit }: Selection = { since: 0, mayBeEdit: () => true },
   ): Promise<readonly FileChange[] | undefined> {
     if (before === after) return []
     try {

@@ -13,6 +13,7 @@ import {
 } from '../../agents/capture/index.ts'
 import { projectHere, unfinished } from '../../common/files/index.ts'
 import { asSwarmError, FIXES_MAX, LEARN_AGENT, messageOf, oneLine } from '../../common/index.ts'
+import type { Fix } from '../../engine/index.ts'
 import { modeOf } from '../../node/index.ts'
 import { firstLine } from '../../render/index.ts'
 import { call, runningNode } from '../client.ts'
@@ -47,6 +48,12 @@ function cached<Result>(read: (folder: string) => Result): (folder: string) => R
   }
 }
 
+/** Returns whether a known fix may be this one. A note is no fix, and a built-in fix does not know the project's settings. */
+function covers({ solution, starter }: Fix, cause: PastFix['cause']): boolean {
+  if (!solution || (starter && cause.lines.length > 0)) return false
+  return !isOtherFix(cause, { action: solution.action, commands: solution.commands?.map(({ run }) => run) ?? [] })
+}
+
 export async function learn(flags: Flags<'learn'>): Promise<number> {
   const node = await runningNode(flags)
   const seen = new Set<string>()
@@ -75,7 +82,7 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
     const key = `${problem?.message}\n${words}`
     if (problem === null) continue
     seen.add(key)
-    if (!shown.every(({ solution }) => isOtherFix(cause, solution?.commands?.map(({ run }) => run) ?? []))) continue
+    if (shown.some((fix) => covers(fix, cause))) continue
     const first = { agent, command, problem: problem.message, folders: new Map(), fix: fixOf(cause, failure), words }
     const one = unknown.get(key) ?? first
     one.folders.set(project, cwd)

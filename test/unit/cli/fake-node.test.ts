@@ -30,7 +30,9 @@ const BEHIND = '{"swarm":{},"knowledge":{"missing":500}}'
 /** Runs `learn --yes` in a repository with one fix, beside a node that refuses to save it. */
 async function learnt(t: TestContext, settings: string, folder = '.') {
   const home = await homeWith(t, ({ url }, reply) => {
-    if (url === '/v1/resolve') return reply.end('{"verdict":"nothing","fixes":[],"problem":{"message":"zork"}}')
+    const fixes = [{ starter: true, solution: { action: 'Check the options.' } }]
+    if (url === '/v1/resolve')
+      return reply.end(JSON.stringify({ verdict: 'known', fixes, problem: { message: 'zork' } }))
     return reply.writeHead(400).end('{"code":"SWARM_BAD_INPUT","detail":"no project is given"}')
   })
   const git = (...args: string[]) =>
@@ -183,7 +185,8 @@ longTest('learn saves a fix for each project in which it was found, also beside 
   const saved: unknown[] = []
   const home = await homeWith(t, (request, reply) => {
     void json(request).then((body) => {
-      const fixes = known.map((run) => ({ solution: { commands: [{ run }] } }))
+      const general = [{ kind: 'note' }, { starter: true, solution: { action: 'Check the path.' } }]
+      const fixes = [...general, ...known.map((run) => ({ solution: { commands: [{ run }] } }))]
       if (request.url === '/v1/items') saved.push((body as { project: string }).project.split('/').at(-1))
       return reply.end(
         JSON.stringify({

@@ -30,7 +30,9 @@ const answer = (message = 'it is broken', fixes: readonly object[] = []): Answer
     fixes,
     receipt: fixes.length > 0 ? 'r_a' : null,
   }) as never
-const KNOWN = answer('it is broken', [{ id: ITEM, band: 'known', solution: { commands: [{ run: 'make schema' }] } }])
+const KNOWN = answer('it is broken', [
+  { id: ITEM, band: 'known', solution: { action: 'Run it.', commands: [{ run: 'make schema' }] } },
+])
 
 const OFFERED = { trust: { state: 'offered', confirmed: true }, provenance: { at: 0 } }
 
@@ -389,7 +391,9 @@ test('after an edit, options are not taken for the fix', async (t) => {
 test('a known fix with a runner gets its outcome, and is not saved again with other arguments', async (t) => {
   const { calls, capture, ran } = bench(t)
   const run = 'uv run pytest'
-  const known = answer('no django', [{ id: ITEM, band: 'known', solution: { commands: [{ run }] } }])
+  const known = answer('no django', [
+    { id: ITEM, band: 'known', solution: { action: 'Run it.', commands: [{ run }] } },
+  ])
   for (const command of ['pytest -x', 'pytest']) {
     await capture.failed(ran(command), 'Error', known)
     await capture.passed(ran(`uv run ${command}`))
@@ -562,6 +566,30 @@ test('beside a known fix that was not applied, only another fix is kept', async 
   )
 })
 
+test('a note or general advice does not keep a command from being saved', async (t) => {
+  const isKept = async (action?: string, isEdited = false): Promise<boolean> => {
+    const { capture, ran, shared, write } = bench(t)
+    await capture.failed(
+      ran('make'),
+      'Error',
+      answer('a', [{ id: ITEM, band: 'known', solution: action && { action } }]),
+    )
+    await capture.passed(ran('make schema'))
+    if (isEdited) write('a.c', 'int a;\n')
+    await capture.passed(ran('make'))
+    return shared() !== undefined
+  }
+  assert.deepEqual(
+    [
+      await isKept(),
+      await isKept(undefined, true),
+      await isKept('Check the path.'),
+      await isKept('Make the schema.'),
+    ],
+    [true, true, true, false],
+  )
+})
+
 test('before a command that failed here, the form that worked is shown', async (t) => {
   const { capture, cwd, ran } = bench(t)
   await capture.failed(ran('python -m pytest'), 'sh: python: command not found', answer('python: command not found'))
@@ -731,7 +759,9 @@ test('a known fix gets no outcome if something else may explain the result', asy
   assert.equal(await resultsAfter(['make schema', 'make client'], false), 'failed')
   assert.equal(await resultsAfter(['make schema', 'git clean -fdx'], false), '')
   const run = 'export USE_MOCK=1'
-  const variable = answer('it is broken', [{ id: ITEM, band: 'known', solution: { commands: [{ run }] } }])
+  const variable = answer('it is broken', [
+    { id: ITEM, band: 'known', solution: { action: 'Run it.', commands: [{ run }] } },
+  ])
   assert.equal(await resultsAfter([run], false, variable), '')
 })
 
@@ -803,7 +833,11 @@ test('a new fix is not deleted because all earlier ones have helped more often',
 })
 
 test('of several known fixes, the one that was applied gets the outcome', async (t) => {
-  const second = { id: 'k_bbbbbbbbbbbbbbbb', band: 'known', solution: { commands: [{ run: 'make client' }] } }
+  const second = {
+    id: 'k_bbbbbbbbbbbbbbbb',
+    band: 'known',
+    solution: { action: 'Run it.', commands: [{ run: 'make client' }] },
+  }
   const both = answer('it is broken', [...KNOWN.fixes, second])
   for (const [attempts, expected] of [
     [['make client'], [`${second.id} worked`]],
@@ -838,7 +872,11 @@ test('deleted fixes do not displace others from the briefing, and an edited fix 
       lines.push(JSON.stringify({ ...past, command: `make ${at}`, at: 2, item: 'k_bbbbbbbbbbbbbbbb' }))
     return open().briefing(cwd)
   }
-  const edited = (run: string) => ({ ...OFFERED, provenance: { at: 2 }, solution: { commands: [{ run }] } })
+  const edited = (run: string) => ({
+    ...OFFERED,
+    provenance: { at: 2 },
+    solution: { action: 'Run it.', commands: [{ run }] },
+  })
   for (const item of [OFFERED, edited('make schema')]) assert.match((await briefingWith(item)) ?? '', /make schema/)
   assert.equal(await briefingWith(edited('make safe-schema')), undefined)
 })
