@@ -23,12 +23,27 @@ export function bandText(found: Fix | Pick<FoundGuide, 'band' | 'of'>): string {
   return `${found.band} ${'of' in found ? 'guide' : found.solution ? 'fix' : 'note'}`
 }
 
-/** Returns the differences, without that of the value which the fix was adapted to: its own line names that. */
-export const otherDifferences = ({ adapted, differs }: Pick<Fix, 'adapted' | 'differs'>): readonly string[] =>
-  differs.filter((one) => !adapted || !one.includes(` ${adapted.to} instead of `))
+/**
+ * Returns the differences to show. The value that a fix was adapted to has its own line. The error of a built-in fix is
+ * only an example, whose values matter only if the fix names them.
+ */
+export function otherDifferences({
+  adapted,
+  differs,
+  solution,
+  starter,
+  title,
+}: Omit<Fix, 'copies'>): readonly string[] {
+  const advice = starter && solution && JSON.stringify([title, solution])
+  return differs.filter((one) => {
+    const example = /^(?:name|function|url|path|number) .* instead of (.+)/.exec(one)?.[1]
+    if (advice && example && !advice.includes(example)) return false
+    return !adapted || !one.includes(` ${adapted.to} instead of `)
+  })
+}
 
 /** Says why a fix or guide matched, and what speaks for and against it. */
-export const matchLines = (found: Omit<Fix, 'copies' | 'solution'>): Lines => [
+export const matchLines = (found: Omit<Fix, 'copies'>): Lines => [
   `why: ${found.why.join(', ')} (${found.match}, confidence ${found.confidence.toFixed(2)})`,
   otherDifferences(found).length > 0 && `different here: ${otherDifferences(found).join(', ')}`,
   found.only_for && `only for: ${found.only_for}`,
