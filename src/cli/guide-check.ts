@@ -74,6 +74,12 @@ const SETS_VARIABLE =
 /** Risk is judged by the grammar of Bash, but dash can start another command after `$'\'` and after `&>file`. */
 const SPLIT_BY_DASH = /\$'[^']*\\'|&>>?\s*[^\s>;&|]+[ \t]+[^\s;&|)]/
 
+/** Bash's `&>/dev/null` at the end of a command. Dash would start that command in the background, and report a success. */
+const SILENCED = /'[^']*'|"(?:\\.|[^"\\])*"|\\.|&&|(&> ?\/dev\/null(?= *(?:$|[;&|)\n])))/g
+
+const portable = (command: string): string =>
+  command.replaceAll(SILENCED, (part, redirection) => (redirection ? ' >/dev/null 2>&1' : part))
+
 async function check(
   { n, verify }: Step,
   { allowed, folder, isAsked }: CheckPlace,
@@ -95,7 +101,7 @@ async function check(
   const msMax = risk === 'none' ? READ_MS_MAX : RUN_MS_MAX
   // Without a repository the folder may be a home directory, so only a check that was asked for searches it.
   const command = isAsked && !gitFolderOf(folder) ? verify.run.replaceAll(SEARCH, PLAIN_SEARCH) : verify.run
-  const { code, isLate, output } = await runIn(shell, command, folder, Math.min(msMax, msLeft))
+  const { code, isLate, output } = await runIn(shell, portable(command), folder, Math.min(msMax, msLeft))
   if (isLate && msLeft < msMax) return unchecked(NO_TIME)
   const lines = plain(redact(output).text)
     .split('\n')

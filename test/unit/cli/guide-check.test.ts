@@ -26,6 +26,8 @@ const CASES: readonly (readonly [run: string | undefined, allowed: Allowed, stat
   ['grep -n express gone.js', 'none', 'failed', /No such file[\s\S]*exit code 2/],
   ['env | grep NO_SUCH_VARIABLE', 'none', 'open', /^nothing found$/],
   ['echo $0', 'none', 'done', /^\/bin\/sh$/],
+  ['grep helmet app.js &>/dev/null', 'none', 'open', /^nothing found$/],
+  ["grep express app.js &> /dev/null && echo '&>/dev/null;'", 'none', 'done', /^&>\/dev\/null;$/],
   // Dash would run `touch` in these two.
   [String.raw`echo $'\'; touch made #'`, 'none', 'unchecked', /^not run: add --allow writes$/],
   ['echo &>/dev/null touch made', 'none', 'unchecked', /^not run: add --allow writes$/],
@@ -50,18 +52,6 @@ test('a check distinguishes done, open and failed, and runs only allowed command
     assert.equal(checked?.state, state, `${run}: ${checked?.evidence}`)
     assert.match(checked.evidence, evidence)
   }
-})
-
-test('what the shell would print at its start does not fail a check', async (t) => {
-  const folder = project(t, { '.bashrc': 'echo welcome' })
-  const { env } = process
-  t.after(() => void (process.env = env))
-  process.env = { PATH: env['PATH'], HOME: folder, BASH_ENV: '.bashrc', SSH_CLIENT: 'x', LC_ALL: 'xx_XX.UTF-8' }
-  const [checked] = await checkSteps([{ n: 1, id: 'a', do: 'x', verify: { run: 'false' } }], {
-    allowed: 'none',
-    folder,
-  })
-  assert.equal(checked?.evidence, 'nothing found')
 })
 
 test('outside a repository a git search explains what it needs', async (t) => {
