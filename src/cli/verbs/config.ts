@@ -186,6 +186,10 @@ export async function configValidate(file: string | undefined, flags: Common): P
  * Callers only warn, because a service running as another user may have them.
  */
 export async function startObstacle(config: Config, flags: Common): Promise<SwarmError | undefined> {
+  const { adviser, api, embeddings, memory } = config
+  // Loading the code of a node takes 0.3 s.
+  const toCheck = [config.token, config.tokenFile, memory.urlFile, embeddings.keyFile, adviser.keyFile, ...api.listen]
+  if (toCheck.every((one) => one === undefined)) return undefined
   const bad =
     (config.token ?? config.tokenFile) === undefined ? undefined : await checkToken(config).catch(asSwarmError)
   const { isTokenSpent, noLanKey, openKeyring, settingFileFaults } = await import('../../node/index.ts')
