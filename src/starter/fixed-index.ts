@@ -9,7 +9,7 @@ export interface FixedIndex {
   readonly documents: readonly Pick<SearchDocument, 'item' | 'meta' | 'row'>[]
   /** Positions of the documents with each fingerprint. */
   readonly fingerprints: readonly (readonly [fingerprint: string, documents: readonly number[]])[]
-  /** For each term: the position of a document, its score in hundredths, the next position, and so on. */
+  /** For each term: the position of a document, its score in hundredths, the distance to the next one, and so on. */
   readonly postings: readonly (readonly [term: string, postings: readonly number[]])[]
 }
 
@@ -36,11 +36,11 @@ export function fixedIndexOf(documents: readonly SearchDocument[]): FixedIndex {
       const byDocument = Map.groupBy(places, ({ at }) => at)
       const itemsWithTerm = new Set(places.map(({ at }) => documents[at]?.item)).size
       const rarity = Math.log((items - itemsWithTerm + 0.5) / (itemsWithTerm + 0.5))
-      const scores = [...byDocument].flatMap(([at, own]) => {
+      const scores = [...byDocument].flatMap(([at, own], nth, listed) => {
         const frequency = own.reduce((sum, { weight }) => sum + weight, 0)
         const length = (found[at]?.length ?? 0) / meanLength
         const score = (rarity * frequency * (K1 + 1)) / (frequency + K1 * (1 - B + B * length))
-        return [at, Math.max(1, Math.round(score * HUNDREDTHS))]
+        return [at - (listed[nth - 1]?.[0] ?? 0), Math.max(1, Math.round(score * HUNDREDTHS))]
       })
       return [term, scores] as const
     },
@@ -67,8 +67,8 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
     const scores = new Uint32Array(documents.length)
     for (const term of terms) {
       const postings = withTerm.get(term) ?? []
-      for (let next = 0; next < postings.length; next += 2) {
-        const at = postings[next] ?? 0
+      for (let next = 0, at = 0; next < postings.length; next += 2) {
+        at += postings[next] ?? 0
         scores[at] = (scores[at] ?? 0) + (postings[next + 1] ?? 0)
       }
     }
