@@ -3,7 +3,8 @@ import { basename, join } from 'node:path'
 import { z } from 'zod'
 import { type ItemId, itemId, readJson, sha256, shortHash, SwarmError } from '../common/index.ts'
 import { Item } from '../knowledge/index.ts'
-import { isFromWindows, toDocument } from '../resolve/index.ts'
+import { toDocument } from '../resolve/index.ts'
+import { commandOf } from './commands.ts'
 import { type FixedIndex, fixedIndexOf } from './fixed-index.ts'
 import { generalFixes } from './general-fixes.ts'
 import { type GuideEntry, type PackedGuide, packedGuide, readGuides } from './guides.ts'
@@ -37,7 +38,7 @@ export const Entry = z.strictObject({
   fix: z.string().min(8).max(1_200),
   /**
    * Commands. One that fits only some of the errors is paired with words of those errors: `["yaml|YAML", "pip install
-   * PyYAML"]`.
+   * PyYAML"]`. One for some systems ends with a label of `commands.ts`: `"brew install git # macOS"`.
    */
   run: z
     .array(z.union([command, z.tuple([z.string().min(2), command])]))
@@ -76,28 +77,6 @@ export interface Pack {
 const SOURCE = 'mcp-swarm'
 /** Set by the build: the hash of the generated file. */
 declare const STARTER_SHA256: string | undefined
-
-/** Prefix of the `why` of a command that fits only some errors; their words follow it. */
-const ONLY_FOR = 'only for: '
-
-const commandOf = (written: NonNullable<Entry['run']>[number]): { readonly run: string; readonly why?: string } =>
-  typeof written === 'string' ? { run: written } : { run: written[1], why: `${ONLY_FOR}${written[0]}` }
-
-/** Commands that run in neither PowerShell nor cmd. Those that set a variable stay: often only they name it. */
-const UNIX_ONLY =
-  /^(?:echo "?\$[A-Z]|(?:ls|rm|ps) -[a-z]|(?:sudo|apt|apt-file|apk|brew|source|env|ch(?:mod|own)|d[fu]|dmesg|findmnt|getent|ldd|lsof|perl -pi|pgrep|sed|ss|ulimit|which) )/
-
-/** Returns a fix without the commands that are for other errors than this one, or for another system. */
-export function fittedTo(error: string, item: Item): Item {
-  if (!item.solution?.commands) return item
-  const commands = item.solution.commands.flatMap(({ run, why }) => {
-    if (UNIX_ONLY.test(run) && isFromWindows(error)) return []
-    if (run.includes('| findstr ') && !isFromWindows(error)) return []
-    const words = why?.slice(ONLY_FOR.length).split('|')
-    return words?.some((word) => error.includes(word)) === false ? [] : [{ run }]
-  })
-  return { ...item, solution: { ...item.solution, commands } }
-}
 
 /** Returns the item of an entry. `place`: index of the error that becomes its sample. */
 function itemOf({ avoid, cause, errors, fix, run = [], title, tool, verify }: Entry, place: number): Item {
@@ -140,7 +119,12 @@ export const idOf = (entry: string): ItemId => itemId(`k_${shortHash(`starter ${
 export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] = []): Pack {
   const fixes = entries.map((entry, at) => {
     const id = idOf(entry.id)
-    return { ...entry, id, documents: entry.errors.map((_, place) => toDocument(itemOf(entry, place), id, at + 1)) }
+    // With these alternatives, the ranking would take a fix for all systems for that of one.
+    const indexed = {
+      ...entry,
+      run: entry.run?.filter((one) => !/ # (?:macOS|Windows|PowerShell)$/.test(String(one))),
+    }
+    return { ...entry, id, documents: entry.errors.map((_, place) => toDocument(itemOf(indexed, place), id, at + 1)) }
   })
   return {
     items: fixes.map((fix) => [fix.id, itemOf(fix, 0)]),

@@ -43,8 +43,9 @@ import {
 import { match, readGoal, sharesSubject } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
 import { isHowTo, type Match, PLAIN_CONFIDENCE, type Problem, SURE_MIN, withoutOtherNames } from '../resolve/index.ts'
+import { type Caller, fitterOf } from './commands.ts'
 import { KNOWN_MIN, Matcher, POSSIBLE_MAX } from './matcher.ts'
-import { fittedTo, loadPack, type Pack } from './pack.ts'
+import { loadPack, type Pack } from './pack.ts'
 
 /** Fixes that come with this program. They are not items of the swarm: they are neither counted, listed nor copied. */
 export class Starter {
@@ -101,9 +102,10 @@ export class Starter {
     }
   }
 
-  answer(problem: Problem, limit: number, strict = false): Answer {
+  answer(problem: Problem, limit: number, strict = false, caller: Caller = {}): Answer {
     const matches = this.#matcher.matches(problem)
-    const heads = matches.flatMap(({ item }) => this.#head(item, problem.detail.excerpt) ?? [])
+    const fitted = fitterOf(problem.detail.excerpt, caller)
+    const heads = matches.flatMap(({ item }) => this.#head(item, fitted) ?? [])
     const answer = answerOf(problem, {
       matches: matches.map((one) => ({ ...weighed(one), isForAnyName: this.#matcher.verified.has(one.item) })),
       heads,
@@ -179,9 +181,9 @@ export class Starter {
   }
 
   /** Returns an item in the form that the store of a node has; for an error, with the commands that fit it. */
-  #head(item: ItemId, error?: string): StoredRevision | undefined {
+  #head(item: ItemId, fitted?: (whole: Item) => Item): StoredRevision | undefined {
     const whole = this.#items.get(item)
-    const body = whole && error !== undefined ? fittedTo(error, whole) : whole
+    const body = whole && fitted ? fitted(whole) : whole
     const revision = { v: 1, item, origin: ORIGIN, seq: 1, hlc: 0, priority: 0, deleted: false, sig: '' } as const
     return body && { row: 1, revision: { ...revision, body: JSON.stringify(body) } }
   }
@@ -260,7 +262,7 @@ function withBuiltInFixes(starter: Load, input: ResolveInput, shared: Answer): A
   const pack = starter()
   if (pack === undefined) return shared
   const problem = problemOf(input)
-  const own = pack.answer(problem, Math.max(limit, LIMIT), strict || shared.fixes.some(isKnown))
+  const own = pack.answer(problem, Math.max(limit, LIMIT), strict || shared.fixes.some(isKnown), input)
   // `ci` without a node has no other answer that names the error.
   if (own.fixes.length === 0) return { ...shared, problem: shared.problem ?? own.problem }
   // Fixes that only have the words of a how-to question add nothing to a likely answer of the team.

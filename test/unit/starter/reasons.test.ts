@@ -87,11 +87,14 @@ test('an error from Windows gets no programs of Unix', () => {
     fixesOf(`${prompt}\nError: listen EADDRINUSE: address already in use :::4000`)[0]?.solution?.commands?.map(
       ({ run }) => run,
     )
-  assert.deepEqual(commandsAfter('PS C:\\shop> npm start'), ['PORT=3001 npm start', 'netstat -ano | findstr :4000'])
+  assert.deepEqual(commandsAfter('PS C:\\shop> npm start'), [
+    'netstat -ano | findstr :4000',
+    "Set-Item Env:PORT '3001'; npm start",
+  ])
   for (const prompt of ['$ npm start', 'ann@pc:/mnt/c/shop$ npm start', 'PS C:\\shop> docker run shop'])
     assert.ok(commandsAfter(prompt)?.includes('lsof -i :4000'), prompt)
   const missing = (name: string): string => `${name} : The term '${name}' is not recognized as the name of a cmdlet`
-  assert.deepEqual(fixesOf(missing('weigh'))[0]?.solution?.commands ?? [], [])
+  assert.equal(fixesOf(missing('weigh'))[0]?.solution?.commands?.[0]?.run, 'winget search weigh')
   assertFirst('known', 'ps-not-recognized', missing('Get-Weight'))
 })
 
@@ -124,9 +127,9 @@ test('the name of a file makes neither a warning nor a look-alike', () => {
 test('commands are chosen by the system, and a variable is shown on any', () => {
   const programs = (text: string) => fixesOf(text)[0]?.solution?.commands?.map(({ run }) => /\w+/.exec(run)?.[0])
   const taken = 'Error: listen EADDRINUSE: address already in use :::4000'
-  assert.deepEqual(programs(`${taken}\n    at file:///C:/shop/a.js:1:2`), ['PORT', 'netstat'])
-  for (const above of ['print("ports:\\n")', 'PS C:\\shop> docker-compose up'])
-    assert.deepEqual(programs(`${above}\n${taken}`), ['lsof', 'PORT'])
+  assert.deepEqual(programs(`${taken}\n    at file:///C:/shop/a.js:1:2`), ['netstat', 'Set'])
+  assert.deepEqual(programs(`print("ports:\\n")\n${taken}`), ['lsof', 'PORT'])
+  assert.deepEqual(programs(`PS C:\\shop> docker-compose up\n${taken}`), ['lsof', 'netstat', 'PORT', 'Set'])
   assert.deepEqual(programs('  File "a.py", line 111\nConnectionRefusedError: [Errno 61] Connection refused'), [
     'lsof',
   ])

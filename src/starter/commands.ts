@@ -1,0 +1,82 @@
+import type { Item } from '../knowledge/index.ts'
+import { type Environment, fitOf, isFromWindows } from '../resolve/index.ts'
+
+/* Chooses the commands of a built-in fix that fit an error and the system on which it occurred. */
+
+type Shell = 'Linux' | 'macOS' | 'PowerShell' | 'Git Bash'
+
+/** The labels that may follow a command, as in `brew install git # macOS`, and where such a command runs. */
+const LABELS: Readonly<Record<string, readonly Shell[]>> = {
+  Linux: ['Linux'],
+  macOS: ['macOS'],
+  Unix: ['Linux', 'macOS'],
+  sh: ['Linux', 'macOS', 'Git Bash'],
+  Windows: ['PowerShell', 'Git Bash'],
+  PowerShell: ['PowerShell'],
+  'Git Bash': ['Git Bash'],
+}
+
+/** Prefix of the words of the errors that a command is limited to. In its `why`, they follow the label. */
+const ONLY_FOR = 'only for: '
+
+/** Returns a command of an entry as that of an item, with its conditions in `why`. Throws for an unknown label. */
+export function commandOf(written: string | readonly [words: string, run: string]): { run: string; why?: string } {
+  const [words, line] = typeof written === 'string' ? ['', written] : written
+  const [run = '', label = ''] = line.split(' # ')
+  if (label && !LABELS[label]) throw new Error(`${line}: the label must be one of ${Object.keys(LABELS).join(', ')}`)
+  const why = `${label}${words && ` ${ONLY_FOR}${words}`}`.trimStart()
+  return why ? { run, why } : { run }
+}
+
+/** The parts of a request that show where its error occurred. */
+export interface Caller {
+  readonly text?: string | undefined
+  readonly command?: string | undefined
+  readonly env?: Environment | undefined
+}
+
+/** Error numbers and programs that show a system where no path does, as in the log of a container. */
+const SIGNS = [
+  ['linux', /\[Errno (?:98|111)\]|\/usr\/bin\/ld: /],
+  ['darwin', /\[Errno (?:48|61)\]/],
+] as const
+
+/** Returns the shells in which an error may have occurred: by its text, else by the caller's system, else those of Unix. */
+function shellsOf(error: string, { command = '', env = {}, text = error }: Caller): readonly Shell[] {
+  // A client that asks "Is the server running?" is not on a server itself.
+  const shown = `${command}\n${text}`.replaceAll('the server', '')
+  const os = SIGNS.find(([, sign]) => sign.test(error))?.[0] ?? env.os
+  const [linux, mac, windows] = ['ldconfig', 'brew install', 'winget install'].map(
+    (action) => fitOf({ solution: { action } }, { os }, shown).misfits.length === 0,
+  )
+  if (linux && mac && windows) return ['Linux', 'macOS']
+  const shells: Shell[] = []
+  if (linux) shells.push('Linux')
+  if (mac) shells.push('macOS')
+  if (windows && !shown.includes('/mnt/c/')) shells.push(/MINGW|\bbash: /.test(shown) ? 'Git Bash' : 'PowerShell')
+  return shells
+}
+
+/** Commands that run in neither PowerShell nor cmd. Fixes for errors of Unix have them without a label. */
+const UNIX_ONLY =
+  /^(?:echo "?\$[A-Z]|(?:ls|rm|ps) -[a-z]|(?:sudo|apt|apt-file|apk|brew|source|env|ch(?:mod|own)|d[fu]|dmesg|findmnt|getent|ldd|lsof|perl -pi|pgrep|sed|ss|ulimit|which) )/
+
+/** Returns a function that leaves out the commands of a fix that are for other errors than this one, or another system. */
+export function fitterOf(error: string, caller: Caller): (item: Item) => Item {
+  let shells: readonly Shell[] | undefined
+  return (item) => {
+    if (!item.solution?.commands) return item
+    const commands = item.solution.commands.flatMap(({ run, why = '' }) => {
+      const [before = '', words] = why.split(ONLY_FOR)
+      if (words?.split('|').some((word) => error.includes(word)) === false) return []
+      const label = before.trim()
+      if (!label) return UNIX_ONLY.test(run) && isFromWindows(error) ? [] : [{ run }]
+      shells ??= shellsOf(error, caller)
+      const fitting = shells.filter((shell) => LABELS[label]?.includes(shell))
+      if (fitting.length === 0) return []
+      // PowerShell is only a guess: the caller may use cmd or Git Bash.
+      return fitting.length < shells.length || label === 'PowerShell' ? [{ run, why: label }] : [{ run }]
+    })
+    return { ...item, solution: { ...item.solution, commands } }
+  }
+}

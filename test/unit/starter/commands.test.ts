@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { type Answer, answerOf } from '../../../src/engine/index.ts'
+import { understand } from '../../../src/resolve/index.ts'
+import { commandOf } from '../../../src/starter/commands.ts'
+import { orBuiltIn } from '../../../src/starter/index.ts'
+import { entries, starter } from '../../support/built-in.ts'
+
+function commandsFor(os: string | undefined, text: string, command?: string): readonly string[] {
+  const nothing = answerOf(understand({ text }))
+  const { fixes } = orBuiltIn(() => starter, 'resolve', { text, command, env: { os } }, nothing) as Answer
+  return (fixes[0]?.solution?.commands ?? []).map(({ run, why }) => (why ? `${run} # ${why}` : run))
+}
+
+const NO_HOST = 'Error: getaddrinfo ENOTFOUND api.example.com'
+const [LINUX, MAC, WINDOWS] = ['getent hosts HOST', 'dscacheutil -q host -a name HOST', 'nslookup HOST']
+
+test('a caller gets the commands for its system', () => {
+  assert.deepEqual(commandsFor('linux', NO_HOST), [LINUX])
+  assert.deepEqual(commandsFor('darwin', NO_HOST), [MAC])
+  assert.deepEqual(commandsFor('win32', NO_HOST), [WINDOWS])
+})
+
+test("the system that the text shows replaces the caller's", () => {
+  assert.deepEqual(commandsFor('linux', `PS C:\\shop> npm start\n${NO_HOST}`), [WINDOWS])
+  assert.deepEqual(commandsFor('darwin', `ann@pc:~/shop$ npm start\n${NO_HOST}`), [LINUX])
+  assert.deepEqual(commandsFor('win32', `ann@pc:/mnt/c/shop$ npm start\n${NO_HOST}`), [LINUX])
+})
+
+test('commands name their system if it may be one of several', () => {
+  assert.deepEqual(commandsFor(undefined, NO_HOST), [`${LINUX} # Linux`, `${MAC} # macOS`])
+  assert.deepEqual(commandsFor('win32', NO_HOST, 'docker run shop'), [`${LINUX} # Linux`, `${WINDOWS} # Windows`])
+})
+
+test('Git Bash gets the syntax of sh and the programs of Windows', () => {
+  const text = 'ann@pc MINGW64 ~/shop\nError: listen EADDRINUSE: address already in use :::4000'
+  assert.deepEqual(commandsFor('win32', text), ['netstat -ano | findstr :4000', 'PORT=3001 npm start'])
+})
+
+test('a question about the server does not show Linux', () => {
+  const text = `${entries.find(({ id }) => id === 'pg-refused')?.errors[0]}\nIs the server running?`
+  assert.deepEqual(commandsFor('darwin', text), ['pg_isready', 'brew services start postgresql@VERSION'])
+})
+
+test('a misspelt label is refused', () => {
+  assert.throws(() => commandOf('brew install git # Mac'), /must be one of Linux, macOS/)
+})
