@@ -31,6 +31,9 @@ const BEFORE: Readonly<Record<string, string>> = {
   ' unseal ': 'vault operator unseal ',
   twine: `twine upload${MORE}-p `,
   nuget: `nuget push${MORE}-k |nuget (?:add|update) source${MORE}-p `,
+  signtool: `signtool${MORE}/p `,
+  'net use': String.raw`net (?:user ${ARGUMENT}|use (?:\S{1,2} )?\\\\${ARGUMENT}(?:/u(?:ser)?:${ARGUMENT})?)(?!/|\d?>)(?=\S{0,200}\d)`,
+  'security ': `security (?:(?:create|unlock)-keychain${MORE}-p|import${MORE}-P|set-key-partition-list${MORE}-k|add-(?:generic|internet)-password${MORE}-w) `,
   'zip -': '(?:un)?zip -P ',
   '7z': `7za? [aetx]${MORE}-p`,
   smbclient: String.raw`smbclient${MORE}-U ?[\w\\.-]{1,80}%`,
@@ -41,7 +44,7 @@ const BEFORE: Readonly<Record<string, string>> = {
   'pass ': '(?<=-)(?:src|dest)?(?:store|key)pass ',
   'authtoken ': 'ngrok (?:config add-)?authtoken ',
   'secret set': `gh secret set${MORE}(?:--body|-b) `,
-  'user-secrets': `user-secrets set ${ARGUMENT}`,
+  'user-secrets': `user-secrets set ["']?${ARGUMENT}`,
   'create secret': String.raw`create secret${MORE}--from-literal[= ][\w.-]{1,80}=`,
   ' config': [
     `(?:npm|pnpm|yarn|pip|git|poetry|aws) config(?:ure)? (?:set )?${FLAGS}${SETTING}`,

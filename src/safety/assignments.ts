@@ -37,6 +37,7 @@ const CALL = [
   String.raw`${NAME}[([]["'\x60]`,
   String.raw`[a-z]{2,20}(?:${WORD}|_[a-z]{2,20}){1,8}\(`,
   String.raw`(?<= )${NAME}(?:[([][A-Za-z_.&*]{0,60}(?:[)\]](?![\w!)])|, |=|\()|(?<=s)\[\d\])`,
+  String.raw`(?<= )\(?(?:Read-Host|Get-(?:Content|Credential|Secret)|gh auth)[ )]`,
   String.raw`\$\((?!echo|printf)[A-Za-z][A-Za-z_./-]{1,30}[ )]`,
 ].join('|')
 

@@ -12,6 +12,7 @@ import { PROGRAMS, SQL_LOSS } from './programs.ts'
 import { tableOf } from './table.ts'
 import { LOSS } from './loss.ts'
 import { type Risk, worse, worst } from './risk.ts'
+import { ASSIGNMENTS, windowsCommands } from './windows.ts'
 
 /*
  * Classifies what a shell command may do. When in doubt it picks the higher risk: code that cannot be inspected (a
@@ -88,11 +89,17 @@ const OWN_FLAGS: ReadonlyMap<string, RegExp> = tableOf({
 export function riskOf(command: string): Risk {
   if (command.length > COMMAND_CHARS_MAX) return 'destructive'
   innerCount = 0
-  return scriptRisk(command, 0)
+  const rest = command.replace(ASSIGNMENTS, '')
+  return worse(rest === command ? 'none' : 'writes', scriptRisk(rest, 0))
 }
 
 function scriptRisk(source: string, depth: number): Risk {
   if (depth > DEPTH_MAX) return 'destructive'
+  const isLoss = (one: string): boolean => ++innerCount > INNER_MAX || bashRisk(one, depth) === 'destructive'
+  return windowsCommands(source).some(isLoss) ? 'destructive' : bashRisk(source, depth)
+}
+
+function bashRisk(source: string, depth: number): Risk {
   const script = parse(WINDOWS_PATH.test(source) ? source.replaceAll('\\', '/') : source)
   const garbled: Risk = script.errors === undefined ? 'none' : LOSS.test(source) ? 'destructive' : 'writes'
   return worst([FORK_BOMB.test(source) ? 'destructive' : 'none', garbled, nodeRisk(script, depth)])
@@ -255,6 +262,7 @@ function wordsRisk(program: string, args: readonly string[], fetched: boolean, d
   const joined = ` ${args.join(' ')} `
   if (ROOT.test(program))
     return asRoot(program === 'su' ? codeOf(args, depth) : inner(withoutFlags(program, args)), joined)
+  if (program === 'wsl' && /^[^-]/.test(args[0] ?? '')) return worse('writes', inner(args))
   if (program === 'busybox' && /^[^-]/.test(args[0] ?? '')) return inner(args)
   if (SHELLS.test(program) || program === 'eval' || program === 'source' || program === '.')
     return shellRisk(program, args, fetched, depth)
@@ -287,7 +295,8 @@ function tableRisk(program: string, joined: string): Risk {
   )
     return 'destructive'
   const rule = PROGRAMS.get(program)?.find(([pattern]) => pattern.test(joined))
-  return rule?.[1] ?? BASE.get(program) ?? (!PROGRAMS.has(program) && REMOVES.test(joined) ? 'destructive' : 'writes')
+  const removes = !PROGRAMS.has(program) && (REMOVES.test(joined) || /^(?:remove|drop)-/.test(program))
+  return rule?.[1] ?? BASE.get(program) ?? (removes ? 'destructive' : 'writes')
 }
 
 /** A subcommand that deletes in most programs: `sqlx database drop`, `eksctl delete cluster`. Caches do not count. */
@@ -336,7 +345,8 @@ function shellRisk(program: string, args: readonly string[], fetched: boolean, d
     return EVALUATED.test(args.join(' ')) ? 'writes' : worse('writes', scriptRisk(args.join(' '), depth + 1))
   const encoded = args.some((word) => /^-(?:e|en|enc|encodedcommand)$/i.test(word)) && program.startsWith('p')
   if (encoded) return 'destructive'
-  const code = codeOf(args, depth)
+  // Windows PowerShell needs no -Command.
+  const code = codeOf(program === 'powershell' && /^\w/.test(args[0] ?? '') ? ['-c', ...args] : args, depth)
   return worse(args.every((word) => /^--?(?:version|help)$/.test(word)) ? 'none' : 'writes', code)
 }
 
