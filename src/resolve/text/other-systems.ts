@@ -1,4 +1,4 @@
-/* Linux, macOS and Windows give one fault different numbers and words, and a team seldom uses only one of them. */
+/* glibc, musl, macOS and Windows give one fault different numbers and words, and a team seldom uses only one. */
 
 /** A reason as one system prints it: Python's label with the number, and the words. */
 type Wording = readonly [label: 'Errno' | 'WinError', number: number, words: string]
@@ -17,9 +17,16 @@ const REASONS: readonly (readonly Wording[])[] = [
   [
     ['Errno', 110, 'Connection timed out'],
     ['Errno', 60, 'Operation timed out'],
+    ['Errno', 110, 'Operation timed out'],
+    [
+      'WinError',
+      10060,
+      'A connection attempt failed because the connected party did not properly respond after a period of time, or established connection failed because connected host has failed to respond',
+    ],
   ],
   [
     ['Errno', 98, 'Address already in use'],
+    ['Errno', 98, 'Address in use'],
     ['Errno', 48, 'Address already in use'],
     [
       'WinError',
@@ -29,6 +36,7 @@ const REASONS: readonly (readonly Wording[])[] = [
   ],
   [
     ['Errno', -2, 'Name or service not known'],
+    ['Errno', -2, 'Name does not resolve'],
     ['Errno', 8, 'nodename nor servname provided, or not known'],
     ['Errno', 11001, 'getaddrinfo failed'],
     ['Errno', 11001, 'No such host is known'],
@@ -48,7 +56,7 @@ const PATTERNS = REASONS.map((wordings) => {
     // PHP prints "getaddrinfo failed: " before the reason on every system.
     words: new RegExp(`(?!getaddrinfo failed: )(?:${words})`, 'gi'),
     labelled: new RegExp(String.raw`\[(?:Errno|WinError) (?:${numbers})\]`, 'g'),
-    numbered: new RegExp(String.raw`(?<=\berror )(?:${numbers})\b`, 'gi'),
+    numbered: new RegExp(String.raw`(?<=\berror |Error\()(?:${numbers})\b`, 'gi'),
   }
 })
 
@@ -69,6 +77,11 @@ export function otherSystemsOf(message: string): readonly ((text: string) => str
             .replaceAll(reason.words, words)
             .replaceAll(reason.labelled, `[${label} ${number}]`)
             .replaceAll(reason.numbered, String(number))
+            // Python on Windows repeats the number among the arguments of an exception.
+            .replaceAll(
+              /(Error\(\d{1,5}, '[^']{1,200}')(?:, None, \d{1,5}, None)?\)/g,
+              label === 'WinError' ? `$1, None, ${number}, None)` : '$1)',
+            )
             // Go names the system call, and Rust keeps the full stop of Windows.
             .replaceAll(/: connect(?:ex)?: /g, label === 'WinError' ? ': connectex: ' : ': connect: ')
             .replaceAll(/\.? \(os error/g, label === 'WinError' ? '. (os error' : ' (os error'),
