@@ -5,7 +5,11 @@ import { endOf, indent, shortType, typeAndCode } from './tool.ts'
 
 /** Stack frames by runtime. */
 const FRAMES: readonly (readonly [tool: string, language: string, frame: RegExp])[] = [
-  ['node', 'javascript', /^\s*at .{0,400}(?::\d{1,7}:\d{1,7}\)?|<anonymous>\)?|native\))(?: \{)?$/],
+  [
+    'node',
+    'javascript',
+    /^\s*at .{0,400}(?::\d{1,7}:\d{1,7}\)?|\(\d{1,7}:\d{1,7}\)|<anonymous>\)?|native\))(?: \{)?$/,
+  ],
   [
     'java',
     'java',
@@ -183,9 +187,9 @@ function propertiesFrom(
 /** A sentence, or the error of the database below Prisma's heading for it. */
 const PRISMA_REASON = /^(?!Error occurred during query execution:$)[A-Z][a-z']+ |^ConnectorError\(/
 
-/** Lines that end the message: "Require stack:", diffs, source excerpts, links. */
+/** Lines that end the message: "Require stack:", diffs, source excerpts, links, the properties that Bun prints. */
 const MESSAGE_END =
-  /^$|^\[\d{4}-\d\d-\d\d|^[✖✘✗×❌⨯] |^Require stack:|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^\^|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^[\w./@-]{1,300}\.[a-z]{2,6}$/
+  /^$|^\[\d{4}-\d\d-\d\d|^[✖✘✗×❌⨯] |^Require stack:|^\w{1,20}: (?:"[^"]*"|-?\d+),$|^code: "|^Warning Couldn't format source|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^\^|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^[\w./@-]{1,300}\.[a-z]{2,6}$/
 /** Carets that underline a line of source. */
 const CARETS = /^\^+$/
 /** Returns the informative part of a multi-line JavaScript message, at most four lines. */

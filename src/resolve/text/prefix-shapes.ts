@@ -118,7 +118,7 @@ export const SHAPES: readonly Shape[] = [
   shape('turbo', String.raw`^(?<source>@?[A-Za-z][\w@./-]{0,80}:[A-Za-z][\w-]{0,40}(?::[\w-]{1,40})?):(?: |$)`, {
     not: /^(?:\w+(?:Error|Exception)|(?:error|warning|fatal):\w+):/i,
   }),
-  unique('pnpm', String.raw`(?<source>[\w.-]{1,60}\/[@\w./-]{1,100} ${SCRIPTS}(?::[\w-]+)*)[:$](?: |$)`),
+  unique('pnpm', String.raw`(?<source>(?:\.|[\w.-]{1,60}\/[@\w./-]{1,100}) ${SCRIPTS}(?::[\w-]+)*)[:$](?: |$)`),
   shape('pnpm', String.raw`^(?<source>[@\w./-]{1,100} ${SCRIPTS}(?::[\w-]+)*)[:$](?: |$)`),
   // act adds a bar after `[workflow/job]`. A tag before a message without names stays, as the only sign of what
   // failed: `[Redis] Error: Connection timeout`.

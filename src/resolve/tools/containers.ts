@@ -86,7 +86,7 @@ export const containers: readonly Tool[] = [
     family: 'kubernetes',
     errors: [
       [
-        /^(?:[EF]\d{4} [\d:.]{8,16} +\d{1,8} [\w.]{1,40}:\d{1,5}\] )?"(?!Unhandled)(?<operation>[^"]{1,120})" err="(?<message>.{3,600}?)"(?: \w{1,40}=.{0,300})?$/,
+        /^(?:[EF]\d{4} [\d:.]{8,16} +\d{1,8} [\w.]{1,40}:\d{1,5}\] )?"(?!Unhandled)(?<operation>[^"]{1,120})"(?: \w{1,40}="[^"]{0,200}"){0,6} err="(?<message>.{3,600}?)"(?: \w{1,40}=.{0,300})?$/,
         ({ message, operation = '', ...draft }) => ({
           ...draft,
           message: (saysLittle(message, operation) ? `${operation}: ${message}` : message).replaceAll('\\"', '"'),

@@ -63,6 +63,21 @@ const readThrownValue: ContextReader = (draft, lines, at) => {
     ? undefined
     : { ...draft, type: 'thrown', message: value('message') ?? text.slice(0, 600), code: value('code') }
 }
+/** Reads an error of Bun, which prints the properties between message and stack, aligned at their colons. */
+const readBunError: ContextReader = (draft, lines, at) => {
+  const end = endOf(lines, at + 1, /^ {0,20}\w{1,20}: \S/, 10)
+  const code = /^ {0,20}code: "(\w{1,80})"$/.exec(lines[end - 1] ?? '')?.[1]
+  if (code === undefined) return undefined
+  const type = draft.type?.replace(/^e/, 'E') ?? 'Error'
+  return {
+    ...draft,
+    tool: 'node',
+    type,
+    code,
+    weight: WEIGHT.stack,
+    end: endOf(lines, end, /^$|^\s+at /, SPAN_LINES_MAX),
+  }
+}
 /** Reads the message below a Jest `●` heading, unless it is an exception or a TypeScript error. */
 const readJestFailure: ContextReader = (draft, lines, at) => {
   // Other programs, such as Nuxt, list their steps with this bullet, directly below each other.
@@ -201,7 +216,7 @@ export const javascript: readonly Tool[] = [
     errors: [
       /^\s{0,40}(?:\S{0,3}\s?|\S{1,200} \(\d+:\d+\) )\[(?<code>(?:UNRESOLVED|UNLOADABLE|MISSING|PARSE|INVALID|ILLEGAL|PLUGIN|LOAD|RESOLVE|UNSUPPORTED|AMBIGUOUS|ASSIGN|TSCONFIG|CIRCULAR)_[A-Z_]+)\] (?<message>.*)$/,
       /^\s{0,40}(?:\S{1,3} )?\[(?:plugin[: ]?)?(?:vite|commonjs|esbuild|postcss|rollup|json|node-resolve)[\w:-]{0,60}\]:? (?<message>(?=.{0,400}(?:rror|ail|not |nable|xpected|esolve|nvalid))(?!Module "\w+" has been externalized).{3,600})/,
-      /^(?<file>\S{1,300}) \((?<line>\d{1,7}):\d{1,7}\): (?<message>"[^"]{1,200}" is not exported by .{3,600})/,
+      /^(?<file>\S{1,300}) \((?<line>\d{1,7}):\d{1,7}\): (?<message>(?:"[^"]{1,200}" is not exported by|Expression|Expected|Unexpected) .{3,600})/,
     ],
   },
   {
@@ -260,6 +275,10 @@ export const javascript: readonly Tool[] = [
     names: 'pnpm pnpx',
     errors: [/(?<code>ERR_PNPM_[A-Z0-9_]{1,80})[\]\s:\u2009\u202f]{1,9}(?<message>\S.*)$/],
     wrappers: [
+      [
+        /^Error: (?<message>ERR_PNPM_EXECUTOR_LIFECYCLE_SCRIPT_FAILED)$/,
+        (draft, lines, at) => ({ ...draft, end: endOf(lines, at + 1, /^$|^ {2}/, 8) }),
+      ],
       /ERR_PNPM_RECURSIVE_RUN_FIRST_FAIL\W{1,9}?(?<message>[@\w].*)$/,
       /^(?!npm )(?<message>.{0,80}(?:ELIFECYCLE|Command failed with exit code \d).*|error: script "[^"]{1,100}" (?:exited with code|was terminated by) .*)$/,
     ],
@@ -288,7 +307,8 @@ export const javascript: readonly Tool[] = [
     ...js,
     names: 'bun',
     errors: [
-      /^error: (?<message>(?:GET https?:|\S{1,200} failed to resolve|Script not found|Module not found "|Cannot find (?:package|module) (?:"|'\S{1,300}' from ')|No version matching|lockfile had changes|Could not resolve: "|Workspace dependency|Unexpected |Expected |expect\(|Unterminated |Invalid (?:Bun|lockfile)|Missing ["']|bun ).{0,400})/,
+      /^error: (?<message>(?:GET https?:|\S{1,200} failed to resolve|Script not found|Module not found "|Cannot find (?:package|module) (?:"|'\S{1,300}' from ')|No version matching|lockfile had changes|Could not resolve: "|Workspace dependency|Unexpected |Expected (?!a JavaScript)|expect\(|Unterminated |Invalid (?:Bun|lockfile)|Missing ["']|bun ).{0,400})/,
+      [/^(?:(?<type>\w{0,40}[Ee]rror): |(?=E[A-Z]{3,20}: ))(?<message>.{3,600})$/, readBunError],
       /^(?<message>The following filters did not match any test files)/,
     ],
   },
