@@ -2,6 +2,7 @@ import { prefilter } from '../common/index.ts'
 import { MESSAGE_CHARS_MAX, PARAMS_MAX } from './limits.ts'
 import { EXTENSIONS, NO_PACKAGE, RULES } from './mask-rules.ts'
 import type { Param } from './occurrence.ts'
+import { OTHER_VERSIONS } from './other-versions.ts'
 import { wordingOf } from './parse/all.ts'
 import type { Wording } from './parse/tool.ts'
 
@@ -107,8 +108,7 @@ const KIND =
 /** Rewordings for all tools. Most put quotes around a bare name, which they recognise by the words around it. */
 const BARE: readonly Wording[] = [
   [/(?<=[a-z])’(?=[a-z])/g, "'"],
-  // Python's suggestion depends on the user's code.
-  [/\. Did you mean: '\w{1,100}'\?$/, ''],
+  ...OTHER_VERSIONS,
   // Prefixes that each service adds when it passes an error on.
   [/\b(?:rpc error: code = \w{1,20} desc = |Error response from daemon: )+/g, ''],
   // urllib3 puts the reason into quotes, inside the types that it was wrapped in.
@@ -185,9 +185,6 @@ const BARE: readonly Wording[] = [
     /^\S+ \S+ requires (?:PHP extension )?ext-([\w-]{1,40}) .*missing from your system.*$/,
     "PHP extension '$1' is missing",
   ],
-  // Python 2, and Node.js before 16.
-  [/^(No module named )([\w.]{1,200})$/, "$1'$2'"],
-  [/^Cannot read property ('[^']{1,200}') of (undefined|null)$/, 'Cannot read properties of $2 (reading $1)'],
   // Case matters: Gradle prints the same words in lower case.
   [/^(Could NOT find )(\w{1,80})(?: \(missing: .{1,300}\))?/, "$1CMake package '$2'"],
   [/^(Unable to resolve module )([\w@./-]{1,200})( from \S{1,400}: )\2 /, "$1'$2'$3'$2' "],

@@ -8,7 +8,15 @@ import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
 import { isGeneric } from './generic.ts'
 import { differ, haveSameReason, leavesCauseOpen, lookAlikeTest, renamedTest } from './look-alike.ts'
-import { decidingParams, hasNames, namesChecksum, namesDiffer, phrasesDiffer, symbolsDiffer } from './names.ts'
+import {
+  decidingParams,
+  hasNames,
+  haveSameValues,
+  namesChecksum,
+  namesDiffer,
+  phrasesDiffer,
+  symbolsDiffer,
+} from './names.ts'
 import { asksOtherNumber, unreachedService } from './numbers.ts'
 import {
   areSameTemplate,
@@ -120,6 +128,9 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
     haveSameReason(primary?.template ?? '', variant.template, hasNames(params) && hasNames(variant.params)) &&
     !phrasesDiffer(params, variant.params) &&
     !(namesDiffer(params, variant.params) && namesDiffer(variant.params, params))
+  // An object in JSON is masked without a parameter, so its values cannot be compared.
+  const hasValuesOf = ({ params: theirs, type }: Variant): boolean =>
+    type === primary?.type && !primary?.message.includes('{') && haveSameValues(params, theirs)
   return candidates.map((candidate, at) => {
     const { message, meta, title, words } = unpacked(candidate.meta)
     const { shown } = meta
@@ -139,7 +150,10 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
       const isSameTemplate = areSameTemplate(variant.template, primary?.template ?? '')
       const theirKey = codeKeyOf(variant)
       const templateSimilarity = similarity(template, templateWords(variant.template))
-      const isExact = levels.has('exact')
+      // The same error in other words counts as exact. A text with all of the item's words needs no such help.
+      const isEquivalent = isSample && isSameTemplate && !levels.has('exact') && hasValuesOf(variant)
+      const isReworded = isEquivalent && (shareIn(message, vocabulary) < 1 || namesDiffer(params, variant.params))
+      const isExact = levels.has('exact') || isReworded
       const { confirmed = [], isForAnyName = false } = variant
       const isConfirmed = isSameTemplate && (isForAnyName || confirmed.some((one) => one === names))
       const isRenamed = isSample && isRenamedFrom(variant, shown)
@@ -191,7 +205,7 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
           // A lead over the other candidates counts only as far as the text contains the item's message.
           lead: lead > 0 ? lead * stated : lead,
           rank: isOther ? 0 : candidate.score / best,
-          title: shareIn(title, vocabulary),
+          title: isReworded && isUntitled ? 1 : shareIn(title, vocabulary),
           ownTitle: shown?.titled ?? 0,
           missing: isSame ? 0 : Math.log(1 + weightOf(message.filter((word) => !vocabulary.has(word)))),
           around,

@@ -57,7 +57,7 @@ export interface Compared {
 
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 const REFUSAL =
-  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:) <path>|<path>: (?:cannot execute: required file )?not found|<path>, missing and no known rule|(?:can't locate|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
+  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:| @ \w+ -) <path>|<path>: (?:cannot execute: required file )?not found|<path>, missing and no known rule|(?:can't locate|cannot load such file --|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
 /** A message whose first file is missing. */
 const MISSING_FILE =
   /^[^<]{0,200}(?:(?:not|n't|unable to) (?:find|resolve)(?: (?!in |at |from )[a-z]{1,12}){0,2}:? <path>|<path>:? (?:file |was )?(?:not found|does not exist|no such file))/i
@@ -228,7 +228,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherLocation(shown))
 
   /** The fix is meant for another value, or the same message has other names or detail lines. */
-  const hasOtherValues = ({ variant, isConfirmed, isRenamed, own, shown }: Compared): boolean => {
+  const hasOtherValues = ({ variant, isConfirmed, isExact, isRenamed, own, shown }: Compared): boolean => {
     const isSame = areSameTemplate(variant.template, template)
     // Errors that others reported are stored without names, so the names of the item's own error are compared.
     if (variant !== own) return isSame && !isConfirmed && !sharesName(deciding, own?.params)
@@ -239,7 +239,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       (!isConfirmed && stage !== undefined && differ(stage, stageOf(variant.params))) ||
       (isSame &&
         !isConfirmed &&
-        ((!isRenamed && namesDiffer(deciding, variant.params)) ||
+        ((!isRenamed && !isExact && namesDiffer(deciding, variant.params)) ||
           phrasesDiffer(deciding, variant.params) ||
           symbolsDiffer(primary, deciding, variant.params))) ||
       ((message.endsWith(':') || !hasNames(params)) &&

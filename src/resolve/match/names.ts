@@ -1,4 +1,5 @@
 import { anyOf, rememberingWeakly, shortHash } from '../../common/index.ts'
+import { PARAMS_MAX } from '../limits.ts'
 import { mask } from '../mask.ts'
 import type { Occurrence, Param } from '../occurrence.ts'
 import { similarity, templateWords, weightOf } from './words.ts'
@@ -51,6 +52,15 @@ export function namesDiffer(ours: readonly Param[], theirs: readonly Param[]): b
   const known = new Set(theirs.map(({ value }) => bareName(value)))
   return known.size > 0 && namesOf(ours).some((name) => !known.has(name))
 }
+
+/** Returns whether two messages have the same values in the same places. Python before 3.10 omits a method's class. */
+export const haveSameValues = (ours: readonly Param[], theirs: readonly Param[]): boolean =>
+  ours.length === theirs.length &&
+  ours.length < PARAMS_MAX &&
+  ours.every(({ kind, value }, at) => {
+    const other = theirs[at]?.value ?? ''
+    return value === other || (kind === 'function' && (value.endsWith(`.${other}`) || other.endsWith(`.${value}`)))
+  })
 
 /** Code that is no plain name: a token, a macro, or a type such as `&str`, `char*`, `u8`, `string[]` and `Box<T>`. */
 const SYMBOL =

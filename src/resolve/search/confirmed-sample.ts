@@ -1,6 +1,8 @@
 import { withoutClient } from '../clients.ts'
 import { normalCode } from '../codes.ts'
 import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
+import { mask } from '../mask.ts'
+import { OTHER_VERSIONS } from '../other-versions.ts'
 import { namesChecksum } from '../match/names.ts'
 import { hashOf, isDistinctive } from '../match/words.ts'
 import type { Variant } from './meta.ts'
@@ -51,10 +53,9 @@ export function sampleOf(problem: Problem): ConfirmedSample | undefined {
 /** Returns a sample of an earlier release with the template that its error has in this one. */
 export const updated = (sample: ConfirmedSample): ConfirmedSample => ({
   ...sample,
-  template: withoutClient(sample.template)
+  template: inUsualWording(withoutClient(sample.template))
     .replace(RUBY_ADDRESS, '$1 - connect(<n>) for <host>')
     .replaceAll(SPLIT_VERSION, '<version>')
-    .replace(/^Cannot read property <q> of (undefined|null)$/, 'Cannot read properties of $1 (reading <q>)')
     .replace(/\(from versions: (?!none).*/, '(from other versions)')
     .replace(/^(<q>|<path>): (?:command )?not found$/, sample.tool === 'bash' ? 'command not found: $1' : '$&')
     .replace(/\.$/, ''),
@@ -62,6 +63,15 @@ export const updated = (sample: ConfirmedSample): ConfirmedSample => ({
 /** A version after a hyphen, of which only the start was masked: `rails-<n>.4`. */
 const SPLIT_VERSION = /(?<=-)<n>(?:\.\d+)+(?:[-+](?:<n>|[\w.]){1,40})?/g
 const RUBY_ADDRESS = /^(?:Failed to open TCP connection to \S+ \()?(.{1,60}) - connect\(<n>\) for .*/
+
+/** Rewords a template as `OTHER_VERSIONS` does a message, with examples for its placeholders. */
+function inUsualWording(template: string): string {
+  const message = template.replaceAll('<q>', "'x'").replaceAll('<path>', "'/x'").replaceAll('<n>', '1')
+  const reworded = [message, message.replace("'x'", "'x.y'")].find((text) =>
+    OTHER_VERSIONS.some(([pattern]) => pattern.test(text)),
+  )
+  return reworded === undefined ? template : mask(reworded).template
+}
 
 /** Returns a hash of a message's template and names. */
 export const sampleHash = ({ names = '', template }: Pick<ConfirmedSample, 'names' | 'template'>): number =>
