@@ -1,7 +1,7 @@
 export { type Adapted, adapted, withoutOtherNames } from './adapt.ts'
 export { bareDocument, toDocument } from './search/document.ts'
 export { clusters } from './match/drain.ts'
-export { type Environment, type Fit, fitOf, isFromWindows, isInRange, isVersion } from './match/fit.ts'
+export { type Environment, type Fit, fitOf, isFromWindows, isInRange, isVersion, platformsOf } from './match/fit.ts'
 export { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder, type Embedding } from './search/embedder.ts'
 export { timeFacets } from './search/facets.ts'
 export { type Level, levelOf } from './fingerprint.ts'

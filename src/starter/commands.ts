@@ -1,5 +1,5 @@
 import type { Item } from '../knowledge/index.ts'
-import { type Environment, fitOf, isFromWindows } from '../resolve/index.ts'
+import { type Environment, isFromWindows, platformsOf } from '../resolve/index.ts'
 
 /* Chooses the commands of a built-in fix that fit an error and the system on which it occurred. */
 
@@ -46,14 +46,13 @@ function shellsOf(error: string, { command = '', env = {}, text = error }: Calle
   // A client that asks "Is the server running?" is not on a server itself.
   const shown = `${command}\n${text}`.replaceAll('the server', '')
   const os = SIGNS.find(([, sign]) => sign.test(error))?.[0] ?? env.os
-  const [linux, mac, windows] = ['ldconfig', 'brew install', 'winget install'].map(
-    (action) => fitOf({ solution: { action } }, { os }, shown).misfits.length === 0,
-  )
-  if (linux && mac && windows) return ['Linux', 'macOS']
+  const platforms = platformsOf(shown, os)
+  if (platforms.length === 0) return ['Linux', 'macOS']
   const shells: Shell[] = []
-  if (linux) shells.push('Linux')
-  if (mac) shells.push('macOS')
-  if (windows && !shown.includes('/mnt/c/')) shells.push(/MINGW|\bbash: /.test(shown) ? 'Git Bash' : 'PowerShell')
+  if (platforms.includes('linux')) shells.push('Linux')
+  if (platforms.includes('darwin')) shells.push('macOS')
+  if (platforms.includes('win32') && !shown.includes('/mnt/c/'))
+    shells.push(/MINGW|\bbash: /.test(shown) ? 'Git Bash' : 'PowerShell')
   return shells
 }
 

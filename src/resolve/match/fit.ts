@@ -226,6 +226,13 @@ function systemsShown(text: string, platform: string | undefined): readonly Syst
   return shown.length > 0 ? shown : SYSTEMS.filter((one) => one.platform === platform && !DISTRIBUTIONS.includes(one))
 }
 
+/** Returns the platforms on which an error may have occurred, as Node.js names them; none if nothing shows that. */
+export function platformsOf(text: string, platform: string | undefined): readonly string[] {
+  const ends = endsOf(text)
+  const shown = systemsShown(ends, platform).map((one) => one.platform)
+  return shown.length > 0 && REMOTE.test(ends) ? [...shown, 'linux'] : shown
+}
+
 /** Returns whether a text comes from Windows, without a sign of WSL, Git Bash, a container or a server. */
 export const isFromWindows = (text: string): boolean =>
   SYSTEMS.every(({ platform, signs }) => signs.test(text) === (platform === 'win32')) &&
