@@ -1,4 +1,4 @@
-import { matchesIn, plain } from '../../common/index.ts'
+import { matchesIn, plain, readJson } from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 
 /* Decodes output that a program has put into a string, into the result of a tool, or into HTML or XML. */
@@ -86,8 +86,19 @@ function contentOf(text: string): string | undefined {
   return withoutKeys(text).split('\\n').length < text.split('\\n').length ? undefined : unescaped(text)
 }
 
-/** Returns the output in a text that is a string or the result of a tool; undefined for any other text. */
-export const embeddedOutput = (text: string): string | undefined => outputOfResult(text) ?? contentOf(text.trim())
+/** The start of a Jupyter notebook, or of one of its errors. */
+const NOTEBOOK = /^\s*\{\s*"(?:cells|ename|output_type)":/
+const TRACEBACK = /"traceback": ?(\[(?:\s*"[^"\\]*(?:\\.[^"\\]*)*",?){1,1000}\s*\])/g
+
+/** Returns the tracebacks that a notebook has saved. Only they are parsed, because a long text arrives without its middle. */
+function errorsOfNotebook(text: string): string | undefined {
+  const lists = NOTEBOOK.test(text) ? matchesIn(text, TRACEBACK) : []
+  return lists.flatMap(([, list = '']) => (readJson(list) ?? []) as readonly string[]).join('\n') || undefined
+}
+
+/** Returns the output in a text that is a string, a notebook or the result of a tool; undefined for any other text. */
+export const embeddedOutput = (text: string): string | undefined =>
+  errorsOfNotebook(text) ?? outputOfResult(text) ?? contentOf(text.trim())
 
 const ENTITY = /&(?:#(x[\da-f]{1,4}|\d{1,5})|(amp|apos|gt|lt|nbsp|quot));/gi
 const NAMED: Readonly<Record<string, string>> = { amp: '&', apos: "'", gt: '>', lt: '<', nbsp: ' ', quot: '"' }

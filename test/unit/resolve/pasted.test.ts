@@ -185,3 +185,13 @@ test('the number before a single line is stored, unless it hides a secret', () =
   assert.deepEqual(read(text), read("Access denied for user 'ann'"))
   assert.doesNotMatch(redact(beforeRedaction('12:DB_PASSWORD=ab12;Xk39fQ')).text, /Xk39/)
 })
+
+test('only the traceback of a notebook is read and stored, even if its middle is missing', () => {
+  const traceback = ['ValueError    Traceback (most recent call last)', 'Cell In[2], line 1', 'ValueError: no "a[0]"']
+  const cells = [{ outputs: [{ text: ['salaries'] }] }, { outputs: [{ output_type: 'error', traceback }] }]
+  const notebook = JSON.stringify({ cells }, null, 1)
+  for (const text of [notebook, notebook.replace('"text": [', '')]) {
+    assert.equal(understand({ text }).primary?.message, 'no "a[0]"')
+    assert.equal(beforeRedaction(text), traceback.join('\n'))
+  }
+})
