@@ -210,9 +210,10 @@ export class Admission {
   judge(peer: NodeId, text: string): Result<Certificate> {
     const shown = readShown(text)
     if (!shown.ok) return shown
-    // A key that this node does not know yet may be the successor of one it knows.
+    // A key that this node does not know yet may be the successor of one it knows. A revoked founder could
+    // exclude all members with such a key.
     const { appointments, successions } = shown.value
-    this.#mergeTrustLists({ revocations: [], successions, appointments })
+    if (!this.isRevoked(peer)) this.#mergeTrustLists({ revocations: [], successions, appointments })
     const judged = this.authority.judge(peer, shown.value.certificate)
     if (judged.ok) {
       if (!this.#known.has(peer)) this.#warnOfReturn(judged.value)
@@ -404,8 +405,9 @@ export class Admission {
 
   /** Replaces the swarm's key by `next`; signatures of the old key stay valid for `graceMs`. */
   rekey(next: Signer, graceMs: number, actor: string): AdmissionResult<Succession> {
-    const { clock, swarm } = this.#parts
+    const { clock, identity, swarm } = this.#parts
     const old = this.#root
+    if (this.isRevoked(identity.self)) return this.#decided(failed(REVOKED))
     if (!old || !this.hasKey) return this.#decided(failed(KEY_ELSEWHERE))
     const at = clock.now()
     const succession = signSuccession({ swarm, to: next.self, at, until: at + graceMs }, old)
@@ -433,7 +435,8 @@ export class Admission {
   }
 
   get #issuer(): Issuer | null {
-    if (this.#guestSince(this.#parts.identity.self) !== undefined) return null
+    const { self } = this.#parts.identity
+    if (this.isRevoked(self) || this.#guestSince(self) !== undefined) return null
     return issuerOf(this.authority, this.#root, { identity: this.#parts.identity, mandates: this.#renewal.mandates })
   }
 
@@ -742,6 +745,7 @@ interface AdmissionResult<T> {
 const delegatesOf = (by: NodeId, chains: readonly Pick<Issuer, 'mandates'>[]): NodeId[] =>
   chains.flatMap(({ mandates }) => mandates.filter((link) => link.by === by).map(({ node }) => node))
 
+const REVOKED = new SwarmError('SWARM_FORBIDDEN', 'this node was revoked', 'Run it on a member.')
 const REVOKES_ITSELF = new SwarmError(
   'SWARM_CONFLICT',
   'a node cannot revoke itself',

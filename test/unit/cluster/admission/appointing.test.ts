@@ -222,3 +222,21 @@ test('a member can try again at once after too few have signed, but another one 
   rivals.connect(3)
   assert.match(why(rivals.replace(2)), /^2 of 5/)
 })
+
+test('a revoked founder neither replaces the key nor admits', () => {
+  const members = new Members(2)
+  members.connect(0, 1)
+  const [founder, one] = members.all as [Admission, Admission]
+  members.perform(one, one.revoke(founder.certificate.node, false, 'owner').effects)
+  assert.equal(why(founder.rekey(createIdentity(generateNodeKey()), 0, 'owner').result), 'this node was revoked')
+  assert.equal(founder.mayAdmit, false)
+})
+
+test('members take no key from a founder that was offline during its revocation', () => {
+  const members = new Members(2)
+  const [founder, one] = members.all as [Admission, Admission]
+  one.revoke(founder.certificate.node, false, 'owner')
+  assert.ok(founder.rekey(createIdentity(generateNodeKey()), 0, 'owner').result.ok)
+  assert.equal(members.judge(one, founder), false)
+  assert.equal(one.authority.root, members.swarm.root.self)
+})
