@@ -1,5 +1,6 @@
 import {
   closeSync,
+  existsSync,
   linkSync,
   openSync,
   readFileSync,
@@ -8,9 +9,10 @@ import {
   statSync,
   unlinkSync,
   utimes,
+  writeFileSync,
 } from 'node:fs'
 import { hostname, uptime } from 'node:os'
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import { codeOf, readJson, SwarmError } from '../index.ts'
 import { nodeFlags, type NodePaths } from './paths.ts'
 import { readText } from './read.ts'
@@ -74,8 +76,17 @@ const isAlive = ({ pid, started }: Holder): boolean =>
 function isCopy(file: string, text: string, original = file): boolean {
   if (original === file || readText(original) !== text) return false
   const [here, there] = [statSync(dirname(file)), statSync(dirname(original))]
-  // Another device may be a second mount of the same folder, such as FUSE or an overlay.
-  return here.dev === there.dev && here.ino !== there.ino
+  if (here.dev === there.dev) return here.ino !== there.ino
+  // Another device may be a second mount of the same folder, such as FUSE or an overlay, which shows a new file too.
+  const probe = `probe.${crypto.randomUUID()}`
+  try {
+    writeFileSync(join(dirname(original), probe), '', { flag: 'wx', mode: 0o600 })
+    return !existsSync(join(dirname(file), probe))
+  } catch {
+    return false
+  } finally {
+    tryRemove(join(dirname(original), probe))
+  }
 }
 
 /** Returns the running process that holds the lock; undefined when there is none. */

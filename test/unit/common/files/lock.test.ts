@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
-import { execFileSync, spawn } from 'node:child_process'
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import {
   cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -170,10 +171,16 @@ test('the lock in a copy of a folder holds nothing, unlike that in a linked or m
   assert.equal(holderOf(lockIn('-moved'))?.pid, process.ppid)
 })
 
-test('a lock that is seen on another device holds, because that may be a second mount of its folder', (t) => {
+test('a lock on another device holds in a second mount of its folder, but not in a copy', (t) => {
   const disk = smallDisk(t, '1m')
   if (!disk) return
-  const [path, seen] = [lockFile(t), join(disk, 'lock')]
-  for (const file of [path, seen]) writeFileSync(file, JSON.stringify({ pid: process.ppid, path }))
-  assert.equal(holderOf(seen)?.pid, process.ppid)
+  for (const folder of ['node', 'empty', 'mount']) mkdirSync(join(disk, folder))
+  const [path, copy] = [join(disk, 'node/lock'), lockFile(t)]
+  for (const file of [path, copy]) writeFileSync(file, JSON.stringify({ pid: process.ppid, path }))
+  assert.equal(holderOf(copy), undefined)
+  assert.deepEqual(readdirSync(join(disk, 'node')), ['lock'])
+  const layers = `lowerdir=${disk}/node:${disk}/empty`
+  if (spawnSync('mount', ['-t', 'overlay', '-o', layers, 'overlay', join(disk, 'mount')]).status !== 0)
+    return t.skip('needs overlayfs')
+  assert.equal(holderOf(join(disk, 'mount/lock'))?.pid, process.ppid)
 })
