@@ -44,7 +44,7 @@ import { programOf, unitCommand } from '../units.ts'
 import { configHere, startObstacle } from './config.ts'
 import { called, recoverText } from './leader.ts'
 import { latencyOf, mebibytes, memoryOf, type MemoryStatus, vectorsOf } from './memory.ts'
-import { apiWarnings, clockText, itemsText, type Status, vectorsText } from './status.ts'
+import { apiWarnings, clockRemedy, clockText, itemsText, type Status, vectorsText } from './status.ts'
 
 /** One line of `mcp-swarm doctor`. */
 interface Check {
@@ -431,7 +431,7 @@ export function memoryChecks(memory: MemoryStatus | null): readonly Check[] {
 /** Reports wrong clocks, and versions that are deferred because of one. */
 function clocks({ clock_offset_ms: offset, knowledge: { parked } }: Status, members: Members): readonly Check[] {
   if (offset === null) return [ok('clock', 'no peer to compare with')]
-  const setTime = (where: string): string => `set the time on ${where} (timedatectl set-ntp true)`
+  const setTime = (where: string): string => `set the time on ${where} (${clockRemedy()})`
   const peers = members.filter(({ health, self }) => !self && health === 'healthy')
   const others = peers.flatMap(({ clock_offset_ms: its, name }) => {
     const byMs = (its ?? offset) - offset
@@ -507,8 +507,7 @@ const newIdentity = (name: string): string =>
 
 /** A certificate or delegation that is expired or not yet valid by one of the two clocks. */
 const INVALID_DATE = /certificate (?:expired on|.* in the future)|to admit others expired/
-const COMPARE_CLOCKS =
-  'compare the clocks of both machines (date), and set the wrong one (timedatectl set-ntp true); if both are right: mcp-swarm nodes pending'
+const COMPARE_CLOCKS = `compare the clocks of both machines (date), and set the wrong one (${clockRemedy()}); if both are right: mcp-swarm nodes pending`
 
 const APPROVE_AGAIN =
   'the refused node missed a change of the key; on a member: mcp-swarm nodes pending, then mcp-swarm nodes approve NAME'

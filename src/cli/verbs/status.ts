@@ -103,6 +103,12 @@ function syncRows({ contradictions, lag, parked }: Status['knowledge'], conflict
   ]
 }
 
+/** Returns how a user turns on the automatic time. */
+export function clockRemedy(platform = process.platform): string {
+  if (platform === 'darwin') return 'System Settings > General > Date & Time'
+  return platform === 'win32' ? 'Settings > Time & language > Date & time' : 'timedatectl set-ntp true'
+}
+
 /** Describes a clock offset, which is the peers' clock minus this node's. */
 export const clockText = (offsetMs: number): string =>
   `${ago(Math.abs(offsetMs))} ${offsetMs > 0 ? 'behind' : 'ahead of'} the peers`
@@ -235,7 +241,7 @@ export async function status(flags: Common): Promise<number> {
       'clock',
       offset !== null &&
         Math.abs(offset) > CLOCK_SKEW_MS_MAX &&
-        paint('yellow', `${clockText(offset)}: set the time on both machines (timedatectl set-ntp true)`),
+        paint('yellow', `${clockText(offset)}: set the time on both machines (${clockRemedy()})`),
     ],
     ...notes.map((text) => ['update', paint('yellow', text)] as const),
   ]

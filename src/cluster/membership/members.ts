@@ -82,7 +82,7 @@ class ClockWatch {
     if (isOwn)
       this.#context.note(
         'warn',
-        `this machine's clock is ${far(offset)} ${offset > 0 ? 'behind' : 'ahead of'} its peers': check the time (timedatectl)`,
+        `this machine's clock is ${far(offset)} ${offset > 0 ? 'behind' : 'ahead of'} its peers': check the time (mcp-swarm doctor)`,
       )
     for (const { name, offsetMs } of others) {
       const where = offsetMs > offset ? 'ahead' : 'behind'

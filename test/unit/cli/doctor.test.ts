@@ -11,6 +11,7 @@ import {
   projectChecks,
   separateMemories,
 } from '../../../src/cli/verbs/doctor.ts'
+import { clockRemedy } from '../../../src/cli/verbs/status.ts'
 import { generateNodeKey } from '../../../src/network/index.ts'
 import { realMemory } from '../../support/real-memory.ts'
 import { TestSwarm } from '../../support/test-swarm.ts'
@@ -97,4 +98,9 @@ test('doctor advises no update to a node whose new identity waits for approval',
   const node = { id: generateNodeKey().self, name: 'anna' }
   const why = 'it refused this node: its certificate is of another node'
   assert.doesNotMatch(JSON.stringify(connections({ copies: [], node, refusals: [{ ...node, why }] })), /update/)
+})
+
+test('the advice for a wrong clock names timedatectl only on Linux', () => {
+  assert.match(clockRemedy('linux'), /timedatectl/)
+  for (const platform of ['darwin', 'win32'] as const) assert.match(clockRemedy(platform), /Settings > /)
 })
