@@ -18,6 +18,19 @@ export function preventHangAtExit(): void {
   })
 }
 
+/** Exit codes for errors that a restart cannot fix: a wrong flag, token or setting. */
+export const FINAL_EXITS: readonly number[] = [2, 5, 78]
+/** Variable that marks the node of a launch agent. Earlier releases would refuse a flag. */
+export const LAUNCHD_VARIABLE = 'LAUNCHD_RUNS_MCP_SWARM'
+
+/** Ends the node of a launch agent with 0 after a final error: launchd restarts it after any other code. */
+export function preventRestartByLaunchd(): void {
+  if (!process.env[LAUNCHD_VARIABLE]) return
+  process.once('exit', (code) => {
+    if (FINAL_EXITS.includes(code)) process.exitCode = 0
+  })
+}
+
 const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /** Runs `cleanUp` before a signal ends this process. Returns a function that cancels this. */

@@ -1,4 +1,4 @@
-import { preventHangAtExit } from './exit.ts'
+import { preventHangAtExit, preventRestartByLaunchd } from './exit.ts'
 import { FREQUENT, loadFrequent } from './frequent.ts'
 
 const [, , verb = '', ...rest] = process.argv
@@ -9,6 +9,7 @@ async function main(): Promise<void> {
     const { copyFor } = await import('./own-copy.ts')
     const copy = copyFor(rest)
     if (copy !== undefined) return void (await import(copy))
+    preventRestartByLaunchd()
   }
   preventHangAtExit()
   // An agent waits for the first answer of `mcp`, so nothing else is loaded before it.

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { agentReady, startService } from '../background.ts'
 import { type Common, defaultName, nameArgs, pickNode, stateOf, validName } from '../client.ts'
 import type { Flags } from '../commands.ts'
+import { FINAL_EXITS, LAUNCHD_VARIABLE } from '../exit.ts'
 import { cacheWarning, launcherHere, settingsVariable } from '../launcher.ts'
 import { writeAtomically } from '../line-files.ts'
 import { type Detail, details, out, paint, show, warn, wrongUsage } from '../print.ts'
@@ -44,9 +45,6 @@ export interface Service extends Unit {
   /** Absolute path of a file with a token for joining a swarm. */
   readonly tokenFile: string | undefined
 }
-
-/** Exit codes for errors that a restart cannot fix: a wrong flag, token or setting. */
-const FINAL_EXITS = '2 5 78'
 
 /** A node whose event loop is blocked for this long is restarted. Seconds. */
 const WATCHDOG_S = 60
@@ -108,7 +106,7 @@ export function unitText(service: Service): string {
     ...variablesOf(service).map((variable) => `Environment=${unitWord(variable.join('='))}`),
     'Restart=on-failure',
     'RestartSec=2',
-    `RestartPreventExitStatus=${FINAL_EXITS}`,
+    `RestartPreventExitStatus=${FINAL_EXITS.join(' ')}`,
     'KillMode=mixed',
     // The first start of a new version may migrate a large store.
     'TimeoutStartSec=30min',
@@ -155,7 +153,7 @@ export function plistText(service: Service, log: string): string {
 ${[program, ...args, ...token].map((arg) => `    ${text(arg)}`).join('\n')}
   </array>
   <key>EnvironmentVariables</key>
-  <dict>${variables.join('')}</dict>
+  <dict>${variables.join('')}<key>${LAUNCHD_VARIABLE}</key>${text('1')}</dict>
   <key>RunAtLoad</key><true/>
   <key>KeepAlive</key>
   <dict><key>SuccessfulExit</key><false/></dict>

@@ -212,7 +212,7 @@ function leaveFolder(settings: readonly ShownSetting[]): void {
  */
 function abandonLookups(code: number): void {
   if (process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap') && existsSync('/bin/sh'))
-    process.execve?.('/bin/sh', ['sh', '-c', `exit ${code}`], {})
+    process.execve?.('/bin/sh', ['sh', '-c', `exit ${process.exitCode ?? code}`], {})
 }
 
 /** The setting that each of these flags sets. */
