@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
-import { type NodePaths, readSecret, type StatePaths } from '../common/files/index.ts'
+import { readFolders } from '../agents/folders/index.ts'
+import type { NodePaths, StatePaths } from '../common/files/index.ts'
 import { asSwarmError, type SwarmError } from '../common/index.ts'
 import { userCertificate } from '../gateway/tls/index.ts'
 import { endpointOf } from '../memory/embeddings/index.ts'
@@ -37,7 +38,7 @@ export function keyFileFaults(state: StatePaths, paths: NodePaths): readonly Swa
     [paths.identity]: () => loadOrCreateIdentity(paths.identity),
     [paths.membership]: () => keptOf(paths),
     [paths.apiKey]: () => openKeyring(paths, Date),
-    [paths.folders]: () => readSecret(paths.folders, 'the list of shared folders', Infinity),
+    [paths.folders]: () => readFolders(paths.folders),
   }
   return Object.entries(readers).flatMap(([file, read]) => (existsSync(file) ? faultsOf(read) : []))
 }

@@ -45,3 +45,16 @@ test('doctor says that nothing is captured without Git', async (t) => {
   const home = new Home(t)
   assert.match((await home.cli(['doctor'], { env: { PATH: home.dir } })).stdout, /capture +off, because Git is not/)
 })
+
+test('doctor names changed settings, an unknown personality and a damaged list of folders', async (t) => {
+  const home = new Home(t)
+  await home.cli(['config', 'set', 'personality.voice', 'absent'])
+  const { doctor, file } = await started(home)
+  assert.doesNotMatch(await doctor(), /changed since/)
+  await home.cli(['config', 'set', 'questions', 'local'])
+  writeFileSync(file('folders.json'), '{"key', { mode: 0o600 })
+  const text = await doctor()
+  assert.match(text, /changed since the node started: questions\n/)
+  assert.match(text, /"absent", which does not exist/)
+  assert.match(text, /folders.json is damaged/)
+})

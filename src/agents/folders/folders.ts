@@ -101,10 +101,44 @@ export const FolderView = z.object({
 })
 type FolderView = z.infer<typeof FolderView>
 
+/** Reads the state file, and changes nothing. Throws SWARM_STATE_DIR. */
+export function readFolders(stateFile: string): {
+  readonly key?: string
+  readonly shared: Map<string, SharedFolder>
+} {
+  const bytes = readSecret(stateFile, 'the list of shared folders', STATE_BYTES_MAX)
+  const shared = new Map<string, SharedFolder>()
+  if (!bytes) return { shared }
+  try {
+    const { folders, key } = JSON.parse(Buffer.from(bytes).toString('utf8')) as {
+      readonly key: string
+      readonly folders: readonly {
+        name: string
+        path: string
+        files: Record<string, Version>
+        mounts?: string[]
+        incoming?: Entries
+      }[]
+    }
+    for (const { files, incoming = [], mounts, name, path } of folders) {
+      const written = incoming.filter(([file, { hash }]) => {
+        const content = readContent(path, file)
+        return content !== undefined && hashOf(content) === hash
+      })
+      const versions = new Map(sharedOf([...Object.entries(files), ...written]))
+      forgetSecondSpellings(path, versions)
+      shared.set(name, sharedFolder(name, path, versions, mounts))
+    }
+    return { key, shared }
+  } catch {
+    throw new SwarmError('SWARM_STATE_DIR', `the list of shared folders ${stateFile} is damaged`, restore(stateFile))
+  }
+}
+
 /** Keeps folders in sync on all machines that have the same key. */
 export class Folders {
   readonly #parts: FoldersParts
-  readonly #folders = new Map<string, SharedFolder>()
+  readonly #folders: Map<string, SharedFolder>
   /** When each peer was asked, and whether it may have the key. */
   readonly #peers = new Map<string, { readonly at: number; readonly hasKey: boolean }>()
   /** Folders with changes, made or fetched here, that the peers have not been notified of. */
@@ -119,36 +153,9 @@ export class Folders {
 
   constructor(parts: FoldersParts) {
     this.#parts = parts
-    const bytes = readSecret(parts.file, 'the list of shared folders', STATE_BYTES_MAX)
-    if (!bytes) return
-    try {
-      const { folders, key } = JSON.parse(Buffer.from(bytes).toString('utf8')) as {
-        readonly key: string
-        readonly folders: readonly {
-          name: string
-          path: string
-          files: Record<string, Version>
-          mounts?: string[]
-          incoming?: Entries
-        }[]
-      }
-      this.#key = key
-      for (const { files, incoming = [], mounts, name, path } of folders) {
-        const written = incoming.filter(([file, { hash }]) => {
-          const content = readContent(path, file)
-          return content !== undefined && hashOf(content) === hash
-        })
-        const versions = new Map(sharedOf([...Object.entries(files), ...written]))
-        forgetSecondSpellings(path, versions)
-        this.#folders.set(name, sharedFolder(name, path, versions, mounts))
-      }
-    } catch {
-      throw new SwarmError(
-        'SWARM_STATE_DIR',
-        `the list of shared folders ${parts.file} is damaged`,
-        restore(parts.file),
-      )
-    }
+    const { key, shared } = readFolders(parts.file)
+    this.#key = key
+    this.#folders = shared
   }
 
   /** The key that other machines of the owner need. */

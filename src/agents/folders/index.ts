@@ -1,1 +1,1 @@
-export { type FolderPeers, Folders, FolderView } from './folders.ts'
+export { type FolderPeers, Folders, FolderView, readFolders } from './folders.ts'

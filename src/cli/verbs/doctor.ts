@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync, globSync, lstatSync, realpathSync, statfsSync } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { CLIENTS, Connections, inspect, isInstalled, placeHere } from '../../agents/connect/index.ts'
 import {
   cloneHere,
@@ -21,7 +22,7 @@ import {
   shellWord,
 } from '../../common/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
-import { misspelt } from '../../node/config/index.ts'
+import { COMMAND_LINE, misspelt } from '../../node/config/index.ts'
 import { outbound } from '../../safety/index.ts'
 import {
   call,
@@ -242,6 +243,9 @@ async function running(node: LocalNode, state: StatePaths): Promise<readonly Che
     return [
       ...describe(status, nodes),
       ...lostFiles(node, state),
+      // An older node lacks these routes, and the line "configuration" reports an invalid file.
+      ...(await changedSettings(node).catch(() => [])),
+      ...(await personality(node).catch(() => [])),
       ...aboutApi.map(({ name, next, why }) => warning(name, why, next)),
       ...(trouble
         ? [
@@ -259,6 +263,30 @@ async function running(node: LocalNode, state: StatePaths): Promise<readonly Che
     const { message, next } = asSwarmError(error)
     return [problem('node', message, next ?? `mcp-swarm logs ${nodeFlags(node)}`)]
   }
+}
+
+/** Warns of settings that a restart would change. The node reads the files, because it may use others than this shell. */
+async function changedSettings(node: LocalNode): Promise<readonly Check[]> {
+  const { settings } = await call(node, 'GET /v1/config')
+  const next = new Map((await call(node, 'GET /v1/config/file')).next.map(({ key, value }) => [key, value]))
+  const changed = settings
+    // The capture mode is read for each command.
+    .filter(
+      ({ from, key, value }) =>
+        from !== COMMAND_LINE && key !== 'capture' && !isDeepStrictEqual(value, next.get(key)),
+    )
+    .map(({ key }) => key)
+  if (changed.length === 0) return []
+  return [warning('settings', `changed since the node started: ${changed.join(', ')}`, 'mcp-swarm restart')]
+}
+
+async function personality(node: LocalNode): Promise<readonly Check[]> {
+  const { node: voice } = await call(node, 'GET /v1/voices')
+  if (voice === null) return []
+  const { personalities } = await call(node, 'GET /v1/personalities')
+  if (personalities.some(({ name }) => name === voice)) return []
+  const next = 'mcp-swarm personality list, then mcp-swarm config set personality.voice NAME'
+  return [warning('personality', `personality.voice names "${voice}", which does not exist`, next)]
 }
 
 /** Limits without `--secrets`: time for about 10,000 versions, and items that are named. */
