@@ -3,7 +3,7 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { seededRandom } from '../../src/common/index.ts'
+import { DAY_MS, seededRandom } from '../../src/common/index.ts'
 import { generateNodeKey, type NodeKey } from '../../src/network/index.ts'
 import { createLibp2pTransport } from '../../src/network/libp2p/index.ts'
 import { until } from '../support/cli.ts'
@@ -98,6 +98,26 @@ test('the peer store of an earlier run is enough to find the others', async (t) 
   await connected(one, after)
   const { discovery } = await after.transport.report()
   assert.equal(discovery.find(({ source }) => source === 'peer store')?.found, 1)
+})
+
+test('a node that was off for two months finds its peers, and then forgets those that stay away', async (t) => {
+  const home = new TestSwarm()
+  const [one, gone] = [await member(t, quiet({ home })), await member(t, quiet({ home }))]
+  const options = { home, key: generateNodeKey(), peerStoreDir: join(scratch(), 'peers') }
+  const before = await member(t, quiet({ ...options, join: [await addressOf(one), await addressOf(gone)] }))
+  await connected(one, before)
+  await connected(gone, before)
+  await before.transport.stop()
+  await gone.transport.stop()
+  const { now } = Date
+  t.mock.method(Date, 'now', () => now() + 60 * DAY_MS)
+  for (const stored of [2, 1]) {
+    const after = await member(t, quiet(options))
+    const { discovery } = await after.transport.report()
+    assert.equal(discovery.find(({ source }) => source === 'peer store')?.found, stored)
+    await connected(one, after)
+    await after.transport.stop()
+  }
 })
 
 test('a node does not dial a lost peer at an address that is its own', async (t) => {

@@ -36,9 +36,6 @@ import type { ListenAddresses } from './ports.ts'
 
 /** Prefix of every protocol name, so that public libp2p nodes have none in common with this swarm. */
 const PREFIX = 'mcp-swarm'
-/** Lifetime of addresses: peers may be away for a month. libp2p's default is an hour. Milliseconds. */
-const ADDRESS_AGE_MS_MAX = 30 * 86_400_000
-const PEER_AGE_MS_MAX = 90 * 86_400_000
 /** Time-out; simultaneous handshakes of a whole swarm on a busy host take seconds. Milliseconds. */
 const HANDSHAKE_MS_MAX = 15_000
 const PEERS_KNOWN_MAX = 4_096
@@ -126,7 +123,8 @@ export async function createNode(parts: NodeParts): Promise<Node> {
     },
     // The monitor aborts healthy connections on a busy host. The links have their own, slower check.
     connectionMonitor: { enabled: false },
-    peerStore: { maxAddressAge: ADDRESS_AGE_MS_MAX, maxPeerAge: PEER_AGE_MS_MAX },
+    // libp2p counts from the first sight of an address, even one in daily use. `recentPeers` removes old peers instead.
+    peerStore: { maxAddressAge: Infinity, maxPeerAge: Infinity },
     peerDiscovery: options.mdns === false ? [] : mdnsOf(parts),
     services: {
       listeners: (components: { transportManager: Listeners }) => void (listeners = components.transportManager),

@@ -1,8 +1,37 @@
 import { renameSync } from 'node:fs'
+import type { Peer, PeerId } from '@libp2p/interface'
 import { LevelDatastore } from 'datastore-level'
 import { Level } from 'level'
-import { codeOf, SwarmError } from '../../common/index.ts'
+import { codeOf, DAY_MS, SwarmError } from '../../common/index.ts'
 import { makeDirectory } from '../../common/files/index.ts'
+import type { Node } from './node.ts'
+
+/** Time without contact after which a peer's addresses are removed. Milliseconds. */
+const ABSENT_MS_MAX = 30 * DAY_MS
+
+/** Stores the time of the last contact with a peer. */
+export function markContact({ peerStore }: Node, peer: PeerId, at: number): void {
+  peerStore.merge(peer, { metadata: { contact: Buffer.from(String(at)) } }).catch(() => {})
+}
+
+/** Returns the time of the last contact; 0 if none is stored. */
+const contactOf = ({ metadata }: Peer): number => Number(new TextDecoder().decode(metadata.get('contact')))
+
+/**
+ * Returns the stored peers, and removes those that have been absent for long. Absence counts up to the last contact with
+ * any peer, so a node that was off or alone keeps its addresses.
+ */
+export async function recentPeers(node: Node, now: number): Promise<readonly Peer[]> {
+  const peers = (await node.peerStore.all()).filter(({ id }) => !id.equals(node.peerId))
+  const last = Math.min(now, Math.max(0, ...peers.map(contactOf)) || now)
+  return peers.filter((peer) => {
+    const at = contactOf(peer)
+    if (at === 0) markContact(node, peer.id, last)
+    const isRecent = at === 0 || last - at < ABSENT_MS_MAX
+    if (!isRecent) node.peerStore.delete(peer.id).catch(() => {})
+    return isRecent
+  })
+}
 
 /**
  * Opens the peer store on disk. It only contains addresses, so a damaged one is moved aside and replaced, and a full

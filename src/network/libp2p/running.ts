@@ -1,5 +1,5 @@
 import type { Connection } from '@libp2p/interface'
-import { nodeId, type NodeId, pick, sample, SwarmError } from '../../common/index.ts'
+import { HOUR_MS, nodeId, type NodeId, pick, sample, SwarmError } from '../../common/index.ts'
 import { AddressBook } from '../addresses.ts'
 import { startBeacon } from '../beacon.ts'
 import { Copies } from '../arbiter.ts'
@@ -15,7 +15,7 @@ import { createDialler, type Dialler, parseJoins } from './dialler.ts'
 import { Links, protocols } from './links.ts'
 import { createNode, type Node } from './node.ts'
 import type { Libp2pTransportOptions } from './options.ts'
-import { openPeerStore } from './peer-store.ts'
+import { markContact, openPeerStore, recentPeers } from './peer-store.ts'
 import { directAddresses, relayIn, Relays } from './relay.ts'
 import { type ListenAddresses, pickPort, portInUse } from './ports.ts'
 import { StreamLimit } from './stream-limit.ts'
@@ -148,6 +148,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
   })
   node.addEventListener('peer:identify', ({ detail }) => {
     book.note('identify', nodeId(detail.peerId.toString()), directAddresses(detail.listenAddrs))
+    markContact(node, detail.peerId, options.clock.now())
   })
   pubsub.addEventListener('subscription-change', ({ detail }) => {
     const joined = detail.subscriptions.some((change) => change.topic === topic && change.subscribe)
@@ -181,7 +182,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     note('info', `port ${wanted} is in use, so the node listens on ${listening.port}`)
   }
   dialler.start()
-  await loadStoredPeers(node, dialler)
+  await loadStoredPeers(node, dialler, options.clock.now())
   const addresses = (): readonly string[] => node.getMultiaddrs().map(String)
   const registry =
     options.registryDir === undefined
@@ -229,6 +230,9 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     const peer = pick(random, links.peers())
     if (peer !== undefined) links.sendPeers(peer, neighbours(peer))
   })
+  const stopMarking = timers.every(HOUR_MS, () => {
+    for (const peer of node.getPeers()) markContact(node, peer, options.clock.now())
+  })
   const stopWatching = watchAddresses(timers, () => links.addressLost())
 
   return {
@@ -247,6 +251,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
     /** No event follows. */
     async stop(): Promise<void> {
       stopPeerExchange()
+      stopMarking()
       stopWatching()
       beacon?.stop()
       registry?.stop()
@@ -268,8 +273,8 @@ function listensOn(node: Node, { hosts, port }: ListenAddresses): boolean {
 }
 
 /** Adds the peers of the last run, which libp2p does not report by itself. */
-async function loadStoredPeers(node: Node, dialler: Dialler): Promise<void> {
-  for (const peer of await node.peerStore.all()) {
+async function loadStoredPeers(node: Node, dialler: Dialler, now: number): Promise<void> {
+  for (const peer of await recentPeers(node, now)) {
     const addresses = directAddresses(peer.addresses.map(({ multiaddr }) => multiaddr))
     dialler.seen('peer store', nodeId(peer.id.toString()), addresses)
   }
