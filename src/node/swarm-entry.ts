@@ -111,6 +111,8 @@ export class SwarmEntry {
   /** Why members refuse this node. A node that was offline during its revocation has no other way to learn of it. */
   #refusal: string | undefined
   #exclusion: string | undefined
+  /** True when its own swarm has refused the token, usually that of its first admission. It asks for approval instead. */
+  #isTokenRefused = false
 
   constructor(parts: SwarmEntryParts) {
     this.#parts = parts
@@ -176,12 +178,19 @@ export class SwarmEntry {
 
   /** Asks the user's swarm to certify a node without a certificate. A member that knows its key needs no approval. */
   async askOwnSwarm(): Promise<boolean> {
-    const { config, paths, state, token } = this.#parts
+    const { paths, state } = this.#parts
     const own = swarmFile(state)
     if (!own || existsSync(paths.membership)) return false
     this.#memberOf = null
-    const targets = new Set([...config.discovery.bootstrap, ...(token?.addresses ?? []), ...own.ways])
-    return this.ask([...targets].slice(0, 3), own.swarm, true)
+    return this.ask(this.#joinAddresses.slice(0, 3), own.swarm, true)
+  }
+
+  /** Addresses of this node's swarm from the settings, the token and its first admission. */
+  get #joinAddresses(): readonly string[] {
+    const { config, state, token } = this.#parts
+    return [
+      ...new Set([...config.discovery.bootstrap, ...(token?.addresses ?? []), ...(swarmFile(state)?.ways ?? [])]),
+    ]
   }
 
   /** Runs until stopped; `entered` is called once, and then the node must restart. */
@@ -236,7 +245,8 @@ export class SwarmEntry {
         words: words(swarm, key.self),
         answer: null,
       })
-      return this.ask(targetsOfRound(await node.addresses(), round), swarm, true)
+      const targets = [...this.#joinAddresses.map((address) => [address]), ...(await node.addresses())]
+      return this.ask(targetsOfRound(targets, round), swarm, true)
     }
     const { bootstrap } = config.discovery
     const join = bootstrap.filter((address) => !this.#ownSwarmAt.has(address))
@@ -321,6 +331,7 @@ export class SwarmEntry {
           `${hostAndPort(target)} does not admit this node: ${reply.why}${this.#remedy(reply.why)}`,
         )
         this.#setAnswer(reply.why)
+        if (this.#exclusion && reply.why.startsWith('the token ')) this.#isTokenRefused = true
       } else if (reply.why === PENDING_ITSELF && !isNamed) {
         this.#search.isPending(swarmTag(reply.swarm), this.#parts.clock.now())
         if (this.#expectedSwarm === reply.swarm) this.#setWaiting(null)
@@ -365,7 +376,7 @@ export class SwarmEntry {
 
   #request(swarm: NodeId | null): JoinRequest {
     const { key, name, role, token, version } = this.#parts
-    const proof = token && proveTicket(token.ticket, key.self, createIdentity(token.key))
+    const proof = token && !this.#isTokenRefused && proveTicket(token.ticket, key.self, createIdentity(token.key))
     return {
       v: JOIN_REQUEST_VERSION,
       swarm,

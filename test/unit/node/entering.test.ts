@@ -12,7 +12,7 @@ import { Config } from '../../../src/node/config/index.ts'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
 import { SwarmEntry, type SendJoinRequest } from '../../../src/node/swarm-entry.ts'
 import { currentSwarm, openMembership } from '../../../src/node/membership.ts'
-import { generateNodeKey, type NodeKey } from '../../../src/network/index.ts'
+import { createIdentity, generateNodeKey, type JoinToken, type NodeKey } from '../../../src/network/index.ts'
 import { scratch } from '../../support/swarm.ts'
 import { storeDecisions, TestSwarm } from '../../support/test-swarm.ts'
 
@@ -46,7 +46,11 @@ class Door {
   }
 }
 
-function joining(doors: Readonly<Record<string, Door>>, join: readonly string[] = []) {
+function joining(
+  doors: Readonly<Record<string, Door>>,
+  join: readonly string[] = [],
+  token: JoinToken | null = null,
+) {
   const state = statePaths({}, scratch())
   const paths = nodePaths(state, 'bert')
   makeDirectory(paths.dir)
@@ -68,7 +72,7 @@ function joining(doors: Readonly<Record<string, Door>>, join: readonly string[] 
       config,
       role: 'auto',
       clock,
-      token: null,
+      token,
       sendJoinRequest,
       remark: (_level, text) => remarks.push(text),
     })
@@ -76,6 +80,7 @@ function joining(doors: Readonly<Record<string, Door>>, join: readonly string[] 
   const founded = openMembership({ state, paths, key, name: 'bert', role: 'auto', clock })
   return {
     begin,
+    state,
     entering,
     key,
     remarks,
@@ -238,3 +243,24 @@ test('a node that gets knowledge while it waits stops showing the words for an a
   }
   assert.match(entering.waiting?.waits ?? '', /does not join automatically/)
 })
+
+for (const hasToken of [false, true])
+  test(`an expired node asks for approval at its join address${hasToken ? ', despite an expired token' : ''}`, async (t) => {
+    t.mock.timers.enable({ apis: ['setTimeout'] })
+    const door = new Door()
+    const tokenKey = generateNodeKey()
+    const maker = door.home.admission(generateNodeKey(), { root: createIdentity(door.home.root) })
+    const { result } = maker.ticket(tokenKey.self, { actor: 'owner', roles: ['auto'], ttlMs: 0, uses: 0 })
+    assert.ok(result.ok)
+    const token = hasToken ? { ticket: result.value, key: tokenKey, addresses: [] } : null
+    const { entering, key, state } = joining({ door }, ['door'], token)
+    door.home.provision(state.root)
+    const own = door.home.admission(key, { kept: door.home.kept(key, { lifeMs: 0 }) })
+    const node = { isFresh: () => false, addresses: async () => [], unreached: async () => [] }
+    t.after(entering.start(own, node, () => assert.fail('it joined without approval')))
+    for (let round = 0; round < 2; round++) {
+      t.mock.timers.tick(3_000)
+      await setImmediate()
+    }
+    assert.equal(door.admission.pending().length, 1)
+  })
