@@ -58,3 +58,13 @@ test('doctor names changed settings, an unknown personality and a damaged list o
   assert.match(text, /"absent", which does not exist/)
   assert.match(text, /folders.json is damaged/)
 })
+
+test('doctor does not take the role from a token for a changed setting', async (t) => {
+  const { home } = await started(new Home(t))
+  const { token } = await home.json<{ token: string }>(['token', 'new', '--role', 'worker'])
+  const worker = new Home(t)
+  const file = join(worker.dir, 'token')
+  writeFileSync(file, token, { mode: 0o600 })
+  await worker.start('bert', '--no-beacon', '--no-mdns', '--token-file', file)
+  assert.doesNotMatch((await worker.cli(['doctor'])).stdout, /changed since/)
+})

@@ -268,14 +268,13 @@ async function running(node: LocalNode, state: StatePaths): Promise<readonly Che
 /** Warns of settings that a restart would change. The node reads the files, because it may use others than this shell. */
 async function changedSettings(node: LocalNode): Promise<readonly Check[]> {
   const { settings } = await call(node, 'GET /v1/config')
-  const next = new Map((await call(node, 'GET /v1/config/file')).next.map(({ key, value }) => [key, value]))
-  const changed = settings
-    // The capture mode is read for each command.
-    .filter(
-      ({ from, key, value }) =>
-        from !== COMMAND_LINE && key !== 'capture' && !isDeepStrictEqual(value, next.get(key)),
-    )
-    .map(({ key }) => key)
+  const { next } = await call(node, 'GET /v1/config/file')
+  const changed = settings.flatMap(({ from, key, value }) => {
+    const then = next.find((one) => one.key === key)
+    // The capture mode is read for each command, and a role that is not set comes from the certificate.
+    const isKept = from === COMMAND_LINE || key === 'capture' || (from === 'default' && then?.from === from)
+    return isKept || isDeepStrictEqual(value, then?.value) ? [] : key
+  })
   if (changed.length === 0) return []
   return [warning('settings', `changed since the node started: ${changed.join(', ')}`, 'mcp-swarm restart')]
 }
@@ -485,7 +484,7 @@ function clocks({ clock_offset_ms: offset, knowledge: { parked } }: Status, memb
 }
 
 const READMIT =
-  'on a member: mcp-swarm nodes pending. If all have expired, start the machine that has swarm.key. If that is lost, found a new swarm; on each machine: mcp-swarm stop, rename swarm.json to swarm.json.old, mcp-swarm start (with a token of the first)'
+  'on a member: mcp-swarm nodes pending. If it is not listed, here: mcp-swarm restart --join HOST:PORT. If all have expired, start the machine that has swarm.key. If that is lost, found a new swarm; on each machine: mcp-swarm stop, rename swarm.json to swarm.json.old, mcp-swarm start (with a token of the first)'
 
 function membership({ node, swarm: { certificate, waiting } }: Status): Check {
   const name = 'membership'
