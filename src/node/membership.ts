@@ -160,7 +160,8 @@ export const keepMembership = (paths: NodePaths, kept: StoredAdmission): void =>
 export function enterSwarm({ paths, state }: MembershipPaths, membership: Membership, ways: readonly string[]): void {
   const { certificate, founded, group, mandates, swarm, v: _, ...trustLists } = membership
   const before = swarmFile(state)
-  keepMembership(paths, { certificate, mandates, ...trustLists, blocked: [], known: [] })
+  const blocked = (before?.swarm === swarm && keptOf(paths)?.blocked) || []
+  keepMembership(paths, { certificate, mandates, ...trustLists, blocked, known: [] })
   if (before?.swarm === swarm) return
   const aside = before && swarmTag(before.swarm)
   if (aside) replaceSecret(`${state.swarm}.${aside}`, readFileSync(state.swarm), 'the old swarm file')

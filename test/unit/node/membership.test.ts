@@ -208,3 +208,13 @@ test('two nodes of one state directory replace the key one after the other', asy
     [first, ...asked.map(({ next }) => next.self)],
   )
 })
+
+test('a node that is admitted again keeps its list of blocked nodes', () => {
+  const machine = new Machine()
+  const membership = machine.membershipOf(new TestSwarm())
+  const blocked = [generateNodeKey().self]
+  enterSwarm(machine, membership, [])
+  keepMembership(machine.paths, { ...machine.open().kept, blocked })
+  enterSwarm(machine, membership, [])
+  assert.deepEqual(machine.open().kept.blocked, blocked)
+})
