@@ -80,8 +80,8 @@ function afterPrefix({ after, layer }: Shape, line: string, hit: RegExpExecArray
   if (!content.includes(reason) && !saysLittle(reason, content)) return rest
   const needsName =
     (layer === 'logger' || layer === 'bracket') &&
-    (UNREACHED.test(content) || EXHAUSTED.test(content)) &&
-    NAMELESS.test(content)
+    NAMELESS.test(content) &&
+    (UNREACHED.test(content) || EXHAUSTED.test(content))
   return needsName ? `${serviceTag(hit[0]) ?? ''}${content}` : content
 }
 
