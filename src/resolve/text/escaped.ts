@@ -88,12 +88,15 @@ function contentOf(text: string): string | undefined {
 
 /** The start of a Jupyter notebook, or of one of its errors. */
 const NOTEBOOK = /^\s*\{\s*"(?:cells|ename|output_type)":/
-const TRACEBACK = /"traceback": ?(\[(?:\s*"[^"\\]*(?:\\.[^"\\]*)*",?){1,1000}\s*\])/g
+const TRACEBACK = /^ ?\[(?:\s*"[^"\\]*(?:\\.[^"\\]*)*",?){1,1000}\s*\]/
+/** Limits for the time of parsing, and for the stack that the pattern needs. */
+const TRACEBACKS = { countMax: 100, charsMax: 1_000_000 }
 
 /** Returns the tracebacks that a notebook has saved. Only they are parsed, because a long text arrives without its middle. */
 function errorsOfNotebook(text: string): string | undefined {
-  const lists = NOTEBOOK.test(text) ? matchesIn(text, TRACEBACK) : []
-  return lists.flatMap(([, list = '']) => (readJson(list) ?? []) as readonly string[]).join('\n') || undefined
+  const parts = NOTEBOOK.test(text) ? text.split('"traceback":').slice(1).slice(-TRACEBACKS.countMax) : []
+  const lists = parts.map((part) => TRACEBACK.exec(part.slice(0, TRACEBACKS.charsMax))?.[0] ?? '[]')
+  return lists.flatMap((list) => (readJson(list) ?? []) as readonly string[]).join('\n') || undefined
 }
 
 /** Returns the output in a text that is a string, a notebook or the result of a tool; undefined for any other text. */

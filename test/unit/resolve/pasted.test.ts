@@ -195,3 +195,7 @@ test('only the traceback of a notebook is read and stored, even if its middle is
     assert.equal(beforeRedaction(text), traceback.join('\n'))
   }
 })
+
+test('a traceback of 8 MiB in a notebook does not overflow the stack', () => {
+  assert.doesNotThrow(() => beforeRedaction(JSON.stringify({ cells: [{ traceback: ['\n'.repeat(4_190_000)] }] })))
+})
