@@ -25,10 +25,6 @@ export const OTHER_VERSIONS: readonly Wording[] = [
   [/^'(\w{1,200})' object can't be awaited$/, "object $1 can't be used in 'await' expression"],
   // Node.js, Bun and Deno
   [/^Cannot read property ('[^']{1,200}') of (undefined|null)$/, 'Cannot read properties of $2 (reading $1)'],
-  [
-    /^(undefined|null) is not an object \(evaluating '[^'=]{1,200}\.([\w$]{1,80})'\)$/,
-    "Cannot read properties of $1 (reading '$2')",
-  ],
   [/( is not a function)\. \(In '.*/, '$1'],
   [/^(Cannot find package '[^']{1,200}') from '([^']{1,400})'$/, '$1 imported from $2'],
   [
@@ -36,11 +32,7 @@ export const OTHER_VERSIONS: readonly Wording[] = [
     'The requested module $2 does not provide an export named $1',
   ],
   [/^JSON Parse error: Unrecognized token '<'$/, 'Unexpected token < in JSON at position 0'],
-  [/^\[ERR_[A-Z_]{1,60}\] /, ''],
-  [
-    /^(undefined|null) is not an object \(evaluating '[^'=]{1,200}\.([\w$]{1,80}) = .*/,
-    "Cannot set properties of $1 (setting '$2')",
-  ],
+  [/^\[ERR_(?:INVALID_|UNSUPPORTED_)?(?:MODULE|PACKAGE|DIR|ESM)_[A-Z_]{1,60}\] /, ''],
   [/^JSON Parse error: Unexpected EOF$/, 'Unexpected end of JSON input'],
   [/^Executable not found in \$PATH: "([^"]{1,200})"$/, 'spawn $1 ENOENT'],
   // Vite, Jest and pnpm

@@ -164,7 +164,7 @@ function explainsCause({ cause, message, type = '' }: Draft): boolean {
   const isRepeated = cause?.type === 'KeyError' ? outer.includes(inner) : outer.startsWith(inner)
   // The outer error names the service.
   if (CONNECTION_FAILED.test(inner) && outer !== '') return true
-  if (type === 'IOException' && outer.startsWith('Cannot run program ')) return true
+  if (type === 'IOException' && /^Cannot run program .*error(?:=|: )(?:2|13)\b/.test(outer)) return true
   if (cause?.type === 'FileNotFoundError' && /^(?!File)\w+NotFound/.test(type) && outer !== '') return true
   const isStatus = /^HTTP(?:Status)?Error$/.test(cause?.type ?? '')
   return inner !== '' && (isRepeated || isStatus) && outer.length > inner.length + EXPLANATION_CHARS

@@ -128,9 +128,9 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
     haveSameReason(primary?.template ?? '', variant.template, hasNames(params) && hasNames(variant.params)) &&
     !phrasesDiffer(params, variant.params) &&
     !(namesDiffer(params, variant.params) && namesDiffer(variant.params, params))
-  // An object in JSON is masked without a parameter, so its values cannot be compared.
+  // An object in JSON and a status of gRPC are masked without a parameter, so they cannot be compared.
   const hasValuesOf = ({ params: theirs, type }: Variant): boolean =>
-    type === primary?.type && !primary?.message.includes('{') && haveSameValues(params, theirs)
+    type === primary?.type && !/\{|rpc error: /.test(primary?.message ?? '') && haveSameValues(params, theirs)
   return candidates.map((candidate, at) => {
     const { message, meta, title, words } = unpacked(candidate.meta)
     const { shown } = meta

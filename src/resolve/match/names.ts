@@ -53,13 +53,18 @@ export function namesDiffer(ours: readonly Param[], theirs: readonly Param[]): b
   return known.size > 0 && namesOf(ours).some((name) => !known.has(name))
 }
 
+/** Returns a method without its class. One that all classes have, such as `__init__`, keeps it. */
+const withoutClass = (method: string): string => method.replace(/^_?[A-Z]\w*\.(?!__)/, '')
+
 /** Returns whether two messages have the same values in the same places. Python before 3.10 omits a method's class. */
 export const haveSameValues = (ours: readonly Param[], theirs: readonly Param[]): boolean =>
   ours.length === theirs.length &&
   ours.length < PARAMS_MAX &&
   ours.every(({ kind, value }, at) => {
     const other = theirs[at]?.value ?? ''
-    return value === other || (kind === 'function' && (value.endsWith(`.${other}`) || other.endsWith(`.${value}`)))
+    return (
+      value === other || (kind === 'function' && (withoutClass(value) === other || withoutClass(other) === value))
+    )
   })
 
 /** Code that is no plain name: a token, a macro, or a type such as `&str`, `char*`, `u8`, `string[]` and `Box<T>`. */

@@ -1,7 +1,7 @@
 import { firstIssue } from '../clients.ts'
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
-import { endOf, indent, shortType, typeAndCode } from './tool.ts'
+import { BUN_PROPERTY, endOf, indent, shortType, typeAndCode } from './tool.ts'
 
 /** Stack frames by runtime. */
 const FRAMES: readonly (readonly [tool: string, language: string, frame: RegExp])[] = [
@@ -187,9 +187,9 @@ function propertiesFrom(
 /** A sentence, or the error of the database below Prisma's heading for it. */
 const PRISMA_REASON = /^(?!Error occurred during query execution:$)[A-Z][a-z']+ |^ConnectorError\(/
 
-/** Lines that end the message: "Require stack:", diffs, source excerpts, links, the properties that Bun prints. */
+/** Lines that end the message: "Require stack:", diffs, source excerpts, links. */
 const MESSAGE_END =
-  /^$|^\[\d{4}-\d\d-\d\d|^[✖✘✗×❌⨯] |^Require stack:|^\w{1,20}: (?:"[^"]*"|-?\d+),$|^code: "|^Warning Couldn't format source|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^\^|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^[\w./@-]{1,300}\.[a-z]{2,6}$/
+  /^$|^\[\d{4}-\d\d-\d\d|^[✖✘✗×❌⨯] |^Require stack:|^Warning Couldn't format source|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^\^|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^[\w./@-]{1,300}\.[a-z]{2,6}$/
 /** Carets that underline a line of source. */
 const CARETS = /^\^+$/
 /** Returns the informative part of a multi-line JavaScript message, at most four lines. */
@@ -205,7 +205,9 @@ function firstParagraph(messageLines: readonly string[]): string {
     /^Failed to .*[!:]$/.test(messageLines[0] ?? '') && messageLines[1] === ''
       ? messageLines.toSpliced(1, 1)
       : messageLines
-  const stop = lines.findIndex((line, at) => at > 0 && (MESSAGE_END.test(line) || CARETS.test(lines[at + 1] ?? '')))
+  const stop = lines.findIndex(
+    (line, at) => at > 0 && (MESSAGE_END.test(line) || BUN_PROPERTY.test(line) || CARETS.test(lines[at + 1] ?? '')),
+  )
   return lines
     .slice(0, stop === -1 ? 4 : Math.min(stop, 4))
     .join('\n')

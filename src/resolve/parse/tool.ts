@@ -141,3 +141,7 @@ export function typeAndCode(type: string, label = ''): Pick<Draft, 'code' | 'typ
 
 /** Returns `JSONDecodeError` for `json.decoder.JSONDecodeError`. */
 export const shortType = (type: string): string => type.split(/[.:$\\]+/).at(-1) ?? type
+
+/** The first property that Bun prints for an error of the system or of a database. Others may be the only reason given. */
+export const BUN_PROPERTY =
+  /^ {0,20}(?:(?:path|fd|syscall|errno|input|address|port|length|severity): .*,|code: "\w+")$/

@@ -67,10 +67,7 @@ const RUBY_ADDRESS = /^(?:Failed to open TCP connection to \S+ \()?(.{1,60}) - c
 /** Rewords a template as `OTHER_VERSIONS` does a message, with examples for its placeholders. */
 function inUsualWording(template: string): string {
   const message = template.replaceAll('<q>', "'x'").replaceAll('<path>', "'/x'").replaceAll('<n>', '1')
-  const reworded = [message, message.replace("'x'", "'x.y'")].find((text) =>
-    OTHER_VERSIONS.some(([pattern]) => pattern.test(text)),
-  )
-  return reworded === undefined ? template : mask(reworded).template
+  return OTHER_VERSIONS.some(([pattern]) => pattern.test(message)) ? mask(message).template : template
 }
 
 /** Returns a hash of a message's template and names. */

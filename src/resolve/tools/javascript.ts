@@ -1,6 +1,6 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { WEIGHT } from '../occurrence.ts'
-import { endOf, findAbove, findBelow, isFrame, type ContextReader, type Tool } from '../parse/tool.ts'
+import { BUN_PROPERTY, endOf, findAbove, findBelow, isFrame, type ContextReader, type Tool } from '../parse/tool.ts'
 
 const js = { family: 'javascript', language: 'javascript' } as const
 const compiler = { ...js, isCompiler: true } as const
@@ -67,7 +67,7 @@ const readThrownValue: ContextReader = (draft, lines, at) => {
 const readBunError: ContextReader = (draft, lines, at) => {
   const end = endOf(lines, at + 1, /^ {0,20}\w{1,20}: \S/, 10)
   const code = /^ {0,20}code: "(\w{1,80})"$/.exec(lines[end - 1] ?? '')?.[1]
-  if (code === undefined) return undefined
+  if (code === undefined || !BUN_PROPERTY.test(lines[at + 1] ?? '')) return undefined
   const type = draft.type?.replace(/^e/, 'E') ?? 'Error'
   return {
     ...draft,

@@ -45,8 +45,6 @@ test('the wordings of other versions have one template', () => {
     ["cannot use 'list' as a dict key (unhashable type: 'list')", "unhashable type: 'list'"],
     ["'NoneType' object can't be awaited", "object NoneType can't be used in 'await' expression"],
     ["Can't pickle local object <function f.<locals>.g at 0x7f7b>", "Can't pickle local object 'f.<locals>.g'"],
-    ["undefined is not an object (evaluating 'c.id')", "Cannot read properties of undefined (reading 'id')"],
-    ["null is not an object (evaluating 'c.id = 1')", "Cannot set properties of null (setting 'id')"],
     ["c.go is not a function. (In 'c.go()', 'c.go' is undefined)", 'c.go is not a function'],
     ['Unexpected token < in JSON at position 0', "JSON Parse error: Unrecognized token '<'"],
     ["no member named 'any' in namespace 'std'", "'any' is not a member of 'std'"],
@@ -59,7 +57,7 @@ test('the wordings of other versions have one template', () => {
 test('an outcome of an earlier release gets the usual wording', () => {
   for (const [template = '', usual] of [
     ['name <q> is not defined. Did you forget to import <q>?', 'name <q> is not defined'],
-    ['undefined is not an object (evaluating <q>)', 'Cannot read properties of undefined (reading <q>)'],
+    ['Cannot read property <q> of undefined', 'Cannot read properties of undefined (reading <q>)'],
     ['Unexpected token <q>, <q> is not valid JSON', 'Unexpected token <q>, <q> is not valid JSON'],
   ])
     assert.equal(updated({ tool: '', template, fingerprints: [] }).template, usual)
@@ -117,4 +115,25 @@ test('the cause is read in the output of Bun, Deno, pnpm, klog, Vite, Java and P
     const { primary } = understand({ text })
     assert.equal(`${primary?.tool}: ${primary?.message}`, expected)
   }
+})
+
+test('a rewording keeps the object, class, code or property that tells two faults apart', () => {
+  const stack = '\n    at load (/srv/app.js:3:9)'
+  for (const [text = '', one = '', other = ''] of [
+    ["TypeError: null is not an object (evaluating '%.configure')", 'RNGoogleSignin', 'RNPurchases'],
+    [python("TypeError: %__init__() got an unexpected keyword argument 'timeout'"), 'Client.', ''],
+    ['Error: %connect() timed out', '', 'redis.'],
+    [`Error: [ERR_%] Could not load the profile${stack}`, 'AUTH_EXPIRED', 'RATE_LIMIT'],
+    ['Error: rpc error: code = % desc = request failed for tenant', 'Unavailable', 'PermissionDenied'],
+    [`Error: Validation failed\n  field: "%",${stack}`, 'email', 'age'],
+    ['Error: upload failed\n  reason: %\n  code: "E1"', 'bucket is missing', 'access was denied'],
+  ])
+    assert.ok(!isKnown(text.replace('%', one), text.replace('%', other)), text)
+})
+
+test('the name of a program does not hide a limit of the system in Java', () => {
+  const reason = 'error=7, Argument list too long'
+  const java = (message: string): string => `java.io.IOException: ${message}\n\tat App.main(App.java:1)`
+  const text = `${java(`Cannot run program "git": ${reason}`)}\nCaused by: ${java(reason)}`
+  assert.equal(understand({ text }).primary?.message, reason)
 })
