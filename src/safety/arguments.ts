@@ -32,7 +32,7 @@ const BEFORE: Readonly<Record<string, string>> = {
   twine: `twine upload${MORE}-p `,
   nuget: `nuget push${MORE}-k |nuget (?:add|update) source${MORE}-p `,
   signtool: `signtool${MORE}/p `,
-  'net use': String.raw`net (?:user ${ARGUMENT}|use (?:\S{1,2} )?\\\\${ARGUMENT}(?:/u(?:ser)?:${ARGUMENT})?)(?!/|\d?>)(?=\S{0,200}\d)`,
+  'net use': String.raw`(?<!\.)net (?:user ${ARGUMENT}|use (?:\S{1,2} )?\\\\${ARGUMENT}(?:/u(?:ser)?:${ARGUMENT})?)(?!/|\d?>)(?=\S{0,200}\d)`,
   'security ': `security (?:(?:create|unlock)-keychain${MORE}-p|import${MORE}-P|set-key-partition-list${MORE}-k|add-(?:generic|internet)-password${MORE}-w) `,
   'zip -': '(?:un)?zip -P ',
   '7z': `7za? [aetx]${MORE}-p`,

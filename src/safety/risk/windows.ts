@@ -16,6 +16,8 @@ const QUOTED = /'[^']*'|"[^"]*"/g
 /** A block, a condition, a loop, the call operator, or a program in a folder of Windows. */
 const SYNTAX =
   /(?:^|[\s;|])(?:(?:try|foreach|%|\w+-Object|-ScriptBlock|Invoke-Command) ?\{|(?:if|foreach|while) ?\(|if (?:not )?exist |for (?:\/[dflr] |%))|(?:^|; ?)&|^[\w.-]+\\/i
+/** A here-document, or the end of a condition of Bash, outside a comment. */
+const BASH = /^[^#\n]*?(?:<<-? ?[\w"]|\) ?; ?(?:then|do) (?!\{))/m
 const STATEMENT = /(?:'[^']*'|"[^"]*"|[^{}();\n])+/g
 const BEFORE_PROGRAM = /^\s*(?:[&|]\s*|do |else |if (?:not )?exist (?:"[^"]*"|\S+) |\$[\w:]+ ?= ?)*/i
 /** Calls of .NET that delete, or that run a text as code. */
@@ -24,7 +26,7 @@ const CALLS = /(?:\.|::)(?:Delete|Kill)\(|\[scriptblock\]::Create/i
 /** Returns the commands in the blocks and conditions of a line for Windows; none for any other line. */
 export function windowsCommands(line: string): readonly string[] {
   const unquoted = line.replaceAll(QUOTED, '""')
-  if (!SYNTAX.test(unquoted)) return []
+  if (!SYNTAX.test(unquoted) || BASH.test(unquoted)) return []
   if (CALLS.test(unquoted)) return ['Invoke-Expression']
   const statements = line.replaceAll('\\', '/').match(STATEMENT) ?? []
   return statements.map((one) => one.replace(BEFORE_PROGRAM, '')).filter((one) => /^["']?[\w./]/.test(one))

@@ -136,3 +136,14 @@ test('passwords are removed, and references to them stay', () => {
   for (const command of PASSWORDS) assert.doesNotMatch(redact(command).text, /Wint3/)
   for (const command of REFERENCES) assert.equal(redact(command).text, command)
 })
+
+test('here-documents and blocks of Bash are not read as PowerShell', () => {
+  assert.equal(riskOf("cat > a.js <<'EOF'\ntry {\n  cache.delete(key)\n} catch {}\nEOF"), 'writes')
+  assert.equal(riskOf('if (cd a && make); then cp ${DIR}/init x; fi'), 'writes')
+  assert.equal(riskOf('if (cd a && make); then rm -rf ~; fi'), 'destructive')
+})
+
+test('a sentence about .net is not the command net', () => {
+  const text = 'the .net user gets 500 errors'
+  assert.equal(redact(text).text, text)
+})
