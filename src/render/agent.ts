@@ -267,7 +267,10 @@ export function fixForHook({ fixes: [fix], receipt }: Answer): string {
   // A command that is truncated, or whose lines are joined, would do something else.
   const isWhole = runs.every((run) => run.length <= HOOK_COMMAND_CHARS && !run.includes('\n'))
   const commands = isWhole ? runs.map((run) => `\`${run}\``) : []
-  if (fix.starter) return joinLines(head, action, commands.length > 0 && `For example: ${commands.join(', ')}.`)
+  if (fix.starter) {
+    const labelled = commands.map((command, at) => (all[at]?.why ? `${command} (${all[at].why})` : command))
+    return joinLines(head, action, commands.length > 0 && `For example: ${labelled.join(', ')}.`)
+  }
   const hasEdit = patch !== undefined || (action.match(/`[^`]+`/g) ?? []).some((code) => !commands.includes(code))
   return joinLines(
     head,

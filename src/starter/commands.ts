@@ -37,7 +37,7 @@ export interface Caller {
 
 /** Error numbers and programs that show a system where no path does, as in the log of a container. */
 const SIGNS = [
-  ['linux', /\[Errno (?:98|111)\]|\/usr\/bin\/ld: /],
+  ['linux', /\[Errno (?:98|111)\]|\/usr\/bin\/ld: |-linux-gnu-g/],
   ['darwin', /\[Errno (?:48|61)\]/],
 ] as const
 
@@ -51,8 +51,12 @@ function shellsOf(error: string, { command = '', env = {}, text = error }: Calle
   const shells: Shell[] = []
   if (platforms.includes('linux')) shells.push('Linux')
   if (platforms.includes('darwin')) shells.push('macOS')
-  if (platforms.includes('win32') && !shown.includes('/mnt/c/'))
-    shells.push(/MINGW|\bbash: /.test(shown) ? 'Git Bash' : 'PowerShell')
+  if (platforms.includes('win32') && !shown.includes('/mnt/c/')) {
+    const isBash = /MINGW|\bbash: /.test(shown)
+    if (!isBash) shells.push('PowerShell')
+    // Coding agents run Git Bash, whose output seldom shows it.
+    if (isBash || !/\b[A-Z]:\\[^\n>]{0,200}>|is not recognized as|CategoryInfo/.test(shown)) shells.push('Git Bash')
+  }
   return shells
 }
 
@@ -65,17 +69,21 @@ export function fitterOf(error: string, caller: Caller): (item: Item) => Item {
   let shells: readonly Shell[] | undefined
   return (item) => {
     if (!item.solution?.commands) return item
+    const forLinux: { run: string; why: string }[] = []
     const commands = item.solution.commands.flatMap(({ run, why = '' }) => {
       const [before = '', words] = why.split(ONLY_FOR)
       if (words?.split('|').some((word) => error.includes(word)) === false) return []
       const label = before.trim()
       if (!label) return UNIX_ONLY.test(run) && isFromWindows(error) ? [] : [{ run }]
+      if (LABELS[label]?.includes('Linux')) forLinux.push({ run, why: label })
       shells ??= shellsOf(error, caller)
       const fitting = shells.filter((shell) => LABELS[label]?.includes(shell))
       if (fitting.length === 0) return []
-      // PowerShell is only a guess: the caller may use cmd or Git Bash.
+      // PowerShell is only a guess: the caller may use cmd.
       return fitting.length < shells.length || label === 'PowerShell' ? [{ run, why: label }] : [{ run }]
     })
+    // An error for which the caller's system has no command may come from a server, a container or WSL.
+    if (commands.length === 0 && platformsOf(error, undefined).length === 0) commands.push(...forLinux)
     return { ...item, solution: { ...item.solution, commands } }
   }
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type Answer, answerOf } from '../../../src/engine/index.ts'
+import { fixForHook } from '../../../src/render/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
 import { commandOf } from '../../../src/starter/commands.ts'
 import { orBuiltIn } from '../../../src/starter/index.ts'
@@ -44,4 +45,28 @@ test('a question about the server does not show Linux', () => {
 
 test('a misspelt label is refused', () => {
   assert.throws(() => commandOf('brew install git # Mac'), /must be one of Linux, macOS/)
+})
+
+test('a caller on Windows gets the commands of both shells, unless the text shows one', () => {
+  const text = 'Error: listen EADDRINUSE: address already in use :::4000'
+  assert.ok(commandsFor('win32', text).includes('PORT=3001 npm start # sh'))
+  assert.ok(!commandsFor('win32', `PS C:\\shop> npm start\n${text}`).join().includes('PORT=3001'))
+})
+
+test('a line from Linux keeps its commands on another system', () => {
+  assert.deepEqual(commandsFor('win32', 'error: linker `cc` not found'), ['sudo apt install build-essential # Linux'])
+  assert.match(
+    commandsFor('darwin', "error: command 'x86_64-linux-gnu-gcc' failed: No such file or directory").join(),
+    /apt/,
+  )
+})
+
+test('a hook names the system of alternative commands', () => {
+  const problem = understand({ text: 'Error: listen EADDRINUSE: address already in use :::3000' })
+  assert.match(fixForHook(starter.answer(problem, 1, false, { env: { os: 'win32' } })), /` \(PowerShell\)/)
+})
+
+test('the path of the Android SDK is written without a variable of an earlier command', () => {
+  const text = entries.find(({ id }) => id === 'react-native-sdk')?.errors[0] ?? ''
+  assert.match(commandsFor('linux', text).join(), /sdk\.dir=\$HOME/)
 })

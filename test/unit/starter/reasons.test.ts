@@ -127,7 +127,7 @@ test('the name of a file makes neither a warning nor a look-alike', () => {
 test('commands are chosen by the system, and a variable is shown on any', () => {
   const programs = (text: string) => fixesOf(text)[0]?.solution?.commands?.map(({ run }) => /\w+/.exec(run)?.[0])
   const taken = 'Error: listen EADDRINUSE: address already in use :::4000'
-  assert.deepEqual(programs(`${taken}\n    at file:///C:/shop/a.js:1:2`), ['netstat', 'env'])
+  assert.deepEqual(programs(`${taken}\n    at file:///C:/shop/a.js:1:2`), ['netstat', 'PORT', 'env'])
   assert.deepEqual(programs(`print("ports:\\n")\n${taken}`), ['lsof', 'PORT'])
   assert.deepEqual(programs(`PS C:\\shop> docker-compose up\n${taken}`), ['lsof', 'netstat', 'PORT', 'env'])
   assert.deepEqual(programs('  File "a.py", line 111\nConnectionRefusedError: [Errno 61] Connection refused'), [
