@@ -111,8 +111,8 @@ export class SwarmEntry {
   /** Why members refuse this node. A node that was offline during its revocation has no other way to learn of it. */
   #refusal: string | undefined
   #exclusion: string | undefined
-  /** True when its own swarm has refused the token, usually that of its first admission. It asks for approval instead. */
-  #isTokenRefused = false
+  /** Addresses in its own swarm that refused the token, usually that of its first admission. It asks them for approval. */
+  readonly #tokenRefusedAt = new Set<string>()
 
   constructor(parts: SwarmEntryParts) {
     this.#parts = parts
@@ -298,11 +298,11 @@ export class SwarmEntry {
     others: readonly string[] = [],
   ): Promise<boolean> {
     const { key, sendJoinRequest } = this.#parts
-    const request = JSON.stringify(this.#request(swarm))
     const workers: string[] = []
     const unreached: string[] = []
     // One after the other: two addresses may belong to one node, and a token may allow a single use.
     for (const target of targets) {
+      const request = JSON.stringify(this.#request(swarm, target))
       this.#open.asked += 1
       // oxlint-disable-next-line no-await-in-loop -- see above
       const sent = await sendJoinRequest(key, target, request).finally(() => (this.#open.asked -= 1))
@@ -331,7 +331,7 @@ export class SwarmEntry {
           `${hostAndPort(target)} does not admit this node: ${reply.why}${this.#remedy(reply.why)}`,
         )
         this.#setAnswer(reply.why)
-        if (this.#exclusion && reply.why.startsWith('the token ')) this.#isTokenRefused = true
+        if (this.#exclusion && reply.why.startsWith('the token ')) this.#tokenRefusedAt.add(target)
       } else if (reply.why === PENDING_ITSELF && !isNamed) {
         this.#search.isPending(swarmTag(reply.swarm), this.#parts.clock.now())
         if (this.#expectedSwarm === reply.swarm) this.#setWaiting(null)
@@ -374,9 +374,10 @@ export class SwarmEntry {
     return false
   }
 
-  #request(swarm: NodeId | null): JoinRequest {
+  #request(swarm: NodeId | null, target: string): JoinRequest {
     const { key, name, role, token, version } = this.#parts
-    const proof = token && !this.#isTokenRefused && proveTicket(token.ticket, key.self, createIdentity(token.key))
+    const proof =
+      token && !this.#tokenRefusedAt.has(target) && proveTicket(token.ticket, key.self, createIdentity(token.key))
     return {
       v: JOIN_REQUEST_VERSION,
       swarm,

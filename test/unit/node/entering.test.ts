@@ -264,3 +264,26 @@ for (const hasToken of [false, true])
     }
     assert.equal(door.admission.pending().length, 1)
   })
+
+test('an expired node offers its token to a member although another address has refused it', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const [door, outdated, tokenKey] = [new Door(), new Door(), generateNodeKey()]
+  outdated.answer = () =>
+    JSON.stringify({ is: 'refused', why: 'the token was not signed by a member that may admit' })
+  const maker = door.home.admission(generateNodeKey(), { root: createIdentity(door.home.root) })
+  const { result } = maker.ticket(tokenKey.self, { actor: 'owner', roles: ['auto'], ttlMs: 600_000, uses: 0 })
+  assert.ok(result.ok)
+  const doors: Record<string, Door> = { outdated }
+  const { entering, key, state } = joining(doors, [], { ticket: result.value, key: tokenKey, addresses: [] })
+  door.home.provision(state.root)
+  const own = door.home.admission(key, { kept: door.home.kept(key, { lifeMs: 0 }) })
+  const node = { isFresh: () => false, addresses: async () => [['outdated'], ['door']], unreached: async () => [] }
+  const entered = t.mock.fn()
+  t.after(entering.start(own, node, entered))
+  for (let round = 0; round < 2; round++) {
+    t.mock.timers.tick(3_000)
+    await setImmediate()
+    doors['door'] = door
+  }
+  assert.equal(entered.mock.callCount(), 1)
+})
