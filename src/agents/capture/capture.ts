@@ -19,7 +19,7 @@ import { type Attempt, Failures, type Failure as OpenFailure, hasLeftSandbox, wi
 import type { History, PastFailure } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import { addsRunner } from './other-call.ts'
-import { type Command, inAnyClone, lastArgumentOf, type Period, SWITCHES } from './steps.ts'
+import { type Command, INSTALLS, inAnyClone, lastArgumentOf, type Period, SWITCHES } from './steps.ts'
 import { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
 import { hasUserStep } from './transcripts.ts'
 import {
@@ -97,7 +97,10 @@ const BRIEFING_READS_MAX = 100
 const PATCHES_MAX = 50
 /** Errors about how the command was written. Another form of the command fixes them, without a change of the project. */
 const WRONG_FORM =
-  /command not found|not recognized|unknown (?:option|command|flag|argument)|unrecognized|invalid option|unexpected argument|no such (?:option|command)|missing script|no rule to make target|externally-managed-environment|^usage: /im
+  /command not found|not recognized|unknown (?:option|command|flag|argument)|unrecognized|(?<!^: )invalid option|unexpected argument|no such (?:option|command)|missing script|no rule to make target(?!.*needed by)|externally-managed-environment|^usage: /im
+/** The name of a program that a shell did not find. */
+const MISSING_PROGRAM =
+  /(?<=command not found: )\S+|(?<!\S)\S+(?=: command not found(?!:))|(?<=')[^\s']+(?=' is not recognized)/
 
 /** Records failures, changes and successes of commands, and keeps as a fix what made a failing command succeed. */
 export class Capture {
@@ -261,7 +264,9 @@ export class Capture {
     const allChanges = !failure.isTreeLate && changes
     const effective = allChanges ? withoutUndoing(steps, allChanges) : steps
     const cause = allChanges ? causeOf(allChanges, effective, success, failure.output) : undefined
-    const isEdited = isEditUnseen || (changes || []).some(({ at, file }) => isEdit(at) && !PROSE.test(file))
+    const isDiffTooLarge = tree !== undefined && changes === undefined
+    const isEdited =
+      isEditUnseen || isDiffTooLarge || (changes || []).some(({ at, file }) => isEdit(at) && !PROSE.test(file))
     // If the error came again after the edit, something else made the command succeed.
     const { againAt = -1 } = failure
     const isUntried = (changes || []).some(({ at, file }) => at > againAt && cause?.files.includes(file))
@@ -439,6 +444,10 @@ function isOtherForm({ output, ran }: Failure, command: string): boolean {
   if (!WRONG_FORM.test(output) || /--help|\s-h\b/.test(command)) return false
   const words = (text: string): ReadonlySet<string> => new Set(text.toLowerCase().split(/[\s=]+/))
   const [one, other] = [words(ran.command), words(command)]
+  // A program that a script lacks is not a usage error, and an installation does not replace a command.
+  const missing = MISSING_PROGRAM.exec(output)?.[0].toLowerCase()
+  if ((missing !== undefined && !one.has(missing)) || (INSTALLS.test(command) && !INSTALLS.test(ran.command)))
+    return false
   const common = [...one].filter((word) => other.has(word)).length
   return common >= 1 && common * 2 >= Math.min(one.size, other.size)
 }

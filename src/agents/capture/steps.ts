@@ -166,7 +166,7 @@ const WRITES_TEXT = new RegExp(
 )
 const writesText = (line: string): boolean => WRITES_TEXT.test(line.replaceAll(LOGGED, ''))
 /** Package installations, which are exempt because package names contain words such as "auth" too. */
-const INSTALLS = /^(?:\S+ ){1,3}(?:install|add|i) [\w@/.=<>^~ -]+$/
+export const INSTALLS = /^(?:\S+ ){1,3}(?:install|add|i) [\w@/.=<>^~ -]+$/
 /**
  * A password-like argument: it mixes letters with digits or symbols, or starts with a capital, and is not a path,
  * host, version or region.

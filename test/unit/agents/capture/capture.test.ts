@@ -603,6 +603,32 @@ test('before a command that failed here, the form that worked is shown', async (
   assert.equal(capture.warning({ cwd: tmpdir(), command: 'python -m pytest' }), undefined, 'another project')
 })
 
+test('a repair that shares a word with the failed command is not taken for another form of it', async (t) => {
+  for (const [command, output, run] of [
+    ['npm test', 'sh: jest: command not found', 'npm ci'],
+    ['npm test', "'jest' is not recognized as an internal or external command", 'npm ci'],
+    ['pytest', 'zsh: command not found: pytest', 'pip install pytest'],
+    ['make', "make: *** No rule to make target 'a.h', needed by 'a.o'.  Stop.", 'make clean'],
+    ['bash a.sh', 'a.sh: line 1: set: -\r: invalid option', 'dos2unix a.sh'],
+  ] as const) {
+    const { capture, ran, shared } = bench(t)
+    await capture.failed(ran(command), output, answer())
+    await capture.passed(ran(run))
+    assert.equal(capture.warning(ran(command)), undefined)
+    await capture.passed(ran(command))
+    assert.deepEqual(shared()?.['commands'], [{ run }])
+  }
+})
+
+test('a known fix gets no outcome beside an edit that is too large to read', async (t) => {
+  const { calls, capture, ran, write } = bench(t)
+  await capture.failed(ran('make'), 'Error', KNOWN)
+  write('a.c', 'int a;\n'.repeat(100_000))
+  await capture.passed(ran('make schema'))
+  await capture.passed(ran('make'))
+  assert.deepEqual(calls, [])
+})
+
 test('an edit right before the command that succeeds is not taken for its output', async (t) => {
   const { capture, clock, cwd, ran, shared, write } = bench(t)
   await capture.failed(ran('make'), 'Error: it is broken', answer())
