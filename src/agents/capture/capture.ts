@@ -258,7 +258,8 @@ export class Capture {
     const hidden = before === undefined ? [] : await this.#hiddenOf(await copiedSubfoldersOf(root))
     // One after the other: a file that a snapshot adds between two listings would look like one with a filter.
     const tree = before && (await workspace.snapshot(root, success.to, hidden))
-    const isEditUnseen = before !== undefined && (await workspace.unseenWrittenAt(root, hidden)).some(isEdit)
+    const isEditUnseen =
+      before !== undefined && (await workspace.unseenWrittenAt(root, hidden, failure.since)).some(isEdit)
     const wanted = { since: failure.since, mayBeEdit: (one: ChangedFile) => mayBeEdit(one, steps, success) }
     const changes = before && tree && !isEditUnseen && (await workspace.changes(root, before, tree, wanted))
     const allChanges = !failure.isTreeLate && changes

@@ -3,7 +3,7 @@ import { ITEM_LIMITS } from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 import { isVariantOf } from './other-call.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
-import { isCheck, type Period, type Step } from './steps.ts'
+import { GENERATED, isCheck, type Period, type Step } from './steps.ts'
 import type { ChangedFile, FileChange } from './workspace.ts'
 
 /*
@@ -35,6 +35,13 @@ const PATCH_CHARS_MAX = 8_000
 const SLACK_MS = { before: 10, after: 50 } as const
 
 const LOCK = /(?:^|[-.])lock(?:$|\.|file)|^(?:go\.sum|npm-shrinkwrap\.json|gradle\.lockfile)$/i
+/** Files that both people and package managers write. */
+const MANIFEST = /(?:^|\/)(?:Cargo\.toml|go\.mod|package\.json)$/
+const ADDS_PACKAGES = /^(?:\(cd \S+ && )?(?:npm|pnpm|yarn|bun|cargo) (?:install|add|i)(?: [^;&|]*|\))?$/
+/** A key of a manifest that an installation writes only if it is one of its arguments. */
+const OWN_KEY = /^"?(?!(?:name|version|packageManager)["=]|@types\/)([^"=]+)(?:":|=)"(?![\w+]+:|\.\.?\/)/
+const CLEANS = /\brm |clean\b/
+const CHANGES_MODE = /^(?:sudo )?ch(?:mod|own) [^;&|]*$/
 
 /** Documentation, which fixes only an error that names it. */
 export const PROSE = /\.(?:md|rst|adoc)$/i
@@ -50,13 +57,52 @@ export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
 
 const isEditedInline = (file: string, { edit }: Success): boolean => edit?.includes(basename(file)) ?? false
 
-const isByHand = ({ at, file }: ChangedFile, steps: readonly Step[], success: Success): boolean =>
-  isEditedInline(file, success) || !isWrittenBy([...steps, success], at)
+function isByHand(
+  { at, createdAt = at, file, isCleaned }: ChangedFile,
+  steps: readonly Step[],
+  success: Success,
+): boolean {
+  if (isEditedInline(file, success)) return true
+  if (isCleaned && steps.some(({ command }) => CLEANS.test(command))) return false
+  const writers = steps.filter(({ command }) => !CHANGES_MODE.test(command))
+  return !isWrittenBy([...steps, success], at) || !isWrittenBy([...writers, success], createdAt)
+}
+
+/** Returns whether a manifest that a command wrote last has a line that the command does not write. */
+function hidesEdit({ added, at, file, patch, removed }: FileChange, steps: readonly Step[]): boolean {
+  const commands = steps.filter(({ from }) => from <= at + SLACK_MS.before).map(({ command }) => command)
+  const old = withoutSpace(removed)
+  const lines = added.map((line) => withoutSpace([line]).replace(/,$/, '')).filter((line) => !old.includes(line))
+  // `go mod tidy` never adds a `replace` directive.
+  if (basename(file) === 'go.mod')
+    return lines.some((line) => line.includes('=>')) && !commands.some((one) => /\bgo mod edit\b/.test(one))
+  if (patch.includes('\nnew file ') || !isWrittenBy(steps, at) || !commands.every((one) => ADDS_PACKAGES.test(one)))
+    return false
+  return lines
+    .flatMap((line) => OWN_KEY.exec(line)?.[1] ?? [])
+    .some(
+      (key) =>
+        !commands
+          .join(' ')
+          .split(/[ '")]|\b@/)
+          .includes(key),
+    )
+}
+
+/** Returns whether a change by hand may be the fix, although a patch cannot show it: a mode, an empty or a binary file. */
+function isBeyondPatch(change: FileChange, steps: readonly Step[], success: Success, output: string): boolean {
+  const { added, at, file, patch, removed } = change
+  if (added.length + removed.length > 0 || PROSE.test(file) || GENERATED.test(file)) return false
+  if (!mayBeEdit(change, steps, success) || !isByHand(change, steps, success)) return false
+  // Servers write databases and caches at any time.
+  if (patch.includes('\nBinary files ')) return output.includes(basename(file))
+  return !isWrittenBy(steps, at) && !steps.some(({ command }) => command.includes(basename(file)))
+}
 
 /** Returns false for a file that is no edit, whatever its lines are. */
 export const mayBeEdit = (changed: ChangedFile, steps: readonly Step[], success: Success): boolean =>
   !LOCK.test(basename(changed.file)) &&
-  (changed.isSource === true || basename(changed.file) === 'go.mod' || isByHand(changed, steps, success))
+  (changed.isSource === true || MANIFEST.test(changed.file) || isByHand(changed, steps, success))
 
 /** Returns the cause, or undefined if it is unclear. `output` is the output of the failed run. */
 export function causeOf(
@@ -67,15 +113,14 @@ export function causeOf(
 ): Cause | undefined {
   // Two agents work in one folder: it is unclear whose commands and edits helped.
   if (new Set([...all, success].flatMap(({ session }) => session ?? [])).size > 1) return undefined
+  if (changes.some((change) => isBeyondPatch(change, all, success, output))) return undefined
   const edited = changes.filter((change) => {
     const { added, at, file, removed } = change
     // Without changed lines only the mode changed, or the file is binary.
     if (added.length + removed.length === 0 || !mayBeEdit(change, all, success)) return false
     const isNamed = output.includes(basename(file))
     if (isByHand(change, all, success)) return isNamed || !PROSE.test(file)
-    // `go mod tidy` rewrites go.mod but never adds a `replace` directive, so a new one is an edit by hand.
-    if (basename(file) === 'go.mod' && added.some((line) => line.includes('=>') && !removed.includes(line)))
-      return !all.some(({ command }) => /\bgo mod edit\b/.test(command))
+    if (MANIFEST.test(file)) return hidesEdit(change, all)
     // Any command may run a formatter, whose time stamp hides the edit before it.
     return change.isSource && (isNamed || isWrittenBy(all, at)) && withoutSpace(added) !== withoutSpace(removed)
   })

@@ -42,7 +42,8 @@ const CHECKS = new RegExp(
   ].join('|')})\b`,
 )
 /** Commands whose arguments may be named like a check: `pip install pytest`, `chmod +x test.sh`. */
-const PREPARES = /^(?:sudo )?(?:(?:chmod|cp|ln|mkdir|touch) |(?:[\w./][\w./-]* |-[my] ){1,3}(?:install\b|add |i ))/
+const PREPARES =
+  /^(?:sudo )?(?:(?:chmod|cp|ln|mkdir|touch|tar|g?unzip|dos2unix|createdb|protoc) |(?:[\w./][\w./-]* |-[my] ){1,3}(?:install\b|(?:add|i|generate|loaddata|submodule update) ))/
 /** Tasks that set up what checks need: `npm run db:test:prepare`, `make test-fixtures`. */
 const SETS_UP =
   /^(?:(?:npm|pnpm|yarn|bun)(?: run)?|make|just|task|(?:bundle exec |bin\/)?(?:rails|rake)) (?:\w+[:-])*(?:prepare|setup|migrate|seed|fixtures|up)(?:[:-]\w+)*$/

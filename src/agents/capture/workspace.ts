@@ -1,4 +1,13 @@
-import { copyFileSync, existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  realpathSync,
+  rmSync,
+  type Stats,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { lstat, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
@@ -14,6 +23,8 @@ import { type Command, GENERATED, inAnyClone } from './steps.ts'
 /** Time limit of a Git command. Projects that need more are not captured. Milliseconds. */
 const GIT_MS_MAX = 5_000
 const DIFF_BYTES_MAX = 512 * 1024
+/** Most files in a diff. Git compares each file with each pathspec, which takes over 5 s for 20,000. */
+const DIFF_FILES_MAX = 1_000
 /** Limit for a list of file names: about 200,000. */
 const NAMES_BYTES_MAX = 16 * 1024 * 1024
 /** Larger files are data, such as a database or a model, and are left out of snapshots. */
@@ -40,6 +51,8 @@ const OUTPUT =
   /\.(?:aux|[ct]sv|info|jsonl|lcov|map|min\.\w+|ndjson|out|pid|sarif|svg|tap|tfstate(?:\.backup)?|trx)$|^(?:report\.html|db\/structure\.sql)$/
 /** Folders that a run of the tests replaces. */
 const REPORTS = /(?:^|\/)(?:htmlcov|lcov-report|playwright-report|test-results|TestResults|\.nyc_output)\//
+/** Code that a generator or a package manager writes, often without a header comment. */
+const MANAGED = /(?:^|\/)(?:vendor|generated|__generated__)\/|\.gen(?:erated)?\.\w+$/
 /** The header comment of a generated file. */
 const GENERATED_NOTE = /^[^]{0,1000}(?:generated|do not (?:edit|modify))/i
 
@@ -51,15 +64,19 @@ export interface FileChange {
   readonly removed: readonly string[]
   /** This file's part of the diff. */
   readonly patch: string
-  /** Modification time, milliseconds since 1970; 0 if the file was deleted or the time is irrelevant. */
+  /** Modification time, milliseconds since 1970; 0 if it is irrelevant or unknown, as for most deleted files. */
   readonly at: number
+  /** Creation time of new source code, milliseconds since 1970, if the file system has it. */
+  readonly createdAt?: number
+  /** True for a generated file that was deleted. */
+  readonly isCleaned?: boolean
   /** True for code that people write: it existed before, and is neither a setting nor generated. */
   readonly isSource?: boolean
 }
 
 const NO_LINES = { added: [], removed: [], patch: '' }
 
-export type ChangedFile = Pick<FileChange, 'at' | 'file' | 'isSource'>
+export type ChangedFile = Omit<FileChange, keyof typeof NO_LINES>
 
 /** Reads the output of `git diff`. */
 export const changesIn = (diff: string): readonly FileChange[] =>
@@ -72,16 +89,11 @@ export const changesIn = (diff: string): readonly FileChange[] =>
     return [{ file, added: linesWith('+'), removed: linesWith('-'), patch, at: 0 }]
   })
 
-const writtenAt = (root: string, file: string): number =>
-  statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0
+/** Returns when a file was changed after `since`. `mv`, `tar`, `cp -p` and `wget` leave an earlier modification time. */
+const changedAt = (found: Stats | undefined, since: number): number =>
+  found === undefined ? 0 : found.mtimeMs < since ? found.ctimeMs : found.mtimeMs
 
-/** Returns when a file was changed after `since`. `tar`, `cp -p` and `wget` set an earlier modification time. */
-async function changedAt(path: string, since: number): Promise<number> {
-  const { ctimeMs, mtimeMs } = await lstat(path).catch(() => ({ ctimeMs: 0, mtimeMs: 0 }))
-  return mtimeMs < since ? ctimeMs : mtimeMs
-}
-
-const isGenerated = (file: string): boolean => GENERATED.test(file) || REPORTS.test(file)
+const isGenerated = (file: string): boolean => GENERATED.test(file) || REPORTS.test(file) || MANAGED.test(file)
 
 const isSource = (root: string, file: string): boolean =>
   !basename(file).startsWith('.') &&
@@ -227,6 +239,7 @@ export class Workspace {
     try {
       const files = await this.#changedFiles(root, [before, after], since)
       const paths = files.filter(mayBeEdit).map(({ file }) => `:(literal)${file}`)
+      if (paths.length > DIFF_FILES_MAX) return undefined
       const args = ['diff', '--no-color', '--no-ext-diff', '--no-renames', '-U2', before, after, '--', ...paths]
       const diffs = Map.groupBy(paths.length > 0 ? changesIn(await this.#git(root, ...args)) : [], ({ file }) => file)
       return files.flatMap((one) => (diffs.get(one.file) ?? [NO_LINES]).map((diff) => ({ ...diff, ...one })))
@@ -235,22 +248,31 @@ export class Workspace {
     }
   }
 
-  /** Lists the files that differ, without deleted generated files and without notebooks that were only run. */
+  /** Lists the files that differ, without deleted reports and without notebooks that were only run. */
   async #changedFiles(root: string, trees: readonly string[], since: number): Promise<readonly ChangedFile[]> {
     const list = await this.#git(root, 'diff-tree', '-r', '-z', '--name-status', ...trees)
     const files: ChangedFile[] = []
     for (const [, status, file = ''] of list.matchAll(/(\w)\0([^\0]+)\0/g)) {
-      if (status === 'D' && isGenerated(file)) continue
+      if (status === 'D' && REPORTS.test(file)) continue
       if (status === 'M' && file.endsWith('.ipynb')) {
         const versions = await Promise.all(
           trees.map((tree) => this.#git(root, 'cat-file', 'blob', `${tree}:${file}`)),
         )
         if (new Set(versions.map(codeOfNotebook)).size === 1) continue
       }
+      const isCleaned = status === 'D' && isGenerated(file)
+      // A deletion has no time, but the generated folder around it has one.
+      const folder = isCleaned && upFrom(file).find((one) => isGenerated(`${one}/`) && existsSync(join(root, one)))
+      const found = await lstat(join(root, folder || file)).catch(() => undefined)
+      const at = changedAt(found, since)
+      const isCode = !found?.isSymbolicLink() && isSource(root, file)
+      const createdAt = found?.birthtimeMs ?? 0
       files.push({
         file,
-        at: await changedAt(join(root, file), since),
-        isSource: status !== 'A' && isSource(root, file),
+        at,
+        isSource: isCode && status !== 'A',
+        isCleaned,
+        ...(isCode && status === 'A' && createdAt > since && createdAt < at ? { createdAt } : {}),
       })
     }
     return files
@@ -261,7 +283,7 @@ export class Workspace {
    * ignored settings such as `.env`, files marked `skip-worktree` or `assume-unchanged`, changed files that have a
    * filter, changed files in submodules, and the files of `hidden` folders.
    */
-  async unseenWrittenAt(root: string, hidden: readonly string[] = []): Promise<readonly number[]> {
+  async unseenWrittenAt(root: string, hidden: readonly string[] = [], since = 0): Promise<readonly number[]> {
     const [ignored, tracked, uncommitted, inSubmodules] = await Promise.all([
       this.#git(root, 'ls-files', '-z', '--others', '--ignored', '--directory', '--exclude-standard'),
       this.#git(root, 'ls-files', '-z', '-v').catch(() => ''),
@@ -277,7 +299,7 @@ export class Workspace {
     )
     const inHidden = uncommitted?.plain.filter((name) => hidden.some((one) => join(root, name).startsWith(one + sep)))
     return [...settings, ...present, ...(uncommitted?.filtered ?? []), ...inSubmodules, ...(inHidden ?? [])].map(
-      (name) => writtenAt(root, name),
+      (name) => changedAt(statSync(join(root, name), { throwIfNoEntry: false }), since),
     )
   }
 

@@ -48,6 +48,8 @@ function bench(
   const cwd = join(folder, 'shop')
   mkdirSync(cwd)
   const clock = new HandClock()
+  // Ahead of the change times of files, which a test cannot set.
+  clock.time = Date.UTC(new Date().getUTCFullYear() + 2, 0)
   const calls: Call[] = []
   const lines: string[] = []
   const journal = { lines, append: (line: string) => void lines.push(line), close: async () => {} }

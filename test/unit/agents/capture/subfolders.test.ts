@@ -57,6 +57,8 @@ longTest('nothing of a subfolder in which capture is off is copied or shared', a
   write('acme/new.js', 'Initech\n')
   for (const name of ['tariff.js', 'new.js', '.mcp-swarm.yaml']) utimesSync(join(root, 'acme', name), 1, 1)
   const clock = new HandClock()
+  // Ahead of the change times of files, which a test cannot set.
+  clock.time = Date.UTC(new Date().getUTCFullYear() + 2, 0)
   const capture = new Capture({
     ask: (async () => ({ id: 'k_1' })) as never,
     workspace: new Workspace(join(top, 'snapshots')),

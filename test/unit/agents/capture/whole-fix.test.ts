@@ -64,6 +64,22 @@ test('a replacement in go.mod is an edit, although `go mod tidy` wrote the file 
   assert.equal(actionAfter([byCommand], replaced), `Run \`${byCommand}\`.`)
 })
 
+test('a setting in a manifest is an edit, although an installation wrote the file last', () => {
+  const written = (...lines: string[]) => [edit('package.json', ['"a": "1"'], ['"a": "1",', ...lines], DURING_STEPS)]
+  const both = written('"type": "module",', '"@b/c": "^2.0.0"')
+  assert.match(actionAfter(['npm i @b/c@2'], both) ?? '', /^Add `"type": "module"`/)
+  assert.match(actionAfter(['npm pkg set type=module', 'npm i @b/c@2'], both) ?? '', /^Run/)
+  const crate = [edit('Cargo.toml', [], ['edition = "2021"', 'rand = "0.9"'], DURING_STEPS)]
+  assert.match(actionAfter(['cargo add rand'], crate) ?? '', /^Add `edition/)
+  const installed = written('"@b/c": "^2.0.0",', '"d": "file:lib"', '"e": "./lib"', '"packageManager": "pnpm@10"')
+  assert.match(actionAfter(['pnpm add @b/c@2 ./lib'], installed) ?? '', /^Run/)
+})
+
+test('a command that prepares the data of tests is a step', () => {
+  for (const line of ['unzip tests/data.zip', 'python manage.py loaddata fixtures/test-data.json', 'createdb test'])
+    assert.equal(actionAfter([line]), `Run \`${line}\`.`)
+})
+
 test('nothing is kept after a change that the fix would lack', () => {
   for (const line of [
     'rm Gemfile.lock',
