@@ -33,7 +33,7 @@
   for: { react: '>=18' }
   tags: [react, routing, navigation]
   steps:
-    - do: Install `react-router`.
+    - do: Install `react-router`, or `react-router@7` with React older than 19.2.7.
       files: [package.json]
       check: { npm: '"react-router(-dom)?":' }
     - do: Define the routes with `createBrowserRouter`, with a layout route that has an `<Outlet />` and a catch-all route for unknown URLs.
@@ -161,9 +161,10 @@
   for: { react: '>=18' }
   tags: [react, accessibility, a11y, wcag]
   steps:
-    - do: Install `eslint-plugin-jsx-a11y` and fix what it reports.
-      files: [package.json, eslint.config.js]
-      check: { dep: eslint-plugin-jsx-a11y }
+    - do: Add `jsx-a11y` to the `plugins` of oxlint, or install `eslint-plugin-jsx-a11y`, and fix what it reports.
+      files: [package.json, .oxlintrc.json]
+      check: { any: 'jsx-a11y([^/]|$)' }
+      beware: [Version 6.10 of the ESLint plugin does not install beside ESLint 10.]
     - do: Use `button`, `a`, `label` and headings in order, instead of `div` with a click handler.
       why: The browser gives them focus, keyboard handling and a role.
       files: [src]
@@ -171,7 +172,7 @@
     - do: Show a visible focus indicator. Move focus into dialogs and back, and to the new page's heading after navigation.
       files: [src]
       check: { any: 'focus-visible' }
-    - do: Run `axe` over each page in the tests.
+    - do: Run `axe-core` over each page in the tests.
       files: [test]
       check: { js: '(^|[^a-zA-Z])[Aa]xe([^a-z]|$)', run: npm test }
       beware: [Tools find about a third of the problems; try the main tasks with the keyboard and a screen reader.]
@@ -328,7 +329,8 @@
     - do: Export `generateMetadata` from pages whose content comes from data, with a canonical URL.
       files: [app]
       check: { js: 'generateMetadata' }
-    - do: Add app/sitemap.ts with the public pages and app/robots.ts.
+      beware: ['Since Next.js 15, `params` is a promise; await it.']
+    - do: Add app/sitemap.ts with the absolute URLs of the public pages, and app/robots.ts.
       files: [app/sitemap.ts, app/robots.ts]
       check: { file: '*app/sitemap.*' }
     - do: Add an `opengraph-image` of 1200 by 630 pixels.

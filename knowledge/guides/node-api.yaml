@@ -372,7 +372,7 @@
   for: { bullmq: '>=5' }
   tags: [node, queue, jobs, redis]
   steps:
-    - do: Install `bullmq`, and run Redis with `maxmemory-policy noeviction`.
+    - do: Install `bullmq` and `ioredis`, and run Redis with `maxmemory-policy noeviction`.
       files: [package.json]
       check: { dep: bullmq }
     - do: Create a `Queue` and add jobs with `attempts`, an exponential `backoff` and `removeOnComplete`. Put ids into the job, not whole records.
@@ -606,7 +606,8 @@
     - do: Start the SDK in a file that is loaded first, with `node --import ./src/tracing.js src/server.js`.
       why: Modules loaded earlier are not instrumented.
       files: [src/tracing.js, package.json]
-      check: { js: 'NodeSDK\(' }
+      check: { js: 'NodeS(DK|dk)\(' }
+      beware: ['ES modules also need `--experimental-loader=@opentelemetry/instrumentation/hook.mjs`.']
     - do: Set `OTEL_SERVICE_NAME` and `OTEL_EXPORTER_OTLP_ENDPOINT` in each service's environment, and sample a fraction of the traces.
       files: [compose.yaml]
       check: { any: 'OTEL_SERVICE_NAME' }
@@ -731,7 +732,7 @@
     - do: 'List the allowed origins exactly, from configuration: `origin: ["https://app.example.com"]`. Register it before the routes.'
       files: [src/app.js]
       check: { js: 'origin: *([^ t"]|"h|t[^r])', with: '[Cc]ors' }
-      beware: ['An origin has no path and no trailing slash.', 'With `credentials: true` the origin cannot be `*`.']
+      beware: ['An origin has no path and no trailing slash.', 'With `credentials: true` the origin cannot be `*`.', '`@fastify/cors` allows only GET, HEAD and POST until you set `methods`.']
     - do: Test the preflight request (`OPTIONS` with `Origin` and `Access-Control-Request-Method`) for an allowed and a disallowed origin.
       files: [test]
       check: { js: '[Aa]ccess-[Cc]ontrol', run: npm test }

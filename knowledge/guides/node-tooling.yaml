@@ -82,12 +82,12 @@
     - do: Check what would be published with `npm pack --dry-run`.
       files: [package.json]
       check: { in: package.json, text: '"exports"', run: npm pack --dry-run }
-    - do: On npm, add the repository and workflow as the package's trusted publisher (needs npm 11.5.1 or later). Publish a new package manually once.
+    - do: On npm, add the repository and workflow as the package's trusted publisher (needs npm 11.5.1 or later), and allow it `npm publish`. Publish a new package manually once.
       files: [.github/workflows/publish.yml]
       check: { file: .github/workflows/publish.yml }
     - do: 'Run the workflow on `v*` tags, with `permissions: id-token: write`, and call `npm ci`, `npm test` and `npm publish`.'
       files: [.github/workflows/publish.yml]
-      check: { in: .github/workflows, text: 'npm publish' }
+      check: { in: .github/workflows, text: 'npm (stage )?publish' }
       beware: [A published version can never be replaced; fix it with the next one.]
   done: [npm view shows the version with provenance, A project can install and import it]
 
@@ -101,7 +101,7 @@
     - do: Install `typescript` and `@types/node`.
       files: [package.json]
       check: { dep: typescript }
-    - do: 'Write tsconfig.json with `allowJs`, `checkJs: false`, `noEmit`, `strict`, `module: "nodenext"` and `erasableSyntaxOnly`.'
+    - do: 'Write tsconfig.json with `allowJs`, `checkJs: false`, `noEmit`, `strict`, `module: "nodenext"`, `types: ["node"]` and `erasableSyntaxOnly`.'
       files: [tsconfig.json]
       check: { in: tsconfig.json, text: 'allowJs' }
     - do: Add the script `"types":"tsc --noEmit"` and run it in CI from the start.
@@ -124,10 +124,11 @@
   for: { node: '>=20' }
   tags: [javascript, typescript, lint, format]
   steps:
-    - do: Install `eslint`, `@eslint/js`, `typescript-eslint` and `prettier`.
+    - do: Install `eslint`, `@eslint/js`, `globals`, `prettier` and, for TypeScript, `typescript-eslint`.
       files: [package.json]
       check: { dep: eslint }
-    - do: Write eslint.config.js with the recommended rules, and ignore build output.
+      beware: ['typescript-eslint 8 does not install beside TypeScript 7; add `typescript@6` to the command, or use oxlint.']
+    - do: Write eslint.config.js with the recommended rules and `globals.node` or `globals.browser` in `languageOptions.globals`, and ignore build output.
       files: [eslint.config.js]
       check: { file: '*eslint.config.*' }
       beware: [Turn off stylistic rules; the formatter handles those.]

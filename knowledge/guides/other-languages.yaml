@@ -51,7 +51,7 @@
   for: { spring: '>=6' }
   tags: [java, spring, auth, jwt]
   steps:
-    - do: Add `spring-boot-starter-oauth2-resource-server`.
+    - do: Add `spring-boot-starter-oauth2-resource-server` (with Spring Boot 4, `spring-boot-starter-security-oauth2-resource-server`).
       files: [pom.xml, build.gradle]
       check: { run: 'grep -sn oauth2-resource-server pom.xml build.gradle build.gradle.kts | grep .' }
     - do: Set `spring.security.oauth2.resourceserver.jwt.issuer-uri`, from which the signing keys are discovered.

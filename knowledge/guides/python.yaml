@@ -5,7 +5,7 @@
   for: { fastapi: '>=0.100' }
   tags: [python, api]
   steps:
-    - do: 'Create a virtual environment with `python -m venv .venv`, list `fastapi`, `uvicorn`, `pytest` and `httpx` in pyproject.toml or requirements.txt, and install them.'
+    - do: 'Create a virtual environment with `python -m venv .venv`, list `fastapi`, `uvicorn`, `pytest` and `httpx2` (`httpx` for an older Starlette) in pyproject.toml or requirements.txt, and install them.'
       files: [pyproject.toml, requirements.txt]
       check: { pip: '[Ff]ast[Aa][Pp][Ii]' }
     - do: Write `create_app()` in app/main.py, which creates the `FastAPI` object and adds the routers, and `app = create_app()` below it.
