@@ -6,7 +6,7 @@
   tags: [postgresql, search, sql]
   fits: Up to a few million documents in supported languages.
   steps:
-    - do: "Add a generated column: `search tsvector generated always as (setweight(to_tsvector('english', title), 'A') || setweight(to_tsvector('english', body), 'B')) stored`."
+    - do: "Add a generated column: `search tsvector generated always as (setweight(to_tsvector('english', coalesce(title, '')), 'A') || setweight(to_tsvector('english', coalesce(body, '')), 'B')) stored`."
       why: A generated column is always in sync with the text.
       files: [migrations]
       check: { sql: 'tsvector' }
@@ -114,13 +114,14 @@
     - do: Create a table `audit_log` with time, user, table, operation, and the old and new row as `jsonb`.
       files: [migrations]
       check: { sql: 'table.*audit' }
-    - do: Write one trigger function for all tables with `to_jsonb(old)` and `to_jsonb(new)`, and add it `after insert or update or delete`.
+    - do: Write one trigger function for all tables with `to_jsonb(old)` and `to_jsonb(new)`, and add it `after insert or update or delete`, `for each row`.
       why: Changes from scripts and manual edits are recorded too.
       files: [migrations]
       check: { sql: 'to_jsonb\(|row_to_json\(' }
     - do: "Tell the database who the current user is, at the start of each transaction: `select set_config('app.user', $1, true)`."
       files: [src/db]
       check: { any: 'set_config\(.app\.user' }
+      beware: ["Read it with `current_setting('app.user', true)`, or changes without a user fail."]
     - do: Allow the app's role only to insert and read. Partition the table by month, and drop partitions past the retention period.
       files: [migrations]
       check: { sql: 'revoke|partition' }
@@ -134,7 +135,7 @@
   for: { postgresql: '>=13' }
   tags: [postgresql, performance, index]
   steps:
-    - do: Load `pg_stat_statements`, and list queries by `total_exec_time`.
+    - do: Add `pg_stat_statements` to `shared_preload_libraries`, restart, create the extension, and list queries by `total_exec_time`.
       why: A query of 5 ms that runs a million times costs more than one of 5 s.
       files: [postgresql.conf]
       check: { notes: 'pg_stat_statements' }

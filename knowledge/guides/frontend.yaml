@@ -12,7 +12,7 @@
     - do: Render the `App` component into the `#root` element of index.html.
       files: [index.html, src/main.tsx]
       check: { js: 'createRoot\(' }
-    - do: Install `vitest`, `jsdom` and `@testing-library/react`, and set `test.environment` to jsdom in vite.config.ts.
+    - do: Install `vitest`, `jsdom` and `@testing-library/react`, and set `test.environment` to jsdom in vite.config.ts, with `defineConfig` from `vitest/config`.
       files: [package.json, vite.config.ts]
       check: { npm: 'jsdom":' }
     - do: Write a test that renders `App` and finds something by its role or text. Set the `test` script to `vitest run`.
@@ -85,14 +85,14 @@
   for: { react: '>=18' }
   tags: [react, i18n]
   steps:
-    - do: Install `i18next` and `react-i18next`.
+    - do: Install `i18next` and `react-i18next`, and call `i18next.use(initReactI18next).init({ lng, resources })` at startup.
       files: [package.json]
       check: { dep: react-i18next }
     - do: Move the strings into one file per language, as whole sentences with named placeholders.
       why: Sentences concatenated from fragments cannot be translated.
       files: [src/locales/en.json]
       check: { file: '*locales/*.json' }
-    - do: Read them with `t("key", { count })`, and let i18next choose the plural.
+    - do: Read them with `t("key", { count })`, and let i18next choose the plural (`key_one`, `key_other`).
       files: [src]
       check: { js: 'useTranslation\(' }
       beware: [Polish has four plural forms and Arabic six; never write `count === 1` yourself.]
@@ -198,7 +198,7 @@
     - do: After a deployment old files are gone; catch `vite:preloadError` and reload the page once.
       files: [src/main.tsx]
       check: { js: 'preloadError' }
-    - do: Set a size limit for the initial bundle in CI, for example with `size-limit`.
+    - do: Set a size limit for the initial bundle in CI, for example with `size-limit` and `@size-limit/file`.
       files: [package.json]
       check: { npm: 'size-limit' }
   done: [The first page loads no code for other pages, CI fails when the bundle grows past its limit]
@@ -238,6 +238,7 @@
     - do: Let `webServer` in playwright.config.ts start the app, and set `baseURL`.
       files: [playwright.config.ts]
       check: { any: 'webServer *:', with: 'playwright' }
+      beware: [Vitest also picks up these tests and fails; exclude their folder there.]
     - do: Write a test per task, and find elements by role and name with `getByRole`.
       why: The test then breaks when users would be affected, not when a CSS class changes.
       files: [e2e]
@@ -267,7 +268,7 @@
     - do: Precache the app's own files. Cache API responses only where stale data is harmless.
       files: [vite.config.ts]
       check: { js: 'runtimeCaching|globPatterns' }
-    - do: Ask users to reload when a new version is ready.
+    - do: Ask users to reload when a new version is ready, with `registerSW({ onNeedRefresh })` from `virtual:pwa-register` (types in `vite-plugin-pwa/client`).
       files: [src/main.tsx]
       check: { js: 'registerSW\(|useRegisterSW\(' }
       beware: [Serve the service worker itself without caching; an old one can keep users on an old version indefinitely.]

@@ -114,11 +114,11 @@
   tags: [node, auth, session, cookie]
   fits: A website whose pages come from the same domain as its API.
   steps:
-    - do: Install `express-session`, a store for it such as `connect-pg-simple` or `connect-redis`, and `argon2`.
+    - do: Install `express-session`, a store for it such as `connect-pg-simple` (with `createTableIfMissing`) or `connect-redis`, and `argon2`.
       files: [package.json]
       check: { dep: express-session }
       beware: [The default store keeps sessions in memory and leaks; use it only in development.]
-    - do: 'Use the session middleware with a secret from the environment, `resave: false`, `saveUninitialized: false` and a cookie with `httpOnly`, `secure` and `sameSite: "lax"`.'
+    - do: 'Use the session middleware with a secret from the environment, `resave: false`, `saveUninitialized: false` and a cookie with `httpOnly`, `sameSite: "lax"` and, in production, `secure`.'
       files: [src/app.js]
       check: { js: 'httpOnly', with: 'saveUninitialized' }
       beware: ['Behind a proxy that terminates TLS, `secure` cookies need `app.set("trust proxy", 1)`.']
@@ -276,6 +276,7 @@
     - do: Return `{ items, next }`, where `next` is the last row's sort values in base64url, or null. Accept it as `?cursor=`, and cap `?limit=` at 100.
       files: [src/routes]
       check: { js: 'query\.cursor|next_?[Cc]ursor|[Cc]ursor.*base64url|base64url.*[Cc]ursor|(en|de)codeCursor' }
+      beware: ['Select `created_at::text as cursor_time` for it: a `Date` drops the microseconds, and rows are skipped.']
     - do: Test that all pages together contain each row once, even when a row is added between two requests.
       files: [test]
       check: { js: '[Cc]ursor[^-]', run: npm test }
@@ -292,7 +293,7 @@
     - do: Install `multer`.
       files: [package.json]
       check: { dep: multer }
-    - do: Create the middleware with `limits.fileSize` and `limits.files`, and a `fileFilter` for the types you expect.
+    - do: Create the middleware with `limits.fileSize` and `limits.files`, and a `fileFilter` for the types you expect. Answer the error `LIMIT_FILE_SIZE` with 413.
       files: [src/upload.js]
       check: { js: 'fileSize' }
       beware: [Without limits one request can fill the disk.]
@@ -343,10 +344,10 @@
   for: { redis: '>=4' }
   tags: [node, cache, redis, performance]
   steps:
-    - do: Install `redis` and create one client for the whole process, with a listener for `error`.
+    - do: Install `redis` and create one client for the whole process, with `disableOfflineQueue` and a listener for `error`.
       files: [package.json, src/cache.js]
       check: { js: '(from |require\().(io)?redis' }
-      beware: [Without the listener a lost connection crashes the process.]
+      beware: [Without the listener a lost connection crashes the process; without the option requests wait for it.]
     - do: 'Write one function `cached(key, seconds, make)`: read the key; on a miss, compute the value and store it with an expiry. If Redis is down, compute the value anyway.'
       why: A cache outage must not take the service down.
       files: [src/cache.js]
@@ -427,6 +428,7 @@
     - do: 'Install `ws` and attach a `WebSocketServer({ noServer: true })` to the HTTP server through its `upgrade` event.'
       files: [package.json, src/live.js]
       check: { js: 'WebSocketServer\(' }
+      beware: ['Listen for `error` on each connection, or one invalid frame ends the process.']
     - do: In `upgrade` check the session or token and the Origin header before you accept.
       why: Browsers send cookies with WebSocket requests from any site, so the server must reject other origins.
       files: [src/live.js]
@@ -476,7 +478,7 @@
   for: { node: '>=20' }
   tags: [node, webhook, api]
   steps:
-    - do: Add the route with the raw body, for example `express.raw({ type:"application/json" })` on this route only.
+    - do: Add the route with the raw body, for example `express.raw({ type:"application/json" })` on this route only, before `express.json()`.
       why: The signature covers the exact bytes sent; parsing and re-serializing changes them.
       files: [src/routes/webhook.js]
       check: { js: 'express\.raw\(|rawBody|addContentTypeParser' }
@@ -556,7 +558,7 @@
     - do: 'Install `pino` and export one logger from src/log.js. Fastify has it built in: `Fastify({ logger: true })`.'
       files: [package.json, src/log.js]
       check: { js: '(from |require\().pino|logger: *[{t]' }
-    - do: 'List passwords, tokens and cookies in `redact`.'
+    - do: 'List the paths of secrets in `redact`, such as `password`, `*.password` and `req.headers.cookie`.'
       files: [src/log.js]
       check: { js: 'redact:' }
     - do: Take the request id from the `x-request-id` header or generate one, log with a child logger that includes it, and return it in the response.
@@ -603,7 +605,7 @@
     - do: Install `@opentelemetry/sdk-node` and `@opentelemetry/auto-instrumentations-node`.
       files: [package.json]
       check: { dep: '@opentelemetry/sdk-node' }
-    - do: Start the SDK in a file that is loaded first, with `node --import ./src/tracing.js src/server.js`.
+    - do: Start the SDK with `getNodeAutoInstrumentations()` in a file that is loaded first, with `node --import ./src/tracing.js src/server.js`.
       why: Modules loaded earlier are not instrumented.
       files: [src/tracing.js, package.json]
       check: { js: 'NodeS(DK|dk)\(' }
@@ -614,7 +616,7 @@
     - do: Add custom spans around important operations, with ids but no personal data as attributes.
       files: [src]
       check: { js: 'startActiveSpan\(' }
-    - do: Call `sdk.shutdown()` on SIGTERM, so that the last spans are sent.
+    - do: On SIGTERM await `sdk.shutdown()`, which sends the last spans, and then exit.
       files: [src/tracing.js]
       check: { js: '\.shutdown\(' }
   done: [A request through two services is one trace]
@@ -637,7 +639,7 @@
       why: In-flight requests still need the database.
       files: [src/server.js]
       check: { js: '([Ss]erver|app|fastify)\.close\(' }
-    - do: Exit with an error after a timeout that is shorter than the platform's (30 seconds in Kubernetes).
+    - do: Exit with an error after a timeout that is shorter than the platform's (30 seconds in Kubernetes). Call `unref()` on its timer.
       files: [src/server.js]
       check: { js: 'setTimeout\(|closeWithGrace\(', with: 'SIGTERM|close-with-grace' }
     - do: Test it by sending SIGTERM during a slow request, which must still complete.
@@ -659,7 +661,7 @@
       why: A half-configured service fails later, when the cause is harder to find.
       files: [src/config.js]
       check: { run: "git grep --untracked -nE -e 'process\\.exit\\(1|throw new' -- '*config.[jt]s' '*env.[jt]s'" }
-    - do: Import the settings from there, and forbid `process.env` elsewhere with the lint rule `n/no-process-env`.
+    - do: Import the settings from there, and forbid `process.env` elsewhere with the rule `n/no-process-env` of `eslint-plugin-n`.
       files: [src, eslint.config.js]
       check: { any: 'no-process-env' }
     - do: List every variable with an example in .env.example, ignore .env in git, and load it with `node --env-file-if-exists=.env` (Node.js 22.9 or later).

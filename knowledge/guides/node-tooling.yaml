@@ -163,7 +163,7 @@
       files: [src]
       check: { js: "expect\\(", tests: true }
       beware: [A test that repeats the code's own formula finds nothing; use a literal expected value.]
-    - do: 'Run them with `npm test`, and watch with `npx vitest`.'
+    - do: 'Run them with `npm test`, and watch with `npx vitest`. `--coverage` needs `@vitest/coverage-v8`.'
       files: [package.json]
       check: { js: 'from .vitest', run: npm test }
   done: [npm test passes, A deliberate bug in the code makes a test fail]
@@ -205,7 +205,7 @@
     - do: Configure the commands for each file type, such as the formatter for `*.{js,ts,css}`.
       files: [package.json, .pre-commit-config.yaml]
       check: { run: "grep -snE 'lint-staged|^ *- id:' package.json .pre-commit-config.yaml | grep ." }
-    - do: Keep it under a few seconds, and leave tests to CI.
+    - do: Replace `npm test` in .husky/pre-commit with `npx lint-staged`, and leave tests to CI.
       why: People skip a slow hook with --no-verify.
       files: [.husky/pre-commit]
       check: { run: "grep -HsnE 'lint-staged|hooks:' .husky/pre-commit .pre-commit-config.yaml | grep . || grep -Hsn '\"pre-commit\":' package.json" }

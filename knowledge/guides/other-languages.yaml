@@ -267,7 +267,7 @@
     - do: Add error handlers that return JSON with a status code.
       files: [app/errors.py]
       check: { py: 'errorhandler\(' }
-    - do: Write a fixture that creates the app and its `test_client()`.
+    - do: Write a fixture that creates the app and its `test_client()`, and a test that uses it.
       files: [tests/conftest.py]
       check: { py: 'test_client\(', run: python -m pytest -q }
     - do: In production start it with gunicorn or waitress.

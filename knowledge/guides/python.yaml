@@ -34,7 +34,7 @@
     - do: Install `pyjwt`, `pwdlib[argon2]` and `python-multipart`.
       files: [pyproject.toml, requirements.txt]
       check: { pip: '[Pp]y[Jj][Ww][Tt]|python-jose|[Aa]uthlib' }
-    - do: Add `POST /token`, which takes `OAuth2PasswordRequestForm`, checks the hash, and returns a token with `sub` and `exp`.
+    - do: Add `POST /token`, which takes `OAuth2PasswordRequestForm`, checks the hash, and returns a token with `sub` (a string) and `exp` as `access_token`.
       files: [app/auth.py]
       check: { py: 'OAuth2PasswordRequestForm' }
       beware: [Read the secret from the environment; otherwise anyone who can read the source can sign tokens.]
@@ -106,11 +106,11 @@
     - do: Install `slowapi`.
       files: [pyproject.toml, requirements.txt]
       check: { pip: 'slowapi' }
-    - do: 'Create a `Limiter(key_func=get_remote_address)`, put it on `app.state.limiter`, and add its handler for `RateLimitExceeded`.'
+    - do: 'Create a `Limiter(key_func=get_remote_address, headers_enabled=True)`, put it on `app.state.limiter`, and add its handler for `RateLimitExceeded`.'
       files: [app/main.py]
       check: { py: 'Limiter\(' }
       beware: ['Behind a proxy start uvicorn with --proxy-headers and --forwarded-allow-ips, or all clients share one limit.']
-    - do: 'Decorate expensive routes with `@limiter.limit("5/minute")`; they need a `request` parameter.'
+    - do: 'Decorate expensive routes with `@limiter.limit("5/minute")`; they need the parameters `request: Request` and `response: Response`.'
       files: [app/routes]
       check: { py: 'limiter\.limit\(' }
     - do: Set `storage_uri` to a Redis URL when there is more than one process.
@@ -182,7 +182,7 @@
   for: { pytest: '>=7' }
   tags: [python, test, pytest]
   steps:
-    - do: 'Install `pytest` and set `testpaths = ["tests"]` in pyproject.toml.'
+    - do: 'Install `pytest` and set `testpaths = ["tests"]` and `pythonpath = ["."]` under `[tool.pytest.ini_options]` in pyproject.toml.'
       files: [pyproject.toml]
       check: { any: '^\[(tool[.:])?pytest|^[[:blank:]]*"?pytest([<>=~"]|$)' }
     - do: Put shared setup in fixtures in tests/conftest.py, with the cleanup after `yield`.
@@ -276,7 +276,7 @@
     - do: Install `structlog`, or a JSON formatter for the `logging` module.
       files: [pyproject.toml, requirements.txt]
       check: { pip: 'structlog|json-logger' }
-    - do: Configure it once at startup to write to standard output, with the time, level and logger name.
+    - do: Configure it once at startup to write to standard output, with the time, level and logger name. Format the logs of libraries with `structlog.stdlib.ProcessorFormatter`.
       files: [app/logs.py]
       check: { py: 'structlog\.configure\(|dictConfig\(' }
       beware: [Messages logged at import time are emitted before the configuration applies.]
@@ -321,7 +321,7 @@
     - do: Install `djangorestframework` and add `rest_framework` to `INSTALLED_APPS`.
       files: [settings.py]
       check: { py: 'rest_framework' }
-    - do: 'Set a default permission and pagination in `REST_FRAMEWORK`, such as `IsAuthenticated`.'
+    - do: 'In `REST_FRAMEWORK`, set a default permission such as `IsAuthenticated`, a pagination class and `PAGE_SIZE`.'
       why: New views are then protected by default.
       files: [settings.py]
       check: { py: 'DEFAULT_PERMISSION_CLASSES' }
@@ -329,7 +329,7 @@
       files: [serializers.py, views.py]
       check: { py: 'ModelSerializer' }
       beware: ['`fields = "__all__"` also exposes columns that are added later.', 'Use `select_related` and `prefetch_related`, or each row causes extra queries.']
-    - do: Register it with a router in urls.py.
+    - do: Register it with a router in urls.py, with a `basename`.
       files: [urls.py]
       check: { py: 'Router\(' }
     - do: Test with `APIClient` as an anonymous user, as the owner and as another user.
