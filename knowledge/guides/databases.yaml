@@ -20,9 +20,9 @@
     - do: Add `pg_trgm` for names and misspelled words.
       files: [migrations]
       check: { sql: 'pg_trgm' }
-    - do: Check the plan with `explain`; it should show a bitmap scan of the index.
+    - do: Test the plan with `explain`; with many rows it should show a bitmap scan of the index.
       files: [test]
-      check: { any: 'ts_rank' }
+      check: { any: '(explain|EXPLAIN) ', with: 'tsquery|Bitmap' }
   done: [Another form of a word finds the text, A search takes milliseconds]
   instead: { a search engine such as OpenSearch or Meilisearch: you need facets and suggestions over many millions of texts }
 

@@ -185,7 +185,7 @@
   for: { react: '>=18' }
   tags: [react, performance, vite, bundle]
   steps:
-    - do: See what is large with `npx vite-bundle-visualizer`, and replace or drop the largest dependencies first.
+    - do: See what is large with a script that runs `npx vite-bundle-visualizer`, and replace or drop the largest dependencies first.
       files: [package.json]
       check: { notes: 'visualizer|bundle-?analyzer' }
     - do: Import pages with `lazy(() => import("./Page"))` (or the router's `lazy`), with a `<Suspense>` around them.

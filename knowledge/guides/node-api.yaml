@@ -537,7 +537,7 @@
       check: { js: 'subject[:,] |subject =' }
     - do: Send from a background job, not within the request.
       files: [src/worker.js]
-      check: { js: '(new Worker|\.process|\.work)\(.*[Mm]ail' }
+      check: { js: '(new Worker|\.process|\.work)[(<]', with: '[Mm]ail' }
       beware: ['Mail servers are slow, and a failed email must not fail the sign-up.']
     - do: 'Test with the transport `{ jsonTransport: true }`, and preview real emails in development with Mailpit.'
       files: [test]
@@ -686,7 +686,7 @@
       check: { js: 'createHash\(', with: '[Rr]ollout|[Pp]ercent|% 100' }
     - do: Check the flag once per request, where the code paths diverge, and keep the old path intact.
       files: [src]
-      check: { js: '(isOn|isEnabled)\(' }
+      check: { js: '(if|return|await|[=&?{]).*(isOn|isEnabled)\(' }
       beware: [Checks scattered across many functions are hard to remove.]
     - do: Give every flag an owner and an expiry date, and make a test fail for expired flags.
       files: [test]
@@ -711,7 +711,7 @@
     - do: Load related records with one `DataLoader` per request.
       why: Otherwise a list of 100 items causes 101 queries (N+1).
       files: [src/schema.js]
-      check: { js: 'DataLoader\(' }
+      check: { js: 'DataLoader[(<]' }
     - do: Limit depth and size of queries, and check permissions in the functions that load data.
       files: [src/server.js]
       check: { js: '[Dd]epthLimit|[Mm]axDepth|graphql-armor' }

@@ -204,7 +204,7 @@
       check: { run: "ls -d .husky .pre-commit-config.yaml 2>/dev/null | grep . || grep -Hsn '\"pre-commit\":' package.json" }
     - do: Configure the commands for each file type, such as the formatter for `*.{js,ts,css}`.
       files: [package.json, .pre-commit-config.yaml]
-      check: { run: "grep -snE 'lint-staged|^ *- id:' package.json .pre-commit-config.yaml | grep ." }
+      check: { run: "grep -snE '[*].*:.*(prettier|lint|biome|fmt)|lint-staged\": *[{]|^ *- id:' package.json .lintstagedrc* lint-staged.config.* .pre-commit-config.yaml | grep ." }
     - do: Replace `npm test` in .husky/pre-commit with `npx lint-staged`, and leave tests to CI.
       why: People skip a slow hook with --no-verify.
       files: [.husky/pre-commit]

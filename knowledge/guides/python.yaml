@@ -301,7 +301,7 @@
       check: { py: 'ArgumentParser\(|import typer' }
     - do: Print results to standard output and messages to standard error, and return an exit code.
       files: [src]
-      check: { py: 'sys\.exit\(|SystemExit|typer\.Exit' }
+      check: { py: 'sys\.exit\(|SystemExit|typer\.Exit|file=sys\.stderr' }
       beware: ['`tool | head` closes the pipe; exit quietly on BrokenPipeError.']
     - do: Register the function under `[project.scripts]` in pyproject.toml.
       files: [pyproject.toml]
