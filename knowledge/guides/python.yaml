@@ -284,7 +284,7 @@
       why: Every log line in the request then has the id without passing it around.
       files: [app/main.py]
       check: { py: 'bind_contextvars\(|ContextVar\(' }
-    - do: Log events with fields (`log.info("order_paid", order=id)`) instead of sentences, and exceptions with `log.exception`.
+    - do: Log events with fields (`log.info("order_paid", order=id)`) instead of sentences, and exceptions with `log.exception`, whose traceback needs the processor `format_exc_info`.
       files: [app]
       check: { py: 'log(ger)?\.exception\(' }
   done: [One id finds all lines of a request]
