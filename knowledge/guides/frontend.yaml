@@ -307,11 +307,11 @@
       check: { file: '*.storybook/main.*' }
     - do: Write a stories file next to each component, with one story per state, including loading, empty and error.
       files: [src]
-      check: { run: "git ls-files -co --exclude-standard '*.stories.*' ':!*stories/Button.*' ':!*stories/Header.*' ':!*stories/Page.*' | grep ." }
+      check: { run: "git ls-files -co --exclude-standard '*.stories.*' | grep -vE 'stories/(Button|Header|Page)[.]'" }
     - do: Pass data in as props instead of fetching inside the component.
       why: A component that fetches cannot be shown in every state.
       files: [src]
-      check: { run: "git grep --untracked -n 'args:' -- '*.stories.*' ':!*stories/Button.*' ':!*stories/Header.*'" }
+      check: { run: "git grep --untracked -n 'args:' -- '*.stories.*' | grep -vE 'stories/(Button|Header)[.]'" }
     - do: Build it in CI with `storybook build`, and publish the output directory for review.
       files: [.github/workflows]
       check: { in: .github/workflows, text: 'storybook|chromatic' }
