@@ -103,7 +103,7 @@
       check: { dep: typescript }
     - do: 'Write tsconfig.json with `allowJs`, `checkJs: false`, `noEmit`, `strict`, `module: "nodenext"`, `types: ["node"]` and `erasableSyntaxOnly`.'
       files: [tsconfig.json]
-      check: { in: tsconfig.json, text: 'allowJs' }
+      check: { in: tsconfig.json, text: 'allowJs|"strict"' }
     - do: Add the script `"types":"tsc --noEmit"` and run it in CI from the start.
       files: [package.json]
       check: { in: package.json, text: 'tsc', run: npx --no-install tsc --noEmit }
