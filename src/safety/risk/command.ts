@@ -12,7 +12,7 @@ import { PROGRAMS, SQL_LOSS } from './programs.ts'
 import { tableOf } from './table.ts'
 import { LOSS } from './loss.ts'
 import { type Risk, worse, worst } from './risk.ts'
-import { ASSIGNMENTS, windowsCommands } from './windows.ts'
+import { ASSIGNMENTS, REMOVING_CMDLET, windowsCommands } from './windows.ts'
 
 /*
  * Classifies what a shell command may do. When in doubt it picks the higher risk: code that cannot be inspected (a
@@ -211,7 +211,7 @@ function redirectsRisk(redirects: readonly Redirection[], empties: boolean): Ris
 function commandRisk(command: Command, depth: number): Risk {
   const { name } = command
   if (name === undefined) return 'none'
-  if (isComputed(name)) return 'destructive'
+  if (isComputed(name) || REMOVING_CMDLET.test(name.value)) return 'destructive'
   const program = programOf(name.value)
   const fetched = command.args.some((arg) => arg.type === 'Word' && fetches(arg))
   const reads = DATABASES.test(program) && command.redirects.some(({ operator }) => operator.startsWith('<'))
@@ -295,8 +295,7 @@ function tableRisk(program: string, joined: string): Risk {
   )
     return 'destructive'
   const rule = PROGRAMS.get(program)?.find(([pattern]) => pattern.test(joined))
-  const removes = !PROGRAMS.has(program) && (REMOVES.test(joined) || /^(?:remove|drop)-/.test(program))
-  return rule?.[1] ?? BASE.get(program) ?? (removes ? 'destructive' : 'writes')
+  return rule?.[1] ?? BASE.get(program) ?? (!PROGRAMS.has(program) && REMOVES.test(joined) ? 'destructive' : 'writes')
 }
 
 /** A subcommand that deletes in most programs: `sqlx database drop`, `eksctl delete cluster`. Caches do not count. */

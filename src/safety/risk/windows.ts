@@ -12,6 +12,9 @@ export const ASSIGNMENTS = new RegExp(
   'i',
 )
 
+/** Only the capitals tell a cmdlet from a program such as `remove-bg`. */
+export const REMOVING_CMDLET = /^(?:Remove|Drop)-[A-Z]/
+
 const QUOTED = /'[^']*'|"[^"]*"/g
 /** A block, a condition, a loop, the call operator, or a program in a folder of Windows. */
 const SYNTAX =

@@ -33,6 +33,7 @@ robocopy a b /E
 xcode-select --install
 defaults read com.apple.dt.Xcode
 diskutil list
+remove-bg a.png
 `
 
 const DESTRUCTIVE = lines`
