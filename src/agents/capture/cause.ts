@@ -78,15 +78,8 @@ function hidesEdit({ added, at, file, patch, removed }: FileChange, steps: reado
     return lines.some((line) => line.includes('=>')) && !commands.some((one) => /\bgo mod edit\b/.test(one))
   if (patch.includes('\nnew file ') || !isWrittenBy(steps, at) || !commands.every((one) => ADDS_PACKAGES.test(one)))
     return false
-  return lines
-    .flatMap((line) => OWN_KEY.exec(line)?.[1] ?? [])
-    .some(
-      (key) =>
-        !commands
-          .join(' ')
-          .split(/[ '")]|\b@/)
-          .includes(key),
-    )
+  const words = commands.join(' ').split(/[ '")]|\b@/)
+  return lines.flatMap((line) => OWN_KEY.exec(line)?.[1] ?? []).some((key) => !words.includes(key))
 }
 
 /** Returns whether a change by hand may be the fix, although a patch cannot show it: a mode, an empty or a binary file. */
