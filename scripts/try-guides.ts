@@ -1,5 +1,5 @@
 /**
- * Builds sample projects by following guides: `node scripts/try-guides.ts [express|fastify|fastapi|react]`.
+ * Builds sample projects by following guides: `node scripts/try-guides.ts [express|fastify|fastapi|react|tooling]`.
  *
  * The check of each step must fail before its work (`knowledge/samples`) is done, and pass afterwards. Needs an npm
  * registry, and for fastapi Python with fastapi, httpx and python-multipart.
