@@ -43,11 +43,10 @@ async function dial(t: TestContext, victim: Member, key: NodeKey, encrypter: Enc
     '/ipfs/kad/1.0.0',
   ]
   const tried = await Promise.allSettled(
-    protocols.map(async (protocol) => {
-      const stream = await connection.newStream(protocol, { signal: AbortSignal.timeout(3_000) })
-      stream.abort(new Error('enough'))
-    }),
+    protocols.map((protocol) => connection.newStream(protocol, { signal: AbortSignal.timeout(3_000) })),
   )
+  // The streams stay open until here, because a member hangs up when the control stream ends.
+  connection.abort(new Error('enough'))
   return protocols.filter((_, at) => tried[at]?.status === 'fulfilled')
 }
 
