@@ -77,3 +77,11 @@ export const IN_ARGUMENTS: Secret = {
     return (isHarmless(value) && !isLiteral) || PLACEHOLDER.test(value) ? hit : `${before}${quote}<secret>${quote}`
   },
 }
+
+/** A password that is piped into the command of PowerShell that protects it. */
+export const PIPED: Secret = {
+  kind: 'flag',
+  hints: ['ConvertTo-SecureString'],
+  pattern: /(?:'[^'\n]{1,200}'|"(?!\$)[^"\n]{1,200}")(?= ?\| ?ConvertTo-SecureString[^\n;|]{0,20} -AsPlainText)/g,
+  replace: (hit) => (PLACEHOLDER.test(hit.slice(1, -1)) && hit[1] !== '$' ? hit : `${hit[0]}<secret>${hit[0]}`),
+}

@@ -1,4 +1,4 @@
-import { IN_ARGUMENTS } from './arguments.ts'
+import { IN_ARGUMENTS, PIPED } from './arguments.ts'
 import { IN_ASSIGNMENTS, IN_TRANSLATIONS } from './assignments.ts'
 import { HOSTS } from './hosts.ts'
 import { AFTER_NAMES, GENERATED_VALUES } from './near-names.ts'
@@ -217,6 +217,7 @@ export const SECRETS: readonly Secret[] = [
       /^\d{1,6}$|^\$|^</.test(pass) || pass === user.replace(/^["']/, '') ? hit : `${flag}${user}:<secret>`,
   },
   IN_ARGUMENTS,
+  PIPED,
   {
     kind: 'flag',
     hints: ['--'],

@@ -12,7 +12,7 @@ import { PROGRAMS, SQL_LOSS } from './programs.ts'
 import { tableOf } from './table.ts'
 import { LOSS } from './loss.ts'
 import { type Risk, worse, worst } from './risk.ts'
-import { ASSIGNMENTS, REMOVING_CMDLET, windowsCommands } from './windows.ts'
+import { ASSIGNMENTS, REMOVING_CMDLET, startedBy, windowsCommands } from './windows.ts'
 
 /*
  * Classifies what a shell command may do. When in doubt it picks the higher risk: code that cannot be inspected (a
@@ -262,6 +262,11 @@ function wordsRisk(program: string, args: readonly string[], fetched: boolean, d
   const joined = ` ${args.join(' ')} `
   if (ROOT.test(program))
     return asRoot(program === 'su' ? codeOf(args, depth) : inner(withoutFlags(program, args)), joined)
+  if (program === 'start-process') {
+    const [started = '', ...rest] = startedBy(args)
+    const risk = scriptRisk(`${programOf(started)} ${rest.join(' ').replaceAll(',', ' ')}`, depth + 1)
+    return / -Verb RunAs /i.test(joined) ? asRoot(risk, joined) : worse('writes', risk)
+  }
   if (program === 'wsl' && /^[^-]/.test(args[0] ?? '')) return worse('writes', inner(args))
   if (program === 'busybox' && /^[^-]/.test(args[0] ?? '')) return inner(args)
   if (SHELLS.test(program) || program === 'eval' || program === 'source' || program === '.')

@@ -34,3 +34,13 @@ export function windowsCommands(line: string): readonly string[] {
   const statements = line.replaceAll('\\', '/').match(STATEMENT) ?? []
   return statements.map((one) => one.replace(BEFORE_PROGRAM, '')).filter((one) => /^["']?[\w./]/.test(one))
 }
+
+const START_OPTION = /^-(?:ArgumentList|Args|FilePath|NoNewWindow|PassThru|Wait)$/i
+const START_OPTION_WITH_VALUE = /^-(?:Credential|RedirectStandard\w+|Verb|WindowStyle|WorkingDirectory)$/i
+
+/** Returns the program that `Start-Process` runs, followed by its arguments. */
+export const startedBy = (args: readonly string[]): readonly string[] =>
+  args.filter(
+    (word, at) =>
+      !START_OPTION.test(word) && ![word, args[at - 1] ?? ''].some((one) => START_OPTION_WITH_VALUE.test(one)),
+  )

