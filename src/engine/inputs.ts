@@ -12,6 +12,8 @@ interface Question {
   readonly project?: string | undefined
   /** Keys of the project instead of its URL, in questions from other nodes. */
   readonly projects?: readonly string[] | undefined
+  /** The caller's folder on this machine; built-in commands are fitted to its project. Never stored or sent. */
+  readonly folder?: string | undefined
   /** True if the answer may be stored on other nodes, so it must not contain private items. */
   readonly forOthers?: boolean | undefined
   /** Id of the request, for the logs of the nodes that are asked. */

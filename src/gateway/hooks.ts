@@ -155,10 +155,11 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const hasFailed = isSure && !isTrivial(command ?? '')
     const exitCode = hasFailed ? event.exit_code || 1 : undefined
     const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
-    const env = isOwner && event.cwd !== undefined ? await environmentOf(event.cwd, output) : undefined
+    const folder = isOwner ? event.cwd : undefined
+    const env = folder === undefined ? undefined : await environmentOf(folder, output)
     // `run` has asked about its failure already, for its user.
     const asking = event.hook_event_name === RUN || event['agent'] === TEST_AGENT ? askAgain : ask
-    const asked = { ...question, env, project: event.project }
+    const asked = { ...question, env, folder, project: event.project }
     const answer = await asking('resolve', asked)
     // The receipt of the first answer has one item, so an agent needs to name none in its report.
     const all = answer.more > 0 ? await askAgain('resolve', { ...asked, limit: KNOWN_MAX }) : answer

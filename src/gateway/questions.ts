@@ -89,8 +89,9 @@ export async function findGuide(
   request: FastifyRequest,
   input: GuideInput,
 ): Promise<GuideAnswer> {
-  const os = input.env?.os ?? (folderOf(request) === undefined ? undefined : process.platform)
-  const answer = await parts.ask('guide', { ...input, ...(os && { env: { os } }), trace: request.id })
+  const folder = folderOf(request)
+  const os = input.env?.os ?? (folder === undefined ? undefined : process.platform)
+  const answer = await parts.ask('guide', { ...input, ...(os && { env: { os } }), folder, trace: request.id })
   return withPage(parts, input, answer)
 }
 
@@ -142,11 +143,11 @@ export const resolveInput = (body: z.output<typeof ResolveBody>, via: 'api' | 'm
   agent: body.agent,
 })
 
-/** Adds the packages installed in the caller's directory, unless the question lists them. */
+/** Adds the caller's folder, and the packages installed there unless the question lists them. */
 async function withEnvironment(input: ResolveInput, request: FastifyRequest): Promise<ResolveInput> {
   const folder = folderOf(request)
-  if (folder === undefined || input.env?.packages !== undefined) return input
-  return { ...input, env: { ...(await environmentOf(folder, input.text ?? '')), ...input.env } }
+  if (folder === undefined || input.env?.packages !== undefined) return { ...input, folder }
+  return { ...input, folder, env: { ...(await environmentOf(folder, input.text ?? '')), ...input.env } }
 }
 
 function textIn(text: string, hasReport: boolean): string {

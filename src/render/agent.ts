@@ -12,7 +12,7 @@ import {
   notesFromPeers,
   type Wording,
 } from './layout.ts'
-import { otherDifferences } from './words.ts'
+import { commandText, otherDifferences } from './words.ts'
 
 /* Text for agents. It names MCP tools. This program's own text stands outside a frame, and text of others inside. */
 
@@ -126,7 +126,7 @@ export const repeatForAgent = ({ fixes, receipt }: Answer): string =>
   joinLines(
     `Shown before in this session (for all of it, call resolve_error with ${fixes.map(({ id }) => id).join(' or ')}):`,
     ...fixes.map((fix) => {
-      const commands = (fix.solution?.commands ?? []).map(({ run }) => `$ ${run}`)
+      const commands = (fix.solution?.commands ?? []).map((one) => `$ ${fix.starter ? commandText(one) : one.run}`)
       return frame(sourceOf(fix), fix.title, ...commands, destructiveText(fix.destructive))
     }),
     receipt !== null && `Tried it? Call report_outcome with ${receipt}.`,

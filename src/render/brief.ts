@@ -7,7 +7,7 @@ type Described = Pick<
   Fix,
   'adapted' | 'destructive' | 'differs' | 'doubt' | 'passage' | 'solution' | 'text' | 'title'
 > &
-  Partial<Pick<Fix, 'copies'>>
+  Partial<Pick<Fix, 'copies' | 'starter'>>
 
 /** A possible match in short: the reader judges whether it is the same problem. */
 interface Brief {
@@ -77,7 +77,11 @@ export function brief(fix: Described, fixTokens: number): Brief {
     doubt === undefined ? '' : ` [${DOUBTS[doubt]}]`,
     copies ? ` [${versionsText(copies)}]` : '',
   ]
-  const commands = solution?.commands ?? []
+  // The reason of a built-in command says for which shell or package manager it is.
+  const commands = (solution?.commands ?? []).map(({ run, why }) => ({
+    run: plain(run).trim(),
+    label: fix.starter && why ? ` (${why})` : '',
+  }))
   const isMarkdown = !solution || (commands.length === 0 && !added && blocksOf(action).some(({ code }) => code))
   const shown = isMarkdown ? firstBlocks(action, fixTokens) : fixLine(action, commands, fixTokens)
   return {
@@ -125,13 +129,17 @@ function firstCommands(block: string, tokensMax: number): string {
 }
 
 /** Renders the action, then its commands. Never truncates a command, because that would change what it does. */
-function fixLine(action: string, commands: readonly { readonly run: string }[], tokensMax: number): string {
+function fixLine(
+  action: string,
+  commands: readonly { readonly run: string; readonly label: string }[],
+  tokensMax: number,
+): string {
   const words = oneLine(action)
-  const runs = commands.map(({ run }) => plain(run).trim()).filter((run) => !words.includes(run))
+  const runs = commands.filter(({ run }) => !words.includes(run))
   let shown = ''
   let left = 0
-  for (const run of runs) {
-    const next = `${shown}${shown === '' ? '' : ', '}\`${run}\``
+  for (const { label, run } of runs) {
+    const next = `${shown}${shown === '' ? '' : ', '}\`${run}\`${label}`
     if (left > 0 || run.includes('\n') || tokenBound(next) > tokensMax * COMMANDS_SHARE) left += 1
     else shown = next
   }

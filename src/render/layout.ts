@@ -1,6 +1,6 @@
 import { joinLines, joinParagraphs, type Part } from '../common/index.ts'
 import type { Answer, DraftedGuide, Fix, FoundGuide } from '../engine/index.ts'
-import { avoidText, endLines, filesText, type LABELS, pitfallText } from './words.ts'
+import { avoidText, commandText, endLines, filesText, type LABELS, pitfallText } from './words.ts'
 
 /* The parts of an answer, a fix and a guide, and their order. `terminal.ts` and `agent.ts` supply the words. */
 
@@ -77,7 +77,7 @@ export function layOutAdvice({ solution, text }: Advice, { fixMark, labels, pros
     prose(action),
     cause && `${labels.cause}${prose(cause)}`,
     patch?.replaceAll(GIT_HEADER, '').trimEnd(),
-    ...commands.map(({ risk, run, why }) => `$ ${run}${why ? `   # ${why}` : ''}${fixMark(risk)}`),
+    ...commands.map((one) => `$ ${commandText(one)}${fixMark(one.risk)}`),
     verify && `${labels.check}${verify.run}${fixMark(verify.risk)}`,
     verify?.expect && `${labels.expect}${verify.expect}`,
     ...avoid.map(({ tried, why }) => avoidText(tried, why, labels.avoid)),

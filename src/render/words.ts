@@ -92,3 +92,7 @@ export function lagText({ ahead, behind }: Readonly<Record<'ahead' | 'behind', n
   if (ahead === null || behind === null) return undefined
   return [ahead > 0 && `lacks ${ahead}`, behind > 0 && `has ${behind} more`].filter(Boolean).join(', ') || 'none'
 }
+
+/** Renders a command with its reason, which may say for which shell or package manager it is. */
+export const commandText = ({ run, why }: { readonly run: string; readonly why?: string | undefined }): string =>
+  why ? `${run}   # ${why}` : run

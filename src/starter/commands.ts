@@ -33,6 +33,7 @@ export interface Caller {
   readonly text?: string | undefined
   readonly command?: string | undefined
   readonly env?: Environment | undefined
+  readonly folder?: string | undefined
 }
 
 /** Error numbers and programs that show a system where no path does, as in the log of a container. */

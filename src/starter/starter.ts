@@ -43,8 +43,11 @@ import {
 import { match, readGoal, sharesSubject } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
 import { isHowTo, type Match, PLAIN_CONFIDENCE, type Problem, SURE_MIN, withoutOtherNames } from '../resolve/index.ts'
+import { riskOf } from '../safety/index.ts'
 import { type Caller, fitterOf } from './commands.ts'
+import { forProject } from './managers.ts'
 import { KNOWN_MIN, Matcher, POSSIBLE_MAX } from './matcher.ts'
+import { notInstalled } from './not-installed.ts'
 import { loadPack, type Pack } from './pack.ts'
 
 /** Fixes that come with this program. They are not items of the swarm: they are neither counted, listed nor copied. */
@@ -103,8 +106,12 @@ export class Starter {
   }
 
   answer(problem: Problem, limit: number, strict = false, caller: Caller = {}): Answer {
-    const matches = this.#matcher.matches(problem)
-    const fitted = fitterOf(problem.detail.excerpt, caller)
+    const found = this.#matcher.matches(problem)
+    const listed = notInstalled(problem.primary?.message ?? '', caller, found[0] && this.#items.get(found[0].item))
+    const matches = listed ? [{ ...LISTED, item: listed.id }] : found
+    const fitted = listed
+      ? (item: Item) => ({ ...item, solution: listed.solution })
+      : fitterOf(problem.detail.excerpt, caller)
     const heads = matches.flatMap(({ item }) => this.#head(item, fitted) ?? [])
     const answer = answerOf(problem, {
       matches: matches.map((one) => ({ ...weighed(one), isForAnyName: this.#matcher.verified.has(one.item) })),
@@ -117,7 +124,7 @@ export class Starter {
       ...answer,
       fixes: answer.fixes.map((fix) => ({
         ...fix,
-        ...this.#solutionFor(problem, fix),
+        ...this.#solutionFor(problem, fix, caller),
         starter: true,
         ...(this.#matcher.verified.has(fix.id) ? { evidence: { ...fix.evidence, text: TRIED } } : {}),
       })),
@@ -157,20 +164,27 @@ export class Starter {
     })
   }
 
-  #solutionFor({ detail }: Problem, { id, solution }: Fix): Pick<Fix, 'solution'> {
+  #solutionFor({ detail }: Problem, { id, solution }: Fix, caller: Caller): Pick<Fix, 'solution'> {
     const item = this.#items.get(id)
-    return item && solution ? { solution: withoutOtherNames(solution, item, detail.excerpt) } : {}
+    if (!item || !solution) return {}
+    const own = withoutOtherNames(solution, item, detail.excerpt)
+    const commands = own.commands?.map((one) => {
+      const { note, run } = forProject(one.run, caller)
+      const why = [one.why, note].filter(Boolean).join('; ')
+      return { ...one, ...(run !== one.run && { run, risk: riskOf(run) }), ...(why && { why }) }
+    })
+    return { solution: { ...own, commands } }
   }
 
   /** Returns the guide for a goal, or the named one. */
-  guide({ goal = '', id, stack = [], step }: Pick<GuideInput, 'goal' | 'id' | 'stack' | 'step'>): GuideAnswer {
+  guide({ folder, goal = '', id, stack = [], step }: GuideInput): GuideAnswer {
     const all = id === undefined ? match(readGoal({ goal, stack }), this.#guides, GUIDE_MIN) : [namedGuide(id)]
     const least = all[0]?.band === 'known' ? OTHER_GUIDE_MIN : 0
     const found = all.filter(({ confidence }) => confidence >= least).slice(0, GUIDES_MAX)
     const verdicts = found.map((one) => ({ match: one, weight: one.confidence, band: one.band, verdict: VERDICT }))
     const heads = new Map(
       found.flatMap(({ item }) => {
-        const head = this.#head(item)
+        const head = this.#head(item, (whole) => withChecksFor(folder, whole))
         return head ? [[item, head] as const] : []
       }),
     )
@@ -187,6 +201,18 @@ export class Starter {
     const revision = { v: 1, item, origin: ORIGIN, seq: 1, hlc: 0, priority: 0, deleted: false, sig: '' } as const
     return body && { row: 1, revision: { ...revision, body: JSON.stringify(body) } }
   }
+}
+
+/** Returns a guide whose checks run in the environment of the project in a folder. */
+function withChecksFor(folder: string | undefined, item: Item): Item {
+  if (item.kind !== 'guide' || !item.guide) return item
+  // A check ends with its command, after any searches.
+  const fitted = (run: string): string =>
+    run.replace(/(?<=^| && )python [^&]+$/, (last) => forProject(last, { folder }).run)
+  const steps = item.guide.steps.map((step) =>
+    step.verify ? { ...step, verify: { ...step.verify, run: fitted(step.verify.run) } } : step,
+  )
+  return { ...item, guide: { ...item.guide, steps } }
 }
 
 /** Returns whether the texts of an item have all words. Field names and the provenance are the same in every item. */
@@ -215,6 +241,16 @@ const weighed = (match: Match): WeightedMatch => ({
   band: match.confidence >= KNOWN_MIN ? match.band : 'similar',
   verdict: VERDICT,
 })
+
+/** The match for a package that the project lists. */
+const LISTED: Omit<Match, 'item'> = {
+  row: 0,
+  level: 'near',
+  confidence: KNOWN_MIN,
+  band: 'known',
+  why: ['the project lists this package'],
+  differs: [],
+}
 
 /** These guides have several names each, so a weaker match is still about the same goal. */
 const GUIDE_MIN = 0.4

@@ -6,7 +6,7 @@ import { environmentOf } from '../../agents/capture/index.ts'
 import { projectHere, relativePath } from '../../common/files/index.ts'
 import { asSwarmError, joinLines, projectName, shortHash } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
-import { answerForTerminal } from '../../render/index.ts'
+import { answerForTerminal, commandText } from '../../render/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
 import { annotate, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
 import type { Flags } from '../commands.ts'
@@ -67,7 +67,7 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
 function annotateFix({ destructive, passage, solution, text: note = '', title }: Fix): string {
   const { action = passage ?? note, commands = [], patch } = solution ?? {}
   const warning = destructive.length > 0 ? '[destructive: check it before you run it] ' : ''
-  const text = joinLines(`${warning}${action}`, patch, ...commands.map(({ run }) => run))
+  const text = joinLines(`${warning}${action}`, patch, ...commands.map(commandText))
   // GitHub reads an annotation only at the start of a line.
   if (process.env['GITHUB_ACTIONS']) process.stdout.write('\n')
   annotate({ level: 'error', title: `Known fix: ${title}`, text })
@@ -93,7 +93,7 @@ async function resolved(text: string, command: string, exitCode: number, post: P
       project: (await projectHere()) ?? projectOfBuild(),
     })
   const ask = withStarter(async () => NOTHING, starterOf(say))
-  const answer = await ask('resolve', { text, command, exitCode, env })
+  const answer = await ask('resolve', { text, command, exitCode, env, folder: process.cwd() })
   return (await usesStarter()) ? answer : { ...NOTHING, problem: answer.problem }
 }
 

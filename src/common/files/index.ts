@@ -33,6 +33,7 @@ export {
   type StatePaths,
   statePaths,
   temporaryFolder,
+  upFrom,
   userId,
 } from './paths.ts'
 export { cloneHere, gitFolderOf, PROJECT_SETTING, projectHere } from './project.ts'

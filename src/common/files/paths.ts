@@ -165,3 +165,7 @@ export const nodeFlags = (node: { readonly name: string; readonly paths: Pick<No
 /** Returns the command that creates an API key for this node. */
 export const newKeyCommand = (node: Parameters<typeof nodeFlags>[0]): string =>
   `mcp-swarm keys new ${nodeFlags(node)} --label "who uses it"`
+
+/** Returns a folder and all above it, the nearest first. */
+export const upFrom = (folder: string): readonly string[] =>
+  dirname(folder) === folder ? [folder] : [folder, ...upFrom(dirname(folder))]

@@ -1,0 +1,156 @@
+import { existsSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { basename, join } from 'node:path'
+import { upFrom } from '../common/files/index.ts'
+import type { Caller } from './commands.ts'
+
+/*
+ * Rewrites the built-in commands of npm and pip for the package manager of a project. In its place, npm fails or writes a
+ * second lockfile, and pip is missing or installs into another environment.
+ */
+
+const USUAL_LOCKFILES = { npm: 'package-lock.json', pip: 'requirements.txt' }
+type Usual = keyof typeof USUAL_LOCKFILES
+type Verb = 'add' | 'addDev' | 'install' | 'rebuild' | 'reinstall' | 'remove' | 'upgrade' | 'why'
+
+interface Manager {
+  readonly name: string
+  readonly replaces: Usual
+  readonly lockfiles: readonly string[]
+  /** Parts of a failed command or its output that show the manager, for callers without a folder. */
+  readonly signs: RegExp
+  /** The arguments for each verb. Words from `|` on are repeated for each package, which replaces `%`. */
+  readonly verbs: Readonly<Partial<Record<Verb, string>>>
+}
+
+const LIKE_NPM = { add: 'add', addDev: 'add -D', install: 'install', remove: 'remove', why: 'why' }
+
+const MANAGERS: readonly Manager[] = [
+  {
+    name: 'pnpm',
+    replaces: 'npm',
+    lockfiles: ['pnpm-lock.yaml'],
+    signs: /^pnpm (?!dlx)|node_modules[/\\]\.pnpm[/\\]|ELIFECYCLE\W+(?:Command|Test) failed/,
+    verbs: { ...LIKE_NPM, rebuild: 'rebuild', reinstall: 'install --force', upgrade: 'update' },
+  },
+  {
+    name: 'yarn',
+    replaces: 'npm',
+    lockfiles: ['yarn.lock'],
+    signs: /^yarn (?!dlx|global)|\byarn run v1|\.pnp\.cjs/,
+    verbs: LIKE_NPM,
+  },
+  {
+    name: 'bun',
+    replaces: 'npm',
+    lockfiles: ['bun.lock', 'bun.lockb'],
+    signs: /^bun (?!x )/,
+    verbs: { ...LIKE_NPM, reinstall: 'install --force' },
+  },
+  {
+    name: 'uv',
+    replaces: 'pip',
+    lockfiles: ['uv.lock'],
+    // `uv run` is no sign: it also runs scripts outside a project, where `uv add` fails.
+    signs: /^uv (?:add|sync)\b/,
+    verbs: { add: 'add', addDev: 'add --dev', install: 'sync --inexact', upgrade: 'add|% --upgrade-package %' },
+  },
+  {
+    name: 'poetry',
+    replaces: 'pip',
+    lockfiles: ['poetry.lock'],
+    signs: /^poetry (?:add|install|run)\b|pypoetry[/\\](?:Cache\\)?virtualenvs/,
+    verbs: { add: 'add', addDev: 'add --group dev', install: 'install', upgrade: 'add|%@latest' },
+  },
+  {
+    name: 'pdm',
+    replaces: 'pip',
+    lockfiles: ['pdm.lock'],
+    signs: /^pdm (?:add|install|run)\b/,
+    verbs: { add: 'add', addDev: 'add --dev', install: 'install' },
+  },
+  {
+    name: 'pipenv',
+    replaces: 'pip',
+    lockfiles: ['Pipfile.lock'],
+    signs: /^pipenv (?:install|run)\b/,
+    verbs: { add: 'install', addDev: 'install --dev', install: 'sync --dev' },
+  },
+]
+
+/** Returns the nearest lockfiles of npm or pip and their replacements, relative to a folder and within its repository. */
+function lockfilesAround(usual: Usual, folder: string): readonly string[] {
+  const others = MANAGERS.flatMap(({ lockfiles, replaces }) => (replaces === usual ? lockfiles : []))
+  for (const [up, one] of upFrom(folder).entries()) {
+    // A lockfile in the home directory is left over from a command in the wrong folder.
+    if (one === homedir()) break
+    const has = (file: string): boolean => existsSync(join(one, file))
+    const found = others.filter(has)
+    // Beside a lockfile, `requirements.txt` is exported from it.
+    if (has(USUAL_LOCKFILES[usual]) && (usual === 'npm' || found.length === 0)) found.push(USUAL_LOCKFILES[usual])
+    if (found.length > 0 || has('.git')) return found.map((file) => `${'../'.repeat(up)}${file}`)
+  }
+  return []
+}
+
+const ownerOf = (lockfile: string): Manager | undefined =>
+  MANAGERS.find(({ lockfiles }) => lockfiles.includes(basename(lockfile)))
+
+/** Returns the path of the caller's lockfile from its folder; undefined if there are those of several managers. */
+export function lockfileOf(usual: Usual, { folder }: Caller): string | undefined {
+  const found = folder === undefined ? [] : lockfilesAround(usual, folder)
+  return new Set(found.map(ownerOf)).size === 1 ? found[0] : undefined
+}
+
+/** Returns the manager of the lockfile, else the one that the failure shows. Undefined means npm or pip. */
+function managerOf(usual: Usual, caller: Caller): Manager | undefined {
+  const lockfile = lockfileOf(usual, caller)
+  if (lockfile) return ownerOf(lockfile)
+  const shown = `${caller.command ?? ''}\n${caller.text ?? ''}`
+  return MANAGERS.find(({ replaces, signs }) => replaces === usual && signs.test(shown))
+}
+
+/** Commands of npm that depend on how the project was installed. `npm run` and global installs do not. */
+const OF_NPM = /^npm (?:audit|ci|explain|install|ls|rebuild|uninstall|update)\b(?!-| -g| --global)/
+const OF_PIP = /^(?:python3? -m )?pip (?=(?:un)?install|list|show)/
+/** Programs in the environment of a Python project. */
+const IN_ENVIRONMENT = /^(?:python3? (?!-m (?:ensurepip|pip|venv))|(?:alembic|celery|flask|gunicorn|pytest|uvicorn) )/
+
+/** The rest of a command, if it has no options. */
+const NAMES = String.raw`((?: [^\s-]\S*)+)$`
+/** Patterns of the commands that have a verb; the group has their packages. The first that matches counts. */
+const FORMS: readonly (readonly [Verb, RegExp])[] = [
+  ['install', /^npm install(?: --include=dev)?$|^pip install -r \S+$/],
+  ['reinstall', /^npm ci$/],
+  ['rebuild', /^npm rebuild$/],
+  ['why', /^npm (?:ls|explain)( \S+)$/],
+  ['remove', new RegExp(`^npm uninstall${NAMES}`)],
+  ['addDev', new RegExp(`^(?:npm install (?:--save-dev|-D)|pip install(?= (?:pytest|types-|ipykernel)))${NAMES}`)],
+  ['upgrade', /^(?:npm update|pip install (?:--upgrade|-U)(?! pip))((?: [\w@][\w/-]*)+)$/],
+  ['add', new RegExp(`^(?:npm|pip) install(?! "pip<)${NAMES}`)],
+]
+
+/** Returns a command of npm or pip in the words of another manager; undefined if that has no such command. */
+function translated(run: string, { name, verbs }: Manager): string | undefined {
+  const [verb, pattern] = FORMS.find(([, one]) => one.test(run)) ?? []
+  const [head, each = '%'] = (verb && verbs[verb]?.split('|')) ?? []
+  const packages = pattern?.exec(run)?.[1]?.match(/\S+/g) ?? []
+  return head && [name, head, ...packages.map((one) => each.split('%').join(one))].join(' ')
+}
+
+/** Returns a built-in command as it is run in a project. A `note` says what else its reader must know. */
+export function forProject(run: string, caller: Caller): { readonly run: string; readonly note?: string } {
+  const usual = OF_NPM.test(run) ? 'npm' : OF_PIP.test(run) || IN_ENVIRONMENT.test(run) ? 'pip' : undefined
+  const { command = '' } = caller
+  // A failure of pip itself is about the environment that pip installs into.
+  const manager = usual && !/\bpip[3x]? install/.test(command) ? managerOf(usual, caller) : undefined
+  if (!manager) return { run }
+  const runner = `${manager.name} run`
+  if (IN_ENVIRONMENT.test(run)) return { run: `${runner} ${run}` }
+  const own = translated(run.replace(OF_PIP, 'pip '), manager)
+  if (!own) return { run, note: `for ${usual}; this project uses ${manager.name}` }
+  // Without its runner, the program may not use the environment that gets the package.
+  return usual === 'pip' && !command.includes(manager.name)
+    ? { run: own, note: `start the program with ${runner}` }
+    : { run: own }
+}

@@ -1,0 +1,123 @@
+import assert from 'node:assert/strict'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { after, test } from 'node:test'
+import type { Fix } from '../../../src/engine/index.ts'
+import { brief } from '../../../src/render/index.ts'
+import { understand } from '../../../src/resolve/index.ts'
+import { packOf, readGuides, Starter } from '../../../src/starter/index.ts'
+import { forProject } from '../../../src/starter/managers.ts'
+import { starter } from '../../support/built-in.ts'
+
+/* Built-in answers that depend on the files of the caller's project. */
+
+const root = mkdtempSync(join(tmpdir(), 'projects-'))
+after(() => rmSync(root, { recursive: true }))
+
+function project(files: Readonly<Record<string, string>>): string {
+  const folder = mkdtempSync(join(root, 'shop-'))
+  for (const [name, text] of Object.entries({ '.git': '', ...files })) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true })
+    writeFileSync(join(folder, name), text)
+  }
+  return folder
+}
+
+const fixFor = (text: string, folder?: string, command?: string): Fix =>
+  starter.answer(understand({ text }), 1, false, { command, folder, text }).fixes[0] ?? assert.fail(text)
+
+function answerTo(text: string, folder?: string, command?: string): string {
+  const { band, solution } = fixFor(text, folder, command)
+  return `${band}: ${solution?.commands?.map(({ run }) => run).join('; ')}`
+}
+
+const NO_DAYJS = "Error: Cannot find module 'dayjs'"
+const noModule = (name: string): string => `ModuleNotFoundError: No module named '${name}'`
+
+test('a package is added with the manager of the lockfile, whichever ran the script', () => {
+  assert.equal(answerTo(NO_DAYJS, project({ 'pnpm-lock.yaml': '' }), 'npm test'), 'similar: pnpm add dayjs')
+  assert.equal(answerTo(NO_DAYJS, project({ 'package-lock.json': '' }), 'bun test'), 'similar: npm install dayjs')
+  assert.equal(answerTo(noModule('yaml'), project({ 'uv.lock': '', 'requirements.txt': '' })), 'known: uv add PyYAML')
+})
+
+test('the nearest lockfile in the repository counts', () => {
+  const folder = project({ 'yarn.lock': '', 'web/a': '', 'docs/bun.lock': '', 'other/.git': '' })
+  const runs = ['web', 'docs', 'other'].map((part) => forProject('npm install', { folder: join(folder, part) }).run)
+  assert.deepEqual(runs, ['yarn install', 'bun install', 'npm install'])
+})
+
+test('without a single lockfile, the failed command or its output shows the manager', () => {
+  const both = project({ 'yarn.lock': '', 'package-lock.json': '' })
+  assert.equal(answerTo(NO_DAYJS, both), 'similar: npm install dayjs')
+  assert.equal(answerTo(NO_DAYJS, both, 'yarn test'), 'similar: yarn add dayjs')
+  assert.equal(answerTo(`yarn run v1.22.22\n${NO_DAYJS}`), 'similar: yarn add dayjs')
+})
+
+test('a command is translated, kept, or marked if the manager has none like it', () => {
+  const folder = project({ 'pnpm-lock.yaml': '', 'poetry.lock': '' })
+  const cases = {
+    'npm install --save-dev jsdom': 'pnpm add -D jsdom',
+    'npm ls react': 'pnpm why react',
+    'npm install -g corepack@latest': 'npm install -g corepack@latest',
+    'npm install --legacy-peer-deps': 'npm install --legacy-peer-deps # for npm; this project uses pnpm',
+    'pip install -U flask flask-login': 'poetry add flask@latest flask-login@latest',
+    'pip install pytest-cov': 'poetry add --group dev pytest-cov',
+    'python -m pip install "numpy<2"': 'poetry add "numpy<2"',
+    'pip install --upgrade pip': 'pip install --upgrade pip # for pip; this project uses poetry',
+    'python manage.py migrate': 'poetry run python manage.py migrate',
+    'python3 -m venv .venv': 'python3 -m venv .venv',
+  }
+  for (const [run, expected] of Object.entries(cases))
+    assert.equal(Object.values(forProject(run, { folder, command: 'poetry run app' })).join(' # '), expected)
+  assert.deepEqual(forProject('pip install wheel', { folder, command: 'pip install x' }), {
+    run: 'pip install wheel',
+  })
+})
+
+test('a short answer says that the program needs its runner', () => {
+  const { fix } = brief(fixFor(noModule('httpx'), project({ 'uv.lock': '' }), 'python app.py'), 100)
+  assert.match(fix, /`uv add httpx` \(start the program with uv run\)/)
+})
+
+const MANIFEST = { 'package.json': '{"devDependencies":{"dayjs":"^1.0.0"}}', 'pnpm-lock.yaml': '' }
+
+test('a package of package.json that is not installed has a known fix', () => {
+  for (const text of [
+    NO_DAYJS,
+    "Module not found: Error: Can't resolve 'dayjs/plugin/utc' in '/app/src'",
+    "a.ts(1,19): error TS2307: Cannot find module 'dayjs' or its corresponding type declarations.",
+  ])
+    assert.equal(answerTo(text, project(MANIFEST)), 'known: pnpm install', text)
+})
+
+test('a listed package is not the cause if it is installed, or if the program ran elsewhere', () => {
+  assert.match(answerTo(NO_DAYJS, project({ ...MANIFEST, 'node_modules/dayjs/index.js': '' })), /^similar/)
+  assert.match(answerTo(NO_DAYJS, project({ ...MANIFEST, '.pnp.cjs': '' })), /^similar/)
+  assert.match(answerTo(NO_DAYJS, project(MANIFEST), 'docker compose up'), /^similar/)
+  assert.match(answerTo(NO_DAYJS, project({ 'package.json': '{"dependencies":' })), /^similar/)
+})
+
+test('a locked package of Python is installed from its lockfile, but not the project itself', () => {
+  const entry = (name: string, source: string): string =>
+    `[[package]]\nname = "${name}"\nversion = "1.0"\nsource = { ${source} = "." }\n`
+  const folder = project({ 'uv.lock': entry('pyyaml', 'registry') + entry('shop', 'virtual') })
+  assert.equal(answerTo(noModule('yaml'), folder), 'known: uv sync --inexact')
+  assert.doesNotMatch(answerTo(noModule('shop'), folder), /sync/)
+})
+
+test('requirements.txt counts for whole names without a condition', () => {
+  const folder = project({
+    'requirements.txt': 'Flask-Cors>=4\r\nhttpx\r\nuvloop==1; os_name == "posix"\r\n',
+    'api/a': '',
+  })
+  for (const name of ['flask_cors', 'httpx'])
+    assert.equal(answerTo(noModule(name), join(folder, 'api')), 'known: python -m pip install -r ../requirements.txt')
+  for (const name of ['flask', 'uvloop', 'httpx.old']) assert.doesNotMatch(answerTo(noModule(name), folder), / -r /)
+})
+
+test("the checks of a guide run in the project's environment", () => {
+  const guides = new Starter(packOf([], readGuides(join(import.meta.dirname, '../../../knowledge'))))
+  const { guide } = guides.guide({ goal: 'start a FastAPI service with tests', folder: project({ 'uv.lock': '' }) })
+  assert.match(guide?.steps.map(({ verify }) => verify?.run).join('\n') ?? '', /uv run python -m pytest/)
+})
