@@ -246,6 +246,8 @@ export const reportedForAgent = ({ item, note, result, trust: { evidence } }: Re
 
 /** Longest command of a fix that a hook shows. */
 const HOOK_COMMAND_CHARS = 200
+/** The only difference that a hook shows: others may quote the text of a peer. */
+const OTHER_MANAGER = /^[a-z]{2,6} here, known fix uses [a-z]{2,6}$/
 /** Words with which an action limits its commands. */
 const CONDITION = /\b(?:only|unless|never|do not|don't|before|if)\b/i
 
@@ -277,6 +279,7 @@ export function fixForHook({ fixes: [fix], receipt }: Answer): string {
     fix.doubt === 'failed' && 'It is reported to fail.',
     conflictText(fix),
     commands.length > 0 && `Commands of it: ${commands.join(', then ')}.`,
+    ...fix.differs.filter((one) => OTHER_MANAGER.test(one)).map((one) => `Package manager: ${one}.`),
     (commands.length === 0 || hasEdit || CONDITION.test(action)) && 'Call resolve_error with the output to read it.',
     fix.solution && receipt !== null && `When you have tried it, call report_outcome with ${receipt} (${fix.id}).`,
   )

@@ -154,3 +154,24 @@ export function forProject(run: string, caller: Caller): { readonly run: string;
     ? { run: own, note: `start the program with ${runner}` }
     : { run: own }
 }
+
+/** A command that changes the packages of a project; the group has its manager. */
+const CHANGES_PACKAGES = new RegExp(
+  String.raw`\b(npm|pip|${MANAGERS.map(({ name }) => name).join('|')})3? (?:add|ci|i|(?:un)?install|remove|sync|update)\b(?![^\n&;]{0,200} (?:-g|--global|--user)\b)`,
+)
+
+/** Returns a difference if the text of a shared fix uses another package manager than the caller's lockfile. */
+export function otherManager(fixText: string, caller: Caller): string | undefined {
+  const theirs = CHANGES_PACKAGES.exec(fixText)?.[1]
+  if (!theirs || CHANGES_PACKAGES.exec(caller.command ?? '')?.[1] === theirs) return undefined
+  const usual = MANAGERS.find(({ name }) => name === theirs)?.replaces ?? (theirs as Usual)
+  const lockfile = lockfileOf(usual, caller)
+  const ours = lockfile && (ownerOf(lockfile)?.name ?? usual)
+  return ours &&
+    !fixText
+      .toLowerCase()
+      .split(/[^a-z]+/)
+      .includes(ours)
+    ? `${ours} here, known fix uses ${theirs}`
+    : undefined
+}

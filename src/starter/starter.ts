@@ -45,7 +45,7 @@ import type { Item, StoredRevision } from '../knowledge/index.ts'
 import { isHowTo, type Match, PLAIN_CONFIDENCE, type Problem, SURE_MIN, withoutOtherNames } from '../resolve/index.ts'
 import { riskOf } from '../safety/index.ts'
 import { type Caller, fitterOf } from './commands.ts'
-import { forProject } from './managers.ts'
+import { forProject, otherManager } from './managers.ts'
 import { KNOWN_MIN, Matcher, POSSIBLE_MAX } from './matcher.ts'
 import { notInstalled } from './not-installed.ts'
 import { loadPack, type Pack } from './pack.ts'
@@ -132,36 +132,38 @@ export class Starter {
   }
 
   /** Returns the fixes of its answer as candidates. `held`: why they are not offered. */
-  explain(problem: Problem, held: string | null): Explanation['candidates'] {
+  explain(problem: Problem, held: string | null, caller: Caller = {}): Explanation['candidates'] {
     const ranked = this.#matcher.why(problem)
-    return this.answer(problem, LIMIT).fixes.map(({ band, confidence, differs, id, match, title, why }) => {
-      const {
-        capped = false,
-        fingerprints = [],
-        score = 0,
-        weights = [],
-      } = ranked.find(({ item }) => item === id) ?? {}
-      return {
-        item: id,
-        title,
-        kind: 'fix',
-        level: match,
-        confidence,
-        band: band === 'known' ? band : 'similar',
-        belief: 1,
-        believed: confidence,
-        score,
-        fingerprints,
-        weights,
-        reading: null,
-        capped: capped && band !== 'known',
-        why,
-        differs,
-        state: 'offered',
-        held,
-        starter: true,
-      }
-    })
+    return this.answer(problem, LIMIT, false, caller).fixes.map(
+      ({ band, confidence, differs, id, match, title, why }) => {
+        const {
+          capped = false,
+          fingerprints = [],
+          score = 0,
+          weights = [],
+        } = ranked.find(({ item }) => item === id) ?? {}
+        return {
+          item: id,
+          title,
+          kind: 'fix',
+          level: match,
+          confidence,
+          band: band === 'known' ? band : 'similar',
+          belief: 1,
+          believed: confidence,
+          score,
+          fingerprints,
+          weights,
+          reading: null,
+          capped: capped && band !== 'known',
+          why,
+          differs,
+          state: 'offered',
+          held,
+          starter: true,
+        }
+      },
+    )
   }
 
   #solutionFor({ detail }: Problem, { id, solution }: Fix, caller: Caller): Pick<Fix, 'solution'> {
@@ -291,6 +293,17 @@ type Load = () => Starter | undefined
 const isKnown = ({ band, doubt }: Pick<Fix, 'band' | 'doubt'>): boolean =>
   band === 'known' || (band === 'unconfirmed' && doubt !== 'failed')
 
+/** Marks the shared fixes that use another package manager. Unlike built-in commands, theirs are not rewritten. */
+function withOtherManagers(shared: Answer, caller: Caller): Answer {
+  if (caller.folder === undefined) return shared
+  const fixes = shared.fixes.map((fix) => {
+    const { action, commands = [] } = fix.solution ?? {}
+    const difference = otherManager([action, ...commands.map(({ run }) => run)].join('\n'), caller)
+    return difference ? { ...fix, differs: [...fix.differs, difference] } : fix
+  })
+  return { ...shared, fixes }
+}
+
 /** Adds the built-in fixes to an answer, unless a shared fix is known. A note or a guest's fix hides only possible ones. */
 function withBuiltInFixes(starter: Load, input: ResolveInput, shared: Answer): Answer {
   const { limit = LIMIT, strict = false } = input
@@ -333,7 +346,7 @@ function explained(starter: Load, input: ResolveInput, shared: Explanation): Exp
   const hasKnown = shared.candidates.some(
     ({ band, doubt, held, kind }) => band === 'known' && held === null && !doubt && /^(?:fix|pitfall)$/.test(kind),
   )
-  const own = starter()?.explain(problemOf(input), hasKnown ? 'a shared fix is known' : null) ?? []
+  const own = starter()?.explain(problemOf(input), hasKnown ? 'a shared fix is known' : null, input) ?? []
   return { ...shared, candidates: [...shared.candidates, ...own].toSorted((a, b) => b.confidence - a.confidence) }
 }
 
@@ -443,7 +456,7 @@ export function withStarter(ask: Ask, starter: Load): Ask {
 export function orBuiltIn(starter: Load, kind: string, input: unknown, reply: unknown): unknown {
   if (kind === 'explain') return explained(starter, input as ResolveInput, reply as Explanation)
   if (kind === 'guide') return withBuiltInGuides(starter, input as GuideInput, reply as GuideAnswer)
-  return withBuiltInFixes(starter, input as ResolveInput, reply as Answer)
+  return withBuiltInFixes(starter, input as ResolveInput, withOtherManagers(reply as Answer, input as ResolveInput))
 }
 
 function joined(shared: Answer, own: Answer, limit: number): Answer {

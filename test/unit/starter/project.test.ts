@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
-import type { Fix } from '../../../src/engine/index.ts'
-import { brief } from '../../../src/render/index.ts'
+import type { Answer, Fix } from '../../../src/engine/index.ts'
+import { brief, fixForHook } from '../../../src/render/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
-import { packOf, readGuides, Starter } from '../../../src/starter/index.ts'
+import { orBuiltIn, packOf, readGuides, Starter } from '../../../src/starter/index.ts'
 import { forProject } from '../../../src/starter/managers.ts'
 import { starter } from '../../support/built-in.ts'
 
@@ -120,4 +120,24 @@ test("the checks of a guide run in the project's environment", () => {
   const guides = new Starter(packOf([], readGuides(join(import.meta.dirname, '../../../knowledge'))))
   const { guide } = guides.guide({ goal: 'start a FastAPI service with tests', folder: project({ 'uv.lock': '' }) })
   assert.match(guide?.steps.map(({ verify }) => verify?.run).join('\n') ?? '', /uv run python -m pytest/)
+})
+
+test('a shared fix for another package manager says so, also in a hook', () => {
+  const folder = project({ 'pnpm-lock.yaml': '', 'requirements.txt': '' })
+  const noteFor = (run: string): string | undefined => {
+    const solution = { action: 'Install it.', commands: [{ run }] }
+    const fixes = [{ ...fixFor(noModule('yaml')), starter: undefined, solution }]
+    const answer = orBuiltIn(() => undefined, 'resolve', { folder }, { fixes, receipt: null }) as Answer
+    return /^Package manager: (.*)\.$/m.exec(fixForHook(answer))?.[1]
+  }
+  assert.equal(noteFor('npm i dayjs'), 'pnpm here, known fix uses npm')
+  assert.equal(noteFor('uv add httpx'), 'pip here, known fix uses uv')
+  for (const run of [
+    'pnpm add dayjs',
+    'npm install tsx -g',
+    'npm run build',
+    'pip3 install httpx',
+    'uv pip install x',
+  ])
+    assert.equal(noteFor(run), undefined, run)
 })
