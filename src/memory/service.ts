@@ -1,6 +1,8 @@
 import {
   asSwarmError,
   type Clock,
+  DAY_MS,
+  HOUR_MS,
   errorTable,
   projectName,
   reach,
@@ -33,6 +35,9 @@ const READ_ONLY_MS = 5_000
 const FLUSH_MIN = 64
 const EMBEDDED_AT_ONCE = 32
 const PRUNE_MS = 60_000
+/** A clock that jumps this far may be wrong. Deletion is final, so it waits for the clock to be corrected. */
+const JUMP_MS = DAY_MS
+const AFTER_JUMP_MS = HOUR_MS
 /** A longer gap between ticks means that the process was frozen; it then needs a moment to read its old input. */
 const FROZEN_MS = 4_000
 const WAKING_MS = 2_000
@@ -111,7 +116,7 @@ export class MemoryService {
   #retryAt = 0
   #retryMs = RETRY_MS_MIN
   #facts: MemoryFacts | null = null
-  #prunedAt: number
+  #pruneAt: number
   #ranAt = Infinity
   #wokeAt = -Infinity
   /** Nodes that have used this module since the start. Other nodes on a shared server have their own retention limits. */
@@ -131,7 +136,7 @@ export class MemoryService {
 
   constructor(parts: MemoryParts) {
     this.#parts = parts
-    this.#prunedAt = parts.clock.now()
+    this.#pruneAt = parts.clock.now() + PRUNE_MS
     this.projects = new Set(parts.projects?.oldest(PROJECTS_MAX))
   }
 
@@ -185,11 +190,14 @@ export class MemoryService {
     this.#busy = true
     try {
       const now = this.#parts.clock.now()
+      if (Math.abs(now - this.#pruneAt) > JUMP_MS) this.#pruneAt = now + AFTER_JUMP_MS
+      // The clock may have been set back.
+      this.#retryAt = Math.min(this.#retryAt, now + RETRY_MS_MAX)
       if (!this.#isWritable() && (now >= this.#retryAt || this.#parts.hasNewAddress?.())) await this.#connect()
       if (!this.#isWritable()) return
       await this.#flush()
-      if (now - this.#prunedAt >= PRUNE_MS) {
-        this.#prunedAt = now
+      if (now >= this.#pruneAt) {
+        this.#pruneAt = now + PRUNE_MS
         const authors = this.#facts?.backend === 'sqlite' ? undefined : [this.#parts.node, ...this.#clients]
         const forgotten = await this.#useStore((store) => store.prune({ ...this.#parts.retention, authors }, now))
         if (forgotten > 0)
@@ -407,7 +415,9 @@ export class MemoryService {
       const drafts = outbox.oldest(Math.max(FLUSH_MIN, outbox.size >> 1))
       for (const [at, draft] of drafts.entries())
         try {
-          await this.#useStore(async (store) => store.put(await inherited(store, draft, this.#parts)))
+          await this.#useStore(async (store) =>
+            store.put(await inherited(store, Object.assign(draft, { waited: true }), this.#parts)),
+          )
         } catch (thrown) {
           const error = asSwarmError(thrown)
           if (errorTable[error.code].retry) {

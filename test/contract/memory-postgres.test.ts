@@ -95,7 +95,9 @@ test('the retention limits of a node spare the memories of other nodes on its se
     return (await other.list({ ...asks(), limit: 5 })).memories.map(({ questionId }) => questionId).toSorted()
   }
   assert.deepEqual(await leftAfter(1), ['client', 'own', 'theirs'])
-  assert.deepEqual(await leftAfter(7), ['theirs'])
+  // Expiry waits after a jump of the clock.
+  await leftAfter(6)
+  assert.deepEqual(await leftAfter(1), ['theirs'])
 
   await t.test('after a freeze, the writes of other nodes are refused for a moment', async () => {
     const forget = () =>

@@ -64,6 +64,9 @@ async function forgetHeads(db: MemoryDb, dialect: Dialect, heads: readonly numbe
 /** The port's limit of memories deleted by one call. */
 const PRUNED_MAX = 1000
 
+/** Longest delay of a draft that was neither queued nor imported. A version that is further ahead has a wrong date. */
+const DELAY_MS_MAX = 60_000
+
 type Writes = Pick<MemoryStore, 'put' | 'pin' | 'forget' | 'prune' | 'keepVectors' | 'dropSpace' | 'take'>
 
 /** The write operations of the memory store; for SQLite the caller holds the transaction. */
@@ -100,7 +103,8 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
     const isOther = head !== undefined && (head.forgotten === 1 || head.content !== row.content)
     const isOlder = isOther && draft.answered !== undefined && (draft.answered ?? 0) <= head.updated
     if (isOlder) return unchanged(within, head.id)
-    const isLate = head !== undefined && draft.at <= head.updated
+    const delayMsMax = draft.waited || draft.answered !== undefined ? Infinity : DELAY_MS_MAX
+    const isLate = head !== undefined && draft.at <= head.updated && head.updated - draft.at < delayMsMax
     const isLive = head !== undefined && head.forgotten === 0
     const same =
       head && !isLive

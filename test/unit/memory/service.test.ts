@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
-import { FRAME_BYTES_MAX, nodeId, type Result, SwarmError } from '../../../src/common/index.ts'
+import { DAY_MS, FRAME_BYTES_MAX, HOUR_MS, nodeId, type Result, SwarmError } from '../../../src/common/index.ts'
 import { OutboxFile } from '../../../src/common/files/index.ts'
 import {
   type Asker,
@@ -43,7 +43,12 @@ interface Bench {
 }
 
 /** A service on a real store in a file, which can be disconnected. */
-async function bench(t: TestContext, embedder?: MemoryEmbedder, entriesMax = 3): Promise<Bench> {
+async function bench(
+  t: TestContext,
+  embedder?: MemoryEmbedder,
+  entriesMax = 3,
+  ageMsMax: number | null = null,
+): Promise<Bench> {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-memory-'))
   const store = await openMemoryHere(join(folder, 'memory.db'))
   const outbox = await OutboxFile.open<Draft>({
@@ -73,7 +78,7 @@ async function bench(t: TestContext, embedder?: MemoryEmbedder, entriesMax = 3):
     clock: { now: () => world.now },
     pause: async () => void world.pauses++,
     node: 'me',
-    retention: { ageMsMax: null, countMax: 1_000 },
+    retention: { ageMsMax, countMax: 1_000 },
     note: (_level, text) => void notes.push(text),
     ...(embedder ? { embedder } : {}),
   })
@@ -508,4 +513,38 @@ test('long answers are redacted with pauses, and left out where only their quest
   await service.answer({ op: 'search', text: question, mode: 'hybrid', projects: [], limit: 2 }, OWN)
   assert.equal(world.pauses, 2)
   assert.equal((await service.recall(question, [], OWN))[0]?.response, item)
+})
+
+test('a clock that is ahead for some minutes neither deletes memories nor ends their expiry', async (t) => {
+  const world = await bench(t, undefined, 3, 30 * DAY_MS)
+  await world.service.keep(given('why?', 'because'), OWN)
+  const counts = []
+  for (const ms of [400 * DAY_MS, HOUR_MS / 2, -400 * DAY_MS, HOUR_MS, 31 * DAY_MS, HOUR_MS]) {
+    world.now += ms
+    await world.service.tick()
+    counts.push((await world.store.facts()).memories)
+  }
+  assert.deepEqual(counts, [1, 1, 1, 1, 1, 0])
+})
+
+test('a memory that was deleted while the clock was ahead can be stored again', async (t) => {
+  const world = await bench(t)
+  const memory = given('why?', 'because', { questionId: 'why' })
+  await world.service.keep(memory, OWN)
+  world.now += DAY_MS
+  await world.service.answer({ op: 'forget', questionId: 'why', projects: [] }, OWN)
+  world.now -= DAY_MS
+  assert.equal((await world.service.answer({ op: 'store', memory }, OWN)).is, 'created')
+})
+
+test('a store that failed while the clock was ahead is tried again', async (t) => {
+  const world = await bench(t)
+  world.isAway = true
+  await world.service.keep(given('why?', 'because'), OWN)
+  world.isAway = false
+  for (const ms of [-DAY_MS, 30_000]) {
+    world.now += ms
+    await world.service.tick()
+  }
+  assert.equal(world.outbox.size, 0)
 })
