@@ -135,8 +135,9 @@ export class TaskIndex {
     const ids: string[] = []
     for (const id of this.#over) {
       const ended = this.#entries.get(id)?.task.ended ?? 0
-      if (this.#over.size - ids.length <= OVER_MAX && now - ended < KEPT_MS) break
-      ids.push(id)
+      if (this.#over.size - ids.length > OVER_MAX || now - ended >= KEPT_MS) ids.push(id)
+      // A task that a wrong clock dated in the future must not keep those after it.
+      else if (ended <= now) break
     }
     for (const id of ids) this.remove(id)
     return ids
