@@ -133,6 +133,7 @@ export interface NewApiKey {
  *
  * 1. The file is the source of truth: a change takes effect only after it was saved.
  * 2. Every refusal looks the same and takes the same time.
+ * 3. A key leaves the file only when the file is full, so a wrong clock deletes none.
  */
 export class Keyring {
   readonly #parts: KeyringParts
@@ -146,10 +147,7 @@ export class Keyring {
     this.#parts = parts
     this.#local = parts.local
     const text = parts.load()
-    const kept = text === undefined ? [] : parseKeys(text, parts.file)
-    // The newest key stays listed, as proof that the node had one: see `hasMade`.
-    const newest = kept.findLast(({ local }) => !local)
-    this.#keys = this.#withLocal(kept.filter((key) => key === newest || !this.#endedLongAgo(key)))
+    this.#keys = this.#withLocal(text === undefined ? [] : parseKeys(text, parts.file))
   }
 
   /** Returns the holder of a valid key. `isFirst`: the first use of the day (UTC). `isLocal`: this machine's owner. */
@@ -176,7 +174,9 @@ export class Keyring {
 
   list(): readonly KeyView[] {
     const now = this.#parts.clock.now()
-    return this.#keys.map((key) => viewOf(key, now))
+    // The newest key stays listed, as proof that the node had one: see `hasMade`.
+    const newest = this.#keys.at(-1)
+    return this.#keys.filter((key) => key === newest || !this.#endedLongAgo(key)).map((key) => viewOf(key, now))
   }
 
   /** True if a key besides the local one was ever created; a listener for other machines requires that. */
@@ -195,7 +195,7 @@ export class Keyring {
 
   /** Adds another node's key. Throws like `make`, and SWARM_CONFLICT if the id is already listed. */
   take(options: NewKey, same: SameKey): KeyView {
-    if (this.#keys.some(({ id }) => id === same.id))
+    if (this.list().some(({ id }) => id === same.id))
       throw new SwarmError(
         'SWARM_CONFLICT',
         `this node has or had the key ${same.id}`,
@@ -206,7 +206,7 @@ export class Keyring {
 
   #add({ name, scopes, ttlMs }: NewKey, { hash, id }: SameKey): KeyView {
     const now = this.#parts.clock.now()
-    const listed = this.#keys.filter((key) => !this.#endedLongAgo(key))
+    const listed = this.#keys.filter((key) => key.id !== id)
     // A full list drops the revoked or expired key that ended first.
     const [dropped] = listed
       .filter((key) => listed.length >= KEYS_MAX && stateOf(key, now) !== 'valid')

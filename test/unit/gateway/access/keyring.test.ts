@@ -286,3 +286,13 @@ test('at the maximum number of keys, revoking one makes room for another', () =>
   assert.equal(ring.check(first), undefined)
   assert.equal(ring.list().length, 200)
 })
+
+test('a start with a clock that is far ahead deletes no key', () => {
+  const clock = new HandClock()
+  const disk = {}
+  const { key } = memoryRing(clock, disk).make(read)
+  clock.time += 10_000 * HOUR
+  memoryRing(clock, disk).make(read)
+  clock.time -= 10_000 * HOUR
+  assert.ok(memoryRing(clock, disk).check(key))
+})
