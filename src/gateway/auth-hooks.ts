@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { covers, type Keyring } from './access/index.ts'
+import { covers } from './access/index.ts'
 import { sha256, SwarmError } from '../common/index.ts'
 import { BODY_MS, type Caller, cookieIn, headerIn, MERGE_PATCH, NDJSON, OWNER, SESSION_HEADER } from './http.ts'
 import type { ListenerParts } from './parts.ts'
@@ -26,7 +26,7 @@ export function guard(app: FastifyInstance, kind: ListenerKind, parts: ListenerP
   limitArrival(app, parts.bodyMs ?? BODY_MS)
   app.addHook('preHandler', (request, reply, done) => {
     // Live connections check their own keys, so that they can tell the client why they end.
-    if (isLongLived(request) && urlOf(request) !== LIVE) closeWhenKeyEnds(request.caller, reply, parts.keys)
+    if (isLongLived(request) && urlOf(request) !== LIVE) closeWhenUnauthorized(request.caller, reply, parts)
     // Once the body has arrived, the request waits for its turn in the fair queue.
     if (takesTurn(request)) reply.raw.once('close', parts.load.turn(fairShareName(request), done))
     else done()
@@ -243,10 +243,13 @@ const isLongLived = (request: FastifyRequest): boolean =>
 /** Interval for checking the key of a long-lived request, the same as for live events. Milliseconds. */
 const KEY_CHECK_MS = 20_000
 
-/** Closes the connection when the caller's key is revoked, expires or loses this secret. */
-function closeWhenKeyEnds({ keyHash, keyId }: Caller, { raw }: FastifyReply, keys: Keyring): void {
-  if (keyId === null || raw.destroyed) return
-  const timer = setInterval(() => keys.isValid(keyId, keyHash) || raw.destroy(), KEY_CHECK_MS).unref()
+/** Returns false once the caller's session has ended, or its key is revoked, has expired or has lost this secret. */
+export const hasAccess = ({ keyHash, keyId, session }: Caller, { keys, sessions }: ListenerParts): boolean =>
+  (keyId === null || keys.isValid(keyId, keyHash)) && (session === undefined || sessions.isOpen(session))
+
+function closeWhenUnauthorized(caller: Caller, { raw }: FastifyReply, parts: ListenerParts): void {
+  if (raw.destroyed) return
+  const timer = setInterval(() => hasAccess(caller, parts) || raw.destroy(), KEY_CHECK_MS).unref()
   raw.once('close', () => clearInterval(timer))
 }
 

@@ -4,7 +4,8 @@ import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { asSwarmError, readJson, SwarmError } from '../common/index.ts'
 import { covers } from './access/index.ts'
-import { badInput, type Caller, openStream, readBody, readQuery, subscriberOf } from './http.ts'
+import { hasAccess } from './auth-hooks.ts'
+import { badInput, openStream, readBody, readQuery, subscriberOf } from './http.ts'
 import type { Connection, Subscription } from './live.ts'
 import { isForAdmin } from './live/index.ts'
 import type { ListenerParts } from './parts.ts'
@@ -42,10 +43,8 @@ export const liveSocketOptions = {
 }
 
 /** Mounts `/v1/live`: events as a WebSocket or as an event stream, with the same frames. */
-export function mountLive(app: FastifyInstance, { keys, limits, live, log, sessions }: ListenerParts): void {
-  const isAuthorized = ({ keyHash, keyId, session }: Caller): boolean =>
-    (keyId === null || keys.isValid(keyId, keyHash)) && (session === undefined || sessions.isOpen(session))
-
+export function mountLive(app: FastifyInstance, parts: ListenerParts): void {
+  const { limits, live, log } = parts
   app.route({
     method: 'GET',
     url: '/v1/live',
@@ -65,13 +64,13 @@ export function mountLive(app: FastifyInstance, { keys, limits, live, log, sessi
       const subscription = streamSubscription(request)
       const { caller } = request
       const raw = openStream(reply, 'text/event-stream; charset=utf-8')
-      const connection = streamConnection(raw, () => isAuthorized(caller))
+      const connection = streamConnection(raw, () => hasAccess(caller, parts))
       const client = live.connect(connection, subscriberOf(caller))
       raw.once('close', () => live.forget(client))
       await live.subscribe(client, subscription).catch(() => connection.cut())
     },
     wsHandler: (socket, { caller }) => {
-      const connection = socketConnection(socket, () => isAuthorized(caller))
+      const connection = socketConnection(socket, () => hasAccess(caller, parts))
       const client = live.connect(connection, subscriberOf(caller))
       socket.once('close', () => live.forget(client))
       listen(socket, async (data, isBinary) => {

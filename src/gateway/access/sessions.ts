@@ -121,7 +121,10 @@ export class Sessions {
   /** Returns true until the session with this cookie hash expires or is ended. */
   isOpen(session: string): boolean {
     const found = this.#sessions.get(session)
-    return found !== undefined && this.#clock.now() < found.ends && this.#hasValidKey(found.principal)
+    if (found === undefined) return false
+    const leftMs = found.ends - this.#clock.now()
+    // Much more than a lifetime is left if the session began while the clock was ahead.
+    return leftMs > 0 && leftMs < 2 * SESSION_MS && this.#hasValidKey(found.principal)
   }
 
   end(cookie: string): void {

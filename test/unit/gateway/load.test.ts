@@ -167,6 +167,26 @@ test('an MCP subscription ends when its key is revoked', { timeout: 10_000 }, as
   assert.match((await stays?.text()) ?? '', /subscriptions\/acknowledged/)
 })
 
+test('an MCP subscription ends with its browser session', { timeout: 10_000 }, async (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] })
+  const bench = gatewayBench()
+  const origin = await bench.app.app.listen({ host: '127.0.0.1', port: 0 })
+  t.after(() => bench.app.closeMcp().then(() => bench.app.app.close()))
+  const { sessions } = bench.parts
+  const { ticket } = sessions.issue({ actor: 'owner', scopes: ['admin'], keyId: null })
+  const { cookie = '', token = '' } = sessions.begin(ticket) ?? {}
+  const request = subscription('', 1)
+  const session = {
+    origin,
+    cookie: `mcp_swarm_session_${new URL(origin).port}=${cookie}`,
+    'x-mcp-swarm-session': token,
+  }
+  const reply = await fetch(`${origin}/mcp`, { ...request, headers: { ...request.headers, ...session } })
+  sessions.end(cookie)
+  t.mock.timers.tick(20_000)
+  await assert.rejects(reply.text(), /terminated/)
+})
+
 test('MCP subscriptions do not block requests', async () => {
   const bench = gatewayBench()
   const { app } = bench.app

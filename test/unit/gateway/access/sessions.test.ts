@@ -109,3 +109,13 @@ test('malformed stored sessions are dropped, and the others are kept', () => {
     assert.equal(actorWith(kept), undefined, JSON.stringify(kept))
   assert.equal(actorWith([null, ...stored]), 'session of owner')
 })
+
+test('a session that began while the clock was far ahead ends with its correction', () => {
+  const clock = new HandClock()
+  const sessions = new Sessions(clock, randomBytes, () => true)
+  const { cookie = '', token = '' } = sessions.begin(sessions.issue(owner).ticket) ?? {}
+  clock.time -= 60_000
+  assert.ok(sessions.check(cookie, token))
+  clock.time -= 24 * 3_600_000
+  assert.equal(sessions.check(cookie, token), undefined)
+})
