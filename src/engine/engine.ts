@@ -221,6 +221,7 @@ export class Engine {
       found,
       sleptAt: parts.sleptAt,
       wasAdmitted: parts.wasAdmitted,
+      isRestored: parts.isRestored,
       uptime: parts.uptime,
       // A connected peer with no health yet counts as healthy. A sleeping machine is declared dead long before its
       // connection ends.

@@ -50,6 +50,8 @@ export interface EngineParts {
   readonly sleptAt?: number | undefined
   /** True when another machine admitted this one. */
   readonly wasAdmitted?: boolean | undefined
+  /** True when this start restores a backup, as after the loss of all machines. */
+  readonly isRestored?: boolean | undefined
   /** Milliseconds since boot, including time asleep. */
   readonly uptime: () => number
   readonly keepSlept?: (at: number) => void

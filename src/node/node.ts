@@ -375,6 +375,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       origin: loadOrigin(paths.origin, identity.self, paths.knowledge, keepOrigin),
       renewOrigin: () => renewOrigin(paths.origin, identity.self, paths.knowledge),
       wasAdmitted: membership.ways.length > 0,
+      isRestored: existsSync(paths.restore),
       sleptAt: loadSleepTime(paths.slept),
       uptime: () => uptime() * 1000,
       keepSlept: (at) => trying(() => saveSleepTime(paths.slept, at)),

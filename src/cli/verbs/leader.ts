@@ -91,7 +91,7 @@ export async function recover(flags: Flags<'recover'>): Promise<number> {
     )
   if (flags.yes) {
     const reply = await call(node, 'POST /v1/recover')
-    const without = reply.gone.map(plain).join(', ') || 'any voter missing'
+    const without = reply.gone.map(plain).join(', ') || 'the missing voters'
     return show(
       flags,
       { ...reply, done: true },

@@ -1,4 +1,4 @@
-import { type Clock, type Done, type NodeId, type Random, type Result, shortHash } from '../../common/index.ts'
+import { type Clock, type Done, type NodeId, ok, type Random, type Result, shortHash } from '../../common/index.ts'
 import type { MemberId, RaftFound, RaftRole, RaftState, Timing } from '../../raft/index.ts'
 import { Absences } from './absences.ts'
 import { LeaderRequests } from './leader-requests.ts'
@@ -95,6 +95,8 @@ export interface CoordinatorParts extends Self {
   readonly sleptAt?: number | undefined
   /** True when another machine admitted this one. */
   readonly wasAdmitted?: boolean | undefined
+  /** True when this start restores a backup, as after the loss of all machines. */
+  readonly isRestored?: boolean | undefined
   /** Milliseconds since boot, including time asleep. Monotonic, unlike the wall clock. */
   readonly uptime: () => number
 }
@@ -383,6 +385,10 @@ export class Coordinator {
     readonly result: Result<RecoveryPoint>
     readonly effects: readonly CoordinationEffect[]
   } {
+    if (this.#isCutOff) {
+      const effects = this.#run(() => !dryRun && this.#move({ kind: 'found' }))
+      return { result: ok({ applied: 0, gone: [], settings: 0 }), effects }
+    }
     const { role } = this.#parts
     const result = recovery(role, this.#member, this.#peers, (member) => this.#nameOf(member), this.leader)
     return { result, effects: this.#run(() => !dryRun && result.ok && this.#fork('an operator recovers the swarm')) }
@@ -424,6 +430,8 @@ export class Coordinator {
     if (this.leader !== null) return this.#member?.state.frozen ? 'merges with another part of this swarm' : null
     if (this.#member)
       return whyNoLeader(this.#member, this.#peers, this.#isReachable, (member) => this.#nameOf(member))
+    if (this.#isCutOff)
+      return 'looking for the swarm that admitted this node; if it is lost for good: mcp-swarm recover'
     return whyNotMember(this.#parts.role, this.#joining !== null || this.#creating, this.#peers, this.#awaited)
   }
 
@@ -617,6 +625,18 @@ export class Coordinator {
     this.#reopenAt = this.#tick + REOPEN_AFTER
   }
 
+  /**
+   * True for an admitted node that has no log yet, and has lost sight of those that have one. It does not know
+   * `voters.min`, so only an operator may let it found a history.
+   */
+  get #isCutOff(): boolean {
+    const { found, isRestored, role, wasAdmitted } = this.#parts
+    if (!wasAdmitted || isRestored || role === 'worker' || found.kind !== 'nothing') return false
+    if (this.#member || this.#joining || this.#creating || this.#isLogUnknown) return false
+    if (this.#awaited === null) return this.#peers.presences.length === 0
+    return !this.#peers.bestLive(null) && this.#peers.places.every(({ place }) => place.seat === 'observer')
+  }
+
   #stepHistory(): void {
     if (this.#joining) return this.#stepJoin(this.#joining)
     if (!this.#member) {
@@ -625,6 +645,7 @@ export class Coordinator {
         this.#listenUntil = this.#tick + LISTEN_AFTER_VOTER
         this.#awaited = this.#peers.nameOf(seen.node)
       }
+      if (this.#isCutOff) return
       return this.#move(founderMove(this.#parts, this.#tieBreaker, this.#peers, this.#tick, this.#listenUntil))
     }
     if (this.#tick % 10 !== 0) return

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodeId, seededRandom } from '../../../../src/common/index.ts'
+import { Coordinator } from '../../../../src/cluster/leadership/coordinator.ts'
 import { founderMove, foundingState, JoinProcess } from '../../../../src/cluster/leadership/moves.ts'
 import type { CoordinationMessage, GroupPosition } from '../../../../src/cluster/leadership/messages.ts'
 import { Peers } from '../../../../src/cluster/leadership/peers.ts'
@@ -89,4 +90,23 @@ test('a node that was admitted waits for its slow swarm before it founds a histo
   peers.up(nodeId('b'))
   assert.equal(moveAt(500, true), undefined)
   assert.equal(moveAt(1_500, true), 'found')
+})
+
+test('an admitted node that is cut off founds a history only by a recovery or with a backup', () => {
+  const parts = {
+    ...self,
+    timing: timings.lan,
+    clock: { now: () => 0 },
+    random,
+    uptime: () => 0,
+    healthy: () => true,
+  }
+  const started = (isRestored: boolean): Coordinator =>
+    new Coordinator({ ...parts, found: { kind: 'nothing' }, rights: {} as never, wasAdmitted: true, isRestored })
+  const founds = (effects: readonly { do: string }[]): boolean => effects.some((one) => one.do === 'create')
+  const node = started(false)
+  assert.ok(!founds(node.tick(2_000)))
+  assert.ok(!founds(node.recover(true).effects))
+  assert.ok(founds(node.recover().effects))
+  assert.ok(founds(started(true).tick(2_000)))
 })
