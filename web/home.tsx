@@ -30,7 +30,7 @@ function forDoctor({
   const isExpired = Date.parse(swarm.certificate.expires) <= now
   const problems = [
     isExpired ? 'the certificate of this node has expired' : membershipWarning(swarm.certificate, now)?.why,
-    apiCertificateWarning(lan?.expires, now),
+    apiCertificateWarning(lan, now)?.why,
     offset !== null &&
       Math.abs(offset) > CLOCK_SKEW_MS_MAX &&
       `the clock differs from other nodes by ${ago(Math.abs(offset))}`,

@@ -7,13 +7,16 @@ export const API_NOTICE_MS = 14 * DAY_MS
 
 /** A key as `GET /v1/keys` lists it. */
 interface ListedKey {
+  readonly id: string
+  readonly name: string
+  readonly last_used: string | null
   readonly local: boolean
   readonly state: string
   readonly expires: string | null
 }
 
 /** Returns a warning if other machines have no valid API key, or soon will have none. */
-export function lanKeyWarning(keys: readonly ListedKey[], now: number): string | undefined {
+function lanKeyWarning(keys: readonly ListedKey[], now: number): string | undefined {
   const ends = keys
     .filter(({ local, state }) => !local && state === 'valid')
     .map(({ expires }) => (expires === null ? Infinity : momentOf(expires, now)))
@@ -22,11 +25,51 @@ export function lanKeyWarning(keys: readonly ListedKey[], now: number): string |
   return last - now < API_NOTICE_MS ? `the last API key for other machines expires on ${dayText(last)}` : undefined
 }
 
-/** Returns a warning if the certificate of the API has expired, or soon will. */
-export function apiCertificateWarning(expires: string | null | undefined, now: number): string | undefined {
-  const left = expires ? momentOf(expires, now) - now : Infinity
+/** The dates of the API's certificate, as `GET /v1/status` gives them. Older nodes omit them. */
+interface Validity {
+  readonly valid_from?: string | undefined
+  readonly expires?: string | null | undefined
+}
+
+/** Returns a warning if the certificate of the API is not valid, or soon expires. `flags` select the node. */
+export function apiCertificateWarning(lan: Validity | null, now: number, flags = ''): Warning | undefined {
+  const name = 'API certificate'
+  const restart = `mcp-swarm restart ${flags}, and give the new tls.crt to the clients`
+  if (lan?.valid_from && momentOf(lan.valid_from, now) > now)
+    return {
+      name,
+      why: `the certificate of the API is not valid before ${lan.valid_from.slice(0, 10)}`,
+      next: `if the clock is right, replace api.tlsCert if it is set; otherwise remove tls.crt from the node's folder, run ${restart}`,
+    }
+  const left = lan?.expires ? momentOf(lan.expires, now) - now : Infinity
   if (left >= API_NOTICE_MS) return undefined
-  return `the certificate of the API ${left > 0 ? 'expires' : 'expired'} on ${dayText(now + left)}`
+  return {
+    name,
+    why: `the certificate of the API ${left > 0 ? 'expires' : 'expired'} on ${dayText(now + left)}`,
+    next: `renew api.tlsCert if it is set; otherwise run ${restart}`,
+  }
+}
+
+/** Returns the warnings about API keys and the certificate. `lan` is null if the API is closed to other machines. */
+export function apiExpiryWarnings(
+  keys: readonly ListedKey[],
+  lan: Validity | null,
+  now: number,
+  { flags, newKey }: { readonly flags: string; readonly newKey: string },
+): readonly Warning[] {
+  const isNear = (time: string | null): boolean =>
+    time !== null && Math.abs(momentOf(time, now) - now) < API_NOTICE_MS
+  const last = lan && lanKeyWarning(keys, now)
+  const warnings: Warning[] = last
+    ? [{ name: 'API keys', why: last, next: newKey }]
+    : keys
+        .filter(({ expires, last_used: used, state }) => state === 'valid' && isNear(expires) && isNear(used))
+        .map(({ expires, id, name }) => ({
+          name: 'API keys',
+          why: `the key "${name}" is in use and expires on ${expires?.slice(0, 10)}`,
+          next: `mcp-swarm keys rotate ${id} ${flags}`,
+        }))
+  return warnings.concat(apiCertificateWarning(lan, now, flags) ?? [])
 }
 
 export interface Warning {

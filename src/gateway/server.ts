@@ -1,4 +1,5 @@
 import { chmodSync } from 'node:fs'
+import type { Server } from 'node:https'
 import { isIPv6 } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyServerFactory } from 'fastify'
@@ -44,6 +45,8 @@ export interface Gateway {
   readonly url: string
   /** URLs for other machines. */
   readonly lanUrls: readonly string[]
+  /** Serves this certificate to new connections from other machines. Throws if TLS cannot use it. */
+  setCertificate(pair: Pick<LanOptions, 'cert' | 'key'>): void
   /** Refuses new requests, and waits up to two seconds for open ones. */
   close(): Promise<void>
 }
@@ -80,7 +83,10 @@ export async function openGateway(parts: GatewayParts, options: GatewayOptions):
       throw socketError(options.socket, error)
     })
     if (process.platform !== 'win32') chmodSync(options.socket, 0o600)
-    return { url, lanUrls, close }
+    const setCertificate: Gateway['setCertificate'] = ({ cert, key }) => {
+      for (const { app } of lan) (app.app.server as Server).setSecureContext({ ...LAN_SERVER, cert, key })
+    }
+    return { url, lanUrls, setCertificate, close }
   } catch (error) {
     // Only the listeners are closed: the caller may try another port with the same parts.
     await closeListeners()

@@ -1,18 +1,14 @@
 import { X509Certificate } from 'node:crypto'
 import { hostname, networkInterfaces } from 'node:os'
 import type { Keyring } from '../gateway/access/index.ts'
-import { newKeyCommand, type NodePaths } from '../common/files/index.ts'
-import { lanKeyWarning, SwarmError } from '../common/index.ts'
+import { newKeyCommand, nodeFlags, type NodePaths } from '../common/files/index.ts'
+import { apiExpiryWarnings, asSwarmError, dayText, SwarmError } from '../common/index.ts'
 import { type Config, listenAddress } from './config/index.ts'
 import type { NodeContext } from './context.ts'
-import type { LanOptions } from '../gateway/index.ts'
-import { loadCertificate } from '../gateway/tls/index.ts'
+import type { Gateway, LanOptions } from '../gateway/index.ts'
+import { type Certificate, loadCertificate, userCertificate } from '../gateway/tls/index.ts'
 
-interface Lan extends LanOptions {
-  readonly fingerprint: string
-  /** End of the certificate, ISO 8601. It is read only at the start. */
-  readonly expires: string
-}
+type Lan = LanOptions & ReturnType<typeof served>
 
 /**
  * Returns the options of the listeners for other machines; null if none is configured. Requires a certificate, and
@@ -26,8 +22,6 @@ export async function prepareLan(
   const addresses = listen.map(listenAddress).filter((address) => address !== undefined)
   if (addresses.length === 0) return null
   if (!keys.hasMade) throw noLanKey(config, { name, paths })
-  const warning = lanKeyWarning(keys.list(), clock.now())
-  if (warning) remark('warn', `${warning}. Create one: ${newKeyCommand({ name, paths })}`)
   const certificate = await loadCertificate({
     certFile: tlsCert,
     keyFile: tlsKey,
@@ -39,8 +33,51 @@ export async function prepareLan(
     clock,
   })
   if (certificate.remark !== null) remark('warn', certificate.remark)
-  const { cert, fingerprint, key } = certificate
-  return { addresses, cert, key, fingerprint, expires: new X509Certificate(cert).validToDate.toISOString() }
+  return { addresses, ...served(certificate) }
+}
+
+/** Returns a certificate with the facts that the status shows. */
+function served({ cert, fingerprint, key }: Certificate) {
+  const { validFromDate: from, validToDate: to } = new X509Certificate(cert)
+  return { cert, key, facts: { fingerprint, valid_from: from.toISOString(), expires: to.toISOString() } }
+}
+
+/**
+ * Returns a function to call regularly. It serves the user's certificate when its files were renewed, and logs each
+ * warning about expiry once a day. The node's own certificate is renewed only by a start, because clients have a copy.
+ */
+export function expiryCheck(
+  context: NodeContext,
+  keys: Pick<Keyring, 'list'>,
+  lan: Lan | null,
+  gateway: Pick<Gateway, 'setCertificate'>,
+): () => void {
+  const { clock, config, remark } = context
+  const commands = { flags: nodeFlags(context), newKey: newKeyCommand(context) }
+  const reload = (): readonly string[] => {
+    try {
+      const read = lan && userCertificate(config.api.tlsCert, config.api.tlsKey)
+      if (!read || read.cert === lan.cert) return []
+      gateway.setCertificate(read)
+      Object.assign(lan, served(read))
+      remark('info', `the API uses a new certificate with the SHA-256 fingerprint ${read.fingerprint}`)
+      return []
+    } catch (error) {
+      return [`the API keeps its present certificate: ${asSwarmError(error).why}`]
+    }
+  }
+  let logged = { day: '', texts: [] as readonly string[] }
+  return () => {
+    const day = dayText(clock.now())
+    const texts = [
+      ...reload(),
+      ...apiExpiryWarnings(keys.list(), lan?.facts ?? null, clock.now(), commands).map(
+        ({ next, why }) => `${why}: ${next}`,
+      ),
+    ]
+    for (const text of texts) if (day !== logged.day || !logged.texts.includes(text)) remark('warn', text)
+    logged = { day, texts }
+  }
 }
 
 export const noLanKey = ({ api }: Config, node: { readonly name: string; readonly paths: NodePaths }): SwarmError =>

@@ -70,7 +70,7 @@ import { isRecorded, modeOf, whyOff } from './capture.ts'
 import { lockNode } from './lock.ts'
 import { type LoggedEvent, writeEvent, writeNamed } from './event-log.ts'
 import { openKeyring, openSessions } from './keys.ts'
-import { prepareLan } from './lan.ts'
+import { expiryCheck, prepareLan } from './lan.ts'
 import {
   swarmKeysPort,
   isAtLeast,
@@ -126,6 +126,7 @@ const PART_STOP_MS = 4_000
 /** Timeout for closing the memory, whose server may be down; unsent questions wait on disk. Milliseconds. */
 const MEMORY_STOP_MS = 1_000
 const MEMORY_TICK_MS = 1_000
+const EXPIRY_CHECK_MS = 60_000
 
 /**
  * Timeout for a leadership transfer, which takes two round trips and two writes. After it the group holds an election.
@@ -477,7 +478,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     api: {
       socket: paths.socket,
       url: gateway?.url ?? '',
-      lan: lan && { urls: gateway?.lanUrls ?? [], fingerprint: lan.fingerprint, expires: lan.expires },
+      lan: lan && { urls: gateway?.lanUrls ?? [], ...lan.facts },
     },
     stateDir: state.root,
     transport: await reported(),
@@ -592,8 +593,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   if (lan)
     remark(
       'warn',
-      `the API is open to other machines at ${gateway.lanUrls.join(', ')}; its certificate has the SHA-256 fingerprint ${lan.fingerprint}`,
+      `the API is open to other machines at ${gateway.lanUrls.join(', ')}; its certificate has the SHA-256 fingerprint ${lan.facts.fingerprint}`,
     )
+  const checkExpiry = expiryCheck(context, keys, lan, gateway)
+  checkExpiry()
+  onStop(systemTimers.every(EXPIRY_CHECK_MS, checkExpiry))
   folders.start()
   // The keys' last-use times are also saved when the node stops.
   const writeUse = (): void => trying(() => keys.flush(), 'the last use of keys cannot be saved: ')

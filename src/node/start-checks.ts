@@ -24,7 +24,7 @@ function faultsOf(read: () => unknown): readonly SwarmError[] {
 /** Returns why a start would refuse the files that the settings name. */
 export const settingFileFaults = (config: Readonly<Config>): readonly SwarmError[] =>
   [
-    () => config.api.listen.length > 0 && userCertificate(config.api.tlsCert, config.api.tlsKey, Date),
+    () => config.api.listen.length > 0 && userCertificate(config.api.tlsCert, config.api.tlsKey),
     () => config.with.includes('memory') && memoryUrl(config),
     () => endpointOf(config.embeddings),
     () => endpointOf(config.adviser, 'adviser'),

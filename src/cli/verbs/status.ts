@@ -2,10 +2,8 @@ import { spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { newKeyCommand, nodeFlags } from '../../common/files/index.ts'
 import {
-  API_NOTICE_MS,
-  apiCertificateWarning,
+  apiExpiryWarnings,
   CLOCK_SKEW_MS_MAX,
-  lanKeyWarning,
   LOST_KEY,
   membershipWarning,
   type Warning,
@@ -149,30 +147,11 @@ async function personalityText(node: LocalNode): Promise<string | false> {
   return `${voices.node} (personality.voice) does not exist, so ${voices.counts.name} is used: mcp-swarm personality list`
 }
 
-/** Returns warnings if the API is open to other machines, and their keys or its certificate expire. */
+/** Returns warnings if keys or the certificate of the API expire. */
 export async function apiWarnings(node: LocalNode, { api: { lan } }: Status): Promise<readonly Warning[]> {
-  if (lan === null) return []
-  const now = Date.now()
   const { keys } = await call(node, 'GET /v1/keys')
-  const isNear = (time: string | null): boolean => time !== null && Math.abs(Date.parse(time) - now) < API_NOTICE_MS
-  const last = lanKeyWarning(keys, now)
-  const warnings: Warning[] = last
-    ? [{ name: 'API keys', why: last, next: newKeyCommand(node) }]
-    : keys
-        .filter(({ expires, last_used: used, state }) => state === 'valid' && isNear(expires) && isNear(used))
-        .map(({ expires, id, name }) => ({
-          name: 'API keys',
-          why: `the key "${plain(name)}" is in use and expires on ${expires?.slice(0, 10)}`,
-          next: `mcp-swarm keys rotate ${id} ${nodeFlags(node)}`,
-        }))
-  const why = apiCertificateWarning(lan.expires, now)
-  if (why)
-    warnings.push({
-      name: 'API certificate',
-      why,
-      next: `renew api.tlsCert if it is set, then mcp-swarm restart ${nodeFlags(node)}`,
-    })
-  return warnings
+  const commands = { flags: nodeFlags(node), newKey: newKeyCommand(node) }
+  return apiExpiryWarnings(keys, lan, Date.now(), commands).map((one) => ({ ...one, why: plain(one.why) }))
 }
 
 export async function status(flags: Common): Promise<number> {

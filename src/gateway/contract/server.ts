@@ -137,7 +137,9 @@ const Status = replyShape({
   api: z.object({
     socket: text,
     url: text,
-    lan: z.object({ urls: z.array(text), fingerprint: text, expires: time.optional() }).nullable(),
+    lan: z
+      .object({ urls: z.array(text), fingerprint: text, valid_from: time.optional(), expires: time.optional() })
+      .nullable(),
   }),
   state_dir: text,
   listening: z.array(text),

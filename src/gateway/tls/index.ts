@@ -2,13 +2,11 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { readReason, readSecret, replaceSecret } from '../../common/files/index.ts'
-import { type Clock, DAY_MS, SwarmError } from '../../common/index.ts'
+import { API_NOTICE_MS, type Clock, SwarmError } from '../../common/index.ts'
 import type { Names } from './self-signed.ts'
 
 /** A chain of a few certificates, or an RSA key. */
 const PEM_BYTES_MAX = 256 * 1024
-/** The node renews its own certificate this long before it expires. Milliseconds. */
-const RENEW_MS = 30 * DAY_MS
 const WHAT = 'the TLS key'
 
 export interface Certificate {
@@ -39,15 +37,11 @@ interface CertificateOptions extends Names {
  * SWARM_STATE_DIR.
  */
 export async function loadCertificate(options: CertificateOptions): Promise<Certificate> {
-  return userCertificate(options.certFile, options.keyFile, options.clock) ?? own(options)
+  return userCertificate(options.certFile, options.keyFile) ?? own(options)
 }
 
 /** Reads the user's certificate; undefined if none is set. Throws like `loadCertificate`. */
-export function userCertificate(
-  certFile: string | undefined,
-  keyFile: string | undefined,
-  clock: Clock,
-): Certificate | undefined {
+export function userCertificate(certFile: string | undefined, keyFile: string | undefined): Certificate | undefined {
   if (certFile === undefined && keyFile === undefined) return undefined
   if (certFile === undefined || keyFile === undefined)
     throw new SwarmError(
@@ -61,9 +55,7 @@ export function userCertificate(
   const x509 = parse(() => new X509Certificate(cert), certFile, 'api.tlsCert')
   const privateKey = parse(() => createPrivateKey(key), keyFile, 'api.tlsKey')
   if (!x509.checkPrivateKey(privateKey)) throw notUsable(keyFile, 'api.tlsKey', `it is not the key of ${certFile}`)
-  const isOver = Date.parse(x509.validTo) <= clock.now()
-  const remark = isOver ? `the certificate ${certFile} expired at ${x509.validTo}: clients will refuse it` : null
-  return { cert, key, fingerprint: x509.fingerprint256, remark }
+  return { cert, key, fingerprint: x509.fingerprint256, remark: null }
 }
 
 function readPem(file: string, setting: string): string {
@@ -101,7 +93,10 @@ async function own(options: CertificateOptions): Promise<Certificate> {
   replaceSecret(ownKey, Buffer.from(made.key), WHAT)
   replaceSecret(ownCert, Buffer.from(made.cert), 'the certificate')
   const { fingerprint256 } = new X509Certificate(made.cert)
-  const remark = why === null ? 'created a certificate for the API' : `created a new certificate for the API: ${why}`
+  const remark =
+    why === null
+      ? 'created a certificate for the API'
+      : `created a new certificate for the API: ${why}; give ${ownCert} to its clients`
   return { ...made, fingerprint: fingerprint256, remark }
 }
 
@@ -118,7 +113,7 @@ function readOwn(certFile: string, keyFile: string) {
 }
 
 function staleness(x509: X509Certificate, hosts: readonly string[], clock: Clock): string | null {
-  if (Date.parse(x509.validTo) - clock.now() < RENEW_MS) return 'the old one expires soon'
+  if (Date.parse(x509.validTo) - clock.now() < API_NOTICE_MS) return 'the old one expires soon'
   const missing = hosts.find((host) => (isIP(host) ? x509.checkIP(host) : x509.checkHost(host)) === undefined)
   return missing === undefined ? null : `the old one did not cover ${missing}`
 }
