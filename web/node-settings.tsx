@@ -36,8 +36,11 @@ export function NodeSettings(): JSX.Element {
   const [isOnlySet, setOnlySet] = useState(false)
   const change = (body: object): Promise<void> => api('PUT', '/v1/config/file', { body }).then(reload)
   const next = new Map(file?.next.map((one) => [one.key, one]))
-  const isPending = ({ key, value }: Setting): boolean =>
-    next.has(key) && JSON.stringify(next.get(key)?.value) !== JSON.stringify(value)
+  // A role that is not set comes from the certificate, so it can differ from the default.
+  const isPending = ({ from, key, value }: Setting): boolean =>
+    next.has(key) &&
+    (from !== 'default' || next.get(key)?.from !== from) &&
+    JSON.stringify(next.get(key)?.value) !== JSON.stringify(value)
   // Flags may or may not be repeated at the next start.
   const pending = data?.settings.filter((one) => one.from !== 'the command line' && isPending(one)) ?? []
   const rows = data?.settings.filter(

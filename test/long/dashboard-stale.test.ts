@@ -27,6 +27,19 @@ test('dashboard: changes from elsewhere, and slow requests', { skip: whyNoBrowse
   const button = (name: string): Locator => page.getByRole('button', { name, exact: true })
   const sees = (text: string | RegExp): Promise<void> => page.getByText(text).first().waitFor()
 
+  await t.test('a role that comes from the certificate needs no restart', async () => {
+    await call('PUT', '/v1/config/file', { key: 'specialize', value: 'zig' })
+    const json = await call<{ settings: { key: string }[] }>('GET', '/v1/config')
+    json.settings = json.settings.map((one) =>
+      one.key === 'role' ? { ...one, value: 'worker', from: 'default' } : one,
+    )
+    await context.route('**/v1/config', (route) => route.fulfill({ json }))
+    await open('settings?tab=node')
+    await sees('after restart: zig')
+    await context.unroute('**/v1/config')
+    assert.equal(await page.getByText('after restart: auto').count(), 0)
+  })
+
   await t.test('the chosen version of the settings file is restored, although a newer one has arrived', async () => {
     const write = (value: string): Promise<unknown> => call('PUT', '/v1/config/file', { key: 'specialize', value })
     for (const value of ['rust', 'java']) await write(value)
