@@ -9,6 +9,7 @@ import {
   makeDirectory,
   nodeFlags,
   PROJECT_SETTING,
+  readText,
   type StatePaths,
   userId,
 } from '../../common/files/index.ts'
@@ -236,7 +237,7 @@ async function running(node: LocalNode, state: StatePaths): Promise<readonly Che
   if (!node.holder) return [warning('node', `"${node.name}" is not running`, startCommand(node))]
   try {
     const status = await call(node, 'GET /v1/status', { timeoutMs: 5_000 })
-    const { nodes } = await call(node, 'GET /v1/nodes')
+    const { nodes, unreached } = await call(node, 'GET /v1/nodes')
     const aboutApi = await apiWarnings(node, status)
     const { memory } = await memoryOf(node)
     const { trouble } = status.backups
@@ -256,7 +257,7 @@ async function running(node: LocalNode, state: StatePaths): Promise<readonly Che
             ),
           ]
         : []),
-      ...memoryChecks(memory),
+      ...(memory ? memoryChecks(memory) : await peerMemory(node, status, [...nodes, ...unreached])),
       ...(memory?.facts?.backend === 'sqlite' ? separateMemories(status) : []),
     ]
   } catch (error) {
@@ -412,6 +413,24 @@ export function separateMemories({ routing }: Pick<Status, 'routing'>): readonly
       'to share memories, keep the module on one node, or use one PostgreSQL server: mcp-swarm memory migrate --help',
     ),
   ]
+}
+
+/** Reads from the memory of another node, if one offers it or the member whose memory this node has used is away. */
+async function peerMemory(
+  node: LocalNode,
+  { routing }: Status,
+  members: readonly { readonly id: string; readonly health?: string }[],
+): Promise<readonly Check[]> {
+  const used = readText(node.paths.memoryNodes) ?? ''
+  const isAway = members.some(({ health, id }) => health !== 'healthy' && used.includes(id))
+  if (!isAway && !routing.nodes.some(({ modules }) => modules?.includes('memory'))) return []
+  try {
+    await call(node, 'GET /v1/memories', { query: { limit: 1 } })
+    return [ok('peer memory', 'the memory of another node answers')]
+  } catch (error) {
+    const { message, next } = asSwarmError(error)
+    return [warning('peer memory', message, next)]
+  }
 }
 
 /** Checks the memory module; returns nothing if it is not enabled. */
