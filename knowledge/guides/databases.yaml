@@ -37,19 +37,21 @@
       why: A schema change that waits for a lock blocks every query queued behind it.
       files: [migrations]
       check: { sql: 'lock_timeout' }
-    - do: Deploy a version that writes both columns and reads the old one. A trigger can do the writing.
+    - do: Deploy a version that writes both columns and reads the old one, or let a trigger copy whichever was written to the other.
       files: [src, migrations]
       check: { sql: 'new\.[a-z_]+ *:?= *(coalesce\()?new\.' }
+      beware: [A trigger that always copies old to new discards writes to the new column.]
     - do: Backfill old rows in batches of a few thousand, each in its own transaction.
       files: [scripts/backfill.sql]
       check: { sql: 'update [a-z_."]+( set |$)', with: 'backfill|limit |batch' }
       beware: [A single update of all rows bloats the table and holds its locks until the end.]
-    - do: Compare both columns, then deploy a version that reads the new one.
+    - do: Compare both with `is distinct from`. Give the new column the old one's constraints and indexes (`not valid`, then validate; `concurrently`), and deploy a version that reads it.
       files: [src]
       check: { any: '(where|WHERE) .*(is distinct from|IS DISTINCT FROM)' }
-    - do: Drop the old column in a later release, when no running code uses it.
+    - do: Drop the old column's `not null`, and stop writing it. In a later release, drop it and the trigger in one transaction, and give its default to the new column.
       files: [migrations]
       check: { sql: 'drop column' }
+      beware: [A leftover trigger makes every write fail.]
   done: [No request failed during the change, The old column is gone]
   instead: { one migration in a maintenance window: an outage of minutes is fine }
 
@@ -61,18 +63,18 @@
   tags: [postgresql, backup, restore]
   fits: Databases up to a few hundred gigabytes. For larger ones, or to lose at most minutes of data, use continuous archiving (pgBackRest).
   steps:
-    - do: Write a script that runs `pg_dump --format=custom` into a new file, and fails when any part of it fails.
+    - do: Write a script that runs `pg_dump --format=custom` and, for the roles, `pg_dumpall --globals-only` into new files, and fails when any part of it fails.
       files: [scripts/backup.sh]
       check: { any: 'pg_dump' }
       beware: ['`pg_dump | gzip` succeeds when pg_dump fails, unless `set -o pipefail` is on.']
-    - do: Run it daily from a timer, and copy the encrypted file to another account or provider.
+    - do: Run it daily from a timer, and copy the encrypted files to another account or provider.
       why: An attacker on the server must not reach the backups.
       files: [deploy/backup.timer]
       check: { any: 'OnCalendar|kind: CronJob|\* \* \*.*(backup|dump)' }
     - do: Delete old files by a retention policy (7 days, 4 weeks, 12 months).
       files: [scripts/backup.sh]
       check: { any: '-mtime|--keep-(daily|last)|[Ll]ifecycle[-_]?([Rr]ule|[Cc]onfiguration)' }
-    - do: Restore the newest file into an empty database every week from a script with `pg_restore --exit-on-error`, and count the rows of important tables.
+    - do: 'Every week, restore on an empty server from a script: the roles with `psql`, then the newest dump with `pg_restore --exit-on-error`. Count the rows of important tables.'
       files: [scripts/restore-test.sh]
       check: { any: 'pg_restore' }
     - do: Alert when there has been no new backup for 26 hours.

@@ -177,7 +177,8 @@
       files: [src/routes/password.js]
       check: { js: 'randomBytes\(32\)', with: '[Ff]orgot|[Rr]eset' }
       beware: ['Build the link from a configured base URL, never from the Host header.', Rate-limit requests per email address.]
-    - do: Add `POST /password/reset`. Look up the hash, reject expired tokens, set the new password hash, and delete all resets and sessions of the user in one transaction.
+    - do: Add `POST /password/reset`. In one transaction, claim the unexpired token with `delete … returning`, set the new password hash, and delete all resets and sessions of the user.
+      why: After a `select`, two requests at once can both use the link.
       files: [src/routes/password.js]
       check: { js: '(post|POST).*(password[/-]reset|reset-password|/reset[^-a-z])' }
     - do: Test that a link works once, and not after it expired.
@@ -331,7 +332,8 @@
       files: [src/upload-form.js]
       check: { js: 'FormData\(', with: 'fields' }
       beware: [Fields after the file are ignored by S3.]
-    - do: After the upload read size and type from the bucket with `HeadObject` before you use the file.
+    - do: 'After the upload, copy the file to another key, and check that copy: its size with `HeadObject`, its type by its first bytes.'
+      why: The form can overwrite its key until it expires, and S3 does not compare the type with the content.
       files: [src/routes/upload.js]
       check: { js: 'HeadObjectCommand' }
   done: [A file reaches the bucket without passing through the server, A file over the limit is rejected by the bucket]
@@ -512,7 +514,7 @@
     - do: 'A worker sends due deliveries with a timeout. It includes an id, a timestamp and an HMAC-SHA-256 of both plus the body, and retries after 1, 5 and 30 minutes, and so on for a day.'
       files: [src/webhook-worker.js]
       check: { js: 'createHmac\(', with: '[Dd]eliver' }
-      beware: [Customers may enter URLs inside your own network (SSRF); resolve the hostname and reject private addresses., Do not follow redirects.]
+      beware: [Customers may enter URLs inside your own network (SSRF); reject non-public IP addresses in the URL and in the connection's own `lookup`. An earlier lookup may get another answer., Do not follow redirects.]
     - do: Show customers their deliveries with status, and let them resend one.
       files: [src/routes/webhooks.js]
       check: { js: 'redeliver|(resend|retry)Delivery' }

@@ -5,7 +5,7 @@
   for: { node: '>=20' }
   tags: [node, docker, container]
   steps:
-    - do: List `node_modules`, `.git`, `.env` and build output in .dockerignore.
+    - do: List `node_modules`, `.git`, `**/.env*` and build output in .dockerignore.
       why: Anything copied by mistake stays in a layer, including secrets.
       files: [.dockerignore]
       check: { in: .dockerignore, text: node_modules }
@@ -16,7 +16,7 @@
     - do: Set `USER node` and `ENV NODE_ENV=production`, and start the program directly with `CMD ["node","src/server.js"]`.
       files: [Dockerfile]
       check: { docker: '^USER +([^r0]|r[^o])' }
-      beware: ['Under `npm start`, signals may not reach the program, and it is killed after ten seconds.']
+      beware: ['Handle SIGTERM in the program: as process 1, Node.js ignores it and is killed after ten seconds. `npm start` may not pass it on.']
     - do: Build the image, run it, and send it a request.
       files: [Dockerfile]
       check: { file: Dockerfile, run: docker build -t app-check . }

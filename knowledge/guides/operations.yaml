@@ -79,14 +79,14 @@
   for: { git: '>=2' }
   tags: [git, security, secrets, ci]
   steps:
-    - do: Run `gitleaks git .` over the whole history once, and rotate every real secret it finds.
-      files: [.gitleaks.toml]
+    - do: Run `gitleaks git -v --redact` (before 8.19, `detect` in place of `git`), rotate every real secret it finds, and note the command in the README.
+      files: [README.md]
       check: { notes: 'gitleaks' }
       beware: [Removing it from the history does not make it secret again.]
-    - do: List harmless findings in .gitleaksignore, each with a reason.
+    - do: List the fingerprints of harmless findings in .gitleaksignore, each below a comment with the reason.
       files: [.gitleaksignore]
       check: { run: ls .gitleaksignore .gitleaks.toml 2>/dev/null | grep . }
-    - do: Run it in CI for each pull request and in a pre-commit hook, and enable your Git host's push protection.
+    - do: 'Run it in CI for each pull request, after a checkout with `fetch-depth: 0`. Run `gitleaks git --pre-commit --staged` (before 8.19, `protect --staged`) in a pre-commit hook, and enable your Git host''s push protection.'
       why: The hook stops a secret before it is pushed; CI catches commits made without the hook.
       files: [.github/workflows]
       check: { in: .github/workflows, text: 'gitleaks|trufflehog' }
@@ -126,7 +126,7 @@
   for: { git: '>=2' }
   tags: [dependencies, security, ci, github]
   steps:
-    - do: 'Write .github/dependabot.yml (or renovate.json) with each package manager and `github-actions`, weekly.'
+    - do: 'Write .github/dependabot.yml (or renovate.json) with each package manager and `github-actions`, weekly. Enable Dependabot security updates in the repository settings.'
       files: [.github/dependabot.yml]
       check: { run: ls .github/dependabot.yml renovate.json .github/renovate.json 2>/dev/null | grep . }
     - do: Group minor and patch updates into one pull request, and keep major ones separate.
@@ -136,9 +136,10 @@
       why: Compromised packages are usually detected within days.
       files: [.github/dependabot.yml]
       check: { run: "grep -snE 'cooldown|minimumReleaseAge' .github/dependabot.yml renovate.json .github/renovate.json | grep ." }
-    - do: Merge patches automatically only when the tests would catch a regression.
+    - do: Merge patches automatically (`gh pr merge --auto`, or `automerge` in Renovate) only when the tests would catch a regression.
       files: [.github/workflows]
       check: { run: "grep -rsnE 'auto-merge|automerge' .github renovate.json | grep ." }
+      beware: ['`--auto` waits only for required checks; without any, it merges at once.']
   done: [An outdated package leads to a tested pull request]
 
 - id: github-deploy
@@ -155,9 +156,10 @@
     - do: Create the `staging` and `production` environments in the repository settings, with required reviewers for production, and reference them in the jobs.
       files: [.github/workflows/deploy.yml]
       check: { in: .github/workflows, text: 'environment:' }
-    - do: 'Log in to the cloud with OpenID Connect (`id-token: write`), without stored keys.'
+    - do: 'Log in to the cloud with OpenID Connect (`permissions: { contents: read, id-token: write }`), without stored keys.'
       files: [.github/workflows/deploy.yml]
       check: { in: .github/workflows, text: 'role-to-assume|workload_identity_provider|azure/login' }
+      beware: ['Limit the cloud''s trust policy to your repository and environment, or other workflows can log in.']
     - do: Check the service's health and version after each deployment, and roll back if the check fails.
       files: [.github/workflows/deploy.yml]
       check: { run: "git grep --untracked -nE --all-match -e 'curl |rollout status' -e 'environment:' -- .github/workflows | grep -E 'curl |rollout status'" }
@@ -204,13 +206,14 @@
     - do: Use one directory or variable file per environment, with the shared parts as modules.
       files: [infra]
       check: { any: '^module "' }
-    - do: Run `terraform fmt -check`, `terraform validate` and `terraform plan` for each pull request, and apply the saved plan after the merge.
+    - do: For each pull request, run `terraform init`, `fmt -check -recursive`, `validate` and `plan -out=tfplan`. Apply that file after the merge.
       files: [.github/workflows]
       check: { in: .github/workflows, text: 'terraform|tofu' }
-      beware: ['Read the plan for "must be replaced"; for a database that means its data is gone.']
-    - do: 'Set `prevent_destroy` on databases and buckets.'
+      beware: ['Read the plan for "must be replaced"; for a database that means its data is gone.', A saved plan contains secrets; keep it private.]
+    - do: Set `lifecycle { prevent_destroy = true }` on databases and buckets.
       files: [infra]
       check: { any: 'prevent_destroy' }
+      beware: [Removing the resource's block still destroys it; also enable the provider's deletion protection.]
   done: [A plan on the main branch shows no changes]
 
 - id: load-test

@@ -54,9 +54,10 @@
     - do: Add `spring-boot-starter-oauth2-resource-server` (with Spring Boot 4, `spring-boot-starter-security-oauth2-resource-server`).
       files: [pom.xml, build.gradle]
       check: { run: 'grep -sn oauth2-resource-server pom.xml build.gradle build.gradle.kts | grep .' }
-    - do: Set `spring.security.oauth2.resourceserver.jwt.issuer-uri`, from which the signing keys are discovered.
+    - do: Set `issuer-uri`, from which the signing keys are discovered, and `audiences` under `spring.security.oauth2.resourceserver.jwt`.
       files: [src/main/resources/application.yml]
       check: { any: 'issuer-uri' }
+      beware: ['Without `audiences`, the provider''s tokens for other APIs are accepted.']
     - do: 'Write a `SecurityFilterChain` with the public paths, `anyRequest().authenticated()` and `oauth2ResourceServer(o -> o.jwt(withDefaults()))`.'
       files: [src/main/java]
       check: { java: 'anyRequest\(\)' }

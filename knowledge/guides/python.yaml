@@ -344,7 +344,7 @@
   for: { django: '>=4.2' }
   tags: [python, django, cache, performance]
   steps:
-    - do: 'Set `CACHES` in settings.py to `django.core.cache.backends.redis.RedisCache` with the Redis URL.'
+    - do: 'Install `redis`, and set `CACHES` in settings.py to `django.core.cache.backends.redis.RedisCache` with the Redis URL.'
       files: [settings.py]
       check: { py: 'CACHES' }
     - do: Find out what is slow with django-debug-toolbar first; a cache does not fix a missing `select_related`.
@@ -353,7 +353,7 @@
     - do: 'Use `cache.get_or_set(key, make, seconds)` for results, and `cache_page` for whole pages that do not depend on the user.'
       files: [views.py]
       check: { py: 'get_or_set\(|cache_page\(' }
-      beware: [One user's cached page must never reach another; list the headers it depends on in `Vary`.]
+      beware: ['`cache_page` shows one user''s page to others, because middleware sets `Vary` too late. For a personal page, put `@vary_on_cookie` below it.']
     - do: Delete the key where the data is saved.
       files: [models.py]
       check: { py: 'cache\.delete' }
@@ -366,7 +366,7 @@
   for: { python: '>=3.10' }
   tags: [python, docker, container]
   steps:
-    - do: List `.venv`, `**/__pycache__`, `.git` and `.env` in .dockerignore.
+    - do: List `.venv`, `**/__pycache__`, `.git` and `**/.env*` in .dockerignore.
       files: [.dockerignore]
       check: { in: .dockerignore, text: 'venv' }
     - do: Start the Dockerfile from `python:3.13-slim`. Copy and install the pinned requirements with `pip install --no-cache-dir` first, and copy the source after that.
