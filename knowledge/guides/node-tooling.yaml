@@ -29,7 +29,7 @@
   for: { node: '>=20' }
   tags: [node, ci, github]
   steps:
-    - do: 'Write .github/workflows/ci.yml that runs on `push` to the main branch and on `pull_request`, with `permissions: contents: read`.'
+    - do: 'Write .github/workflows/ci.yml that runs on `push` to the main branch and on `pull_request`, with `permissions: { contents: read }`.'
       files: [.github/workflows/ci.yml]
       check: { in: .github/workflows, text: '^[[:blank:]]*(- |on:.*)?pull_request([^_.]|$)' }
     - do: 'Use actions/checkout and actions/setup-node with `node-version-file` and `cache: npm`, then run `npm ci`, the linter and `npm test` as separate steps.'
@@ -39,7 +39,7 @@
     - do: 'Cancel older runs of the same branch with `concurrency`, and set `timeout-minutes`.'
       files: [.github/workflows/ci.yml]
       check: { in: .github/workflows, text: 'concurrency' }
-    - do: Require the job in the main branch's protection rules.
+    - do: Require the job in a ruleset for the main branch.
       why: Otherwise a failing change can be merged.
       files: [CONTRIBUTING.md]
       check: { run: "gh api 'repos/{owner}/{repo}/rules/branches/main' --jq '.[].type' | grep required_status_checks" }
@@ -79,13 +79,14 @@
       why: '`files` lists what is published, so that nothing else slips in.'
       files: [package.json]
       check: { in: package.json, text: '"files"' }
-    - do: Check what would be published with `npm pack --dry-run`.
+    - do: If the package needs a build, run it in the `prepack` script. Check what would be published with `npm pack --dry-run`.
+      why: A fresh checkout has no build output, and npm publishes without it.
       files: [package.json]
       check: { in: package.json, text: '"exports"', run: npm pack --dry-run }
     - do: On npm, add the repository and workflow as the package's trusted publisher (needs npm 11.5.1 or later), and allow it `npm publish`. Publish a new package manually once.
       files: [.github/workflows/publish.yml]
       check: { file: .github/workflows/publish.yml }
-    - do: 'Run the workflow on `v*` tags, with `permissions: id-token: write`, and call `npm ci`, `npm test` and `npm publish`.'
+    - do: 'Run the workflow on `v*` tags, with `permissions: { contents: read, id-token: write }`, and call `npm ci`, `npm test` and `npm publish`.'
       files: [.github/workflows/publish.yml]
       check: { in: .github/workflows, text: 'npm (stage )?publish' }
       beware: [A published version can never be replaced; fix it with the next one.]

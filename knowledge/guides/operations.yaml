@@ -12,6 +12,7 @@
       why: Otherwise anyone on the same network can reach the database.
       files: [compose.yaml]
       check: { compose: '127[.]0[.]0[.]1:[^/ ]*:' }
+      beware: ['From PostgreSQL 18, mount /var/lib/postgresql, not its `data` folder.']
     - do: 'Give each a `healthcheck`, and start with `docker compose up --wait`.'
       files: [compose.yaml]
       check: { compose: 'healthcheck:' }
@@ -43,7 +44,7 @@
       why: Load balancers keep sending traffic for a moment after a pod starts to terminate.
       files: [k8s/deployment.yaml]
       check: { any: 'maxUnavailable: *0' }
-    - do: Add a PodDisruptionBudget, review changes with `kubectl diff -f k8s`, apply them, and wait with `kubectl rollout status`.
+    - do: Add a PodDisruptionBudget, review changes with `kubectl diff -f k8s`, apply them, and wait with `kubectl rollout status deployment/NAME`.
       files: [k8s/budget.yaml]
       check: { any: 'PodDisruptionBudget' }
   done: [A load test during an update sees no error, A pod that hangs is replaced]
@@ -108,7 +109,7 @@
     - do: Run `certbot --nginx -d example.com`, which gets the certificate, changes the block and redirects HTTP.
       files: [nginx/site.conf]
       check: { any: 'ssl_certificate' }
-      beware: [Try with `--staging` first; five failed validations block you for up to an hour.]
+      beware: [Try `certbot certonly --nginx --dry-run` first; five failed validations block you for up to an hour. `--staging` installs an untrusted certificate.]
     - do: Check the renewal with `certbot renew --dry-run`, and watch the expiry date from outside.
       files: [docs/server.md]
       check: { notes: 'certbot renew' }
@@ -173,20 +174,17 @@
   for: { git: '>=2' }
   tags: [git, release, changelog, version]
   steps:
-    - do: 'Write commit subjects as `feat:`, `fix:` and `feat!:`, and check pull request titles in CI.'
+    - do: 'Write commit subjects as `feat:`, `fix:` and `feat!:`, check pull request titles in CI, and merge by squashing.'
       files: [CONTRIBUTING.md]
       check: { notes: 'commitlint|semantic-pull-request|feat:' }
-    - do: Add a workflow with release-please, which maintains a pull request with the next version and its notes.
+    - do: Add a workflow with release-please, which maintains a pull request with the next version and its notes. Give it write permission for `contents`, `issues` and `pull-requests`, and let Actions create pull requests in the repository settings.
       files: [.github/workflows/release.yml]
       check: { in: .github/workflows, text: 'release-please|semantic-release|changesets' }
       beware: [Tags created with the workflow's own GITHUB_TOKEN do not trigger other workflows.]
-    - do: Merge that pull request to release, and publish from the tag.
-      files: [CHANGELOG.md]
-      check: { file: CHANGELOG.md }
-    - do: Read the notes before you merge, and say what users must change.
+    - do: Read the notes, add what users must change, and merge that pull request. Publish in the same workflow when the output `release_created` is set.
       why: Commits say what was done; users need to know how it affects them.
       files: [CHANGELOG.md]
-      check: { run: "grep -snE '[0-9]+[.][0-9]+[.][0-9]+' CHANGELOG.md" }
+      check: { in: CHANGELOG.md, text: '[0-9]+[.][0-9]+[.][0-9]+' }
   done: ['Tag, notes and package have the same version']
 
 - id: terraform-start
@@ -246,7 +244,7 @@
   for: { prometheus: '*' }
   tags: [monitoring, alert, observability]
   steps:
-    - do: Probe the service every minute from outside its network, over the same path that users take.
+    - do: Probe the service every minute with the blackbox exporter, from outside its network, over the same path that users take.
       files: [monitoring/blackbox.yml]
       check: { any: 'blackbox[-_]exporter|probe_success' }
     - do: Choose an SLO, such as 99.9 % of requests succeeding within 500 ms over 30 days.
@@ -260,4 +258,8 @@
       files: [monitoring/alerts.yml]
       check: { notes: 'runbook' }
       beware: [An alert that needs no action is noise; delete it.]
+    - do: Run Alertmanager with a receiver that reaches the person on call, and list it under `alerting` in prometheus.yml.
+      why: Prometheus alone notifies nobody.
+      files: [monitoring/alertmanager.yml]
+      check: { any: 'alertmanagers:|(pagerduty|opsgenie|slack|email|webhook)_configs' }
   done: [A stopped test service alerts within five minutes]

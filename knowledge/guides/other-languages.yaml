@@ -31,7 +31,7 @@
   for: { go: '>=1.21' }
   tags: [go, docker, container]
   steps:
-    - do: In a first stage copy go.mod and go.sum and run `go mod download`, then copy the source.
+    - do: In a first stage, `COPY go.* ./` (there may be no go.sum) and run `go mod download`, then copy the source.
       why: Modules are downloaded again only when they change.
       files: [Dockerfile]
       check: { docker: 'go mod download' }
@@ -83,7 +83,7 @@
     - do: 'Write src/main/resources/db/migration/V1__first_tables.sql.'
       files: [src/main/resources/db/migration]
       check: { run: 'ls src/main/resources/db/migration/V*__*.sql 2>/dev/null | grep .' }
-      beware: [Never edit a migration that has run; Flyway compares its checksum.]
+      beware: [Never edit a migration that has run; Flyway compares its checksum., 'If the database already has these tables, start once with `spring.flyway.baseline-on-migrate=true`, which skips V1.']
     - do: 'Set `spring.jpa.hibernate.ddl-auto: validate`.'
       why: Otherwise Hibernate may change tables by itself.
       files: [src/main/resources/application.yml]
@@ -107,7 +107,8 @@
       files: [src/main/resources/application.yml]
       check: { any: 'exposure\.include.*prometheus|include:.*prometheus' }
       beware: ['`heapdump` and `env` can contain passwords; never expose `*` to the network.']
-    - do: 'Enable `management.endpoint.health.probes.enabled`, and point the deployment probes at /actuator/health/readiness and /liveness. Add `db` to `management.endpoint.health.group.readiness.include`, next to `readinessState`.'
+    - do: 'Under `management.endpoint.health`, enable `probes.enabled` and `probes.add-additional-paths`, and set `group.readiness.include: readinessState,db`. Point the probes at /readyz and /livez on the main port.'
+      why: The separate port can answer while the main one hangs.
       files: [src/main/resources/application.yml]
       check: { any: 'probes(\.[a-z]|:)|health/readiness' }
     - do: Record business metrics with `MeterRegistry`.
@@ -133,10 +134,11 @@
       files: [src/error.rs]
       check: { rs: 'impl IntoResponse for' }
       beware: [Blocking work in a handler stalls other requests; use `spawn_blocking`.]
-    - do: Stop with `with_graceful_shutdown`, and add `TraceLayer` and `TimeoutLayer` from tower-http.
+    - do: Stop on `SignalKind::terminate()` with `with_graceful_shutdown`. Add `TraceLayer` and `TimeoutLayer` from tower-http (features `trace` and `timeout`), and call `tracing_subscriber::fmt::init()`.
       files: [src/main.rs]
       check: { rs: 'with_graceful_shutdown' }
-    - do: Test with tower's `oneshot`.
+      beware: [Requests are logged only with `RUST_LOG=tower_http=debug`.]
+    - do: Test with tower's `oneshot` (feature `util`).
       files: [tests/api.rs]
       check: { rs: 'oneshot\(', run: cargo test }
   done: [cargo test passes, In-flight requests finish after SIGTERM]
@@ -173,11 +175,11 @@
     - do: Pin the toolchain in rust-toolchain.toml, with the components rustfmt and clippy.
       files: [rust-toolchain.toml]
       check: { in: rust-toolchain.toml, text: 'channel' }
-    - do: 'Write .github/workflows/ci.yml with `cargo fmt --check`, `cargo clippy --all-targets -- -D warnings` and `cargo test --locked`.'
+    - do: 'Write .github/workflows/ci.yml with `cargo fmt --check`, `cargo clippy --locked --all-targets -- -D warnings` and `cargo test --locked`.'
       files: [.github/workflows/ci.yml]
       check: { in: .github/workflows, text: 'cargo clippy' }
       beware: ['Keep `-D warnings` out of the source; new compiler warnings would break builds of old releases.']
-    - do: Cache compiled dependencies with Swatinem/rust-cache.
+    - do: Cache compiled dependencies with Swatinem/rust-cache, before the cargo steps.
       files: [.github/workflows/ci.yml]
       check: { in: .github/workflows, text: 'rust-cache|actions/cache' }
   done: [A clippy warning fails the pull request]
@@ -192,15 +194,15 @@
     - do: Move the code into a library target, so that the executable and the tests both link it.
       files: [CMakeLists.txt]
       check: { in: CMakeLists.txt, text: 'add_library' }
-    - do: Fetch GoogleTest or Catch2 with `FetchContent`, at a pinned version.
+    - do: Fetch GoogleTest with `FetchContent`, at a pinned version.
       files: [CMakeLists.txt, tests/CMakeLists.txt]
       check: { run: "grep -rsn --include=CMakeLists.txt -E 'GTest|googletest|Catch2' . | head -3 | grep ." }
-    - do: Call `enable_testing()` in the top-level CMakeLists.txt, and register the tests with `gtest_discover_tests`.
+    - do: Call `enable_testing()` in the top-level CMakeLists.txt, and register the tests with `include(GoogleTest)` and `gtest_discover_tests`.
       files: [CMakeLists.txt]
       check: { in: CMakeLists.txt, text: 'enable_testing' }
       beware: ['If `enable_testing()` is only called in a subdirectory, ctest finds no tests at the top level.']
-    - do: 'Build a second time with `-fsanitize=address,undefined`, and run `ctest --output-on-failure` in both.'
-      why: Many memory bugs pass every test without sanitizers.
+    - do: 'Build a second time with `-fsanitize=address,undefined -fno-sanitize-recover=all`, and run `ctest --output-on-failure` in both.'
+      why: Many memory bugs pass every test without sanitizers. Without the second flag, undefined behaviour fails no test.
       files: [CMakePresets.json]
       check: { any: 'fsanitize' }
   done: [ctest passes with and without sanitizers]
@@ -215,17 +217,17 @@
     - do: 'Run `dotnet new webapi -o Api`, and set `TreatWarningsAsErrors`.'
       files: [Api/Api.csproj]
       check: { run: "git grep --untracked -n 'Sdk.Web' -- '*.csproj'" }
-    - do: 'Group routes in classes with `app.MapGroup("/items")`, and return `TypedResults`.'
+    - do: 'Group routes in classes with `app.MapGroup("/items")`, and return `TypedResults`. Validate input with attributes such as `[Range]` on public types and `AddValidation()`; before .NET 10, in the handler.'
       files: [Api/Program.cs]
       check: { cs: 'MapGroup\(' }
-    - do: 'Add `AddProblemDetails()` and `UseExceptionHandler()`.'
+    - do: 'Add `AddProblemDetails()`, `UseExceptionHandler()` and `UseStatusCodePages()`.'
       why: Clients then get every error in the same format.
       files: [Api/Program.cs]
       check: { cs: 'AddProblemDetails' }
-    - do: Test with `WebApplicationFactory<Program>`.
+    - do: Run `dotnet new xunit -o Api.Tests`, `dotnet new sln` and `dotnet sln add Api Api.Tests`. Reference Api and `Microsoft.AspNetCore.Mvc.Testing`, and test with `WebApplicationFactory<Program>`.
       files: [Api.Tests]
       check: { cs: 'WebApplicationFactory', run: dotnet test }
-      beware: [Get `HttpClient` from `IHttpClientFactory`; creating one per request exhausts sockets.]
+      beware: ['Before .NET 10, end Program.cs with `public partial class Program { }`.']
   done: [dotnet test passes]
 
 - id: rails-jobs
@@ -235,8 +237,8 @@
   for: { rails: '>=7' }
   tags: [ruby, rails, queue, jobs]
   steps:
-    - do: 'Choose the queue with `config.active_job.queue_adapter`: `:solid_queue` uses the database, `:sidekiq` uses Redis.'
-      files: [config/application.rb]
+    - do: 'Add the gem `sidekiq` (Redis) or `solid_queue` (database; run `bin/rails solid_queue:install`), and set `config.active_job.queue_adapter`. Start a worker: `bundle exec sidekiq` or `bin/jobs`.'
+      files: [Gemfile, config/application.rb]
       check: { rb: 'queue_adapter' }
     - do: 'Create a job with `bin/rails generate job NAME`, with `retry_on` and `discard_on`.'
       files: [app/jobs]
@@ -246,7 +248,7 @@
       why: Otherwise the worker may look for a row that does not exist yet.
       files: [app/models, app/controllers]
       check: { rb: 'perform_later|perform_async' }
-    - do: Test with `assert_enqueued_with` and `perform_enqueued_jobs`.
+    - do: Set the adapter to `:test` in config/environments/test.rb, and test with `assert_enqueued_with` and `perform_enqueued_jobs`.
       files: [test/jobs]
       check: { rb: 'perform_enqueued_jobs|assert_enqueued', run: bin/rails test }
   done: [The request returns before the work is done]

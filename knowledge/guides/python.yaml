@@ -110,10 +110,10 @@
       files: [app/main.py]
       check: { py: 'Limiter\(' }
       beware: ['Behind a proxy start uvicorn with --proxy-headers and --forwarded-allow-ips, or all clients share one limit.']
-    - do: 'Decorate expensive routes with `@limiter.limit("5/minute")`; they need the parameters `request: Request` and `response: Response`.'
+    - do: 'Put `@limiter.limit("5/minute")` below the route decorator of expensive routes; they need the parameters `request: Request` and `response: Response`.'
       files: [app/routes]
       check: { py: 'limiter\.limit\(' }
-    - do: Set `storage_uri` to a Redis URL when there is more than one process.
+    - do: Install `redis` and set `storage_uri` to a Redis URL when there is more than one process.
       why: Otherwise each process counts separately.
       files: [app/main.py]
       check: { py: 'storage_uri' }
@@ -257,11 +257,11 @@
     - do: 'Declare the command in `[project.scripts]`: `mytool = "mytool.cli:main"`.'
       files: [pyproject.toml]
       check: { in: pyproject.toml, text: '^\[project\.scripts\]' }
-    - do: Build with `python -m build`, and install the wheel in a new environment.
+    - do: Install `build`, run `python -m build`, and install the wheel in a new environment.
       files: [pyproject.toml]
       check: { in: pyproject.toml, text: '^\[build-system\]', run: python -m build }
-      beware: [Data files are missing from the wheel unless the build includes them.]
-    - do: Publish from a workflow that runs on tags, as a trusted publisher, with pypa/gh-action-pypi-publish.
+      beware: ['Hatchling leaves out what .gitignore lists, and puts all other files in the source archive, even .env.']
+    - do: 'On PyPI, add a workflow that runs on tags as a trusted publisher. Publish with pypa/gh-action-pypi-publish, in a job with the permission `id-token: write`.'
       files: [.github/workflows/publish.yml]
       check: { in: .github/workflows, text: 'pypi-publish|twine' }
   done: [pip install in a new environment provides a working command]
