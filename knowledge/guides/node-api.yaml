@@ -515,7 +515,7 @@
       files: [src/webhook-worker.js]
       check: { js: 'createHmac\(', with: '[Dd]eliver' }
       beware: [Customers may enter URLs inside your own network (SSRF); reject non-public IP addresses in the URL and in the connection's own `lookup`. An earlier lookup may get another answer., Do not follow redirects.]
-    - do: Show customers their deliveries with status, and let them resend one.
+    - do: Show customers their deliveries with status, and let them redeliver one.
       files: [src/routes/webhooks.js]
       check: { js: 'redeliver|(resend|retry)Delivery' }
     - do: Test with a local server that fails twice and then accepts.

@@ -237,7 +237,7 @@
   steps:
     - do: 'Add the server with its `command` and `args`, or its `url`, to the file of your agent: under `mcpServers` in .mcp.json (Claude Code) or .cursor/mcp.json, and under `servers` in .vscode/mcp.json. Except in Cursor, also set `type`: `http` for a `url`, or `stdio`.'
       files: [.mcp.json]
-      check: { in: .mcp.json .cursor/mcp.json .vscode/mcp.json, text: '"(command|url)"' }
+      check: { run: "grep -snE '\"(command|url)\"' .mcp.json .cursor/mcp.json .vscode/mcp.json | grep ." }
       beware: ['A local server runs with your permissions, so name an exact version of its package.']
     - do: 'Commit the file without tokens. Refer to environment variables instead: `${NAME}` in Claude Code, `${env:NAME}` in Cursor and VS Code. Then restart the agent and approve the server.'
       files: [.mcp.json]

@@ -59,7 +59,7 @@
   steps:
     - do: Choose one place to store them, such as your cloud's secret manager, Vault, or files encrypted with sops and age.
       files: [.sops.yaml]
-      check: { notes: '^sops:|VAULT_ADDR|[Ss]ecrets?[-_ ]?[Mm]anager|[Kk]ey ?[Vv]ault|ExternalSecret' }
+      check: { notes: '^(sops|creation_rules):|VAULT_ADDR|[Ss]ecrets?[-_ ]?[Mm]anager|[Kk]ey ?[Vv]ault|ExternalSecret' }
     - do: Have the platform inject them as files or environment variables at startup, and list their names in .env.example.
       files: [.env.example]
       check: { run: "ls .env.example .env.sample .env.template .example.env 2>/dev/null | grep ." }
@@ -139,7 +139,7 @@
       check: { run: "grep -snE 'cooldown|minimumReleaseAge' .github/dependabot.yml renovate.json .github/renovate.json | grep ." }
     - do: Merge patches automatically (`gh pr merge --auto`, or `automerge` in Renovate) only when the tests would catch a regression.
       files: [.github/workflows]
-      check: { run: "grep -rsnE 'auto-merge|automerge' .github renovate.json | grep ." }
+      check: { run: "grep -rsnE 'auto-?merge|merge .*--auto' .github renovate.json | grep ." }
       beware: ['`--auto` waits only for required checks; without any, it merges at once.']
   done: [An outdated package leads to a tested pull request]
 
@@ -232,9 +232,9 @@
       files: [load/test.js]
       check: { any: 'stages: *\[|scenarios: *\{', with: 'k6' }
       beware: ['Never load-test third-party services, including payment and email; stub them.']
-    - do: Meanwhile, watch CPU, memory, database connections and queues, and note what saturates first.
+    - do: Meanwhile, watch CPU, memory, database connections and queues. Write down what saturates first, and the p95 at that load.
       files: [docs/performance.md]
-      check: { notes: 'p(\(95\)|95 )' }
+      check: { run: "git grep --untracked -niE 'p[(]?95' -- '*.md' ':!*node_modules/*'" }
   done: [The limit and its cause are written down]
 
 - id: uptime-alerts
@@ -246,7 +246,7 @@
   steps:
     - do: Probe the service every minute with the blackbox exporter, from outside its network, over the same path that users take.
       files: [monitoring/blackbox.yml]
-      check: { any: 'blackbox[-_]exporter|probe_success' }
+      check: { any: 'blackbox[-_]exporter|probe_success|prober: ' }
     - do: Choose an SLO, such as 99.9 % of requests succeeding within 500 ms over 30 days.
       files: [docs/slo.md]
       check: { notes: '99[.]9[0-9]? ?%[^;]' }

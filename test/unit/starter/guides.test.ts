@@ -293,3 +293,18 @@ test('writing an MCP server and connecting one each have a known guide', () => {
 test('OpenID is one word, not "open" and "id"', () => {
   assert.match(starter.guide({ goal: 'write an OpenID Connect server' }).guide?.title ?? '', /OpenID/)
 })
+
+test('a check passes after the work of its step, also if other files that it searches are missing', (t) => {
+  for (const [id, step, file, text] of [
+    ['mcp-connect', 1, '.mcp.json', '"command": "node"'],
+    ['kubernetes-secrets', 1, '.sops.yaml', 'creation_rules:'],
+    ['uptime-alerts', 1, 'blackbox.yml', 'prober: http'],
+    ['dependency-updates', 4, '.github/workflows/merge.yml', 'run: gh pr merge --squash --auto'],
+    ['load-test', 4, 'docs/performance.md', 'p95: 300 ms'],
+  ] as const) {
+    const check = entries.find((entry) => entry.id === id)?.steps[step - 1]?.check
+    assert.ok(check)
+    const found = repository(t, { [file]: text })
+    assert.deepEqual(found({ run: `${commandOf(check)} && echo exit:0` }), [`${file}:1`, 'exit:0'], id)
+  }
+})
