@@ -156,15 +156,15 @@
 
 - id: react-accessibility
   title: Make a React app accessible
-  goal: Everything can be done with the keyboard and is announced by screen readers (WCAG 2.2, level AA).
+  goal: Everything works with the keyboard and screen readers (WCAG 2.2 AA).
   also: [accessibility audit, a11y improvements, ARIA and focus management]
   for: { react: '>=18' }
   tags: [react, accessibility, a11y, wcag]
   steps:
-    - do: Add `jsx-a11y` to the `plugins` of oxlint, or install `eslint-plugin-jsx-a11y`, and fix what it reports.
+    - do: Enable `jsx-a11y` in oxlint, or install `eslint-plugin-jsx-a11y`, and fix its findings.
       files: [package.json, .oxlintrc.json]
       check: { any: 'jsx-a11y([^/]|$)' }
-      beware: [Version 6.10 of the ESLint plugin does not install beside ESLint 10.]
+      beware: [Its version 6.10 rejects ESLint 10.]
     - do: Use `button`, `a`, `label` and headings in order, instead of `div` with a click handler.
       why: The browser gives them focus, keyboard handling and a role.
       files: [src]
@@ -175,7 +175,7 @@
     - do: Run `axe-core` over each page in the tests.
       files: [test]
       check: { js: '(^|[^a-zA-Z])[Aa]xe([^a-z]|$)', run: npm test }
-      beware: [Tools find about a third of the problems; try the main tasks with the keyboard and a screen reader.]
+      beware: [Tools miss most problems; also try the keyboard and a screen reader.]
   done: [The main tasks work without a mouse, axe reports nothing]
 
 - id: react-code-splitting

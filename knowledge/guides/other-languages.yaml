@@ -51,21 +51,21 @@
   for: { spring: '>=6' }
   tags: [java, spring, auth, jwt]
   steps:
-    - do: Add `spring-boot-starter-oauth2-resource-server` (with Spring Boot 4, `spring-boot-starter-security-oauth2-resource-server`).
+    - do: Add `spring-boot-starter-oauth2-resource-server` (in Boot 4, `spring-boot-starter-security-oauth2-resource-server`).
       files: [pom.xml, build.gradle]
       check: { run: 'grep -sn oauth2-resource-server pom.xml build.gradle build.gradle.kts | grep .' }
-    - do: Set `issuer-uri`, from which the signing keys are discovered, and `audiences` under `spring.security.oauth2.resourceserver.jwt`.
+    - do: Set `issuer-uri` and `audiences` under `spring.security.oauth2.resourceserver.jwt`.
       files: [src/main/resources/application.yml]
       check: { any: 'issuer-uri' }
-      beware: ['Without `audiences`, the provider''s tokens for other APIs are accepted.']
+      beware: ['Without `audiences`, tokens for other APIs pass.']
     - do: 'Write a `SecurityFilterChain` with the public paths, `anyRequest().authenticated()` and `oauth2ResourceServer(o -> o.jwt(withDefaults()))`.'
       files: [src/main/java]
       check: { java: 'anyRequest\(\)' }
-      beware: [You can disable CSRF protection only if the API uses no sessions or cookies.]
+      beware: [Disable CSRF protection only if the API uses no cookies.]
     - do: Check permissions on methods with `@PreAuthorize` and `@EnableMethodSecurity`.
       files: [src/main/java]
       check: { java: '@PreAuthorize' }
-    - do: Test with `mockMvc` without a token and with `jwt()` from spring-security-test.
+    - do: Test without a token and with `jwt()` from spring-security-test.
       files: [src/test/java]
       check: { java: 'jwt\(\)' }
   done: [A route returns 401 without a token and 403 without the permission]

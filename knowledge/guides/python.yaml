@@ -273,18 +273,18 @@
   for: { python: '>=3.10' }
   tags: [python, logging, observability]
   steps:
-    - do: Install `structlog`, or a JSON formatter for the `logging` module.
+    - do: Install `structlog`.
       files: [pyproject.toml, requirements.txt]
       check: { pip: 'structlog|json-logger' }
-    - do: Configure it once at startup to write to standard output, with the time, level and logger name. Format the logs of libraries with `structlog.stdlib.ProcessorFormatter`.
+    - do: Configure it at startup to write JSON to stdout, with time, level and logger name. Format library logs with `structlog.stdlib.ProcessorFormatter`.
       files: [app/logs.py]
       check: { py: 'structlog\.configure\(|dictConfig\(' }
-      beware: [Messages logged at import time are emitted before the configuration applies.]
+      beware: [Messages logged during imports miss this configuration.]
     - do: Bind a request id in a middleware with `contextvars`, and return it in a header.
-      why: Every log line in the request then has the id without passing it around.
+      why: Every line of the request then has the id.
       files: [app/main.py]
       check: { py: 'bind_contextvars\(|ContextVar\(' }
-    - do: Log events with fields (`log.info("order_paid", order=id)`) instead of sentences, and exceptions with `log.exception`, whose traceback needs the processor `format_exc_info`.
+    - do: Log events with fields (`log.info("paid", order=id)`), and errors with `log.exception`, whose traceback needs the processor `format_exc_info`.
       files: [app]
       check: { py: 'log(ger)?\.exception\(' }
   done: [One id finds all lines of a request]
