@@ -1,8 +1,8 @@
 /**
- * Builds sample projects by following guides: `node scripts/try-guides.ts [express|fastify|fastapi|react|tooling]`.
+ * Builds sample projects by following guides: `node scripts/try-guides.ts [SAMPLE…]`.
  *
  * The check of each step must fail before its work (`knowledge/samples`) is done, and pass afterwards. Needs an npm
- * registry, and for fastapi Python with fastapi, httpx and python-multipart.
+ * registry; for fastapi, Python with fastapi, httpx and python-multipart; for uv, that program and a package index.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'

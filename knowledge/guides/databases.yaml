@@ -229,3 +229,29 @@
       beware: ['A `WHERE` is applied after the index and may leave too few rows; set `hnsw.iterative_scan = strict_order` (pgvector 0.8).']
   done: [Twenty real questions find their passages, EXPLAIN shows the index, Users find only documents that they may read]
   instead: { full-text search: people search for names and codes }
+
+- id: drizzle-start
+  title: Set up Drizzle ORM
+  goal: Drizzle derives types and SQL from your code.
+  also: [typed Drizzle queries on PostgreSQL, drizzle-kit migrations, add Drizzle to a project]
+  for: { drizzle-orm: '>=0.45' }
+  tags: [node, drizzle, orm]
+  steps:
+    - do: Install `drizzle-orm` and `pg`, and for development `drizzle-kit` and `@types/pg`.
+      files: [package.json]
+      check: { dep: drizzle-kit }
+    - do: Export each table of the schema as a `pgTable` from `drizzle-orm/pg-core`.
+      files: [src/db/schema.ts]
+      check: { js: '(pg|mysql|sqlite)Table\(' }
+    - do: 'Export `defineConfig({ dialect: "postgresql", schema: "./src/db/schema.ts", dbCredentials: { url } })` as default, with the URL from the environment.'
+      files: [drizzle.config.ts]
+      check: { file: '*drizzle.config.*' }
+    - do: Run `npx drizzle-kit generate`, read the SQL, and apply it with `npx drizzle-kit migrate`. Commit the folder.
+      files: [drizzle]
+      check: { run: "git grep --untracked -l prevId -- '*snapshot.json'" }
+      beware: ['`drizzle-kit push` can drop data; avoid it in production.']
+    - do: Create one `drizzle(url)` from `drizzle-orm/node-postgres` for all queries.
+      files: [src/db/index.ts]
+      check: { js: 'drizzle\(' }
+      beware: ['`.where(undefined)` matches all rows, also in a delete.']
+  done: [An empty database gets all tables, A misspelt column is a type error]

@@ -408,3 +408,26 @@
       files: [src/locales.test.ts]
       check: { js: 'locales', run: npm test }
   done: [No UI text is hard-coded in a component, A missing translation fails a test]
+
+- id: tailwind-start
+  title: Set up Tailwind CSS 4
+  goal: Pages are styled with utility classes, and only the used ones are shipped.
+  also: [install tailwindcss, Tailwind with Vite, Tailwind classes in a React or Vue app, add Tailwind to a project]
+  for: { tailwindcss: '>=4' }
+  tags: [tailwind, css]
+  steps:
+    - do: Install `tailwindcss` and `@tailwindcss/vite`. Without Vite, as in Next.js, use `@tailwindcss/postcss` and `postcss`.
+      files: [package.json]
+      check: { npm: '"@tailwindcss/(vite|postcss)":' }
+    - do: 'Add `tailwindcss()` to the `plugins` of Vite, or `"@tailwindcss/postcss": {}` to those of postcss.config.mjs.'
+      files: [vite.config.js]
+      check: { js: '@tailwindcss/(vite|postcss)' }
+    - do: Begin the stylesheet with `@import "tailwindcss";`, and import it in the entry file.
+      files: [src/index.css]
+      check: { css: '@import .tailwindcss[^/]' }
+      beware: ['Version 4 has no `init` command, and ignores tailwind.config.js unless `@config` names it.']
+    - do: 'Define your own values there, such as `@theme { --color-brand: teal; }`, and use them as classes: `bg-brand`.'
+      files: [src/index.css]
+      check: { css: '@theme', run: npm run build }
+      beware: ['Write class names in full; `bg-${color}` generates no CSS.', 'Your own rules override the classes unless they are in `@layer base`.']
+  done: [An element with bg-brand has that color in the built app]

@@ -381,3 +381,28 @@
       files: [Dockerfile]
       check: { file: Dockerfile, run: docker build -t app-check . }
   done: [docker run responds on its port, The process in the container is not root]
+
+- id: python-uv
+  title: Manage a Python project with uv
+  goal: Everyone gets the same virtual environment from uv.lock.
+  also: [switch from pip to uv, migrate from pip to uv, migrate to uv, use uv, replace requirements.txt with uv, manage dependencies with uv]
+  for: { python: '>=3.10' }
+  tags: [python, uv]
+  steps:
+    - do: Install uv. Run `uv init --bare` unless there is a pyproject.toml, and set `requires-python` under `[project]` to the oldest version that you support.
+      files: [pyproject.toml]
+      check: { in: pyproject.toml, text: '^requires-python' }
+    - do: Add dependencies with `uv add NAME` or `uv add -r requirements.txt`, and commit uv.lock.
+      files: [pyproject.toml, uv.lock]
+      check: { file: uv.lock }
+      beware: ['`uv pip install` records nothing, and the next `uv sync` removes the package.']
+    - do: Add tools with `uv add --dev pytest`, and run them with `uv run python -m pytest`.
+      why: '`uv run` updates .venv first, and needs no activation.'
+      files: [pyproject.toml]
+      check: { in: pyproject.toml, text: '^\[dependency-groups\]' }
+    - do: In CI and the README, install with `uv sync --locked`; in production, add `--no-dev`.
+      why: It fails if uv.lock does not match pyproject.toml, which `--frozen` does not check.
+      files: [README.md, .github/workflows]
+      check: { notes: 'uv sync.* --locked|UV_LOCKED' }
+      beware: ['`uv run` installs the development tools again unless it has `--no-dev` too.']
+  done: [The tests pass in a fresh clone]
