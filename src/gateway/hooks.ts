@@ -57,6 +57,8 @@ const COMMAND_CHARS = 4_000
  * Milliseconds.
  */
 const KEPT_MS_MAX = 200
+/** Longest time that a command waits until the edits before it are listed. Milliseconds. */
+const EDITS_MS_MAX = 100
 /** Usual time from the end of a command to its event. Milliseconds. */
 const HOOK_MS = 40
 /** Window for detecting duplicate events; short, because some models reuse a call id in every turn. Milliseconds. */
@@ -274,6 +276,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const watched = isWatched && { command: bare?.command ?? command, cwd: bare?.cwd ?? cwd }
     if (BEFORE.test(name)) {
       starts.set(key, { at: clock.now(), id, cwd })
+      if (watched) await Promise.race([capture.starting(watched).catch(logError), sleep(EDITS_MS_MAX)])
       return { text: watched ? capture.warning(watched) : undefined }
     }
     const ran = watched && {

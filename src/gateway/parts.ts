@@ -100,7 +100,10 @@ export interface GatewayParts {
   readonly comparison: Pick<Comparison, 'compare' | 'forecast' | 'record' | 'solved' | 'withDifferences'>
   readonly folders: Pick<Folders, 'add' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
-  readonly capture: Pick<Capture, 'briefing' | 'failed' | 'keep' | 'passed' | 'repeats' | 'stepped' | 'warning'>
+  readonly capture: Pick<
+    Capture,
+    'briefing' | 'failed' | 'keep' | 'passed' | 'repeats' | 'starting' | 'stepped' | 'warning'
+  >
   /** Returns why the fixes of commands in a folder are not captured. */
   readonly whyCaptureOff: (folder: string) => Promise<string | undefined>
   /** Returns why the node's folder cannot be read; undefined if it can. */

@@ -157,6 +157,7 @@ export function gatewayBench({
     capture: {
       briefing: async () => undefined,
       repeats: () => false,
+      starting: async () => {},
       stepped: () => {},
       warning: () => undefined,
       failed: async () => {},

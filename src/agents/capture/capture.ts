@@ -16,10 +16,11 @@ import {
   withoutUndoing,
 } from './cause.ts'
 import { type Attempt, Failures, type Failure as OpenFailure, hasLeftSandbox, withLaterSteps } from './failures.ts'
+import { HandEdits } from './hand-edits.ts'
 import type { History, PastFailure } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
 import { addsRunner } from './other-call.ts'
-import { type Command, INSTALLS, inAnyClone, lastArgumentOf, type Period, SWITCHES } from './steps.ts'
+import { type Command, INSTALLS, inAnyClone, isHandEdit, lastArgumentOf, type Period, SWITCHES } from './steps.ts'
 import { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
 import { hasUserStep } from './transcripts.ts'
 import {
@@ -76,6 +77,7 @@ interface Failure extends OpenFailure {
   tree: string | undefined
   /** A step ended before the snapshot, so that may contain a part of the fix. It still shows later edits. */
   isTreeLate?: boolean
+  readonly edits: HandEdits
   /** Versions at the time of the failure: its fix may change them. */
   installed: Versions
   /** Length of Git's reflog at the time of the failure. */
@@ -112,7 +114,32 @@ export class Capture {
     this.#parts = parts
   }
 
+  /** Records the edits since the last command, before this one can write the same files. */
+  async starting({ cwd }: Command): Promise<void> {
+    const { clock, workspace } = this.#parts
+    const [now, failures] = [clock.now(), this.#openIn(cwd)]
+    const root = failures[0]?.root
+    const last = root && (await workspace.lastOf(root))
+    if (!root || !last) return
+    const written = workspace.written(root)
+    await Promise.all(failures.map(({ edits, tree }) => edits.starting(now, written, tree === last)))
+  }
+
+  #ended({ command, cwd }: Command): void {
+    const failures = this.#openIn(cwd)
+    if (failures.length > 0 && !isHandEdit(command))
+      for (const { edits } of failures) edits.ended(this.#parts.clock.now())
+  }
+
+  /** Returns the open errors of the project around a folder. */
+  #openIn(cwd: string): readonly Failure[] {
+    const root = this.#parts.workspace.rootOf(realFolderOf(cwd))
+    return this.#failures.all().flatMap((one) => (one.root === root ? [one, ...one.earlier] : []))
+  }
+
   async failed(given: CommandRun, output: string, answer: Answer): Promise<void> {
+    const since = this.#parts.clock.now()
+    this.#ended(given)
     const line = withoutLinks(given)
     const { problem } = answer
     const root = this.#parts.workspace.rootOf(line.cwd)
@@ -136,7 +163,8 @@ export class Capture {
     // An agent does not wait for the snapshot, so its next command may end first.
     this.#failures.add({
       ran,
-      since: this.#parts.clock.now(),
+      since,
+      edits: new HandEdits([root, ran.cwd], since),
       root,
       // Copied, because a slice of a string keeps the whole log in memory. A string alone would not be copied.
       ...structuredClone({
@@ -154,7 +182,7 @@ export class Capture {
     const subfolders = await copiedSubfoldersOf(root)
     if ((await this.#modeOf(failure, subfolders)) === 'off') return this.#failures.close(ran)
     const [tree, installed] = await Promise.all([
-      this.#parts.workspace.snapshot(root, this.#parts.clock.now(), await this.#hiddenOf(subfolders)),
+      this.#parts.workspace.snapshot(root, since, await this.#hiddenOf(subfolders), failure.edits.unseenAt),
       installedIn(ran.cwd),
       failure.reflogChars,
     ])
@@ -182,6 +210,7 @@ export class Capture {
 
   /** Records a command that may be part of the fix for other, failing commands. */
   stepped(ran: CommandRun): void {
+    this.#ended(ran)
     this.#failures.stepped(withoutLinks(ran), this.#periodOf(ran))
   }
 
@@ -201,6 +230,7 @@ export class Capture {
       return undefined
     }
     this.#failures.close(failure.ran)
+    this.#ended(line)
     if (hasLeftSandbox(failure, ran)) return undefined
     if (hasUserStep(ran.transcript, (failure.earlier[0] ?? failure).since)) return undefined
     if (failure.known.length === 0) failure.known = await this.#doubtedFor(failure)
@@ -248,7 +278,7 @@ export class Capture {
    */
   async #causeOf(failure: Failure, success: Success): Promise<Cause | undefined> {
     failure.shown = appliedOf(failure.known, failure.steps) ?? failure.shown
-    const { reflogChars, root, shown, steps, tree: before } = failure
+    const { edits, reflogChars, root, shown, steps, tree: before } = failure
     // People run Git without `mcp-swarm run`.
     const isSeen = [failure.ran, ...steps].some(({ command }) => SWITCHES.test(command))
     if (!isSeen && hasSwitched((await reflogOf(root)).slice(await reflogChars))) return undefined
@@ -258,16 +288,23 @@ export class Capture {
     const hidden = before === undefined ? [] : await this.#hiddenOf(await copiedSubfoldersOf(root))
     // One after the other: a file that a snapshot adds between two listings would look like one with a filter.
     const tree = before && (await workspace.snapshot(root, success.to, hidden))
-    const isEditUnseen =
-      before !== undefined && (await workspace.unseenWrittenAt(root, hidden, failure.since)).some(isEdit)
-    const wanted = { since: failure.since, mayBeEdit: (one: ChangedFile) => mayBeEdit(one, steps, success) }
+    const unseenAt = before === undefined ? [] : await workspace.unseenWrittenAt(root, hidden, failure.since)
+    const isEditUnseen = edits.isReset || [...edits.unseenAt, ...unseenAt].some(isEdit)
+    const wanted = {
+      since: failure.since,
+      edits: edits.isWatched ? edits.firstAt : undefined,
+      mayBeEdit: (one: ChangedFile) => mayBeEdit(one, steps, success),
+    }
     const changes = before && tree && !isEditUnseen && (await workspace.changes(root, before, tree, wanted))
     const allChanges = !failure.isTreeLate && changes
     const effective = allChanges ? withoutUndoing(steps, allChanges) : steps
     const cause = allChanges ? causeOf(allChanges, effective, success, failure.output) : undefined
     const isDiffTooLarge = tree !== undefined && changes === undefined
+    // Only the event before a command tells who deleted a file.
+    const isByHand = ({ at, firstAt = at, isCleaned }: ChangedFile): boolean =>
+      isEdit(at) || isEdit(firstAt) || (at === 0 && !isCleaned && !edits.isWatched)
     const isEdited =
-      isEditUnseen || isDiffTooLarge || (changes || []).some(({ at, file }) => isEdit(at) && !PROSE.test(file))
+      isEditUnseen || isDiffTooLarge || (changes || []).some((one) => isByHand(one) && !PROSE.test(one.file))
     // If the error came again after the edit, something else made the command succeed.
     const { againAt = -1 } = failure
     const isUntried = (changes || []).some(({ at, file }) => at > againAt && cause?.files.includes(file))

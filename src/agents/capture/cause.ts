@@ -31,12 +31,12 @@ const STEPS_MAX = 3
 const FILES_MAX = 5
 const LINES_MAX = 30
 const PATCH_CHARS_MAX = 8_000
-/** Tolerance for the time stamps of files, milliseconds. Small before a command: agents run one right after an edit. */
-const SLACK_MS = { before: 10, after: 50 } as const
+/** Tolerance for the time stamps of files, milliseconds. Small, because agents edit right before and after a command. */
+export const SLACK_MS = { before: 10, after: 1 } as const
 
-const LOCK = /(?:^|[-.])lock(?:$|\.|file)|^(?:go\.sum|npm-shrinkwrap\.json|gradle\.lockfile)$/i
+export const LOCK = /(?:^|[-.])lock(?:$|\.|file)|^(?:go\.sum|npm-shrinkwrap\.json|gradle\.lockfile)$/i
 /** Files that both people and package managers write. */
-const MANIFEST = /(?:^|\/)(?:Cargo\.toml|go\.mod|package\.json)$/
+export const MANIFEST = /(?:^|\/)(?:Cargo\.toml|go\.mod|package\.json)$/
 const ADDS_PACKAGES = /^(?:\(cd \S+ && )?(?:npm|pnpm|yarn|bun|cargo) (?:install|add|i)(?: [^;&|]*|\))?$/
 /** A key of a manifest that an installation writes only if it is one of its arguments. */
 const OWN_KEY = /^"?(?!(?:name|version|packageManager)["=]|@types\/)([^"=]+)(?:":|=)"(?![\w+]+:|\.\.?\/)/
@@ -58,14 +58,14 @@ export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
 const isEditedInline = (file: string, { edit }: Success): boolean => edit?.includes(basename(file)) ?? false
 
 function isByHand(
-  { at, createdAt = at, file, isCleaned }: ChangedFile,
+  { at, firstAt = at, file, isCleaned }: ChangedFile,
   steps: readonly Step[],
   success: Success,
 ): boolean {
   if (isEditedInline(file, success)) return true
   if (isCleaned && steps.some(({ command }) => CLEANS.test(command))) return false
   const writers = steps.filter(({ command }) => !CHANGES_MODE.test(command))
-  return !isWrittenBy([...steps, success], at) || !isWrittenBy([...writers, success], createdAt)
+  return !isWrittenBy([...steps, success], at) || !isWrittenBy([...writers, success], firstAt)
 }
 
 /** Returns whether a manifest that a command wrote last has a line that the command does not write. */

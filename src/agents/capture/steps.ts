@@ -244,6 +244,10 @@ export const lastArgumentOf = (command: string): string | undefined =>
 export const isEditing = (command: string): boolean =>
   EDITS.test(withoutMessages(command).replaceAll(LOGGED, '')) && riskOf(command) !== 'none'
 
+/** Returns whether a command does what a person does in an editor: it edits files, or deletes some without being a step. */
+export const isHandEdit = (command: string): boolean =>
+  isEditing(command) || (REMOVES.test(command) && useOf(command) === 'none')
+
 /** Replaces the texts that agents pass to `git commit` and `gh` as `"$(cat <<EOF …)"`. */
 const withoutMessages = (command: string): string =>
   command.replaceAll(/"\$\(cat <<["']?(\w+)["']?\n[\s\S]*?\n\1\n\s*\)"/g, '""')

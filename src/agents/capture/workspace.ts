@@ -49,6 +49,8 @@ const SETTINGS =
 /** Data and reports, which programs write and no formatter does. */
 const OUTPUT =
   /\.(?:aux|[ct]sv|info|jsonl|lcov|map|min\.\w+|ndjson|out|pid|sarif|svg|tap|tfstate(?:\.backup)?|trx)$|^(?:report\.html|db\/structure\.sql)$/
+/** Data that people edit too. */
+const TABLE = /\.(?:[ct]sv|jsonl|ndjson)$/
 /** Folders that a run of the tests replaces. */
 const REPORTS = /(?:^|\/)(?:htmlcov|lcov-report|playwright-report|test-results|TestResults|\.nyc_output)\//
 /** Code that a generator or a package manager writes, often without a header comment. */
@@ -66,8 +68,8 @@ export interface FileChange {
   readonly patch: string
   /** Modification time, milliseconds since 1970; 0 if it is irrelevant or unknown, as for most deleted files. */
   readonly at: number
-  /** Creation time of new source code, milliseconds since 1970, if the file system has it. */
-  readonly createdAt?: number
+  /** Time of an earlier change, if one is known: an edit between commands, or the creation of source code. */
+  readonly firstAt?: number
   /** True for a generated file that was deleted. */
   readonly isCleaned?: boolean
   /** True for code that people write: it existed before, and is neither a setting nor generated. */
@@ -77,6 +79,8 @@ export interface FileChange {
 const NO_LINES = { added: [], removed: [], patch: '' }
 
 export type ChangedFile = Omit<FileChange, keyof typeof NO_LINES>
+
+export type Written = Pick<FileChange, 'at' | 'file'>
 
 /** Reads the output of `git diff`. */
 export const changesIn = (diff: string): readonly FileChange[] =>
@@ -93,7 +97,18 @@ export const changesIn = (diff: string): readonly FileChange[] =>
 const changedAt = (found: Stats | undefined, since: number): number =>
   found === undefined ? 0 : found.mtimeMs < since ? found.ctimeMs : found.mtimeMs
 
-const isGenerated = (file: string): boolean => GENERATED.test(file) || REPORTS.test(file) || MANAGED.test(file)
+/** Returns when files were last changed. A deleted one has the time of the folder around it. */
+async function timesOf(root: string, files: readonly string[]): Promise<readonly Written[]> {
+  const written: Written[] = []
+  for (const file of files) {
+    let found: Stats | undefined
+    for (const path of upFrom(file)) found ??= await lstat(join(root, path)).catch(() => undefined)
+    written.push({ file, at: found?.ctimeMs ?? 0 })
+  }
+  return written
+}
+
+export const isGenerated = (file: string): boolean => GENERATED.test(file) || REPORTS.test(file) || MANAGED.test(file)
 
 const isSource = (root: string, file: string): boolean =>
   !basename(file).startsWith('.') &&
@@ -192,6 +207,8 @@ export const hasSwitched = (reflog: string): boolean =>
 interface Selection {
   /** Time of the first snapshot, milliseconds since 1970. */
   readonly since: number
+  /** Times of the edits between commands; undefined if they were not watched. */
+  readonly edits?: ReadonlyMap<string, number> | undefined
   /** Selects the files whose lines are read: a command may write any amount. */
   readonly mayBeEdit: (file: ChangedFile) => boolean
 }
@@ -213,11 +230,19 @@ export class Workspace {
     return isProject(found) ? found : undefined
   }
 
-  /** Returns the id of a snapshot of all files outside the `hidden` folders; undefined if Git is missing or takes too long. */
-  snapshot(root: string, now: number, hidden: readonly string[] = []): Promise<string | undefined> {
+  /**
+   * Returns the id of a snapshot of all files outside the `hidden` folders; undefined if Git is missing or takes too long.
+   * `lateAt` gets the times of the changes after `now` that it already contains.
+   */
+  snapshot(
+    root: string,
+    now: number,
+    hidden: readonly string[] = [],
+    lateAt?: number[],
+  ): Promise<string | undefined> {
     // Snapshots run one at a time, because Git locks its index.
     const tree = Promise.resolve(this.#last.get(root)?.tree).then((last) =>
-      this.#snapshot(root, hidden, last).catch(() => undefined),
+      this.#snapshot(root, hidden, last, lateAt && ((at) => at > now && lateAt.push(at))).catch(() => undefined),
     )
     this.#last.set(root, { at: now, tree })
     for (const [other, { at }] of this.#last) {
@@ -228,17 +253,27 @@ export class Workspace {
     return tree
   }
 
+  /** Returns the id of a project's last snapshot. */
+  readonly lastOf = async (root: string): Promise<string | undefined> => this.#last.get(root)?.tree
+
+  /** Returns the files that differ from the last snapshot. It copies nothing, because a command waits for it. */
+  async written(root: string): Promise<readonly Written[]> {
+    const names = await this.#git(root, 'ls-files', '-z', '--others', '--modified', '--exclude-standard')
+    // Git lists new files first.
+    return timesOf(root, (names.match(/[^\0]+/g) ?? []).slice(-DIFF_FILES_MAX))
+  }
+
   /** Returns the files that differ between two snapshots, or undefined if the diff is too large. */
   async changes(
     root: string,
     before: string,
     after: string,
-    { since, mayBeEdit }: Selection = { since: 0, mayBeEdit: () => true },
+    selection: Selection = { since: 0, mayBeEdit: () => true },
   ): Promise<readonly FileChange[] | undefined> {
     if (before === after) return []
     try {
-      const files = await this.#changedFiles(root, [before, after], since)
-      const paths = files.filter(mayBeEdit).map(({ file }) => `:(literal)${file}`)
+      const files = await this.#changedFiles(root, [before, after], selection)
+      const paths = files.filter(selection.mayBeEdit).map(({ file }) => `:(literal)${file}`)
       if (paths.length > DIFF_FILES_MAX) return undefined
       const args = ['diff', '--no-color', '--no-ext-diff', '--no-renames', '-U2', before, after, '--', ...paths]
       const diffs = Map.groupBy(paths.length > 0 ? changesIn(await this.#git(root, ...args)) : [], ({ file }) => file)
@@ -249,7 +284,11 @@ export class Workspace {
   }
 
   /** Lists the files that differ, without deleted reports and without notebooks that were only run. */
-  async #changedFiles(root: string, trees: readonly string[], since: number): Promise<readonly ChangedFile[]> {
+  async #changedFiles(
+    root: string,
+    trees: readonly string[],
+    { edits, since }: Selection,
+  ): Promise<readonly ChangedFile[]> {
     const list = await this.#git(root, 'diff-tree', '-r', '-z', '--name-status', ...trees)
     const files: ChangedFile[] = []
     for (const [, status, file = ''] of list.matchAll(/(\w)\0([^\0]+)\0/g)) {
@@ -266,13 +305,13 @@ export class Workspace {
       const found = await lstat(join(root, folder || file)).catch(() => undefined)
       const at = changedAt(found, since)
       const isCode = !found?.isSymbolicLink() && isSource(root, file)
-      const createdAt = found?.birthtimeMs ?? 0
+      const createdAt = isCode && status === 'A' ? (found?.birthtimeMs ?? 0) : 0
       files.push({
         file,
         at,
-        isSource: isCode && status !== 'A',
-        isCleaned,
-        ...(isCode && status === 'A' && createdAt > since && createdAt < at ? { createdAt } : {}),
+        isSource: status !== 'A' && (isCode || (!edits && TABLE.test(file) && !isGenerated(file))),
+        isCleaned: isCleaned && !edits?.has(file),
+        firstAt: edits?.get(file) ?? (createdAt > since ? Math.min(createdAt, at) : at),
       })
     }
     return files
@@ -303,7 +342,12 @@ export class Workspace {
     )
   }
 
-  async #snapshot(root: string, hidden: readonly string[], last: string | undefined): Promise<string> {
+  async #snapshot(
+    root: string,
+    hidden: readonly string[],
+    last: string | undefined,
+    onCopied?: (at: number) => unknown,
+  ): Promise<string> {
     if (!existsSync(this.#repositoryOf(root))) await this.#create(root)
     const folders = hidden.map((folder) => relativePath(root, folder))
     // The copy of the project's index has the names of their files.
@@ -315,12 +359,14 @@ export class Workspace {
       ...exclusionsOf(filtered, plain),
       ...[...folders, ...(await largeFiles(root, plain))].map(exclusionOf),
     ]
-    await this.#git(root, 'add', '--all', '--ignore-errors', '--', ...leftOut).catch(
+    const added = await this.#git(root, 'add', '--all', '--verbose', '--ignore-errors', '--', ...leftOut).catch(
       (error: { readonly code?: unknown }) => {
         // Exit code 1: some files were left out, such as unreadable ones.
         if (error.code !== 1) throw error
       },
     )
+    if (onCopied)
+      for (const { at } of await timesOf(root, added?.match(/(?<=^\w+ ').+(?='$)/gm) ?? plain)) onCopied(at)
     return (await this.#git(root, 'write-tree', '--missing-ok')).trim()
   }
 

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { constants, existsSync } from 'node:fs'
 import { constants as os } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, shellWord } from '../../common/index.ts'
 import { answeringNode, call, environmentHeader, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
@@ -22,6 +23,8 @@ const TAIL_BYTES = 1024 * 1024
 const ASK_MS_MAX = 5_000
 /** Time-out for the fix: a node's first question loads the built-in fixes, which is slow on a busy machine. Milliseconds. */
 const FIX_MS_MAX = 10_000
+/** Longest time that a command waits for the node before it starts, as with a hook. Milliseconds. */
+const START_MS_MAX = 300
 const NEWLINE = 10
 const NOT_FOUND = 127
 const NOT_EXECUTABLE = 126
@@ -41,6 +44,8 @@ const CRASHES: Readonly<Record<number, string>> = {
 
 /** Runs a command unchanged, and prints the known fix below a failure. */
 export async function run(words: readonly string[], flags: Flags<'run'>): Promise<number> {
+  const command = words.map(shellWord).join(' ')
+  await Promise.race([announce(command, flags).catch(() => {}), sleep(START_MS_MAX, undefined, { ref: false })])
   const started = Date.now()
   const { code, isStopped, printed } = await runBare(words, flags)
   if (isStopped) return code
@@ -50,7 +55,7 @@ export async function run(words: readonly string[], flags: Flags<'run'>): Promis
     say(crash)
     output += `\n${crash}\n`
   }
-  const ended: CommandResult = { command: words.map(shellWord).join(' '), started, code, output }
+  const ended: CommandResult = { command, started, code, output }
   try {
     if (code !== 0) await printFix(ended, flags)
     await learn(ended, flags)
@@ -58,6 +63,13 @@ export async function run(words: readonly string[], flags: Flags<'run'>): Promis
     note(error)
   }
   return code
+}
+
+/** Tells the node that a command starts, so that it can tell earlier edits from what the command writes. */
+async function announce(command: string, flags: Flags<'run'>): Promise<void> {
+  if (process.env['MCP_SWARM_CAPTURE'] === 'off') return
+  const body = { hook_event_name: 'PreToolUse', cwd: process.cwd(), tool_input: { command } }
+  await call(await answeringNode(flags), 'POST /v1/hooks', { timeoutMs: START_MS_MAX, body })
 }
 
 /** Prints an error without failing: the exit code must remain the command's. */

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { execSync } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate } from 'node:timers/promises'
+import { SLACK_MS } from '../../../../src/agents/capture/cause.ts'
 import { Capture, History, Workspace } from '../../../../src/agents/capture/index.ts'
 import { scratch } from '../../../support/storage.ts'
 
@@ -12,14 +13,32 @@ import { scratch } from '../../../support/storage.ts'
 const notebook = (source: string, result: string): string =>
   JSON.stringify({ cells: [{ cell_type: 'code', source, outputs: [result] }] }, null, 1)
 
-/** Lets the clock pass the tolerance for time stamps: a test cannot set a file's change or creation time. */
-const tick = (): Promise<void> => sleep(25)
+/** Waits until new files get a time beyond the tolerance: a test cannot set a file's change or creation time. */
+async function tick(folder: string, slackMs: number): Promise<void> {
+  const [probe, end] = [join(folder, 'probe'), Date.now() + 1 + slackMs]
+  do {
+    await setImmediate()
+    writeFileSync(probe, '.')
+  } while (statSync(probe).ctimeMs <= end)
+}
 
-/** Returns the action that is saved if `command` has the effect of a script. `before` precedes the failure, `byHand` follows it. */
+/**
+ * Returns the action or outcome that is saved if `command` has the effect of a script. `before` precedes the failure,
+ * `early` its snapshot, `byHand` and the reported `lines` the command, and `after` the success.
+ */
 async function actionAfter(
   t: TestContext,
   script: string,
-  { before = ':', byHand = ':', command = 'make setup' } = {},
+  {
+    before = ':',
+    byHand = '',
+    command = 'make setup',
+    early = '',
+    after = '',
+    lines = [] as string[],
+    isWatched = true,
+    isKnown = false,
+  } = {},
 ): Promise<string | undefined> {
   const folder = scratch(t)
   const cwd = join(folder, 'shop')
@@ -28,26 +47,38 @@ async function actionAfter(
   writeFileSync(join(cwd, 'a.ipynb'), notebook('print(a)', 'error'))
   execSync(`touch -t 202001010000 a.sample; ${before}`, { cwd })
   let action: string | undefined
+  const change = async (line: string): Promise<void> => {
+    if (line === '') return
+    await tick(folder, SLACK_MS.after)
+    execSync(line, { cwd })
+    await tick(folder, SLACK_MS.before)
+  }
   const capture = new Capture({
-    ask: (async (_kind: string, input: { action?: string }) => {
-      action ??= input.action
-      return { id: 'k_aaaaaaaaaaaaaaaa', fixes: [] }
+    ask: (async (_kind: string, input: { action?: string; result?: string }) => {
+      action ??= input.action ?? input.result
+      return { id: 'k_aaaaaaaaaaaaaaaa', fixes: [], trust: { confirmed: true } }
     }) as never,
     workspace: new Workspace(join(folder, 'git')),
     history: new History({ lines: [], append: () => {}, close: async () => {} }),
     clock: Date,
-    modeOf: async () => 'on',
+    modeOf: () => changedEarly.then(() => 'on'),
   })
-  const ran = { cwd, command: 'make', agent: 'test', startedAt: Date.now() }
-  await tick()
-  await capture.failed(ran, 'Error: logo.png', { problem: { message: 'Error' }, fixes: [] } as never)
-  execSync(byHand, { cwd })
-  await tick()
-  const startedAt = Date.now()
-  execSync(script, { cwd })
-  await tick()
-  await capture.passed({ ...ran, command, startedAt })
-  await capture.passed({ ...ran, startedAt: Date.now() })
+  const ran = { cwd, command: 'make', agent: 'test' }
+  const pass = async (line: string, effect = line): Promise<void> => {
+    const startedAt = Date.now()
+    if (isWatched) await capture.starting(ran)
+    await change(effect)
+    await capture.passed({ ...ran, command: line, startedAt })
+  }
+  const fixes = isKnown ? [{ band: 'known', solution: { action: '', commands: [{ run: command }] } }] : []
+  await tick(folder, SLACK_MS.after)
+  const changedEarly = setImmediate(early).then(change)
+  await capture.failed(ran, 'Error: logo.png', { problem: { message: 'Error' }, fixes } as never)
+  await change(byHand)
+  for (const line of lines) await pass(line)
+  await pass(command, script)
+  await change(after)
+  await pass('make', '')
   return action
 }
 
@@ -98,5 +129,38 @@ for (const [byHand, script = ':', command = 'make setup'] of [
 ] as const)
   test(`a command is not shared after \`${byHand}\` by hand`, async (t) => {
     const before = `${BUILT}; echo 1 > ../b.sh`
-    assert.doesNotMatch((await actionAfter(t, script, { before, byHand, command })) ?? '', /^Run/)
+    assert.doesNotMatch((await actionAfter(t, script, { before, byHand, command, isWatched: false })) ?? '', /^Run/)
   })
+
+const IGNORED = `${BUILT}; echo '*.db' > .gitignore; mkdir node_modules; echo 1 | tee a.db a.json yarn.lock`
+
+for (const [script, options] of [
+  ['echo 3 >> a.csv', { byHand: 'echo 2 > a.csv' }],
+  ['echo 3 >> a.csv', { byHand: 'echo 2 > a.csv', isWatched: false }],
+  ['echo 3 >> a.json', { lines: ['echo 2 > a.json'] }],
+  ['mkdir vendor; echo 2 > vendor/a.go', { byHand: 'rm -r vendor' }],
+  ['mkdir node_modules', { byHand: 'rmdir node_modules' }],
+  ['touch a.db', { byHand: 'rm a.db' }],
+  [':', { byHand: 'echo 2 > yarn.lock' }],
+  [':', { lines: ['rm vendor/a.go'], command: 'make clean' }],
+  [':', { early: 'echo 2 > a.c' }],
+  [':', { after: 'echo 2 > a.json', isWatched: false }],
+  [':', { byHand: 'rm a.c', isKnown: true }],
+  [':', { byHand: 'rm a.c', isKnown: true, isWatched: false }],
+] satisfies [string, Parameters<typeof actionAfter>[2]][])
+  test(`a command gets no credit beside ${JSON.stringify(options)}`, async (t) => {
+    assert.doesNotMatch((await actionAfter(t, script, { before: IGNORED, ...options })) ?? '', /^Run|^worked/)
+  })
+
+test('a known fix that deletes files has worked', async (t) => {
+  assert.equal(await actionAfter(t, 'rm -r a.c node_modules', { before: IGNORED, isKnown: true }), 'worked')
+})
+
+test('an edit that was undone does not count', async (t) => {
+  const lines = ['echo two > a.csv', 'echo one > a.csv']
+  assert.equal(await actionAfter(t, 'echo 3 > a.csv', { lines }), 'Run `make setup`.')
+})
+
+test('a lockfile that an editor updates with its manifest does not hide the fix', async (t) => {
+  assert.match((await actionAfter(t, '', { byHand: 'echo 1 | tee Cargo.toml Cargo.lock' })) ?? '', /Cargo\.toml/)
+})

@@ -120,3 +120,16 @@ test('local rules keep files out even if Git refuses the repository', async (t) 
   const written = ['a.txt', 'mine.cfg', 'secret.cfg']
   assert.deepEqual(await changedBy(() => written.forEach((name) => write(name, 'two\n'))), ['a.txt -one +two'])
 })
+
+test('more than 1,000 files are compared only if few of them may be edits', async (t) => {
+  const { root, workspace, write } = project(t)
+  const before = (await workspace.snapshot(root, 0)) ?? ''
+  for (let at = 0; at <= 1_000; at++) write(`${at}.txt`, '')
+  const after = (await workspace.snapshot(root, 0)) ?? ''
+  assert.equal(await workspace.changes(root, before, after), undefined)
+  const changes = await workspace.changes(root, before, after, {
+    since: 0,
+    mayBeEdit: ({ file }) => file !== '0.txt',
+  })
+  assert.equal(changes?.length, 1_001)
+})
