@@ -221,19 +221,30 @@ function bareInstall(line: string): string {
   return rest.match(PART)?.every((part) => INVESTIGATES.test(part.trim())) ? install : command
 }
 
+/** Errors that often go away by themselves. */
+const TRANSIENT =
+  /\b(?:timed out|Timeout(?:Error|Exception)(?!['"])|timeout (?:of )?\d+ ?m?s|i\/o timeout|deadline exceeded|ETIMEDOUT|ECONNRESET|EAI_AGAIN|connection reset|socket hang up|temporary failure|too many requests|bad gateway|service unavailable|did not (?:answer|respond))\b/i
+/** Steps that may end such an error: they control a service or change a setting. */
+const RECONNECTS =
+  /\b(?:(?:re)?start|up|serve|server|service|systemctl|docker|podman|kubectl|config|export|env)\b|timeout|proxy|registry|index-url|mirror|vpn|dns/i
+/** `tsc` is a check, unless the error is about the files that it emits. */
+const EMITS = /^(?:npx |bunx |yarn |pnpm (?:exec )?)?tsc(?: -[bp]| --build| --project| --force| [\w.][\w./-]*)*$/
+const NOT_BUILT = /cannot find .*\b(?:dist|build|out)\/|has not been built|failed to resolve entry/i
+
 /** Returns a command as a step if it may be a part of a fix, in a form that works in the folder of the failure. */
 export function stepsIn(
-  { ran, root }: { readonly ran: Command; readonly root: string },
+  { problem = '', ran, root }: { readonly problem?: string; readonly ran: Command; readonly root: string },
   line: Command,
   period: Period,
 ): readonly Step[] {
   const command = bareInstall(inAnyClone(line, root))
-  const use = useOf(command)
+  const use = EMITS.test(command) && NOT_BUILT.test(problem) ? 'repeatable' : useOf(command)
   if (use === 'none') return []
   const path = relativePath(ran.cwd, line.cwd)
   const inFolder = path === '' || command.startsWith('export ') ? command : `(cd ${shellWord(path)} && ${command})`
   const isUnfinished = period.isUnfinished || IN_BACKGROUND.test(command)
-  return [{ command: inFolder, isRepeatable: use === 'repeatable', ...period, isUnfinished }]
+  const isChance = TRANSIENT.test(problem) && !isUnfinished && !RECONNECTS.test(command)
+  return [{ command: inFolder, isRepeatable: use === 'repeatable' && !isChance, ...period, isUnfinished }]
 }
 
 /** Returns the last argument of a command that is not an option. */

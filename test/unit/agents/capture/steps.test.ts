@@ -3,12 +3,13 @@ import { test } from 'node:test'
 import { type Failure, Failures } from '../../../../src/agents/capture/failures.ts'
 import { isCheck, isEditing, stepsIn } from '../../../../src/agents/capture/steps.ts'
 
-const isStep = (command: string): boolean =>
+const isStepFor = (problem: string, command: string): boolean =>
   stepsIn(
-    { ran: { command: 'make', cwd: '/shop' }, root: '/shop' },
+    { problem, ran: { command: 'make', cwd: '/shop' }, root: '/shop' },
     { command, cwd: '/shop' },
     { from: 0, to: 1 },
   ).some(({ isRepeatable }) => isRepeatable)
+const isStep = (command: string): boolean => isStepFor('', command)
 
 test('read-only probes are not steps of a fix, but their writing relatives are', () => {
   const probes = [
@@ -83,4 +84,21 @@ test('a failure that never passes does not collect steps for ever', () => {
   failures.add({ ran, root: '/shop', problem: 'command not found' })
   for (let at = 0; at <= 200; at++) failures.stepped({ command: 'git pull', cwd: '/shop' }, { from: at, to: at })
   assert.equal(failures.of(ran), undefined)
+})
+
+test('an error that may pass by itself is fixed only by a service or a setting', () => {
+  const steps = ['docker compose up -d', 'npm config set fetch-retries 5', 'node api.js &']
+  for (const problem of ['read ECONNRESET', 'Test timed out in 5000ms.'])
+    assert.deepEqual(
+      ['npm install', 'make docs', ...steps].filter((one) => isStepFor(problem, one)),
+      steps,
+    )
+  assert.ok(isStepFor("cannot import name 'TimeoutError' from 'redis'", 'pip install -U redis'))
+})
+
+test('tsc is a step only if its output is missing', () => {
+  const missing = "Cannot find module '/shop/dist/a.js'"
+  assert.ok(isStepFor(missing, 'npx tsc -b'))
+  assert.ok(!isStepFor(missing, 'npx tsc -b --noEmit'))
+  assert.ok(!isStepFor("Cannot find module 'zod'", 'npx tsc -b'))
 })
