@@ -61,6 +61,8 @@ const KEPT_MS_MAX = 200
 const EDITS_MS_MAX = 100
 /** Usual time from the end of a command to its event. Milliseconds. */
 const HOOK_MS = 40
+/** Longest such time, on a busy machine. Milliseconds. */
+const HOOK_MS_MAX = 1_000
 /** Window for detecting duplicate events; short, because some models reuse a call id in every turn. Milliseconds. */
 const REPEATED_MS_MAX = 2_000
 /** Event of `mcp-swarm run`, which has the exit code and waits for the captured fix. */
@@ -281,7 +283,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     }
     const ran = watched && {
       ...watched,
-      startedAt: event.started ?? start?.at ?? (event.duration && clock.now() - event.duration - HOOK_MS),
+      startedAt: startOf(event, start, clock.now()),
       agent: name === RUN ? 'mcp-swarm run' : 'hook',
       // Subagents have the session id of their parent.
       session: event['agent_id'] ? `${event.session_id}\n${contextKey(event)}` : event.session_id,
@@ -351,6 +353,16 @@ const ASK_USER = 'Ask the user; if they agree, call share_knowledge with the err
 const NOTHING: HookOutput = { text: undefined }
 const commandOf = ({ tool_input: input }: Event): string | undefined =>
   input?.command?.trim().slice(0, COMMAND_CHARS) || undefined
+
+/** Returns when a command started. Claude Code asks for permission after its first event, and the user may edit meanwhile. */
+function startOf(
+  { duration, duration_ms: ranMs, started }: Event,
+  start: Start | undefined,
+  now: number,
+): number | undefined {
+  if (start && typeof ranMs === 'number') return Math.max(start.at, now - ranMs - HOOK_MS_MAX)
+  return started ?? start?.at ?? (duration && now - duration - HOOK_MS)
+}
 
 /** Returns undefined if the command succeeded. */
 function outputOfFailure(event: Event): string | undefined {

@@ -550,3 +550,23 @@ test('a resumed session gets the briefing only if that has changed', async (t) =
   }
   assert.deepEqual(said, [true, false, true, true])
 })
+
+test('the wait for permission is no part of a command', async (t) => {
+  const passed = t.mock.fn(async (_ran: CommandRun) => undefined)
+  const capture = { ...gatewayBench().parts.capture, passed }
+  const {
+    app: { app },
+    clock,
+  } = gatewayBench({ kind: 'socket', behind: { capture } })
+  t.after(() => app.close())
+  const send = (event: object) =>
+    app.inject({
+      method: 'POST',
+      url: '/v1/hooks',
+      payload: { cwd: '/shop', tool_input: { command: 'make' }, ...event },
+    })
+  await send({ hook_event_name: 'PreToolUse' })
+  clock.pass(60_000)
+  await send({ hook_event_name: 'PostToolUse', tool_response: { stdout: '' }, duration_ms: 2_000 })
+  assert.equal(passed.mock.calls[0]?.arguments[0].startedAt, clock.now() - 3_000)
+})
