@@ -147,6 +147,15 @@ test('run saves what made a failed command succeed', async (t) => {
   rmSync(join(cwd, 'prices.js'))
   assert.match((await run('other.js')).stderr, /known fix[\s\S]*\$ node generate\.js/)
 
+  // The step alone is not the fix if a folder was deleted before it.
+  mkdirSync(join(cwd, 'vendor'))
+  writeFileSync(join(cwd, 'tax.js'), "require('./vendor/tax')")
+  writeFileSync(join(cwd, 'fetch.js'), "require('node:fs').cpSync('generate.js', 'vendor/tax.js')")
+  await run('tax.js')
+  rmSync(join(cwd, 'vendor'), { recursive: true })
+  await run('fetch.js')
+  assert.deepEqual(await run('tax.js'), { code: 0, stdout: '', stderr: '' })
+
   // A project's own scripts say little, and seldom "error".
   for (const [at, message] of ['schema check failed', 'Please generate the translations first'].entries()) {
     const complain = `if (!require('node:fs').existsSync('made${at}')) console.error('${message}'), process.exit(1)`
