@@ -8,9 +8,8 @@ import {
   PROJECT_FILE,
   repositoryOf,
   subfoldersOf,
-  upFrom,
 } from '../agents/capture/index.ts'
-import { userId } from '../common/files/index.ts'
+import { userId, upFrom } from '../common/files/index.ts'
 import { asSwarmError } from '../common/index.ts'
 import { loadConfig, readSources } from './config/index.ts'
 
@@ -70,7 +69,10 @@ async function settingsOf(folder: string): Promise<readonly ReturnType<typeof lo
   const root = repositoryOf(real)
   // A worktree lacks a project file that is not committed.
   const inMain = join(mainFolderOf(root), relative(root, real))
-  for (const one of new Set([folder, ...[folder, real, inMain].flatMap(upFrom).filter(hasProjectFile)])) {
+  for (const one of new Set([
+    folder,
+    ...[folder, real, inMain].flatMap((folder) => upFrom(folder)).filter(hasProjectFile),
+  ])) {
     const sources = await readSources({}, process.env, one)
     const own = sources.filter(({ origin }) => origin !== 'project')
     const project = sources.filter(({ origin }) => origin === 'project')

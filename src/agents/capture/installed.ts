@@ -2,9 +2,9 @@ import { readFile, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { parse as parseToml } from 'smol-toml'
 import { parse as parseYaml } from 'yaml'
+import { upFrom } from '../../common/files/index.ts'
 import { decodeConsole, isObject, readJson, RecentMap } from '../../common/index.ts'
 import { fields, list } from './json.ts'
-import { upFrom } from './workspace.ts'
 
 /* Versions of the packages that a project has installed, as its lockfiles and package managers record them. */
 

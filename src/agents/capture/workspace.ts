@@ -11,7 +11,7 @@ import {
 import { lstat, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
-import { isWithin, readText, relativePath, runGit } from '../../common/files/index.ts'
+import { isWithin, readText, relativePath, runGit, upFrom } from '../../common/files/index.ts'
 import { DAY_MS, readJson, shortHash } from '../../common/index.ts'
 import { type Command, GENERATED, inAnyClone } from './steps.ts'
 
@@ -124,10 +124,6 @@ function codeOfNotebook(text: string): string {
   const code = cells.filter((cell) => cell?.cell_type === 'code').map(({ source }) => [source].flat().join(''))
   return JSON.stringify([metadata?.kernelspec?.name, code])
 }
-
-/** Returns a folder and those above it, the nearest first. */
-export const upFrom = (folder: string): readonly string[] =>
-  dirname(folder) === folder ? [folder] : [folder, ...upFrom(dirname(folder))]
 
 /** Returns the repository around a folder, else the folder. */
 export const repositoryOf = (cwd: string): string => upFrom(cwd).find((one) => existsSync(join(one, '.git'))) ?? cwd

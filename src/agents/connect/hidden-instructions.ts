@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { agentHomes, readText } from '../../common/files/index.ts'
+import { agentHomes, readText, upFrom } from '../../common/files/index.ts'
 import { type Client, CLIENTS, isInstalled, type Place } from './clients.ts'
 import { withoutBlock } from './instructions.ts'
 
@@ -42,12 +42,6 @@ function fallbacksOf(agent: string, file: string, { env, home }: Place): readonl
   const readsClaude = agent === 'codex' && CODEX_FALLBACK.test(readText(join(homes.codex, 'config.toml')))
   return readsClaude ? [join(folder, 'CLAUDE.md')] : []
 }
-
-/** Returns a folder and those above it, up to the first that contains `last`. */
-const upFrom = (folder: string, last?: string): readonly string[] =>
-  dirname(folder) === folder || (last && existsSync(join(folder, last)))
-    ? [folder]
-    : [folder, ...upFrom(dirname(folder), last)]
 
 const CLAUDE_FILES = ['CLAUDE.md', join('.claude', 'CLAUDE.md'), 'CLAUDE.local.md']
 const CODEX_FALLBACK = /^\s*project_doc_fallback_filenames\s*=\s*\[[^\]]*CLAUDE\.md/m

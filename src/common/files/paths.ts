@@ -166,6 +166,8 @@ export const nodeFlags = (node: { readonly name: string; readonly paths: Pick<No
 export const newKeyCommand = (node: Parameters<typeof nodeFlags>[0]): string =>
   `mcp-swarm keys new ${nodeFlags(node)} --label "who uses it"`
 
-/** Returns a folder and all above it, the nearest first. */
-export const upFrom = (folder: string): readonly string[] =>
-  dirname(folder) === folder ? [folder] : [folder, ...upFrom(dirname(folder))]
+/** Returns a folder and those above it, up to the first that contains `last`. */
+export const upFrom = (folder: string, last?: string): readonly string[] =>
+  dirname(folder) === folder || (last && existsSync(join(folder, last)))
+    ? [folder]
+    : [folder, ...upFrom(dirname(folder), last)]
