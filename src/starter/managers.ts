@@ -110,6 +110,31 @@ function managerOf(usual: Usual, caller: Caller): Manager | undefined {
   return MANAGERS.find(({ replaces, signs }) => replaces === usual && signs.test(shown))
 }
 
+/** A file in a stack trace of Python, or the one whose import failed in Node.js. */
+const TRACED = /(?<=File "|Require stack:\r?\n- |imported from )[^"<\n]+/g
+const comparable = (path: string): string => path.replaceAll('\\', '/').toLowerCase()
+
+/** Returns the files of a stack trace if all are outside the caller's repository, else none. */
+export function filesOutside({ folder, text = '' }: Caller): readonly string[] {
+  if (folder === undefined) return []
+  const root = comparable(upFrom(folder).find((one) => existsSync(join(one, '.git'))) ?? folder)
+  const files = (text.match(TRACED) ?? []).map(comparable)
+  return files.every((file) => /^(?:\w:)?\//.test(file) && !file.includes(root)) ? files : []
+}
+
+/** Commands that choose their own environment or project. */
+const OWN_ENVIRONMENT =
+  /\bpip3? install|(?<!\S)(?:(?:uvx|uv tool|pipx|conda|(?:micro)?mamba|deno) |--(?:prefix|cwd|directory)[ =])/
+/** Files of programs that are installed for the whole machine or user. */
+const GLOBAL_TOOL = /^\/(?:usr|opt\/homebrew)\/bin\/|\/(?:\.local\/bin|pipx|uv\/tools|(?:lib|npm)\/node_modules)\//
+
+/** Returns whether the packages of the caller's project have no effect on the program that failed. */
+export const isOtherProgram = (caller: Caller): boolean =>
+  OWN_ENVIRONMENT.test(caller.command ?? '') || filesOutside(caller).some((file) => GLOBAL_TOOL.test(file))
+
+/** Commands that show a fix to be about npm, pip or a build tool; none of its commands is rewritten. */
+export const ABOUT_TOOLS = /^git add package-lock|-m venv |--no-build-isolation| cmake$/
+
 /** Commands of npm that depend on how the project was installed. `npm run` and global installs do not. */
 const OF_NPM = /^npm (?:audit|ci|explain|install|ls|rebuild|uninstall|update)\b(?!-| -g| --global)/
 const OF_PIP = /^(?:python3? -m )?pip (?=(?:un)?install|list|show)/
@@ -142,9 +167,10 @@ function translated(run: string, { name, verbs }: Manager): string | undefined {
 export function forProject(run: string, caller: Caller): { readonly run: string; readonly note?: string } {
   const usual = OF_NPM.test(run) ? 'npm' : OF_PIP.test(run) || IN_ENVIRONMENT.test(run) ? 'pip' : undefined
   const { command = '' } = caller
-  // A failure of pip itself is about the environment that pip installs into.
-  const manager = usual && !/\bpip[3x]? install/.test(command) ? managerOf(usual, caller) : undefined
-  if (!manager) return { run }
+  const manager = usual && managerOf(usual, caller)
+  if (!manager || isOtherProgram(caller)) return { run }
+  // The version that matters is that of the Python that failed.
+  if (run.endsWith(' --version') && !command.includes(manager.name)) return { run }
   const runner = `${manager.name} run`
   if (IN_ENVIRONMENT.test(run)) return { run: `${runner} ${run}` }
   const own = translated(run.replace(OF_PIP, 'pip '), manager)

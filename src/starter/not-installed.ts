@@ -4,7 +4,7 @@ import { readText, upFrom } from '../common/files/index.ts'
 import { isObject, type ItemId, readJson } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import type { Caller } from './commands.ts'
-import { lockfileOf } from './managers.ts'
+import { filesOutside, isOtherProgram, lockfileOf } from './managers.ts'
 import { idOf } from './pack.ts'
 
 /*
@@ -21,25 +21,27 @@ interface NotInstalled {
 /** Messages of Node.js, TypeScript and bundlers; the group has the package. */
 const OF_NODE =
   /(?:Cannot find (?:module|package)|(?:Can't|Could not) resolve:?|failed to resolve import) ["']((?:@[\w.-]+\/)?\w[\w.-]*)["'/]/i
-/** A dotted name does not count: its package is installed, but lacks that part. */
-const OF_PYTHON = /No module named '?(\w+)'?$/
+/** A dotted name does not count: its package is installed, but lacks that part. pip cannot install itself or Tk. */
+const OF_PYTHON = /No module named '?(?!(?:pip|tkinter)\b)(\w+)'?$/
 /** Commands whose program does not use the packages in the caller's folder. */
-const ELSEWHERE =
-  /(?<!\S)(?:docker(?:-compose)?|podman|kubectl|ssh|uvx|pipx|tox|nox|pre-commit|install|add|sync)(?!\S)/
+const ELSEWHERE = /(?<!\S)(?:docker(?:-compose)?|podman|kubectl|ssh|tox|nox|pre-commit|install|add|sync)(?!\S)/
+/** A package is built in an environment of its own, without those of the project. */
+const IN_BUILD = /Failed to build|subprocess-exited-with-error|PEP 517/
 
 const [NODE_FIX, PYTHON_FIX] = [idOf('node-cannot-find-module'), idOf('py-module-not-found')]
 
 /** Returns the fix for a listed package. `best`, the best built-in fix, may name the package: "yaml as PyYAML". */
 export function notInstalled(message: string, caller: Caller, best: Item | undefined): NotInstalled | undefined {
-  const { command = '', folder } = caller
+  const { command = '', folder, text = '' } = caller
   if (folder === undefined || ELSEWHERE.test(command)) return undefined
   const [name, module] = [OF_NODE.exec(message)?.[1], OF_PYTHON.exec(message)?.[1]]
+  if (!(name ?? module) || isOtherProgram(caller) || filesOutside(caller).length > 0) return undefined
   if (name && lacksDependency(folder, name)) {
     const action = `package.json lists ${name}, but it is not in node_modules. Install the project's dependencies.`
     return { id: NODE_FIX, solution: { action, commands: [{ run: 'npm install --include=dev' }] } }
   }
   const lockfile = module && lockfileOf('pip', caller)
-  if (!lockfile) return undefined
+  if (!lockfile || IN_BUILD.test(text)) return undefined
   const wanted = new RegExp(String.raw` ${module} as ([\w-]+)`).exec(best?.solution?.action ?? '')?.[1] ?? module
   if (!listsPackage(readText(join(folder, lockfile)), wanted)) return undefined
   const action = `${lockfile} lists ${wanted}, but this Python does not have it. Run the program in the project's environment, and install the dependencies there. If the package is optional, include its extra or group.`

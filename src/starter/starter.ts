@@ -45,7 +45,7 @@ import type { Item, StoredRevision } from '../knowledge/index.ts'
 import { isHowTo, type Match, PLAIN_CONFIDENCE, type Problem, SURE_MIN, withoutOtherNames } from '../resolve/index.ts'
 import { riskOf } from '../safety/index.ts'
 import { type Caller, fitterOf } from './commands.ts'
-import { forProject, otherManager } from './managers.ts'
+import { ABOUT_TOOLS, forProject, otherManager } from './managers.ts'
 import { KNOWN_MIN, Matcher, POSSIBLE_MAX } from './matcher.ts'
 import { notInstalled } from './not-installed.ts'
 import { loadPack, type Pack } from './pack.ts'
@@ -170,12 +170,14 @@ export class Starter {
     const item = this.#items.get(id)
     if (!item || !solution) return {}
     const own = withoutOtherNames(solution, item, detail.excerpt)
+    if (own.commands?.some(({ run }) => ABOUT_TOOLS.test(run))) return { solution: own }
     const commands = own.commands?.map((one) => {
       const { note, run } = forProject(one.run, caller)
       const why = [one.why, note].filter(Boolean).join('; ')
       return { ...one, ...(run !== one.run && { run, risk: riskOf(run) }), ...(why && { why }) }
     })
-    return { solution: { ...own, commands } }
+    const verify = own.verify && { ...own.verify, run: checkFor(own.verify.run, caller) }
+    return { solution: { ...own, commands, ...(verify && { verify }) } }
   }
 
   /** Returns the guide for a goal, or the named one. */
@@ -205,14 +207,15 @@ export class Starter {
   }
 }
 
+/** Returns a check that runs in the environment of the project. It ends with its command, after any searches. */
+const checkFor = (run: string, caller: Caller): string =>
+  run.replace(/(?<=^| && )python [^&]+$/, (last) => forProject(last, caller).run)
+
 /** Returns a guide whose checks run in the environment of the project in a folder. */
 function withChecksFor(folder: string | undefined, item: Item): Item {
   if (item.kind !== 'guide' || !item.guide) return item
-  // A check ends with its command, after any searches.
-  const fitted = (run: string): string =>
-    run.replace(/(?<=^| && )python [^&]+$/, (last) => forProject(last, { folder }).run)
   const steps = item.guide.steps.map((step) =>
-    step.verify ? { ...step, verify: { ...step.verify, run: fitted(step.verify.run) } } : step,
+    step.verify ? { ...step, verify: { ...step.verify, run: checkFor(step.verify.run, { folder }) } } : step,
   )
   return { ...item, guide: { ...item.guide, steps } }
 }

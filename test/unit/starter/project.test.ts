@@ -141,3 +141,42 @@ test('a shared fix for another package manager says so, also in a hook', () => {
   ])
     assert.equal(noteFor(run), undefined, run)
 })
+
+const traced = (name: string, ...files: readonly string[]): string =>
+  `Traceback (most recent call last):\n${files.map((file) => `  File "${file}", line 1, in <module>\n`).join('')}${noModule(name)}`
+
+test('the project is not changed for a global tool, or by a fix for a tool', () => {
+  const folder = project({ ...MANIFEST, 'uv.lock': '' })
+  for (const [text = '', command] of [
+    [traced('yaml', '/usr/bin/ansible')],
+    [traced('distutils', '/usr/lib/node_modules/npm/node_modules/node-gyp/gyp/gyp_main.py')],
+    [noModule('pkg_resources'), 'uvx httpie'],
+    [noModule('yaml'), 'conda run python app.py'],
+    [`${NO_DAYJS}\nRequire stack:\n- /usr/lib/node_modules/tool/cli.js`],
+    [NO_DAYJS, 'npm --prefix docs test'],
+    ['error: externally-managed-environment'],
+    ['bash: python: command not found'],
+    [
+      'CMake Error at CMakeLists.txt:1 (cmake_minimum_required):\n  CMake 3.28 or higher is required.  You are running version 3.22.1',
+    ],
+  ])
+    assert.equal(answerTo(text, folder, command), answerTo(text, undefined, command))
+  assert.equal(answerTo(traced('yaml', '/usr/bin/flask', join(folder, 'app.py')), folder), 'known: uv add PyYAML')
+})
+
+test('a listed package is not the cause in the log of another machine, in a build, or if pip cannot install it', () => {
+  const folder = project({ 'requirements.txt': 'torch\npip\ntkinter\n' })
+  assert.match(answerTo(traced('torch', join(folder, 'app.py')), folder), / -r /)
+  for (const text of [
+    traced('torch', '/var/task/app.py'),
+    `× Failed to build \`flash-attn==2.7\`\n${traced('torch', '<string>')}`,
+    '/usr/bin/python3: No module named pip',
+    noModule('tkinter'),
+  ])
+    assert.equal(answerTo(text, folder), answerTo(text))
+})
+
+test('the check of a fix runs in the environment that got the package', () => {
+  const { solution } = fixFor(noModule('httpx'), project({ 'uv.lock': '' }))
+  assert.equal(solution?.verify?.run, 'uv run python -c "import httpx"')
+})
