@@ -152,6 +152,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
   const lookUpFailure = async (
     { event, isOwner, onDelivered, place }: HookCall,
     { isSure, output }: Failure,
+    ranIn?: string,
   ): Promise<readonly [Answer, string | undefined]> => {
     const command = commandOf(event)
     // With an exit code, any output counts as an error. Output of trivial commands such as `git` is just a result, and
@@ -163,7 +164,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const env = folder === undefined ? undefined : await environmentOf(folder, output)
     // `run` has asked about its failure already, for its user.
     const asking = event.hook_event_name === RUN || event['agent'] === TEST_AGENT ? askAgain : ask
-    const asked = { ...question, env, folder, project: event.project }
+    const asked = { ...question, env, folder: ranIn ?? folder, project: event.project }
     const answer = await asking('resolve', asked)
     // The receipt of the first answer has one item, so an agent needs to name none in its report.
     const all = answer.more > 0 ? await askAgain('resolve', { ...asked, limit: KNOWN_MAX }) : answer
@@ -202,7 +203,7 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     const { output } = failure
     // Only `run` names the project; agents send their folder.
     const project = event.project ?? (await projectHere(ran.cwd))
-    const [answer, text] = await lookUpFailure({ ...call, event: { ...event, project } }, failure)
+    const [answer, text] = await lookUpFailure({ ...call, event: { ...event, project } }, failure, ran.cwd)
     const item = answer.fixes.find(({ band }) => band === 'known')?.id
     const recorded = record(place, { failure: { problem: answer.problem, output }, item })
     const looked = capture.failed({ ...ran, project }, output, answer).catch(logError)

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
-import { environmentOf } from '../agents/capture/index.ts'
+import { bareCommand, environmentOf } from '../agents/capture/index.ts'
 import type { Changes, CommandPlace, Forecast } from '../agents/runs/index.ts'
 import { isItemId, SwarmError, tokenBound } from '../common/index.ts'
 import {
@@ -145,9 +145,12 @@ export const resolveInput = (body: z.output<typeof ResolveBody>, via: 'api' | 'm
 
 /** Adds the caller's folder, and the packages installed there unless the question lists them. */
 async function withEnvironment(input: ResolveInput, request: FastifyRequest): Promise<ResolveInput> {
-  const folder = folderOf(request)
-  if (folder === undefined || input.env?.packages !== undefined) return { ...input, folder }
-  return { ...input, folder, env: { ...(await environmentOf(folder, input.text ?? '')), ...input.env } }
+  const cwd = folderOf(request)
+  if (cwd === undefined) return input
+  // The command may begin with `cd`.
+  const folder = bareCommand({ command: input.command ?? '', cwd }).cwd
+  if (input.env?.packages !== undefined) return { ...input, folder }
+  return { ...input, folder, env: { ...(await environmentOf(cwd, input.text ?? '')), ...input.env } }
 }
 
 function textIn(text: string, hasReport: boolean): string {

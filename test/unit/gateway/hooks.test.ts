@@ -26,6 +26,7 @@ const ANSWER = {
       solution: { commands: [{ run: 'npm install left-pad' }] },
       suspicious: [],
       destructive: [],
+      differs: [],
     },
   ],
   problem: { tool: null, message: ERROR },
@@ -569,4 +570,23 @@ test('the wait for permission is no part of a command', async (t) => {
   clock.pass(60_000)
   await send({ hook_event_name: 'PostToolUse', tool_response: { stdout: '' }, duration_ms: 2_000 })
   assert.equal(passed.mock.calls[0]?.arguments[0].startedAt, clock.now() - 3_000)
+})
+
+test("a question has the folder that its command changes to, and only if it is the owner's", async (t) => {
+  const folders: unknown[] = []
+  const ask = async (_kind: string, { folder }: ResolveInput): Promise<unknown> => {
+    folders.push(folder)
+    return ANSWER
+  }
+  const [cwd, command] = [join(tmpdir(), 'shop'), 'cd docs && node build.js']
+  for (const kind of ['socket', 'loopback'] as const) {
+    const { app, keys } = gatewayBench({ kind, behind: { ask: ask as never } })
+    t.after(() => app.app.close())
+    const { key } = keys.make({ name: 'other', scopes: ['admin'], ttlMs: 60_000 })
+    const headers = { 'mcp-swarm-folder': cwd, ...(kind === 'loopback' && { authorization: `Bearer ${key}` }) }
+    const event = { hook_event_name: 'PostToolUseFailure', session_id: 's', cwd, tool_input: { command } }
+    await app.app.inject({ method: 'POST', url: '/v1/hooks', headers, payload: { ...event, error: ERROR } })
+    await app.app.inject({ method: 'POST', url: '/v1/explain', headers, payload: { command, error: ERROR } })
+  }
+  assert.deepEqual(folders, [join(cwd, 'docs'), join(cwd, 'docs'), undefined, undefined])
 })
