@@ -54,12 +54,19 @@ export function expiryCheck(
 ): () => void {
   const { clock, config, remark } = context
   const commands = { flags: nodeFlags(context), newKey: newKeyCommand(context) }
+  const isValid = ({ facts }: Pick<Lan, 'facts'>): boolean =>
+    Date.parse(facts.valid_from) <= clock.now() && clock.now() < Date.parse(facts.expires)
   const reload = (): readonly string[] => {
     try {
       const read = lan && userCertificate(config.api.tlsCert, config.api.tlsKey)
       if (!read || read.cert === lan.cert) return []
+      const next = served(read)
+      if (isValid(lan) && !isValid(next))
+        return [
+          `the API keeps its present certificate: api.tlsCert is valid only from ${next.facts.valid_from} to ${next.facts.expires}`,
+        ]
       gateway.setCertificate(read)
-      Object.assign(lan, served(read))
+      Object.assign(lan, next)
       remark('info', `the API uses a new certificate with the SHA-256 fingerprint ${read.fingerprint}`)
       return []
     } catch (error) {

@@ -40,6 +40,16 @@ test('a running node serves a renewed certificate once both files fit, and logs 
   const live = { port: Number(new URL(gateway.lanUrls[0] ?? '').port), path: '/livez' }
   const check = expiryCheck(context, keys, lan, gateway)
 
+  for (const { cert, key } of [
+    { ...renewed, cert: `${renewed.cert}${old.cert.slice(0, 200)}` },
+    ...[5, -900].map((days) => selfSigned({ subject: 'other', hosts: ['a'] }, clock.now() + days * DAY_MS)),
+  ]) {
+    writeFileSync(api.tlsCert, cert)
+    writeFileSync(api.tlsKey, key)
+    check()
+    await ask({ ...live, ca: old.cert })
+    assert.match(logged(), /keeps its present certificate/)
+  }
   writeFileSync(api.tlsCert, renewed.cert)
   check()
   assert.match(logged(), /keeps its present certificate.*not the key of/)
