@@ -81,14 +81,14 @@ const MANAGERS: readonly Manager[] = [
 /** Returns the nearest lockfiles of npm or pip and their replacements, relative to a folder and within its repository. */
 function lockfilesAround(usual: Usual, folder: string): readonly string[] {
   const others = MANAGERS.flatMap(({ lockfiles, replaces }) => (replaces === usual ? lockfiles : []))
-  for (const [up, one] of upFrom(folder).entries()) {
+  for (const [up, one] of upFrom(folder, '.git').entries()) {
     // A lockfile in the home directory is left over from a command in the wrong folder.
     if (one === homedir()) break
     const has = (file: string): boolean => existsSync(join(one, file))
     const found = others.filter(has)
     // Beside a lockfile, `requirements.txt` is exported from it.
     if (has(USUAL_LOCKFILES[usual]) && (usual === 'npm' || found.length === 0)) found.push(USUAL_LOCKFILES[usual])
-    if (found.length > 0 || has('.git')) return found.map((file) => `${'../'.repeat(up)}${file}`)
+    if (found.length > 0) return found.map((file) => `${'../'.repeat(up)}${file}`)
   }
   return []
 }

@@ -9,7 +9,7 @@ import { idOf } from './pack.ts'
 
 /*
  * Recognises a missing package that the caller's project lists, as after `git pull`. Its name is then not misspelt, so
- * the fix is certain; and adding the package again could change its version.
+ * the fix is certain; and adding the package again could change its version. Also recognises the project's own modules.
  */
 
 /** The general fix for a missing module, with the solution that replaces its own. */
@@ -28,7 +28,11 @@ const ELSEWHERE = /(?<!\S)(?:docker(?:-compose)?|podman|kubectl|ssh|tox|nox|pre-
 /** A package is built in an environment of its own, without those of the project. */
 const IN_BUILD = /Failed to build|subprocess-exited-with-error|PEP 517/
 
-const [NODE_FIX, PYTHON_FIX] = [idOf('node-cannot-find-module'), idOf('py-module-not-found')]
+const [NODE_FIX, PYTHON_FIX, OWN_FIX] = [
+  idOf('node-cannot-find-module'),
+  idOf('py-module-not-found'),
+  idOf('py-local-module'),
+]
 
 /** Returns the fix for a listed package. `best`, the best built-in fix, may name the package: "yaml as PyYAML". */
 export function notInstalled(message: string, caller: Caller, best: Item | undefined): NotInstalled | undefined {
@@ -40,12 +44,22 @@ export function notInstalled(message: string, caller: Caller, best: Item | undef
     const action = `package.json lists ${name}, but it is not in node_modules. Install the project's dependencies.`
     return { id: NODE_FIX, solution: { action, commands: [{ run: 'npm install --include=dev' }] } }
   }
-  const lockfile = module && lockfileOf('pip', caller)
-  if (!lockfile || IN_BUILD.test(text)) return undefined
+  if (!module || IN_BUILD.test(text)) return undefined
+  const lockfile = lockfileOf('pip', caller)
   const wanted = new RegExp(String.raw` ${module} as ([\w-]+)`).exec(best?.solution?.action ?? '')?.[1] ?? module
-  if (!listsPackage(readText(join(folder, lockfile)), wanted)) return undefined
+  if (!lockfile || !listsPackage(readText(join(folder, lockfile)), wanted)) return ownModule(folder, module)
   const action = `${lockfile} lists ${wanted}, but this Python does not have it. Run the program in the project's environment, and install the dependencies there. If the package is optional, include its extra or group.`
   return { id: PYTHON_FIX, solution: { action, commands: [{ run: `python -m pip install -r ${lockfile}` }] } }
+}
+
+/** Returns the fix for a module of Python that is part of the project. A package of that name would be a stranger's. */
+function ownModule(folder: string, module: string): NotInstalled | undefined {
+  const has = (...path: string[]): boolean => existsSync(join(folder, ...path))
+  const places = has('.git') ? ['.', 'src'] : ['.', 'src', '..']
+  const place = places.find((one) => has(one, `${module}.py`) || has(one, module, '__init__.py'))
+  if (!place) return undefined
+  const action = `${module} is part of this project, so do not install a package of that name. Python does not search its directory: set PYTHONPATH to "${place}", or install the project in editable mode.`
+  return { id: OWN_FIX, solution: { action } }
 }
 
 /** Returns whether the nearest `package.json` depends on a package that Node.js cannot find from there. */

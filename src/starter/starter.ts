@@ -171,12 +171,14 @@ export class Starter {
     if (!item || !solution) return {}
     const own = withoutOtherNames(solution, item, detail.excerpt)
     if (own.commands?.some(({ run }) => ABOUT_TOOLS.test(run))) return { solution: own }
-    const commands = own.commands?.map((one) => {
+    const commands = own.commands?.flatMap((one) => {
+      if (INSTALLS_PART.test(one.run)) return []
       const { note, run } = forProject(one.run, caller)
       const why = [one.why, note].filter(Boolean).join('; ')
       return { ...one, ...(run !== one.run && { run, risk: riskOf(run) }), ...(why && { why }) }
     })
-    const verify = own.verify && { ...own.verify, run: checkFor(own.verify.run, caller) }
+    const check = own.verify && checkFor(own.verify.run, caller)
+    const verify = check && { ...own.verify, run: check, risk: riskOf(check) }
     return { solution: { ...own, commands, ...(verify && { verify }) } }
   }
 
@@ -247,13 +249,16 @@ const weighed = (match: Match): WeightedMatch => ({
   verdict: VERDICT,
 })
 
-/** The match for a package that the project lists. */
+/** A command that was adapted to a part of a package, such as `app.models`, which pip cannot install. */
+const INSTALLS_PART = /pip install \w+\.[\w.]+$/
+
+/** The match for a module that the project lists or contains. */
 const LISTED: Omit<Match, 'item'> = {
   row: 0,
   level: 'near',
   confidence: KNOWN_MIN,
   band: 'known',
-  why: ['the project lists this package'],
+  why: ['the files of the project show the cause'],
   differs: [],
 }
 

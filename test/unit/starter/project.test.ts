@@ -180,3 +180,11 @@ test('the check of a fix runs in the environment that got the package', () => {
   const { solution } = fixFor(noModule('httpx'), project({ 'uv.lock': '' }))
   assert.equal(solution?.verify?.run, 'uv run python -c "import httpx"')
 })
+
+test("neither the project's own module nor a part of a package is installed", () => {
+  const folder = project({ 'src/shop/__init__.py': '', 'billing.py': '', 'redis/redis.conf': '' })
+  assert.match(fixFor(noModule('shop'), folder).solution?.action ?? '', /PYTHONPATH to "src"/)
+  assert.match(fixFor(noModule('billing'), join(folder, 'src')).solution?.action ?? '', /PYTHONPATH to "\.\."/)
+  assert.equal(answerTo(noModule('redis'), folder), 'similar: python -m pip install redis')
+  assert.equal(answerTo(noModule('shop.models')), 'similar: ')
+})
