@@ -51,6 +51,8 @@ const FIRST_MS_MAX = 3_000
 const JITTER_MS = 500
 /** Rounds between two checks of a connected member's files and certificate, to keep an idle node quiet. */
 const MEMBER_CHECK_EVERY = 5
+/** Rounds between two requests to the addresses after the node's own. While it asks, it admits nobody. */
+const LATER_ADDRESSES_EVERY = 5
 
 /** Reply of a lone node that may be about to give up its swarm. */
 const BUSY = 'it is asking to join another swarm itself; it is asked again in a moment'
@@ -141,8 +143,9 @@ export class SwarmEntry {
   async answerTo(request: unknown, admission: Admission, decide: () => Promise<JoinReply>): Promise<JoinReply> {
     const { config, state } = this.#parts
     const isLeaving = this.#open.asked > 0 || currentSwarm(state) !== admission.authority.swarm
-    const isForAny = config.admission === 'open' && JoinRequest.safeParse(request).data?.swarm === null
-    if (isLeaving && isForAny && admission.isAlone) return { is: 'refused', why: BUSY }
+    const asked = JoinRequest.safeParse(request).data
+    const isForAny = config.admission === 'open' && asked?.swarm === null
+    if (((isLeaving && isForAny) || asked?.unlessAlone) && admission.isAlone) return { is: 'refused', why: BUSY }
     this.#open.answering += 1
     const reply = await decide().finally(() => (this.#open.answering -= 1))
     // This node is waiting to join another swarm, so the other machine should ask that swarm instead.
@@ -300,9 +303,10 @@ export class SwarmEntry {
     const { key, sendJoinRequest } = this.#parts
     const workers: string[] = []
     const unreached: string[] = []
+    let unlessAlone: true | undefined
     // One after the other: two addresses may belong to one node, and a token may allow a single use.
     for (const target of targets) {
-      const request = JSON.stringify(this.#request(swarm, target))
+      const request = JSON.stringify({ ...this.#request(swarm, target), unlessAlone })
       this.#open.asked += 1
       // oxlint-disable-next-line no-await-in-loop -- see above
       const sent = await sendJoinRequest(key, target, request).finally(() => (this.#open.asked -= 1))
@@ -321,7 +325,12 @@ export class SwarmEntry {
           continue
         }
         // Waits for this node instead of asking the next, so that all nodes with the same list join its first entry.
-        if (reply.why === BUSY) return false
+        if (reply.why === BUSY) {
+          if (sent.peer !== key.self || this.#rounds % LATER_ADDRESSES_EVERY !== 0) return false
+          // That entry is this node. The others may have formed a swarm while it was away.
+          unlessAlone = true
+          continue
+        }
         if (reply.why === MAY_NOT_ADMIT) {
           workers.push(target)
           continue

@@ -35,3 +35,22 @@ test('new open nodes that list each other and start at once form one swarm', { s
   )
   await until('all see all', async () => (await Promise.all(homes.map(nodes))).every((count) => count === 4))
 })
+
+test('the first of open nodes that list each other joins late, and is counted once', { skip }, async (t) => {
+  const { homes, network } = hosts(t, 3)
+  const joins = homes.flatMap((_, at) => ['--join', `${network.address(at)}:7801`])
+  const [late, founder, other] = homes
+  assert.ok(late && founder && other)
+  const start = (home: Home, name: string) =>
+    home.start(name, '--open', '--swarm-port', '7801', '--no-mdns', '--no-beacon', ...joins)
+  await start(founder, 'founder')
+  await start(other, 'other')
+  await until('two form a swarm', async () => (await nodes(founder)) === 2)
+  await start(late, 'late')
+  await until('all see all', async () => (await Promise.all(homes.map(nodes))).every((count) => count === 3))
+
+  // Each node has also dialled its own address. Two of the three are a majority.
+  await Promise.all(['late', 'other'].map((name) => founder.cli(['nodes', 'trust', name])))
+  await founder.cli(['stop'])
+  await until('the lost key is replaced', async () => (await other.cli(['nodes', 'rekey'])).code === 0)
+})

@@ -126,6 +126,8 @@ export class Admission {
     })
     this.joinRequests = new JoinRequests({ swarm, clock, blocked: kept.blocked })
     for (const certificate of kept.known) this.#known.set(certificate.node, certificate)
+    // Earlier releases stored the node itself if it had dialled its own address.
+    this.#known.delete(parts.identity.self)
   }
 
   /**
@@ -215,7 +217,7 @@ export class Admission {
     const { appointments, successions } = shown.value
     if (!this.isRevoked(peer)) this.#mergeTrustLists({ revocations: [], successions, appointments })
     const judged = this.authority.judge(peer, shown.value.certificate)
-    if (judged.ok) {
+    if (judged.ok && peer !== this.#parts.identity.self) {
       if (!this.#known.has(peer)) this.#warnOfReturn(judged.value)
       this.#remember(judged.value)
       // Another member may have admitted it.

@@ -45,6 +45,8 @@ export const JoinRequest = z.strictObject({
   role: z.enum(ROLES),
   version: z.string().max(40),
   ticket: z.strictObject({ ticket: Ticket, proof: signature }).nullable(),
+  /** The sender does not want to join a lone node. Earlier releases refuse a request with this field. */
+  unlessAlone: z.literal(true).optional(),
 })
 export type JoinRequest = z.infer<typeof JoinRequest>
 
