@@ -344,7 +344,7 @@ export class SwarmEntry {
       } else if (reply.why === PENDING_ITSELF && !isNamed) {
         this.#search.isPending(swarmTag(reply.swarm), this.#parts.clock.now())
         if (this.#expectedSwarm === reply.swarm) this.#setWaiting(null)
-      } else if (this.#expect(reply.swarm)) {
+      } else if (this.#expect(reply.swarm, isNamed)) {
         const fourWords = words(reply.swarm, key.self)
         this.#setWaiting({
           waits: this.#waiting?.waits ?? `asks ${target} to admit it`,
@@ -370,14 +370,17 @@ export class SwarmEntry {
   }
 
   /** Returns false when another swarm answered before: an attacker could show the words of the expected one. */
-  #expect(swarm: NodeId): boolean {
+  #expect(swarm: NodeId, isNamed: boolean): boolean {
     if (this.#expectedSwarm === null) {
       this.#expectedSwarm = swarm
       keepAsked(this.#parts.paths, swarm)
     }
     if (this.#expectedSwarm === swarm) return true
-    this.#isAmbiguous = true
-    const why = `two swarms answer here (${swarmTag(this.#expectedSwarm)} and ${swarmTag(swarm)}), so it joins neither automatically: use a token of the right one`
+    // New machines with the same list of addresses each answer as a swarm. The first at a named address could have
+    // admitted this node at once, so refusing it as well would protect nothing.
+    this.#isAmbiguous ||= !isNamed
+    const rule = isNamed ? 'only the first: approve it there, or use' : 'neither automatically: use'
+    const why = `two swarms answer here (${swarmTag(this.#expectedSwarm)} and ${swarmTag(swarm)}), so it joins ${rule} a token of the right one`
     this.#logOnce('warn', why)
     this.#setAnswer(why)
     return false

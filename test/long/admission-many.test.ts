@@ -54,3 +54,16 @@ test('the first of open nodes that list each other joins late, and is counted on
   await founder.cli(['stop'])
   await until('the lost key is replaced', async () => (await other.cli(['nodes', 'rekey'])).code === 0)
 })
+
+test('new nodes that list each other are approved on the first', { skip }, async (t) => {
+  const { homes, network } = hosts(t, 3)
+  const joins = homes.flatMap((_, at) => ['--join', `${network.address(at)}:7801`])
+  const [first, ...others] = homes
+  assert.ok(first)
+  const flags = ['--swarm-port', '7801', '--no-mdns', '--no-beacon', ...joins]
+  await first.start('first', ...flags)
+  await Promise.all(others.map((home, at) => home.start(`n${at}`, ...flags)))
+  await until('all ask all', async () => (await Promise.all(homes.map(pending))).every(({ length }) => length === 2))
+  assert.equal((await first.cli(['nodes', 'approve', '--all'])).code, 0)
+  await until('all see all', async () => (await Promise.all(homes.map(nodes))).every((count) => count === 3))
+})
