@@ -35,7 +35,7 @@ test('commands name their system if it may be one of several', () => {
 
 test('Git Bash gets the syntax of sh and the programs of Windows', () => {
   const text = 'ann@pc MINGW64 ~/shop\nError: listen EADDRINUSE: address already in use :::4000'
-  assert.deepEqual(commandsFor('win32', text), ['netstat -ano | findstr :4000', 'PORT=3001 npm start'])
+  assert.deepEqual(commandsFor('win32', text), ['netstat -ano | findstr :4000', 'PORT=3001 COMMAND'])
 })
 
 test('a question about the server does not show Linux', () => {
@@ -49,7 +49,7 @@ test('a misspelt label is refused', () => {
 
 test('a caller on Windows gets the commands of both shells, unless the text shows one', () => {
   const text = 'Error: listen EADDRINUSE: address already in use :::4000'
-  assert.ok(commandsFor('win32', text).includes('PORT=3001 npm start # sh'))
+  assert.ok(commandsFor('win32', text).includes('PORT=3001 COMMAND # sh'))
   assert.ok(!commandsFor('win32', `PS C:\\shop> npm start\n${text}`).join().includes('PORT=3001'))
 })
 
@@ -69,4 +69,20 @@ test('a hook names the system of alternative commands', () => {
 test('the path of the Android SDK is written without a variable of an earlier command', () => {
   const text = entries.find(({ id }) => id === 'react-native-sdk')?.errors[0] ?? ''
   assert.match(commandsFor('linux', text).join(), /sdk\.dir=\$HOME/)
+})
+
+test('a rejected push gets no pull if the cause may be an amended commit, which the pull would drop', () => {
+  const rejected = (reason: string): string =>
+    commandsFor('linux', ` ! [rejected] main -> main (${reason})\nerror: failed to push some refs to '../hub'`).join()
+  assert.match(rejected('fetch first'), /^git pull/)
+  assert.match(rejected('non-fast-forward'), /^git log [^,]+$/)
+})
+
+test('no command opens an editor, guesses the script that failed or replaces the flags of a Makefile', () => {
+  const unfit = /^git (?:commit$|rebase -i|stash pop)|^\w+=\S+ npm (?:start|test|run build)|^make .*FLAGS=/
+  const commands = entries.flatMap(({ run = [] }) => run.map((one) => commandOf(one).run))
+  assert.deepEqual(
+    commands.filter((run) => unfit.test(run)),
+    [],
+  )
 })

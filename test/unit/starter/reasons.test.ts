@@ -89,7 +89,7 @@ test('an error from Windows gets no programs of Unix', () => {
     )
   assert.deepEqual(commandsAfter('PS C:\\shop> npm start'), [
     'netstat -ano | findstr :4000',
-    "$env:PORT = '3001'; npm start",
+    "$env:PORT = '3001'; COMMAND",
   ])
   for (const prompt of ['$ npm start', 'ann@pc:/mnt/c/shop$ npm start', 'PS C:\\shop> docker run shop'])
     assert.ok(commandsAfter(prompt)?.includes('lsof -i :4000'), prompt)
