@@ -130,8 +130,8 @@ export function causeOf(
   const commands = [...new Set(steps.map(({ command }) => command))]
   const files = [...new Set(edited.map(({ file }) => file))]
   const lines = edited.reduce((sum, { added, removed }) => sum + added.length + removed.length, 0)
-  // Nothing changed between failure and success, so the command is flaky.
-  if (edited.length === 0 && commands.length === 0) return undefined
+  // Nothing that matters changed between failure and success, so the command is flaky.
+  if (edited.length === 0 && steps.every(({ isChance }) => isChance)) return undefined
   // A command in the background may have failed unseen. The success speaks for it only if nothing else can explain that.
   const isUnproven = ({ command }: Step): boolean => steps.every((one) => one.command !== command || one.isUnfinished)
   if (steps.some(isUnproven) && commands.length + files.length > 1) return undefined

@@ -26,6 +26,8 @@ export interface Step extends Period {
   readonly command: string
   /** False for a command that may have helped, but that others must not repeat. */
   readonly isRepeatable: boolean
+  /** True if the error often goes away by itself, and this step is no usual fix for it. */
+  readonly isChance?: boolean
   /** True if the same error recurred after this step, or if this step undoes such a step. */
   isFailedAttempt?: boolean
 }
@@ -224,9 +226,9 @@ function bareInstall(line: string): string {
 /** Errors that often go away by themselves. */
 const TRANSIENT =
   /\b(?:timed out|Timeout(?:Error|Exception)(?!['"])|timeout (?:of )?\d+ ?m?s|i\/o timeout|deadline exceeded|ETIMEDOUT|ECONNRESET|EAI_AGAIN|connection reset|socket hang up|temporary failure|too many requests|bad gateway|service unavailable|did not (?:answer|respond))\b/i
-/** Steps that may end such an error: they control a service or change a setting. */
+/** Steps that may end such an error: they control a service, change a setting or pin a version. */
 const RECONNECTS =
-  /\b(?:(?:re)?start|up|serve|server|service|systemctl|docker|podman|kubectl|config|export|env)\b|timeout|proxy|registry|index-url|mirror|vpn|dns/i
+  /\b(?:(?:re)?start|up|serve|server|service|systemctl|docker|podman|kubectl|config|export|env)\b|timeout|proxy|registry|index-url|mirror|vpn|dns|\w(?:@[v^~]?|==)\d/i
 /** `tsc` is a check, unless the error is about the files that it emits. */
 const EMITS = /^(?:npx |bunx |yarn |pnpm (?:exec )?)?tsc(?: -[bp]| --build| --project| --force| [\w.][\w./-]*)*$/
 const NOT_BUILT = /cannot find .*\b(?:dist|build|out)\/|has not been built|failed to resolve entry/i
@@ -244,7 +246,7 @@ export function stepsIn(
   const inFolder = path === '' || command.startsWith('export ') ? command : `(cd ${shellWord(path)} && ${command})`
   const isUnfinished = period.isUnfinished || IN_BACKGROUND.test(command)
   const isChance = TRANSIENT.test(problem) && !isUnfinished && !RECONNECTS.test(command)
-  return [{ command: inFolder, isRepeatable: use === 'repeatable' && !isChance, ...period, isUnfinished }]
+  return [{ command: inFolder, isRepeatable: use === 'repeatable', isChance, ...period, isUnfinished }]
 }
 
 /** Returns the last argument of a command that is not an option. */

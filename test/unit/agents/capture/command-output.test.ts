@@ -38,6 +38,7 @@ async function actionAfter(
     lines = [] as string[],
     isWatched = true,
     isKnown = false,
+    message = 'Error',
   } = {},
 ): Promise<string | undefined> {
   const folder = scratch(t)
@@ -73,7 +74,7 @@ async function actionAfter(
   const fixes = isKnown ? [{ band: 'known', solution: { action: '', commands: [{ run: command }] } }] : []
   await tick(folder, SLACK_MS.after)
   const changedEarly = setImmediate(early).then(change)
-  await capture.failed(ran, 'Error: logo.png', { problem: { message: 'Error' }, fixes } as never)
+  await capture.failed(ran, 'Error: logo.png', { problem: { message }, fixes } as never)
   await change(byHand)
   for (const line of lines) await pass(line)
   await pass(command, script)
@@ -163,4 +164,11 @@ test('an edit that was undone does not count', async (t) => {
 
 test('a lockfile that an editor updates with its manifest does not hide the fix', async (t) => {
   assert.match((await actionAfter(t, '', { byHand: 'echo 1 | tee Cargo.toml Cargo.lock' })) ?? '', /Cargo\.toml/)
+})
+
+test('a step after a time-out is saved only beside a likely fix', async (t) => {
+  const message = 'database timed out'
+  assert.equal(await actionAfter(t, '', { message }), undefined)
+  assert.match((await actionAfter(t, '', { message, lines: ['touch db-up'] })) ?? '', /db-up`, then `make setup/)
+  assert.match((await actionAfter(t, '', { message, byHand: 'echo 2 > a.c' })) ?? '', /^Change a\.c/)
 })

@@ -8,7 +8,7 @@ const isStepFor = (problem: string, command: string): boolean =>
     { problem, ran: { command: 'make', cwd: '/shop' }, root: '/shop' },
     { command, cwd: '/shop' },
     { from: 0, to: 1 },
-  ).some(({ isRepeatable }) => isRepeatable)
+  ).some(({ isChance, isRepeatable }) => isRepeatable && !isChance)
 const isStep = (command: string): boolean => isStepFor('', command)
 
 test('read-only probes are not steps of a fix, but their writing relatives are', () => {
@@ -86,8 +86,8 @@ test('a failure that never passes does not collect steps for ever', () => {
   assert.equal(failures.of(ran), undefined)
 })
 
-test('an error that may pass by itself is fixed only by a service or a setting', () => {
-  const steps = ['docker compose up -d', 'npm config set fetch-retries 5', 'node api.js &']
+test('an error that may pass by itself is fixed only by a service, a setting or a version', () => {
+  const steps = ['docker compose up -d', 'npm config set fetch-retries 5', 'node api.js &', 'npm i got@11']
   for (const problem of ['read ECONNRESET', 'Test timed out in 5000ms.'])
     assert.deepEqual(
       ['npm install', 'make docs', ...steps].filter((one) => isStepFor(problem, one)),
