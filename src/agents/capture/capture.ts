@@ -292,7 +292,7 @@ export class Capture {
     const isEditUnseen = edits.isReset || [...edits.unseenAt, ...unseenAt].some(isEdit)
     const wanted = {
       since: failure.since,
-      edits: edits.isWatched ? edits.firstAt : undefined,
+      edits: edits.firstAt,
       mayBeEdit: (one: ChangedFile) => mayBeEdit(one, steps, success),
     }
     const changes = before && tree && !isEditUnseen && (await workspace.changes(root, before, tree, wanted))

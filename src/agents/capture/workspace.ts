@@ -49,8 +49,8 @@ const SETTINGS =
 /** Data and reports, which programs write and no formatter does. */
 const OUTPUT =
   /\.(?:aux|[ct]sv|info|jsonl|lcov|map|min\.\w+|ndjson|out|pid|sarif|svg|tap|tfstate(?:\.backup)?|trx)$|^(?:report\.html|db\/structure\.sql)$/
-/** Data that people edit too. */
-const TABLE = /\.(?:[ct]sv|jsonl|ndjson)$/
+/** SQLite databases and their journals, which servers write at any time. */
+const DATABASE = /\.(?:db|sqlite3?)(?:-\w+)?$/
 /** Folders that a run of the tests replaces. */
 const REPORTS = /(?:^|\/)(?:htmlcov|lcov-report|playwright-report|test-results|TestResults|\.nyc_output)\//
 /** Code that a generator or a package manager writes, often without a header comment. */
@@ -203,8 +203,8 @@ export const hasSwitched = (reflog: string): boolean =>
 interface Selection {
   /** Time of the first snapshot, milliseconds since 1970. */
   readonly since: number
-  /** Times of the edits between commands; undefined if they were not watched. */
-  readonly edits?: ReadonlyMap<string, number> | undefined
+  /** Times of the edits between commands. */
+  readonly edits?: ReadonlyMap<string, number>
   /** Selects the files whose lines are read: a command may write any amount. */
   readonly mayBeEdit: (file: ChangedFile) => boolean
 }
@@ -228,7 +228,7 @@ export class Workspace {
 
   /**
    * Returns the id of a snapshot of all files outside the `hidden` folders; undefined if Git is missing or takes too long.
-   * `lateAt` gets the times of the changes after `now` that it already contains.
+   * `lateAt` gets the times of the edits after `now` that it already contains.
    */
   snapshot(
     root: string,
@@ -305,7 +305,7 @@ export class Workspace {
       files.push({
         file,
         at,
-        isSource: status !== 'A' && (isCode || (!edits && TABLE.test(file) && !isGenerated(file))),
+        isSource: isCode && status !== 'A',
         isCleaned: isCleaned && !edits?.has(file),
         firstAt: edits?.get(file) ?? (createdAt > since ? Math.min(createdAt, at) : at),
       })
@@ -361,8 +361,11 @@ export class Workspace {
         if (error.code !== 1) throw error
       },
     )
-    if (onCopied)
-      for (const { at } of await timesOf(root, added?.match(/(?<=^\w+ ').+(?='$)/gm) ?? plain)) onCopied(at)
+    if (onCopied) {
+      const copied: readonly string[] = added?.match(/(?<=^\w+ ').+(?='$)/gm) ?? plain
+      const edited = copied.filter((file) => !DATABASE.test(file) && !OUTPUT.test(file) && !isGenerated(file))
+      for (const { at } of await timesOf(root, edited)) onCopied(at)
+    }
     return (await this.#git(root, 'write-tree', '--missing-ok')).trim()
   }
 

@@ -137,7 +137,6 @@ const IGNORED = `${BUILT}; echo '*.db' > .gitignore; mkdir node_modules; echo 1 
 
 for (const [script, options] of [
   ['echo 3 >> a.csv', { byHand: 'echo 2 > a.csv' }],
-  ['echo 3 >> a.csv', { byHand: 'echo 2 > a.csv', isWatched: false }],
   ['echo 3 >> a.json', { lines: ['echo 2 > a.json'] }],
   ['mkdir vendor; echo 2 > vendor/a.go', { byHand: 'rm -r vendor' }],
   ['mkdir node_modules', { byHand: 'rmdir node_modules' }],
@@ -172,3 +171,11 @@ test('a step after a time-out is saved only beside a likely fix', async (t) => {
   assert.match((await actionAfter(t, '', { message, lines: ['touch db-up'] })) ?? '', /db-up`, then `make setup/)
   assert.match((await actionAfter(t, '', { message, byHand: 'echo 2 > a.c' })) ?? '', /^Change a\.c/)
 })
+
+for (const [script, options] of [
+  ['echo 2 > a.csv', { isWatched: false }],
+  [':', { early: 'echo 1 | tee dev.db-wal dev.pid' }],
+] satisfies [string, Parameters<typeof actionAfter>[2]][])
+  test(`a command is shared beside ${JSON.stringify(options)}`, async (t) => {
+    assert.equal(await actionAfter(t, script, { before: IGNORED, ...options }), 'Run `make setup`.')
+  })
