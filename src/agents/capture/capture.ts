@@ -19,8 +19,17 @@ import { type Attempt, Failures, type Failure as OpenFailure, hasLeftSandbox, wi
 import { HandEdits } from './hand-edits.ts'
 import type { History, PastFailure } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
-import { addsRunner } from './other-call.ts'
-import { type Command, INSTALLS, inAnyClone, isHandEdit, lastArgumentOf, type Period, SWITCHES } from './steps.ts'
+import { addsRunner, isVariantOf } from './other-call.ts'
+import {
+  type Command,
+  INSTALLS,
+  inAnyClone,
+  isHandEdit,
+  lastArgumentOf,
+  type Period,
+  stepsIn,
+  SWITCHES,
+} from './steps.ts'
 import { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
 import { hasUserStep } from './transcripts.ts'
 import {
@@ -97,6 +106,8 @@ const BRIEFING_READS_MAX = 100
  * have no limit, because colleagues may use one without reporting it.
  */
 const PATCHES_MAX = 50
+/** Steps after a failure before which edits are listed. A fix has fewer, and a mistyped command never passes. */
+const LISTED_STEPS_MAX = 6
 /** Errors about how the command was written. Another form of the command fixes them, without a change of the project. */
 const WRONG_FORM =
   /command not found|not recognized|unknown (?:option|command|flag|argument)|unrecognized|(?<!^: )invalid option|unexpected argument|no such (?:option|command)|missing script|no rule to make target(?!.*needed by)|externally-managed-environment|^usage: /im
@@ -115,26 +126,25 @@ export class Capture {
   }
 
   /** Records the edits since the last command, before this one can write the same files. */
-  async starting({ cwd }: Command): Promise<void> {
+  async starting(given: Command): Promise<void> {
     const { clock, workspace } = this.#parts
-    const [now, failures] = [clock.now(), this.#openIn(cwd)]
-    const root = failures[0]?.root
-    const last = root && (await workspace.lastOf(root))
-    if (!root || !last) return
-    const written = workspace.written(root)
-    await Promise.all(failures.map(({ edits, tree }) => edits.starting(now, written, tree === last)))
+    const [now, line] = [clock.now(), withoutLinks(given)]
+    const failures = this.#watching(line).filter((one) => one.edits.starting(now) && mayHideEdit(one, line))
+    if (!failures[0]) return
+    const written = workspace.written(failures[0].root)
+    await Promise.all(failures.map((one) => one.edits.list(written, one)))
   }
 
-  #ended({ command, cwd }: Command): void {
-    const failures = this.#openIn(cwd)
-    if (failures.length > 0 && !isHandEdit(command))
-      for (const { edits } of failures) edits.ended(this.#parts.clock.now())
+  #ended(line: Command): void {
+    const now = this.#parts.clock.now()
+    for (const { edits } of this.#watching(line)) edits.ended(now)
   }
 
-  /** Returns the open errors of the project around a folder. */
-  #openIn(cwd: string): readonly Failure[] {
+  /** Returns the open errors of a command's project; none if the command itself counts as an edit by hand. */
+  #watching({ command, cwd }: Command): readonly Failure[] {
     const root = this.#parts.workspace.rootOf(realFolderOf(cwd))
-    return this.#failures.all().flatMap((one) => (one.root === root ? [one, ...one.earlier] : []))
+    const failures = this.#failures.all().flatMap((one) => (one.root === root ? [one, ...one.earlier] : []))
+    return failures.length > 0 && isHandEdit(command) ? [] : failures
   }
 
   async failed(given: CommandRun, output: string, answer: Answer): Promise<void> {
@@ -455,6 +465,13 @@ export class Capture {
     }
   }
 }
+
+/** Returns whether the files that a command writes would count as its own: it is the failed command or a step. */
+const mayHideEdit = (failure: Failure, line: Command): boolean =>
+  line.command.endsWith(failure.ran.command) ||
+  isVariantOf(failure.ran.command, line.command) ||
+  (failure.steps.filter((one) => !one.isFailedAttempt).length < LISTED_STEPS_MAX &&
+    stepsIn(failure, line, { from: 0, to: 0 }).length > 0)
 
 /** Returns whether a patch is private and unedited, and has no report other than the one of its capture. */
 const isUnused = ({ newer, provenance, scope, trust }: ItemView): boolean =>

@@ -36,7 +36,7 @@ export const SLACK_MS = { before: 10, after: 1 } as const
 
 export const LOCK = /(?:^|[-.])lock(?:$|\.|file)|^(?:go\.sum|npm-shrinkwrap\.json|gradle\.lockfile)$/i
 /** Files that both people and package managers write. */
-export const MANIFEST = /(?:^|\/)(?:Cargo\.toml|go\.mod|package\.json)$/
+const MANIFEST = /(?:^|\/)(?:Cargo\.toml|go\.mod|package\.json)$/
 const ADDS_PACKAGES = /^(?:\(cd \S+ && )?(?:npm|pnpm|yarn|bun|cargo) (?:install|add|i)(?: [^;&|]*|\))?$/
 /** A key of a manifest that an installation writes only if it is one of its arguments. */
 const OWN_KEY = /^"?(?!(?:name|version|packageManager)["=]|@types\/)([^"=]+)(?:":|=)"(?![\w+]+:|\.\.?\/)/

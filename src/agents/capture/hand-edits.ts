@@ -1,10 +1,13 @@
 import { existsSync, globSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { LOCK, MANIFEST } from './cause.ts'
-import { isGenerated, type Written } from './workspace.ts'
+import { LOCK, PROSE } from './cause.ts'
+import type { Period } from './steps.ts'
+import { isGenerated, type Listing } from './workspace.ts'
 
 /** Databases and local settings, which Git usually ignores. */
 const LOCAL_STATE = /\.(?:db|sqlite3?)$|^\.env(?!.*(?:\.sw.|~)$)/
+/** Most pauses that wait for a listing: a mistyped command never passes. */
+const PAUSES_MAX = 50
 
 /** Records what changes between commands after a failure. The next command may write the same files, which hides it. */
 export class HandEdits {
@@ -16,8 +19,10 @@ export class HandEdits {
   isReset = false
   /** False if the agent sends no event before its commands. */
   isWatched = false
-  /** End of the last command, milliseconds since 1970. */
-  #idleSince: number
+  /** End of the last command, milliseconds since 1970; undefined if one has started since. */
+  #idleSince: number | undefined
+  /** Times between commands whose edits are not listed yet. */
+  #pauses: Period[] = []
   /** Paths that people delete so that a command makes them again, such as `node_modules`. */
   #rebuilt: readonly string[]
 
@@ -36,22 +41,35 @@ export class HandEdits {
     this.#rebuilt = this.#rebuilt.filter(existsSync)
   }
 
+  /** Records the start of a command. Returns false if there is nothing to list, as for the second of two parallel commands. */
+  starting(now: number): boolean {
+    if (this.#idleSince !== undefined) {
+      // File times have fractions of a millisecond, and the clock has none.
+      this.#pauses = [...this.#pauses, { from: this.#idleSince + 1, to: now }].slice(-PAUSES_MAX)
+      this.isReset ||= !this.#rebuilt.every(existsSync)
+    }
+    this.#idleSince = undefined
+    return this.#pauses.length > 0
+  }
+
   /**
-   * Records the start of a command. `written`: the files that differ from the project's last snapshot. `isOwn`: that is
-   * the snapshot of this failure, so the edits of all other files were undone.
+   * Records the edits in the pauses so far. `written`: the files that differ from the project's last snapshot. If that is
+   * the snapshot of this failure, the edits of all other files were undone.
    */
-  async starting(now: number, written: Promise<readonly Written[]>, isOwn: boolean): Promise<void> {
-    // File times have fractions of a millisecond, and the clock has none.
-    const since = this.#idleSince + 1
-    this.isReset ||= !this.#rebuilt.every(existsSync)
-    const files = await written
-    for (const name of this.firstAt.keys())
-      if (isOwn && !files.some(({ file }) => file === name)) this.firstAt.delete(name)
-    for (const { at, file } of files) {
-      if (at < since || at > now || this.firstAt.has(file)) continue
+  async list(
+    written: Promise<Listing>,
+    failure: { readonly root: string; readonly tree: string | undefined },
+  ): Promise<void> {
+    const pauses = this.#pauses.splice(0)
+    const { times, tree } = await written
+    for (const file of this.firstAt.keys()) if (tree === failure.tree && !times.has(file)) this.firstAt.delete(file)
+    // Editors update the lockfile when its manifest changes.
+    const isOnlyLocks = times.keys().every((file) => LOCK.test(basename(file)) || PROSE.test(file))
+    for (const [file, at] of times) {
+      if (this.firstAt.has(file) || !pauses.some(({ from, to }) => at >= from && at <= to)) continue
       this.firstAt.set(file, at)
-      // Editors update the lockfile when its manifest changes.
-      if (LOCK.test(basename(file)) && !files.some((one) => MANIFEST.test(one.file))) this.unseenAt.push(at)
+      // A new one may be the lock of a server.
+      if (isOnlyLocks && this.#rebuilt.includes(join(failure.root, file))) this.unseenAt.push(at)
     }
     this.isWatched = true
   }

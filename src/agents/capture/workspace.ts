@@ -80,7 +80,11 @@ const NO_LINES = { added: [], removed: [], patch: '' }
 
 export type ChangedFile = Omit<FileChange, keyof typeof NO_LINES>
 
-export type Written = Pick<FileChange, 'at' | 'file'>
+/** Files that differ from the snapshot `tree`, with the times of their changes. */
+export interface Listing {
+  readonly tree: string | undefined
+  readonly times: ReadonlyMap<string, number>
+}
 
 /** Reads the output of `git diff`. */
 export const changesIn = (diff: string): readonly FileChange[] =>
@@ -98,14 +102,14 @@ const changedAt = (found: Stats | undefined, since: number): number =>
   found === undefined ? 0 : found.mtimeMs < since ? found.ctimeMs : found.mtimeMs
 
 /** Returns when files were last changed. A deleted one has the time of the folder around it. */
-async function timesOf(root: string, files: readonly string[]): Promise<readonly Written[]> {
-  const written: Written[] = []
+async function timesOf(root: string, files: readonly string[]): Promise<Listing['times']> {
+  const times = new Map<string, number>()
   for (const file of files) {
     let found: Stats | undefined
     for (const path of upFrom(file)) found ??= await lstat(join(root, path)).catch(() => undefined)
-    written.push({ file, at: found?.ctimeMs ?? 0 })
+    times.set(file, found?.ctimeMs ?? 0)
   }
-  return written
+  return times
 }
 
 export const isGenerated = (file: string): boolean => GENERATED.test(file) || REPORTS.test(file) || MANAGED.test(file)
@@ -249,14 +253,13 @@ export class Workspace {
     return tree
   }
 
-  /** Returns the id of a project's last snapshot. */
-  readonly lastOf = async (root: string): Promise<string | undefined> => this.#last.get(root)?.tree
-
   /** Returns the files that differ from the last snapshot. It copies nothing, because a command waits for it. */
-  async written(root: string): Promise<readonly Written[]> {
-    const names = await this.#git(root, 'ls-files', '-z', '--others', '--modified', '--exclude-standard')
-    // Git lists new files first.
-    return timesOf(root, (names.match(/[^\0]+/g) ?? []).slice(-DIFF_FILES_MAX))
+  async written(root: string): Promise<Listing> {
+    const tree = await this.#last.get(root)?.tree
+    const names = tree && (await this.#git(root, 'ls-files', '-z', '--others', '--modified', '--exclude-standard'))
+    // Git lists new files first. Copied, because a slice of a string keeps all names in memory.
+    const files = structuredClone((names?.match(/[^\0]+/g) ?? []).slice(-DIFF_FILES_MAX))
+    return { tree, times: await timesOf(root, files) }
   }
 
   /** Returns the files that differ between two snapshots, or undefined if the diff is too large. */
@@ -364,7 +367,7 @@ export class Workspace {
     if (onCopied) {
       const copied: readonly string[] = added?.match(/(?<=^\w+ ').+(?='$)/gm) ?? plain
       const edited = copied.filter((file) => !DATABASE.test(file) && !OUTPUT.test(file) && !isGenerated(file))
-      for (const { at } of await timesOf(root, edited)) onCopied(at)
+      for (const at of (await timesOf(root, edited)).values()) onCopied(at)
     }
     return (await this.#git(root, 'write-tree', '--missing-ok')).trim()
   }

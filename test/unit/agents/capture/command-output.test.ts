@@ -24,7 +24,8 @@ async function tick(folder: string, slackMs: number): Promise<void> {
 
 /**
  * Returns the action or outcome that is saved if `command` has the effect of a script. `before` precedes the failure,
- * `early` its snapshot, `byHand` and the reported `lines` the command, and `after` the success.
+ * `early` its snapshot, `byHand` and the reported `lines` the command, and `after` the success. `unended` is the
+ * effect of an earlier command whose end is not reported.
  */
 async function actionAfter(
   t: TestContext,
@@ -35,6 +36,7 @@ async function actionAfter(
     command = 'make setup',
     early = '',
     after = '',
+    unended = '',
     lines = [] as string[],
     isWatched = true,
     isKnown = false,
@@ -67,7 +69,7 @@ async function actionAfter(
   const ran = { cwd, command: 'make', agent: 'test' }
   const pass = async (line: string, effect = line): Promise<void> => {
     const startedAt = Date.now()
-    if (isWatched) await capture.starting(ran)
+    if (isWatched) await capture.starting({ cwd, command: line })
     await change(effect)
     await capture.passed({ ...ran, command: line, startedAt })
   }
@@ -77,6 +79,8 @@ async function actionAfter(
   await capture.failed(ran, 'Error: logo.png', { problem: { message }, fixes } as never)
   await change(byHand)
   for (const line of lines) await pass(line)
+  if (unended) await capture.starting({ cwd, command })
+  await change(unended)
   await pass(command, script)
   await change(after)
   await pass('make', '')
@@ -140,6 +144,7 @@ for (const [script, options] of [
   ['echo 3 >> a.json', { lines: ['echo 2 > a.json'] }],
   ['mkdir vendor; echo 2 > vendor/a.go', { byHand: 'rm -r vendor' }],
   ['mkdir node_modules', { byHand: 'rmdir node_modules' }],
+  ['echo 3 >> a.json', { lines: ['echo 2 > a.json', 'git --version'] }],
   ['touch a.db', { byHand: 'rm a.db' }],
   [':', { byHand: 'echo 2 > yarn.lock' }],
   [':', { lines: ['rm vendor/a.go'], command: 'make clean' }],
@@ -162,7 +167,10 @@ test('an edit that was undone does not count', async (t) => {
 })
 
 test('a lockfile that an editor updates with its manifest does not hide the fix', async (t) => {
-  assert.match((await actionAfter(t, '', { byHand: 'echo 1 | tee Cargo.toml Cargo.lock' })) ?? '', /Cargo\.toml/)
+  assert.match(
+    (await actionAfter(t, '', { before: 'touch Gemfile.lock', byHand: 'echo 1 | tee Gemfile Gemfile.lock' })) ?? '',
+    /Gemfile/,
+  )
 })
 
 test('a step after a time-out is saved only beside a likely fix', async (t) => {
@@ -175,7 +183,18 @@ test('a step after a time-out is saved only beside a likely fix', async (t) => {
 for (const [script, options] of [
   ['echo 2 > a.csv', { isWatched: false }],
   [':', { early: 'echo 1 | tee dev.db-wal dev.pid' }],
+  [':', { byHand: 'echo 1 > server.lock' }],
+  ['echo 3 > a.json', { unended: 'rmdir node_modules; echo 2 > a.json' }],
 ] satisfies [string, Parameters<typeof actionAfter>[2]][])
   test(`a command is shared beside ${JSON.stringify(options)}`, async (t) => {
     assert.equal(await actionAfter(t, script, { before: IGNORED, ...options }), 'Run `make setup`.')
   })
+
+test('edits are listed only before the first steps and the failed command, and once for parallel ones', async (t) => {
+  const { mock } = t.mock.method(Workspace.prototype, 'written')
+  await actionAfter(t, '', { lines: ['git --version'], unended: ':' })
+  assert.equal(mock.callCount(), 2)
+  mock.resetCalls()
+  await actionAfter(t, '', { lines: Array<string>(8).fill('mkdir -p logs') })
+  assert.equal(mock.callCount(), 7)
+})
