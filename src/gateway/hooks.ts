@@ -266,7 +266,9 @@ export function mountHooks(mount: Mount, parts: HookParts): void {
     if (name === 'Keep') return (isOwner && event.draft && (await capture.keep(event.draft))) || NOTHING
     // Sent by `run --verbose`.
     if (name === 'Explain') return { text: isOwner && cwd !== undefined ? await parts.whyCaptureOff(cwd) : undefined }
-    if (name !== RUN && !preloaded.get(event.session_id)) onDelivered(() => void startLate(call).catch(logError))
+    // `run` has no session, and would wait for the preload even if its command succeeds.
+    const isOfRun = name === RUN || (BEFORE.test(name) && event.session_id === undefined)
+    if (!isOfRun && !preloaded.get(event.session_id)) onDelivered(() => void startLate(call).catch(logError))
     // Some agents run their hooks after every tool. Only commands fail.
     if (command === undefined ? event.tool_name !== undefined : isLooking(command)) return NOTHING
     const key = `${contextKey(event)}\n${command}`

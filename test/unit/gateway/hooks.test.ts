@@ -165,11 +165,12 @@ test('the first event of a session warms the node up with uncounted questions, a
     ['PreToolUse', 'early'],
     ['PreToolUse', 'late'],
     ['PreToolUse', 'late'],
+    ['PreToolUse', undefined],
   ]) {
     await app.inject({ method: 'POST', url: '/v1/hooks', payload: { hook_event_name: name, session_id: session } })
     counts.push(asked.length)
   }
-  assert.deepEqual(counts, [2, 2, 4, 4])
+  assert.deepEqual(counts, [2, 2, 4, 4, 4])
   assert.deepEqual(asked[0], [TEST_AGENT, true])
 })
 
