@@ -228,10 +228,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   // Loaded when needed, because most starts send no join request.
   const sendJoinRequest: SendJoinRequest = async (...to) =>
     (await import('../network/libp2p/index.ts')).sendJoinRequest(...to)
+  const hostsAt = async (address: string) => (await import('../network/libp2p/index.ts')).hostsAt(address)
   const isRoleSet = options.settings.find(({ key }) => key === 'role')?.from !== 'default'
   const context: NodeContext = { config, name, version, state, paths, clock, remark }
   const joining = { ...context, role: isRoleSet ? config.role : null, key: nodeKey }
-  const entering = new SwarmEntry({ ...joining, token, sendJoinRequest })
+  const entering = new SwarmEntry({ ...joining, token, hostsAt, sendJoinRequest })
   const { admission, membership } = await admit(joining, entering)
   const { group, role, swarm } = membership
   const tag = swarmTag(swarm)

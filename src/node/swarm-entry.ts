@@ -9,11 +9,13 @@ import {
   JoinRequest,
   MAY_NOT_ADMIT,
   type Membership,
+  OTHER_SWARM,
   PENDING_ITSELF,
   proveTicket,
   SAME_SWARM,
   SwarmSearch,
   targetsOfRound,
+  UNREADABLE,
   words,
 } from '../cluster/admission/index.ts'
 import { type Config, NO_TOKEN } from './config/index.ts'
@@ -27,7 +29,7 @@ import {
   swarmTag,
   type UnknownSwarm,
 } from '../network/index.ts'
-import type { sendJoinRequest } from '../network/libp2p/index.ts'
+import type { hostsAt, sendJoinRequest } from '../network/libp2p/index.ts'
 import {
   authorityOf,
   currentSwarm,
@@ -67,6 +69,7 @@ interface SwarmEntryParts extends NodeContext {
   /** Null if no role is configured, so the token or the approving user decides. */
   readonly role: Config['role'] | null
   readonly token: JoinToken | null
+  readonly hostsAt: typeof hostsAt
   readonly sendJoinRequest: SendJoinRequest
 }
 
@@ -76,6 +79,12 @@ interface AdmissionStatus {
   readonly words: string | null
   /** Reply of the last node asked, or why none answered. */
   readonly answer: string | null
+}
+
+/** A node that answered a join request, and its address. */
+interface Respondent {
+  readonly peer: NodeId
+  readonly target: string
 }
 
 /** The state of the running node that admission depends on. */
@@ -95,6 +104,10 @@ export class SwarmEntry {
   readonly #logged = new Set<string>()
   /** Addresses at which another node answered that both are in one swarm, such as pods with the same swarm key. */
   readonly #ownSwarmAt = new Set<string>()
+  /** Addresses at which this node itself answered. */
+  readonly #selfAt = new Set<string>()
+  /** True if this node is open, and was the first to answer among its addresses in the last round. */
+  #isFirst = false
   #waiting: AdmissionStatus | null = null
   /** The swarm that this node is a member of. */
   #memberOf: NodeId | null = null
@@ -102,6 +115,8 @@ export class SwarmEntry {
   #certified: Config['role'] = 'auto'
   /** The swarm whose four words were shown. The user approves that one, so no other may admit this node. */
   #expectedSwarm: NodeId | null = null
+  /** The node that first answered for that swarm, if the user gave its address. */
+  #expectedFrom: Respondent | null = null
   /** True if two swarms claimed to be the expected one; the node then joins neither automatically. */
   #isAmbiguous = false
   #isSearching = true
@@ -145,7 +160,9 @@ export class SwarmEntry {
     const isLeaving = this.#open.asked > 0 || currentSwarm(state) !== admission.authority.swarm
     const asked = JoinRequest.safeParse(request).data
     const isForAny = config.admission === 'open' && asked?.swarm === null
-    if (((isLeaving && isForAny) || asked?.unlessAlone) && admission.isAlone) return { is: 'refused', why: BUSY }
+    const isOutsider = asked?.of !== admission.authority.swarm
+    if (((isLeaving && isForAny) || asked?.unlessAlone) && isOutsider && admission.isAlone)
+      return { is: 'refused', why: BUSY }
     this.#open.answering += 1
     const reply = await decide().finally(() => (this.#open.answering -= 1))
     // This node is waiting to join another swarm, so the other machine should ask that swarm instead.
@@ -253,7 +270,7 @@ export class SwarmEntry {
     }
     const { bootstrap } = config.discovery
     const join = bootstrap.filter((address) => !this.#ownSwarmAt.has(address))
-    const isInNamedSwarm = bootstrap.length > 0 && join.length === 0
+    const isInNamedSwarm = join.length < bootstrap.length && join.every((address) => this.#selfAt.has(address))
     const plan = this.#search.plan(
       {
         tag: swarmTag(swarm),
@@ -275,6 +292,8 @@ export class SwarmEntry {
     const isNamed = token !== null || config.admission === 'open' || bootstrap.length > 0
     this.#isAskingDiscovered = !isNamed && plan.targets.length > 0
     if (plan.targets.length === 0 || this.#open.answering > 0) return false
+    // The requests of the start may still run, and two lone nodes must not both admit this one.
+    if (token === null && this.#open.asked > 0) return false
     return this.ask(plan.targets, token?.ticket.swarm ?? null, isNamed, plan.others)
   }
 
@@ -300,16 +319,39 @@ export class SwarmEntry {
     isNamed: boolean,
     others: readonly string[] = [],
   ): Promise<boolean> {
-    const { key, sendJoinRequest } = this.#parts
+    this.#open.asked += 1
+    return this.#askInTurn(targets, swarm, isNamed, others).finally(() => (this.#open.asked -= 1))
+  }
+
+  async #askInTurn(
+    given: readonly string[],
+    swarm: NodeId | null,
+    isNamed: boolean,
+    others: readonly string[],
+  ): Promise<boolean> {
+    const { config, hostsAt, key, sendJoinRequest } = this.#parts
     const workers: string[] = []
     const unreached: string[] = []
-    let unlessAlone: true | undefined
+    let hasMetOther = false
+    // The machines at the user's addresses, also those behind one name, may each be a swarm of their own.
+    const isListed = swarm === null && isNamed && config.discovery.bootstrap.length > 0
+    const hostsOf = async (entry: string) =>
+      (isListed ? await hostsAt(entry) : [entry]).map((target) => ({ entry, target }))
+    const targets = (await Promise.all(given.map(hostsOf))).flat()
+    const isOpen = isListed && config.admission === 'open'
+    // Looks for a swarm of several machines first, or two empty machines would found another beside it.
+    const skipsLone = isOpen && targets.length > 1 && (!this.#isFirst || this.#rounds % LATER_ADDRESSES_EVERY === 0)
+    const queue = targets.map((one) => ({ ...one, unlessAlone: skipsLone || undefined }))
+    this.#isFirst = false
     // One after the other: two addresses may belong to one node, and a token may allow a single use.
-    for (const target of targets) {
-      const request = JSON.stringify({ ...this.#request(swarm, target), unlessAlone })
-      this.#open.asked += 1
+    for (const { entry, target, unlessAlone } of queue) {
+      // Names the expected swarm, so that no other lists a request whose approval this node would reject.
+      const request = JSON.stringify({
+        ...this.#request(isListed ? this.#expectedSwarm : swarm, target),
+        unlessAlone,
+      })
       // oxlint-disable-next-line no-await-in-loop -- see above
-      const sent = await sendJoinRequest(key, target, request).finally(() => (this.#open.asked -= 1))
+      const sent = await sendJoinRequest(key, target, request)
       if (!sent.ok) {
         this.#logOnce('info', `${hostAndPort(target)} could not be asked to admit this node: ${sent.why}`)
         unreached.push(`${hostAndPort(target)} (${sent.why})`)
@@ -318,18 +360,34 @@ export class SwarmEntry {
       const reply = JoinReply.safeParse(readJson(sent.answer)).data
       if (reply === undefined) this.#logOnce('warn', `${target} sent an invalid answer`)
       else if (reply.is === 'admitted') {
-        if (this.#enter(reply.membership, target, swarm, isNamed)) return true
+        if (this.#enter(reply.membership, entry, swarm, isNamed)) return true
       } else if (reply.is === 'refused') {
-        if (reply.why === SAME_SWARM) {
-          if (sent.peer !== key.self) this.#ownSwarmAt.add(target)
+        if (reply.why === SAME_SWARM && sent.peer !== key.self) {
+          this.#ownSwarmAt.add(entry)
+          continue
+        }
+        if (unlessAlone && reply.why !== MAY_NOT_ADMIT) {
+          if (reply.why === UNREADABLE)
+            this.#setAnswer(
+              `${hostAndPort(target)} runs an earlier release. To join its swarm: mcp-swarm stop, then mcp-swarm start --join with the address of a full member`,
+            )
+          queue.push({ entry, target, unlessAlone: undefined })
+          continue
+        }
+        if (sent.peer === key.self) {
+          this.#selfAt.add(entry)
+          this.#isFirst = isOpen
+          if (isOpen) break
           continue
         }
         // Waits for this node instead of asking the next, so that all nodes with the same list join its first entry.
-        if (reply.why === BUSY) {
-          if (sent.peer !== key.self || this.#rounds % LATER_ADDRESSES_EVERY !== 0) return false
-          // That entry is this node. The others may have formed a swarm while it was away.
-          unlessAlone = true
-          continue
+        if (reply.why === BUSY) return false
+        if (reply.why === OTHER_SWARM && isListed) {
+          hasMetOther = true
+          if (sent.peer !== this.#expectedFrom?.peer) continue
+          // That node has joined another swarm, so this one asks there, with other words.
+          this.#setWaiting(null)
+          return this.ask([target], null, true)
         }
         if (reply.why === MAY_NOT_ADMIT) {
           workers.push(target)
@@ -344,7 +402,7 @@ export class SwarmEntry {
       } else if (reply.why === PENDING_ITSELF && !isNamed) {
         this.#search.isPending(swarmTag(reply.swarm), this.#parts.clock.now())
         if (this.#expectedSwarm === reply.swarm) this.#setWaiting(null)
-      } else if (this.#expect(reply.swarm, isNamed)) {
+      } else if (this.#expect(reply.swarm, isListed ? { peer: sent.peer, target } : null)) {
         const fourWords = words(reply.swarm, key.self)
         this.#setWaiting({
           waits: this.#waiting?.waits ?? `asks ${target} to admit it`,
@@ -357,6 +415,7 @@ export class SwarmEntry {
         )
       }
     }
+    if (hasMetOther) this.#explainOthers()
     if (unreached.length > 0 && unreached.length === targets.length)
       this.#setAnswer(`none from ${unreached[0]}. If a node runs there, open that TCP port in its firewall`)
     if (workers.length > 0 && workers.length === targets.length && (await this.ask(others, null, false))) return true
@@ -369,18 +428,25 @@ export class SwarmEntry {
     return false
   }
 
+  /** Says where to approve this node when its addresses lead to several swarms. */
+  #explainOthers(): void {
+    if (this.#expectedSwarm === null) return
+    const at = this.#expectedFrom ? ` at ${hostAndPort(this.#expectedFrom.target)}` : ''
+    const text = `it asks only swarm ${swarmTag(this.#expectedSwarm)}${at}, which answered first. To join another, run there: mcp-swarm token new --role ${this.#parts.role ?? this.#certified}. Then here: MCP_SWARM_TOKEN=… mcp-swarm restart`
+    this.#logOnce('info', text)
+    this.#setAnswer(text)
+  }
+
   /** Returns false when another swarm answered before: an attacker could show the words of the expected one. */
-  #expect(swarm: NodeId, isNamed: boolean): boolean {
+  #expect(swarm: NodeId, from: Respondent | null): boolean {
     if (this.#expectedSwarm === null) {
       this.#expectedSwarm = swarm
+      this.#expectedFrom = from
       keepAsked(this.#parts.paths, swarm)
     }
     if (this.#expectedSwarm === swarm) return true
-    // New machines with the same list of addresses each answer as a swarm. The first at a named address could have
-    // admitted this node at once, so refusing it as well would protect nothing.
-    this.#isAmbiguous ||= !isNamed
-    const rule = isNamed ? 'only the first: approve it there, or use' : 'neither automatically: use'
-    const why = `two swarms answer here (${swarmTag(this.#expectedSwarm)} and ${swarmTag(swarm)}), so it joins ${rule} a token of the right one`
+    this.#isAmbiguous = true
+    const why = `two swarms answer here (${swarmTag(this.#expectedSwarm)} and ${swarmTag(swarm)}), so it joins neither automatically: use a token of the right one`
     this.#logOnce('warn', why)
     this.#setAnswer(why)
     return false
@@ -459,6 +525,7 @@ export class SwarmEntry {
     if (waiting === null && this.#waiting !== null) {
       // No swarm is nearby any more: the next one is asked anew.
       this.#expectedSwarm = null
+      this.#expectedFrom = null
       keepAsked(this.#parts.paths, null)
       this.#isAmbiguous = false
     }

@@ -63,7 +63,7 @@ test('new nodes that list each other are approved on the first', { skip }, async
   const flags = ['--swarm-port', '7801', '--no-mdns', '--no-beacon', ...joins]
   await first.start('first', ...flags)
   await Promise.all(others.map((home, at) => home.start(`n${at}`, ...flags)))
-  await until('all ask all', async () => (await Promise.all(homes.map(pending))).every(({ length }) => length === 2))
+  await until('both ask the first', async () => (await pending(first)).length === 2)
   assert.equal((await first.cli(['nodes', 'approve', '--all'])).code, 0)
   await until('all see all', async () => (await Promise.all(homes.map(nodes))).every((count) => count === 3))
 })

@@ -72,6 +72,10 @@ const CHECK_EVERY_MS = 60_000
 const HOLDER_MS = 3_000
 /** Reply to a peer that is a member but showed no certificate. */
 export const SAME_SWARM = 'it is a member of this swarm already'
+/** Reply to an invalid request, such as one with a field of a later release. */
+export const UNREADABLE = 'the request cannot be read'
+/** Reply to a request that names another swarm. */
+export const OTHER_SWARM = 'this is another swarm'
 /** Reply of a member that may not admit others, such as a worker. */
 export const MAY_NOT_ADMIT = 'this node may not admit machines; another one of its swarm may'
 const NOT_STORED = 'the member cannot write to its disk; `mcp-swarm status` there says why'
@@ -310,10 +314,10 @@ export class Admission {
     if (!parsed.success)
       refuse(
         version === JOIN_REQUEST_VERSION
-          ? 'the request cannot be read'
+          ? UNREADABLE
           : `this node uses version ${JOIN_REQUEST_VERSION} of join requests`,
       )
-    else if (parsed.data.swarm !== null && parsed.data.swarm !== this.#parts.swarm) refuse('this is another swarm')
+    else if (parsed.data.swarm !== null && parsed.data.swarm !== this.#parts.swarm) refuse(OTHER_SWARM)
     // A node that asks to be admitted again may know its own address as that of an earlier identity.
     else if (parsed.data.of === this.#parts.swarm || peer === this.#parts.identity.self) refuse(SAME_SWARM)
     else if (this.authority.isRevoked(peer)) refuse('this node was revoked')

@@ -1,4 +1,4 @@
 /** The real transport. Importing it loads libp2p (a quarter of a second, 80 MB), so only `node/` does. */
-export { sendJoinRequest } from './join-dialler.ts'
+export { hostsAt, sendJoinRequest } from './join-dialler.ts'
 export type { Libp2pTransportOptions } from './options.ts'
 export { createLibp2pTransport } from './transport.ts'

@@ -89,6 +89,13 @@ async function resolve(address: JoinAddress, names: Pick<Resolver, 'resolveSrv'>
   }
 }
 
+/** Returns the addresses of a name that has several, in the same order on every machine; otherwise `text` itself. */
+export async function hostsAt(text: string): Promise<readonly string[]> {
+  const address = parseJoin(text)
+  const found = address.secure ? [] : await resolve(address, new Resolver()).catch(() => [])
+  return found.length > 1 ? found.toSorted() : [text]
+}
+
 async function ipsOf(name: string, port: number): Promise<readonly { readonly ip: string; readonly port: number }[]> {
   if (isIP(name) !== 0) return [{ ip: name, port }]
   return (await lookup(name, { all: true })).map(({ address }) => ({ ip: address, port }))

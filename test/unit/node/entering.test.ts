@@ -22,6 +22,7 @@ import { storeDecisions, TestSwarm } from '../../support/test-swarm.ts'
  */
 
 const clock = { now: () => Date.now() }
+const refusal = (why: string): string => JSON.stringify({ is: 'refused', why })
 
 /** A swarm of another user, and the node of it that is asked. */
 class Door {
@@ -50,13 +51,15 @@ function joining(
   doors: Readonly<Record<string, Door>>,
   join: readonly string[] = [],
   token: JoinToken | null = null,
+  admission: Config['admission'] = 'approve',
 ) {
   const state = statePaths({}, scratch())
   const paths = nodePaths(state, 'bert')
   makeDirectory(paths.dir)
   const key = generateNodeKey()
-  const config = Config.parse({ discovery: { bootstrap: join } })
+  const config = Config.parse({ admission, discovery: { bootstrap: join } })
   const sendJoinRequest: SendJoinRequest = async (who, address, request) => {
+    if (address === 'self') return { ok: true, peer: key.self, answer: refusal(SAME_SWARM) }
     const door = doors[address]
     if (!door) return { ok: false, why: 'no program listens there' }
     return { ok: true, peer: door.admission.certificate.node, answer: door.answer(who, request) }
@@ -73,6 +76,7 @@ function joining(
       role: 'auto',
       clock,
       token,
+      hostsAt: async (name) => (name === 'all' ? Object.keys(doors) : [name]),
       sendJoinRequest,
       remark: (_level, text) => remarks.push(text),
     })
@@ -163,6 +167,48 @@ test('a named address is asked before the node starts, and can admit it at once'
   assert.equal(swarm(), a.home.root.self)
 })
 
+for (const list of [['a', 'self', 'b'], ['all']])
+  test(`only the first swarm at ${list.join()} lists the request, until its node joins another`, async () => {
+    const [a, b] = [new Door(), new Door()]
+    const { entering, key, swarm } = joining({ a, b }, list)
+    await entering.first()
+    assert.deepEqual([a.admission.pending().length, b.admission.pending().length], [1, 0])
+    assert.match(entering.waiting?.answer ?? '', /asks only swarm \w+ at a,/)
+    a.answer = (who, request) => b.answer(who, request)
+    await entering.ask(list, null, true)
+    assert.equal(entering.waiting?.words, words(b.home.root.self, key.self))
+    b.approve()
+    await entering.ask(list, null, true)
+    assert.equal(swarm(), b.home.root.self)
+  })
+
+test('another node at the same address does not change the words', async () => {
+  const doors = { a: new Door() }
+  const { entering } = joining(doors, ['a'])
+  await entering.first()
+  const shown = entering.waiting?.words
+  doors.a = new Door()
+  await entering.ask(['a'], null, true)
+  assert.equal(entering.waiting?.words, shown)
+  assert.match(entering.waiting?.answer ?? '', /mcp-swarm token new/)
+})
+
+test('an open node prefers a swarm of several machines to an earlier address', async () => {
+  const [lone, team] = [new Door(), new Door()]
+  for (const door of [lone, team])
+    Object.defineProperty(door, 'admission', { value: door.home.admission(generateNodeKey(), { policy: 'open' }) })
+  const answer = lone.answer.bind(lone)
+  lone.answer = (who, request) => (request.includes('unlessAlone') ? refusal('any reason') : answer(who, request))
+  for (const [other, joined] of [
+    ['team', team],
+    ['dead', lone],
+  ] as const) {
+    const { entering, swarm } = joining({ lone, team }, ['lone', other], null, 'open')
+    await entering.first()
+    assert.equal(swarm(), joined.home.root.self)
+  }
+})
+
 test('a node approved while it was stopped joins at its next start', async () => {
   const [a, other] = [new Door(), new Door()]
   const { begin, entering, swarm } = joining({ a, other })
@@ -207,7 +253,7 @@ test('the addresses of --join are kept for later starts, also when another one l
 test('a node stops asking an address that leads to its own swarm', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] })
   const pod = new Door()
-  const { entering, founded } = joining({ pods: pod }, ['pods'])
+  const { entering, founded } = joining({ pods: pod }, ['self', 'pods'])
   pod.answer = () => {
     pod.asked += 1
     return JSON.stringify({ is: 'refused', why: SAME_SWARM })
