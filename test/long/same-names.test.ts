@@ -37,6 +37,8 @@ test('a machine that was set up again is told from its former identity', async (
   for (const id of [old.node.id, node.id]) assert.ok(stderr.includes(id), stderr)
 
   await until('it can take over', async () => (await leader(present)).seat === 'standby')
+  // Without discovery, only the server can introduce the two.
+  await logged(worker, new RegExp(`connected to ${node.id}`))
   await server.cli(['stop'])
   await logged(worker, new RegExp(`laptop \\(\\w+…${node.id.slice(-6)}\\)`))
 
