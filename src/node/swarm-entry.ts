@@ -53,7 +53,7 @@ const FIRST_MS_MAX = 3_000
 const JITTER_MS = 500
 /** Rounds between two checks of a connected member's files and certificate, to keep an idle node quiet. */
 const MEMBER_CHECK_EVERY = 5
-/** Rounds between two requests to the addresses after the node's own. While it asks, it admits nobody. */
+/** Rounds between join requests of the first node in a list: it cannot admit machines while a request is open. */
 const LATER_ADDRESSES_EVERY = 5
 
 /** Reply of a lone node that may be about to give up its swarm. */
