@@ -97,7 +97,7 @@ export function syncStatus(
 export function leaderView(coordinator: CoordinatorView, self: NodeId): LeaderView {
   const { peers, reason, recoverer, groupMember, leaderPosition } = coordinator
   const leader = leaderPosition?.leader ?? coordinator.leader
-  const roster = Object.values(groupMember?.state.roster ?? {})
+  const roster = Object.values(groupMember?.lastKnown.roster ?? {})
   const nameOf = (node: NodeId): Named => ({
     id: node,
     name: roster.find((entry) => entry.node === node)?.name ?? peers.nameOf(node),
@@ -113,7 +113,7 @@ export function leaderView(coordinator: CoordinatorView, self: NodeId): LeaderVi
     }))
   const voters = groupMember ? votersOf(groupMember) : (leaderPosition?.voters ?? [])
   const standbys = groupMember?.config.learners ?? leaderPosition?.standbys ?? []
-  const { conflicts, jobs, topics } = groupMember?.state ?? NO_STATE
+  const { conflicts, jobs, topics } = groupMember?.lastKnown ?? NO_STATE
   const [own, horizon] = [nameOf(self), jobs['horizon']]
   // A node outside the group has the term of its leader.
   const term = leaderPosition?.term ?? 0
@@ -125,7 +125,7 @@ export function leaderView(coordinator: CoordinatorView, self: NodeId): LeaderVi
     elections: coordinator.elections,
     voters: group(voters),
     standbys: group(standbys),
-    // After a restart, the roster is incomplete until a leader says what is committed.
+    // After a crash, the roster may be incomplete until a leader says what is committed.
     members: Math.max(roster.length, new Set([...voters, ...standbys].map(nodeOfMember)).size),
     topics: Object.fromEntries(Object.entries(topics).map(([topic, nodes]) => [topic, nodes.map(nameOf)])),
     jobs: { audit: own, ...(horizon && { horizon: nameOf(horizon.node) }), fold: own, digest: own },

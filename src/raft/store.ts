@@ -1,11 +1,15 @@
 import type { Done } from '../common/index.ts'
 import type { Entry, HardState, MemberId, Snapshot } from './types.ts'
 
-/** Content of one `persist` effect; see `RaftEffect`. */
+/** A copy of the state machine at a committed entry. Unlike a snapshot, it replaces no entries; the core ignores it. */
+type Checkpoint = Snapshot
+
+/** Content of one write: a `persist` effect (see `RaftEffect`), or a checkpoint, which replaces the previous one. */
 export interface RaftBatch {
   readonly hard?: HardState | undefined
   readonly entries?: readonly Entry[] | undefined
   readonly snapshot?: Snapshot | undefined
+  readonly checkpoint?: Checkpoint | undefined
 }
 
 /** A member's persistent state. `group` identifies its log. */
@@ -15,6 +19,7 @@ export interface RaftState {
   readonly hard: HardState
   readonly snapshot: Snapshot
   readonly entries: readonly Entry[]
+  readonly checkpoint?: Checkpoint
 }
 
 export type RaftFound =
@@ -63,7 +68,8 @@ export class RaftImage {
   }
 
   /** Applies a batch, or returns what is wrong with it; after an error the image is unusable. */
-  apply({ entries, hard, snapshot }: RaftBatch): string | undefined {
+  apply({ checkpoint, entries, hard, snapshot }: RaftBatch): string | undefined {
+    if (checkpoint) this.#state = { ...this.#state, checkpoint }
     const problem =
       (hard && this.#setHard(hard)) ?? (snapshot && this.#restore(snapshot)) ?? (entries && this.#append(entries))
     return (

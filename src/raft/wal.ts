@@ -67,10 +67,10 @@ export const encodeRecord = (batches: readonly string[]): Uint8Array => record(`
 
 /** Yields the records of a whole file one at a time, so that the writer need not hold them all. */
 export function* encodeState(state: RaftState, swarm: string): Generator<Uint8Array, void> {
-  const { entries, group, hard, self, snapshot } = state
+  const { checkpoint, entries, group, hard, self, snapshot } = state
   const header: Header = { format: FORMAT, group, self, swarm }
   yield record(JSON.stringify(header))
-  yield encodeRecord([encodeBatch({ hard, snapshot })])
+  yield encodeRecord([encodeBatch({ hard, snapshot, checkpoint })])
   for (let from = 0; from < entries.length; from += ENTRIES_PER_RECORD)
     yield encodeRecord([encodeBatch({ entries: entries.slice(from, from + ENTRIES_PER_RECORD) })])
 }
@@ -110,7 +110,7 @@ export function* recovering(bytes: Uint8Array, swarm: string): Generator<void, R
 /** The image of a state that is to be written as a whole. */
 export function imageOf(state: RaftState): RaftImage {
   const image = new RaftImage(state)
-  follow(image, { hard: state.hard, snapshot: state.snapshot, entries: state.entries })
+  follow(image, state)
   return image
 }
 

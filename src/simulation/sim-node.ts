@@ -364,6 +364,12 @@ export class SimNode {
     } else this.#raft?.flip(this.#parts.random.below(FLIP_BYTES))
   }
 
+  /** Copies the Raft log, and returns a function that restores the copy while the node is stopped. */
+  backUpLog(): () => void {
+    const copy = this.#raft && new MemoryRaftStore({ defer: () => {}, durable: this.#raft.durable() })
+    return () => void (this.#raft = copy)
+  }
+
   #startTicker(engine: Engine, incarnation: number): Ticker {
     const { timeline } = this.#parts
     return new Ticker({

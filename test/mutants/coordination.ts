@@ -226,7 +226,7 @@ export const coordination: readonly Mutant[] = [
     why: 'no other node can finish the configuration change',
     module,
     file: 'group-member.ts',
-    find: "if (this.#raft.mayCampaign && this.#raft.log.last >= this.#applied.index) return 'voter'",
+    find: "if (this.#raft.mayCampaign && this.#raft.log.last >= this.committed.index) return 'voter'",
     replace: '',
     seedsMax: 0,
     directed: 'sole-voter-dies-while-it-hands-over',

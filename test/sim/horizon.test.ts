@@ -63,9 +63,10 @@ function failing(t: TestContext, method: 'collect' | 'writeSideTable', isFailing
   const { openKnowledge } = MemoryDisk.prototype
   t.mock.method(MemoryDisk.prototype, 'openKnowledge', function (this: MemoryDisk, defer: (run: () => void) => void) {
     const { state, store } = openKnowledge.call(this, defer)
+    // A read takes the place of the failing call, so that answers keep the order of the calls.
     const call = (...args: unknown[]): void =>
       isFailing()
-        ? defer(() => (args.at(-1) as Done<never>)(failed(new SwarmError('SWARM_DISK_FULL', 'the disk is full'))))
+        ? store.after(0, 1, () => (args.at(-1) as Done<never>)(failed(new SwarmError('SWARM_DISK_FULL', 'full'))))
         : Reflect.apply(store[method], store, args)
     return { state, store: { ...store, [method]: call } }
   })

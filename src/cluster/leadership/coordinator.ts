@@ -20,6 +20,7 @@ import {
   founderMove,
   foundingState,
   isNew,
+  isOldCopy,
   JoinProcess,
   LeaveProcess,
   type LeaveResult,
@@ -33,7 +34,7 @@ import {
 import { isInConfig, leaderOf, Peers, presenceOf, PresenceSender, remoteLeaderView, type Self } from './peers.ts'
 import { nodeOfMember, serialOf, shortOf } from './cluster-history.ts'
 import { type ElectionNews, Elections, whyNoLeader, whyNotMember } from './elections.ts'
-import { GroupMember, LogFollower } from './group-member.ts'
+import { CHECKPOINT_ID, GroupMember, LogFollower } from './group-member.ts'
 import { handOverLeadership, electionDelayOf, rankAfter } from './autopilot.ts'
 import { changeBy, ID_CHARS, legacyFrom, mayAsk, mayBring, type Rights, Server } from './server.ts'
 import { datedKey, type Outcome, type SwarmState } from './state.ts'
@@ -133,6 +134,10 @@ export class Coordinator {
   #reopenAt = 0
   /** True while the state of the log on disk is unknown; the node then neither founds nor joins a group. */
   #isLogUnknown = false
+  /** True after a fork because of `isOldCopy`. It happens once for each start, because any peer can cause it. */
+  #wasOldCopy = false
+  /** The last index of the log at the start, until a peer is heard. No peer can have a later entry from this node. */
+  #lastAtStart: number | undefined
   #stopping = false
   /** True when another node can take over leadership. */
   #hasTransferTarget = false
@@ -163,6 +168,7 @@ export class Coordinator {
       this.#reopenLater()
     }
     if (found.kind === 'state') this.#enterGroup(found.state)
+    this.#lastAtStart = this.#member?.raft.log.last
   }
 
   up(node: NodeId): readonly CoordinationEffect[] {
@@ -210,7 +216,10 @@ export class Coordinator {
     if (this.#tick % 10 === 0) this.#observeLeader(this.leader)
     this.#leaving?.tick(this.#member, this.leader)
     this.#dropFormer()
-    if (this.#tick % SECOND === 0) this.#dropAbsent()
+    if (this.#tick % SECOND === 0) {
+      this.#dropAbsent()
+      this.#member?.saveCheckpoint()
+    }
     this.#requests.tick(
       () => this.reason,
       () => this.recoverer && this.#nameOf(this.recoverer),
@@ -264,7 +273,8 @@ export class Coordinator {
 
   written(generation: number, id: number, result: Result<void>): readonly CoordinationEffect[] {
     return this.#run(() => {
-      if (generation !== this.#generation) return
+      // A checkpoint is optional: an observer with a full disk keeps following, and a voter fails at its next write.
+      if (generation !== this.#generation || id === CHECKPOINT_ID) return
       if (result.ok) return this.#member?.written(id)
       // The state of the log is unknown, so this member sends nothing until the log has been reopened.
       this.#logProblem = `the Raft log cannot be written: ${result.error.why}`
@@ -355,6 +365,7 @@ export class Coordinator {
   handOver(): readonly CoordinationEffect[] {
     return this.#run(() => {
       this.#stopping = true
+      this.#member?.saveCheckpoint()
       this.#hasTransferTarget = handOverLeadership(this.#member, this.#peers)
     })
   }
@@ -409,7 +420,7 @@ export class Coordinator {
     return this.#elections.counts
   }
   get state(): SwarmState | null {
-    return this.#member?.state ?? null
+    return this.#member?.lastKnown ?? null
   }
 
   get leader(): MemberId | null {
@@ -606,7 +617,7 @@ export class Coordinator {
 
   /** Audits changes requested by other nodes; the API audits local requests. */
   #audit(key: string, command: Command, outcome: Outcome): void {
-    const { state } = this
+    const state = this.#member?.state
     const change = state && outcome.ok ? changeBy(key, command, state, outcome.index) : null
     if (change && change.by !== this.#parts.self) this.#out.push({ do: 'audit', auditEvent: change.auditEvent })
   }
@@ -740,10 +751,16 @@ export class Coordinator {
     const local = this.#member
     if (wake) local?.wake()
     const { place } = presence
+    const last = this.#lastAtStart
+    this.#lastAtStart = undefined
     if (!local || place?.lineage.id !== local.lineage) return
+    if (!this.#wasOldCopy && isOldCopy(local, place, last)) {
+      this.#wasOldCopy = true
+      return this.#fork('the Raft log of this node, the only voter, is an old copy')
+    }
     const counted = place.voters.includes(local.member) || place.standbys.includes(local.member)
     if (place.seat === 'observer') return
-    if (!counted && place.leader !== null && place.applied >= local.applied.index && this.#isOutOfTouch(local)) {
+    if (!counted && place.leader !== null && place.applied >= local.committed.index && this.#isOutOfTouch(local)) {
       local.leftOut()
       this.#presenceSender.mark()
     }

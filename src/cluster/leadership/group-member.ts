@@ -24,7 +24,11 @@ const COMPACT_ENTRIES = 1000
 const RECENT_MAX = 256
 /** Size of one reply, UTF-16 units; with escapes it stays far below a frame. */
 const RECENT_UNITS_MAX = 128 * 1024
+/** The id of a checkpoint's write, for which nothing waits. The Raft core numbers its own from 1. */
+export const CHECKPOINT_ID = 0
 
+/** An entry of the log, and the configuration at that entry. */
+type Position = Omit<Snapshot, 'data'>
 type Fetched = Extract<CoordinationMessage, { kind: 'fetched' }>
 
 interface GroupMemberParts {
@@ -55,7 +59,11 @@ export class GroupMember {
   /** Members whose enrolment is in the log but not known to be committed; after a restart that may be all of them. */
   readonly #names = new Map<MemberId, string>()
   #state: SwarmState
-  #applied: Omit<Snapshot, 'data'>
+  #applied: Position
+  /** The checkpoint from before the start, until `#state` has caught up with it. That needs a leader. */
+  #checkpoint: (Position & { readonly state: SwarmState }) | null = null
+  /** True when the state or the configuration has changed since the last checkpoint. */
+  #isChanged = false
   #compacted: number
   #recent: Entry[] = []
   #written = 0
@@ -65,7 +73,7 @@ export class GroupMember {
   #isExcluded = false
   #isStuck = false
 
-  constructor(parts: GroupMemberParts, { entries, group, hard, self, snapshot }: RaftState) {
+  constructor(parts: GroupMemberParts, { checkpoint, entries, group, hard, self, snapshot }: RaftState) {
     this.#parts = parts
     this.member = self
     this.lineage = group as HistoryId
@@ -81,6 +89,10 @@ export class GroupMember {
     this.#state = JSON.parse(snapshot.data) as SwarmState
     this.#applied = { index: snapshot.index, term: snapshot.term, config: snapshot.config }
     this.#compacted = snapshot.index
+    if (checkpoint && checkpoint.index > snapshot.index) {
+      const { data, ...position } = checkpoint
+      this.#checkpoint = { ...position, state: JSON.parse(data) as SwarmState }
+    }
     for (const { body } of entries) {
       // An entry of a newer version is reported when it is applied.
       const command = body.kind === 'data' ? Command.safeParse(JSON.parse(body.data)).data : null
@@ -90,13 +102,21 @@ export class GroupMember {
   }
 
   nameOf(member: MemberId): string | null {
-    return this.#state.roster[member]?.name ?? this.#names.get(member) ?? null
+    return this.lastKnown.roster[member]?.name ?? this.#names.get(member) ?? null
   }
 
   get state(): SwarmState {
     return this.#state
   }
-  get applied(): Omit<Snapshot, 'data'> {
+  /** The newest committed state that this member has seen, also before a restart. */
+  get lastKnown(): SwarmState {
+    return this.#checkpoint?.state ?? this.#state
+  }
+  /** The position of `lastKnown`. */
+  get committed(): Position {
+    return this.#checkpoint ?? this.#applied
+  }
+  get applied(): Position {
     return this.#applied
   }
   get raft(): Pick<Raft, 'isQuiescent' | 'leader' | 'log' | 'role' | 'stalled' | 'status' | 'term'> {
@@ -109,13 +129,13 @@ export class GroupMember {
     const { learners, outgoing, voters } = this.config
     if (voters.includes(this.member) || outgoing.includes(this.member)) return 'voter'
     // An entry that may be uncommitted removed this member, which may be the only one that can commit it.
-    if (this.#raft.mayCampaign && this.#raft.log.last >= this.#applied.index) return 'voter'
+    if (this.#raft.mayCampaign && this.#raft.log.last >= this.committed.index) return 'voter'
     return learners.includes(this.member) ? 'standby' : 'observer'
   }
   /** The newest known configuration: from this member's log while it is in the group. */
   get config(): GroupConfig {
     const { config, last } = this.#raft.log
-    return last >= this.#applied.index && !this.#isExcluded ? config : this.#applied.config
+    return last >= this.committed.index && !this.#isExcluded ? config : this.committed.config
   }
   /** True when this member is the leader and has applied every committed entry, including one of its own term. */
   get isLeading(): boolean {
@@ -163,6 +183,14 @@ export class GroupMember {
     this.#perform(this.#raft.receive(this.member, { kind: 'timeout-now', term: this.#raft.term }))
   }
 
+  /** Writes the state to disk if it has changed, so that a start without a leader has it. */
+  saveCheckpoint(): void {
+    if (!this.#isChanged || this.#checkpoint) return
+    this.#isChanged = false
+    const batch = { checkpoint: { ...this.#applied, data: JSON.stringify(this.#state) } }
+    this.#parts.emit({ do: 'write', generation: this.#parts.generation, id: CHECKPOINT_ID, batch })
+  }
+
   written(id: number): void {
     this.#written = id
     const ready = this.#held.filter(({ after }) => after <= id)
@@ -208,13 +236,14 @@ export class GroupMember {
    */
   get whole(): { readonly state: SwarmState; readonly index: number } {
     const { last, snapshot } = this.#raft.log
-    const state = structuredClone(this.#state)
-    const from = Math.max(this.#applied.index, snapshot.index) + 1
+    const state = structuredClone(this.lastKnown)
+    const known = this.committed.index
+    const from = Math.max(known, snapshot.index) + 1
     for (const { body, index, term } of from > last ? [] : this.#raft.log.slice(from, last, last)) {
       const command = body.kind === 'data' ? Command.safeParse(JSON.parse(body.data)) : undefined
       if (body.kind === 'data' && command?.success) apply(state, body.key, command.data, { index, term })
     }
-    return { state, index: Math.max(this.#applied.index, last) }
+    return { state, index: Math.max(known, last) }
   }
 
   /** Records that the group's current configuration excludes this member. */
@@ -291,20 +320,27 @@ export class GroupMember {
       return
     }
     this.#recent = [...this.#recent.slice(1 - RECENT_MAX), entry]
-    this.#applied = { index, term, config: body.kind === 'config' ? body.config : this.#applied.config }
+    this.#advance({ index, term, config: body.kind === 'config' ? body.config : this.#applied.config })
+    this.#isChanged ||= body.kind !== 'noop'
     if (body.kind !== 'data' || !command) return this.#updatePatience()
     const outcome = apply(this.#state, body.key, command.data, { index, term })
     if (command.data.do === 'enrol') this.#updatePatience()
     this.#parts.applied(body.key, command.data, outcome)
   }
 
+  #advance(to: Position): void {
+    this.#applied = to
+    if (this.#checkpoint && to.index >= this.#checkpoint.index) this.#checkpoint = null
+  }
+
   #updatePatience(): void {
     this.#raft.patience = this.#parts.patience(this.#applied.config.voters, this.#state.roster)
   }
 
-  #restore({ config, index, term }: Omit<Snapshot, 'data'>, state: string): void {
+  #restore({ config, index, term }: Position, state: string): void {
     this.#state = JSON.parse(state) as SwarmState
-    this.#applied = { index, term, config }
+    this.#advance({ index, term, config })
+    this.#isChanged = true
     this.#recent = []
     this.#compacted = index
     this.#updatePatience()

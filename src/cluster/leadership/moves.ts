@@ -155,6 +155,13 @@ function lostSoleVoter(local: GroupMember, peers: Peers, leaderlessTicks: number
   return settingOf(local.whole.state, 'recovery.fork') === 'never' ? null : sole
 }
 
+/**
+ * Returns true if a peer has applied an entry after `last` that only this member could have committed. That happens
+ * when the only voter is restored from a backup. It must fork, or it would reuse the indexes of the lost entries.
+ */
+export const isOldCopy = (local: GroupMember, peer: GroupPosition, last = local.raft.log.last): boolean =>
+  peer.applied > last && (local.isSole || peer.voters.join() === local.member)
+
 /** Returns a reachable member whose log is more up to date, and which should therefore fork instead. */
 const moreComplete = (local: GroupMember, peers: Peers): GroupPosition | null =>
   mostComplete(local, peers, placeOf(local))

@@ -143,7 +143,7 @@ export function placeOf(local: GroupMember): GroupPosition {
     term: local.raft.term,
     // An observer knows the leader only second-hand, so it does not report one.
     leader: local.kind === 'observer' ? null : local.raft.leader,
-    applied: local.applied.index,
+    applied: local.committed.index,
     last: [lastTerm, last],
     voters: [...new Set([...voters, ...outgoing])],
     standbys: [...learners],

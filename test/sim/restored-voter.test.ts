@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { simulate, type World } from '../../src/simulation/index.ts'
+
+const set = (world: World, at: string, key: string, value = 1) =>
+  world.wait(at, 'write-setting', { key, value, expect: null, idempotencyKey: null })
+
+const CASES = [
+  { name: 'the only voter', atBackup: 1, later: 1, writesAlone: 0 },
+  { name: 'the only voter, which first writes alone,', atBackup: 1, later: 1, writesAlone: 12 },
+  { name: 'a voter that was the only one', atBackup: 1, later: 3, writesAlone: 0 },
+  { name: 'the last of three voters', atBackup: 3, later: 1, writesAlone: 0 },
+]
+
+for (const { atBackup, later, name, writesAlone } of CASES)
+  for (const others of ['run', 'restart'])
+    test(`${name} is restored from a backup while the others ${others}: all nodes have all settings`, (t) => {
+      const world = simulate({ seed: 1, nodes: 4, roles: ['auto', 'auto', 'auto', 'worker'] }).run(150)
+      // Raft's invariants assume that a disk loses nothing.
+      t.mock.method(world.judge, 'look', () => {})
+      set(world, 'a', 'voters.max', atBackup)
+      const voter = world.run(300).status('a').coordination.leader?.id ?? ''
+      const restore = world.node(voter).backUpLog()
+      set(world, voter, 'voters.max', later)
+      set(world.run(300), voter, 'x.before')
+      assert.equal(world.run(20).status(voter).coordination.voters.length, later)
+
+      const stopped = others === 'run' ? [voter] : world.names
+      for (const node of stopped) world.crash(node)
+      restore()
+      world.cut([voter])
+      for (const node of stopped) world.restart(node)
+      world.run(20)
+      for (let value = 0; value < writesAlone; value++) set(world, voter, 'x.alone', value)
+      set(world.heal().run(200), 'd', 'x.later')
+
+      const expected = ['voters.max', ...(writesAlone > 0 ? ['x.alone'] : []), 'x.before', 'x.later']
+      const keys = (node: string) => world.wait(node, 'settings', null).settings.map(({ key }) => key)
+      world.run(20)
+      for (const node of world.names) assert.deepEqual(keys(node), expected, node)
+    })
