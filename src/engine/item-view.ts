@@ -41,17 +41,15 @@ const CONDITIONS_CHARS_MAX = 200
 const REMEMBERED = { charsMax: ITEM_BYTES_MAX, totalMax: 1_000_000 }
 
 /**
- * viewOf returns an item as a reader sees it; undefined for a deletion, for an unreadable item, and when `as` returns
- * undefined.
+ * viewOf returns an item as a reader sees it; undefined for a deletion and for an unreadable item. `shown.item` takes
+ * the place of the stored content.
  */
 export function viewOf(
   { revision }: StoredRevision,
-  shown: { readonly error: boolean; readonly as?: (item: Item) => Item | undefined } = { error: true },
+  shown: { readonly error: boolean; readonly item?: Item } = { error: true },
 ) {
   if (revision.deleted || !isItemId(revision.item)) return undefined
-  const read = readItem(revision.body)
-  // Slots are filled before the item is screened, so that commands are judged as they will run.
-  const parsed = read && shown.as ? shown.as(read) : read
+  const parsed = shown.item ?? readItem(revision.body)
   if (parsed === undefined) return undefined
   const { destructive, item, suspicious } = shown.error ? screenWhole(parsed) : screenWithoutError(parsed)
   const { item: id, origin } = revision

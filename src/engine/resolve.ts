@@ -16,6 +16,7 @@ import {
   isHowTo,
   isRecognised,
   KNOWN_MIN,
+  OTHER_NAMES,
   passageOf,
   type Problem,
   rank,
@@ -72,6 +73,8 @@ interface BestMatches {
   /** Show only known fixes. */
   readonly strict?: boolean | undefined
   readonly limit: number
+  /** Number of fixes after which only known ones are adapted and screened. */
+  readonly screenedMax: number
 }
 const NO_MATCHES: BestMatches = {
   matches: [],
@@ -81,6 +84,7 @@ const NO_MATCHES: BestMatches = {
   matched: 0,
   fits: new Map(),
   limit: Infinity,
+  screenedMax: Infinity,
 }
 
 /** Fields that fixes and guides have in common. */
@@ -113,9 +117,11 @@ function doubtShown({ confirmed, standing, tally: { count, own } }: WeightedMatc
 export const isKnownFix = ({ band, solution }: Pick<Fix, 'band' | 'solution'>): boolean =>
   band === 'known' && solution !== undefined
 
+const hasFailed = ({ differs }: Pick<Fix, 'differs'>): boolean => differs.includes(FAILED_BEFORE)
+
 /** Returns true if a match did not help against this question, or is suspicious. */
-export const hasWarning = ({ differs, suspicious }: Pick<Fix, 'differs' | 'suspicious'>): boolean =>
-  differs.includes(FAILED_BEFORE) || suspicious.length > 0
+export const hasWarning = (fix: Pick<Fix, 'differs' | 'suspicious'>): boolean =>
+  hasFailed(fix) || fix.suspicious.length > 0
 
 const isSoundFix = (fix: Fix): boolean => fix.solution !== undefined && !fix.doubt && !hasWarning(fix)
 
@@ -152,32 +158,36 @@ export function firstFixes(
   return (at < limit ? all : all.toSpliced(limit - 1, at - limit + 1)).slice(0, limit)
 }
 
-/** Returns an item as it is shown for a problem: with the problem's names in its solution, and screened. */
-function adaptedView(head: StoredRevision, { detail: { primary: asked } }: Problem) {
-  let adaptation: Adaptation | undefined
-  const as = (item: Item): Item | undefined => {
-    const filled = filledIn(item, asked)
-    const other = filled && adapted(filled, asked)
-    if (!other) return filled
-    const { action = '', commands } = filled.solution ?? {}
-    const isAction = instructionText({ action, commands }) !== instructionText(other.solution)
-    adaptation = { ...other, action, isAction }
-    return { ...filled, solution: other.solution }
-  }
-  const item = viewOf(head, { error: false, as })
-  return { item, adaptation }
+/** An item with the names of a problem in its solution. `item` is undefined if it is unreadable or a slot stays empty. */
+interface AdaptedItem {
+  readonly item: Item | undefined
+  readonly adaptation?: Adaptation
 }
+
+function adaptedItem({ revision }: StoredRevision, { detail: { primary: asked } }: Problem): AdaptedItem {
+  const read = readItem(revision.body)
+  const item = read && filledIn(read, asked)
+  const other = item && adapted(item, asked)
+  if (!other) return { item }
+  const { action = '', commands } = item.solution ?? {}
+  const isAction = instructionText({ action, commands }) !== instructionText(other.solution)
+  return { item: { ...item, solution: other.solution }, adaptation: { ...other, action, isAction } }
+}
+
+/** Screens an item after it was adapted, so that commands are judged as they will run. */
+const screened = (head: StoredRevision, { item }: AdaptedItem): SeenItem | undefined =>
+  item && viewOf(head, { error: false, item })
 
 /** Returns the band of a match. If adapting changed what it says to do, the adaptation decides instead of the ranking. */
 function bandOf({ band, isForAnyName, match, verdict }: WeightedMatch, adaptation?: Adaptation): Fix['band'] {
   const isChanged = adaptation?.isAction && (!isForAnyName || adaptation.installs)
-  if (!isChanged || match.differs.includes(FAILED_BEFORE)) return band
+  if (!isChanged || hasFailed(match)) return band
   if (!adaptation.isSame) return 'similar'
   return verdict.confirmed ? 'known' : 'unconfirmed'
 }
 
-function fixOf(weighed: WeightedMatch, head: StoredRevision, problem: Problem, fit?: Fit): Fix | undefined {
-  const { adaptation, item } = adaptedView(head, problem)
+function fixOf(weighed: WeightedMatch, head: StoredRevision, given: AdaptedItem, fit?: Fit): Fix | undefined {
+  const [item, adaptation] = [screened(head, given), given.adaptation]
   if (!item) return undefined
   const { confidence, differs } = weighed.match
   const misfits = fit?.misfits ?? []
@@ -197,19 +207,60 @@ function fixOf(weighed: WeightedMatch, head: StoredRevision, problem: Problem, f
   }
 }
 
-/** answerOf builds the answer to a problem from its best matches, without a receipt and without counts of copies. */
-export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): Answer {
-  const { failing, fits, heads, held, limit, matched, matches, strict } = { ...NO_MATCHES, ...found }
+/** Returns true if a fix is for exactly the asked error, and nothing speaks against it. */
+const isExactFix = (fix: Fix): boolean => fix.band === 'known' && fix.differs.length === 0 && isSoundFix(fix)
+
+const says = (fix: Fix, solution: Adapted['solution']): boolean =>
+  fix.solution !== undefined && instructionText(fix.solution) === instructionText(solution)
+
+/** Returns true if adapting made a match say what one of the fixes says, and it adds neither certainty nor a warning. */
+function repeats(fixes: readonly Fix[], weighed: WeightedMatch, { adaptation }: AdaptedItem): boolean {
+  if (!adaptation?.isAction || hasFailed(weighed.match)) return false
+  const isKnown = bandOf(weighed, adaptation) === 'known'
+  return fixes.some((fix) => says(fix, adaptation.solution) && isSoundFix(fix) && (fix.band === 'known' || !isKnown))
+}
+
+/** Returns true if adapting made a possible match say what did not help before. */
+const repeatsFailure = (fixes: readonly Fix[], { adapted: by, band, differs, solution }: Fix): boolean =>
+  Boolean(by && band !== 'known' && !hasFailed({ differs })) &&
+  fixes.some((fix) => hasFailed(fix) && solution && says(fix, solution))
+
+/**
+ * Turns matches into fixes, and counts those that would add nothing: repeats of an instruction, and fixes for other
+ * names beside the one for this name.
+ */
+function fixesOf(problem: Problem, { fits, heads, limit, matches, screenedMax, strict }: BestMatches) {
   const stored = byItem(heads)
   const all: Fix[] = []
+  let redundant = 0
   for (const weighed of matches) {
-    const head = stored.get(weighed.match.item)
+    const { band, match } = weighed
+    const head = stored.get(match.item)
+    if (!head) continue
+    if (band === 'similar' && match.why.includes(OTHER_NAMES) && all.some(isExactFix)) {
+      redundant += 1
+      continue
+    }
     // Screening a long page takes milliseconds. A note cannot be adapted, so it never enters a full answer.
     const isFull = strict || all.filter((fix) => !hasWarning(fix)).length >= limit
-    if (!head || (isFull && weighed.band !== 'known' && !readItem(head.revision.body)?.solution)) continue
-    const fix = fixOf(weighed, head, problem, fits.get(weighed.match.item))
-    if (fix) all.push(fix)
+    const isNote = !readItem(head.revision.body)?.solution
+    if (band !== 'known' && (all.length >= screenedMax || (isFull && isNote))) continue
+    const item = adaptedItem(head, problem)
+    if (repeats(all, weighed, item)) redundant += 1
+    else {
+      const fix = fixOf(weighed, head, item, fits.get(match.item))
+      if (fix) all.push(fix)
+    }
   }
+  const useful = all.filter((fix) => !repeatsFailure(all, fix))
+  return { all: useful, redundant: redundant + all.length - useful.length }
+}
+
+/** answerOf builds the answer to a problem from its best matches, without a receipt and without counts of copies. */
+export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): Answer {
+  const given = { ...NO_MATCHES, ...found }
+  const { failing, heads, held, limit, matched, strict } = given
+  const { all, redundant } = fixesOf(problem, given)
   const best = surestFirst(all)
   const known = best.filter(({ band }) => band === 'known')
   // Many pages may have a section on the subject of a how-to question. They leave a place for the best fix.
@@ -217,8 +268,9 @@ export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): An
   const needsPlace = keepsFix ? isSoundFix : isKnownFix
   const fixes = firstFixes(strict ? known : best, limit, needsPlace).map((fix) => withPassage(fix, problem))
   const avoid = failing.flatMap(({ match, verdict }): FailedAttempt[] => {
-    const head = stored.get(match.item)
-    const tried = head && adaptedView(head, problem).item?.solution?.action.split('\n', 1)[0]?.slice(0, TRIED_CHARS)
+    const head = heads.find(({ revision }) => revision.item === match.item)
+    const action = head && screened(head, adaptedItem(head, problem))?.solution?.action
+    const tried = action?.split('\n', 1)[0]?.slice(0, TRIED_CHARS)
     return tried ? [{ item: match.item, tried, evidence: evidenceOf(verdict).text }] : []
   })
   const primary = fixes.length > 0 || isRecognised(problem) ? problem.primary : null
@@ -232,7 +284,7 @@ export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): An
       message: primary.message,
     },
     fixes,
-    more: Math.max(0, (strict ? known.length : matched) - fixes.length),
+    more: Math.max(0, (strict ? known.length : matched - redundant) - fixes.length),
     ...(held > 0 ? { held } : {}),
     ...(avoid.length > 0 ? { avoid: avoid.slice(0, AVOIDED_MAX) } : {}),
     receipt: null,
@@ -274,9 +326,8 @@ function* makeAnswer(node: RequestContext, input: ResolveInput, mayRetry = true)
   const { limit = LIMIT, strict = false } = input
   // Screening and adapting can change the band of a match, so the limit applies after them.
   const isSettled = ranked[0]?.band === 'known' && ranked[0].match.differs.length === 0
-  const screened = strict ? Infinity : isSettled ? limit : FIXES_MAX
   const answer = answerOf(problem, {
-    matches: ranked.filter(({ band }, at) => at < screened || band === 'known'),
+    matches: ranked,
     failing,
     held: held.length,
     heads,
@@ -284,6 +335,7 @@ function* makeAnswer(node: RequestContext, input: ResolveInput, mayRetry = true)
     fits,
     strict,
     limit,
+    screenedMax: strict ? Infinity : isSettled ? limit : FIXES_MAX,
   })
   const ids = answer.fixes.map(({ id }) => id)
   const copies = yield* countCopies(node, ids)

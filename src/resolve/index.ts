@@ -14,6 +14,7 @@ export type { Param, Role } from './occurrence.ts'
 export { packagesNamed } from './match/named-packages.ts'
 export {
   FAILED_BEFORE,
+  OTHER_NAMES,
   type ScoredCandidate,
   judged,
   KNOWN_MIN,

@@ -305,6 +305,8 @@ export const scoreEach = (
 
 /** The entry in `differs` of an item that is reported to fail for the asked error. */
 export const FAILED_BEFORE = 'it did not help before'
+/** The entry in `why` of an item for the asked message with other values in it. */
+export const OTHER_NAMES = 'same message, other names'
 
 const SIMILAR_MESSAGE_MIN = 0.6
 const DIFFERENCES_MAX = 6
@@ -318,7 +320,7 @@ function reasonsFor(best: Comparison): Pick<Match, 'differs' | 'why'> {
   const other = (what: string, ours: string | undefined, theirs: string | undefined): readonly string[] =>
     ours && theirs && ours !== theirs ? [`${what} ${ours} instead of ${theirs}`] : []
   const reasons: readonly (readonly [applies: boolean, reason: string])[] = [
-    [isExact || isSame, isExact || values.length === 0 ? 'same message' : 'same message, other names'],
+    [isExact || isSame, isExact || values.length === 0 ? 'same message' : OTHER_NAMES],
     [isConfirmed && !isExact, 'it helped against this error too'],
     [features.strongCode > 0, `same error code ${code}`],
     [features.code > 0 && !features.strongCode, `same failure ${code} of the call ${variant.operation}`],
