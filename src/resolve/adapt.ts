@@ -212,7 +212,7 @@ function substituted(solution: Adapted['solution'], differing: readonly Substitu
   // A fix that installs another package only mentions the value: "setuptools, since pkg_resources is gone".
   const installed = matchesIn(fixText, INSTALLED).map(({ groups }) => groups?.['names'] ?? '')
   const isOtherPackage = installed.length > 0 && !installed.some((names) => hasWhole(names, from))
-  const isAmount = new RegExp(String.raw`(?<!\w)${RegExp.escape(from)} ?${UNIT}`).test(fixText) && /^\d+$/.test(from)
+  const isAmount = matchesIn(fixText, AMOUNT).some(([, number]) => number === from)
   if (isPart || isAmount || isOtherPackage || !isInterchangeable(one) || endangers(solution, one)) return undefined
   if (hasWhole(fixText, to) || solution.patch?.includes(from)) return undefined
   const put = (text: string): string => replaceWhole(text, from, to)
@@ -233,8 +233,8 @@ function substituted(solution: Adapted['solution'], differing: readonly Substitu
     : { solution: next, from, to }
 }
 
-/** Units after a number that only happens to equal a port: "wait 3000 ms". */
-const UNIT = String.raw`(?:m?s|(?:milli)?seconds?|[KMG]i?B|bytes|times)\b`
+/** A number with a unit, which only happens to equal a port: "wait 3000 ms". */
+const AMOUNT = /(?<!\w)(\d+) ?(?:m?s|(?:milli)?seconds?|[KMG]i?B|bytes|times)\b/g
 
 /**
  * Returns whether a replacement would turn a fix against something that its author did not judge: production, a
