@@ -1,23 +1,17 @@
-import { FIXES_MAX, type ItemId, lazily, nodeOf, type Steps } from '../common/index.ts'
-import { outbound, plain, redact } from '../safety/index.ts'
+import { FIXES_MAX, type ItemId, lazily, type Steps } from '../common/index.ts'
+import { outbound } from '../safety/index.ts'
 import { type Item, proseOf, type StoredRevision } from '../knowledge/index.ts'
 import {
-  type Adapted,
-  adapted,
   askedText,
   beforeRedaction,
   type Candidate,
   type CandidateScores,
   type Environment,
-  FAILED_BEFORE,
   filledIn,
   type Fit,
   fitOf,
-  isHowTo,
   isRecognised,
   KNOWN_MIN,
-  OTHER_NAMES,
-  passageOf,
   type Problem,
   rank,
   sampleOf,
@@ -26,8 +20,8 @@ import {
   storedExcerpt,
 } from '../resolve/index.ts'
 import type { ResolveInput } from './inputs.ts'
-import { byItem, conditionsShown, newerView, readItem, type SeenItem, viewOf } from './item-view.ts'
-import { evidenceOf, roundedBelief, type WeightedMatch } from './trust-service.ts'
+import { byItem, newerView, readItem, viewOf } from './item-view.ts'
+import { roundedBelief, type WeightedMatch } from './trust-service.ts'
 import {
   COMMAND_CHARS_MAX,
   type ErrorQuestion,
@@ -39,257 +33,12 @@ import {
 import { type MadeAnswer, problemOf } from './answer-cache.ts'
 import { withDoubts, withLag } from './catch-up.ts'
 import { findCandidates, offeredOf, scoredApart, trustGroups } from './candidates.ts'
+import { answerOf, doubtShown } from './fixes.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies, foldedInto } from './versions.ts'
-import type { Answer, AskedNode, ExplainedCandidate, Explanation, FailedAttempt, Fix } from './answers/index.ts'
-import { type Audience, isOffered, visibilityOf, visibilityShown } from './scopes.ts'
+import type { Answer, AskedNode, ExplainedCandidate, Explanation } from './answers/index.ts'
+import { type Audience, isOffered, visibilityOf } from './scopes.ts'
 import { questionChecksum } from './receipts.ts'
-
-/** Characters of a failing fix that are shown: enough to recognise it. */
-const TRIED_CHARS = 200
-/** Maximum number of failing fixes listed. */
-const AVOIDED_MAX = 3
-
-/** An adapted solution, with its original action. */
-type Adaptation = Adapted & {
-  readonly action: string
-  /** The action or a command was adapted, not only the cause or the check. */
-  readonly isAction: boolean
-}
-const instructionText = ({ action, commands = [] }: Pick<Adapted['solution'], 'action' | 'commands'>): string =>
-  [action, ...commands.map(({ run }) => run)].join('\n')
-
-/** The best matches, from which an answer is built. `matched` counts all matches above the confidence floor. */
-interface BestMatches {
-  readonly matches: readonly WeightedMatch[]
-  /** Matches that failed for the users who tried them. */
-  readonly failing: readonly WeightedMatch[]
-  /** Matches for the same problem that wait for a review. */
-  readonly held: number
-  readonly heads: readonly StoredRevision[]
-  readonly matched: number
-  /** The fit of each item to the environment of the question. */
-  readonly fits: ReadonlyMap<ItemId, Fit>
-  /** Show only known fixes. */
-  readonly strict?: boolean | undefined
-  readonly limit: number
-  /** Number of fixes after which only known ones are adapted and screened. */
-  readonly screenedMax: number
-}
-const NO_MATCHES: BestMatches = {
-  matches: [],
-  failing: [],
-  held: 0,
-  heads: [],
-  matched: 0,
-  fits: new Map(),
-  limit: Infinity,
-  screenedMax: Infinity,
-}
-
-/** Fields that fixes and guides have in common. */
-export const shownFields = (
-  { match, verdict }: WeightedMatch,
-  { revision }: StoredRevision,
-  item: SeenItem,
-): Omit<Fix, 'band' | 'confidence' | 'copies' | 'differs' | 'solution'> => ({
-  id: item.id,
-  title: item.title,
-  match: match.level,
-  belief: roundedBelief(verdict),
-  why: match.why,
-  destructive: item.destructive,
-  suspicious: item.suspicious,
-  from: { node: item.provenance.node, id: nodeOf(revision.origin), at: item.provenance.at },
-  ...visibilityShown(item),
-  ...conditionsShown(item),
-  trust: verdict.standing,
-  ...doubtShown(verdict),
-  evidence: evidenceOf(verdict),
-})
-
-function doubtShown({ confirmed, standing, tally: { count, own } }: WeightedMatch['verdict']): Pick<Fix, 'doubt'> {
-  if (own === 'failed' || (count.worked === 0 && count.tried > count.partly)) return { doubt: 'failed' }
-  return standing === 'new' && !confirmed ? { doubt: 'guest' } : {}
-}
-
-/** Returns true for a known answer that says what to do, which a note does not. */
-export const isKnownFix = ({ band, solution }: Pick<Fix, 'band' | 'solution'>): boolean =>
-  band === 'known' && solution !== undefined
-
-const hasFailed = ({ differs }: Pick<Fix, 'differs'>): boolean => differs.includes(FAILED_BEFORE)
-
-/** Returns true if a match did not help against this question, or is suspicious. */
-export const hasWarning = (fix: Pick<Fix, 'differs' | 'suspicious'>): boolean =>
-  hasFailed(fix) || fix.suspicious.length > 0
-
-const isSoundFix = (fix: Fix): boolean => fix.solution !== undefined && !fix.doubt && !hasWarning(fix)
-
-export const verdictOf = (fixes: readonly Fix[]): Answer['verdict'] =>
-  fixes.length === 0 ? 'nothing' : fixes.some(({ band }) => band === 'known') ? 'known' : 'possible'
-
-function withPassage(fix: Fix, problem: Problem): Fix {
-  const passage = !fix.solution && fix.text && passageOf(fix.text, problem, fix.band === 'known')
-  return passage ? { ...fix, passage } : fix
-}
-
-/**
- * surestFirst sorts fixes: known ones, unconfirmed ones that are adapted to the error, others, those that did not help
- * against it, suspicious ones. Without a fix for this very port or name, a known fix that is adapted to it comes first.
- */
-function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
-  const hasExact = fixes.some(({ band, differs }) => band === 'known' && differs.length === 0)
-  const place = ({ adapted: by, band, differs, doubt, suspicious }: Fix): number => {
-    if (band === 'known') return by && !hasExact && !doubt ? 0 : 1
-    if (suspicious.length > 0) return 5
-    if (differs.includes(FAILED_BEFORE)) return 4
-    return by && band === 'unconfirmed' ? 2 : 3
-  }
-  return fixes.toSorted((a, b) => place(a) - place(b))
-}
-
-/** Returns the first `limit` fixes. If notes would leave no place for a known fix, it takes the last one. */
-export function firstFixes(
-  all: readonly Fix[],
-  limit = all.length,
-  needsPlace: (fix: Fix) => boolean = isKnownFix,
-): readonly Fix[] {
-  const at = all.findIndex(needsPlace)
-  return (at < limit ? all : all.toSpliced(limit - 1, at - limit + 1)).slice(0, limit)
-}
-
-/** An item with the names of a problem in its solution. `item` is undefined if it is unreadable or a slot stays empty. */
-interface AdaptedItem {
-  readonly item: Item | undefined
-  readonly adaptation?: Adaptation
-}
-
-function adaptedItem({ revision }: StoredRevision, { detail: { primary: asked } }: Problem): AdaptedItem {
-  const read = readItem(revision.body)
-  const item = read && filledIn(read, asked)
-  const other = item && adapted(item, asked)
-  if (!other) return { item }
-  const { action = '', commands } = item.solution ?? {}
-  const isAction = instructionText({ action, commands }) !== instructionText(other.solution)
-  return { item: { ...item, solution: other.solution }, adaptation: { ...other, action, isAction } }
-}
-
-/** Screens an item after it was adapted, so that commands are judged as they will run. */
-const screened = (head: StoredRevision, { item }: AdaptedItem): SeenItem | undefined =>
-  item && viewOf(head, { error: false, item })
-
-/** Returns the band of a match. If adapting changed what it says to do, the adaptation decides instead of the ranking. */
-function bandOf({ band, isForAnyName, match, verdict }: WeightedMatch, adaptation?: Adaptation): Fix['band'] {
-  const isChanged = adaptation?.isAction && (!isForAnyName || adaptation.installs)
-  if (!isChanged || hasFailed(match)) return band
-  if (!adaptation.isSame) return 'similar'
-  return verdict.confirmed ? 'known' : 'unconfirmed'
-}
-
-function fixOf(weighed: WeightedMatch, head: StoredRevision, given: AdaptedItem, fit?: Fit): Fix | undefined {
-  const [item, adaptation] = [screened(head, given), given.adaptation]
-  if (!item) return undefined
-  const { confidence, differs } = weighed.match
-  const misfits = fit?.misfits ?? []
-  const band = bandOf(weighed, adaptation)
-  const text = proseOf(item)
-  return {
-    ...shownFields(weighed, head, item),
-    confidence: band === 'similar' ? confidence : Math.max(confidence, KNOWN_MIN),
-    band: item.suspicious.length > 0 || misfits.length > 0 ? 'similar' : band,
-    differs: [...misfits, ...differs],
-    ...(item.solution && { solution: item.solution }),
-    ...(adaptation && {
-      adapted: { from: adaptation.from, to: adaptation.to, action: redact(plain(adaptation.action)).text },
-    }),
-    ...(text && { text }),
-    copies: 0,
-  }
-}
-
-/** Returns true if a fix is for exactly the asked error, and nothing speaks against it. */
-const isExactFix = (fix: Fix): boolean => fix.band === 'known' && fix.differs.length === 0 && isSoundFix(fix)
-
-const says = (fix: Fix, solution: Adapted['solution']): boolean =>
-  fix.solution !== undefined && instructionText(fix.solution) === instructionText(solution)
-
-/** Returns true if adapting made a match say what one of the fixes says, and it adds neither certainty nor a warning. */
-function repeats(fixes: readonly Fix[], weighed: WeightedMatch, { adaptation }: AdaptedItem): boolean {
-  if (!adaptation?.isAction || hasFailed(weighed.match)) return false
-  const isKnown = bandOf(weighed, adaptation) === 'known'
-  return fixes.some((fix) => says(fix, adaptation.solution) && isSoundFix(fix) && (fix.band === 'known' || !isKnown))
-}
-
-/** Returns true if adapting made a possible match say what did not help before. */
-const repeatsFailure = (fixes: readonly Fix[], { adapted: by, band, differs, solution }: Fix): boolean =>
-  Boolean(by && band !== 'known' && !hasFailed({ differs })) &&
-  fixes.some((fix) => hasFailed(fix) && solution && says(fix, solution))
-
-/**
- * Turns matches into fixes, and counts those that would add nothing: repeats of an instruction, and fixes for other
- * names beside the one for this name.
- */
-function fixesOf(problem: Problem, { fits, heads, limit, matches, screenedMax, strict }: BestMatches) {
-  const stored = byItem(heads)
-  const all: Fix[] = []
-  let redundant = 0
-  for (const weighed of matches) {
-    const { band, match } = weighed
-    const head = stored.get(match.item)
-    if (!head) continue
-    if (band === 'similar' && match.why.includes(OTHER_NAMES) && all.some(isExactFix)) {
-      redundant += 1
-      continue
-    }
-    // Screening a long page takes milliseconds. A note cannot be adapted, so it never enters a full answer.
-    const isFull = strict || all.filter((fix) => !hasWarning(fix)).length >= limit
-    const isNote = !readItem(head.revision.body)?.solution
-    if (band !== 'known' && (all.length >= screenedMax || (isFull && isNote))) continue
-    const item = adaptedItem(head, problem)
-    if (repeats(all, weighed, item)) redundant += 1
-    else {
-      const fix = fixOf(weighed, head, item, fits.get(match.item))
-      if (fix) all.push(fix)
-    }
-  }
-  const useful = all.filter((fix) => !repeatsFailure(all, fix))
-  return { all: useful, redundant: redundant + all.length - useful.length }
-}
-
-/** answerOf builds the answer to a problem from its best matches, without a receipt and without counts of copies. */
-export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): Answer {
-  const given = { ...NO_MATCHES, ...found }
-  const { failing, heads, held, limit, matched, strict } = given
-  const { all, redundant } = fixesOf(problem, given)
-  const best = surestFirst(all)
-  const known = best.filter(({ band }) => band === 'known')
-  // Many pages may have a section on the subject of a how-to question. They leave a place for the best fix.
-  const keepsFix = limit !== 1 && known.length === 0 && isHowTo(problem.detail)
-  const needsPlace = keepsFix ? isSoundFix : isKnownFix
-  const fixes = firstFixes(strict ? known : best, limit, needsPlace).map((fix) => withPassage(fix, problem))
-  const avoid = failing.flatMap(({ match, verdict }): FailedAttempt[] => {
-    const head = heads.find(({ revision }) => revision.item === match.item)
-    const action = head && screened(head, adaptedItem(head, problem))?.solution?.action
-    const tried = action?.split('\n', 1)[0]?.slice(0, TRIED_CHARS)
-    return tried ? [{ item: match.item, tried, evidence: evidenceOf(verdict).text }] : []
-  })
-  const primary = fixes.length > 0 || isRecognised(problem) ? problem.primary : null
-  return {
-    verdict: verdictOf(fixes),
-    match: fixes[0]?.match ?? 'none',
-    problem: primary && {
-      tool: primary.tool || null,
-      type: primary.type ?? null,
-      code: primary.code ?? null,
-      message: primary.message,
-    },
-    fixes,
-    more: Math.max(0, (strict ? known.length : matched - redundant) - fixes.length),
-    ...(held > 0 ? { held } : {}),
-    ...(avoid.length > 0 ? { avoid: avoid.slice(0, AVOIDED_MAX) } : {}),
-    receipt: null,
-  }
-}
 
 /** Fixes in an answer, unless the caller asks for another number. */
 const LIMIT = 3

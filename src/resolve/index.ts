@@ -11,10 +11,11 @@ export { askedText, itemText } from './match/meaning-text.ts'
 export { DOCUMENT_VERSION, unpackMeta } from './search/meta.ts'
 export { type ConfirmedSample, sampleOf } from './search/confirmed-sample.ts'
 export type { Param, Role } from './occurrence.ts'
+export { mask } from './mask.ts'
 export { packagesNamed } from './match/named-packages.ts'
 export {
   FAILED_BEFORE,
-  OTHER_NAMES,
+  isForOtherName,
   type ScoredCandidate,
   judged,
   KNOWN_MIN,

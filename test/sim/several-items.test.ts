@@ -47,11 +47,26 @@ const DATABASES: Items = [
   ...['shop', 'billing', 'crm', 'wiki'].map((name) => ({ error: noDatabase(name), action: `createdb ${name}` })),
   { error: noDatabase('audit'), action: 'Restore the nightly dump' },
 ]
-const actionsOf = ({ fixes, more }: Answer) => ({ actions: fixes.map(({ solution }) => solution?.action), more })
+const actionsOf = ({ fixes, more }: Answer) => ({
+  actions: fixes.map(({ solution }) => solution?.action ?? ''),
+  more,
+})
 
 test('fixes that are adapted to the same instruction take one place', () => {
   const answer = swarmWith(DATABASES, []).resolve('a', noDatabase('stock'))
   assert.deepEqual(actionsOf(answer), { actions: ['createdb stock', 'Restore the nightly dump'], more: 0 })
+})
+
+test('fixes with the same instruction for other ports take one place, unless their patches differ', () => {
+  const error = (port: number): string => `Error: listen EADDRINUSE: address already in use :::${port}`
+  const stop = times(4, (at) => ({ error: error(3000 + at), action: 'Stop the old stack' }))
+  const patch = (at: number): string => `--- a/.env\n+++ b/.env\n@@ -1 +1 @@\n-A=0\n+B${at}=1\n`
+  const edits = times(2, (at) => ({ error: error(5000 + at), action: 'Edit .env', patch: patch(at) }))
+  const world = swarmWith([...stop, ...edits], [])
+  for (const text of [error(4000), error(3000), 'EADDRINUSE']) {
+    const { actions, more } = actionsOf(world.resolve('a', text))
+    assert.deepEqual([actions.toSorted(), more], [['Edit .env', 'Edit .env', 'Stop the old stack'], 0], text)
+  }
 })
 
 test('an instruction that did not help does not return as the adaptation of another fix', () => {
@@ -62,6 +77,24 @@ test('an instruction that did not help does not return as the adaptation of anot
   assert.deepEqual(actionsOf(answer), { actions: ['Restore the nightly dump', 'createdb stock'], more: 0 })
   assert.ok(answer.fixes[1]?.differs.includes(FAILED))
 })
+
+for (const port of [3000, 4000])
+  test(`an instruction that did not help for port ${port} is not known as that for another port`, () => {
+    const error = (at: number): string => `Error: listen EADDRINUSE: address already in use :::${at}`
+    const world = swarmWith(
+      [],
+      times(3, (at) => ({ error: error(3000 + at), action: 'Stop the old stack' })),
+    )
+    const { receipt, verdict } = world.resolve('a', error(port))
+    assert.equal(verdict, 'known')
+    world.wait('a', 'outcome', { of: receipt ?? '', result: 'failed', verified: true })
+    const { fixes } = world.run(20).resolve('a', error(port))
+    assert.deepEqual(
+      fixes.map(({ doubt }) => doubt),
+      ['failed'],
+    )
+    assert.equal(world.resolve('a', error(5000)).verdict, 'known')
+  })
 
 test('fixes for other names are shown only after the one for this name has failed', () => {
   const world = swarmWith([], DATABASES)

@@ -243,13 +243,15 @@ export async function knowledgeAlike(flags: Flags<'knowledge alike'>): Promise<n
 
 /**
  * Renders a group of similar items. Merging is suggested only for items visible to the whole swarm, and keeps the offered
- * one that is most likely to work.
+ * one that is most likely to work. Two with the same action are suggested first.
  */
 export function groupText({ items, template, tool }: SimilarGroup, all: ReadonlyMap<string, ItemView>): string {
   const alike = items.flatMap(({ id }) => all.get(id) ?? [])
-  const [first, second] = alike
+  const ranked = alike
     .filter((item) => visibilityOf(item) === 'swarm')
     .toSorted((a, b) => rankOf(b) - rankOf(a) || b.trust.belief - a.trust.belief)
+  const byAction = Map.groupBy(ranked, ({ id, solution }) => solution?.action ?? id)
+  const [first, second] = byAction.values().find((same) => same.length > 1) ?? ranked
   return joinLines(
     `${paint('bold', plain(template).slice(0, 160))}${tool ? `  ${dim(tool)}` : ''}`,
     ...alike.map((item) => `  ${item.id}  ${titleOf(item)}\n    ${fixText(item)}`),

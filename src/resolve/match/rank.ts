@@ -305,8 +305,11 @@ export const scoreEach = (
 
 /** The entry in `differs` of an item that is reported to fail for the asked error. */
 export const FAILED_BEFORE = 'it did not help before'
-/** The entry in `why` of an item for the asked message with other values in it. */
-export const OTHER_NAMES = 'same message, other names'
+const OTHER_VALUES = 'same message, other names'
+
+/** Returns true if a match is for the asked message with another name in it, and not only another port or path. */
+export const isForOtherName = ({ differs, why }: Pick<Match, 'differs' | 'why'>): boolean =>
+  why.includes(OTHER_VALUES) && differs.some((one) => /^(?:name|package|function) /.test(one))
 
 const SIMILAR_MESSAGE_MIN = 0.6
 const DIFFERENCES_MAX = 6
@@ -320,7 +323,7 @@ function reasonsFor(best: Comparison): Pick<Match, 'differs' | 'why'> {
   const other = (what: string, ours: string | undefined, theirs: string | undefined): readonly string[] =>
     ours && theirs && ours !== theirs ? [`${what} ${ours} instead of ${theirs}`] : []
   const reasons: readonly (readonly [applies: boolean, reason: string])[] = [
-    [isExact || isSame, isExact || values.length === 0 ? 'same message' : OTHER_NAMES],
+    [isExact || isSame, isExact || values.length === 0 ? 'same message' : OTHER_VALUES],
     [isConfirmed && !isExact, 'it helped against this error too'],
     [features.strongCode > 0, `same error code ${code}`],
     [features.code > 0 && !features.strongCode, `same failure ${code} of the call ${variant.operation}`],

@@ -111,6 +111,18 @@ test('similar items show their actions and outcomes, and the suggested merge kee
   assert.match(text, /renew the lease .*failed once[^]*log in again .*worked once/)
 })
 
+test('the suggested merge is of two items with the same action', () => {
+  const items = ['make proto', 'activate the venv', 'activate the venv'].map((action, at) => ({
+    ...item,
+    id: `k_${at}`,
+    solution: { action, commands: [] },
+    scope: undefined,
+    trust: { state: 'offered', belief: 1, evidence: { text: '', tried: 0, worked: 0 } },
+  }))
+  const text = groupText({ template: 'x', items } as never, new Map(items.map((one) => [one.id, one])) as never)
+  assert.match(text, /fold k_2 --into k_1/)
+})
+
 test('a malformed --expected is a usage error', () => {
   assert.equal(versionIn('0123456789abcdef.abcdefgh'), '0123456789abcdef')
   for (const given of ['zork', '0123', '']) assert.throws(() => versionIn(given), { exit: 2 })
