@@ -1,4 +1,4 @@
-import { type ItemId, nodeOf } from '../common/index.ts'
+import { type ItemId, lazily, nodeOf } from '../common/index.ts'
 import { plain, redact } from '../safety/index.ts'
 import { type Item, proseOf, type StoredRevision } from '../knowledge/index.ts'
 import {
@@ -8,12 +8,14 @@ import {
   filledIn,
   type Fit,
   isForOtherName,
+  isGeneric,
   isHowTo,
   isRecognised,
   KNOWN_MIN,
   mask,
   passageOf,
   type Problem,
+  programOf,
 } from '../resolve/index.ts'
 import type { Answer, FailedAttempt, Fix } from './answers/index.ts'
 import { byItem, conditionsShown, readItem, type SeenItem, viewOf } from './item-view.ts'
@@ -232,24 +234,73 @@ class GivenAdvice {
   }
 }
 
+/** A match with its stored item. Adapting takes time, and is done only when needed. */
+interface Offer {
+  readonly weighed: WeightedMatch
+  readonly head: StoredRevision
+  readonly adapted: () => AdaptedItem & { readonly advice: string | undefined }
+}
+
+function offersOf(matches: readonly WeightedMatch[], heads: readonly StoredRevision[], problem: Problem): Offer[] {
+  const stored = byItem(heads)
+  return matches.flatMap((weighed) => {
+    const head = stored.get(weighed.match.item)
+    if (!head) return []
+    const withAdvice = (item: AdaptedItem) => ({ ...item, advice: adviceOf(item, problem) })
+    return [{ weighed, head, adapted: lazily(() => withAdvice(adaptedItem(head, problem))) }]
+  })
+}
+
+/** Returns true if the next trial succeeds with the probability of a known fix, by Laplace's rule of succession. */
+const isLikely = (successes: number, trials: number): boolean => (successes + 1) / (trials + 2) >= KNOWN_MIN
+
+/**
+ * Makes a fix known that was saved unchanged for the same message with many names, such as a migration for each new
+ * column. That takes five names, and more for each one with another fix and for each failure.
+ */
+function withUsualFix(offers: readonly Offer[], { detail: { primary, program } }: Problem): readonly Offer[] {
+  const others = offers.filter(
+    ({ weighed: { match, verdict } }) => isForOtherName(match) && doubtShown(verdict).doubt !== 'guest',
+  )
+  const isOpen = offers.every(({ weighed }) => weighed.band === 'similar')
+  if (!primary || !isOpen || !isLikely(others.length, others.length)) return offers
+  if (isGeneric({ type: undefined, ...primary })) return offers
+  const general = others.filter((one) => isGeneral(one.adapted(), program.name))
+  for (const same of Map.groupBy(general, (one) => one.adapted().advice).values()) {
+    const all = same.map(({ weighed }) => weighed)
+    const names = new Set(all.map(({ match }) => match.differs.join())).size
+    const failures = all.reduce((sum, { verdict }) => sum + failuresOf(verdict), 0)
+    const [first] = same
+    if (!first || !isLikely(names, others.length + failures) || all.some(hasFailedHere)) continue
+    const { match } = first.weighed
+    const why = [...match.why, `saved for ${names} other names`]
+    const usual = { ...first, weighed: { ...first.weighed, band: 'known' as const, match: { ...match, why } } }
+    return [usual, ...offers.filter((one) => one !== first)]
+  }
+  return offers
+}
+
+/** Returns true if a fix depends neither on a name nor on a file. A check by another program shows another kind of project. */
+function isGeneral({ adaptation, item }: AdaptedItem, program: string): boolean {
+  if (adaptation || !item?.solution || item.solution.patch !== undefined) return false
+  return program === '' || [program, ''].includes(programOf(item.solution.verify?.run).name)
+}
+
+const failuresOf = ({ tally: { count, inapplicable } }: WeightedMatch['verdict']): number =>
+  count.tried - count.worked + inapplicable
+
 /**
  * Turns matches into fixes, and counts those that would add nothing: repeats of an advice, and fixes for other names
  * beside the one for this name.
  */
 function fixesOf(problem: Problem, { failing, fits, heads, limit, matches, screenedMax, strict }: BestMatches) {
-  const stored = byItem(heads)
-  const given = new GivenAdvice(
-    [...matches, ...failing].filter(hasFailedHere).map(({ match }) => {
-      const head = stored.get(match.item)
-      return head && adviceOf(adaptedItem(head, problem), problem)
-    }),
-  )
+  const failed = offersOf([...matches, ...failing].filter(hasFailedHere), heads, problem)
+  const given = new GivenAdvice(failed.map((one) => one.adapted().advice))
   const all: Fix[] = []
   let redundant = 0
-  for (const weighed of matches) {
+  for (const offer of withUsualFix(offersOf(matches, heads, problem), problem)) {
+    const { head, weighed } = offer
     const { band, match } = weighed
-    const head = stored.get(match.item)
-    if (!head) continue
     if (band === 'similar' && isForOtherName(match) && all.some(isExactFix)) {
       redundant += 1
       continue
@@ -258,15 +309,14 @@ function fixesOf(problem: Problem, { failing, fits, heads, limit, matches, scree
     const isFull = strict || all.filter((fix) => !hasWarning(fix)).length >= limit
     const isNote = !readItem(head.revision.body)?.solution
     if (band !== 'known' && (all.length >= screenedMax || (isFull && isNote))) continue
-    const item = adaptedItem(head, problem)
-    const advice = adviceOf(item, problem)
-    if (given.isRepeat(advice, weighed, bandOf(weighed, item.adaptation))) {
+    const item = offer.adapted()
+    if (given.isRepeat(item.advice, weighed, bandOf(weighed, item.adaptation))) {
       redundant += 1
       continue
     }
     const fix = fixOf(weighed, head, item, fits.get(match.item))
     if (!fix) continue
-    given.add(advice, fix)
+    given.add(item.advice, fix)
     all.push(fix)
   }
   return { all, redundant }

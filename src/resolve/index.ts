@@ -30,7 +30,7 @@ export {
 export { beforeRedaction, shortenedOutput, storedExcerpt } from './stored-output.ts'
 export { isPassed } from './text/document-like.ts'
 export { translated } from './text/translated.ts'
-export { languageOfTool, related, type Runtime } from './parse/all.ts'
+export { languageOfTool, programOf, related, type Runtime } from './parse/all.ts'
 export { languageOf, languagesDiffer } from './parse/place.ts'
 export { passageOf } from './passage.ts'
 export { asPrinted, isHowTo, plainWords, shareInText } from './plain.ts'

@@ -96,6 +96,53 @@ for (const port of [3000, 4000])
     assert.equal(world.resolve('a', error(5000)).verdict, 'known')
   })
 
+const noColumn = (name: string): string => `sqlite3.OperationalError: no such column: ${name}`
+const COLUMNS = ['locale', 'phone', 'city', 'plan', 'avatar']
+const MIGRATIONS: Items = COLUMNS.map((name) => ({ error: noColumn(name), action: 'Run `npm run migrate`.' }))
+
+test('a fix that was saved for five names is known for the next, until it fails once', () => {
+  const world = swarmWith(MIGRATIONS.slice(0, 2), MIGRATIONS.slice(2))
+  const { fixes, receipt } = world.wait('a', 'resolve', { text: noColumn('discount'), strict: true })
+  assert.deepEqual(
+    fixes.map(({ band, why }) => [band, why.at(-1)]),
+    [['known', 'saved for 5 other names']],
+  )
+  world.wait('a', 'outcome', { of: receipt ?? '', result: 'failed', verified: true })
+  assert.equal(world.run(20).resolve('b', noColumn('coupon')).verdict, 'possible')
+})
+
+test('a fix for five names that npm checks is not known for a command of another program', () => {
+  const world = swarmWith(
+    MIGRATIONS.map((item) => ({ ...item, verify: 'npm test' })),
+    [],
+  )
+  const verdictFor = (command: string) => world.wait('a', 'resolve', { text: noColumn('discount'), command }).verdict
+  assert.deepEqual(['npm run dev', 'pytest'].map(verdictFor), ['known', 'possible'])
+})
+
+const unread = (name: string): string => `TypeError: Cannot read properties of undefined (reading '${name}')`
+for (const [what, items, text] of [
+  ['four names', MIGRATIONS.slice(1), noColumn('discount')],
+  [
+    'five of six names',
+    [...MIGRATIONS, { error: noColumn('emial'), action: 'Correct the query' }],
+    noColumn('discount'),
+  ],
+  [
+    'five names in a fault of any program',
+    COLUMNS.map((name) => ({ error: unread(name), action: 'npm ci' })),
+    unread('id'),
+  ],
+  [
+    'five names that it mentions',
+    COLUMNS.map((name) => ({ error: noDatabase(name), action: `createdb ${name}` })),
+    noDatabase('stock'),
+  ],
+] as const)
+  test(`a fix that was saved for ${what} is a possible match for the next`, () => {
+    assert.equal(swarmWith(items, []).resolve('a', text).verdict, 'possible')
+  })
+
 test('fixes for other names are shown only after the one for this name has failed', () => {
   const world = swarmWith([], DATABASES)
   const answer = world.resolve('a', noDatabase('shop'))
