@@ -19,7 +19,15 @@ import {
   stageOf,
   symbolsDiffer,
 } from './names.ts'
-import { amountOf, comparisonOf, errorNumber, highestVersion, reportingService, unreachedService } from './numbers.ts'
+import {
+  amountOf,
+  comparisonOf,
+  errorNumber,
+  hasUnrelatedPort,
+  highestVersion,
+  reportingService,
+  unreachedService,
+} from './numbers.ts'
 import { isLocalLookup, showsClient } from './peer.ts'
 import {
   areSameTemplate,
@@ -218,6 +226,14 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       ? differ(peer, shown.peer)
       : showsClient(shown.peer) && shown.isUntitled && params.length === 0)
 
+  const hasSameClient = (shown: Shown): boolean =>
+    (showsClient(peer) && peer === shown.peer) || (reporter !== undefined && reporter === shown.service)
+
+  /** The port of a failed connection shows another service. */
+  const hasOtherPort = ({ isConfirmed, own, shown, variant }: Compared): boolean =>
+    (service !== undefined && differ(service, unreachedService(own ?? variant))) ||
+    (!isConfirmed && !hasSameClient(shown) && hasUnrelatedPort({ params, template }, own ?? variant))
+
   /** The message has many causes, and its context differs. */
   const hasOtherCause = ({ around, variant, isConfirmed, isExact, shown }: Compared): boolean =>
     (shown.isUntitled || shown.titled < TITLED_MIN) &&
@@ -260,7 +276,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       differ(reporter, compared.shown.service) ||
       hasOtherPeer(compared) ||
       (compared.variant === compared.own && differ(isLocal, isLocalLookup(compared.variant))) ||
-      (service !== undefined && differ(service, unreachedService(compared.own ?? compared.variant))) ||
+      hasOtherPort(compared) ||
       (mark !== undefined && differ(mark, markOf(compared.variant.template))) ||
       hasOtherSubject(compared) ||
       hasOtherCause(compared) ||

@@ -146,13 +146,35 @@ export function reportingService({ ownLines, primary }: ErrorText): string | und
 /** Returns the service that usually has a port. */
 export const serviceAt = (port: string): string | undefined => SERVICES.get(port)
 
-/** Returns the service that a program could not connect to, if the port identifies it. */
-export const unreachedService = ({ params, template }: Pick<Variant, 'params' | 'template'>): string | undefined => {
+type Message = Pick<Variant, 'params' | 'template'>
+
+/** Returns the port that a program could not connect to; of several, the first standard one. */
+function unreachedPort({ params, template }: Message): string | undefined {
   // Python prints an address as a tuple.
   const portKind = template.includes('call failed (<q>, <n>') ? 'number' : 'port'
   const ports = params.filter(({ kind }) => kind === portKind).map(({ value }) => /\d+/.exec(value))
   const inUrls = params.filter(({ kind }) => kind === 'url').map(({ value }) => /(?<=:)\d+(?=\/|$)/.exec(value))
   // The port that was dialled may be that of a proxy.
-  const [service] = (ports.length > 0 ? ports : inUrls).flatMap((port) => SERVICES.get(port?.[0] ?? '') ?? [])
-  return service !== undefined && UNREACHED.test(template) ? service : undefined
+  const all = (ports.length > 0 ? ports : inUrls).flatMap((port) => port?.[0] ?? [])
+  return all.length > 0 && UNREACHED.test(template) ? (all.find((port) => SERVICES.has(port)) ?? all[0]) : undefined
+}
+
+/** Returns the service that a program could not connect to, if the port identifies it. */
+export const unreachedService = (message: Message): string | undefined => SERVICES.get(unreachedPort(message) ?? '')
+
+/** Distance from a standard port at which people run a second instance: 5433. */
+const SECOND_PORT_MAX = 9
+/** The words of Node.js, Go, Python, Ruby and Java for any failed connection. Those of a client such as psql name its service. */
+const OF_ANY_CLIENT = /connect E[A-Z]+ |dial tcp |Connect call failed|connect\(<n>\) for |^Connection refused: /
+
+/**
+ * Returns whether one failed connection is to the standard port of a service, and the other to an unrelated port: 6379
+ * and 9000, but not 5432 and 5433 or 15432. Web servers use any port.
+ */
+export function hasUnrelatedPort(ours: Message, theirs: Message): boolean {
+  if (!OF_ANY_CLIENT.test(ours.template)) return false
+  const ports = [ours, theirs].flatMap((one) => unreachedPort(one) ?? [])
+  const [standard, other] = [ports.find((port) => SERVICES.has(port)), ports.find((port) => !SERVICES.has(port))]
+  if (standard === undefined || other === undefined || SERVICES.get(standard) === 'web') return false
+  return !other.includes(standard) && Math.abs(Number(other) - Number(standard)) > SECOND_PORT_MAX
 }

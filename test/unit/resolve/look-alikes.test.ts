@@ -453,6 +453,36 @@ test('a fix is known for the same fault in the words of Linux, macOS and Windows
       )
 })
 
+test('the standard port of a service and an unrelated port are different problems, unless the client is the same', () => {
+  const bandFor = (ports: readonly number[], stack = ''): unknown => {
+    const [error = '', asked = ''] = ports.map((port) => `Error: connect ECONNREFUSED 127.0.0.1:${port}${stack}`)
+    return bandOf({ error, action: 'Start its container.' }, asked)
+  }
+  for (const ports of [
+    [9000, 6379],
+    [6379, 9000],
+  ])
+    assert.equal(bandFor(ports), 'similar', ports.join())
+  for (const ports of [
+    [5432, 5433],
+    [15_432, 5432],
+    [3000, 4000],
+  ])
+    assert.equal(bandFor(ports), 'known', ports.join())
+  assert.equal(
+    bandFor([5432, 6543], '\n    at Client.connect (/srv/shop/node_modules/pg/lib/client.js:9:1)'),
+    'known',
+  )
+})
+
+test('a client that names its service has the same problem at any port', () => {
+  for (const [text, port] of [
+    [(at: number) => `psql: error: connection to server at "127.0.0.1", port ${at} failed: Connection refused`, 5432],
+    [(at: number) => `MongoServerSelectionError: connect ECONNREFUSED 127.0.0.1:${at}`, 27_017],
+  ] as const)
+    assert.equal(bandOf({ error: text(port), action: 'Start its container.' }, text(40_123)), 'known')
+})
+
 test('a patch of source code is known only where the same line throws, and one of settings anywhere', () => {
   const failed = (file: string): string => failedIn(file, 'AssertionError: the totals differ')
   const bands = (file: string): readonly unknown[] => {
