@@ -149,7 +149,7 @@ export const serviceAt = (port: string): string | undefined => SERVICES.get(port
 type Message = Pick<Variant, 'params' | 'template'>
 
 /** Returns the port that a program could not connect to; of several, the first standard one. */
-function unreachedPort({ params, template }: Message): string | undefined {
+export function unreachedPort({ params, template }: Message): string | undefined {
   // Python prints an address as a tuple.
   const portKind = template.includes('call failed (<q>, <n>') ? 'number' : 'port'
   const ports = params.filter(({ kind }) => kind === portKind).map(({ value }) => /\d+/.exec(value))

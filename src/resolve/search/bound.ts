@@ -1,7 +1,8 @@
 import { matchesIn } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { NAMING } from '../match/names.ts'
-import { highestVersion, namesVersion, raisedLimit, serviceAt } from '../match/numbers.ts'
+import { highestVersion, namesVersion, raisedLimit, serviceAt, unreachedPort } from '../match/numbers.ts'
+import { isLocalLookup } from '../match/peer.ts'
 import { hasWord } from '../match/words.ts'
 import type { Param } from '../occurrence.ts'
 import type { Detail } from '../understand.ts'
@@ -49,6 +50,9 @@ const ANY_CONFLICT = /peer-dep|install-peers|--force|--nodeps|overrides|resoluti
 const USES_IPV4 = /127\.0\.0\.1|ipv[46]/
 /** A solution for the network, which holds for any client. */
 const FOR_ANY_CLIENT = /\b(?:vpn|dns|resolv\.conf|(?:https?|all|no)_proxy)\b/
+/** A command that starts one service by its name, unlike `docker compose up -d` for all. */
+const STARTS_SERVICE =
+  /\b(?:compose up|(?:compose|docker|podman|systemctl|services) (?:re)?start)(?: -[\w-]{1,20}){0,4} (?!(?:again|and|or|to|in|on|with|from|the|then|for|first|once|before)\b)[a-z]/
 
 type Bounds = Pick<Shown, 'bound' | 'limit' | 'peer' | 'version'>
 
@@ -67,6 +71,7 @@ export function boundTo(detail: Detail, solution: Item['solution']): Bounds {
     ...(DELETES.test(fixText) ? signsOfGenerated(files) : []),
     ...conflictingPackages(detail, fixText),
     ...(isIpv6 ? ['::1'] : []),
+    ...(STARTS_SERVICE.test(fixText) ? addressOfService(detail) : []),
   ])
   return {
     bound: [...bound],
@@ -105,6 +110,13 @@ function namedParts({ context, primary }: Detail, fixText: string): readonly str
     ...(params.length === 0 && UNNAMED.test(message) ? (context.match(QUOTED_NAME) ?? []) : []),
   ].map((name) => name.toLowerCase())
   return [...new Set(names)].filter((name) => hasWord(fixText, name)).slice(0, PARTS_MAX)
+}
+
+/** Returns the name of a container that was not found, or a port that could not be reached. Standard ports have their own rule. */
+function addressOfService({ primary }: Detail): readonly string[] {
+  if (!primary) return []
+  const address = isLocalLookup(primary) ? primary.params[0]?.value.toLowerCase() : unreachedPort(primary)
+  return address === undefined || serviceAt(address) ? [] : [address]
 }
 
 /** Returns the packages in conflict, unless a fix resolves any conflict and names none of them. */

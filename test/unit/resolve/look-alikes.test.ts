@@ -475,6 +475,22 @@ test('the standard port of a service and an unrelated port are different problem
   )
 })
 
+test('a fix that starts one service is known only for its port or its name, and one that starts all for any', () => {
+  for (const [error, asked] of [
+    ['Error: connect ECONNREFUSED 127.0.0.1:4566', 'Error: connect ECONNREFUSED 127.0.0.1:8025'],
+    ['Error: getaddrinfo ENOTFOUND cache', 'Error: getaddrinfo ENOTFOUND search'],
+  ] as const) {
+    for (const action of ['docker compose up -d aws', 'sudo systemctl restart aws'])
+      assert.deepEqual(
+        [bandOf({ error, action }, asked), bandOf({ error, action }, error)],
+        ['similar', 'known'],
+        action,
+      )
+    for (const action of ['docker compose up -d', 'Run docker compose up -d and wait.'])
+      assert.equal(bandOf({ error, action }, asked), 'known', action)
+  }
+})
+
 test('a client that names its service has the same problem at any port', () => {
   for (const [text, port] of [
     [(at: number) => `psql: error: connection to server at "127.0.0.1", port ${at} failed: Connection refused`, 5432],
