@@ -190,11 +190,8 @@ function fixOf(weighed: WeightedMatch, head: StoredRevision, given: AdaptedItem,
   }
 }
 
-/** Returns true if a fix is for exactly the asked error, and nothing speaks against it. */
-const isExactFix = (fix: Fix): boolean => fix.band === 'known' && fix.differs.length === 0 && isSoundFix(fix)
-
 /**
- * Returns a text that is equal for fixes with the same instruction for the same message, whatever names it has.
+ * Returns the advice of an item: a key that is equal for the same instruction and message, whatever names that has.
  * Undefined for an item without an error or a solution.
  */
 function adviceOf({ adaptation, item }: AdaptedItem, { primary }: Problem): string | undefined {
@@ -224,7 +221,7 @@ class GivenAdvice {
     if (advice !== undefined && isSoundFix(fix)) this.#bands.set(advice, fix.band)
   }
 
-  /** Returns true if the advice has failed and the match is for another error, or if the match adds no certainty or warning. */
+  /** Returns true if the match adds neither certainty nor a warning, or repeats for another name what has failed. */
   isRepeat(advice: string | undefined, weighed: WeightedMatch, band: Fix['band']): boolean {
     if (advice === undefined || hasFailedHere(weighed)) return false
     if (this.#failed.has(advice) && weighed.match.level !== 'exact') return true
@@ -265,7 +262,7 @@ function withUsualFix(offers: readonly Offer[], { detail: { primary, program } }
   const isOpen = offers.every(({ weighed }) => weighed.band === 'similar')
   if (!primary || !isOpen || !isLikely(others.length, others.length)) return offers
   if (isGeneric({ type: undefined, ...primary })) return offers
-  const general = others.filter((one) => isGeneral(one.adapted(), program.name))
+  const general = others.filter((one) => one.weighed.verdict.confirmed && isGeneral(one.adapted(), program.name))
   for (const same of Map.groupBy(general, (one) => one.adapted().advice).values()) {
     const all = same.map(({ weighed }) => weighed)
     const names = new Set(all.map(({ match }) => match.differs.join())).size
@@ -288,6 +285,10 @@ function isGeneral({ adaptation, item }: AdaptedItem, program: string): boolean 
 
 const failuresOf = ({ tally: { count, inapplicable } }: WeightedMatch['verdict']): number =>
   count.tried - count.worked + inapplicable
+
+/** Returns true if a fix is for exactly the asked error, and nothing speaks against it. */
+const isExactFix = (fix: Fix): boolean =>
+  fix.band === 'known' && fix.match !== 'lexical' && fix.differs.length === 0 && isSoundFix(fix)
 
 /**
  * Turns matches into fixes, and counts those that would add nothing: repeats of an advice, and fixes for other names
