@@ -119,6 +119,7 @@ test('without a majority: missing voters are named, knowledge works, and recover
       'SWARM_NO_LEADER',
       /no quorum: 1 of 3 voters can be reached, (alpha, gamma|gamma, alpha) cannot[\s\S]*`mcp-swarm recover` on beta/,
     )
+  assert.match((await waiting[0])?.stderr ?? '', /add --local/)
 
   // The same after a restart, when the node does not know which entries were committed.
   await group.kill('beta')
@@ -128,6 +129,7 @@ test('without a majority: missing voters are named, knowledge works, and recover
     'why no node leads',
     (view) => view.reason?.includes('no quorum') === true,
   )
+  assert.equal((await home.cli(['config', 'get', '--swarm', '--local', 'x.kept'])).stdout, '1\n')
   assert.match(reason ?? '', /(alpha, gamma|gamma, alpha) cannot/)
   assert.equal((await group.look('beta')).members, 3)
   assert.match(

@@ -85,7 +85,12 @@ export async function configGet(key: string, flags: Flags<'config get'>): Promis
     if (!own) throw notANodeSetting(key)
     return show(flags, { schema: 1, ...own }, ({ from, value }) => `${valueText(value)}  (${plain(from)})`)
   }
-  const setting = await call(flags, 'GET /v1/settings/:key', { params: { key }, query: { local: flags.local } })
+  const asked = { params: { key }, query: { local: flags.local } }
+  const setting = await call(flags, 'GET /v1/settings/:key', asked).catch((error: unknown) => {
+    const { code, next, why } = asSwarmError(error)
+    if (code !== 'SWARM_NO_LEADER') throw error
+    throw new SwarmError(code, why, `To read the value that this node last saw, add --local. ${next}`)
+  })
   const isSet = setting.version !== '0'
   show(flags, setting, ({ value }) => (isSet ? valueText(value) : `${key} is not set`))
   return isSet ? 0 : 4
