@@ -39,3 +39,17 @@ for (const { atBackup, later, name, writesAlone } of CASES)
       world.run(20)
       for (const node of world.names) assert.deepEqual(keys(node), expected, node)
     })
+
+test('the only voter restarts, writes and hears its standby only later: it does not take its log for an old copy', () => {
+  const world = simulate({ seed: 1, nodes: 2 }).run(150)
+  const voter = world.status('a').coordination.leader?.id ?? ''
+  const standby = voter === 'a' ? 'b' : 'a'
+  const generation = (): unknown => world.status(voter).coordination.generation
+  const before = generation()
+  world.crash(voter).restart(voter)
+  world.mute(standby, voter)
+  set(world.run(20), voter, 'x.alone')
+  world.run(10).heal().run(100)
+  assert.equal(generation(), before)
+  assert.equal(world.wait(standby, 'setting', { key: 'x.alone', local: true }).value, 1)
+})

@@ -317,7 +317,10 @@ export class Coordinator {
   }
 
   receive(from: NodeId, message: CoordinationMessage): readonly CoordinationEffect[] {
-    return this.#run(() => this.#receive(from, message))
+    return this.#run(() => {
+      this.#receive(from, message)
+      this.#lastAtStart = undefined
+    })
   }
 
   /** Sends a request to the leader, wherever it is. The key makes a repeated write take effect once. */
@@ -504,7 +507,8 @@ export class Coordinator {
         roundTrip: (member) => this.#parts.roundTrip?.(nodeOfMember(member)) ?? 0,
         random: this.#parts.random,
         // Effects of a previous group member must not reach the current one's log.
-        emit: (effect) => void (generation === this.#generation && this.#out.push(effect)),
+        emit: (effect) =>
+          void (generation === this.#generation && !this.#isHeldBack(effect) && this.#out.push(effect)),
         applied: (key, command, outcome) => later(() => this.#applied(key, command, outcome)),
         roleChanged: (newRole, term, leader) => later(() => this.#roleChanged(newRole, term, leader)),
         voted: (term, vote) => this.#report(this.#elections.voted(term, vote === state.self, this.#nameOf(vote))),
@@ -695,6 +699,11 @@ export class Coordinator {
     if (joining.isOver) this.#joining = null
   }
 
+  /** The only voter commits alone. It sends nothing until it has heard a peer, which `#lastAtStart` relies on. */
+  #isHeldBack(effect: CoordinationEffect): boolean {
+    return effect.do === 'send' && this.#lastAtStart !== undefined && this.#member?.isSole === true
+  }
+
   #receive(from: NodeId, message: CoordinationMessage): void {
     const local = this.#member
     switch (message.kind) {
@@ -751,10 +760,8 @@ export class Coordinator {
     const local = this.#member
     if (wake) local?.wake()
     const { place } = presence
-    const last = this.#lastAtStart
-    this.#lastAtStart = undefined
     if (!local || place?.lineage.id !== local.lineage) return
-    if (!this.#wasOldCopy && isOldCopy(local, place, last)) {
+    if (!this.#wasOldCopy && isOldCopy(local, place, this.#lastAtStart)) {
       this.#wasOldCopy = true
       return this.#fork('the Raft log of this node, the only voter, is an old copy')
     }
