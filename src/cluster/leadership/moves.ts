@@ -159,8 +159,11 @@ function lostSoleVoter(local: GroupMember, peers: Peers, leaderlessTicks: number
  * Returns true if a peer has applied an entry after `last` that only this member could have committed. That happens
  * when the only voter is restored from a backup. It must fork, or it would reuse the indexes of the lost entries.
  */
-export const isOldCopy = (local: GroupMember, peer: GroupPosition, last = local.raft.log.last): boolean =>
-  peer.applied > last && (local.isSole || peer.voters.join() === local.member)
+export function isOldCopy(local: GroupMember, peer: GroupPosition, last = local.raft.log.last): boolean {
+  // Not `local.config`: for a member that handed over and was left out, that is the one from before.
+  const { outgoing, voters } = local.raft.log.config
+  return peer.applied > last && [[...voters, ...outgoing], peer.voters].some((all) => all.join() === local.member)
+}
 
 /** Returns a reachable member whose log is more up to date, and which should therefore fork instead. */
 const moreComplete = (local: GroupMember, peers: Peers): GroupPosition | null =>
