@@ -7,7 +7,7 @@
  * tools are not installed are listed and skipped. `--install` downloads the npm packages that trials need, and runs no
  * trial.
  */
-import { spawn, spawnSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import {
   chmodSync,
   existsSync,
@@ -25,6 +25,7 @@ import { setImmediate } from 'node:timers/promises'
 import { shortHash } from '../src/common/index.ts'
 import { understand } from '../src/resolve/index.ts'
 import { packOf, readEntries, Starter } from '../src/starter/index.ts'
+import { startKubernetes, startMysql, startPostgres, type TrialHost } from './trial-servers.ts'
 import { readTrials, type Trial } from './trials.ts'
 import { oneOf } from './options.ts'
 
@@ -61,6 +62,7 @@ if (process.argv.includes('--install')) {
 
 const base = mkdtempSync(join(tmpdir(), 'tried-'))
 chmodSync(base, 0o755)
+writeFileSync(join(base, 'nuget.config'), '<configuration><packageSources><clear/></packageSources></configuration>')
 const python = spawnSync('python3', ['-c', 'import sys; print(sys.prefix)'], { encoding: 'utf8' })
 const pythonBin = python.status === 0 ? [join(python.stdout.trim(), 'bin')] : []
 const env: NodeJS.ProcessEnv = {
@@ -83,6 +85,13 @@ const env: NodeJS.ProcessEnv = {
   UV_OFFLINE: '1',
   CHECKPOINT_DISABLE: '1',
   DENO_NO_UPDATE_CHECK: '1',
+  DOTNET_ROOT: process.env['DOTNET_ROOT'],
+  DOTNET_NOLOGO: '1',
+  DOTNET_CLI_TELEMETRY_OPTOUT: '1',
+  DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE: '1',
+  // MSBuild and the compiler of C# would otherwise leave servers running.
+  MSBUILDDISABLENODEREUSE: '1',
+  UseSharedCompilation: 'false',
   PYTHONDONTWRITEBYTECODE: '1',
   PGHOST: join(base, 'pg'),
   PGUSER: 'postgres',
@@ -103,11 +112,11 @@ function run(command: string, cwd: string): Ran {
 }
 
 const TOOLS =
-  /\b(?:ansible-playbook|biome|bun|bundle|cmake|cargo|deno|docker-compose|eslint|gcc|g\+\+|git|golangci-lint|go|gradle|helm|javac?|jest|kubectl|make|markdownlint-cli2|mise|mvn|mypy|mysql|node|npm|perl|php|pixi|pnpm|poetry|pre-commit|psql|python3|Rscript|ruby|ruff|rustc|terraform|tsc|ty|uv|vite|vitest|zsh)(?![\w.])/g
+  /\b(?:ansible-playbook|biome|bun|bundle|cmake|cargo|deno|docker-compose|dotnet|eslint|gcc|g\+\+|git|golangci-lint|go|gradle|helm|javac?|jest|kube-apiserver|kubectl|make|markdownlint-cli2|mise|mvn|mypy|mysql|node|npm|perl|php|pixi|pnpm|poetry|pre-commit|psql|python3|Rscript|ruby|ruff|rustc|terraform|tsc|ty|uv|vite|vitest|zsh)(?![\w.])/g
 /** Libraries of Python that the files of a trial import. */
 const LIBRARIES = /(?<=^(?:import|from) )(?:django|numpy|pandas|pydantic|sqlalchemy)\b/gm
-const toolsOf = ({ before, fails }: Trial): readonly string[] =>
-  [{ command: fails }, ...before].flatMap(
+const toolsOf = ({ before, fails, needs = '' }: Trial): readonly string[] =>
+  [{ command: needs }, { command: fails }, ...before].flatMap(
     (step) => ('command' in step ? step.command.match(TOOLS) : step.text.match(LIBRARIES)) ?? [],
   )
 
@@ -148,44 +157,17 @@ function tryFix(trial: Trial, printed: (output: string) => string | undefined): 
   }
 }
 
-/** Starts a PostgreSQL server without a port. Returns a function that stops it; undefined where there is none. */
-function startPostgres(): (() => void) | undefined {
-  const [bin] = globSync('/usr/lib/postgresql/*/bin')
-  if (bin === undefined) return undefined
-  const data = join(base, 'pg')
-  mkdirSync(data)
-  // PostgreSQL refuses to run as root.
-  const isRoot = process.getuid?.() === 0
-  const own = (command: string): Ran => run(isRoot ? `runuser -u postgres -- ${command}` : command, '/')
-  if (isRoot) run(`chown postgres ${data}`, '/')
-  own(`${bin}/initdb -D ${data} -U postgres -A trust`)
-  const started = own(`${bin}/pg_ctl -D ${data} -w -l ${data}/log -o "-k ${data} -c listen_addresses='' -F" start`)
-  if (!started.isOk) return undefined
-  return () => void own(`${bin}/pg_ctl -D ${data} -m immediate stop`)
-}
-
-/** Starts a MySQL server without a port. Returns a function that stops it; undefined where there is none. */
-function startMysql(): (() => void) | undefined {
-  const socket = join(base, 'mysql.sock')
-  // This file overrides the settings of the machine, which may name another server.
-  writeFileSync(join(base, '.my.cnf'), `[client]\nprotocol=socket\nhost=localhost\nsocket=${socket}\nuser=root\n`)
-  const options = ['--no-defaults', '--user=root', `--datadir=${join(base, 'mysql')}`, `--socket=${socket}`]
-  if (!run(`mysqld ${options.join(' ')} --initialize-insecure`, base).isOk) return undefined
-  const server = spawn('mysqld', [...options, '--skip-networking', '--mysqlx=0'], { env, stdio: 'ignore' })
-  const stopServer = (): void => void server.kill('SIGKILL')
-  if (run('mysqladmin --wait=10 ping', base).isOk) return stopServer
-  stopServer()
-  return undefined
-}
-
 const cleanUp = (): void => rmSync(base, { recursive: true, force: true })
 
 const entries = readEntries(knowledge)
 const titles = new Map(entries.map(({ id, title }) => [id, title]))
 const starter = new Starter(packOf(entries))
+const host: TrialHost = { base, env, succeeds: (command) => run(command, base).isOk }
+const isUsed = (tool: string): boolean => trials.some((trial) => toolsOf(trial).includes(tool))
 const servers = new Map([
-  ['psql', startPostgres()],
-  ['mysql', trials.some((trial) => toolsOf(trial).includes('mysql')) ? startMysql() : undefined],
+  ['psql', startPostgres(host)],
+  ['mysql', isUsed('mysql') ? startMysql(host) : undefined],
+  ['kube-apiserver', isUsed('kube-apiserver') ? startKubernetes(host) : undefined],
 ])
 const stop = (): void => servers.forEach((stopServer) => stopServer?.())
 for (const signal of ['SIGINT', 'SIGTERM'] as const)
