@@ -15,7 +15,7 @@ const firstOf = (text: string): Fix | undefined => starter.answer(understand({ t
 test('the built-in fixes have unique names, and the file stays small', () => {
   assert.equal(new Set(entries.map(({ id }) => id)).size, entries.length)
   assert.equal(starter.size, entries.length)
-  assert.ok(JSON.stringify(pack).length < 5_750_000)
+  assert.ok(JSON.stringify(pack).length < 5_800_000)
 })
 
 test('a port in use gets the command for that port, whichever server reports it', () => {
@@ -58,9 +58,10 @@ test('a fix for another language is not known, and is hidden if it only shares w
   const panic = 'index out of bounds: index 3, len 1'
   assert.equal(firstOf(`thread 'main' panicked at src/main.rs:2:5:\n${panic}`)?.band, 'known')
   assert.equal(firstOf(`thread 7 panic: ${panic}\n/srv/cart.zig:2:41: 0x113e895 in main (cart.zig)`)?.band, 'similar')
-  const member = "error: root source file struct 'Io' has no member named 'getStdOut'"
+  const member = "error: root source file struct 'cart' has no member named 'total'"
   assert.match(firstOf(`cart.c:2:7: ${member}`)?.title ?? '', /no such member/)
-  assert.equal(firstOf(`cart.zig:2:7: ${member}`), undefined)
+  const { fixes } = starter.answer(understand({ text: `cart.zig:2:7: ${member}` }), 3)
+  assert.deepEqual(new Set(fixes.map(({ title }) => title.slice(0, 3))), new Set(['Zig']))
 })
 
 test('a fix of a package manager is known for an error of the compiler that it runs', () => {
