@@ -13,13 +13,13 @@ const BATCH = 5_000
 const REST_MS = 20_000
 const QUESTIONS = 2_000
 
-/** Asks for known errors, scattered over all items, one after the other. Returns the latency as text. */
-async function ask(socketPath: string): Promise<string> {
+/** Asks about errors one after the other, and returns the latency as text. They are scattered over `items` from `first`. */
+async function ask(socketPath: string, first: number): Promise<string> {
   const requests = Array.from({ length: QUESTIONS }, (_, at) => ({
     method: 'POST' as const,
     path: '/v1/resolve',
     headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ error: errorAt((at * 7919) % items) }),
+    body: JSON.stringify({ error: errorAt(first + ((at * 7919) % items)) }),
   }))
   const { latency, non2xx } = await autocannon({
     url: 'http://localhost',
@@ -55,15 +55,16 @@ await bench(async (scope) => {
     await sleep(REST_MS)
     return `${digits(residentMiB((await home.json<Status>(['status'])).node.pid))} MiB`
   }
-  const filled = [await atRest(), await ask(socket)]
+  const measured = async (): Promise<string[]> => [await atRest(), await ask(socket, 0), await ask(socket, items)]
+  const filled = await measured()
   progress(`before the restart: ${filled.join(', ')}`)
   await home.cli(['stop'])
   const startMs = await timed(() => home.start('alpha'))
-  const restarted = [await atRest(), await ask(socket)]
+  const restarted = await measured()
   printSection({
     title: 'Many items',
-    about: `One node with ${items.toLocaleString('en')} items. At rest: resident memory after ${REST_MS / 1000} s without a question. Known errors are asked one after the other.`,
-    header: ['', 'time', 'at rest', 'resolve p50 / p99'],
+    about: `One node with ${items.toLocaleString('en')} items. At rest: resident memory after ${REST_MS / 1000} s without a question. Errors are asked one after the other; one with a new name has the message of an eighth of the items.`,
+    header: ['', 'time', 'at rest', 'known error, p50 / p99', 'new name'],
     rows: [
       ['import, each item', `${digits(importMs / items)} ms`, ...filled],
       ['restart', `${digits(startMs / 1000)} s`, ...restarted],

@@ -262,8 +262,7 @@ function withUsualFix(offers: readonly Offer[], { detail: { primary, program } }
   const isOpen = offers.every(({ weighed }) => weighed.band === 'similar')
   if (!primary || !isOpen || !isLikely(others.length, others.length)) return offers
   if (isGeneric({ type: undefined, ...primary })) return offers
-  const general = others.filter((one) => one.weighed.verdict.confirmed && isGeneral(one.adapted(), program.name))
-  for (const same of Map.groupBy(general, (one) => one.adapted().advice).values()) {
+  for (const same of Map.groupBy(generalOffers(others, program.name), (one) => one.adapted().advice).values()) {
     const all = same.map(({ weighed }) => weighed)
     const names = new Set(all.map(({ match }) => match.differs.join())).size
     const failures = all.reduce((sum, { verdict }) => sum + failuresOf(verdict), 0)
@@ -275,6 +274,16 @@ function withUsualFix(offers: readonly Offer[], { detail: { primary, program } }
     return [usual, ...offers.filter((one) => one !== first)]
   }
   return offers
+}
+
+/** Returns the confirmed general fixes; none as soon as too many others rule out a usual fix, since adapting takes time. */
+function generalOffers(offers: readonly Offer[], program: string): readonly Offer[] {
+  const general = new Set(offers)
+  for (const one of offers) {
+    if (!one.weighed.verdict.confirmed || !isGeneral(one.adapted(), program)) general.delete(one)
+    if (!isLikely(general.size, offers.length)) return []
+  }
+  return [...general]
 }
 
 /** Returns true if a fix depends neither on a name nor on a file. A check by another program shows another kind of project. */

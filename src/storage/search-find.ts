@@ -13,7 +13,7 @@ const LIMIT_MAX = 100
 const POSTINGS_MAX = 12_000
 /** This many of the rarest terms are always used, or a query of common words would find nothing. */
 const TERMS_MIN = 3
-/** Documents that are scored for common terms alone, the newest. */
+/** Documents that are scored for common terms alone, the newest. Fewer if fingerprints have filled the results. */
 const RECENT_MAX = 2_000
 /** Limits when a fingerprint identifies the problem, and words only order additional results. */
 const WITH_FINGERPRINT = { postings: 500, terms: 1, limit: 12 }
@@ -113,7 +113,8 @@ export function searchFinder(
     if (rare.length > 0) score([rare])
     // Common terms raise the documents that have a rare one too. On their own, they find only recent documents.
     if (rare.length > 0 && common.length > 0) score([rare, common])
-    if (common.length > 0 && scores.size < limit) score([common], nthNewest.get(matchOf([common]), RECENT_MAX))
+    const recent = named.length < limit ? RECENT_MAX : SHARED_MAX
+    if (common.length > 0 && scores.size < limit) score([common], nthNewest.get(matchOf([common]), recent))
     // Each of these terms was counted in some document. SQLite reads some damaged postings as empty.
     const [counted] = [...rare, ...common]
     if (counted !== undefined && scores.size === 0 && nthNewest.get(allOf([[counted]]), 0) === undefined)
