@@ -312,10 +312,10 @@ function summary({ one, prints }: Fingerprinted, origins: readonly number[]): Oc
 
 /** Labels of details below an error, such as PostgreSQL's `DETAIL:`. */
 const LABEL = /^\s*(?:DETAIL|Details?|Reason|Because|Cause|Error message|Warning)\s*[:=]/i
-/** An entry of a list: "- Changes must be made through a pull request." */
-const ENTRY = /^\s*[-*•]\s+\w/
+/** An entry of a list: "- Changes must be made through a pull request." Cypress quotes an error with an indented ">". */
+const ENTRY = /^(?:\s*[-*•]|\s+>)\s+\w/
 /** The time and process id that a server prints before each line, and what git prints before lines of a server. */
-const SERVER_PREFIX = /^(?:.{0,80}?\s(?=DETAIL:)|remote: )/
+const SERVER_PREFIX = /^(?:.{0,80}?\s(?=DETAIL:)|remote:(?: |$))/
 const SOURCE = /^\s*(?:--> |[┌╭]─|(?:\d+\s*)?[|│]|\^|~)/
 /** A file in a list, as git prints it: files differ in every project. */
 const FILE = /^\s+[\w@-]*[./][\w@./-]+$/
@@ -325,8 +325,13 @@ const CARET = /^\s*[~^]+$/
 /** The label with which rustc says which types are mismatched. */
 const TYPES = /\^ expected `?([^`\n]{1,200})`?, found `?([^`\n]{1,200})/
 const NOTES_MAX = 4
+const DETAIL_LINES_MAX = 200
 /** Four words in a row, unlike a path or the row of a table. */
 const SENTENCE = /(?:\b[A-Za-z]{1,20} ){3}[a-z]/
+/** A sentence that only announces the reason. */
+const INTRODUCES = /\bthe following \w+:?$/
+/** Lines that may stand between an error and the list of its reasons. */
+const LIST_GAP_MAX = 2
 /** Lines in which a heading's reason is looked for. */
 const HEADING_LINES = 12
 
@@ -354,18 +359,20 @@ function reasonBelowHeading(
   // A compiler's short title, such as "Type mismatch", has its reason below the source excerpt.
   const isTitle = BOX.test(lines[start + 1] ?? '') && params.length === 0 && !isDistinctive(template)
   const below = isHeading || isTitle ? lines.slice(start + 1, start + HEADING_LINES) : []
-  return below.find((line) => SENTENCE.test(line) && !isFrame(line) && !SOURCE.test(line))
+  return below.find((line) => SENTENCE.test(line) && !isFrame(line) && !SOURCE.test(line) && !INTRODUCES.test(line))
 }
 
-/** Returns the lines right below an error that are indented, labelled or listed. */
+/** Returns the lines below an error that are indented, labelled or listed. A list may begin after a short gap. */
 function detailLines(lines: readonly string[], { start }: Occurrence): readonly string[] {
   const depth = indent(lines[start] ?? '')
+  const isNote = (line = ''): boolean =>
+    line.trim() !== '' && (indent(line) > depth || LABEL.test(line) || ENTRY.test(line))
+  const below = lines.slice(start + 1, start + 1 + DETAIL_LINES_MAX).map((line) => line.replace(SERVER_PREFIX, ''))
+  const list = below.slice(0, LIST_GAP_MAX + 1).findIndex((line) => ENTRY.test(line))
+  const hasBlankLine = below[0] === '' && LABEL.test(below[1] ?? '')
   const notes: string[] = []
-  const hasBlankLine = lines[start + 1] === '' && LABEL.test(lines[start + 2] ?? '')
-  for (const full of lines.slice(start + (hasBlankLine ? 2 : 1))) {
-    const line = full.replace(SERVER_PREFIX, '')
-    const isNote = line.trim() !== '' && (indent(line) > depth || LABEL.test(line) || ENTRY.test(line))
-    if (!isNote || isFrame(line) || SOURCE.test(line) || notes.length === NOTES_MAX) break
+  for (const line of below.slice(isNote(below[0]) ? 0 : hasBlankLine ? 1 : Math.max(0, list))) {
+    if (!isNote(line) || isFrame(line) || SOURCE.test(line) || notes.length === NOTES_MAX) break
     if (!FILE.test(line)) notes.push(line)
   }
   return notes

@@ -1,5 +1,6 @@
 import { matchesIn } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
+import { MIGRATION } from '../mask-rules.ts'
 import { NAMING } from '../match/names.ts'
 import { highestVersion, namesVersion, raisedLimit, serviceAt, unreachedPort } from '../match/numbers.ts'
 import { isLocalLookup } from '../match/peer.ts'
@@ -29,6 +30,7 @@ const PACKAGE_FOLDER = /(?<=node_modules[/\\])(?:@[\w.-]{1,80}[/\\])?\w[\w.-]{2,
 /** A name in code: `aws_db_instance`, and `Order.items` of `com.shop.Order.items`. */
 const IDENTIFIER = /\b(?!node_modules)[a-z]{2,20}(?:_[a-z\d]{2,20}){1,6}\b/g
 const MEMBER = /(?<=\.)[A-Z]\w{1,80}\.\w{1,80}$/
+const MIGRATIONS = new RegExp(String.raw`\b${MIGRATION}`, 'g')
 const GIT_HOST = /(?<=\bgit@)[a-z]\w{2,40}/g
 /** Messages that say that something is missing, but leave its name to the lines around them. */
 const UNNAMED = /\b(?:cannot|can't|could not) (?:find|open)\b|not found/i
@@ -40,9 +42,9 @@ const PARTS_MAX = 8
 const JSON_REASON = /[{,] ?"(?:why|reason|cause|code|status)": ?"?([a-z][a-z_ -]{1,80}[a-z]|\d{3,6})\b/g
 const REASONS_MAX = 2
 
-/** Packages in conflict, which npm, pnpm, rpm and apt name below a message that is the same for all. */
+/** Packages in conflict, which npm, pnpm, pip, rpm and apt name below a message that is the same for all. */
 const CONFLICT =
-  /\bpeer(?:Optional| dependency:)? (@?[\w./-]{1,214})@(?:"[^"\n]{0,200}" from (?!the root)(@?[\w./-]{1,214})@)?|^\s{1,8}([\w.+-]{1,214})\S{0,80}(?: [<>=]{1,2} \S{1,40})? is needed by |\bDepends: ([\w.+-]{1,214})/gm
+  /\bpeer(?:Optional| dependency:)? (@?[\w./-]{1,214})@(?:"[^"\n]{0,200}" from (?!the root)(@?[\w./-]{1,214})@)?|^\s{1,8}([\w.+-]{1,214})\S{0,80}(?: [<>=]{1,2} \S{1,40})? is needed by |\bDepends: ([\w.+-]{1,214})|^ {2,8}[\w.-]{1,214} \d\S{0,40} depends on ([\w.-]{1,214})/gm
 const CONFLICTS_MAX = 2
 /** A solution for any conflict. */
 const ANY_CONFLICT = /peer-dep|install-peers|--force|--nodeps|overrides|resolutions|fix-broken|--skip-broken/
@@ -105,7 +107,7 @@ function namedParts({ context, primary }: Detail, fixText: string): readonly str
   const { message = '', params = [] } = primary ?? {}
   const names = [
     ...valuesOf(params, 'path').flatMap((path) => STEM.exec(path)?.[1] ?? []),
-    ...[PACKAGE_FOLDER, GIT_HOST, IDENTIFIER].flatMap((pattern) => context.match(pattern) ?? []),
+    ...[PACKAGE_FOLDER, GIT_HOST, IDENTIFIER, MIGRATIONS].flatMap((pattern) => context.match(pattern) ?? []),
     ...valuesOf(params, 'name').flatMap((name) => MEMBER.exec(name) ?? []),
     ...(params.length === 0 && UNNAMED.test(message) ? (context.match(QUOTED_NAME) ?? []) : []),
   ].map((name) => name.toLowerCase())

@@ -42,6 +42,13 @@ const readDiagnostic: ContextReader = (draft, lines, at) => {
   }
 }
 
+/** Appends the reason why Cargo cannot use any version of a crate, which stands below the list of versions. */
+const readVersionConflict: ContextReader = (draft, lines, at) => {
+  const row = lines.slice(at, at + 16).findIndex((line) => VERSION_CONFLICT.test(line))
+  return row < 0 ? draft : { ...draft, message: `${draft.message}: ${lines[at + row]}`, end: at + row + 1 }
+}
+const VERSION_CONFLICT = /^(?:(?:the )?package `\S{1,100}` (?:depends on|links to) |all possible versions conflict)/
+
 /** Reads a chain of `Caused by:`, whose last reason is the root cause. */
 const readCauseChain: ContextReader = (draft, lines, at) => {
   let end = at + 1
@@ -203,6 +210,7 @@ export const compiled: readonly Tool[] = [
     versions: { cargo: /^cargo <V>\b/ },
     errors: [
       [/^Diff in (?<file>\S{1,300}\.rs)(?::| at line )(?<line>\d{1,7}):$/, 'Diff in $<file>'],
+      [/^error: (?<message>failed to select a version for `\S{1,100}`)\.$/, readVersionConflict],
       [
         /^(?:error|Error): (?<message>(?!could not compile|aborting due to|build failed|process didn't|test failed, to|doctest failed|\d+ ).+)$/,
         readCauseChain,

@@ -1,7 +1,21 @@
 import { WEIGHT } from '../occurrence.ts'
-import { continued, endOf, type Tool } from '../parse/tool.ts'
+import { type ContextReader, continued, endOf, type Tool } from '../parse/tool.ts'
 
 const PSQL = String.raw`^(?:(?<tool>psql):(?<file>[^:\n]{1,200}):(?<line>\d{1,7}): |.{0,160}\] (?:\S{1,80} )?|\S{1,80}@\S{1,80} |.{0,60}: )?`
+
+/** Prisma's errors for a migration that failed, for whatever reason. */
+const FAILED_MIGRATION = /^P30(?:06|18)$/
+const MIGRATION_LINES_MAX = 16
+
+/** Reads the message below a code of Prisma. That of a failed migration is the reason below its last heading. */
+const readPrismaMessage: ContextReader = (draft, lines, at) => {
+  const below = lines.slice(at + 1, at + MIGRATION_LINES_MAX)
+  const hasReason = FAILED_MIGRATION.test(draft.code ?? '') || below[0] === 'Error:'
+  const heading = hasReason ? below.findLastIndex((line) => /^(?:Database error|Error):$/.test(line)) : -1
+  const reason = heading < 0 ? '' : (below[heading + 1] ?? '').trim().replace(/^(?:db error: )?ERROR: +/, '')
+  if (reason !== '') return { ...draft, message: reason, end: at + heading + 3 }
+  return { ...draft, message: draft.message || (below[0] || (below[1] ?? '')).trim().replace(/^error: /, '') }
+}
 
 export const databases: readonly Tool[] = [
   {
@@ -69,15 +83,7 @@ export const databases: readonly Tool[] = [
     names: 'prisma',
     family: 'javascript',
     language: 'javascript',
-    errors: [
-      [
-        /^(?:Error: )?(?:Error code: )?(?<code>P[1-6]\d{3})(?:: (?<message>.{3,400})|$)/,
-        (draft, lines, at) => ({
-          ...draft,
-          message: draft.message || (lines[at + 1] || (lines[at + 2] ?? '')).trim().replace(/^error: /, ''),
-        }),
-      ],
-    ],
+    errors: [[/^(?:Error: )?(?:Error code: )?(?<code>P[1-6]\d{3})(?:: (?<message>.{3,400})|$)/, readPrismaMessage]],
   },
   {
     names: 'postgres psql postgresql pg node-postgres pg_dump pg_restore createdb dropdb psycopg2',

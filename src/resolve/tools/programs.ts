@@ -60,6 +60,7 @@ export const programs: readonly Tool[] = [
       ],
       /^(?<message>husky - [\w-]{1,40} (?:script failed|hook exited).*|\[FAILED\] .{1,300} \[FAILED\])$/,
       /^(?:\[[\w:-]{1,60}\] |mise )?ERROR (?<message>task failed|Version: \d.*|Run with --verbose .*)$/,
+      /^(?:ERROR:? )?(?<message>Error during SonarScanner (?:CLI )?execution)$/,
       /^\s*ERROR\s+(?<message>run failed: command\s+exited.*)$/,
     ],
   },

@@ -61,9 +61,11 @@ const readMessageBelow: ContextReader = (draft, lines, at) => {
   const text = (lines[next] ?? '').trim()
   const { message = text, type } = TYPED.exec(text)?.groups ?? {}
   if (next < 0 || text.startsWith('Command failed with status')) return undefined
-  // RSpec has the type on a line of its own.
-  if (type !== undefined && message === '')
-    return { ...draft, type: shortType(type), message: (lines[next + 1] ?? '').trim(), end: next + 2 }
+  // RSpec has the type on a line of its own. So has Rake if the message begins with an empty line.
+  if (type !== undefined && ['', `(${type})`].includes(message.trim())) {
+    const row = next + (lines[next + 1] === '' ? 2 : 1)
+    return { ...draft, type: shortType(type), message: (lines[row] ?? '').trim(), end: row + 1 }
+  }
   return {
     ...draft,
     firstWins: true,
@@ -329,7 +331,7 @@ export const scripts: readonly Tool[] = [
     wording: [
       [/ for (?:nil:NilClass|nil)$/, " for 'nil'"],
       [/ for (?:main:Object|main)$/, ' for main'],
-      [/^(uninitialized constant )([\w:]{1,200})$/, "$1'$2'"],
+      [/^(uninitialized constant |Multiple migrations have the name )([\w:]{1,200})\.?$/, "$1'$2'"],
     ],
   },
   {

@@ -33,6 +33,38 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     'Stop the local PostgreSQL.',
   ],
   [
+    'the rule in a list further below',
+    (rule) =>
+      ['error: GH013: Repository rule violations found for refs/heads/main.', 'Review all rules', '', `- ${rule}`]
+        .map((line) => `remote: ${line}`)
+        .join('\n'),
+    'Changes must be made through a pull request.',
+    'Commits must have verified signatures.',
+    'Run make submit.',
+  ],
+  [
+    'the error that Cypress quotes',
+    (error) => `CypressError: The following error originated from your application code.\n\n  > ${error}`,
+    'ResizeObserver loop limit exceeded',
+    'Hydration failed because the page differs',
+    'Ignore it in the support file.',
+  ],
+  [
+    "the reason below SonarScanner's heading",
+    (reason) => `ERROR: Error during SonarScanner execution\nERROR: ${reason}`,
+    'Not authorized. Please check the user token.',
+    'Your project contains .java files, please provide compiled classes.',
+    'Run make scan.',
+  ],
+  [
+    'the package that pip cannot satisfy',
+    (name) =>
+      `ERROR: Cannot install -r requirements.txt (line 3) because these package versions have conflicting dependencies.\n\nThe conflict is caused by:\n    The user requested ${name}==2.2.0\n    reports 1.29.0 depends on ${name}<2`,
+    'urllib3',
+    'numpy',
+    'Run make lock.',
+  ],
+  [
     'the package in conflict',
     (name) => conflict('react', name),
     '@material-ui/core@4.12.4',
@@ -1120,4 +1152,12 @@ test('the port that was dialled decides before that of a URL', () => {
   const refused = (port: number): string =>
     `Error: Get "https://example.org:${port}/": proxyconnect tcp: dial tcp 127.0.0.1:3128: connect: connection refused`
   assert.equal(bandOf({ error: refused(6443), action: 'unset HTTPS_PROXY' }, refused(9200)), 'known')
+})
+
+test('a fix is known for another migration, unless it names its own', () => {
+  const error = (late: string, early: string): string =>
+    `InconsistentMigrationHistory: Migration ${late} is applied before its dependency ${early} on database 'default'.`
+  const [own, asked] = [error('shop.0042_plan', 'shop.0041_total'), error('billing.0107_due', 'billing.0106_tax')]
+  assert.equal(bandOf({ error: own, action: 'make reset-db' }, asked), 'known')
+  assert.notEqual(bandOf({ error: own, action: 'Delete 0042_plan from the history.' }, asked), 'known')
 })
