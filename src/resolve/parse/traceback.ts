@@ -1,7 +1,7 @@
 import { AWS_CALL } from '../clients.ts'
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
-import { endOf, findBelow, indent, shortType } from './tool.ts'
+import { endOf, indent, shortType } from './tool.ts'
 
 const HEAD = /Traceback \(most recent call last\)/
 /** Last line of a traceback: `package.SomeError: message`, the type alone, or Starlark's `Error in fail: message`. */
@@ -46,7 +46,7 @@ function singleTraceback(lines: readonly string[], start: number, depth: number)
     type: shortType(type),
     ...(aws && { tool: 'aws', ...aws }),
     ...(STARLARK_FRAME.test(lines[start + 1] ?? '') && { tool: 'bazel', language: undefined }),
-    message: isGroup ? firstLine : (reasonBelow(lines, at, `${type}: ${message}`) ?? message),
+    message: isGroup ? firstLine : message,
     weight: isLostWorker(lines, start, at) ? WEIGHT.stack - 2 : WEIGHT.stack,
     start,
     end: isGroup ? at + 1 : end,
@@ -70,21 +70,6 @@ function exceptionBelow(lines: readonly string[], start: number) {
     if (++strayLines > STRAY_LINES_MAX) break
   }
   return undefined
-}
-
-/** Exceptions whose reason stands further below: their first line, the line of the reason, and the most lines between. */
-const REASONS_BELOW: readonly (readonly [exception: RegExp, reason: RegExp, linesMax: number])[] = [
-  // Clients that are generated from OpenAPI, such as that of Kubernetes.
-  [/^\S*ApiException: /, /^HTTP response body: (.+)/, 4],
-  // NumPy.
-  [/^ImportError: IMPORTANT: /, /^Original error was: (.+)/, 30],
-  // Hugging Face.
-  [/ Client Error\. \(Request ID: /, /^([A-Z].{8,80} for url.+)/, 2],
-]
-
-function reasonBelow(lines: readonly string[], at: number, exception: string): string | undefined {
-  const [, reason, linesMax = 0] = REASONS_BELOW.find(([pattern]) => pattern.test(exception)) ?? []
-  return reason && findBelow(lines, at + 1, reason, linesMax)?.[1]
 }
 
 /** Returns the index after the message of the exception in line `at`. Within a box it has one line. */

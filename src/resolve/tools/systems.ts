@@ -58,6 +58,18 @@ export const systems: readonly Tool[] = [
     ],
   },
   {
+    names: 'apk',
+    errors: [
+      [
+        /^ERROR: (?<message>unable to select packages):$/,
+        (draft, lines, at) => {
+          const [, name, reason = ''] = findBelow(lines, at + 1, /^ {2}(\S{1,200})( \(.{1,40}\))?:$/, 1) ?? []
+          return name ? { ...draft, message: `${draft.message}: '${name}'${reason}`, end: at + 2 } : draft
+        },
+      ],
+    ],
+  },
+  {
     names: 'brew',
     standalone: 'brew',
   },
