@@ -136,6 +136,8 @@ const BARE: readonly Wording[] = [
   [/(in the migration graph: )\((.{1,400})\)/, "$1'$2'"],
   [/(missing in charts\/ directory: )(.{1,400})/, "$1'$2'"],
   [/\b(Stack:)(arn:aws\S{1,400})/, "$1 '$2'"],
+  [/\b(network )([\w.-]{1,200})(?= id \w{1,64} has active)/, "$1'$2'"],
+  [/(?<=^The Cluster ID )\S{1,40}( doesn't match stored clusterId) \S{1,50}/, '<id>$1 <id>'],
   [/^remove ([\w.-]{1,200}): volume /, "volume '$1' "],
   // `rm: foo: Is a directory`: the word before the operating system's reason is a name.
   [

@@ -2,7 +2,7 @@ import { distinctTerms, lazily, remembering } from '../common/index.ts'
 import { redact } from '../safety/index.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
-import { isGeneric } from './match/generic.ts'
+import { isGeneric, lacksReason } from './match/generic.ts'
 import { outerType, subjectOf } from './match/names.ts'
 import { peerOf } from './match/peer.ts'
 import { hashesOf, isDistinctive } from './match/words.ts'
@@ -344,7 +344,10 @@ function notesOf(lines: readonly string[], primary: Occurrence): readonly string
   const hasSource = isStack(lines[primary.start]) || CARET.test(lines[primary.start + 2] ?? '')
   if (hasSource && isDistinctive(primary.template)) return []
   const reason = reasonBelowHeading(lines, primary)
-  if (reason === undefined) return wordsBeside(primary, detailLines(lines, primary))
+  if (reason === undefined) {
+    const details = detailLines(lines, primary)
+    return wordsBeside(primary, details.length > 0 ? details : reasonBelowFailure(lines, primary))
+  }
   // The same sentence about another name shares no word.
   const name = subjectOf(reason.slice(0, MESSAGE_CHARS_MAX))
   return wordsBeside(primary, [reason]).map((word) => name + word)
@@ -360,6 +363,13 @@ function reasonBelowHeading(
   const isTitle = BOX.test(lines[start + 1] ?? '') && params.length === 0 && !isDistinctive(template)
   const below = isHeading || isTitle ? lines.slice(start + 1, start + HEADING_LINES) : []
   return below.find((line) => SENTENCE.test(line) && !isFrame(line) && !SOURCE.test(line) && !INTRODUCES.test(line))
+}
+
+/** Returns the next line below a message without a reason, if it is indented or a sentence. */
+function reasonBelowFailure(lines: readonly string[], { start, template }: Occurrence): readonly string[] {
+  const line = lines[start + 1] || (lines[start + 2] ?? '')
+  const isReason = (indent(line) > indent(lines[start] ?? '') || SENTENCE.test(line)) && !isNoise(line)
+  return lacksReason(template) && isReason && !isFrame(line) && !SOURCE.test(line) ? [line] : []
 }
 
 /** Returns the lines below an error that are indented, labelled or listed. A list may begin after a short gap. */

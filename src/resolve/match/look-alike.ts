@@ -5,7 +5,7 @@ import { isExit } from '../parse/noise.ts'
 import type { Shown, Variant } from '../search/meta.ts'
 import { FOREIGN, FOREIGN_MISSING } from '../text/translated.ts'
 import type { Detail } from '../understand.ts'
-import { FAULT, isGeneric, VERDICT } from './generic.ts'
+import { FAULT, isGeneric, lacksReason, VERDICT } from './generic.ts'
 import {
   areInterchangeable,
   decidingParams,
@@ -189,6 +189,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const isFault = FAULT.test(`${type}: ${message}`) && !LIMIT_IN_PACKAGE.test(excerpt)
   // A quoted expression, `left == right`, is no name.
   const isNameless = namesChecksum(params.filter(({ value }) => !value.includes(' '))) === undefined
+  const notesDecide = message.endsWith(':') || lacksReason(template) || !hasNames(params)
   // The entries of a list look like progress, which the vocabulary leaves out.
   const withNotes = new Set([...vocabulary, ...hashesOf(notes)])
   const [mark, number] = [markOf(template), errorNumber(detail)]
@@ -258,7 +259,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
         ((!isRenamed && !isExact && namesDiffer(deciding, variant.params)) ||
           phrasesDiffer(deciding, variant.params) ||
           symbolsDiffer(primary, deciding, variant.params))) ||
-      ((message.endsWith(':') || !hasNames(params)) &&
+      (notesDecide &&
         notes.length > 0 &&
         shown.notes !== '' &&
         shareIn(unpackWords(shown.notes), withNotes) < NOTES_MIN)

@@ -1,6 +1,9 @@
 import type { Draft } from '../occurrence.ts'
 
-/** Messages that are the same for many faults: their start, the line whose last group is the reason, and the lines that are searched. */
+/**
+ * Messages that are the same for many faults. The second pattern is tried on each line below, together with the next
+ * one; its last group is the reason.
+ */
 const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: number])[] = [
   // Clients that are generated from OpenAPI, such as that of Kubernetes.
   [/^\w*ApiException: /, /^HTTP response body: (.+)/, 4],
@@ -9,11 +12,20 @@ const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: n
   // Hugging Face.
   [/ Client Error\. \(Request ID: /, /^([A-Z].{8,80} for url.+)/, 2],
   [/^RuntimeError: Failed to import \S{1,200} because of the following error/, /^(\S.+)/, 1],
+  // TensorFlow, and NCCL under PyTorch.
+  [/^\w+Error: Graph execution error:/, /^(?: {2}\(0\) [A-Z_]{1,40}: {1,2})?(\S.+)\n\s+\[\[/, 200],
+  [/^\w+Error: NCCL error in: /, /^Last error:\n(\S.+)/, 3],
   // PySpark.
   [/^Py4JJavaError: An error occurred while calling /, /^: (?:[\w.]{1,200}\.(?<type>[A-Z][\w$]{1,80}): )?(.+)/, 1],
+  // The Serverless Framework.
+  [
+    /^(?:CREATE|UPDATE)_FAILED: \w{1,255} \(AWS::/,
+    /^(?:Resource handler returned message: ")?(.+?)(?: \(Service: |\n)/,
+    1,
+  ],
   // The command line of GitHub.
   [/^HTTP 422: Validation Failed/, /^([\w.]{1,80} (?:already|is|must) .+)/, 1],
-  [/^Certbot failed to authenticate /, /^\s*Detail: (?:[\da-f.:]{7,39}: )?(.+)/, 4],
+  [/^Certbot failed to authenticate /, /^ *Detail: (?:[\da-f.:]{7,39}: )?(.+)/, 4],
 ]
 
 /** Replaces such a message by the reason that stands further below. */
@@ -24,15 +36,11 @@ export function withDistantReason(draft: Draft, lines: readonly string[]): Draft
   if (!pattern) return draft
   const [firstLine = ''] = message.split('\n', 1)
   const from = start + 1 + lines.slice(start, end).findLastIndex((line) => line.includes(firstLine))
-  for (const [row, line] of lines.slice(from, from + linesMax).entries()) {
-    const hit = pattern.exec(line)
-    if (hit)
-      return {
-        ...draft,
-        type: hit.groups?.['type'] ?? type,
-        message: hit.at(-1) ?? line,
-        end: Math.max(end, from + row + 1),
-      }
+  for (let at = from; at < Math.min(lines.length, from + linesMax); at++) {
+    const hit = pattern.exec(`${lines[at]}\n${lines[at + 1] ?? ''}`)
+    if (!hit) continue
+    const reason = { type: hit.groups?.['type'] ?? type, message: hit.at(-1) ?? message }
+    return { ...draft, ...reason, end: Math.max(end, at + hit[0].trimEnd().split('\n').length) }
   }
   return draft
 }

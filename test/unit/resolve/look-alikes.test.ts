@@ -43,6 +43,28 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     'Run make submit.',
   ],
   [
+    'the line below a message that only says what failed',
+    (reason) => `PluginApplicationException: Failed to apply plugin 'com.android.application'.\n   > ${reason}`,
+    'The plugin requires Java 17 to run.',
+    'Your project path contains non-ASCII characters.',
+    'Run make setup.',
+  ],
+  [
+    'the indented paragraph below such a message',
+    (reason) => `✘ [ERROR] A request to the Cloudflare API (/accounts/1f2e3d4c/workers) failed.\n\n  ${reason}`,
+    'Authentication error [code: 10000]',
+    'Your Worker exceeded the size limit of 3 MiB. [code: 10027]',
+    'Run make setup.',
+  ],
+  [
+    'the reason below a long stack of TensorFlow',
+    (reason) =>
+      `InvalidArgumentError: Graph execution error:\n\nDetected at node 'loss' defined at (most recent call last):\n${'    File "train.py", line 9, in fit\n      step()\n'.repeat(40)}Node: 'loss'\n${reason}\n\t [[{{node loss}}]]`,
+    'logits and labels must have the same first dimension',
+    'logits and labels must be broadcastable',
+    'Run make setup.',
+  ],
+  [
     'the error that Cypress quotes',
     (error) => `CypressError: The following error originated from your application code.\n\n  > ${error}`,
     'ResizeObserver loop limit exceeded',
