@@ -7,6 +7,7 @@ import {
   FAILED_BEFORE,
   filledIn,
   type Fit,
+  isAboutContext,
   isForOtherName,
   isGeneric,
   isHowTo,
@@ -175,12 +176,13 @@ function fixOf(weighed: WeightedMatch, head: StoredRevision, given: AdaptedItem,
   const { confidence, differs } = weighed.match
   const misfits = fit?.misfits ?? []
   const band = bandOf(weighed, adaptation)
+  const isUnsure = band === 'similar' && !adaptation
   const text = proseOf(item)
   return {
     ...shownFields(weighed, head, item),
     confidence: band === 'similar' ? confidence : Math.max(confidence, KNOWN_MIN),
     band: item.suspicious.length > 0 || misfits.length > 0 ? 'similar' : band,
-    differs: [...misfits, ...differs],
+    differs: [...misfits, ...differs.filter((one) => isUnsure || !isAboutContext(one))],
     ...(item.solution && { solution: item.solution }),
     ...(adaptation && {
       adapted: { from: adaptation.from, to: adaptation.to, action: redact(plain(adaptation.action)).text },

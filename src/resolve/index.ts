@@ -15,6 +15,7 @@ export { mask } from './mask.ts'
 export { packagesNamed } from './match/named-packages.ts'
 export {
   FAILED_BEFORE,
+  isAboutContext,
   isForOtherName,
   type ScoredCandidate,
   judged,

@@ -58,6 +58,8 @@ export interface Comparison {
   readonly namesSystem: boolean
   /** The fix may be for another problem: see `look-alike.ts`. */
   readonly isLookAlike: boolean
+  /** Values of the item's error that its fix depends on. */
+  readonly bound: readonly string[]
   /** The message repeats that of the item, with other text around it: see `quoteTest`. */
   readonly isQuoted: boolean
   /** The item has few words of the message: it matches by the text around the error. */
@@ -163,6 +165,7 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     hasFailed: item.hasFailed,
     namesSystem: meta.namesSystem === true,
     isLookAlike: match.isLookAlike,
+    bound: meta.shown?.bound ?? [],
     isQuoted: match.isSample && question.repeats(variant.template),
     isAround: item.isAround,
     isAboutOtherLine: item.isAround && item.levels.size === 0 && (question.isClear || isByShortTitle),

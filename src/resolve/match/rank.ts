@@ -10,7 +10,7 @@ import { differ } from './look-alike.ts'
 import { fileName } from './names.ts'
 import { sectionScores } from './sections.ts'
 import { DESCRIBED, LOOK_ALIKE_FACTOR, SHOWN, UNTITLED, type Weights } from './weights.ts'
-import { unpackWords } from './words.ts'
+import { hasWord, unpackWords } from './words.ts'
 
 /** The reason why an item was found: the same message, the same kind of problem, or words in common. */
 export type MatchLevel = 'exact' | 'near' | 'lexical'
@@ -257,7 +257,7 @@ export const rank = (
       isQuoted: one.best.isQuoted,
       isAround: one.best.isAround,
       isStated: one.best.features.missing === 0,
-      ...reasonsFor(one.best),
+      ...reasonsFor(one, problem),
     }))
 const UNSURE = 0.001
 
@@ -299,7 +299,7 @@ export const scoreEach = (
       .map(([name, weight]) => ({ name, adds: rounded(weight * one.best.features[name]) }))
       .toSorted((a, b) => Math.abs(b.adds) - Math.abs(a.adds)),
     capped: one.best.isLookAlike,
-    ...reasonsFor(one.best),
+    ...reasonsFor(one, problem),
   }))
 }
 
@@ -315,7 +315,7 @@ const SIMILAR_MESSAGE_MIN = 0.6
 const DIFFERENCES_MAX = 6
 
 /** Returns why a variant matches, strongest reason first, and where it differs. */
-function reasonsFor(best: Comparison): Pick<Match, 'differs' | 'why'> {
+function reasonsFor({ best, confidence }: ScoredCandidate, { detail }: Problem): Pick<Match, 'differs' | 'why'> {
   const { asked, secondaryLevels, variant, hasFailed, isConfirmed, isQuoted, levels, features } = best
   const { code, params = [], tool, type } = asked ?? {}
   const [isExact, isSame] = [levels.has('exact'), features.template > 0]
@@ -334,11 +334,25 @@ function reasonsFor(best: Comparison): Pick<Match, 'differs' | 'why'> {
   ]
   const why = reasons.filter(([applies]) => applies).map(([, reason]) => reason)
   const differs = [...other('error type', type, variant.type), ...other('code', code, variant.code), ...values]
+  const isUnexplained = best.isLookAlike && isSame && confidence < KNOWN_MIN && !hasFailed && differs.length === 0
+  if (isUnexplained) differs.push(contextDifference(best, detail.excerpt))
   return {
     why: why.length > 0 ? why : [features.meaning >= MEANING_MIN ? 'close in meaning' : 'similar words'],
     differs: (hasFailed ? [FAILED_BEFORE, ...differs] : differs).slice(0, DIFFERENCES_MAX),
   }
 }
+
+const [OTHER_DETAILS, NO_MENTION] = ['other details around the message', 'no mention of ']
+
+/** Says why an item is a look-alike although its message is the same. */
+function contextDifference({ bound }: Comparison, excerpt: string): string {
+  const lacking = bound.find((value) => !hasWord(excerpt.toLowerCase(), value))
+  return lacking === undefined ? OTHER_DETAILS : NO_MENTION + lacking
+}
+
+/** Returns true for an entry of `differs` that is about the text around the message. */
+export const isAboutContext = (difference: string): boolean =>
+  difference === OTHER_DETAILS || difference.startsWith(NO_MENTION)
 
 /** Kinds of parameters, ordered by how often another value needs another fix. */
 const KINDS_BY_IMPORTANCE: readonly Param['kind'][] = [

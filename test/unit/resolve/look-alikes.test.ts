@@ -433,6 +433,16 @@ for (const [what, errorWith, own, other, action] of CASES)
     assert.equal(bandOf(shared, errorWith(other)), 'similar')
   })
 
+test('a look-alike with the same message says what differs', () => {
+  const differs = (error: string, action: string, asked: string) => matchOf({ error, action }, asked)?.differs
+  const [vue, react] = [conflict('vue', 'vue-router@4.0.0'), conflict('react', 'react-dom@18.0.0')]
+  assert.deepEqual(differs(vue, 'Use Vue 3.', react), ['no mention of vue'])
+  const refused = (rule: string): string => `remote: error: GH006: Protected branch update failed\nremote: - ${rule}`
+  const [forced, unchecked] = [refused('Cannot force-push here'), refused('A status check is expected')]
+  assert.deepEqual(differs(forced, 'make submit', unchecked), ['other details around the message'])
+  assert.deepEqual(differs(forced, 'make submit', forced), [])
+})
+
 /** What differs between two reports of one problem, and the error with a place for it. */
 const REPEATS: readonly (readonly [string, (value: string) => string])[] = [
   ['a prompt below a heading', (name) => `Error: the license check failed:\n${name}@laptop:~/src$ git status -s`],
