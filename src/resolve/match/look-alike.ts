@@ -192,7 +192,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const notesDecide = message.endsWith(':') || lacksReason(template) || !hasNames(params)
   // The entries of a list look like progress, which the vocabulary leaves out.
   const withNotes = new Set([...vocabulary, ...hashesOf(notes)])
-  const [mark, number] = [markOf(template), errorNumber(detail)]
+  const [mark, action, number] = [markOf(template), refusedAction(template), errorNumber(detail)]
   const [comparison, stage] = [comparisonOf({ params, template }), stageOf(params)]
   const isSummary = SUMMARY.test(template)
   const hasManyCauses = lazily(() => isGeneric({ message, tool, type }))
@@ -279,6 +279,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       (compared.variant === compared.own && differ(isLocal, isLocalLookup(compared.variant))) ||
       hasOtherPort(compared) ||
       (mark !== undefined && differ(mark, markOf(compared.variant.template))) ||
+      (action !== undefined && differ(action, refusedAction(compared.variant.template))) ||
       hasOtherSubject(compared) ||
       hasOtherCause(compared) ||
       hasOtherValues(compared) ||
@@ -297,6 +298,9 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
 const MARK =
   /\b[45]\d\d\b|^expected (?:semicolon|<q>)|^<q> expected|with an explicit deny|because no(?= \S+ policy)|(?<=decode byte )(?:0x\w\w|<id>)|(?<= for )[-+*/%|&^@]{1,2}=?(?=:)|(?:\^M)?(?=: bad interpreter)|: (?:No such file or directory|File exists|(?:Is|Not) a directory)$/
 const markOf = (template: string): string | undefined => MARK.exec(template)?.[0]
+
+/** Returns the action that AWS has refused: `s3:PutObject`. */
+const refusedAction = (template: string): string | undefined => /(?<=to perform: )[\w-]{1,40}:\w+/.exec(template)?.[0]
 
 /** Returns whether two values are both known, and not equal. */
 export const differ = <Value>(a: Value | undefined, b: Value | undefined): boolean =>

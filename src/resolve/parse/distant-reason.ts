@@ -15,6 +15,8 @@ const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: n
   // TensorFlow, and NCCL under PyTorch.
   [/^\w+Error: Graph execution error:/, /^(?: {2}\(0\) [A-Z_]{1,40}: {1,2})?(\S.+)\n\s+\[\[/, 200],
   [/^\w+Error: NCCL error in: /, /^Last error:\n(\S.+)/, 3],
+  // Numba.
+  [/^TypingError: Failed in nopython mode pipeline /, /^(\S.+)/, 1],
   // PySpark.
   [/^Py4JJavaError: An error occurred while calling /, /^: (?:[\w.]{1,200}\.(?<type>[A-Z][\w$]{1,80}): )?(.+)/, 1],
   // The Serverless Framework.
@@ -23,6 +25,8 @@ const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: n
     /^(?:Resource handler returned message: ")?(.+?)(?: \(Service: |\n)/,
     1,
   ],
+  // Gradle.
+  [/^(?:A problem was|Some problems were) found with the configuration of task /, /^ {2}- (.+)/, 1],
   // The command line of GitHub.
   [/^HTTP 422: Validation Failed/, /^([\w.]{1,80} (?:already|is|must) .+)/, 1],
   [/^Certbot failed to authenticate /, /^ *Detail: (?:[\da-f.:]{7,39}: )?(.+)/, 4],

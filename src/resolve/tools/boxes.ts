@@ -69,6 +69,10 @@ const readCauseList: ContextReader = (draft, lines, at) => {
   return /\(os error \d+\)$/.test(message) ? undefined : { ...draft, message, end }
 }
 
+/** A sentence goes on where it quotes the error of a cloud, or the output of a command. */
+const FIRST_SENTENCE =
+  /^.{10,400}?(?<!with error|exited with \d+|exit status \d+(?=\. Output: )|\. Output)[.!:](?= [A-Z]|$)/
+
 /** Reads a Terraform error: title, location, source excerpt and explanation. */
 const readTerraformError: ContextReader = (draft, lines, at) => {
   const unboxed = (line: string): string => line.replace(/^[│╷╵] ?/, '')
@@ -104,7 +108,7 @@ const readTerraformError: ContextReader = (draft, lines, at) => {
       draft.message,
     )
   if (!isTerraform && !isLikely) return undefined
-  const firstSentence = /^.{10,400}?[.!:](?= [A-Z]|$)/.exec(paragraph)?.[0] ?? paragraph.slice(0, 400)
+  const firstSentence = FIRST_SENTENCE.exec(paragraph)?.[0] ?? paragraph.slice(0, 400)
   // A sentence that ends in a colon introduces details, unless it has a reason of its own before them.
   const isReason = !/^(?:[^:]*:)?$/.test(firstSentence)
   return {

@@ -65,6 +65,38 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     'Run make setup.',
   ],
   [
+    'the action that AWS refuses',
+    (action) =>
+      `An error occurred (AccessDenied) when calling the PutObject operation: User: arn:aws:iam::123456789012:user/ci is not authorized to perform: ${action} on resource: "arn:aws:s3:::shop/a" because no identity-based policy allows the ${action} action`,
+    's3:PutObject',
+    'kms:GenerateDataKey',
+    'Run make setup.',
+  ],
+  [
+    'the output of a provisioner of Terraform',
+    (output) =>
+      `Error: local-exec provisioner error\n\n  on main.tf line 2, in resource "terraform_data" "a":\n\nError running command './a.sh': exit status 1. Output: ${output}`,
+    'Unable to locate credentials.',
+    'The bucket is in another region.',
+    'Run make setup.',
+  ],
+  [
+    'the problem with a task of Gradle',
+    (problem) =>
+      `* What went wrong:\nA problem was found with the configuration of task ':app:jar' (type 'Jar').\n  - ${problem}`,
+    'Gradle detected a problem with the following location.',
+    'The property is missing an input or output annotation.',
+    'Run make setup.',
+  ],
+  [
+    'the reason below the heading of Numba',
+    (reason) =>
+      `numba.core.errors.TypingError: Failed in nopython mode pipeline (step: nopython frontend)\n${reason}`,
+    'Cannot determine Numba type of a function',
+    'Cannot determine the fingerprint of an empty list',
+    'Run make setup.',
+  ],
+  [
     'the error that Cypress quotes',
     (error) => `CypressError: The following error originated from your application code.\n\n  > ${error}`,
     'ResizeObserver loop limit exceeded',
