@@ -13,7 +13,7 @@ const BATCH = 5_000
 const REST_MS = 20_000
 const QUESTIONS = 2_000
 
-/** Asks about errors one after the other, and returns the latency as text. They are scattered over `items` from `first`. */
+/** Asks about scattered errors from number `first` on, one after the other. Returns the latency as text. */
 async function ask(socketPath: string, first: number): Promise<string> {
   const requests = Array.from({ length: QUESTIONS }, (_, at) => ({
     method: 'POST' as const,

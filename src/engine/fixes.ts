@@ -278,7 +278,7 @@ function withUsualFix(offers: readonly Offer[], { detail: { primary, program } }
   return offers
 }
 
-/** Returns the confirmed general fixes; none as soon as too many others rule out a usual fix, since adapting takes time. */
+/** Returns the confirmed general fixes. Adapting takes time, so it ends with none once too few are left. */
 function generalOffers(offers: readonly Offer[], program: string): readonly Offer[] {
   const general = new Set(offers)
   for (const one of offers) {

@@ -381,7 +381,8 @@ function detailLines(lines: readonly string[], { start }: Occurrence): readonly 
   const list = below.slice(0, LIST_GAP_MAX + 1).findIndex((line) => ENTRY.test(line))
   const hasBlankLine = below[0] === '' && LABEL.test(below[1] ?? '')
   const notes: string[] = []
-  for (const line of below.slice(isNote(below[0]) ? 0 : hasBlankLine ? 1 : Math.max(0, list))) {
+  const gap = hasBlankLine ? 1 : Math.max(0, list)
+  for (const line of below.slice(isNote(below[0]) ? 0 : gap)) {
     if (!isNote(line) || isFrame(line) || SOURCE.test(line) || notes.length === NOTES_MAX) break
     if (!FILE.test(line)) notes.push(line)
   }

@@ -75,7 +75,7 @@ function swappedFingerprints(text: string): readonly string[] {
   })
 }
 
-/** Returns the fingerprint of a code of rustc, tsc, C# or NuGet, if the title names it: the fix is then for all its messages. */
+/** Returns the fingerprint of a code such as TS2307, if the title names it: the fix is then for all its messages. */
 function titledCode({ title }: Fix, text: string): readonly string[] {
   const { primary } = understand({ text })
   const isTitled = /^(?:E|TS|CS|NU)\d{4,5}$/.test(primary?.code ?? '') && title.includes(primary?.code ?? '')
