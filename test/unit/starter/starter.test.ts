@@ -58,10 +58,9 @@ test('a fix for another language is not known, and is hidden if it only shares w
   const panic = 'index out of bounds: index 3, len 1'
   assert.equal(firstOf(`thread 'main' panicked at src/main.rs:2:5:\n${panic}`)?.band, 'known')
   assert.equal(firstOf(`thread 7 panic: ${panic}\n/srv/cart.zig:2:41: 0x113e895 in main (cart.zig)`)?.band, 'similar')
-  const member = "error: root source file struct 'cart' has no member named 'total'"
+  const member = "error: this struct 'Cart' has no member named 'total'"
   assert.match(firstOf(`cart.c:2:7: ${member}`)?.title ?? '', /no such member/)
-  const { fixes } = starter.answer(understand({ text: `cart.zig:2:7: ${member}` }), 3)
-  assert.deepEqual(new Set(fixes.map(({ title }) => title.slice(0, 3))), new Set(['Zig']))
+  assert.equal(firstOf(`Cart.hs:2:7: ${member}`), undefined)
 })
 
 test('a fix of a package manager is known for an error of the compiler that it runs', () => {
