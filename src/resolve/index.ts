@@ -35,6 +35,7 @@ export { languageOfTool, programOf, related, type Runtime } from './parse/all.ts
 export { languageOf, languagesDiffer } from './parse/place.ts'
 export { passageOf } from './passage.ts'
 export { asPrinted, isHowTo, plainWords, shareInText } from './plain.ts'
+export type { ErrorReport } from './report.ts'
 export { isUnixProgram } from './tools/shells.ts'
 export { filledIn } from './slots.ts'
 export type {
@@ -49,7 +50,6 @@ export type {
   SearchQuery,
 } from './search/search.ts'
 export {
-  type ErrorReport,
   type OccurrenceSummary,
   isRecognised,
   type Problem,

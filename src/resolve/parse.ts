@@ -7,10 +7,10 @@ import { lineReader, type LineReader, lineReaders } from './parse/lines.ts'
 import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
 import { type Draft, type Occurrence, type Role, WEIGHT } from './occurrence.ts'
-import { withDistantReason } from './parse/distant-reason.ts'
-import { isHeading, KEYWORD, lastLinesOf, whole, withBody, withReason } from './parse/generic.ts'
+import { isHeading, KEYWORD, lastLinesOf, whole } from './parse/generic.ts'
 import { isRoutine, isSymptom } from './parse/noise.ts'
 import { languageOf, placeOf } from './parse/place.ts'
+import { withReason } from './parse/reason.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
 import {
@@ -82,10 +82,7 @@ export function parse(text: string, exitCode?: number): Parsed {
   return {
     cleaned,
     occurrences: chosen.map(({ draft, role }) =>
-      occurrenceOf(
-        [withDistantReason, withReason, withBody, located].reduce((one, step) => step(one, cleaned.lines), draft),
-        role,
-      ),
+      occurrenceOf(located(withReason(draft, cleaned.lines), cleaned.lines), role),
     ),
     outer: chosen[0]?.outer,
     hasCause: chosen[0]?.draft.cause !== undefined,

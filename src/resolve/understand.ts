@@ -2,29 +2,23 @@ import { distinctTerms, lazily, remembering } from '../common/index.ts'
 import { redact } from '../safety/index.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
-import { isGeneric, lacksReason } from './match/generic.ts'
-import { outerType, subjectOf } from './match/names.ts'
+import { isGeneric } from './match/generic.ts'
+import { notesOf } from './match/notes.ts'
 import { peerOf } from './match/peer.ts'
-import { hashesOf, isDistinctive } from './match/words.ts'
-import {
-  CONTEXT_LINES,
-  MESSAGE_CHARS_MAX,
-  QUERY_FINGERPRINTS_MAX,
-  QUERY_TERMS_MAX,
-  SUMMARIES_MAX,
-  TEXT_CHARS_MAX,
-} from './limits.ts'
+import { hashesOf } from './match/words.ts'
+import { CONTEXT_LINES, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, TEXT_CHARS_MAX } from './limits.ts'
 import { type Draft, type Occurrence, WEIGHT } from './occurrence.ts'
 import { occurrenceOf, parse } from './parse.ts'
 import { isExit, isNoise } from './parse/noise.ts'
 import { throwerOf } from './parse/place.ts'
 import { asPrinted } from './plain.ts'
 import { choose } from './primary.ts'
+import { draftOf, type ErrorReport } from './report.ts'
 import type { SearchQuery } from './search/search.ts'
 import { otherSystemsOf } from './text/other-systems.ts'
 import { unwrappedGuesses } from './text/clean.ts'
 import { isPassed } from './text/document-like.ts'
-import { indent, isFrame, shortType } from './parse/tool.ts'
+import { isStack } from './parse/tool.ts'
 
 export interface ProblemInput {
   /** Terminal text as it was printed, of any size. */
@@ -259,9 +253,6 @@ const librariesIn = (text: string): readonly string[] => [
 ]
 const QUALIFIED_NAME = /(?<![\w./-])[a-z]\w{0,40}(?:[./][a-z]\w{1,40}){1,8}(?=[./][A-Za-z])/g
 
-/** Returns whether a line is an indented stack frame, or the last line of every Node.js crash. */
-const isStack = (line = ''): boolean => (indent(line) > 0 && isFrame(line)) || /^Node\.js v[\d.]+$/.test(line)
-
 /** Returns the lines around the primary error, or all of a short text that no tool's reader recognised. */
 function linesAround(
   lines: readonly string[],
@@ -308,131 +299,4 @@ function spanOf({ end, start }: Occurrence, origins: readonly number[]): readonl
 function summary({ one, prints }: Fingerprinted, origins: readonly number[]): OccurrenceSummary {
   const { by: _by, end: _end, start: _start, strong: _strong, weight: _weight, ...shown } = one
   return { ...shown, span: spanOf(one, origins), fingerprints: [...prints.values()] }
-}
-
-/** Labels of details below an error, such as PostgreSQL's `DETAIL:`. */
-const LABEL = /^\s*(?:DETAIL|Details?|Reason|Because|Cause|Error message|Warning)\s*[:=]/i
-/** An entry of a list: "- Changes must be made through a pull request." Cypress quotes an error with an indented ">". */
-const ENTRY = /^(?:\s*[-*•]|\s+>)\s+\w/
-/** The time and process id that a server prints before each line, and what git prints before lines of a server. */
-const SERVER_PREFIX = /^(?:.{0,80}?\s(?=DETAIL:)|remote:(?: |$))/
-const SOURCE = /^\s*(?:--> |[┌╭]─|(?:\d+\s*)?[|│]|\^|~)/
-/** A file in a list, as git prints it: files differ in every project. */
-const FILE = /^\s+[\w@-]*[./][\w@./-]+$/
-/** The first line of a boxed source excerpt, as Gleam prints it. */
-const BOX = /^\s*┌─ /
-const CARET = /^\s*[~^]+$/
-/** The label with which rustc says which types are mismatched. */
-const TYPES = /\^ expected `?([^`\n]{1,200})`?, found `?([^`\n]{1,200})/
-const NOTES_MAX = 4
-const DETAIL_LINES_MAX = 200
-/** Four words in a row, unlike a path or the row of a table. */
-const SENTENCE = /(?:\b[A-Za-z]{1,20} ){3}[a-z]/
-/** A sentence that only announces the reason. */
-const INTRODUCES = /\bthe following \w+:?$/
-/** Lines that may stand between an error and the list of its reasons. */
-const LIST_GAP_MAX = 2
-/** Lines in which a heading's reason is looked for. */
-const HEADING_LINES = 12
-
-/** Returns the words of the detail lines below an error, without its stack. */
-function notesOf(lines: readonly string[], primary: Occurrence): readonly string[] {
-  const [, expected, found] = TYPES.exec(lines.slice(primary.start, primary.end).slice(0, 20).join('\n')) ?? []
-  // Both types are one word, so that both must be the same.
-  if (expected !== undefined) return [`${outerType(expected)} ${outerType(found ?? '')}`]
-  // A line of source code differs in every project. It counts only below a vague message such as "invalid syntax".
-  const hasSource = isStack(lines[primary.start]) || CARET.test(lines[primary.start + 2] ?? '')
-  if (hasSource && isDistinctive(primary.template)) return []
-  const reason = reasonBelowHeading(lines, primary)
-  if (reason === undefined) {
-    const details = detailLines(lines, primary)
-    return wordsBeside(primary, details.length > 0 ? details : reasonBelowFailure(lines, primary))
-  }
-  // The same sentence about another name shares no word.
-  const name = subjectOf(reason.slice(0, MESSAGE_CHARS_MAX))
-  return wordsBeside(primary, [reason]).map((word) => name + word)
-}
-
-function reasonBelowHeading(
-  lines: readonly string[],
-  { message, params, start, template }: Occurrence,
-): string | undefined {
-  // A heading has its reason in the next sentence, unless an indented list follows: the sentence after that is advice.
-  const isHeading = message.endsWith(':') && indent(lines[start + 1] ?? '') <= indent(lines[start] ?? '')
-  // A compiler's short title, such as "Type mismatch", has its reason below the source excerpt.
-  const isTitle = BOX.test(lines[start + 1] ?? '') && params.length === 0 && !isDistinctive(template)
-  const below = isHeading || isTitle ? lines.slice(start + 1, start + HEADING_LINES) : []
-  return below.find((line) => SENTENCE.test(line) && !isFrame(line) && !SOURCE.test(line) && !INTRODUCES.test(line))
-}
-
-/** Returns the next line below a message without a reason, if it is indented or a sentence. */
-function reasonBelowFailure(lines: readonly string[], { start, template }: Occurrence): readonly string[] {
-  const line = lines[start + 1] || (lines[start + 2] ?? '')
-  const isReason = (indent(line) > indent(lines[start] ?? '') || SENTENCE.test(line)) && !isNoise(line)
-  return lacksReason(template) && isReason && !isFrame(line) && !SOURCE.test(line) ? [line] : []
-}
-
-/** Returns the lines below an error that are indented, labelled or listed. A list may begin after a short gap. */
-function detailLines(lines: readonly string[], { start }: Occurrence): readonly string[] {
-  const depth = indent(lines[start] ?? '')
-  const isNote = (line = ''): boolean =>
-    line.trim() !== '' && (indent(line) > depth || LABEL.test(line) || ENTRY.test(line))
-  const below = lines.slice(start + 1, start + 1 + DETAIL_LINES_MAX).map((line) => line.replace(SERVER_PREFIX, ''))
-  const list = below.slice(0, LIST_GAP_MAX + 1).findIndex((line) => ENTRY.test(line))
-  const hasBlankLine = below[0] === '' && LABEL.test(below[1] ?? '')
-  const notes: string[] = []
-  const gap = hasBlankLine ? 1 : Math.max(0, list)
-  for (const line of below.slice(isNote(below[0]) ? 0 : gap)) {
-    if (!isNote(line) || isFrame(line) || SOURCE.test(line) || notes.length === NOTES_MAX) break
-    if (!FILE.test(line)) notes.push(line)
-  }
-  return notes
-}
-
-/** Returns the words of some lines that an error's message lacks. */
-function wordsBeside({ message }: Occurrence, lines: readonly string[]): readonly string[] {
-  const inMessage = new Set(distinctTerms(message))
-  return distinctTerms(redact(lines.join('\n')).text).filter((term) => !inMessage.has(term))
-}
-
-/** An error as structured data. */
-export interface ErrorReport {
-  readonly type?: string | undefined
-  readonly message: string
-  readonly stack?: string | undefined
-  readonly code?: string | undefined
-  readonly tool?: string | undefined
-  readonly language?: string | undefined
-  readonly cause?: ErrorReport | undefined
-}
-
-const CAUSES_MAX = 8
-const JAVASCRIPT = /^(?:javascript|typescript|node|js|ts)$/i
-
-/** Returns the tool that would have printed the error. */
-function toolOf({ tool, language, type }: ErrorReport): string {
-  if (tool !== undefined && tool !== '') return tool
-  if (language !== undefined) return JAVASCRIPT.test(language) ? 'node' : language.toLowerCase()
-  return /(?:Error|Exception)$/.test(type ?? '') ? 'node' : ''
-}
-
-/** Returns the draft that the printed form of the error would give. */
-function draftOf(report: ErrorReport, depth = 0): Draft {
-  const type = report.type === undefined ? undefined : shortType(report.type)
-  // The format of the stack identifies the tool.
-  const printed = report.stack === undefined ? [] : parse(report.stack).occurrences
-  const same = printed.find((one) => one.type === type && one.by !== 'generic')
-  return {
-    by: 'report',
-    tool: same?.tool ?? toolOf(report),
-    language: same?.language ?? report.language,
-    type,
-    code: report.code,
-    // A report may have only the stack, which begins with the message.
-    message: report.message.trim() === '' ? ((same ?? printed[0])?.message ?? '') : report.message,
-    weight: WEIGHT.stack + 1,
-    start: 0,
-    end: 0,
-    cause: report.cause === undefined || depth >= CAUSES_MAX ? undefined : draftOf(report.cause, depth + 1),
-  }
 }

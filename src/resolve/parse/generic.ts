@@ -3,13 +3,16 @@ import { withoutBody } from '../clients.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import type { Step } from '../primary.ts'
 import { stringAfter, unescaped } from '../text/escaped.ts'
-import { bodyIn, bodyInProperties, isVague } from '../text/response-body.ts'
+import { bodyIn, isVague } from '../text/response-body.ts'
 import { STEP } from './exception.ts'
 import { isNoise } from './noise.ts'
-import { endOf, isFrame, shortType, typeAndCode } from './tool.ts'
+import { endOf, shortType, typeAndCode } from './tool.ts'
 
 /** A cause that is printed on the same line as its label. */
-const CAUSED_BY = /^\s+Caused by: (\S.*)/i
+export const CAUSED_BY = /^\s+Caused by: (\S.*)/i
+/** A file that cannot be opened, as Rust reports it. Only the message before it names the file. */
+export const OS_ERROR =
+  /^(?:No such file|(?:Is|Not) a directory|The system cannot find|Permission denied|Access is denied|Operation not permitted)[^:]{0,40} \(os error \d{1,2}\)$/
 /** An error quoted in backticks within a sentence. */
 const INLINE_CODE = /^.{0,200}?[a-z,:] `([^`]{24,600})`(?=[\s,.?!]|$)/
 /** A line that starts with an error type: `ValueError: message`, `Net::ReadTimeout: message`. */
@@ -86,14 +89,14 @@ const FILE_REFUSED =
   /^\s*[\w@-]{0,60}[./]\S{1,200}: (?:No such file or directory|Permission denied|Operation not permitted|Read-only file system)$/
 
 /** Openings of sentences that explain an error or give advice. */
-const ADVICE =
+export const ADVICE =
   /^(?:In case |This (?:usually |often |can |may |might )?(?:happen|occur|mean|is (?:likely|probably|usually|because))|The reason|For more |Note that |Please |See |Make sure |Ensure |Check |Try |You (?:can|may|might|need|should|must) |If you )/
 /** Source excerpts, and places without a message: frames of Ruby and Python, and the file above a bundler's error. */
-const SOURCE =
+export const SOURCE =
   /^\s*(?:\d{1,6} [|│] |\S{1,300}:\d{1,7}:in [`'][^\n]{0,200}$|File "[^"\n]{1,300}", line \S{1,10}, in \S{1,200}$|error\s{1,4}in \.{1,2}\/)/i
 /** A source excerpt in the style of rustc, with its location, bars and line numbers. */
-const EXCERPT = /^\s+(?:--> |[┌╭└]─+ ?\[?\S+:\d|[│|╷╵](?: |$))|^\s*\d{1,6} [│|](?: |$)/
-const excerptEnd = (lines: readonly string[], from: number): number => endOf(lines, from, EXCERPT, 20)
+export const EXCERPT = /^\s+(?:--> |[┌╭└]─+ ?\[?\S+:\d|[│|╷╵](?: |$))|^\s*\d{1,6} [│|](?: |$)/
+export const excerptEnd = (lines: readonly string[], from: number): number => endOf(lines, from, EXCERPT, 20)
 const LONG_LINE_CHARS = 2000
 
 /** A script's report that a check has passed. Counts, Go's packages and Ansible's `ok: [host]` are none. */
@@ -265,78 +268,6 @@ function stripBoilerplate(message: string): string {
 
 /** Returns whether a message only introduces the lines below: it ends in a colon and has no full sentence before. */
 export const isHeading = (message: string): boolean => /^(?!.*[.!?] ).*:$/.test(message)
-
-/** A cause as ChromeDriver prints it: `from timeout: REASON`. The loading status is only where a fault was noticed. */
-const FROM_STATUS =
-  /^\s*from (?:timeout|disconnected|(?:unknown|javascript) error|(?:no such|invalid) [a-z ]{4,20}): (?!cannot determine loading)(\S+ \S.*)/
-/** A file that cannot be opened, as Rust reports it. Only the message before it names the file. */
-export const OS_ERROR =
-  /^(?:No such file|(?:Is|Not) a directory|The system cannot find|Permission denied|Access is denied|Operation not permitted)[^:]{0,40} \(os error \d{1,2}\)$/
-/** The place of an error in a TOML file, as Rust programs print it above an excerpt and the reason. */
-const TOML_PLACE = /TOML parse error at line \d+, column \d+$/
-const TOML_REASON = /^\s*([a-z]+(?: .*|$))/s
-/** A heading that announces errors: `Validation failed with the following errors:`. */
-const ANNOUNCES = /\b(?:(?:errors?|issues|problems)\b[\w ()]{0,24}|failed):$/i
-/** A line of three words or more. The first group is its bullet or indentation. */
-const ENTRY = /^(\s*[-*•] |\s*)(\S+ \S+ \S.*)/
-/** An entry of a list with three words or more. */
-const BULLETED = /^\s*[-*•] (\S+ \S+ \S.*)/
-const CAUSES_MAX = 12
-
-/** Returns the text of a line below a heading, if it is indented, has a bullet, or has a word such as "failed". */
-function entryOf(line: string): string | undefined {
-  const [, indentation, text] = ENTRY.exec(line) ?? []
-  return indentation || (KEYWORD.test(line) && !isNoise(line)) ? text : undefined
-}
-
-/**
- * Finds the reason below a message: the line below a TOML excerpt, the last cause, or the first entry below a heading
- * that announces errors or names no failure.
- */
-function reasonBelow(
-  { by, end, message, start }: Draft,
-  lines: readonly string[],
-): { text?: string | undefined; at: number } {
-  const isGeneric = by === 'generic' && end === start + 1
-  const at = isGeneric ? endOf(lines, end, CAUSED_BY, CAUSES_MAX) : start + 1
-  const read = (pattern: RegExp, row: number) => ({ text: pattern.exec(lines[row] ?? '')?.[1], at: row })
-  const line = lines[at] ?? ''
-  if (TOML_PLACE.test(lines[at - 1] ?? '') && EXCERPT.test(line)) return read(TOML_REASON, excerptEnd(lines, at))
-  if (FROM_STATUS.test(line)) return read(FROM_STATUS, at)
-  if (at > start + 1) return read(CAUSED_BY, at - 1)
-  if (isGeneric && ANNOUNCES.test(message)) return { text: entryOf(line), at }
-  const isNeutralHeading = isHeading(message) && !KEYWORD.test(message) && !ADVICE.test(message)
-  return isNeutralHeading ? read(BULLETED, line === '' ? at + 1 : at) : { at }
-}
-
-/** Appends to a message the reason that is printed below it. */
-export function withReason(draft: Draft, lines: readonly string[]): Draft {
-  const { message } = draft
-  const { at, text } = reasonBelow(draft, lines)
-  const reason = text?.trim()
-  if (!reason || message.includes(reason) || ADVICE.test(reason) || isFrame(reason) || SOURCE.test(reason))
-    return draft
-  return { ...draft, message: `${message.replace(/:$/, '')}: ${reason}`, end: Math.max(at + 1, draft.end) }
-}
-
-/** Replaces a message that has only an HTTP status, or introduces its response, by the reason in the body near it. */
-export function withBody(draft: Draft, lines: readonly string[]): Draft {
-  const { end, message, start, type = '' } = draft
-  const [status] = /\b[45]\d\d\b/.exec(message) ?? []
-  if (!status || /assert/i.test(type) || !(isVague(message) || message.endsWith(':'))) return draft
-  // The client's code, such as curl's 22, is the same for every failed request.
-  const bare = { ...draft, code: undefined }
-  const own = draft.language === 'javascript' ? bodyInProperties(lines, start) : undefined
-  if (own && !isVague(own.reason)) return { ...bare, message: own.reason, end: own.end }
-  for (const at of new Set([start + 1, start + 2, end - 1, end, end + 1, end + 2, start - 1])) {
-    const body = bodyIn(lines[at] ?? '')
-    if (!body || isVague(body.reason) || (body.status ?? status) !== status) continue
-    // A body above the status, or in a line of a traceback, may be that of the request.
-    if (body.isFailure || (KEYWORD.test(body.reason) && (at >= end - 1 || at === start + 1)))
-      return { ...bare, message: body.reason, start: Math.min(start, at), end: Math.max(end, at + 1) }
-  }
-  return draft
-}
 
 const programName = (prefix: string): string =>
   /^[a-z][\w-]{1,20}$/.test(prefix) &&

@@ -90,6 +90,9 @@ const interpolate = (text: string, groups: Readonly<Record<string, string | unde
 export const isFrame = (line = ''): boolean =>
   /^\s*(?:at (?!least |most )|File "[^"]*", |from \S+:\d+:in )/.test(line)
 
+/** Returns whether a line is an indented stack frame, or the last line of every Node.js crash. */
+export const isStack = (line = ''): boolean => (indent(line) > 0 && isFrame(line)) || /^Node\.js v[\d.]+$/.test(line)
+
 /** Returns the width of a line's indentation. */
 export const indent = (line: string): number => line.length - line.trimStart().length
 

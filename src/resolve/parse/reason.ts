@@ -1,0 +1,127 @@
+import type { Draft } from '../occurrence.ts'
+import { bodyIn, bodyInProperties, isVague } from '../text/response-body.ts'
+import { ADVICE, CAUSED_BY, EXCERPT, excerptEnd, isHeading, KEYWORD, SOURCE } from './generic.ts'
+import { isNoise } from './noise.ts'
+import { endOf, isFrame } from './tool.ts'
+
+/** Completes a message that is the same for many faults with the reason that is printed near it. */
+export const withReason = (draft: Draft, lines: readonly string[]): Draft =>
+  [withDistantReason, withReasonBelow, withBody].reduce((one, complete) => complete(one, lines), draft)
+
+/**
+ * Headings of single tools. The second pattern is tried on each line below, together with the next one;
+ * its last group is the reason.
+ */
+const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: number])[] = [
+  // Clients that are generated from OpenAPI, such as that of Kubernetes.
+  [/^\w*ApiException: /, /^HTTP response body: (.+)/, 4],
+  // NumPy.
+  [/^ImportError: IMPORTANT: /, /^Original error was: (.+)/, 30],
+  // Hugging Face.
+  [/ Client Error\. \(Request ID: /, /^([A-Z].{8,80} for url.+)/, 2],
+  [/^RuntimeError: Failed to import \S{1,200} because of the following error/, /^(\S.+)/, 1],
+  // TensorFlow, and NCCL under PyTorch.
+  [/^\w+Error: Graph execution error:/, /^(?: {2}\(0\) [A-Z_]{1,40}: {1,2})?(\S.+)\n\s+\[\[/, 200],
+  [/^\w+Error: NCCL error in: /, /^Last error:\n(\S.+)/, 3],
+  // Numba.
+  [/^TypingError: Failed in nopython mode pipeline /, /^(\S.+)/, 1],
+  // PySpark.
+  [/^Py4JJavaError: An error occurred while calling /, /^: (?:[\w.]{1,200}\.(?<type>[A-Z][\w$]{1,80}): )?(.+)/, 1],
+  // The Serverless Framework.
+  [
+    /^(?:CREATE|UPDATE)_FAILED: \w{1,255} \(AWS::/,
+    /^(?:Resource handler returned message: ")?(.+?)(?: \(Service: |\n)/,
+    1,
+  ],
+  // Gradle.
+  [/^(?:A problem was|Some problems were) found with the configuration of task /, /^ {2}- (.+)/, 1],
+  // The command line of GitHub.
+  [/^HTTP 422: Validation Failed/, /^([\w.]{1,80} (?:already|is|must) .+)/, 1],
+  [/^Certbot failed to authenticate /, /^ *Detail: (?:[\da-f.:]{7,39}: )?(.+)/, 4],
+]
+
+/** Replaces such a message by the reason that stands further below. */
+function withDistantReason(draft: Draft, lines: readonly string[]): Draft {
+  const { end, message, start, type } = draft
+  const text = type === undefined ? message : `${type}: ${message}`
+  const [, pattern, linesMax = 0] = HEADINGS.find(([heading]) => heading.test(text)) ?? []
+  if (!pattern) return draft
+  const [firstLine = ''] = message.split('\n', 1)
+  const from = start + 1 + lines.slice(start, end).findLastIndex((line) => line.includes(firstLine))
+  for (let at = from; at < Math.min(lines.length, from + linesMax); at++) {
+    const hit = pattern.exec(`${lines[at]}\n${lines[at + 1] ?? ''}`)
+    if (!hit) continue
+    const reason = { type: hit.groups?.['type'] ?? type, message: hit.at(-1) ?? message }
+    return { ...draft, ...reason, end: Math.max(end, at + hit[0].trimEnd().split('\n').length) }
+  }
+  return draft
+}
+
+/** A cause as ChromeDriver prints it: `from timeout: REASON`. The loading status is only where a fault was noticed. */
+const FROM_STATUS =
+  /^\s*from (?:timeout|disconnected|(?:unknown|javascript) error|(?:no such|invalid) [a-z ]{4,20}): (?!cannot determine loading)(\S+ \S.*)/
+/** The place of an error in a TOML file, as Rust programs print it above an excerpt and the reason. */
+const TOML_PLACE = /TOML parse error at line \d+, column \d+$/
+const TOML_REASON = /^\s*([a-z]+(?: .*|$))/s
+/** A heading that announces errors: `Validation failed with the following errors:`. */
+const ANNOUNCES = /\b(?:(?:errors?|issues|problems)\b[\w ()]{0,24}|failed):$/i
+/** A line of three words or more. The first group is its bullet or indentation. */
+const ENTRY = /^(\s*[-*•] |\s*)(\S+ \S+ \S.*)/
+/** An entry of a list with three words or more. */
+const BULLETED = /^\s*[-*•] (\S+ \S+ \S.*)/
+const CAUSES_MAX = 12
+
+/** Returns the text of a line below a heading, if it is indented, has a bullet, or has a word such as "failed". */
+function entryOf(line: string): string | undefined {
+  const [, indentation, text] = ENTRY.exec(line) ?? []
+  return indentation || (KEYWORD.test(line) && !isNoise(line)) ? text : undefined
+}
+
+/**
+ * Finds the reason below a message: the line below a TOML excerpt, the last cause, or the first entry below a heading
+ * that announces errors or names no failure.
+ */
+function reasonBelow(
+  { by, end, message, start }: Draft,
+  lines: readonly string[],
+): { text?: string | undefined; at: number } {
+  const isGeneric = by === 'generic' && end === start + 1
+  const at = isGeneric ? endOf(lines, end, CAUSED_BY, CAUSES_MAX) : start + 1
+  const read = (pattern: RegExp, row: number) => ({ text: pattern.exec(lines[row] ?? '')?.[1], at: row })
+  const line = lines[at] ?? ''
+  if (TOML_PLACE.test(lines[at - 1] ?? '') && EXCERPT.test(line)) return read(TOML_REASON, excerptEnd(lines, at))
+  if (FROM_STATUS.test(line)) return read(FROM_STATUS, at)
+  if (at > start + 1) return read(CAUSED_BY, at - 1)
+  if (isGeneric && ANNOUNCES.test(message)) return { text: entryOf(line), at }
+  const isNeutralHeading = isHeading(message) && !KEYWORD.test(message) && !ADVICE.test(message)
+  return isNeutralHeading ? read(BULLETED, line === '' ? at + 1 : at) : { at }
+}
+
+/** Appends to a message the reason that is printed below it. */
+function withReasonBelow(draft: Draft, lines: readonly string[]): Draft {
+  const { message } = draft
+  const { at, text } = reasonBelow(draft, lines)
+  const reason = text?.trim()
+  if (!reason || message.includes(reason) || ADVICE.test(reason) || isFrame(reason) || SOURCE.test(reason))
+    return draft
+  return { ...draft, message: `${message.replace(/:$/, '')}: ${reason}`, end: Math.max(at + 1, draft.end) }
+}
+
+/** Replaces a message that has only an HTTP status, or introduces its response, by the reason in the body near it. */
+function withBody(draft: Draft, lines: readonly string[]): Draft {
+  const { end, message, start, type = '' } = draft
+  const [status] = /\b[45]\d\d\b/.exec(message) ?? []
+  if (!status || /assert/i.test(type) || !(isVague(message) || message.endsWith(':'))) return draft
+  // The client's code, such as curl's 22, is the same for every failed request.
+  const bare = { ...draft, code: undefined }
+  const own = draft.language === 'javascript' ? bodyInProperties(lines, start) : undefined
+  if (own && !isVague(own.reason)) return { ...bare, message: own.reason, end: own.end }
+  for (const at of new Set([start + 1, start + 2, end - 1, end, end + 1, end + 2, start - 1])) {
+    const body = bodyIn(lines[at] ?? '')
+    if (!body || isVague(body.reason) || (body.status ?? status) !== status) continue
+    // A body above the status, or in a line of a traceback, may be that of the request.
+    if (body.isFailure || (KEYWORD.test(body.reason) && (at >= end - 1 || at === start + 1)))
+      return { ...bare, message: body.reason, start: Math.min(start, at), end: Math.max(end, at + 1) }
+  }
+  return draft
+}
