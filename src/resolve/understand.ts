@@ -5,6 +5,7 @@ import { fingerprints, type Level } from './fingerprint.ts'
 import { isGeneric } from './match/generic.ts'
 import { notesOf } from './match/notes.ts'
 import { peerOf } from './match/peer.ts'
+import { type Statement, statementsBelow } from './match/statements.ts'
 import { hashesOf } from './match/words.ts'
 import { CONTEXT_LINES, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, TEXT_CHARS_MAX } from './limits.ts'
 import { type Draft, type Occurrence, WEIGHT } from './occurrence.ts'
@@ -69,6 +70,8 @@ export interface Detail {
   readonly libraries: readonly number[]
   /** Words of the detail lines below the error. */
   readonly notes: readonly string[]
+  /** The first sentences below the error. */
+  readonly statements: readonly Statement[]
   /** The file that threw the error, see `throwerOf`. */
   readonly thrower: string | undefined
   /** The client of a failed connection, see `peerOf`. */
@@ -170,6 +173,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
       vocabulary: new Set(hashesOf([...message, ...contextTerms])),
       libraries: hashesOf(librariesIn(context)),
       notes: primary === null ? [] : notesOf(lines, primary),
+      statements: statementsBelow(lines, occurrences),
       thrower: primary === null ? undefined : throwerOf(lines, primary),
       peer: primary === null ? undefined : peerOf(lines, primary),
       outer: outer?.language === 'python' ? understand({ report: { ...outer, cause: undefined } }) : undefined,

@@ -29,6 +29,7 @@ import {
   unreachedService,
 } from './numbers.ts'
 import { isLocalLookup, showsClient } from './peer.ts'
+import { statementsDiffer } from './statements.ts'
 import {
   areSameTemplate,
   DISTINCTIVE_WEIGHT_MIN,
@@ -41,6 +42,7 @@ import {
   differInReason,
   differInOneWord,
   shareIn,
+  similarity,
   templateWords,
   unpackWords,
   UNREACHED,
@@ -73,6 +75,10 @@ const MISSING_FILE =
 const UNDECLARED_ASSET = /\.(?:svg|png|jpe?g|gif|webp|s?css|less|vue|svelte|mdx?)' or its corresponding type/
 /** Share of the text's words that an item with the same verdict must have. */
 const AROUND_MIN = 0.9
+/** Share of the text's words that an item from the same program and place has. */
+const SAME_PLACE_MIN = 0.7
+/** Similarity from which two messages may be one in the words of two versions. */
+const REWORDED_MIN = 0.9
 /** A limit of PHP that is reached in an installed package. The file differs from run to run. */
 const LIMIT_IN_PACKAGE = /(?:memory size|execution time) of \d.{1,100}? in (?:phar:|.{0,300}?[/\\]vendor[/\\])/
 /** Messages about a wrong value or a missed deadline, as tests and parsers print them. They do not say why. */
@@ -171,7 +177,7 @@ export function renamedTest({ notes, primary, vocabulary }: Detail): (own: Varia
 
 /** Returns a test for items whose error resembles that of the question, but whose fix may be for another problem. */
 export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
-  const { excerpt, notes, peer, primary, vocabulary, thrower } = detail
+  const { excerpt, notes, peer, primary, statements, vocabulary, thrower } = detail
   const { message = '', params = [], template = '', tool, type } = primary ?? {}
   const text = `${message}\n${excerpt}`.toLowerCase()
   const asked = templateWords(template)
@@ -189,7 +195,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const isFault = FAULT.test(`${type}: ${message}`) && !LIMIT_IN_PACKAGE.test(excerpt)
   // A quoted expression, `left == right`, is no name.
   const isNameless = namesChecksum(params.filter(({ value }) => !value.includes(' '))) === undefined
-  const notesDecide = message.endsWith(':') || lacksReason(template) || !hasNames(params)
+  const notesDecide = tool === 'tsc' || message.endsWith(':') || lacksReason(template) || !hasNames(params)
   // The entries of a list look like progress, which the vocabulary leaves out.
   const withNotes = new Set([...vocabulary, ...hashesOf(notes)])
   const [mark, action, number] = [markOf(template), refusedAction(template), errorNumber(detail)]
@@ -225,7 +231,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     variant === own &&
     (showsClient(peer)
       ? differ(peer, shown.peer)
-      : showsClient(shown.peer) && shown.isUntitled && params.length === 0)
+      : showsClient(shown.peer) && shown.isUntitled === true && params.length === 0)
 
   const hasSameClient = (shown: Shown): boolean =>
     (showsClient(peer) && peer === shown.peer) || (reporter !== undefined && reporter === shown.service)
@@ -266,6 +272,21 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     )
   }
 
+  /** The message is the same, but the sentences below it give another reason. */
+  const hasOtherReason = ({ own, shown, variant, words }: Compared): boolean => {
+    if (variant !== own || !shown.statements || !areSameTemplate(variant.template, template)) return false
+    const theirs = shown.statements.map(([place, packed]) => ({ place, words: unpackWords(packed) }))
+    return statementsDiffer({ statements, words: vocabulary }, { statements: theirs, words })
+  }
+
+  /** A program prints the same message for the same fault, so other words in the same surroundings are its next error. */
+  const isNextError = ({ around, variant }: Compared): boolean => {
+    if (around < SAME_PLACE_MIN || tool === '' || tool !== variant.tool) return false
+    const theirs = templateWords(variant.template)
+    const isContained = asked.every((word) => theirs.includes(word)) || theirs.every((word) => asked.includes(word))
+    return !isContained && similarity(asked, theirs) < REWORDED_MIN
+  }
+
   return (compared) => {
     const theirs = templateWords(compared.variant.template)
     // A message with a code may be a translation.
@@ -283,6 +304,8 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherSubject(compared) ||
       hasOtherCause(compared) ||
       hasOtherValues(compared) ||
+      hasOtherReason(compared) ||
+      isNextError(compared) ||
       (!hasSameCode && clausesDiffer(template, compared.variant.template)) ||
       differInNegation(template, compared.variant.template) ||
       differInReason(asked, theirs) ||

@@ -19,7 +19,7 @@ const isName = (value: string): boolean => (NAME.test(value) || TRAIT_BOUND.test
 const NAME = /^[\w@$./:#\\=*+-]{2,}(?:\(\)| \([~<>=][^()]{1,40}\))?$/
 /** A type with a trait that it lacks: `Uuid: Serialize`. */
 const TRAIT_BOUND = /^\S+: (?:\w+::)*[A-Z]\S*$/
-const GENERATED = /^(?=.*\d)[\da-f]{7,}$|^(?!x86_64$)(?:[a-z]|[a-z_]+_)\d+_*$/
+const GENERATED = /^(?=.*\d)[\da-f]{7,}(?:(?:-[\da-f]{4}){3}-[\da-f]{12})?$|^(?!x86_64$)(?:[a-z]|[a-z_]+_)\d+_*$/
 /** Returns a name in lower case, without a version in it: `glibc` for `GLIBC_2.34`. */
 const unversioned = (name: string): string => name.toLowerCase().replaceAll(/(?:[ @_-]|==)?v?\d+(?:\.\d+)+/g, '')
 const bareName = (name: string): string => unversioned(name.replace(/ ?\([^()]*\)$/, ''))
@@ -99,7 +99,7 @@ export function sharesName(ours: readonly Param[], theirs: readonly Param[] = []
 }
 
 /** A quoted phrase: the message of another program, which the template has masked. */
-const PHRASE = /(?:^| )[A-Za-z][a-z]+:? [a-z]{2,}(?![\w.])/
+const PHRASE = /(?:^| )[A-Za-z][a-z]+:? [a-z]{2,}(?!\w|\.\S)/
 /** Minimum similarity of two quoted messages that mean the same, 0 to 1. */
 const PHRASES_MIN = 0.5
 /** Returns the text in quotes. A message that begins with a file (`/lib/a.so: invalid header`) is masked as a path. */

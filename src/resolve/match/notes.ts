@@ -1,6 +1,7 @@
 import { distinctTerms } from '../../common/index.ts'
 import { redact } from '../../safety/index.ts'
 import { MESSAGE_CHARS_MAX } from '../limits.ts'
+import { mask } from '../mask.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { isNoise } from '../parse/noise.ts'
 import { indent, isFrame, isStack } from '../parse/tool.ts'
@@ -43,6 +44,9 @@ export function notesOf(lines: readonly string[], primary: Occurrence): readonly
   // A line of source code differs in every project. It counts only below a vague message such as "invalid syntax".
   const hasSource = isStack(lines[primary.start]) || CARET.test(lines[primary.start + 2] ?? '')
   if (hasSource && isDistinctive(primary.template)) return []
+  // TypeScript explains a mismatch from the outside in, so its last line has the cause.
+  const innermost = primary.tool === 'tsc' ? detailLines(lines, primary, DETAIL_LINES_MAX).at(-1) : undefined
+  if (innermost !== undefined) return [kindOfMismatch(innermost.trim().slice(0, MESSAGE_CHARS_MAX))]
   const reason = reasonBelowHeading(lines, primary)
   if (reason === undefined) {
     const details = detailLines(lines, primary)
@@ -52,6 +56,9 @@ export function notesOf(lines: readonly string[], primary: Occurrence): readonly
   const name = subjectOf(reason.slice(0, MESSAGE_CHARS_MAX))
   return wordsBeside(primary, [reason]).map((word) => name + word)
 }
+
+/** Returns the first name and the beginning of a sentence of TypeScript as one word, so that both must be the same. */
+const kindOfMismatch = (line: string): string => `${subjectOf(line)} ${mask(line).template.split(':', 1)[0]}`
 
 function reasonBelowHeading(
   lines: readonly string[],
@@ -73,7 +80,7 @@ function reasonBelowFailure(lines: readonly string[], { start, template }: Occur
 }
 
 /** Returns the lines below an error that are indented, labelled or listed. A list may begin after a short gap. */
-function detailLines(lines: readonly string[], { start }: Occurrence): readonly string[] {
+function detailLines(lines: readonly string[], { start }: Occurrence, max = NOTES_MAX): readonly string[] {
   const depth = indent(lines[start] ?? '')
   const isNote = (line = ''): boolean =>
     line.trim() !== '' && (indent(line) > depth || LABEL.test(line) || ENTRY.test(line))
@@ -83,7 +90,7 @@ function detailLines(lines: readonly string[], { start }: Occurrence): readonly 
   const notes: string[] = []
   const gap = hasBlankLine ? 1 : Math.max(0, list)
   for (const line of below.slice(isNote(below[0]) ? 0 : gap)) {
-    if (!isNote(line) || isFrame(line) || SOURCE.test(line) || notes.length === NOTES_MAX) break
+    if (!isNote(line) || isFrame(line) || SOURCE.test(line) || notes.length === max) break
     if (!FILE.test(line)) notes.push(line)
   }
   return notes

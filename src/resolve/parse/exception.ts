@@ -25,15 +25,15 @@ const TYPE = String.raw`(?:[\w$]+\.)*[\w$]*(?:Error|Exception|Rejection|Warning)
 const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled [Ee]xception[.:] |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |\[cause \d\]: |[Cc]aused by: |---> ){0,3})`
 /** First line of an exception: `TypeError [ERR_INVALID_ARG_TYPE]: message`. */
 const HEAD = new RegExp(
-  String.raw`^\s*${LEAD}(?<bracket>\[)?(?!driver(?:Adapter)?Error: )(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|: (?<message>.*)|(?= \{$))`,
+  String.raw`^\s*${LEAD}(?<bracket>\[)?(?!driver(?:Adapter)?Error: )(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|(?::|;.{0,400}? columnNumber: \d{1,7};) (?<message>.*)|(?= \{$))`,
 )
 /** Like `HEAD`, but with any capitalized type name. Accepted only when a stack frame follows. */
 const LOOSE_HEAD = new RegExp(
   String.raw`^\s*${LEAD}(?<bracket>\[)?(?<type>[A-Z][\w$.]{1,80}|error)(?: \[(?<label>[A-Za-z][\w-]+)\])?: (?<message>.*)$`,
 )
 const CAUSE = /^\s*(?:\[cause\]|\[errors\]|[Cc]aused by:(?: |$)|---> )/
-/** Gradle prints the cause on the next line. */
-const CAUSE_ALONE = /^\s*Caused by:$/
+/** Gradle prints the cause on the next line, and Node.js the first error of an `AggregateError`. */
+const CAUSE_ALONE = /^\s*(?:Caused by:|\[errors\]: \[)$/
 /** Source lines that Vitest prints between an error and its cause. */
 const SOURCE = /^\s{1,12}\d{0,7}\||^$/
 const SOURCE_LINES_MAX = 10

@@ -33,7 +33,7 @@ const LABEL_ALONE =
 const TYPE_ALONE = /^(?!Prisma)((?:\w{1,80}(?:\.|::)){0,8}[A-Z]\w{1,80}(?:Error|Exception)):$/
 /** A label and a message: `error: message`, `tool: FATAL out of memory`. */
 const LABELLED =
-  /^\s*(?:[-⨯] |mise |\[[A-Z]\w{1,19}\] (?=[Ee]rror: ))?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|Context|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
+  /^\s*(?:[-⨯] |mise |\[[A-Z]\w{1,19}\] (?=[Ee]rror: ))?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|Fatal Error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|Context|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
 /**
  * An R error or its cause, which names the call first: `Error in library(x) : message`. The heading of `dyn.load` is
  * kept, because the line below it is the same for every package.

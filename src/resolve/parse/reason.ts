@@ -10,11 +10,26 @@ export const withReason = (draft: Draft, lines: readonly string[]): Draft =>
 
 /**
  * Headings of single tools. The second pattern is tried on each line below, together with the next one;
- * its last group is the reason.
+ * its last group is the reason, and named groups give another type or code, or the invalid field.
  */
 const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: number])[] = [
   // Clients that are generated from OpenAPI, such as that of Kubernetes.
   [/^\w*ApiException: /, /^HTTP response body: (.+)/, 4],
+  // Django's checks, which the development server prints with a traceback.
+  [/^SystemCheckError: /, /^\S.{0,200}?: \((?<code>\w{1,40}\.E\d{3})\) (.+)/, 40],
+  // Pydantic, also in a report of pytest.
+  [
+    /^ValidationError: \d{1,6} validation errors? for /,
+    /^(?:E {2,20})?(?<field>\S.{0,200})\n(?:E {3,20}| {2})(\S.{0,600}?)(?: [[(]type=.*)?$/,
+    1,
+  ],
+  // PyYAML says first what it was reading.
+  [/^(?:Scanner|Parser|Constructor)Error: while [a-z]+ing /, /^([a-z].+)/, 4],
+  // Matplotlib's formulas.
+  [/^ValueError: $/, /^Parse\w{0,10}Exception: (.+)/, 4],
+  // The templates of EJS and Pug, and of Nunjucks.
+  [/^\w*Error: (?:\S{1,300}\.)?(?:ejs|pug)(?::\d{1,7}){1,2}(?:\n|$)/, /^([A-Za-z].+)/, 12],
+  [/^\((?:unknown path|[^()]{1,300}\.(?:njk|html))\)(?: \[Line [^\]]{1,40}\])?$/, /^ {2}(\S.+)/, 1],
   // NumPy.
   [/^ImportError: IMPORTANT: /, /^Original error was: (.+)/, 30],
   // Hugging Face.
@@ -51,7 +66,8 @@ function withDistantReason(draft: Draft, lines: readonly string[]): Draft {
   for (let at = from; at < Math.min(lines.length, from + linesMax); at++) {
     const hit = pattern.exec(`${lines[at]}\n${lines[at + 1] ?? ''}`)
     if (!hit) continue
-    const reason = { type: hit.groups?.['type'] ?? type, message: hit.at(-1) ?? message }
+    const { code = draft.code, field, type: ownType = type } = hit.groups ?? {}
+    const reason = { code, type: ownType, message: `${field ? `Invalid '${field}': ` : ''}${hit.at(-1)}` }
     return { ...draft, ...reason, end: Math.max(end, at + hit[0].trimEnd().split('\n').length) }
   }
   return draft

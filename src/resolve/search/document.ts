@@ -235,9 +235,11 @@ function shownOf(item: Item, detail: Detail): Shown {
   const texts = [error?.message, detail.primary?.message || detail.primary?.type, error?.sample?.trimStart()]
   const isUntitled = texts.some((text) => text?.startsWith(start))
   const words = hashesOf(distinctTerms(title))
+  const statements = detail.statements.map((one) => [one.place, packWords(one.words, MESSAGE_WORDS_MAX)] as const)
   return {
     message: packWords(hashesOf(isUntitled ? detail.message : lastingWords(detail)), MESSAGE_WORDS_MAX),
     notes: packWords(hashesOf(detail.notes), MESSAGE_WORDS_MAX),
+    statements: statements.length > 0 ? statements : undefined,
     title: packWords(words, MESSAGE_WORDS_MAX),
     thrower: detail.thrower,
     service: reportingService(detail),
@@ -246,7 +248,7 @@ function shownOf(item: Item, detail: Detail): Shown {
     fix,
     line: fix && detail.primary?.line,
     titled: Math.round(shareIn(words, detail.vocabulary) * 100) / 100,
-    isUntitled,
+    isUntitled: isUntitled || undefined,
     ...boundTo(detail, solution),
   }
 }
@@ -255,7 +257,7 @@ const variantFrom = ({ code, operation, params, strong, type }: Occurrence): Omi
   type,
   code,
   operation,
-  strong,
+  strong: strong || undefined,
   params,
 })
 

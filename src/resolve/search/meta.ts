@@ -39,6 +39,8 @@ export interface Shown {
   readonly message: string
   readonly notes: string
   readonly title: string
+  /** The sentences below the message, see `Statement`. */
+  readonly statements?: readonly (readonly [place: string, words: string])[] | undefined
   /** The file that threw the error, see `throwerOf`. */
   readonly thrower?: string | undefined
   /**
@@ -51,7 +53,7 @@ export interface Shown {
   /** Share of the title's words that the error has, 0 to 1. */
   readonly titled: number
   /** The title is just the start of the error, as generated for a fix that was shared without one. */
-  readonly isUntitled: boolean
+  readonly isUntitled?: true | undefined
   /** Values of the error's parameters that the solution is meant for, lower case: see `boundTo`. */
   readonly bound: readonly string[]
   /** The version that its error is about, if the solution names one: see `highestVersion`. */
@@ -69,7 +71,7 @@ export interface Shown {
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.67`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.68`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

@@ -71,7 +71,7 @@ const readCauseList: ContextReader = (draft, lines, at) => {
 
 /** A sentence goes on where it quotes the error of a cloud, or the output of a command. */
 const FIRST_SENTENCE =
-  /^.{10,400}?(?<!with error|exited with \d+|exit status \d+(?=\. Output: )|\. Output)[.!:](?= [A-Z]|$)/
+  /^.{10,400}?(?<!with error|exited with \d+|exit status \d+(?=\. Output: )|\. Output|^Call to function \S+ failed)[.!:](?= [A-Z]|$)/
 
 /** Reads a Terraform error: title, location, source excerpt and explanation. */
 const readTerraformError: ContextReader = (draft, lines, at) => {

@@ -1,9 +1,19 @@
 import { WEIGHT } from '../occurrence.ts'
-import { continued, type Tool } from '../parse/tool.ts'
+import { type ContextReader, continued, findAbove, type Tool } from '../parse/tool.ts'
 
 /** Messages that identify git after `error: `, a label that other programs use too. */
 const GIT_MESSAGES =
   'pathspec |did you mean `|src refspec |could not (?:lock config|delete reference)|cannot (?:rebase|pull|lock ref|cherry-pick|revert|stash|spawn|overwrite|update|delete|run|apply|open)|Cannot delete branch|Your local changes to|The following untracked working|Entry .*(?:overwritten|uptodate)|(?:Merging|Committing|Pulling|Cherry-picking|Reverting|Rebasing) is not possible|You have (?:not concluded|unstaged|unmerged)|commit .* is a merge|(?:corrupt )?patch |.*: (?:patch does not apply|already exists in|does not match index)|(?:remote|branch|tag) .*(?:not found|already exists)|No such remote|[Tt]he branch .* is not fully merged|unable to (?:create|write|unlink|read|resolve|delete|push|access)|object file|loose object|bad (?:index|config|ref|tree|object)|RPC failed|server certificate|unknown (?:option|switch) `|gpg failed to sign|you need to resolve|invalid key|dst ref|insufficient permission|submodule |the following files? ha|failed to (?:execute prompt|delete)'
+
+/** A sentence of a server, without its progress and the label of GitLab. */
+const HOOK_OUTPUT = /^ {0,4}remote: (?!Resolving deltas)(?:GitLab: )?(\p{L}\S* \S+ \S.{0,300})/u
+
+/** Appends the first sentence that a hook printed. A clear error in the hook's output ranks higher. */
+const readRejection: ContextReader = (draft, lines, at) => {
+  if (!draft.message.endsWith('hook declined)')) return draft
+  const reason = findAbove(lines, at, HOOK_OUTPUT, 4)?.[1]?.trim()
+  return { ...draft, message: reason ? `${draft.message}: ${reason}` : draft.message, weight: WEIGHT.weak }
+}
 
 /** git and its servers. */
 export const git: readonly Tool[] = [
@@ -22,11 +32,7 @@ export const git: readonly Tool[] = [
         /^ {0,4}remote: (?:error: |fatal: |ERROR: )?(?<message>(?:GH\d{3}: )?\S.{0,200}\b(?:denied|not found|removed|violations? found|exceeds|not allowed|protected|suspended|disabled|declined|expired|must)\b.{0,300})$/,
         { weight: WEIGHT.tool + 1 },
       ],
-      [
-        /^\s{0,40}! (?<message>\[(?:remote )?rejected\] .*)$/,
-        // A hook prints its reason above.
-        (draft) => (draft.message.endsWith('hook declined)') ? { ...draft, weight: WEIGHT.weak } : draft),
-      ],
+      [/^\s{0,40}! (?<message>\[(?:remote )?rejected\] .*)$/, readRejection],
       [
         /^(?:\*\*\* Please tell me who you are\.|(?:Author|Committer) identity unknown)$/,
         (draft, lines, at) => {

@@ -234,6 +234,7 @@ export const javascript: readonly Tool[] = [
     ...compiler,
     names: 'webpack',
     errors: [
+      /^(?:\[webpack-cli\] (?:✖ )?)(?<message>Invalid (?:configuration|options) object\. .{1,200} API schema\.)$/,
       [
         /^\s{0,40}(?:\[\w[\w-]{0,20}\] |Error: )?(?<message>Module (?:not found|parse failed|build failed)(?::| \().*)$/,
         (draft, lines, at) => {
@@ -256,6 +257,14 @@ export const javascript: readonly Tool[] = [
     names: 'node nodejs javascript swc babel deno',
     versions: { node: /^(?:Node\.js|node) <V>$|\bnode(?:js)? version <V>\b/ },
     errors: [
+      // t3-env and envalid list the variables, before an exception without them.
+      [
+        /^(?:❌| ) ?(?<message>(?:Invalid|Missing) environment variables:)/,
+        (draft, lines, at) => {
+          const [name] = findBelow(lines, at, /\b[A-Z][A-Z\d_]{2,80}\b/, 10) ?? []
+          return name ? { ...draft, message: `${draft.message} '${name}'`, weight: WEIGHT.stack + 2 } : undefined
+        },
+      ],
       /(?<type>FATAL) ERROR: .{1,200} - (?<message>JavaScript heap out of memory)/,
       /^(?:\s*FATAL ERROR: |# Fatal error in )(?<message>.{3,300})$/,
       // A native module for another version, printed without its stack.

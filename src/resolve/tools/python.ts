@@ -123,6 +123,19 @@ export const python: readonly Tool[] = [
     ],
   },
   {
+    ...py,
+    names: 'pre-commit',
+    errors: [
+      [
+        /^An error has occurred: (?<type>Invalid(?:Config|Manifest)Error): ?$/,
+        (draft, lines, at) => {
+          const end = endOf(lines, at + 1, /^=+> /, 12)
+          return { ...draft, message: lines[end - 1]?.replace(/^=+> /, '') ?? '', end }
+        },
+      ],
+    ],
+  },
+  {
     ...lint,
     names: 'mypy',
     standalone: 'mypy',
