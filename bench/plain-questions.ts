@@ -7,9 +7,10 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Done, itemId } from '../src/common/index.ts'
+import type { Done } from '../src/common/index.ts'
 import { type Candidate, rank, toDocument, understand } from '../src/resolve/index.ts'
 import { packOf, readEntries, readGuides, Starter } from '../src/starter/index.ts'
+import { itemsOf } from '../src/starter/pack.ts'
 import { openMemorySearch } from '../src/storage/index.ts'
 
 interface Question {
@@ -38,7 +39,8 @@ const promised = <Value>(call: (done: Done<Value>) => void): Promise<Value> =>
 
 const index = openMemorySearch({ defer: queueMicrotask })
 await index.open()
-const documents = pack.items.map(([id, item], at) => toDocument(item, itemId(id), at + 1))
+const fixes = [...itemsOf(pack)].filter(([id]) => names.has(id))
+const documents = fixes.map(([id, item], at) => toDocument(item, id, at + 1))
 await promised<void>((done) => index.index(documents, [], documents.length, done))
 
 /** The same fixes in both places in which a node looks. */

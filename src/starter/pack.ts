@@ -1,7 +1,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { z } from 'zod'
-import { type ItemId, itemId, readJson, sha256, shortHash, SwarmError } from '../common/index.ts'
+import { type ItemId, itemId, nodeId, readJson, sha256, shortHash, SwarmError } from '../common/index.ts'
 import { Item } from '../knowledge/index.ts'
 import { toDocument } from '../resolve/index.ts'
 import { commandOf } from './commands.ts'
@@ -57,7 +57,8 @@ export type Entry = z.infer<typeof Entry> & {
 
 /** Search data built from the entries, so that a node need not parse them. */
 export interface Pack {
-  readonly items: readonly (readonly [id: ItemId, item: Item])[]
+  /** Without the provenance, which is the same for all: see `itemsOf`. */
+  readonly items: readonly (readonly [id: ItemId, item: Pick<Item, 'error' | 'kind' | 'solution' | 'title' | 'v'>])[]
   /** The rarity of each item, in the order of `items`. */
   readonly rarities: readonly number[]
   /** Each error of a fix is one document. */
@@ -74,7 +75,7 @@ export interface Pack {
   readonly phrases: readonly (readonly [id: ItemId, phrase: string])[]
 }
 
-const SOURCE = 'mcp-swarm'
+const PROVENANCE: Item['provenance'] = { node: nodeId('mcp-swarm'), source: 'import', at: 0 }
 /** Set by the build: the hash of the generated file. */
 declare const STARTER_SHA256: string | undefined
 
@@ -92,7 +93,7 @@ function itemOf({ avoid, cause, errors, fix, run = [], title, tool, verify }: En
       ...(verify === undefined ? {} : { verify: { run: verify } }),
       ...(avoid === undefined ? {} : { avoid: [{ tried: avoid }] }),
     },
-    provenance: { node: SOURCE, source: 'import', at: 0 },
+    provenance: PROVENANCE,
   })
 }
 
@@ -127,7 +128,10 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
     return { ...entry, id, documents: entry.errors.map((_, place) => toDocument(itemOf(indexed, place), id, at + 1)) }
   })
   return {
-    items: fixes.map((fix) => [fix.id, itemOf(fix, 0)]),
+    items: fixes.map((fix) => {
+      const { provenance: _provenance, ...content } = itemOf(fix, 0)
+      return [fix.id, content]
+    }),
     rarities: fixes.map(({ rarity = 0 }) => rarity),
     index: fixedIndexOf(fixes.flatMap(({ documents }) => documents)),
     guides: guides.map((guide) => packedGuide(guide)),
@@ -137,6 +141,13 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
     phrases: fixes.flatMap(({ id, phrase }) => (phrase ? [[id, phrase]] : [])),
   }
 }
+
+/** Returns the fixes and guides of a pack by their ids. */
+export const itemsOf = ({ guides, items }: Pack): ReadonlyMap<ItemId, Item> =>
+  new Map([
+    ...items.map(([id, content]) => [id, { ...content, provenance: PROVENANCE }] as const),
+    ...guides.map(({ id, item }) => [id, item] as const),
+  ])
 
 /**
  * Loads the pack next to the program, or builds it from the entries when running from source. Undefined when there is

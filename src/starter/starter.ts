@@ -48,7 +48,7 @@ import { type Caller, fitterOf } from './commands.ts'
 import { ABOUT_TOOLS, forProject, otherManager } from './managers.ts'
 import { KNOWN_MIN, Matcher, POSSIBLE_MAX } from './matcher.ts'
 import { notInstalled } from './not-installed.ts'
-import { idOf, loadPack, type Pack } from './pack.ts'
+import { idOf, itemsOf, loadPack, type Pack } from './pack.ts'
 
 /** Fixes that come with this program. They are not items of the swarm: they are neither counted, listed nor copied. */
 export class Starter {
@@ -57,7 +57,7 @@ export class Starter {
   readonly #matcher: Matcher
 
   constructor(pack: Pack) {
-    this.#items = new Map([...pack.items, ...pack.guides.map(({ id, item }) => [id, item] as const)])
+    this.#items = itemsOf(pack)
     this.#guides = pack.guides
     this.#matcher = new Matcher(pack, this.#items)
   }

@@ -7,6 +7,7 @@ import { inbound } from '../../../src/safety/index.ts'
 import { readTrials } from '../../../scripts/trials.ts'
 import { orBuiltIn, packOf, Starter, withStarter } from '../../../src/starter/index.ts'
 import { Matcher, POSSIBLE_MAX } from '../../../src/starter/matcher.ts'
+import { itemsOf } from '../../../src/starter/pack.ts'
 import { entries, folder, pack, starter } from '../../support/built-in.ts'
 import { effort, longTest } from '../../support/effort.ts'
 
@@ -626,7 +627,7 @@ test('words of a title that meet by chance in a long message make no known fix',
 
 Test Suites: 1 failed, 1 total`
   const jest = packOf(entries.filter(({ id }) => id.startsWith('jest-')))
-  assert.equal(new Matcher(jest, new Map(jest.items)).matches(understand({ text }))[0]?.confidence, POSSIBLE_MAX)
+  assert.equal(new Matcher(jest, itemsOf(jest)).matches(understand({ text }))[0]?.confidence, POSSIBLE_MAX)
 })
 
 test('a tested fix whose title names a code of a compiler is known for other messages with that code', () => {
