@@ -2,6 +2,7 @@ import { distinctTerms, lazily, remembering } from '../common/index.ts'
 import { redact } from '../safety/index.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
+import { type Assertion, assertionOf, testHeading } from './match/assertion.ts'
 import { isGeneric } from './match/generic.ts'
 import { notesOf } from './match/notes.ts'
 import { peerOf } from './match/peer.ts'
@@ -11,7 +12,7 @@ import { CONTEXT_LINES, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, 
 import { type Draft, type Occurrence, WEIGHT } from './occurrence.ts'
 import { occurrenceOf, parse } from './parse.ts'
 import { isExit, isNoise } from './parse/noise.ts'
-import { throwerOf } from './parse/place.ts'
+import { type Thrower, throwerOf } from './parse/place.ts'
 import { asPrinted } from './plain.ts'
 import { choose } from './primary.ts'
 import { draftOf, type ErrorReport } from './report.ts'
@@ -72,8 +73,9 @@ export interface Detail {
   readonly notes: readonly string[]
   /** The first sentences below the error. */
   readonly statements: readonly Statement[]
-  /** The file that threw the error, see `throwerOf`. */
-  readonly thrower: string | undefined
+  readonly thrower: Thrower | undefined
+  /** Present if the error is a failed assertion of a test. */
+  readonly assertion: Assertion | undefined
   /** The client of a failed connection, see `peerOf`. */
   readonly peer: string | undefined
   /** The last exception of a chain in Python, as a problem of its own: people often share only that line. */
@@ -119,7 +121,11 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
   const { environment, occurrences, lines, origins, outer, hasCause = false } = read(input)
   const primary = occurrences[0] ?? null
   const vague = primary === null || isVague(primary)
-  const around = linesAround(lines, primary, vague)
+  const assertion = primary === null ? undefined : assertionOf(lines, primary)
+  const near = linesAround(lines, primary, vague)
+  // The name of a test is searched for and stored, even if it stands far above its assertion.
+  const heading = primary && assertion && testHeading(lines, primary)
+  const around = heading && !near.includes(heading) ? [heading, ...near] : near
   // The stack of a script that ran the failed program adds nothing to a specific error. For a generic one, such as
   // "Killed", only that stack names the program.
   const exits = occurrences.filter((one) => one.role !== 'primary' && one.type !== undefined && isExit(one))
@@ -175,6 +181,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
       notes: primary === null ? [] : notesOf(lines, primary),
       statements: statementsBelow(lines, occurrences),
       thrower: primary === null ? undefined : throwerOf(lines, primary),
+      assertion,
       peer: primary === null ? undefined : peerOf(lines, primary),
       outer: outer?.language === 'python' ? understand({ report: { ...outer, cause: undefined } }) : undefined,
       get guesses() {

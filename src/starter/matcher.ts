@@ -228,7 +228,9 @@ export class Matcher {
     const language = languageOf(detail.primary?.file)
     if (language === undefined) return false
     const tool = this.#items.get(id)?.error?.tool ?? ''
-    const files = candidates.filter(({ item }) => item === id).map(({ meta }) => unpackMeta(meta).shown?.thrower)
+    const files = candidates
+      .filter(({ item }) => item === id)
+      .map(({ meta }) => unpackMeta(meta).shown?.thrower?.file)
     const theirs = [!BUILDS_OTHERS.test(tool) && languageOfTool(tool), ...files.map(languageOf)].filter(
       (one) => typeof one === 'string',
     )

@@ -23,7 +23,8 @@ export const FAULT = anyOf([
   /attempt to (?:index|call|concatenate|compare|perform)/,
   // A value of the wrong type or form
   /: sto[ildf]+$|values to unpack|invalid literal for int|: \w+ is not (?:a function|iterable)/,
-  /is not valid JSON|in JSON at position|Invalid time value|interface conversion: |no case clause matching/,
+  /is not valid JSON|in JSON at position|end of JSON input|^JSONDecodeError: Expecting value/,
+  /Invalid time value|interface conversion: |no case clause matching/,
   /\{case_clause,|no match of right hand side value(?!.*eaddrinuse)|expect\(received\)/,
   /Type '(?:string|number|boolean|undefined|null|void)' is not assignable to type '(?:string|number|boolean|undefined|null|void)'/,
   // Indexes and arithmetic

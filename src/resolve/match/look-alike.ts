@@ -5,6 +5,7 @@ import { isExit } from '../parse/noise.ts'
 import type { Shown, Variant } from '../search/meta.ts'
 import { FOREIGN, FOREIGN_MISSING } from '../text/translated.ts'
 import type { Detail } from '../understand.ts'
+import { isCommonAssertion, isSameAssertion, showsTest } from './assertion.ts'
 import { FAULT, isGeneric, lacksReason, VERDICT } from './generic.ts'
 import {
   areInterchangeable,
@@ -177,7 +178,7 @@ export function renamedTest({ notes, primary, vocabulary }: Detail): (own: Varia
 
 /** Returns a test for items whose error resembles that of the question, but whose fix may be for another problem. */
 export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
-  const { excerpt, notes, peer, primary, statements, vocabulary, thrower } = detail
+  const { assertion, excerpt, notes, peer, primary, statements, vocabulary, thrower } = detail
   const { message = '', params = [], template = '', tool, type } = primary ?? {}
   const text = `${message}\n${excerpt}`.toLowerCase()
   const asked = templateWords(template)
@@ -215,8 +216,26 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
 
   /** A captured fix is for one line: the next failed test in that file has the same message but another cause. */
   const hasOtherLocation = ({ fix, line, thrower: theirs }: Shown): boolean =>
-    (theirs !== thrower || (fix !== undefined && line !== primary?.line && !isSpelledOut)) &&
+    (theirs?.file !== thrower?.file || (fix !== undefined && line !== primary?.line && !isSpelledOut)) &&
     (fix === 'edit' || isFault || (fix === 'seen' && needsLocation()))
+
+  /** Files such as `views.py` and `main.rs` have many places with the same fault, and many folders have such a file. */
+  const hasOtherRoutine = ({ thrower: theirs }: Shown): boolean =>
+    isFault &&
+    !assertion &&
+    differ(thrower?.line, theirs?.line) &&
+    (thrower?.routine === undefined || thrower.routine !== theirs?.routine)
+
+  /** The fix is for another assertion. An outcome does not say in which test a fix worked. */
+  const hasOtherTest = ({ around, isConfirmed, isExact, own, shown, variant }: Compared): boolean => {
+    if (!assertion) return false
+    if (variant !== own) return !isConfirmed && isCommonAssertion(variant.template, variant.type, true)
+    // A fix that has a title about the message, and shows no test, is advice for any test.
+    if (!shown.assertion || (!showsTest(shown.assertion) && !shown.isUntitled && shown.titled >= TITLED_MIN))
+      return false
+    const signs = { isAlike: around >= AROUND_MIN, isExact: isExact || message + variant.template === '', params }
+    return !isSameAssertion(assertion, shown.assertion, signs)
+  }
 
   /** Two different messages give a reason of the operating system for different files: `Python.h` and `gcc`. */
   const hasOtherSubject = ({ variant }: Compared): boolean =>
@@ -248,6 +267,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       (target !== undefined && !isConfirmed && differ(target, targetOf(variant.params))) ||
       ((isVerdict || VERDICT.test(variant.template) || (isFault && thrower === undefined)) && around < AROUND_MIN) ||
       (shown.fix === 'seen' && (!hasContext || around < AROUND_MIN) && needsContext()) ||
+      hasOtherRoutine(shown) ||
       hasOtherLocation(shown))
 
   /** The fix is meant for another value, or the same message has other names or detail lines. */
@@ -303,6 +323,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       (action !== undefined && differ(action, refusedAction(compared.variant.template))) ||
       hasOtherSubject(compared) ||
       hasOtherCause(compared) ||
+      hasOtherTest(compared) ||
       hasOtherValues(compared) ||
       hasOtherReason(compared) ||
       isNextError(compared) ||

@@ -335,24 +335,26 @@ function reasonsFor({ best, confidence }: ScoredCandidate, { detail }: Problem):
   const why = reasons.filter(([applies]) => applies).map(([, reason]) => reason)
   const differs = [...other('error type', type, variant.type), ...other('code', code, variant.code), ...values]
   const isUnexplained = best.isLookAlike && isSame && confidence < KNOWN_MIN && !hasFailed && differs.length === 0
-  if (isUnexplained) differs.push(contextDifference(best, detail.excerpt))
+  if (isUnexplained) differs.push(contextDifference(best, detail))
   return {
     why: why.length > 0 ? why : [features.meaning >= MEANING_MIN ? 'close in meaning' : 'similar words'],
     differs: (hasFailed ? [FAILED_BEFORE, ...differs] : differs).slice(0, DIFFERENCES_MAX),
   }
 }
 
-const [OTHER_DETAILS, NO_MENTION] = ['other details around the message', 'no mention of ']
+const OTHER_DETAILS = 'other details around the message'
+const OTHER_TEST = 'may be another test or assertion'
+const NO_MENTION = 'no mention of '
 
 /** Says why an item is a look-alike although its message is the same. */
-function contextDifference({ bound }: Comparison, excerpt: string): string {
+function contextDifference({ bound }: Comparison, { assertion, excerpt }: Problem['detail']): string {
   const lacking = bound.find((value) => !hasWord(excerpt.toLowerCase(), value))
-  return lacking === undefined ? OTHER_DETAILS : NO_MENTION + lacking
+  return lacking === undefined ? (assertion ? OTHER_TEST : OTHER_DETAILS) : NO_MENTION + lacking
 }
 
 /** Returns true for an entry of `differs` that is about the text around the message. */
 export const isAboutContext = (difference: string): boolean =>
-  difference === OTHER_DETAILS || difference.startsWith(NO_MENTION)
+  difference === OTHER_DETAILS || difference === OTHER_TEST || difference.startsWith(NO_MENTION)
 
 /** Kinds of parameters, ordered by how often another value needs another fix. */
 const KINDS_BY_IMPORTANCE: readonly Param['kind'][] = [

@@ -3,8 +3,8 @@ import type { Draft } from '../occurrence.ts'
 /** Files of runtimes, standard libraries and test runners, which appear in the stacks of unrelated errors. */
 const RUNTIME =
   /^node:|^internal\/|^<|lib\/python[\d.]+\/(?!site-|dist-)|\/rustc\/|\/src\/(?:runtime|sync|testing|time)\/\w+\.go$|^_testmain|node_modules\/(?:jest-|@?vitest)|^ext:|^\.\/\w+\.jl$|\/std\/[\w/]+\.zig$|\/lib\/(?:system|pure)\/[\w/]+\.nim$|libsanitizer|libgfortran|^_ssl\.c$|kernel_require\.rb$|^(?:gen(?:_server|_statem)?|proc_lib|application_master|erl_eval)\.erl$|sysdeps|csu\//
-/** Julia names the module of its runtime before the file. */
-const JULIA_RUNTIME = /^\s+@ (?:Base|Core)\b/
+/** Frames that name a module of the runtime before their file: Julia, the JVM and Kotlin. */
+const RUNTIME_FRAME = /^\s+@ (?:Base|Core)\b|^\s*at (?:java\.base\/|(?:java|jdk|sun|kotlin)\.)/
 /** Files of installed packages. */
 const INSTALLED =
   /node_modules|site-packages|dist-packages|\.cargo\/|\/go\/pkg\/|\/usr\/(?:lib|local\/lib)|\.p(?:xi|yx)$/
@@ -37,26 +37,56 @@ const LINES_BELOW = 5
 interface Place {
   readonly file: string
   readonly line: number
+  /** The function, if the frame names one. */
+  readonly routine?: string | undefined
 }
+/** The function in a frame of Python, JavaScript, the JVM, .NET or Ruby. Short names are those of minified code. */
+const ROUTINE =
+  /", line \d+, in (?<name>\w{3,200}|<module>)$|^\s*at (?:async |new )?(?:[^\s(]{0,300}\.)?(?<name>[\w$]{3,200}) ?\(|:in [`'](?:block in )?(?:[\w:]{1,200}[#.])?(?<name>\w{3,200})/
+/** Go names the function in the line above its file. */
+const GO_ROUTINE = /^\S{1,300}\.(?<name>\w{3,200})\(/
+
 /** Returns the source locations in these lines, except those in the runtime. */
 const placesIn = (lines: readonly string[]): readonly Place[] =>
-  lines.flatMap((line) => {
-    if (JULIA_RUNTIME.test(line)) return []
+  lines.flatMap((line, at) => {
+    if (RUNTIME_FRAME.test(line)) return []
     const { file, line: row } = PLACE.exec(line.slice(0, 600))?.groups ?? {}
-    return file === undefined || RUNTIME.test(file) || HOST.test(file) ? [] : [{ file, line: Number(row) }]
+    if (file === undefined || RUNTIME.test(file) || HOST.test(file)) return []
+    const frame = file.endsWith('.go') ? GO_ROUTINE.exec(lines[at - 1] ?? '') : ROUTINE.exec(line.slice(0, 600))
+    return [{ file, line: Number(row), routine: frame?.groups?.['name'] }]
   })
 export const basename = (file: string): string => file.split(/[/\\]/).at(-1) ?? file
 
-/**
- * Returns the name of the file that threw an error, whether in the user's code or in an installed package; undefined
- * if the text names none.
- */
-export function throwerOf(
-  lines: readonly string[],
-  { end, file = '', language, start }: Pick<Draft, 'end' | 'file' | 'language' | 'start'>,
-): string | undefined {
+/** The place that threw an error, in the user's code or in an installed package. */
+export interface Thrower {
+  /** The name of the file, without its folder. */
+  readonly file: string
+  /** Line and function, in the user's code only: those of a package change with its version. */
+  readonly line?: number | undefined
+  readonly routine?: string | undefined
+}
+
+/** Returns the place that threw an error; undefined if the text names none. */
+export function throwerOf(lines: readonly string[], error: Draft): Thrower | undefined {
+  const { end, language, start } = error
   const within = placesIn(lines.slice(start, Math.min(end, start + LINES_MAX)))
-  return basename(within.at(language === 'python' ? -1 : 0)?.file ?? file) || undefined
+  const { file, line, routine } = within.at(language === 'python' ? -1 : 0) ?? { ...error, routine: undefined }
+  if (!file) return undefined
+  return INSTALLED.test(file) ? { file: basename(file) } : { file: basename(file), line, routine }
+}
+
+/** A file of tests: `test_cart.py`, `cart.spec.ts`, `CartTest.java`, `tests/cart.rs`. */
+const TEST_FILE = /(?:^|[/\\_.-])(?:tests?|specs?)[/\\_.-]|[a-z\d](?:Tests?|Spec|IT)\.\w{1,7}$/
+
+/** Returns the outermost location of an error in a file of tests: the test itself, and not its helper. */
+export function placeInTest(
+  lines: readonly string[],
+  { end, file, language, line, start }: Draft,
+): Place | undefined {
+  const within = placesIn(lines.slice(start, Math.min(end, start + LINES_MAX)))
+  const tests = within.filter((place) => TEST_FILE.test(place.file) && !INSTALLED.test(place.file))
+  const own = file && line && TEST_FILE.test(file) ? { file, line } : undefined
+  return tests.at(language === 'python' ? 0 : -1) ?? own
 }
 
 /** Returns the location of an error in the user's own code. */
@@ -74,6 +104,16 @@ export function placeOf(lines: readonly string[], { end, language, start }: Draf
     {}
   )
 }
+
+/** Files that configure a whole project, and so fix an error wherever it is reported. */
+const SETTINGS = [
+  /(?:^|\/)\.[^/]+$|file$|(?:mix\.exs|meson\.build)$|\.(?:cabal|cfg|conf|gemspec|gradle|kts|sbt|ini|json|mod|properties|toml|txt|xml|ya?ml|\w+proj)$/i,
+  // Code that is named as settings: `vite.config.ts`, but not `config/parser.ts` or `user_settings_view.py`.
+  /(?:^|[/.-])(?:config|conf|conftest|(?:local_)?settings|setup(?:Tests)?)\.[\w.]{1,40}$/i,
+  // Folders of settings: at the top of a project, as in Rails and Laravel, and that of Django.
+  /^(?:[ab]\/)?config\/|(?:^|\/)settings\/(?:__init__|base|common|dev|local|prod|staging|test)[a-z]*\.py$/,
+]
+export const isSettings = (file: string): boolean => SETTINGS.some((pattern) => pattern.test(file))
 
 /** Languages and their file extensions. The languages of one row share a runtime or a compiler, and so its errors. */
 const GROUPS: readonly Readonly<Record<string, string>>[] = [

@@ -23,6 +23,14 @@ const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: n
     /^(?:E {2,20})?(?<field>\S.{0,200})\n(?:E {3,20}| {2})(\S.{0,600}?)(?: [[(]type=.*)?$/,
     1,
   ],
+  // FastAPI prints the errors of Pydantic as dictionaries.
+  [
+    /^(?:Response|Request)ValidationError: \d{1,6} validation errors?:/,
+    /^(?:E {2,20}| {2})\{'type': .{1,80}?'loc': \(.{0,200}?'(?<field>\w{1,80})'[\d, ]{0,20}\), 'msg': ["'](.{1,400}?)["'], '/,
+    1,
+  ],
+  // Jest was given a value that the matcher cannot check.
+  [/^(?:\w*Error: )?expect\(.{0,80}\)\.\w/, /^\s*(Matcher error: .+)/, 2],
   // PyYAML says first what it was reading.
   [/^(?:Scanner|Parser|Constructor)Error: while [a-z]+ing /, /^([a-z].+)/, 4],
   // Matplotlib's formulas.

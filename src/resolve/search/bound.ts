@@ -6,6 +6,7 @@ import { highestVersion, namesVersion, raisedLimit, serviceAt, unreachedPort } f
 import { isLocalLookup } from '../match/peer.ts'
 import { hasWord } from '../match/words.ts'
 import type { Param } from '../occurrence.ts'
+import { basename, isSettings, languageOf } from '../parse/place.ts'
 import type { Detail } from '../understand.ts'
 import type { Shown } from './meta.ts'
 import { destructiveIn, riskOf } from '../../safety/index.ts'
@@ -68,6 +69,7 @@ export function boundTo(detail: Detail, solution: Item['solution']): Bounds {
   const bound = new Set([
     ...namedValues(detail, fixText),
     ...namedParts(detail, fixText),
+    ...editedSources(detail, fixText),
     ...reasons.slice(0, REASONS_MAX),
     ...targetsOf(detail, solution),
     ...(DELETES.test(fixText) ? signsOfGenerated(files) : []),
@@ -112,6 +114,26 @@ function namedParts({ context, primary }: Detail, fixText: string): readonly str
     ...(params.length === 0 && UNNAMED.test(message) ? (context.match(QUOTED_NAME) ?? []) : []),
   ].map((name) => name.toLowerCase())
   return [...new Set(names)].filter((name) => hasWord(fixText, name)).slice(0, PARTS_MAX)
+}
+
+/** A file before its line number: `cart.ts:12`, `cart.ts(12,3)`, `cart.py", line 12`. */
+const LOCATED_FILE = /(?<![\w.-])\w[\w.-]{0,80}\.\w{1,6}(?=:\[?\d|:line \d|\(\d|", line \d| (?:on )?line \d)/g
+
+/** A file as the place of a change: "in src/cart.ts", "cart.ts:12", unlike "run cart.py again". */
+const EDITED_FILE =
+  /\b(?:in|into|inside|of|to|at|from|edit(?:ed)?|changed?|fix(?:ed)?|updated?) (?:the (?:file )?)?[`'"]?(?:[\w.@[\]()-]{0,80}[/\\]){0,12}([\w.-]{1,80}\.\w{1,6})\b|(?<![\w.-])([\w.-]{1,80}\.\w{1,6})`?(?::|,? line )/g
+
+/**
+ * Returns the source files in an error's location or stack that a fix changes. A missing module or file is the same
+ * problem in any of them.
+ */
+function editedSources({ excerpt, primary }: Detail, fixText: string): readonly string[] {
+  const edited = new Set(matchesIn(fixText, EDITED_FILE).map(([, after, before]) => after ?? before))
+  if (edited.size === 0 || !primary || (MISSING.test(primary.message) && primary.params.length > 0)) return []
+  return [basename(primary.file ?? ''), ...(excerpt.match(LOCATED_FILE) ?? [])]
+    .filter((file) => edited.has(file.toLowerCase()) && languageOf(file) !== undefined && !isSettings(file))
+    .map((file) => file.toLowerCase())
+    .slice(0, TARGETS_MAX)
 }
 
 /** Returns the name of a container that was not found, or a port that could not be reached. Standard ports have their own rule. */

@@ -10,6 +10,7 @@ import { fileName, MISSING, namesChecksum } from '../match/names.ts'
 import { errorNumber, reportingService } from '../match/numbers.ts'
 import { packSections } from '../match/sections.ts'
 import { hashesOf, packWords, shareIn } from '../match/words.ts'
+import { isSettings } from '../parse/place.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { otherSystemsOf } from '../text/other-systems.ts'
 import { type Detail, type ProblemInput, understand } from '../understand.ts'
@@ -201,15 +202,6 @@ const hiraganaPairs = (text: string): readonly string[] =>
   terms(withBigrams(text.match(/\p{sc=Hiragana}+/gu)?.join(' ') ?? ''), ITEM_WORDS_MAX)
 
 const PATCHED = /^(?:---|\+\+\+) (?!\/dev\/null)(\S+)/gm
-/** Files that configure a whole project, and so fix an error wherever it is reported. */
-const SETTINGS = [
-  /(?:^|\/)\.[^/]+$|file$|(?:mix\.exs|meson\.build)$|\.(?:cabal|cfg|conf|gemspec|gradle|kts|sbt|ini|json|mod|properties|toml|txt|xml|ya?ml|\w+proj)$/i,
-  // Code that is named as settings: `vite.config.ts`, but not `config/parser.ts` or `user_settings_view.py`.
-  /(?:^|[/.-])(?:config|conf|conftest|(?:local_)?settings|setup(?:Tests)?)\.[\w.]{1,40}$/i,
-  // Folders of settings: at the top of a project, as in Rails and Laravel, and that of Django.
-  /^(?:[ab]\/)?config\/|(?:^|\/)settings\/(?:__init__|base|common|dev|local|prod|staging|test)[a-z]*\.py$/,
-]
-const isSettings = (file: string): boolean => SETTINGS.some((pattern) => pattern.test(file))
 
 function kindOfFix({ provenance: { source }, solution }: Item): Shown['fix'] {
   const { commands = [], patch = '' } = solution ?? {}
@@ -242,6 +234,7 @@ function shownOf(item: Item, detail: Detail): Shown {
     statements: statements.length > 0 ? statements : undefined,
     title: packWords(words, MESSAGE_WORDS_MAX),
     thrower: detail.thrower,
+    assertion: detail.assertion,
     service: reportingService(detail),
     hasCause: detail.hasCause || undefined,
     number: errorNumber(detail),

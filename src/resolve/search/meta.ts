@@ -1,6 +1,8 @@
 import { FINGERPRINT_VERSION } from '../fingerprint.ts'
 import { META_BYTES_MAX } from '../limits.ts'
+import type { Assertion } from '../match/assertion.ts'
 import type { Param } from '../occurrence.ts'
+import type { Thrower } from '../parse/place.ts'
 
 /** One form of the error that an item is found by: shown or described by its author, or reported by others. */
 export interface Variant {
@@ -41,8 +43,8 @@ export interface Shown {
   readonly title: string
   /** The sentences below the message, see `Statement`. */
   readonly statements?: readonly (readonly [place: string, words: string])[] | undefined
-  /** The file that threw the error, see `throwerOf`. */
-  readonly thrower?: string | undefined
+  readonly thrower?: Thrower | undefined
+  readonly assertion?: Assertion | undefined
   /**
    * Marks a fix that may apply only to the file that threw its error. `edit`: a patch of source code. `seen`:
    * captured commands, which no person has reviewed.
@@ -71,7 +73,7 @@ export interface Shown {
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.68`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.69`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

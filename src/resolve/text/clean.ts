@@ -192,12 +192,16 @@ const WIDTH_MAX = 320
 /** Widths so common that a single full-width row is enough evidence of wrapping. */
 const COMMON_WIDTHS = new Set([80, 100, 120, 132, 140, 160])
 /** Horizontal rules, which fill the width without being wrapped. */
-const HORIZONTAL_RULE = /^(?:(.)\1{9}|.{0,60}(?:={5}|-{5}|_{5}|\*{5}|─{5}|━{5}|⎯{5}|═{5})$)/
+const HORIZONTAL_RULE = /^(.)\1{9}|(?:={5}|-{5}|_{5}|\*{5}|─{5}|━{5}|⎯{5}|═{5})$/
 /** Rows of a table, and rows that dots fill up to their result. */
 const TABLE = /\S {3,}\S.* {3,}\S|\.{5}/
 /** Starts of lines that do not continue the row above. */
 const OWN_LINE =
-  /^(?:\s{2}|\t|$| ❯ | --> |!{5}|LINE \d+: |(?:DETAIL|HINT): |[$>#+*=`~✖✗●|│╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
+  /^(?:\s{2}|\t|$| ❯ | --> |!{5}|LINE \d+: |(?:DETAIL|HINT): |[$>#+*=`~✖✗●|│╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL|exit status)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
+
+/** A compiler's message, and the marks below the line of source that follows it. */
+const AT_PLACE = /^\S{1,300}:\d+:/
+const CARETS = /^\s*[~^]+$/
 
 /** The possible end of a word before a colon: up to four letters, but no label or common program. */
 const WORD_END =
@@ -220,7 +224,8 @@ function rejoin(text: NumberedLines): NumberedLines {
       !HORIZONTAL_RULE.test(line) &&
       !TABLE.test(line) &&
       next !== undefined &&
-      !startsNewLine(line, next)
+      !startsNewLine(line, next) &&
+      !(AT_PLACE.test(line) && CARETS.test(lines[at + 2] ?? ''))
     )
   }
   // A repeated line is no evidence: agents often get the same output twice.

@@ -10,7 +10,7 @@ const readJuliaException: ContextReader = (draft, lines, at) => {
   return { ...draft, message, end: endOf(lines, stack + 1, /^\s+(?:\[\d+\]|@) /, SPAN_LINES_MAX) }
 }
 
-/** Julia, Lua, GDScript and Clojure. */
+/** Julia, Lua, GDScript, Clojure, and R's testthat. */
 export const interpreters: readonly Tool[] = [
   {
     names: 'julia',
@@ -35,6 +35,17 @@ export const interpreters: readonly Tool[] = [
       /^(?:\S.{0,200}?[: ] ?)?(?<file>[^\s:]{1,300}\.lua):(?<line>\d{1,7}): (?!in |warning)(?<message>.+?):?$/,
     ],
     wording: [[/ \(to close '\w{1,20}' at line \d+\)/, '']],
+  },
+  {
+    names: 'testthat',
+    language: 'r',
+    isCompiler: true,
+    errors: [
+      [
+        /^── Failure \('?(?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6}'?\): /,
+        (draft, lines, at) => ({ ...draft, type: 'assertion', message: lines[at + 1] ?? '', end: at + 2 }),
+      ],
+    ],
   },
   { names: 'godot', isCompiler: true, errors: [/^SCRIPT ERROR: (?:(?<type>Parse|Compile) Error: )?(?<message>.+)$/] },
   {

@@ -185,9 +185,24 @@ export const javascript: readonly Tool[] = [
   { ...js, names: 'mocha', errors: [/^Error: (?<message>No test files found: .{1,300})/] },
   {
     ...compiler,
-    names: 'node:test',
-    // The YAML block below `not ok`.
+    names: 'jasmine',
     errors: [
+      [
+        /^ {2}Message:$/,
+        (draft, lines, at) => {
+          const message = /^ {4}(Expected .*)/.exec(lines[at + 1] ?? '')?.[1]
+          return message ? { ...draft, message, end: endOf(lines, at + 1, /^ {2}(?!Message:)/, 60) } : undefined
+        },
+      ],
+    ],
+  },
+  {
+    ...compiler,
+    names: 'node:test',
+    errors: [
+      // The reason why a test was cancelled.
+      /^ {2}'(?<message>(?:test timed out after|test did not finish before|Promise resolution is still) .{1,200})'$/,
+      // The YAML block below `not ok`.
       [
         /^\s+error: (?:(['"`])(?<message>.{3,400})\1|\|-)$/,
         (draft, lines, at) => {

@@ -344,7 +344,7 @@ export const scripts: readonly Tool[] = [
         readElixirException,
       ],
       [
-        /^ {5}(?<message>Assertion with \S{1,4} failed|match \(=\) failed|Expected (?:truthy|false or nil), got .*)$/,
+        /^ {5}(?<message>Assertion with \S{1,4} failed|match \(=\) failed|Expected (?:(?:truthy|false or nil), got|exception) .*|Assertion failed, no .*|Unexpectedly received .*)$/,
         { type: 'assertion', firstWins: true },
       ],
       [/^ {2}(?<message>(?:the dependency (?:is|does) not|lock mismatch:) .*)$/, { tool: 'mix' }],

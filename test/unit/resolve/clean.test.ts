@@ -225,3 +225,11 @@ test('does not join a row of a frame to the longest one if no other row was wrap
     `setup\n${step}\nfatal: not a git repository`,
   )
 })
+
+test('does not join a message that happens to be 80 columns wide to its source line or to the exit status', () => {
+  for (const text of [
+    `${'Cart.java:3: error: method add cannot be applied to '.padEnd(80, 'x')}\nvoid f() { add(1); }\n           ^`,
+    `${'parsing time: cannot parse '.padEnd(80, 'x')}\nexit status 1`,
+  ])
+    assert.deepEqual(clean(text).lines, text.split('\n'))
+})

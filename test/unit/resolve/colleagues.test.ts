@@ -306,7 +306,7 @@ test('the cause of an exception decides before the exception', () => {
   const outer = "RuntimeError: Failed to load the tax configuration for region 'eu'"
   const chain = (cause: string): string =>
     `${raisedIn('tax', cause)}\nThe above exception was the direct cause of the following exception:\n\n${raisedIn('tax', outer)}`
-  const cause = 'json.decoder.JSONDecodeError: Expecting value: line 1 column 1 (char 0)'
+  const cause = 'tomllib.TOMLDecodeError: Cannot overwrite a value (at line 4, column 12)'
   assert.deepEqual(areKnown(chain('TimeoutError: timed out'), chain(cause)), [false])
   const matches = knowing({ outer: fixOf(outer), cause: fixOf(cause) })({ text: chain(cause) })
   assert.deepEqual(

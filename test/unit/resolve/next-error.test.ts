@@ -50,6 +50,20 @@ Failed validating in schema:
     "Type 'undefined' is not assignable to type 'number'.",
   ],
   [
+    'the reason in a dictionary of FastAPI',
+    (reason) =>
+      traceback(`fastapi.exceptions.ResponseValidationError: 1 validation error:
+  {'type': 'invalid', 'loc': ('response', 0, 'total'), 'msg': '${reason}', 'input': {}}`),
+    'Field required',
+    'Input should be a valid integer',
+  ],
+  [
+    'the value that a matcher of Jest cannot check',
+    (reason) => `  ● saves\n\n    expect(received).resolves.toThrow()\n\n    Matcher error: received value ${reason}`,
+    'must be a promise',
+    'must have a length property',
+  ],
+  [
     'the output of a hook of git',
     (reason) => `remote: ${reason}        
 To example.com:shop.git

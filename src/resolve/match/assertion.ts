@@ -1,0 +1,120 @@
+import { anyOf } from '../../common/index.ts'
+import { redact } from '../../safety/index.ts'
+import type { Occurrence, Param } from '../occurrence.ts'
+import { basename, placeInTest } from '../parse/place.ts'
+import { hashOf } from './words.ts'
+
+/*
+ * An assertion library prints the same words for every test: "expected 1 to equal 2". So a failed assertion is
+ * identified by its test, and not by its message.
+ */
+
+/** The test of a failed assertion, as far as the text shows it. */
+export interface Assertion {
+  /** Hash of the test's name. */
+  readonly test?: number | undefined
+  readonly file?: string | undefined
+  readonly line?: number | undefined
+}
+
+/** Wordings that only test runners and assertion libraries have. */
+const WORDING = anyOf([
+  // Jest, Playwright, pytest and NumPy
+  /^expect(?:\(.{0,80}\))?\.\w|^assert |^DID NOT (?:RAISE|WARN)|^Regex pattern did not/,
+  /^(?:AssertionError: )?(?:Arrays are not|Not equal to tolerance)/,
+  // Node.js
+  /^Expected (?:values|"actual") to be |^The (?:expression evaluated to|input did not match)|^Missing expected /,
+  // PHPUnit and Mockito
+  /^Failed asserting that |^Wanted but not invoked|^Argument\(s\) are different/,
+  // A test that waits in vain: its time limit, and the queries of Testing Library
+  /Exceeded timeout of .{1,20} for a test|^[Tt]est (?:timed out|timeout of) |^Timeout of \d+ms exceeded\. For async/,
+  /^Unable to find an (?:accessible )?element |^Found multiple elements /,
+])
+/** The actual and the wanted value. Compilers and parsers print them too, so this counts only in a test. */
+const EXPECTED = anyOf(
+  [
+    /^expected\b(?! (?:an?|view) (?!error))|^assertion |^should (?:be|not|throw)|^not equal:/,
+    /\bexpected\b.{0,200}\b(?:but|got|actual)\b|\bgot\b.{0,200}\b(?:want|expected)/,
+  ],
+  { flags: 'i' },
+)
+/** Other comparisons, which count only with the type of an assertion. Libraries also use that for their own errors. */
+const COMPARES = anyOf([
+  // unittest and pandas
+  /[!=]=|^\w{1,20}s differ: | not (?:equal|greater|less|raised|true|false|None|an instance|found in)\b/,
+  /^Calls not found|^Regex didn't match|^no logs of |\bunexpectedly | are different$/,
+  // AssertJ and Vitest
+  /^Expecting\b|^promise re\w{1,6} .{1,200} instead of /,
+])
+const TYPE = /^(?:Assert|Comparison|Expectation)/
+
+/** Returns whether a message only says that a test did not get what it expected. */
+export function isCommonAssertion(message: string, type: string | undefined, isInTest: boolean): boolean {
+  if (type === 'assertion' || WORDING.test(message)) return true
+  if (TYPE.test(type ?? '')) return message === '' ? isInTest : EXPECTED.test(message) || COMPARES.test(message)
+  // Go, Jasmine, SuperTest and Rust have no type for it.
+  return isInTest && [undefined, 'Error', 'panic'].includes(type) && EXPECTED.test(message)
+}
+
+/** The line with which a test runner names a failed test. */
+const HEADING = anyOf([
+  // pytest, unittest, Go and Vitest
+  /^_{1,80} (?<name>[^_].{0,300}?) _{1,80}$/,
+  /^\s*(?:--- )?FAIL: (?<name>\S{1,300})/,
+  /^\s*FAIL +\S.{0,300}? > (?<name>.{1,300})/,
+  // Jest, Node.js and TAP
+  /^\s*(?:●|✖|not ok \d{1,6}(?: -)?) (?<name>.{1,300}?)(?: \([\d.]{1,20}ms\))?$/,
+  // Mocha, Jasmine, RSpec, PHPUnit, ExUnit and JUnit 4; Minitest has the name in the next line.
+  /^\s*\d{1,4}\) (?!Failure:)(?<name>.{1,300})/,
+  /^(?<name>[A-Z][\w:]{1,200}#test_.{1,300}?) \[/,
+  // Rust, Maven, .NET, GoogleTest and testthat
+  /^thread '(?!main')(?<name>[^']{1,300})'/,
+  /^(?:\[ERROR\] )?(?<name>\S{1,300}) +(?:-- )?Time elapsed: /,
+  /^\s*Failed (?<name>\S{1,300}) \[/,
+  /^\[ RUN {6}\] (?<name>\S{1,300})/,
+  /^── Failure \(.{1,300}?\): (?<name>[^─]{1,300})/,
+])
+/** Lines above an error in which its heading is looked for: pytest prints the whole test in between. */
+const HEADING_LINES = 100
+
+/** Returns the line that names the test in which an error happened. */
+export const testHeading = (lines: readonly string[], { end, start }: Occurrence): string | undefined =>
+  lines.slice(Math.max(0, start - HEADING_LINES), Math.min(end, start + 2)).findLast((line) => HEADING.test(line))
+
+/** Returns the assertion that an error is about; undefined for other errors. */
+export function assertionOf(lines: readonly string[], error: Occurrence): Assertion | undefined {
+  const { message, type } = error
+  if (!isCommonAssertion(message, type, true)) return undefined
+  // A stored heading is redacted. That of Playwright has a line number and a rule.
+  const heading = redact(testHeading(lines, error) ?? '').text
+  const name = HEADING.exec(heading)?.groups?.['name']?.replaceAll(/:\d+| ─+$/g, '')
+  const place = placeInTest(lines, error)
+  if (!isCommonAssertion(message, type, (place ?? name) !== undefined)) return undefined
+  const { file, line } = place ?? error
+  return { test: name === undefined ? undefined : hashOf(name), file: file && basename(file), line }
+}
+
+export const showsTest = ({ file, test }: Assertion): boolean => (test ?? file) !== undefined
+
+/** Values that many tests have: a small number, a status code, a type, a mock without a name. */
+const COMMON_VALUE = /^(?:.{0,3}|undefined|null|spy|mock|vi\.fn\(\))$/
+
+/**
+ * Returns whether two assertions are the same one. `isExact`: their messages have the same values. `isAlike`: the texts
+ * around them have the same words.
+ */
+export function isSameAssertion(
+  ours: Assertion,
+  theirs: Assertion,
+  { isAlike, isExact, params }: { isAlike: boolean; isExact: boolean; params: readonly Param[] },
+): boolean {
+  const compare = (key: keyof Assertion): boolean | undefined =>
+    ours[key] === undefined || theirs[key] === undefined ? undefined : ours[key] === theirs[key]
+  const [test, file, line] = [compare('test'), compare('file'), compare('line')]
+  if (test === false || file === false) return false
+  // Lines move, but another line with other values is the next assertion of the test.
+  if (test) return line !== false || isExact
+  if (line !== undefined) return line || (isExact && isAlike)
+  const areBare = !showsTest(ours) && !showsTest(theirs)
+  return isExact && ((areBare && isAlike) || params.some(({ value }) => !COMMON_VALUE.test(value)))
+}

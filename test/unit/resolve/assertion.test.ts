@@ -1,0 +1,163 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { understand } from '../../../src/resolve/index.ts'
+import { bandOf, matchOf } from '../../support/shared-fix.ts'
+
+/* An assertion has the same words in every test, so its fix is known only for its own test. */
+
+type Output = (file: string, name: string, line: number) => string
+const action = 'Round the sum before it is stored.'
+
+const pytest =
+  (message: string, source = ''): Output =>
+  (file, name, line) =>
+    `=================================== FAILURES ===================================
+______________________________ test_${name} ______________________________
+
+    def test_${name}():${source}
+>       assert total() == 4
+E       ${message}
+
+test_${file}.py:${line}: AssertionError`
+
+const jest =
+  (message: string): Output =>
+  (file, name, line) =>
+    `FAIL ./${file}.test.js
+  ● ${name}
+
+    ${message}
+
+      at Object.<anonymous> (${file}.test.js:${line}:11)`
+
+const RUNNERS: Readonly<Record<string, Output>> = {
+  pytest: pytest('assert 3 == 4'),
+  'pytest with a long test': pytest('assert 3 == 4', '\n        step()'.repeat(40)),
+  'a mock of Python': pytest('AssertionError: expected call not found.'),
+  Jest: jest('expect(jest.fn()).toHaveBeenCalled()'),
+  'the time limit of Jest': jest('thrown: "Exceeded timeout of 5000 ms for a test.'),
+  'Testing Library': jest('TestingLibraryElementError: Unable to find an accessible element with the role "button"'),
+  unittest: (file, name, line) => `FAIL: test_${name} (test_${file}.Case.test_${name})
+----------------------------------------------------------------------
+Traceback (most recent call last):
+  File "/srv/shop/test_${file}.py", line ${line}, in test_${name}
+    self.assertTrue(is_paid)
+AssertionError: False is not true`,
+  Vitest: (file, name, line) => ` FAIL  ${file}.test.js > ${name}
+AssertionError: expected undefined to be truthy
+ ❯ ${file}.test.js:${line}:19`,
+  'Node.js': (file, name, line) => `✖ ${name} (${line}.7ms)
+  AssertionError [ERR_ASSERTION]: Missing expected exception.
+      at TestContext.<anonymous> (file:///srv/shop/${file}.test.mjs:${line}:8)`,
+  Jasmine: (file, name, line) => `1) ${name}
+  Message:
+    Expected function to throw an exception.
+  Stack:
+        at UserContext.<anonymous> (/srv/shop/spec/${file}.spec.js:${line}:15)
+
+1 spec, 1 failure`,
+  Go: (file, name, line) =>
+    `--- FAIL: Test_${name} (0.00s)\n    ${file}_test.go:${line}: expected an error, got nil\nFAIL`,
+  Rust: (file, name, line) =>
+    `thread '${name}' panicked at src/${file}.rs:${line}:5:\nassertion failed: result.is_ok()`,
+  JUnit: (file, name, line) => `1) ${name}(${file}Test)
+java.lang.AssertionError
+\tat org.junit.Assert.fail(Assert.java:87)
+\tat ${file}Test.${name}(${file}Test.java:${line})`,
+  PHPUnit: (file, name, line) => `There was 1 failure:
+
+1) Case::test_${name}
+Failed asserting that false is true.
+
+/srv/shop/tests/${file}Test.php:${line}`,
+  RSpec: (file, name, line) => `Failures:
+
+  1) Case ${name}
+     Failure/Error: expect(total).to eq(4)
+
+       expected: 4
+            got: 3
+
+       (compared using ==)
+     # ./spec/${file}_spec.rb:${line}:in 'block (2 levels) in <top (required)>'`,
+  Testify: (file, name, line) => `--- FAIL: Test_${name} (0.00s)
+    ${file}_test.go:${line}: 
+        \tError Trace:\t/srv/shop/${file}_test.go:${line}
+        \tError:      \tNot equal: 
+        \t            \texpected: 4
+        \t            \tactual  : 3
+        \tTest:       \tTest_${name}
+FAIL`,
+  Maven: (file, name, line) => `[ERROR] shop.${file}Test.${name} -- Time elapsed: 0.0${line} s <<< FAILURE!
+org.opentest4j.AssertionFailedError: expected: <4> but was: <3>
+\tat org.junit.jupiter.api.AssertionFailureBuilder.build(AssertionFailureBuilder.java:151)
+\tat shop.${file}Test.${name}(${file}Test.java:${line})
+\tat java.base/java.lang.reflect.Method.invoke(Method.java:580)`,
+  Minitest: (file, name, line) => `  1) Failure:
+Case#test_${name}_of_${file} [test/${file}_test.rb:${line}]:
+Expected false to be truthy.`,
+  ExUnit: (file, name, line) => `  1) test ${name} (Case)
+     test/${file}_test.exs:${line}
+     Expected exception ArgumentError but nothing was raised
+
+1 test, 1 failure`,
+  testthat: (file, name, line) =>
+    `${`── Failure ('test-${file}.R:${line}:1'): ${name} `.padEnd(80, '─')}\nExpected FALSE to be TRUE.`,
+}
+
+for (const [runner, output] of Object.entries(RUNNERS))
+  test(`${runner}: a fix is known for its test after lines have moved, and not for another test`, () => {
+    const shared = { error: output('cart', 'sums', 4), action }
+    const asked = [output('cart', 'sums', 9), output('cart', 'ships', 9), output('stock', 'sums', 4)]
+    assert.deepEqual(
+      asked.map((text) => bandOf(shared, text)),
+      ['known', 'similar', 'similar'],
+    )
+  })
+
+test('a test is recognised although its stored name is redacted', () => {
+  const error = jest('expect(received).toBe(expected)')('cart', 'reads /home/ann/cart.json', 4)
+  assert.equal(bandOf({ error, action }, error), 'known')
+})
+
+test('other values in the same line are the same assertion, and in another line the next one', () => {
+  const shared = { error: pytest('assert 3 == 4')('cart', 'sums', 4), action }
+  assert.equal(bandOf(shared, pytest('assert 5 == 4')('cart', 'sums', 4)), 'known')
+  assert.equal(bandOf(shared, pytest('assert 5 == 4')('cart', 'sums', 7)), 'similar')
+})
+
+test('a possible match says that the test may be another one', () => {
+  const output = pytest('assert 3 == 4')
+  const match = matchOf({ error: output('cart', 'sums', 4), action }, output('cart', 'ships', 9))
+  assert.deepEqual(match?.differs, ['may be another test or assertion'])
+})
+
+test('a message that was shared without its test is known for itself, and in a test by its own values', () => {
+  const [common, specific] = ['AssertionError: assert 0 == 1', "AssertionError: assert 'Europe/Oslo' == 'Etc/UTC'"]
+  const bands = (error: string): readonly unknown[] =>
+    [error, pytest(error)('cart', 'sums', 4)].map((text) => bandOf({ error, action }, text))
+  assert.deepEqual(bands(common), ['known', 'similar'])
+  assert.deepEqual(bands(specific), ['known', 'known'])
+})
+
+test('a fix that helped against one assertion is not known for all of them', () => {
+  const shared = { error: 'OperationalError: no such table: carts', action }
+  const output = pytest('assert 3 == 4')
+  assert.notEqual(bandOf(shared, output('stock', 'ships', 9), [output('cart', 'sums', 4)]), 'known')
+})
+
+test('an error of a library is the same problem in every test, even with the type of an assertion', () => {
+  for (const message of [
+    'AssertionError: Torch not compiled with CUDA enabled',
+    'AssertionError: Expected a `Response` to be returned from the view',
+    'RuntimeError: The default Firebase app has not been initialized',
+  ]) {
+    const output = pytest(message)
+    assert.equal(bandOf({ error: output('cart', 'sums', 4), action }, output('stock', 'ships', 9)), 'known', message)
+  }
+})
+
+test('reads why Node.js cancelled a test', () => {
+  const text = "✖ failing tests:\n\ntest at cart.test.mjs:2:1\n✖ sums (202.03ms)\n  'test timed out after 200ms'"
+  assert.equal(understand({ text }).primary?.message, 'test timed out after 200ms')
+})
