@@ -68,12 +68,14 @@ export interface Draft {
   readonly end: number
   /** The lines within the span that quote the output of another program, which is read like a text of its own. */
   readonly output?: { readonly from: number; readonly to: number; readonly indent?: string } | undefined
+  /** A library raised this exception and caught it itself, as a part of its normal work. */
+  readonly isInternal?: boolean
   /** The cause, printed within the span. */
   readonly cause?: Draft | undefined
 }
 
 /** An error in a text, with its template and role. Its `code` is canonical: `TS2307`, `npm:E404`, `curl:7`. */
-export interface Occurrence extends Omit<Draft, 'cause' | 'firstWins' | 'output' | 'wrapper'> {
+export interface Occurrence extends Omit<Draft, 'cause' | 'firstWins' | 'isInternal' | 'output' | 'wrapper'> {
   /** True if the code identifies the problem by itself. */
   readonly strong: boolean
   readonly template: string

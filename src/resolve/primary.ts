@@ -136,17 +136,36 @@ function explanationTest(failure: Draft, lines: readonly string[]): (draft: Draf
   return isAssertion(failure) && STATUSES.every((status) => status.test(shown)) ? isException : () => false
 }
 
+/** An error with the bonus for its place in a chain of causes. */
+type Link = Chosen & { readonly bonus: number }
+
 /** Returns an error and its chain of causes. */
-function causeChain(draft: Draft): (Chosen & { readonly root: boolean })[] {
+function causeChain(draft: Draft): Link[] {
   const chain: Draft[] = []
   for (let link: Draft | undefined = draft; link !== undefined; link = explainsCause(link) ? undefined : link.cause)
     chain.push(link)
+  const root = chain.findLastIndex((link, at) => !isRestated(link, chain.slice(0, at)))
   return chain.map((link, at) => ({
     draft: link,
     role: draft.wrapper === true ? 'wrapper' : at === 0 || at === chain.length - 1 ? 'other' : 'cause',
     outer: at > 0 ? draft : undefined,
-    root: at === chain.length - 1 && at > 0,
+    bonus: at > root ? -ROOT_BONUS : at === root && at > 0 ? rootBonus(link) : 0,
   }))
+}
+
+/** A cause without a message is a library's internal signal; the outer error says what is wrong. */
+const rootBonus = ({ message }: Draft): number => (message === '' ? -ROOT_BONUS : ROOT_BONUS)
+
+/** A message that says what failed, but not why: "Unable to configure handler 'file'". */
+const WITHOUT_REASON = /^(?:unable|failed|could not|error|an? (?:error|exception))\b[^:]*$/i
+
+/** Returns whether a library put its own exception into words: `KeyError: 'RGBA'`, "cannot write mode RGBA as JPEG". */
+function isRestated({ isInternal, message, type }: Draft, outer: readonly Draft[]): boolean {
+  const next = outer.at(-1)?.message
+  if (!isInternal || next === undefined) return false
+  // The message of a KeyError is only the key. Any other that is repeated has merely been wrapped.
+  if (outer.some((one) => one.message.includes(message))) return type === 'KeyError'
+  return /[a-z] [a-z]/i.test(next) && !WITHOUT_REASON.test(next)
 }
 
 /** An error must be this many characters longer than its cause to count as explaining it. */
@@ -170,11 +189,8 @@ function explainsCause({ cause, message, type = '' }: Draft): boolean {
   return inner !== '' && (isRepeated || isStatus) && outer.length > inner.length + EXPLANATION_CHARS
 }
 
-function weigh(chosen: Chosen & { readonly root: boolean }, position: number, { exitCode }: Run): number {
-  const { draft } = chosen
-  let score = draft.weight
-  // A cause without a message is a library's internal signal; the outer error says what is wrong.
-  if (chosen.root) score += draft.message === '' ? -ROOT_BONUS : ROOT_BONUS
+function weigh({ bonus, draft }: Link, position: number, { exitCode }: Run): number {
+  let score = draft.weight + bonus
   score += draft.firstWins === true ? -LAST_BONUS * position : LAST_BONUS * position
   if (draft.message === '' && draft.type === undefined) score -= 20
   if (draft.wrapper === true) score -= LAST_BONUS

@@ -26,7 +26,9 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
   const last = depth < LINKS_MAX && HEAD.test(lines[link] ?? '') ? traceback(lines, link, depth + 1) : undefined
   if (!last) return { ...found, end: found.cause?.end ?? found.end }
   // PyTorch prints the error of a worker below its own.
-  return lines[link]?.startsWith('Original ') ? { ...found, end: last.end, cause: last } : causedBy(last, found)
+  if (lines[link]?.startsWith('Original ')) return { ...found, end: last.end, cause: last }
+  const frames = lines.slice(at, found.end).filter((line) => /^\s*File /.test(line))
+  return causedBy(last, { ...found, isInternal: isInternal(found, frames) })
 }
 
 /** Reads one traceback of a chain. The cause of an `ExceptionGroup` is its first member. */
@@ -86,6 +88,22 @@ function endOfMessage(lines: readonly string[], at: number, isIPython: boolean):
 /** Returns whether a traceback ends in the pipe to another process, whose own error is the cause. */
 const isLostWorker = (lines: readonly string[], start: number, end: number): boolean =>
   /multiprocessing[/\\]connection\.py/.test(lines.slice(start, end).findLast((line) => /^\s*File "/.test(line)) ?? '')
+
+/** The exceptions with which Python's own operations fail, and which libraries catch to say what was wrong. */
+const LOOKUP = /^(?:Key|Index|Attribute|Value|Type)Error$|^InvalidOperation$/
+/** A file of an installed package or of the standard library. */
+const LIBRARY = /(?:site|dist)-packages|[/\\](?:lib[/\\]python\d|Lib[/\\])|\.p(?:xi|yx)\b|<frozen /
+/** An exception that passed more frames was not expected where it was caught. */
+const INTERNAL_FRAMES_MAX = 3
+
+/** Returns whether a library caught its own exception. `frames`: the lines with its files, from the catch to the raise. */
+export const isInternal = ({ message, type = '' }: Draft, frames: readonly string[]): boolean =>
+  LOOKUP.test(type) &&
+  frames.length > 0 &&
+  frames.length <= INTERNAL_FRAMES_MAX &&
+  frames.every((frame) => LIBRARY.test(frame)) &&
+  // These show that two versions do not fit.
+  !/^module '|unexpected keyword argument/.test(message)
 
 /** Appends an exception to the end of a chain of causes. */
 export const causedBy = (last: Draft, first: Draft): Draft => ({

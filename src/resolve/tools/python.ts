@@ -1,6 +1,6 @@
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { continued, endOf, findBelow, type ContextReader, shortType, type Tool } from '../parse/tool.ts'
-import { causedBy, LINK, LINKS_MAX } from '../parse/traceback.ts'
+import { causedBy, isInternal, LINK, LINKS_MAX } from '../parse/traceback.ts'
 
 const py = { family: 'python', language: 'python' } as const
 const lint = { ...py, isCompiler: true } as const
@@ -54,7 +54,11 @@ function readPytestError(draft: Draft, lines: readonly string[], at: number, dep
   if (depth === LINKS_MAX || !findBelow(lines, end, LINK, 4)) return found
   const next = endOf(lines, end, /^(?!E {2}|_{3,} \w|={3})/, FRAME_LINES_MAX)
   if (!lines[next]?.startsWith('E  ')) return found
-  return causedBy(readPytestError({ ...draft, start: next }, lines, next, depth + 1), found)
+  const above = lines.slice(Math.max(0, at - FRAME_LINES_MAX), end + 2)
+  const own = above.slice(above.findLastIndex((line) => /^_{3,} \w/.test(line) || LINK.test(line)) + 1)
+  const frames = own.filter((line) => /^(?:[A-Za-z]:)?[^\s:]{1,300}:\d{1,7}:(?: |$)/.test(line))
+  const last = readPytestError({ ...draft, start: next }, lines, next, depth + 1)
+  return causedBy(last, { ...found, isInternal: isInternal(found, frames) })
 }
 /** Restores a message that pytest's summary truncated with `...`, using the full report above. */
 const restoreTruncated: ContextReader = (draft, lines, at) => {
