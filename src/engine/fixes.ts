@@ -9,6 +9,7 @@ import {
   type Fit,
   isAboutContext,
   isForOtherName,
+  isForOtherTest,
   isGeneric,
   isHowTo,
   isRecognised,
@@ -303,7 +304,7 @@ const isExactFix = (fix: Fix): boolean =>
 
 /**
  * Turns matches into fixes, and counts those that would add nothing: repeats of an advice, and fixes for other names
- * beside the one for this name.
+ * or tests beside the one for this error.
  */
 function fixesOf(problem: Problem, { failing, fits, heads, limit, matches, screenedMax, strict }: BestMatches) {
   const failed = offersOf([...matches, ...failing].filter(hasFailedHere), heads, problem)
@@ -313,7 +314,7 @@ function fixesOf(problem: Problem, { failing, fits, heads, limit, matches, scree
   for (const offer of withUsualFix(offersOf(matches, heads, problem), problem)) {
     const { head, weighed } = offer
     const { band, match } = weighed
-    if (band === 'similar' && isForOtherName(match) && all.some(isExactFix)) {
+    if (band === 'similar' && (isForOtherName(match) || isForOtherTest(match)) && all.some(isExactFix)) {
       redundant += 1
       continue
     }

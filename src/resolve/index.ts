@@ -17,6 +17,7 @@ export {
   FAILED_BEFORE,
   isAboutContext,
   isForOtherName,
+  isForOtherTest,
   type ScoredCandidate,
   judged,
   KNOWN_MIN,

@@ -151,6 +151,15 @@ test('fixes for other names are shown only after the one for this name has faile
   assert.ok(actionsOf(world.run(20).resolve('a', noDatabase('shop'))).actions.includes('Restore the nightly dump'))
 })
 
+test('among fixes for the same assertion in many tests, an answer has only the one for its test', () => {
+  const failure = (at: number): string => `--- FAIL: TestRate${at} (0.00s)\n    rates_test.go:${at}: got 3, want 4`
+  const world = swarmWith(
+    [],
+    times(40, (at) => ({ error: failure(at + 10), action: `Renew the fixture ${at + 10}` })),
+  )
+  assert.deepEqual(actionsOf(world.resolve('a', failure(12))), { actions: ['Renew the fixture 12'], more: 0 })
+})
+
 test('many fixes for another system do not hide the one that fits', () => {
   const forMac = times(25, (at) => ({ error: ERROR, action: `Use script ${at}`, applies: { os: ['darwin'] } }))
   const world = swarmWith(forMac, [{ error: ERROR, action: 'Seed the rates' }])

@@ -352,6 +352,8 @@ function contextDifference({ bound }: Comparison, { assertion, excerpt }: Proble
   return lacking === undefined ? (assertion ? OTHER_TEST : OTHER_DETAILS) : NO_MENTION + lacking
 }
 
+export const isForOtherTest = ({ differs }: Pick<Match, 'differs'>): boolean => differs.includes(OTHER_TEST)
+
 /** Returns true for an entry of `differs` that is about the text around the message. */
 export const isAboutContext = (difference: string): boolean =>
   difference === OTHER_DETAILS || difference === OTHER_TEST || difference.startsWith(NO_MENTION)
