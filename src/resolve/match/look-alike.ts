@@ -233,7 +233,9 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     // A fix that has a title about the message, and shows no test, is advice for any test.
     if (!shown.assertion || (!showsTest(shown.assertion) && !shown.isUntitled && shown.titled >= TITLED_MIN))
       return false
-    const signs = { isAlike: around >= AROUND_MIN, isExact: isExact || message + variant.template === '', params }
+    // An assertion without a message has no exact fingerprint.
+    const areEmpty = message === '' && variant.template === ''
+    const signs = { isAlike: around >= AROUND_MIN, isExact: isExact || areEmpty, params }
     return !isSameAssertion(assertion, shown.assertion, signs)
   }
 

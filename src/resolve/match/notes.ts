@@ -5,6 +5,7 @@ import { mask } from '../mask.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { isNoise } from '../parse/noise.ts'
 import { indent, isFrame, isStack } from '../parse/tool.ts'
+import { CARETS } from '../text/clean.ts'
 import { lacksReason } from './generic.ts'
 import { outerType, subjectOf } from './names.ts'
 import { isDistinctive } from './words.ts'
@@ -22,7 +23,6 @@ const SOURCE = /^\s*(?:--> |[┌╭]─|(?:\d+\s*)?[|│]|\^|~)/
 const FILE = /^\s+[\w@-]*[./][\w@./-]+$/
 /** The first line of a boxed source excerpt, as Gleam prints it. */
 const BOX = /^\s*┌─ /
-const CARET = /^\s*[~^]+$/
 /** The label with which rustc says which types are mismatched. */
 const TYPES = /\^ expected `?([^`\n]{1,200})`?, found `?([^`\n]{1,200})/
 const NOTES_MAX = 4
@@ -42,7 +42,7 @@ export function notesOf(lines: readonly string[], primary: Occurrence): readonly
   // Both types are one word, so that both must be the same.
   if (expected !== undefined) return [`${outerType(expected)} ${outerType(found ?? '')}`]
   // A line of source code differs in every project. It counts only below a vague message such as "invalid syntax".
-  const hasSource = isStack(lines[primary.start]) || CARET.test(lines[primary.start + 2] ?? '')
+  const hasSource = isStack(lines[primary.start]) || CARETS.test(lines[primary.start + 2] ?? '')
   if (hasSource && isDistinctive(primary.template)) return []
   // TypeScript explains a mismatch from the outside in, so its last line has the cause.
   const innermost = primary.tool === 'tsc' ? detailLines(lines, primary, DETAIL_LINES_MAX).at(-1) : undefined

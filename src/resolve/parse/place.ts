@@ -55,6 +55,9 @@ const placesIn = (lines: readonly string[]): readonly Place[] =>
     const frame = file.endsWith('.go') ? GO_ROUTINE.exec(lines[at - 1] ?? '') : ROUTINE.exec(line.slice(0, 600))
     return [{ file, line: Number(row), routine: frame?.groups?.['name'] }]
   })
+/** Returns the source locations in the lines of an error, such as its stack. */
+const placesWithin = (lines: readonly string[], { end, start }: Draft): readonly Place[] =>
+  placesIn(lines.slice(start, Math.min(end, start + LINES_MAX)))
 export const basename = (file: string): string => file.split(/[/\\]/).at(-1) ?? file
 
 /** The place that threw an error, in the user's code or in an installed package. */
@@ -68,9 +71,8 @@ export interface Thrower {
 
 /** Returns the place that threw an error; undefined if the text names none. */
 export function throwerOf(lines: readonly string[], error: Draft): Thrower | undefined {
-  const { end, language, start } = error
-  const within = placesIn(lines.slice(start, Math.min(end, start + LINES_MAX)))
-  const { file, line, routine } = within.at(language === 'python' ? -1 : 0) ?? { ...error, routine: undefined }
+  const innermost = placesWithin(lines, error).at(error.language === 'python' ? -1 : 0)
+  const { file, line, routine } = innermost ?? { ...error, routine: undefined }
   if (!file) return undefined
   return INSTALLED.test(file) ? { file: basename(file) } : { file: basename(file), line, routine }
 }
@@ -79,12 +81,11 @@ export function throwerOf(lines: readonly string[], error: Draft): Thrower | und
 const TEST_FILE = /(?:^|[/\\_.-])(?:tests?|specs?)[/\\_.-]|[a-z\d](?:Tests?|Spec|IT)\.\w{1,7}$/
 
 /** Returns the outermost location of an error in a file of tests: the test itself, and not its helper. */
-export function placeInTest(
-  lines: readonly string[],
-  { end, file, language, line, start }: Draft,
-): Place | undefined {
-  const within = placesIn(lines.slice(start, Math.min(end, start + LINES_MAX)))
-  const tests = within.filter((place) => TEST_FILE.test(place.file) && !INSTALLED.test(place.file))
+export function placeInTest(lines: readonly string[], error: Draft): Place | undefined {
+  const { file, language, line } = error
+  const tests = placesWithin(lines, error).filter(
+    (place) => TEST_FILE.test(place.file) && !INSTALLED.test(place.file),
+  )
   const own = file && line && TEST_FILE.test(file) ? { file, line } : undefined
   return tests.at(language === 'python' ? 0 : -1) ?? own
 }

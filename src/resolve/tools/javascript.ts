@@ -249,7 +249,7 @@ export const javascript: readonly Tool[] = [
     ...compiler,
     names: 'webpack',
     errors: [
-      /^(?:\[webpack-cli\] (?:✖ )?)(?<message>Invalid (?:configuration|options) object\. .{1,200} API schema\.)$/,
+      /^\[webpack-cli\] (?:✖ )?(?<message>Invalid (?:configuration|options) object\. .{1,200} API schema\.)$/,
       [
         /^\s{0,40}(?:\[\w[\w-]{0,20}\] |Error: )?(?<message>Module (?:not found|parse failed|build failed)(?::| \().*)$/,
         (draft, lines, at) => {
