@@ -61,7 +61,10 @@ export const RULES: readonly (readonly [name: string, source: string])[] = [
   ],
   // The number at the end of a library's name is its version.
   ['path', String.raw`(?<![\w/.\\-])(?:[\w.@+%=~/-]{0,200}\/)?[\w+-]{1,80}\.so(?:\.\d{1,6}){1,4}`],
-  ['path', String.raw`(?<![\w/.\\-])(?:[A-Za-z]:[\\/]|~(?:\\|(?![\w~/])))[^\s:*?"'<>|()]{0,300}(?::\d{1,7}){0,2}`],
+  [
+    'path',
+    String.raw`(?<![\w/.\\-])(?:[A-Za-z]:[\\/]|~(?:\\|(?![\w~/])))[^\s:*?"'<>|()]{0,300}(?<![,;\]])(?::\d{1,7}){0,2}`,
+  ],
   [
     'path',
     String.raw`(?<![\w/.-])(?:~|\.{1,2})?\/[\w.@+%=~-]{1,120}(?:\/[\w.@+%=~-]{1,120}){0,40}\/?(?::\d{1,7}){0,2}`,
@@ -69,7 +72,7 @@ export const RULES: readonly (readonly [name: string, source: string])[] = [
   ['path', String.raw`(?<![\w/.-])[\w.@+-]{1,80}(?:\/[\w.@+-]{1,120}){2,40}\/?(?::\d{1,7}){0,2}`],
   [
     'path',
-    String.raw`(?<![\w/.-])${NO_PACKAGE}[\w@+-][\w.@+-]{0,80}(?:\/[\w.@+-]{1,120}){0,40}\.${EXTENSIONS}\b(?!\.\w|\()(?::\d{1,7}){0,2}`,
+    String.raw`(?<![\w/.-])${NO_PACKAGE}(?:\.{1,2}\\)?[\w@+-][\w.@+-]{0,80}(?:[\\/][\w.@+-]{1,120}){0,40}\.${EXTENSIONS}\b(?!\.\w|\()(?::\d{1,7}){0,2}`,
   ],
   // A size or a time is a number, however many digits it has.
   ['number', String.raw`(?<![\w.,-])\d{7,20} (?:bytes|[mun]s)\b`],

@@ -5,6 +5,7 @@ import type { Param } from './occurrence.ts'
 import { OTHER_VERSIONS } from './other-versions.ts'
 import { wordingOf } from './parse/all.ts'
 import type { Wording } from './parse/tool.ts'
+import { PathAliases } from './text/path-aliases.ts'
 
 export interface Masked {
   /** The message with a placeholder for everything that varies between occurrences. */
@@ -22,19 +23,26 @@ const SIGNIFICANT = /^(?:None|NoneType|null|NULL|undefined|nil|self|exports|Err|
 /** Replaces names, paths and numbers of a message by placeholders. Linear in its length. */
 export function mask(message: string, tool = ''): Masked {
   const params: Param[] = []
+  const aliases = new PathAliases()
   const add: AddParam = (kind, value) => {
     // A message may name its host again, in quotes.
     const isHost = kind === 'name' && params.some((one) => one.kind === 'host' && one.value.startsWith(`${value}:`))
     if (params.length < PARAMS_MAX && value !== '')
-      params.push({ kind: isHost ? 'host' : kind, value: value.slice(0, 200) })
+      params.push({ kind: isHost ? 'host' : kind, value: aliases.undo(value).slice(0, 200) })
   }
-  const text = reworded(message.slice(0, MESSAGE_CHARS_MAX).replaceAll(/\s+/g, ' ').trim(), tool)
+  const text = reworded(aliases.apply(message.slice(0, MESSAGE_CHARS_MAX)).replaceAll(/\s+/g, ' ').trim(), tool)
   const template = text.replaceAll(ALL, (hit: string, ...rest: unknown[]) => {
     const rule = RULES[rest.findIndex((group, at) => at < RULES.length && group !== undefined)]?.[0] ?? 'keep'
     const before = text.slice(Math.max(0, Number(rest[RULES.length]) - 24), Number(rest[RULES.length]))
     return replaced(rule, hit, before, add)
   })
-  return { template: template.replaceAll(/(?:<q>, ){2,}/g, '<q>, ').replace(/(?<![\s.:;,])[\s.:;,]+$/, ''), params }
+  return {
+    template: aliases
+      .undo(template)
+      .replaceAll(/(?:<q>, ){2,}/g, '<q>, ')
+      .replace(/(?<![\s.:;,])[\s.:;,]+$/, ''),
+    params,
+  }
 }
 
 function replaced(rule: string, hit: string, before: string, add: AddParam): string {

@@ -11,6 +11,7 @@ import { isHeading, KEYWORD, lastLinesOf, whole } from './parse/generic.ts'
 import { isRoutine, isSymptom } from './parse/noise.ts'
 import { languageOf, placeOf } from './parse/place.ts'
 import { withReason } from './parse/reason.ts'
+import { PathAliases } from './text/path-aliases.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
 import {
@@ -41,7 +42,9 @@ export interface Parsed {
 
 /** Finds the errors in terminal text. Never throws; linear in the text. */
 export function parse(text: string, exitCode?: number): Parsed {
-  const cleaned = clean(text)
+  const aliases = new PathAliases()
+  const printed = clean(text)
+  const cleaned = { ...printed, lines: printed.lines.map((line) => aliases.apply(line)) }
   const steps = failedSteps(cleaned.lines)
   const loud = scan(cleaned, steps)
   // A scheduler logs a job's output at a quiet level such as INFO, and only the job's failure as an error.
@@ -79,12 +82,17 @@ export function parse(text: string, exitCode?: number): Parsed {
   if (last) drafts.push(last)
   const noise = drafts.length > 1 ? [...testNoise(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
   const chosen = choose(drafts, { exitCode, lines: cleaned.lines, steps, noise }, counts)
+  const named = (draft: Draft): Draft => ({
+    ...draft,
+    message: aliases.undo(draft.message),
+    file: draft.file && aliases.undo(draft.file),
+  })
   return {
-    cleaned,
     occurrences: chosen.map(({ draft, role }) =>
-      occurrenceOf(located(withReason(draft, cleaned.lines), cleaned.lines), role),
+      occurrenceOf(named(located(withReason(draft, cleaned.lines), cleaned.lines)), role),
     ),
-    outer: chosen[0]?.outer,
+    cleaned: { ...cleaned, lines: cleaned.lines.map((line) => aliases.undo(line)) },
+    outer: chosen[0]?.outer && named(chosen[0].outer),
     hasCause: chosen[0]?.draft.cause !== undefined,
     count,
     environment: drafts.length === 0 ? [] : environmentOf(cleaned.lines),

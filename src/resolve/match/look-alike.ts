@@ -352,9 +352,9 @@ const refusedAction = (template: string): string | undefined => /(?<=to perform:
 export const differ = <Value>(a: Value | undefined, b: Value | undefined): boolean =>
   a !== undefined && b !== undefined && a !== b
 
-/** Returns the host of the first address, or the name of the first file. All files below `/usr` count as one. */
+/** Returns the host of the first address, or the name of the first file. The system's files below `/usr` count as one. */
 function targetOf(params: readonly Param[]): string | undefined {
   const { kind, value } = params.find((one) => one.kind === 'path' || one.kind === 'url') ?? {}
   const parts = value?.split(/[/\\]/).filter(Boolean)
-  return kind === 'url' ? parts?.[1] : value?.startsWith('/usr/') ? '/usr' : parts?.at(-1)
+  return kind === 'url' ? parts?.[1] : /^\/usr\/(?!src\/)/.test(value ?? '') ? '/usr' : parts?.at(-1)
 }

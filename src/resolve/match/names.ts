@@ -56,15 +56,33 @@ export function namesDiffer(ours: readonly Param[], theirs: readonly Param[]): b
 /** Returns a method without its class. One that all classes have, such as `__init__`, keeps it. */
 const withoutClass = (method: string): string => method.replace(/^_?[A-Z]\w*\.(?!__)/, '')
 
+/** An absolute path outside the folders of the system. */
+const IN_CHECKOUT = /^(?!\/(?:etc|run|dev|proc|sys|lib\w*|usr(?!\/src)|var\/(?:run|log))\/)(?:~|[A-Za-z]:)?[/\\]/
+const INSTALLED = /^(?:node_modules|(?:site|dist)-packages|vendor)$/
+
+/**
+ * Returns whether two paths name one file in two checkouts: they end in the same folder and name. Those of two packages
+ * may too, but they have a parent in common: `packages/cart/dist/index.js` and `packages/stock/dist/index.js`.
+ */
+function isSameFile(a: string, b: string): boolean {
+  if (!IN_CHECKOUT.test(a) || !IN_CHECKOUT.test(b)) return false
+  const [ours = [], theirs = []] = [a, b].map((path) => path.split(/[/\\]+/).reverse())
+  const shared = ours.findIndex((name, at) => name !== theirs[at])
+  const parent = shared + 1
+  const areSiblings = parent < ours.length - 1 && ours[parent] === theirs[parent]
+  const isInstalled = [...ours.slice(shared), ...theirs.slice(shared)].some((name) => INSTALLED.test(name))
+  return shared >= 2 && !areSiblings && !isInstalled
+}
+
 /** Returns whether two messages have the same values in the same places. Python before 3.10 omits a method's class. */
 export const haveSameValues = (ours: readonly Param[], theirs: readonly Param[]): boolean =>
   ours.length === theirs.length &&
   ours.length < PARAMS_MAX &&
   ours.every(({ kind, value }, at) => {
     const other = theirs[at]?.value ?? ''
-    return (
-      value === other || (kind === 'function' && (withoutClass(value) === other || withoutClass(other) === value))
-    )
+    if (value === other) return true
+    if (kind === 'path') return isSameFile(value, other)
+    return kind === 'function' && (withoutClass(value) === other || withoutClass(other) === value)
   })
 
 /** Code that is no plain name: a token, a macro, or a type such as `&str`, `char*`, `u8`, `string[]` and `Box<T>`. */

@@ -105,11 +105,11 @@ export const shells: readonly Tool[] = [
     language: 'shell',
     errors: [
       [
-        /^\s*(?!node: \S*\.env|(?:[Ee]rror|ERROR|\d+): (?:\S{1,200}: )?not found)(?:[\w./@-]+: (?:(?:line )?\d+:\s+)?){0,2}(?:eval: )?(?<name>\[{0,2}[\w.+/@-]{1,200})(?:: (?:command )?| command )not found$/,
+        /^\s*(?!node: \S*\.env|(?:[Ee]rror|ERROR|\d+): (?:\S{1,200}: )?not found)(?:[\w./@~-]+: (?:(?:line )?\d+:\s+)?){0,2}(?:eval: )?(?<name>\[{0,2}[\w.+/@~-]{1,200})(?:: (?:command )?| command )not found$/,
         "command not found: '$<name>'",
       ],
       [
-        /^(?:(?:[\w./-]{1,120}|\(eval\)):(?:\d+:)? ?)?(?:command not found:|Unknown command:?) '?(?<name>[^\s']{1,200}?)'?$/,
+        /^(?:(?:[\w./~-]{1,120}|\(eval\)):(?:\d+:)? ?)?(?:command not found:|Unknown command:?) '?(?<name>[^\s']{1,200}?)'?$/,
         "command not found: '$<name>'",
       ],
       [
@@ -139,12 +139,12 @@ export const shells: readonly Tool[] = [
       ],
       // zsh puts the reason before the name; the template restores bash's order.
       [
-        /^(?:(?:[\w./-]{1,120}|\(eval\)):(?:\w{1,30}:)?(?:\d{1,6})?:? )?permission denied: (?<name>\S.{0,300})$/,
+        /^(?:(?:[\w./~-]{1,120}|\(eval\)):(?:\w{1,30}:)?(?:\d{1,6})?:? )?permission denied: (?<name>\S.{0,300})$/,
         '$<name>: Permission denied',
       ],
 
       /^(?<file>[^\s:]{1,200}): (?:-c: )?line (?<line>\d+):\s+(?<message>(?![\s`]|\d+ (?:Killed|Segm|Abort|Term|Bus|Float|Illegal|Trace|Hangup)|warning: ).*)$/,
-      /^(?<file>(?:[\w./-]{1,200}\.\w{1,8}|[\w./-]{0,120}\/[\w.-]{1,80}|\w{0,10}sh|eval|entrypoint\S{0,40})): (?:line )?(?<line>\d{1,6}): (?<message>(?:(?:[\w.[/=!<>-]{1,120}|\.): ){0,2}(?:Syntax error|syntax error|cannot (?:open|create)|can't (?:cd|shift)|Permission denied|bad |Bad |Illegal |is read only|not in a function|unexpected operator|arithmetic expression|division by zero|parameter |Directory nonexistent|Is a directory|Exec format error|No such file|not enough|too many|expected |missing |invalid ).{0,300})/,
+      /^(?<file>(?:[\w./~-]{1,200}\.\w{1,8}|[\w./~-]{0,120}\/[\w.-]{1,80}|\w{0,10}sh|eval|entrypoint\S{0,40})): (?:line )?(?<line>\d{1,6}): (?<message>(?:(?:[\w.[/=!<>-]{1,120}|\.): ){0,2}(?:Syntax error|syntax error|cannot (?:open|create)|can't (?:cd|shift)|Permission denied|bad |Bad |Illegal |is read only|not in a function|unexpected operator|arithmetic expression|division by zero|parameter |Directory nonexistent|Is a directory|Exec format error|No such file|not enough|too many|expected |missing |invalid ).{0,300})/,
     ],
     weak: [
       [

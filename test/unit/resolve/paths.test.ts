@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { mask } from '../../../src/resolve/mask.ts'
+import { understand } from '../../../src/resolve/index.ts'
+import { fixtures } from '../../support/resolve-fixtures.ts'
+import { effort } from '../../support/effort.ts'
+import { bandOf } from '../../support/shared-fix.ts'
+
+/* Colleagues keep one project in different folders, with any characters in their names. */
+
+const FOLDERS = [
+  'My Projects',
+  'web dev',
+  'OneDrive - Acme, Inc',
+  'New folder (2)',
+  'Área de Trabalho',
+  '桌面',
+  "Ana's R&D",
+  'app/(shop)/[id]',
+]
+const inFolder = (text: string, folder: string): string => text.replaceAll('/srv/shop/', `/home/ana/${folder}/`)
+const primaryOf = (text: string) => understand({ text }).primary
+
+const withPaths = fixtures().filter(({ text }) => text.includes('/srv/shop/'))
+for (const [nth, folder] of FOLDERS.entries())
+  test(`errors in the folder "${folder}" have their usual template`, () => {
+    const changed = withPaths
+      .filter((_, at) => effort(at % FOLDERS.length === nth, true))
+      .filter(
+        ({ text }) =>
+          primaryOf(inFolder(text, folder))?.template !==
+          primaryOf(inFolder(text, 'x'.repeat(folder.length)))?.template,
+      )
+    assert.deepEqual(
+      changed.map(({ name }) => name),
+      [],
+    )
+  })
+
+test('message, file, parameters and excerpt have the real name of a folder', () => {
+  const path = 'C:\\Work\\My Projects\\größe\\[id].php'
+  const text = `PHP Warning:  fopen(${path}): Failed to open stream in ${path} on line 3`
+  const { detail, primary } = understand({ text })
+  assert.deepEqual(
+    [primary?.message, primary?.file, primary?.params, detail.excerpt],
+    [`fopen(${path}): Failed to open stream`, path, [{ kind: 'path', value: path }], text],
+  )
+})
+
+test('words between two paths are not the name of a folder', () => {
+  for (const [message, template] of [
+    ['cannot move /home/ana/build to dist/web/app', 'cannot move <path> to <path>'],
+    ['/home/ana/.venv/bin/python scripts/run.py failed', '<path> <path> failed'],
+    ['/home/ana/run.sh needs tools/lint.sh', '<path> needs <path>'],
+    ['reading /mnt/data Input/output error', 'reading <path> Input/output error'],
+    ['GET /home/feed HTTP/1.1 was refused', 'GET <path> HTTP/1.1 was refused'],
+    ['route /api/orders expects application/json', 'route <path> expects application/json'],
+    ['/srv/shop不存在，请检查conf/app.ini', '<path>不存在，请检查<path>'],
+  ] as const)
+    assert.equal(mask(message).template, template)
+})
+
+test('a path of Windows has the template of a path of Linux', () => {
+  for (const message of [
+    'Unable to acquire lock at /code/shop/lock, is it running?',
+    'Expected a module at: src/shop/__init__.py',
+    'Cannot resolve ./src/cart.ts',
+  ]) {
+    const onWindows = message.replace(' /code', ' D:/code').replaceAll('/', '\\')
+    assert.equal(mask(onWindows).template, mask(message).template)
+  }
+})
+
+test('a script in the home folder is read in the same way after it is redacted', () => {
+  for (const line of ['/deploy.sh: line 2: helm: command not found', '/deploy.sh: 2: [: Illegal number: x'])
+    assert.equal(primaryOf(`~${line}`)?.message, primaryOf(`/srv${line}`)?.message)
+})
+
+const bandFor = (stored: string, asked: string) => {
+  const error = (path: string): string => `Error: Cannot find module '${path}'`
+  return bandOf({ error: error(stored), action: 'Build the project first.' }, error(asked))
+}
+const BOB = '/Users/bob/Documents/GitHub/clients/acme'
+
+test("a fix for a file is known for that file in a colleague's checkout", () => {
+  for (const asked of [
+    '/home/ana/code/shop/dist/main.js',
+    'D:\\code\\shop\\dist\\main.js',
+    '/usr/src/app/dist/main.js',
+  ])
+    assert.equal(bandFor(`${BOB}/shop/dist/main.js`, asked), 'known', asked)
+})
+
+test('a file with the same name in another package or in a folder of the system is another file', () => {
+  for (const [stored, asked] of [
+    [`${BOB}/packages/invoicing/dist/index.js`, '/home/ana/code/packages/warehouse/dist/index.js'],
+    [`${BOB}/node_modules/@acme/invoicing/dist/index.js`, '/home/ana/code/node_modules/warehouse/dist/index.js'],
+    [`${BOB}/shop/tools/index.js`, '/usr/share/nodejs/tools/index.js'],
+  ] as const)
+    assert.equal(bandFor(stored, asked), 'similar', asked)
+})
