@@ -46,8 +46,10 @@ const PREFIXES = [
   /SQLSTATE\[\w{5}\]: (?:[^:[]{3,60}: \d{1,5} |(?=\[))|error returned from database: (?:\(code: \d{1,5}\) )?/,
   /(?:\[\w{5}\] )?\[Microsoft\]\[ODBC [^\]]{1,60}\](?:\[SQL Server\])? ?/,
   AWS_CALL,
-  // Testify, Lambda, Helm, Spring and PHP say what they were doing.
-  /Received unexpected error: |Unable to import module '[\w.]{1,200}': (?!No module|attempted rel)/,
+  // A test that expected no error
+  /(?:Received )?unexpected error: |[Ee]xpected (?:no|nil) error,? (?:but )?got:? (?=.{20})/,
+  // Lambda, Helm, Spring and PHP say what they were doing.
+  /Unable to import module '[\w.]{1,200}': (?!No module|attempted rel)/,
   /unable to build kubernetes objects from \w{1,20} manifest: |An error occurred while checking for chart dep.{1,120}?: /,
   /Error creating bean with name '[^']{1,200}'(?: defined in [\w ]{1,30} \[[^\]]{1,400}\])?: (?=.{20})/,
   /resource mapping not found for name: "[^"]{0,200}" namespace: "[^"]{0,80}" from "[^"]{0,300}": /,
@@ -95,6 +97,11 @@ const ENCLOSING = [
   /\(details: (?:pq: |ERROR: )(.+)\)$/,
   /^Rejected to value: \[\w{0,60}Error: (.+)\]$/,
   /^Custom \{ kind: \w{1,40}, error: "(.+)" \}$/,
+  // A test that expected no error: the tables of Go, RSpec, Chai and Node.js
+  /^\S{1,200}\(\) error = (.+), wantErr false$/,
+  /^expected no Exception, got #<[\w:]{1,200}: (.+)> with backtrace:$/,
+  /^expected .{1,200} to not throw an error but '\w{1,80}: (.+[^…])' was thrown$/,
+  /^Got unwanted (?:exception|rejection)\.\nActual message: "(.+)"$/,
   // Prisma
   /^Raw query failed\. Code: `\S{1,20}`\. Message: `(.+)`$/,
   /^ConnectorError\(.{1,300}?\bmessage: "(.+?)(?<!\\)"/,

@@ -2,6 +2,7 @@ import { anyOf } from '../../common/index.ts'
 import { redact } from '../../safety/index.ts'
 import type { Occurrence, Param } from '../occurrence.ts'
 import { basename, placeInTest } from '../parse/place.ts'
+import { isGeneric } from './generic.ts'
 import { hashOf } from './words.ts'
 
 /*
@@ -19,9 +20,9 @@ export interface Assertion {
 
 /** Wordings that only test runners and assertion libraries have. */
 const WORDING = anyOf([
-  // Jest, Playwright, pytest and NumPy
+  // Jest, Playwright, pytest, NumPy and doctest
   /^expect(?:\(.{0,80}\))?\.\w|^assert |^DID NOT (?:RAISE|WARN)|^Regex pattern did not/,
-  /^(?:AssertionError: )?(?:Arrays are not|Not equal to tolerance)/,
+  /^(?:AssertionError: )?(?:Arrays are not|Not equal to tolerance)|^Failed example:$/,
   // Node.js
   /^Expected (?:values|"actual") to be |^The (?:expression evaluated to|input did not match)|^Missing expected /,
   // PHPUnit and Mockito
@@ -33,8 +34,9 @@ const WORDING = anyOf([
 /** The actual and the wanted value. Compilers and parsers print them too, so this counts only in a test. */
 const EXPECTED = anyOf(
   [
-    /^expected\b(?! (?:an?|view) (?!error))|^assertion |^should (?:be|not|throw)|^not equal:/,
-    /\bexpected\b.{0,200}\b(?:but|got|actual)\b|\bgot\b.{0,200}\b(?:want|expected)/,
+    /^expected\b(?! (?:an?|view) (?!error))|^(?:equality )?assertion |^should (?:be|not|throw)|^not equal:/,
+    /\bexpected\b.{0,200}\b(?:but|got|actual)\b|\bgot\b.{0,200}\b(?:want|expected)|\(-\w{1,10},? \+\w{1,10}\)/,
+    /^".{0,600}" (?:should|does not contain|is not) /,
   ],
   { flags: 'i' },
 )
@@ -47,6 +49,9 @@ const COMPARES = anyOf([
   /^Expecting\b|^promise re\w{1,6} .{1,200} instead of /,
 ])
 const TYPE = /^(?:Assert|Comparison|Expectation)/
+/** A compared value in one of the lines below a message. */
+const EXPECTED_BELOW = /^\s*(?:expected|want|actual|received) ?:/i
+const VALUE_LINES = 4
 
 /** Returns whether a message only says that a test did not get what it expected. */
 export function isCommonAssertion(message: string, type: string | undefined, isInTest: boolean): boolean {
@@ -58,8 +63,9 @@ export function isCommonAssertion(message: string, type: string | undefined, isI
 
 /** The line with which a test runner names a failed test. */
 const HEADING = anyOf([
-  // pytest, unittest, Go and Vitest
+  // pytest and its summary, unittest, Go and Vitest
   /^_{1,80} (?<name>[^_].{0,300}?) _{1,80}$/,
+  /^FAILED [^\s:]{1,300}::(?<name>\S{1,300})/,
   /^\s*(?:--- )?FAIL: (?<name>\S{1,300})/,
   /^\s*FAIL +\S.{0,300}? > (?<name>.{1,300})/,
   // Jest, Node.js and TAP
@@ -74,22 +80,46 @@ const HEADING = anyOf([
   /^\[ RUN {6}\] (?<name>\S{1,300})/,
   /^── Failure \(.{1,300}?\): (?<name>[^─]{1,300})/,
 ])
+/** The heading of a test in TAP, if each assertion has a result of its own. */
+const TAP_COMMENT = /^\s*# (?:Subtest: )?(?<name>.{1,300})/
 /** Lines above an error in which its heading is looked for: pytest prints the whole test in between. */
 const HEADING_LINES = 100
 
 /** Returns the line that names the test in which an error happened. */
-export const testHeading = (lines: readonly string[], { end, start }: Occurrence): string | undefined =>
-  lines.slice(Math.max(0, start - HEADING_LINES), Math.min(end, start + 2)).findLast((line) => HEADING.test(line))
+export function testHeading(lines: readonly string[], { end, message, start }: Occurrence): string | undefined {
+  const above = lines.slice(Math.max(0, start - HEADING_LINES), Math.min(end, start + 2))
+  const heading = above.findLast((line) => HEADING.test(line))
+  const namesAssertion = message !== '' && heading?.includes('not ok') === true && heading.endsWith(message)
+  return (namesAssertion && above.findLast((line) => TAP_COMMENT.test(line))) || heading
+}
+
+/** Returns the name of the test that has an error. */
+function testName(lines: readonly string[], error: Occurrence): string | undefined {
+  // A stored heading is redacted.
+  const heading = redact(testHeading(lines, error) ?? '').text
+  const name = (HEADING.exec(heading) ?? TAP_COMMENT.exec(heading))?.groups?.['name']
+  // Playwright adds a line number and a rule. pytest writes `Cart.sums` in a heading, and `Cart::sums` in its summary.
+  return name?.replaceAll(/: ?\d+| ─+$/g, '').replaceAll('::', '.')
+}
+
+/** Returns whether a test may have written a message itself: it says little, or the compared values follow. */
+function mayBeOwnCheck(lines: readonly string[], { code, message, start, tool, type }: Occurrence): boolean {
+  // `Failed` is the type of `pytest.fail`.
+  if (code !== undefined || (type !== undefined && type !== 'Failed')) return false
+  const showsValues = lines.slice(start + 1, start + 1 + VALUE_LINES).some((line) => EXPECTED_BELOW.test(line))
+  return showsValues || isGeneric({ message, tool, type })
+}
 
 /** Returns the assertion that an error is about; undefined for other errors. */
 export function assertionOf(lines: readonly string[], error: Occurrence): Assertion | undefined {
   const { message, type } = error
-  if (!isCommonAssertion(message, type, true)) return undefined
-  // A stored heading is redacted. That of Playwright has a line number and a rule.
-  const heading = redact(testHeading(lines, error) ?? '').text
-  const name = HEADING.exec(heading)?.groups?.['name']?.replaceAll(/:\d+| ─+$/g, '')
-  const place = placeInTest(lines, error)
-  if (!isCommonAssertion(message, type, (place ?? name) !== undefined)) return undefined
+  const isCommon = isCommonAssertion(message, type, true)
+  if (!isCommon && !mayBeOwnCheck(lines, error)) return undefined
+  const [name, place] = [testName(lines, error), placeInTest(lines, error)]
+  const isAssertion = isCommon
+    ? isCommonAssertion(message, type, (place ?? name) !== undefined)
+    : name !== undefined && place !== undefined
+  if (!isAssertion) return undefined
   const { file, line } = place ?? error
   return { test: name === undefined ? undefined : hashOf(name), file: file && basename(file), line }
 }
@@ -115,6 +145,6 @@ export function isSameAssertion(
   // Lines move, but another line with other values is the next assertion of the test.
   if (test) return line !== false || isExact
   if (line !== undefined) return line || (isExact && isAlike)
-  const areBare = !showsTest(ours) && !showsTest(theirs)
-  return isExact && ((areBare && isAlike) || params.some(({ value }) => !COMMON_VALUE.test(value)))
+  const showSame = showsTest(ours) === showsTest(theirs)
+  return isExact && ((showSame && isAlike) || params.some(({ value }) => !COMMON_VALUE.test(value)))
 }

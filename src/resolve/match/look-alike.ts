@@ -1,7 +1,7 @@
 import { clausesDiffer, lazily } from '../../common/index.ts'
 import type { Param } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
-import { isExit } from '../parse/noise.ts'
+import { isExit, isSymptom } from '../parse/noise.ts'
 import type { Shown, Variant } from '../search/meta.ts'
 import { FOREIGN, FOREIGN_MISSING } from '../text/translated.ts'
 import type { Detail } from '../understand.ts'
@@ -44,6 +44,7 @@ import {
   differInOneWord,
   shareIn,
   similarity,
+  stableWords,
   templateWords,
   unpackWords,
   UNREACHED,
@@ -88,7 +89,7 @@ const THROWS = /\b(?:raise|throw new) [\w.]{1,80}\(/
 /** An item is about such a message in general if the error has this share of its title's words. */
 const TITLED_MIN = 0.4
 /** Maven's summaries, which refer to a reason further up. Without that reason, the context is always the same. */
-const SUMMARY = /^(?:some enforcer rules have failed|there \w+ test failures)/i
+const MAVEN_SUMMARY = /^(?:some enforcer rules have failed|there \w+ test failures)/i
 /** Share of detail words that both errors must have. */
 const NOTES_MIN = 0.4
 
@@ -201,7 +202,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const withNotes = new Set([...vocabulary, ...hashesOf(notes)])
   const [mark, action, number] = [markOf(template), refusedAction(template), errorNumber(detail)]
   const [comparison, stage] = [comparisonOf({ params, template }), stageOf(params)]
-  const isSummary = SUMMARY.test(template)
+  const isMavenSummary = MAVEN_SUMMARY.test(template)
   const hasManyCauses = lazily(() => isGeneric({ message, tool, type }))
   // Without a file, only the text around a generic message tells which problem it is.
   const needsContext = (): boolean => thrower === undefined && hasManyCauses()
@@ -209,6 +210,13 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     isNameless &&
     (weightOf(asked) < SHARED_REASON_WEIGHT_MIN || UNEXPECTED.test(`${type}: ${message}`) || hasManyCauses())
   const hasContext = weightOf([...vocabulary]) - weightOf(hashesOf(detail.message)) >= DISTINCTIVE_WEIGHT_MIN
+
+  // Every test runner prints the name of the failed test somewhere, also one whose heading no rule reads.
+  const surroundings = lazily(() => stableWords(detail.context))
+  const hasSameWords = (words: ReadonlySet<number>): boolean => surroundings().every((word) => words.has(word))
+  const isOnlySummary =
+    primary !== null && isSymptom(primary) && (isExit(primary) || !message.endsWith(':')) && statements.length === 0
+  const isUnreadAssertion = !assertion && tool === '' && isCommonAssertion(message, type, true)
 
   // The text shows the statement that spells the message out, so it is the same one after lines have moved.
   const isSpelledOut =
@@ -227,7 +235,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     (thrower?.routine === undefined || thrower.routine !== theirs?.routine)
 
   /** The fix is for another assertion. An outcome does not say in which test a fix worked. */
-  const hasOtherTest = ({ around, isConfirmed, isExact, own, shown, variant }: Compared): boolean => {
+  const hasOtherTest = ({ isConfirmed, isExact, own, shown, variant, words }: Compared): boolean => {
     if (!assertion) return false
     if (variant !== own) return !isConfirmed && isCommonAssertion(variant.template, variant.type, true)
     // A fix that has a title about the message, and shows no test, is advice for any test.
@@ -235,7 +243,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       return false
     // An assertion without a message has no exact fingerprint.
     const areEmpty = message === '' && variant.template === ''
-    const signs = { isAlike: around >= AROUND_MIN, isExact: isExact || areEmpty, params }
+    const signs = { isAlike: hasSameWords(words), isExact: isExact || areEmpty, params }
     return !isSameAssertion(assertion, shown.assertion, signs)
   }
 
@@ -263,12 +271,13 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     (!isConfirmed && !hasSameClient(shown) && hasUnrelatedPort({ params, template }, own ?? variant))
 
   /** The message has many causes, and its context differs. */
-  const hasOtherCause = ({ around, variant, isConfirmed, isExact, shown }: Compared): boolean =>
+  const hasOtherCause = ({ around, variant, isConfirmed, isExact, shown, words }: Compared): boolean =>
     (shown.isUntitled || shown.titled < TITLED_MIN) &&
     ((isBareReason && !isExact) ||
       (target !== undefined && !isConfirmed && differ(target, targetOf(variant.params))) ||
       ((isVerdict || VERDICT.test(variant.template) || (isFault && thrower === undefined)) && around < AROUND_MIN) ||
       (shown.fix === 'seen' && (!hasContext || around < AROUND_MIN) && needsContext()) ||
+      ((isOnlySummary || isUnreadAssertion) && !hasSameWords(words)) ||
       hasOtherRoutine(shown) ||
       hasOtherLocation(shown))
 
@@ -314,7 +323,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     // A message with a code may be a translation.
     const hasSameCode = primary?.code !== undefined && primary.code === compared.variant.code
     return (
-      isSummary ||
+      isMavenSummary ||
       differ(version, compared.shown.version) ||
       amount >= (compared.shown.limit ?? Infinity) ||
       differ(reporter, compared.shown.service) ||

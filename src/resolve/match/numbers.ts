@@ -1,9 +1,10 @@
 import { matchesIn } from '../../common/index.ts'
 import { MESSAGE_CHARS_MAX } from '../limits.ts'
 import type { Occurrence } from '../occurrence.ts'
-import type { Variant } from '../search/meta.ts'
 import { productIn } from './peer.ts'
 import { isDistinctive, UNREACHED } from './words.ts'
+
+type Message = Pick<Occurrence, 'params' | 'template'>
 
 /** The primary error of a text, its own lines, and the text around it. */
 interface ErrorText {
@@ -48,10 +49,7 @@ export const namesVersion = (fix: string): boolean => /\d\.\d|[ @:-]v?\d{1,3}\b/
 const COMPARES = /\b(?:expect|want|need|requir|instead|should|number of|but\b)/i
 
 /** Returns whether the first of a message's two numbers is above or below the second: too many, or too few. */
-export function comparisonOf({
-  params,
-  template,
-}: Pick<Variant, 'params' | 'template'>): 'above' | 'below' | undefined {
+export function comparisonOf({ params, template }: Message): 'above' | 'below' | undefined {
   const numbers = params.flatMap(({ kind, value }) =>
     kind === 'number' && /^\d+,?$/.test(value) ? Number.parseInt(value) : [],
   )
@@ -99,7 +97,7 @@ export const errorNumber = ({ primary }: ErrorText): string | undefined =>
 const QUESTION = /^(?:how|what|which|when|where|who|why|is|are|can|should|do|does) /i
 
 /** Returns whether two questions with the same words have other numbers: "migration 118" and "migration 131". */
-export const asksOtherNumber = (params: Variant['params'], theirs: Pick<Variant, 'params' | 'template'>): boolean =>
+export const asksOtherNumber = (params: Message['params'], theirs: Message): boolean =>
   QUESTION.test(theirs.template) &&
   theirs.params.some(
     ({ kind, value }, at) => ['id', 'number', 'version'].includes(kind) && params[at]?.value !== value,
@@ -145,8 +143,6 @@ export function reportingService({ ownLines, primary }: ErrorText): string | und
 
 /** Returns the service that usually has a port. */
 export const serviceAt = (port: string): string | undefined => SERVICES.get(port)
-
-type Message = Pick<Variant, 'params' | 'template'>
 
 /** Returns the port that a program could not connect to; of several, the first standard one. */
 export function unreachedPort({ params, template }: Message): string | undefined {

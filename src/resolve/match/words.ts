@@ -102,6 +102,12 @@ export const templateWords = byTemplate((template): readonly number[] =>
   hashesOf(distinctTerms(template.replaceAll(/<[a-z]+>/g, ' '))),
 )
 
+/** Returns the words of a text that are the same in every run: those outside paths, and without digits. */
+export function stableWords(text: string): readonly number[] {
+  const withoutPaths = text.split(/\s+/).filter((token) => !/[/\\]/.test(token))
+  return hashesOf(distinctTerms(withoutPaths.join(' ')).filter((word) => !/\d/.test(word)))
+}
+
 /** Returns whether two templates differ only in capitals and punctuation. A version such as `8.0` is a number. */
 export const areSameTemplate = (a: string, b: string): boolean => a !== '' && (a === b || folded(a) === folded(b))
 const folded = byTemplate((template) =>

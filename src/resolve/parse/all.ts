@@ -17,12 +17,14 @@ import { python } from '../tools/python.ts'
 import { scripts } from '../tools/scripts.ts'
 import { shells } from '../tools/shells.ts'
 import { systems } from '../tools/systems.ts'
+import { tests } from '../tools/tests.ts'
 import type { Tool, Wording } from './tool.ts'
 import { basename } from './place.ts'
 
 /** All tools. The first rule that matches a line wins, so specific tools come first. */
 export const TOOLS: readonly Tool[] = [
   ...javascript,
+  ...tests,
   ...boxes,
   ...compilers,
   ...python,

@@ -146,7 +146,7 @@ const SYMPTOM = anyOf(
     /\b(?:found|logged) \d+ (?:error|problem|issue|warning)|\b\d+ failed\b(?!:)/,
     /passed\W{1,3}\d.{1,60}\bfailed\W{1,3}\d|^Failed \d+\/\d|errors? (?:occurred|generated|found)/,
     /^Failed tests:$|errors have been logged|tests did not pass|\d chart\(s\) failed|^\d+ compilation errors?/,
-    /tests unsuccessful/,
+    /tests unsuccessful|failures=\d+|\d (?:failure is|failures are) detected|Status: FAILURE/,
     // References to other output
     /^This error originates from|see (?:root cause|the log) above.*/,
     /(?:full|complete) log (?:file|of this run)(?:: \S+)?|^assumes that this means/,

@@ -1,3 +1,4 @@
+import { CONTEXT_LINES } from '../limits.ts'
 import type { Draft } from '../occurrence.ts'
 
 /** Files of runtimes, standard libraries and test runners, which appear in the stacks of unrelated errors. */
@@ -82,12 +83,16 @@ const TEST_FILE = /(?:^|[/\\_.-])(?:tests?|specs?)[/\\_.-]|[a-z\d](?:Tests?|Spec
 
 /** Returns the outermost location of an error in a file of tests: the test itself, and not its helper. */
 export function placeInTest(lines: readonly string[], error: Draft): Place | undefined {
-  const { file, language, line } = error
-  const tests = placesWithin(lines, error).filter(
-    (place) => TEST_FILE.test(place.file) && !INSTALLED.test(place.file),
-  )
+  const { end, file, language, line } = error
+  const isTest = (place: Place): boolean => TEST_FILE.test(place.file) && !INSTALLED.test(place.file)
   const own = file && line && TEST_FILE.test(file) ? { file, line } : undefined
-  return tests.at(language === 'python' ? 0 : -1) ?? own
+  return (
+    placesWithin(lines, error)
+      .filter(isTest)
+      .at(language === 'python' ? 0 : -1) ??
+    own ??
+    placesIn(lines.slice(end, end + CONTEXT_LINES)).find(isTest)
+  )
 }
 
 /** Returns the location of an error in the user's own code. */

@@ -29,7 +29,9 @@ const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: n
     /^(?:E {2,20}| {2})\{'type': .{1,80}?'loc': \(.{0,200}?'(?<field>\w{1,80})'[\d, ]{0,20}\), 'msg': ["'](.{1,400}?)["'], '/,
     1,
   ],
-  // Jest was given a value that the matcher cannot check.
+  // Jest met an error that it did not expect, or a value that the matcher cannot check.
+  [/^expect\(received\)\.not\.toThrow\(\)$/, /^\s*Error name: +"(?<type>\w{1,80})"\n\s*Error message: "(.+)"/, 2],
+  [/^expect\(received\)\.resolves\.\w{1,40}\(\)$/, /^\s*Rejected to value: \[(?<type>\w{1,80}): (.+)\]/, 3],
   [/^(?:\w*Error: )?expect\(.{0,80}\)\.\w/, /^\s*(Matcher error: .+)/, 2],
   // PyYAML says first what it was reading.
   [/^(?:Scanner|Parser|Constructor)Error: while [a-z]+ing /, /^([a-z].+)/, 4],

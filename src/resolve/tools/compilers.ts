@@ -1,7 +1,7 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { WEIGHT } from '../occurrence.ts'
 import { languageOf } from '../parse/place.ts'
-import { endOf, findBelow, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
+import { endOf, findBelow, indent, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
 import { withSymbol } from './java.ts'
 
 /** The compilers that print `file:line: error: message`, by language. Other languages have rules of their own. */
@@ -68,6 +68,14 @@ const readDartTest: ContextReader = (draft, lines, at) => {
   return { ...draft, message, end: at + 1 + rows.length }
 }
 
+/** Reads the message of a failed test of .NET: an exception, or else an assertion. */
+const readDotnetTest: ContextReader = (draft, lines, at) => {
+  if (indent(lines[at] ?? '') === 0 && !lines[at - 1]?.startsWith('Failed ')) return undefined
+  const text = (lines[at + 1] ?? '').trim()
+  const [, type = 'assertion', message = text] = /^(?:\w{1,80}\.){1,8}(\w{0,80}Exception) : (.+)/.exec(text) ?? []
+  return { ...draft, type, message, end: at + 2 }
+}
+
 /** The start of an MSBuild diagnostic: `1>Cart.cs(12,5): ` or `CSC : `. */
 const MSBUILD_LOCATION = String.raw`^(?=.{0,700}?(?:rror|warning) [A-Z]{1,6}\d{4})\s*(?:\d{1,3}(?::\d{1,3})?>)?(?:(?<file>(?:[A-Za-z]:)?[^\s:(][^:\n(]{0,300})\((?<line>\d{1,7})(?:,\d{1,7}){0,3}\)|[^\s:][^\n:]{0,300}(?::\\[^\n:]{0,300})?)?\s?:? ?`
 const PROJECT_SUFFIX = String.raw`(?: \[[^\]\n]{1,400}\])?$`
@@ -113,10 +121,7 @@ export const compilers: readonly Tool[] = [
       ],
       // A row copied from Visual Studio's Error List.
       new RegExp(`^Error(?: \\(active\\))?\\t(?<code>${DOTNET_CODE})\\t(?<message>[^\\t]{3,2000})`),
-      [
-        /^\s+Error Message:$/,
-        (draft, lines, at) => ({ ...draft, type: 'assertion', message: (lines[at + 1] ?? '').trim(), end: at + 2 }),
-      ],
+      [/^\s*Error Message:$/, readDotnetTest],
       /^(?<message>(?:Could not execute because the|Couldn't find a project|It was not possible to find any installed|Process terminated\.|Stack overflow\.).*)$/,
       /^(?<message>The framework '[\w.]{1,80}', version '[^'\n]{1,40}').*/,
       // The text above this line also suggests a missing application, which is not the cause.
@@ -184,6 +189,10 @@ export const compilers: readonly Tool[] = [
     isCompiler: true,
     errors: [
       /^(?<file>\S{1,300}\.nims?)\((?<line>\d{1,7}), \d{1,6}\) Error: (?<message>.*)$/,
+      [
+        /^\s*(?<file>\S{1,300}\.nim)\((?<line>\d{1,7}), \d{1,6}\): (?<message>Check failed: .+)$/,
+        { type: 'assertion' },
+      ],
       /^Error: unhandled exception: (?<message>.*) \[(?<type>\w{1,80})\]$/,
     ],
   },

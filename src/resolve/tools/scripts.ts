@@ -394,7 +394,7 @@ export const scripts: readonly Tool[] = [
     aside: / \(@INC (?:contains|entries checked):.*$| \(you may need to install the .* module\)/g,
     errors: [
       [/^Can't open perl script "(?<file>[^"\n]{1,300})": (?<why>.*)$/, "Can't open perl script: $<why>"],
-      [/^# {1,8}Failed test '(?<name>.{1,300})'$/, 'test failed: $<name>'],
+      [/^# {1,8}Failed test '(?!No tests run for)(?<name>.{1,300})'$/, 'test failed: $<name>'],
       /^(?<message>(?!# |BEGIN failed|Compilation failed|Use of uninit|.* had compilation)\S.{2,800}?) at (?<file>\(eval \d+\)|-e|\S{1,300}\.(?:pl|pm|t|cgi|psgi|PL)) line (?<line>\d{1,7})\b.{0,300}$/,
     ],
     wording: [[/(?<!['"\w$@%&])([$@%&][\w:]{1,100}(?:[[{][^\]}\n]{0,100}[\]}])?)/g, "'$1'"]],

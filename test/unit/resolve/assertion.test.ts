@@ -30,6 +30,11 @@ const jest =
 
       at Object.<anonymous> (${file}.test.js:${line}:11)`
 
+const goTest =
+  (message: string): Output =>
+  (file, name, line) =>
+    `--- FAIL: Test_${name} (0.00s)\n    ${file}_test.go:${line}: ${message}\nFAIL`
+
 const RUNNERS: Readonly<Record<string, Output>> = {
   pytest: pytest('assert 3 == 4'),
   'pytest with a long test': pytest('assert 3 == 4', '\n        step()'.repeat(40)),
@@ -56,8 +61,7 @@ AssertionError: expected undefined to be truthy
         at UserContext.<anonymous> (/srv/shop/spec/${file}.spec.js:${line}:15)
 
 1 spec, 1 failure`,
-  Go: (file, name, line) =>
-    `--- FAIL: Test_${name} (0.00s)\n    ${file}_test.go:${line}: expected an error, got nil\nFAIL`,
+  Go: goTest('expected an error, got nil'),
   Rust: (file, name, line) =>
     `thread '${name}' panicked at src/${file}.rs:${line}:5:\nassertion failed: result.is_ok()`,
   JUnit: (file, name, line) => `1) ${name}(${file}Test)
@@ -101,6 +105,42 @@ Expected false to be truthy.`,
      Expected exception ArgumentError but nothing was raised
 
 1 test, 1 failure`,
+  "pytest's summary": (file, name) => `FAILED test_${file}.py::test_${name} - assert 3 == 4\n1 failed in 0.01s`,
+  'pytest.fail': pytest('Failed: wrong result'),
+  "a Go test's own words": goTest('wrong result: 3'),
+  'a mock of RSpec': (file, name, line) => `  1) Case ${name}
+     Failure/Error: expect(mailer).to have_received(:deliver)
+
+       (Double "mailer").deliver(*(any args))
+           expected: 1 time with any arguments
+           received: 0 times with any arguments
+     # ./spec/${file}_spec.rb:${line}:in 'block (2 levels) in <top (required)>'`,
+  tape: (file, name, line) => `# ${name}
+not ok 1 should be truthy
+  ---
+    operator: ok
+    stack: |-
+      Error: should be truthy
+          at Test.<anonymous> (/srv/shop/test/${file}.test.js:${line}:3)
+  ...`,
+  QUnit: (file, name, line) => `not ok 1 ${name}
+  ---
+  message: failed
+  severity: failed
+  stack: |
+        at Object.<anonymous> (/srv/shop/test/${file}.test.js:${line}:3)
+  ...`,
+  GoogleTest: (file, name, line) =>
+    `[ RUN      ] Case.${name}\n${file}_test.cc:${line}: Failure\nValue of: is_paid\n  Actual: false\nExpected: true`,
+  // No rule reads the headings of these.
+  doctest: (file, name, line) =>
+    `TEST CASE:  ${name}\n\ntest_${file}.cpp:${line}: ERROR: CHECK( total == 4 ) is NOT correct!`,
+  Bun: (file, name, line) => `error: expect(received).toBeTruthy()
+
+Received: false
+
+      at <anonymous> (/srv/shop-${line}/${file}.test.ts:${line}:11)
+(fail) ${name} [1.${line}0ms]`,
   testthat: (file, name, line) =>
     `${`── Failure ('test-${file}.R:${line}:1'): ${name} `.padEnd(80, '─')}\nExpected FALSE to be TRUE.`,
 }
@@ -150,6 +190,7 @@ test('an error of a library is the same problem in every test, even with the typ
   for (const message of [
     'AssertionError: Torch not compiled with CUDA enabled',
     'AssertionError: Expected a `Response` to be returned from the view',
+    'Failed: Database access not allowed, use the "django_db" mark, or the "db" fixture to enable it.',
     'RuntimeError: The default Firebase app has not been initialized',
   ]) {
     const output = pytest(message)
@@ -161,3 +202,43 @@ test('reads why Node.js cancelled a test', () => {
   const text = "✖ failing tests:\n\ntest at cart.test.mjs:2:1\n✖ sums (202.03ms)\n  'test timed out after 200ms'"
   assert.equal(understand({ text }).primary?.message, 'test timed out after 200ms')
 })
+
+test('the fix for the summary of a run is known only among the same words', () => {
+  const output = (name: string, ms: number): string => `  1) ${name}:\n\n      3 4\n\n1 of 1 tests failed\n${ms} ms`
+  const shared = { error: output('sums', 4), action }
+  assert.deepEqual([bandOf(shared, output('sums', 7)), bandOf(shared, output('ships', 4))], ['known', 'similar'])
+})
+
+const REASON = 'Environment variable PAYMENT_API_KEY is not set'
+const UNEXPECTED_ERRORS: Readonly<Record<string, Output>> = {
+  'not.toThrow': jest(`expect(received).not.toThrow()\n\n    Error name:    "Error"\n    Error message: "${REASON}"`),
+  resolves: jest(
+    `expect(received).resolves.toBe()\n\n    Received promise rejected instead of resolved\n    Rejected to value: [Error: ${REASON}]`,
+  ),
+  Chai: jest(`AssertionError: expected [Function] to not throw an error but 'Error: ${REASON}' was thrown`),
+  'assert.doesNotThrow': jest(
+    `AssertionError [ERR_ASSERTION]: Got unwanted exception.\n    Actual message: "${REASON}"`,
+  ),
+  'a table of Go': goTest(`Open() error = ${REASON}, wantErr false`),
+  'expected no error': goTest(`expected no error, got ${REASON}`),
+  'unexpected error': goTest(`unexpected error: ${REASON}`),
+  Gomega: goTest(
+    `\n        Unexpected error:\n            <*errors.errorString | 0xc0001>: \n            ${REASON}\n        occurred`,
+  ),
+  RSpec: (file, name, line) => `  1) Case ${name}
+     Failure/Error: expect { pay }.not_to raise_error
+
+       expected no Exception, got #<RuntimeError: ${REASON}> with backtrace:
+     # ./spec/${file}_spec.rb:${line}:in 'block (2 levels) in <top (required)>'`,
+  xUnit: (file, name, line) => `  Failed Shop.${file}.${name} [${line} ms]
+  Error Message:
+   System.InvalidOperationException : ${REASON}`,
+}
+
+for (const [form, output] of Object.entries(UNEXPECTED_ERRORS))
+  test(`${form}: an error that a test did not expect is the same problem in every test, and outside tests`, () => {
+    const asked = output('stock', 'ships', 9)
+    assert.equal(understand({ text: asked }).primary?.message, REASON)
+    for (const error of [output('cart', 'sums', 4), `Error: ${REASON}`])
+      assert.equal(bandOf({ error, action }, asked), 'known')
+  })

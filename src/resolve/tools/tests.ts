@@ -1,0 +1,123 @@
+import type { Draft } from '../occurrence.ts'
+import { type ContextReader, endOf, findBelow, indent, shortType, type Tool } from '../parse/tool.ts'
+
+/** Lines of one failure that are read. */
+const FAILURE_LINES_MAX = 40
+
+const asAssertion = (draft: Draft, message = draft.message): Draft => ({ ...draft, type: 'assertion', message })
+const joined = (rows: readonly string[]): string => rows.map((row) => row.trim()).join(' ')
+
+/** Reads the lines below GoogleTest's `file:line: Failure`. */
+const readGoogleTest: ContextReader = (draft, lines, at) => {
+  const end = endOf(lines, at + 1, /^(?!\[ {2}FAILED {2}\]|.*: Failure$)./, FAILURE_LINES_MAX)
+  const rows = lines.slice(at + 1, end)
+  const thrown = findBelow(rows, 0, /(?:exception|it throws \S{1,200}) with description "(.+)"/, 2)?.[1]
+  return rows.length === 0
+    ? undefined
+    : thrown
+      ? { ...draft, message: thrown, end }
+      : asAssertion({ ...draft, end }, joined(rows.slice(0, 4)))
+}
+
+/** Reads the lines below Catch2's `file:line: FAILED:`. */
+const readCatch2: ContextReader = (draft, lines, at) => {
+  const end = endOf(lines, at + 1, /./, FAILURE_LINES_MAX)
+  const rows = lines.slice(at + 1, end)
+  const reason = rows.findIndex((row) => /^(?:due to (?:unexpected|a fatal)|explicitly with message)/.test(row))
+  if (reason >= 0) return { ...draft, message: joined(rows.slice(reason + 1)), end }
+  return /^ {2}(?:REQUIRE|CHECK)/.test(rows[0] ?? '') ? asAssertion({ ...draft, end }, rows[0]?.trim()) : undefined
+}
+
+/** Reads a failure of Gomega, which prints the actual value, or an error with its fields, below the first line. */
+const readGomega: ContextReader = (draft, lines, at) => {
+  const value = lines[at + 1] ?? ''
+  if (!/^\s+<\S.{0,300}>:/.test(value)) return undefined
+  const depth = indent(lines[at] ?? '')
+  const end = endOf(lines, at + 1, new RegExp(`^ {${depth}}(?!In \\[|\\S+_test\\.go:\\d|--- ).`), FAILURE_LINES_MAX)
+  const rows = lines.slice(at + 1, end)
+  const isError = draft.message !== 'Expected' || /^\s+<\S{1,200}[Ee]rror/.test(value)
+  const error = rows.find((row) => indent(row) === indent(value) && !/^\s*[<{}]/.test(row))?.trim()
+  if (isError && error !== undefined) return { ...draft, message: error, end }
+  return asAssertion({ ...draft, end }, `${draft.message} ${joined(rows.slice(0, 3))}`)
+}
+
+/** Reads `not ok` above a block of YAML. The block may have a clearer error, so it is not a part of this one. */
+const readTap: ContextReader = (draft, lines, at) => {
+  if (lines[at + 1]?.trim() !== '---') return undefined
+  const blockLines = endOf(lines, at + 2, /^(?!\s*\.{3}$)/, FAILURE_LINES_MAX) - at
+  const key = findBelow(lines, at, /^\s+(error|tapCaught|severity): /, blockLines)?.[1]
+  // The error of `node:test` has a rule of its own.
+  if (key === 'error') return undefined
+  const line = { ...draft, end: at + 1 }
+  // QUnit names the test here. node-tap names the assertion, or the error that was thrown.
+  if (key === 'severity') return asAssertion(line, `test failed: ${draft.message}`)
+  return key === 'tapCaught' ? line : asAssertion(line)
+}
+
+/** Reads the failed command of Bats. The output of the test follows as comments, and may have the cause. */
+const readBats: ContextReader = (draft, lines, at) => {
+  const end = endOf(lines, at + 1, /^#/, FAILURE_LINES_MAX)
+  return { ...asAssertion(draft), start: at - 1, end, output: { from: at + 1, to: end, indent: '# ' } }
+}
+
+const runner = { isCompiler: true } as const
+const cpp = { ...runner, family: 'c', language: 'c++' } as const
+const PLACE = String.raw`^(?<file>(?:[A-Za-z]:)?[^\s:(]{1,300})[:(](?<line>\d{1,7})\)?`
+
+/** Test runners whose reports no rule of their language reads. The first failure is the one to fix. */
+export const tests: readonly Tool[] = [
+  {
+    ...cpp,
+    names: 'googletest gtest',
+    errors: [[new RegExp(`(?:${PLACE}|^unknown file): Failure$`), readGoogleTest]],
+  },
+  { ...cpp, names: 'catch2', errors: [[new RegExp(`${PLACE}: FAILED:$`), readCatch2]] },
+  {
+    ...cpp,
+    names: 'doctest',
+    errors: [
+      new RegExp(`${PLACE}: (?:FATAL )?ERROR: .{1,600}? THREW exception: "?(?<message>.+?)"?$`),
+      [
+        new RegExp(`${PLACE}: (?:FATAL )?ERROR: (?<message>(?:CHECK|REQUIRE)\\w{0,30}\\( .*)$`),
+        { type: 'assertion' },
+      ],
+    ],
+  },
+  {
+    ...cpp,
+    names: 'boost.test',
+    errors: [
+      [
+        /^unknown location\(0\): fatal error: in "[^"]{1,300}": (?:(?<type>\w{1,40}::[\w:]{1,200}): )?(?<message>.+)$/,
+        (draft) => ({ ...draft, type: draft.type && shortType(draft.type) }),
+      ],
+    ],
+  },
+  {
+    ...cpp,
+    names: 'cmocka',
+    language: 'c',
+    errors: [[/^\[ {2}ERROR {3}\] --- (?<message>.+)$/, (draft, _, at) => ({ ...asAssertion(draft), end: at + 2 })]],
+  },
+  {
+    ...runner,
+    names: 'gomega ginkgo',
+    language: 'go',
+    errors: [
+      [/^\s+(?:\[FAILED\] )?(?<message>Expected|Unexpected error:|Expected success, but got an error:)$/, readGomega],
+    ],
+  },
+  {
+    ...runner,
+    names: 'tap',
+    weak: [[/^\s*not ok \d{1,6}(?: -)? (?!.* # TODO)(?<message>.{1,600}?)(?: # time=\S{1,20})?$/, readTap]],
+  },
+  {
+    ...runner,
+    names: 'test-unit',
+    family: 'ruby',
+    language: 'ruby',
+    errors: [/^Error: test[_:].{1,300}?\([\w:]{1,200}\): (?:\w{1,80}::){0,6}(?<type>[A-Z]\w{1,80}): (?<message>.+)$/],
+  },
+  { ...runner, names: 'bats', weak: [[/^# {3}(?<message>`.{1,600}' failed(?: with status \d{1,3})?)$/, readBats]] },
+]
