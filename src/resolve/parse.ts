@@ -44,7 +44,7 @@ export interface Parsed {
 export function parse(text: string, exitCode?: number): Parsed {
   const aliases = new PathAliases()
   const printed = clean(text)
-  const cleaned = { ...printed, lines: printed.lines.map((line) => aliases.apply(line)) }
+  const cleaned = { ...printed, lines: printed.lines.map((line) => aliases.applyToDrives(aliases.apply(line))) }
   const steps = failedSteps(cleaned.lines)
   const loud = scan(cleaned, steps)
   // A scheduler logs a job's output at a quiet level such as INFO, and only the job's failure as an error.

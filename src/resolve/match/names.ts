@@ -56,8 +56,9 @@ export function namesDiffer(ours: readonly Param[], theirs: readonly Param[]): b
 /** Returns a method without its class. One that all classes have, such as `__init__`, keeps it. */
 const withoutClass = (method: string): string => method.replace(/^_?[A-Z]\w*\.(?!__)/, '')
 
-/** An absolute path outside the folders of the system. */
-const IN_CHECKOUT = /^(?!\/(?:etc|run|dev|proc|sys|lib\w*|usr(?!\/src)|var\/(?:run|log))\/)(?:~|[A-Za-z]:)?[/\\]/
+/** An absolute path outside the folders of the system, or the URL of a file. */
+const IN_CHECKOUT =
+  /^(?!\/(?:etc|run|dev|proc|sys|lib\w*|usr(?!\/src)|var\/(?:run|log))\/)(?:file:\/\/)?(?:~|[A-Za-z]:)?[/\\]/
 const INSTALLED = /^(?:node_modules|(?:site|dist)-packages|vendor)$/
 
 /**
@@ -81,7 +82,7 @@ export const haveSameValues = (ours: readonly Param[], theirs: readonly Param[])
   ours.every(({ kind, value }, at) => {
     const other = theirs[at]?.value ?? ''
     if (value === other) return true
-    if (kind === 'path') return isSameFile(value, other)
+    if (kind === 'path' || kind === 'url') return isSameFile(value, other)
     return kind === 'function' && (withoutClass(value) === other || withoutClass(other) === value)
   })
 

@@ -8,7 +8,9 @@ const UNUSUAL =
   /(?<=[\\/])(?![\w.@+%=~-]{0,100}[\\/])(?:[^\\/\n:*?"<>|]{1,100}(?=[\\/])|(?![\w.@+%=~-]{0,100}\.[a-z])[^\\/\s:*?"<>|]{1,100}(?=\.[a-z]\w{0,7}\b))/g
 /** Unusual names that are tried in one line. */
 const NAMES_MAX = 16
-const ALIAS = /_alias\d{1,9}_/g
+/** The drive in a location: most patterns end a path at its first colon. */
+const DRIVE = /(?<![\w/])[A-Za-z]:(?=[\\/][^\s:]{1,300}:(?: line )?\d)/g
+const ALIAS = /_alias\d{1,9}_|\/_drive\d{1,9}_/g
 
 const LETTER = String.raw`[\p{L}\p{M}\p{N}]`
 const CHAR = String.raw`(?:[\p{L}\p{M}\p{N}_.@+%=~&#-]|(?<=${LETTER})['’](?=${LETTER}))`
@@ -57,13 +59,18 @@ export class PathAliases {
     return out + line.slice(done)
   }
 
+  /** Replaces the drives of Windows in the locations of a line by a folder. */
+  applyToDrives(line: string): string {
+    return line.replaceAll(DRIVE, (drive) => this.#aliasOf(drive, '/_drive'))
+  }
+
   /** Puts the names back. */
   undo(text: string): string {
     return this.#names.size === 0 ? text : text.replaceAll(ALIAS, (alias) => this.#names.get(alias) ?? alias)
   }
 
-  #aliasOf(name: string): string {
-    const alias = this.#aliases.get(name) ?? `_alias${this.#aliases.size}_`
+  #aliasOf(name: string, prefix = '_alias'): string {
+    const alias = this.#aliases.get(name) ?? `${prefix}${this.#aliases.size}_`
     this.#aliases.set(name, alias)
     this.#names.set(alias, name)
     return alias

@@ -256,7 +256,7 @@ export const python: readonly Tool[] = [
       /^\s{0,40}(?<message>import file mismatch):?$/,
       /^(?:(?:python\S{0,8} -m )?pytest|__main__\.py): error: (?<message>.{3,300})/,
       /^ERROR: (?<message>(?:file or directory not found|not found|found no collectors|.{0,200}(?:unexpected line|Unknown config option|requires pytest|Missing required plugins)|while parsing).{0,300})/,
-      /^(?<file>\/\S{1,300}\.py):(?<line>\d{1,7}): (?!\w{0,60}Warning: |in |error: |\w{1,80}$)(?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
+      /^(?<file>\/\S{1,300}\.py):(?<line>\d{1,7}): (?!\w{0,60}Warning: |in |error: |note: |\w{1,80}$)(?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
     ],
     weak: [
       [

@@ -71,6 +71,18 @@ test('a path of Windows has the template of a path of Linux', () => {
   }
 })
 
+test('the colon of a drive ends neither a location nor a preamble', () => {
+  for (const text of [
+    '/code/hooks/pre-commit: line 4: TOKEN: unbound variable',
+    '/code/docs/index.rst:3: WARNING: toctree contains reference to nonexisting document',
+    'Error: cannot create the lock file /code/Cargo.lock because --locked was passed to prevent this',
+  ]) {
+    const onWindows = text.replace('/code', 'D:/code').replaceAll('/', '\\')
+    assert.equal(primaryOf(onWindows)?.template ?? 'none', primaryOf(text)?.template)
+    assert.equal(understand({ text: onWindows }).detail.excerpt, onWindows)
+  }
+})
+
 test('a script in the home folder is read in the same way after it is redacted', () => {
   for (const line of ['/deploy.sh: line 2: helm: command not found', '/deploy.sh: 2: [: Illegal number: x'])
     assert.equal(primaryOf(`~${line}`)?.message, primaryOf(`/srv${line}`)?.message)
@@ -89,6 +101,13 @@ test("a fix for a file is known for that file in a colleague's checkout", () => 
     '/usr/src/app/dist/main.js',
   ])
     assert.equal(bandFor(`${BOB}/shop/dist/main.js`, asked), 'known', asked)
+})
+
+test('the URL of a file counts as its path, unlike that of a server', () => {
+  const bands = ['file://', 'https://cdn.example.com'].map((root) =>
+    bandFor(`${root}${BOB}/shop/src/cart.ts`, `${root}/srv/web/shop/src/cart.ts`),
+  )
+  assert.deepEqual(bands, ['known', 'similar'])
 })
 
 test('a file with the same name in another package or in a folder of the system is another file', () => {
