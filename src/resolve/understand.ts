@@ -2,7 +2,7 @@ import { distinctTerms, lazily, remembering } from '../common/index.ts'
 import { redact } from '../safety/index.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
-import { type Assertion, assertionOf, testHeading } from './match/assertion.ts'
+import { type Assertion, assertionOf, fromHeading } from './match/assertion.ts'
 import { isGeneric } from './match/generic.ts'
 import { notesOf } from './match/notes.ts'
 import { peerOf } from './match/peer.ts'
@@ -124,7 +124,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
   const assertion = primary === null ? undefined : assertionOf(lines, primary)
   const near = linesAround(lines, primary, vague)
   // The name of a test is searched for and stored, even if it stands far above its assertion.
-  const heading = primary && assertion && testHeading(lines, primary)
+  const heading = primary && assertion && fromHeading(lines, primary)[0]
   const around = heading && !near.includes(heading) ? [heading, ...near] : near
   // The stack of a script that ran the failed program adds nothing to a specific error. For a generic one, such as
   // "Killed", only that stack names the program.

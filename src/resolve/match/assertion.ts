@@ -80,23 +80,31 @@ const HEADING = anyOf([
   /^\[ RUN {6}\] (?<name>\S{1,300})/,
   /^── Failure \(.{1,300}?\): (?<name>[^─]{1,300})/,
 ])
+/** Mocha's heading, which has a line for each suite and then one for the test. */
+const NESTED_HEADING = /^ *\d{1,4}\) .{1,300}(?:\n {5,40}\S.{0,300}){1,8}?(?=:\n\n)/
+const NESTED_LINES_MAX = 11
 /** The heading of a test in TAP, if each assertion has a result of its own. */
 const TAP_COMMENT = /^\s*# (?:Subtest: )?(?<name>.{1,300})/
 /** Lines above an error in which its heading is looked for: pytest prints the whole test in between. */
 const HEADING_LINES = 100
 
-/** Returns the line that names the test in which an error happened. */
-export function testHeading(lines: readonly string[], { end, message, start }: Occurrence): string | undefined {
+/** Returns the lines from the heading of the test in which an error happened, up to that error. */
+export function fromHeading(lines: readonly string[], { end, message, start }: Occurrence): readonly string[] {
   const above = lines.slice(Math.max(0, start - HEADING_LINES), Math.min(end, start + 2))
-  const heading = above.findLast((line) => HEADING.test(line))
-  const namesAssertion = message !== '' && heading?.includes('not ok') === true && heading.endsWith(message)
-  return (namesAssertion && above.findLast((line) => TAP_COMMENT.test(line))) || heading
+  const at = above.findLastIndex((line) => HEADING.test(line))
+  const heading = above[at]
+  if (heading === undefined) return []
+  const namesAssertion = message !== '' && heading.includes('not ok') && heading.endsWith(message)
+  const comment = namesAssertion ? above.findLastIndex((line) => TAP_COMMENT.test(line)) : -1
+  return above.slice(comment < 0 ? at : comment)
 }
 
 /** Returns the name of the test that has an error. */
 function testName(lines: readonly string[], error: Occurrence): string | undefined {
+  const rows = fromHeading(lines, error).slice(0, NESTED_LINES_MAX)
+  const nested = NESTED_HEADING.exec(rows.join('\n'))?.[0].replaceAll(/\n */g, ' ')
   // A stored heading is redacted.
-  const heading = redact(testHeading(lines, error) ?? '').text
+  const heading = redact(nested ?? rows[0] ?? '').text
   const name = (HEADING.exec(heading) ?? TAP_COMMENT.exec(heading))?.groups?.['name']
   // Playwright adds a line number and a rule. pytest writes `Cart.sums` in a heading, and `Cart::sums` in its summary.
   return name?.replaceAll(/: ?\d+| ─+$/g, '').replaceAll('::', '.')

@@ -194,7 +194,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const isBareReason = REASON.test(template) && params.length === 0
   const subjects = REASON.test(template) ? params.map(({ value }) => fileName(value)) : []
   const isVerdict = VERDICT.test(template)
-  const isFault = FAULT.test(`${type}: ${message}`) && !LIMIT_IN_PACKAGE.test(excerpt)
+  const isFault = !assertion && FAULT.test(`${type}: ${message}`) && !LIMIT_IN_PACKAGE.test(excerpt)
   // A quoted expression, `left == right`, is no name.
   const isNameless = namesChecksum(params.filter(({ value }) => !value.includes(' '))) === undefined
   const notesDecide = tool === 'tsc' || message.endsWith(':') || lacksReason(template) || !hasNames(params)
@@ -216,6 +216,8 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const hasSameWords = (words: ReadonlySet<number>): boolean => surroundings().every((word) => words.has(word))
   const isOnlySummary =
     primary !== null && isSymptom(primary) && (isExit(primary) || !message.endsWith(':')) && statements.length === 0
+  // pytest cuts the lines of its summary to the width of the terminal.
+  const isCut = tool === 'pytest' && message.endsWith('...')
   const isUnreadAssertion = !assertion && tool === '' && isCommonAssertion(message, type, true)
 
   // The text shows the statement that spells the message out, so it is the same one after lines have moved.
@@ -230,7 +232,6 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   /** Files such as `views.py` and `main.rs` have many places with the same fault, and many folders have such a file. */
   const hasOtherRoutine = ({ thrower: theirs }: Shown): boolean =>
     isFault &&
-    !assertion &&
     differ(thrower?.line, theirs?.line) &&
     (thrower?.routine === undefined || thrower.routine !== theirs?.routine)
 
@@ -277,7 +278,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       (target !== undefined && !isConfirmed && differ(target, targetOf(variant.params))) ||
       ((isVerdict || VERDICT.test(variant.template) || (isFault && thrower === undefined)) && around < AROUND_MIN) ||
       (shown.fix === 'seen' && (!hasContext || around < AROUND_MIN) && needsContext()) ||
-      ((isOnlySummary || isUnreadAssertion) && !hasSameWords(words)) ||
+      ((isOnlySummary || isCut || isUnreadAssertion) && !hasSameWords(words)) ||
       hasOtherRoutine(shown) ||
       hasOtherLocation(shown))
 

@@ -104,8 +104,9 @@ export const templateWords = byTemplate((template): readonly number[] =>
 
 /** Returns the words of a text that are the same in every run: those outside paths, and without digits. */
 export function stableWords(text: string): readonly number[] {
-  const withoutPaths = text.split(/\s+/).filter((token) => !/[/\\]/.test(token))
-  return hashesOf(distinctTerms(withoutPaths.join(' ')).filter((word) => !/\d/.test(word)))
+  const withoutPaths = text.split(/\s+|::/).filter((token) => !/[/\\]/.test(token))
+  const kept = new Set(distinctTerms(withoutPaths.join(' ')))
+  return hashesOf(distinctTerms(text).filter((word) => kept.has(word) && !/\d/.test(word)))
 }
 
 /** Returns whether two templates differ only in capitals and punctuation. A version such as `8.0` is a number. */

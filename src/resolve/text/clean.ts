@@ -263,8 +263,8 @@ export function unwrappedGuesses(rows: readonly string[]): readonly string[] {
     .filter((text) => text !== rows.join('\n'))
 }
 
-/** The end of a sentence. A terminal seldom wraps exactly there. */
-const SENTENCE_END = /(?: [a-z]{5,20}|['"`)])\.$/
+/** The end of a sentence, or of a line that was cut to the width. A terminal seldom wraps exactly there. */
+const SENTENCE_END = /(?: [a-z]{5,20}|['"`)]|\.\.)\.$/
 
 /** Returns whether `next` is a line of its own. Two rows that start alike are taken to share a log prefix. */
 const startsNewLine = (row: string, next: string): boolean =>

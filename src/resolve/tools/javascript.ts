@@ -206,10 +206,11 @@ export const javascript: readonly Tool[] = [
       [
         /^\s+error: (?:(['"`])(?<message>.{3,400})\1|\|-)$/,
         (draft, lines, at) => {
-          const below = (field: RegExp): string | undefined =>
-            findBelow(lines, at + 1, field, draft.end - at - 1)?.[1]
+          const end = endOf(lines, at + 1, /^(?!\s*\.{3}$)(?:\s|$)/, 60)
+          const below = (field: RegExp): string | undefined => findBelow(lines, at + 1, field, end - at - 1)?.[1]
           return {
             ...draft,
+            end,
             message: draft.message || (lines[at + 1] ?? '').trim(),
             type: below(/^\s+name: '(\w{1,80})'$/),
             // The runner gives its own code to an error that has none.

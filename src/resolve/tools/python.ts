@@ -60,9 +60,12 @@ function readPytestError(draft: Draft, lines: readonly string[], at: number, dep
   const last = readPytestError({ ...draft, start: next }, lines, next, depth + 1)
   return causedBy(last, { ...found, isInternal: isInternal(found, frames) })
 }
+/** Adds the type that pytest leaves out before a rewritten `assert`. */
+const withAssertionType = (draft: Draft): Draft =>
+  draft.message.startsWith('assert ') ? { ...draft, type: 'AssertionError' } : draft
 /** Restores a message that pytest's summary truncated with `...`, using the full report above. */
 const restoreTruncated: ContextReader = (draft, lines, at) => {
-  if (!draft.message.endsWith('...')) return draft
+  if (!draft.message.endsWith('...')) return withAssertionType(draft)
   const start = draft.message.slice(0, -3)
   const whole = lines.slice(Math.max(0, at - 100), at).find((line) => line.startsWith(start))
   return { ...draft, message: whole ?? draft.message }
@@ -256,7 +259,10 @@ export const python: readonly Tool[] = [
       /^\s{0,40}(?<message>import file mismatch):?$/,
       /^(?:(?:python\S{0,8} -m )?pytest|__main__\.py): error: (?<message>.{3,300})/,
       /^ERROR: (?<message>(?:file or directory not found|not found|found no collectors|.{0,200}(?:unexpected line|Unknown config option|requires pytest|Missing required plugins)|while parsing).{0,300})/,
-      /^(?<file>\/\S{1,300}\.py):(?<line>\d{1,7}): (?!\w{0,60}Warning: |in |error: |note: |\w{1,80}$)(?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
+      [
+        /^(?<file>\/\S{1,300}\.py):(?<line>\d{1,7}): (?!\w{0,60}Warning: |in |error: |note: |\w{1,80}$)(?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
+        withAssertionType,
+      ],
     ],
     weak: [
       [

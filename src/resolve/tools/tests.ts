@@ -45,8 +45,8 @@ const readGomega: ContextReader = (draft, lines, at) => {
 const readTap: ContextReader = (draft, lines, at) => {
   if (lines[at + 1]?.trim() !== '---') return undefined
   const blockLines = endOf(lines, at + 2, /^(?!\s*\.{3}$)/, FAILURE_LINES_MAX) - at
-  const key = findBelow(lines, at, /^\s+(error|tapCaught|severity): /, blockLines)?.[1]
-  // The error of `node:test` has a rule of its own.
+  const key = findBelow(lines, at, /^\s+(error|tapCaught|severity):/, blockLines)?.[1]
+  // `node:test` and Vitest print the error in the block.
   if (key === 'error') return undefined
   const line = { ...draft, end: at + 1 }
   // QUnit names the test here. node-tap names the assertion, or the error that was thrown.

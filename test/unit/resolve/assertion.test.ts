@@ -54,6 +54,11 @@ AssertionError: expected undefined to be truthy
   'Node.js': (file, name, line) => `✖ ${name} (${line}.7ms)
   AssertionError [ERR_ASSERTION]: Missing expected exception.
       at TestContext.<anonymous> (file:///srv/shop/${file}.test.mjs:${line}:8)`,
+  Mocha: (file, name, line) => `  1) Case
+       ${name}:
+
+      AssertionError [ERR_ASSERTION]: Expected values to be strictly equal:
+      at Context.<anonymous> (test/${file}.test.js:${line}:12)`,
   Jasmine: (file, name, line) => `1) ${name}
   Message:
     Expected function to throw an exception.
@@ -201,6 +206,37 @@ test('an error of a library is the same problem in every test, even with the typ
 test('reads why Node.js cancelled a test', () => {
   const text = "✖ failing tests:\n\ntest at cart.test.mjs:2:1\n✖ sums (202.03ms)\n  'test timed out after 200ms'"
   assert.equal(understand({ text }).primary?.message, 'test timed out after 200ms')
+})
+
+test('a fix is known for its test in the report of another reporter', () => {
+  const tap = `not ok 1 - sums
+  ---
+  error: |-
+    Missing expected exception.
+    
+  code: 'ERR_ASSERTION'
+  name: 'AssertionError'
+  stack: |-
+    TestContext.<anonymous> (file:///srv/shop/cart.test.mjs:4:8)
+  ...`
+  const [full, summary, spec] = ['pytest', "pytest's summary", 'Node.js'].map(
+    (runner) => RUNNERS[runner]?.('cart', 'sums', 4) ?? '',
+  )
+  for (const [error = '', asked = ''] of [
+    [full, summary],
+    [summary, full],
+    [spec, tap],
+    [tap, spec],
+  ])
+    assert.equal(bandOf({ error, action }, asked), 'known', asked)
+})
+
+test('a message that pytest has cut is known only for its test', () => {
+  const output = (name: string): string =>
+    `${`FAILED tests/test_cart.py::test_${name} - RuntimeError: The environment variable of the bank`.slice(0, 77)}...\n1 failed in 0.03s`
+  const shared = { error: output('sums'), action }
+  assert.match(understand({ text: shared.error }).primary?.message ?? '', /\.{3}$/)
+  assert.deepEqual([bandOf(shared, output('sums')), bandOf(shared, output('adds'))], ['known', 'similar'])
 })
 
 test('the fix for the summary of a run is known only among the same words', () => {
