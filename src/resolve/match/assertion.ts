@@ -2,6 +2,7 @@ import { anyOf } from '../../common/index.ts'
 import { redact } from '../../safety/index.ts'
 import type { Occurrence, Param } from '../occurrence.ts'
 import { basename, placeInTest } from '../parse/place.ts'
+import { isTestRunner } from '../tools/tests.ts'
 import { isGeneric } from './generic.ts'
 import { hashOf } from './words.ts'
 
@@ -126,7 +127,7 @@ export function assertionOf(lines: readonly string[], error: Occurrence): Assert
   const [name, place] = [testName(lines, error), placeInTest(lines, error)]
   const isAssertion = isCommon
     ? isCommonAssertion(message, type, (place ?? name) !== undefined)
-    : name !== undefined && place !== undefined
+    : isTestRunner(error.tool) || (name !== undefined && place !== undefined)
   if (!isAssertion) return undefined
   const { file, line } = place ?? error
   return { test: name === undefined ? undefined : hashOf(name), file: file && basename(file), line }

@@ -17,6 +17,8 @@ export const FAULT = anyOf([
   // By their type
   /^(?:KeyError|IndexError|ZeroDivisionError|RecursionError|UnboundLocalError|NullPointerException|NullReferenceException|\w*IndexOutOf(?:Bounds|Range)Exception|ArithmeticException|ConcurrentModificationException|StackOverflowError|NoSuchElementException|NumberFormatException|std::(?:out_of_range|length_error|bad_\w+)): /,
   /^\w*(?:Error|Exception): $|^BoundsError: /,
+  // The same, where a test runner of C++ prints only the message
+  /: (?:std::(?:exception|bad_\w+)|\w+::at|Unknown exception|SIG[A-Z]+ - [\w ]+)$|::_M_range_check/,
   // A missing value
   /'NoneType' object|Cannot (?:read|set) propert|undefined is not an object|nil pointer|nil map|`None` value/,
   /Result::unwrap|for nil|on null|Undefined (?:array key|index|variable|offset)|Null check operator/,

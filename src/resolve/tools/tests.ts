@@ -1,5 +1,5 @@
 import type { Draft } from '../occurrence.ts'
-import { type ContextReader, endOf, findBelow, indent, shortType, type Tool } from '../parse/tool.ts'
+import { type ContextReader, endOf, findBelow, indent, nameOf, shortType, type Tool } from '../parse/tool.ts'
 
 /** Lines of one failure that are read. */
 const FAILURE_LINES_MAX = 40
@@ -7,16 +7,13 @@ const FAILURE_LINES_MAX = 40
 const asAssertion = (draft: Draft, message = draft.message): Draft => ({ ...draft, type: 'assertion', message })
 const joined = (rows: readonly string[]): string => rows.map((row) => row.trim()).join(' ')
 
-/** Reads the lines below GoogleTest's `file:line: Failure`. */
+/** Reads a failure of GoogleTest. On Windows, its message begins in the line of its location. */
 const readGoogleTest: ContextReader = (draft, lines, at) => {
-  const end = endOf(lines, at + 1, /^(?!\[ {2}FAILED {2}\]|.*: Failure$)./, FAILURE_LINES_MAX)
-  const rows = lines.slice(at + 1, end)
+  const end = endOf(lines, at + 1, /^(?!\[ {2}FAILED {2}\]|.*: Failure$|.*\): error: )./, FAILURE_LINES_MAX)
+  const rows = [draft.message, ...lines.slice(at + 1, end)].filter(Boolean)
+  if (rows.length === 0) return undefined
   const thrown = findBelow(rows, 0, /(?:exception|it throws \S{1,200}) with description "(.+)"/, 2)?.[1]
-  return rows.length === 0
-    ? undefined
-    : thrown
-      ? { ...draft, message: thrown, end }
-      : asAssertion({ ...draft, end }, joined(rows.slice(0, 4)))
+  return thrown ? { ...draft, message: thrown, end } : asAssertion({ ...draft, end }, joined(rows.slice(0, 4)))
 }
 
 /** Reads the lines below Catch2's `file:line: FAILED:`. */
@@ -63,13 +60,19 @@ const readBats: ContextReader = (draft, lines, at) => {
 const runner = { isCompiler: true } as const
 const cpp = { ...runner, family: 'c', language: 'c++' } as const
 const PLACE = String.raw`^(?<file>(?:[A-Za-z]:)?[^\s:(]{1,300})[:(](?<line>\d{1,7})\)?`
+const GOOGLE_TEST_START = String.raw`(?:Expected equality of |Expected: |Value of: |(?:C\+\+|SEH) exception with )`
 
 /** Test runners whose reports no rule of their language reads. The first failure is the one to fix. */
 export const tests: readonly Tool[] = [
   {
     ...cpp,
     names: 'googletest gtest',
-    errors: [[new RegExp(`(?:${PLACE}|^unknown file): Failure$`), readGoogleTest]],
+    errors: [
+      [
+        new RegExp(`(?:${PLACE}|^unknown file): (?:Failure|error: (?<message>${GOOGLE_TEST_START}.*))$`),
+        readGoogleTest,
+      ],
+    ],
   },
   { ...cpp, names: 'catch2', errors: [[new RegExp(`${PLACE}: FAILED:$`), readCatch2]] },
   {
@@ -104,7 +107,7 @@ export const tests: readonly Tool[] = [
     names: 'gomega ginkgo',
     language: 'go',
     errors: [
-      [/^\s+(?:\[FAILED\] )?(?<message>Expected|Unexpected error:|Expected success, but got an error:)$/, readGomega],
+      [/^\s*(?:\[FAILED\] )?(?<message>Expected|Unexpected error:|Expected success, but got an error:)$/, readGomega],
     ],
   },
   {
@@ -121,3 +124,6 @@ export const tests: readonly Tool[] = [
   },
   { ...runner, names: 'bats', weak: [[/^# {3}(?<message>`.{1,600}' failed(?: with status \d{1,3})?)$/, readBats]] },
 ]
+
+const RUNNERS = new Set(tests.map(nameOf))
+export const isTestRunner = (tool: string): boolean => RUNNERS.has(tool)

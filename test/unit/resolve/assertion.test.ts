@@ -137,7 +137,17 @@ not ok 1 should be truthy
   ...`,
   GoogleTest: (file, name, line) =>
     `[ RUN      ] Case.${name}\n${file}_test.cc:${line}: Failure\nValue of: is_paid\n  Actual: false\nExpected: true`,
+  'GoogleTest on Windows': (file, name, line) =>
+    `[ RUN      ] Case.${name}\nD:\\shop\\${file}_test.cc(${line}): error: Value of: is_paid\n  Actual: false\nExpected: true`,
+  'a common exception in GoogleTest': (file, name) =>
+    `[ RUN      ] ${file}.${name}\nunknown file: Failure\nC++ exception with description "map::at" thrown in the test body.`,
   // No rule reads the headings of these.
+  'a crash in Catch2': (file, name, line) => `---------------
+${name}
+---------------
+test_${file}.cpp:${line}: FAILED:
+due to a fatal error condition:
+  SIGSEGV - Segmentation violation signal`,
   doctest: (file, name, line) =>
     `TEST CASE:  ${name}\n\ntest_${file}.cpp:${line}: ERROR: CHECK( total == 4 ) is NOT correct!`,
   Bun: (file, name, line) => `error: expect(received).toBeTruthy()
