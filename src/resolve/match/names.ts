@@ -69,6 +69,7 @@ function isSameFile(a: string, b: string): boolean {
   if (!IN_CHECKOUT.test(a) || !IN_CHECKOUT.test(b)) return false
   const [ours = [], theirs = []] = [a, b].map((path) => path.split(/[/\\]+/).reverse())
   const shared = ours.findIndex((name, at) => name !== theirs[at])
+  if (shared < 0) return true
   const parent = shared + 1
   const areSiblings = parent < ours.length - 1 && ours[parent] === theirs[parent]
   const isInstalled = [...ours.slice(shared), ...theirs.slice(shared)].some((name) => INSTALLED.test(name))

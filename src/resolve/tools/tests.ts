@@ -54,7 +54,7 @@ const readTap: ContextReader = (draft, lines, at) => {
 /** Reads the failed command of Bats. The output of the test follows as comments, and may have the cause. */
 const readBats: ContextReader = (draft, lines, at) => {
   const end = endOf(lines, at + 1, /^#/, FAILURE_LINES_MAX)
-  return { ...asAssertion(draft), start: at - 1, end, output: { from: at + 1, to: end, indent: '# ' } }
+  return { ...asAssertion(draft), start: Math.max(0, at - 1), end, output: { from: at + 1, to: end, indent: '# ' } }
 }
 
 const runner = { isCompiler: true } as const
@@ -126,4 +126,5 @@ export const tests: readonly Tool[] = [
 ]
 
 const RUNNERS = new Set(tests.map(nameOf))
+/** Returns whether a tool is one of these, whose errors always come from a test. */
 export const isTestRunner = (tool: string): boolean => RUNNERS.has(tool)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { mask } from '../../../src/resolve/mask.ts'
+import { haveSameValues } from '../../../src/resolve/match/names.ts'
 import { understand } from '../../../src/resolve/index.ts'
 import { fixtures } from '../../support/resolve-fixtures.ts'
 import { effort } from '../../support/effort.ts'
@@ -101,6 +102,12 @@ test("a fix for a file is known for that file in a colleague's checkout", () => 
     '/usr/src/app/dist/main.js',
   ])
     assert.equal(bandFor(`${BOB}/shop/dist/main.js`, asked), 'known', asked)
+})
+
+test('a file is the same with the separators of Windows', () => {
+  const path = 'Documents/GitHub/clients/acme/shop/dist/main.js'
+  const values = (value: string) => [{ kind: 'path', value }] as const
+  assert.ok(haveSameValues(values(`~/${path}`), values(`~/${path}`.replaceAll('/', '\\'))))
 })
 
 test('the URL of a file counts as its path, unlike that of a server', () => {
