@@ -3,7 +3,7 @@ import { PARAMS_MAX } from '../limits.ts'
 import { mask } from '../mask.ts'
 import type { Occurrence, Param } from '../occurrence.ts'
 import { similarity, templateWords, weightOf } from './words.ts'
-import { basename } from '../parse/place.ts'
+import { basename, isSettings } from '../parse/place.ts'
 import { FOREIGN, FOREIGN_FAILURE, FOREIGN_MISSING } from '../text/translated.ts'
 
 /* Compares the names in two messages, each given by its parameters. */
@@ -56,24 +56,31 @@ export function namesDiffer(ours: readonly Param[], theirs: readonly Param[]): b
 /** Returns a method without its class. One that all classes have, such as `__init__`, keeps it. */
 const withoutClass = (method: string): string => method.replace(/^_?[A-Z]\w*\.(?!__)/, '')
 
-/** An absolute path outside the folders of the system, or the URL of a file. */
-const IN_CHECKOUT =
-  /^(?!\/(?:etc|run|dev|proc|sys|lib\w*|usr(?!\/src)|var\/(?:run|log))\/)(?:file:\/\/)?(?:~|[A-Za-z]:)?[/\\]/
+/** An absolute path, or the URL of a file. */
+const ABSOLUTE = /^(?:file:\/\/)?(?:~|[A-Za-z]:)?[/\\]/
+/** Folders of the system and of installed programs, also the hidden ones in a home. */
+const OUTSIDE_CHECKOUT = anyOf([
+  /^\/(?:etc|run|dev|proc|sys|s?bin|lib\w*|usr(?!\/src)|var\/(?:run|log)|snap|nix|opt\/homebrew|System|Applications)\//,
+  /^(?:~?\/Library\/(?!Mobile|Cloud)|[A-Za-z]:[/\\]+(?:Windows|Program)|~[/\\]+(?:AppData|\.(?!.*worktree)))/,
+])
+const isInCheckout = (path: string): boolean => ABSOLUTE.test(path) && !OUTSIDE_CHECKOUT.test(path)
+/** A folder with several checkouts of one project. */
+const CHECKOUTS = /worktrees?$|^workspaces?$/
 const INSTALLED = /^(?:node_modules|(?:site|dist)-packages|vendor)$/
 
 /**
- * Returns whether two paths name one file in two checkouts: they end in the same folder and name. Those of two packages
- * may too, but they have a parent in common: `packages/cart/dist/index.js` and `packages/stock/dist/index.js`.
+ * Returns whether two paths name one file in two checkouts: they end in the same folder and name, or in the same file
+ * of settings. Those of two packages may too, but have a parent in common: `packages/cart` and `packages/stock`.
  */
 function isSameFile(a: string, b: string): boolean {
-  if (!IN_CHECKOUT.test(a) || !IN_CHECKOUT.test(b)) return false
+  if (!isInCheckout(a) || !isInCheckout(b)) return false
   const [ours = [], theirs = []] = [a, b].map((path) => path.split(/[/\\]+/).reverse())
   const shared = ours.findIndex((name, at) => name !== theirs[at])
   if (shared < 0) return true
-  const parent = shared + 1
-  const areSiblings = parent < ours.length - 1 && ours[parent] === theirs[parent]
+  const parent = ours.slice(0, -1)[shared + 1]
+  const areSiblings = parent !== undefined && parent === theirs[shared + 1] && !CHECKOUTS.test(parent)
   const isInstalled = [...ours.slice(shared), ...theirs.slice(shared)].some((name) => INSTALLED.test(name))
-  return shared >= 2 && !areSiblings && !isInstalled
+  return shared >= (isSettings(ours[0] ?? '') ? 1 : 2) && !areSiblings && !isInstalled
 }
 
 /** Returns whether two messages have the same values in the same places. Python before 3.10 omits a method's class. */

@@ -93,6 +93,7 @@ const bandFor = (stored: string, asked: string) => {
   const error = (path: string): string => `Error: Cannot find module '${path}'`
   return bandOf({ error: error(stored), action: 'Build the project first.' }, error(asked))
 }
+const values = (value: string) => [{ kind: 'path', value }] as const
 const BOB = '/Users/bob/Documents/GitHub/clients/acme'
 
 test("a fix for a file is known for that file in a colleague's checkout", () => {
@@ -104,9 +105,17 @@ test("a fix for a file is known for that file in a colleague's checkout", () => 
     assert.equal(bandFor(`${BOB}/shop/dist/main.js`, asked), 'known', asked)
 })
 
+test('a fix for a file is known in another worktree, and for settings in a checkout with any name', () => {
+  const worktree = (name: string): string => `/home/ana/shop/.claude/worktrees/${name}`
+  for (const [stored, asked] of [
+    [`${worktree('fix-invoice-rounding')}/dist/main.js`, `${worktree('add-coupon-codes')}/dist/main.js`],
+    [`${BOB}/webshop/secrets.json`, '/app/secrets.json'],
+  ] as const)
+    assert.equal(bandFor(stored, asked), 'known', asked)
+})
+
 test('a file is the same with the separators of Windows', () => {
   const path = 'Documents/GitHub/clients/acme/shop/dist/main.js'
-  const values = (value: string) => [{ kind: 'path', value }] as const
   assert.ok(haveSameValues(values(`~/${path}`), values(`~/${path}`.replaceAll('/', '\\'))))
 })
 
@@ -117,10 +126,22 @@ test('the URL of a file counts as its path, unlike that of a server', () => {
   assert.deepEqual(bands, ['known', 'similar'])
 })
 
+test('the files of two programs are not the same, even if their paths end alike', () => {
+  for (const [a, b] of [
+    ['~/.docker/config.json', '~/.vercel/config.json'],
+    ['~/.npmrc', '~/shop/.npmrc'],
+    ['/opt/homebrew/bin/node', '/srv/tools/bin/node'],
+    ['C:\\Program Files\\Java\\bin\\java.exe', 'D:\\jdk\\bin\\java.exe'],
+  ] as const)
+    assert.ok(!haveSameValues(values(a), values(b)), a)
+})
+
 test('a file with the same name in another package or in a folder of the system is another file', () => {
   for (const [stored, asked] of [
     [`${BOB}/packages/invoicing/dist/index.js`, '/home/ana/code/packages/warehouse/dist/index.js'],
     [`${BOB}/node_modules/@acme/invoicing/dist/index.js`, '/home/ana/code/node_modules/warehouse/dist/index.js'],
+    [`${BOB}/packages/invoicing/package.json`, '/home/ana/code/packages/warehouse/package.json'],
+    [`${BOB}/shop/invoicing/index.js`, '/home/ana/code/warehouse/index.js'],
     [`${BOB}/shop/tools/index.js`, '/usr/share/nodejs/tools/index.js'],
   ] as const)
     assert.equal(bandFor(stored, asked), 'similar', asked)
