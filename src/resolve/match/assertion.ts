@@ -26,8 +26,8 @@ const WORDING = anyOf([
   /^(?:AssertionError: )?(?:Arrays are not|Not equal to tolerance)|^Failed example:$/,
   // Node.js
   /^Expected (?:values|"actual") to be |^The (?:expression evaluated to|input did not match)|^Missing expected /,
-  // PHPUnit and Mockito
-  /^Failed asserting that |^Wanted but not invoked|^Argument\(s\) are different/,
+  // PHPUnit, shUnit2 and Mockito
+  /^Failed asserting that |^expected:<.{0,200}> but was:<|^Wanted but not invoked|^Argument\(s\) are different/,
   // A test that waits in vain: its time limit, and the queries of Testing Library
   /Exceeded timeout of .{1,20} for a test|^[Tt]est (?:timed out|timeout of) |^Timeout of \d+ms exceeded\. For async/,
   /^Unable to find an (?:accessible )?element |^Found multiple elements /,
@@ -37,7 +37,7 @@ const EXPECTED = anyOf(
   [
     /^expected\b(?! (?:an?|view) (?!error))|^(?:equality )?assertion |^should (?:be|not|throw)|^not equal:/,
     /\bexpected\b.{0,200}\b(?:but|got|actual)\b|\bgot\b.{0,200}\b(?:want|expected)|\(-\w{1,10},? \+\w{1,10}\)/,
-    /^".{0,600}" (?:should|does not contain|is not) /,
+    /^".{0,600}" (?:should|does not contain|is not (?:greater|less)) /,
   ],
   { flags: 'i' },
 )
@@ -132,6 +132,13 @@ export function assertionOf(lines: readonly string[], error: Occurrence): Assert
   const { file, line } = place ?? error
   return { test: name === undefined ? undefined : hashOf(name), file: file && basename(file), line }
 }
+
+/** The summary of a run of tests: "1 of 3 tests failed", "2 passed, 1 failed". */
+const SUMMARY = /\btests?(?: command)? failed(?!: )|\d passed\b.{0,60}\d failed|failures=\d/i
+
+/** Returns whether an error may stand for any failed test: a summary, or a line that pytest has cut to 80 columns. */
+export const hidesTest = ({ message, tool }: Occurrence): boolean =>
+  SUMMARY.test(message) || (tool === 'pytest' && message.endsWith('...'))
 
 export const showsTest = ({ file, test }: Assertion): boolean => (test ?? file) !== undefined
 

@@ -1,11 +1,11 @@
 import { clausesDiffer, lazily } from '../../common/index.ts'
 import type { Param } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
-import { isExit, isSymptom } from '../parse/noise.ts'
+import { isExit } from '../parse/noise.ts'
 import type { Shown, Variant } from '../search/meta.ts'
 import { FOREIGN, FOREIGN_MISSING } from '../text/translated.ts'
 import type { Detail } from '../understand.ts'
-import { isCommonAssertion, isSameAssertion, showsTest } from './assertion.ts'
+import { hidesTest, isCommonAssertion, isSameAssertion, showsTest } from './assertion.ts'
 import { FAULT, isGeneric, lacksReason, VERDICT } from './generic.ts'
 import {
   areInterchangeable,
@@ -214,11 +214,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   // Every test runner prints the name of the failed test somewhere, also one whose heading no rule reads.
   const surroundings = lazily(() => stableWords(detail.context))
   const hasSameWords = (words: ReadonlySet<number>): boolean => surroundings().every((word) => words.has(word))
-  const isOnlySummary =
-    primary !== null && isSymptom(primary) && (isExit(primary) || !message.endsWith(':')) && statements.length === 0
-  // pytest cuts the lines of its summary to the width of the terminal.
-  const isCut = tool === 'pytest' && message.endsWith('...')
-  const isUnreadAssertion = !assertion && tool === '' && isCommonAssertion(message, type, true)
+  const needsSameWords = primary !== null && !assertion && hidesTest(primary)
 
   // The text shows the statement that spells the message out, so it is the same one after lines have moved.
   const isSpelledOut =
@@ -278,7 +274,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       (target !== undefined && !isConfirmed && differ(target, targetOf(variant.params))) ||
       ((isVerdict || VERDICT.test(variant.template) || (isFault && thrower === undefined)) && around < AROUND_MIN) ||
       (shown.fix === 'seen' && (!hasContext || around < AROUND_MIN) && needsContext()) ||
-      ((isOnlySummary || isCut || isUnreadAssertion) && !hasSameWords(words)) ||
+      (needsSameWords && !hasSameWords(words)) ||
       hasOtherRoutine(shown) ||
       hasOtherLocation(shown))
 

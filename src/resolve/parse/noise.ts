@@ -159,7 +159,7 @@ const SYMPTOM = anyOf(
   { before: /\b/, flags: 'i' },
 )
 const SYMPTOM_END =
-  /(?:failures?|failed|(?:validation|unhandled|uncaught|unexpected) exception|(?:as|than|not) expected)[.:,]?$/i
+  /(?:failures?|failed|(?:validation|unhandled|uncaught|unexpected) exception|\b(?:as|than|not) expected)[.:,]?$/i
 /** A quoted name, a path, a number or an identifier. */
 export const SPECIFIC = /['"`\u2018\u201c/\\_]|\w\.\w|[a-z][A-Z]|\d/
 

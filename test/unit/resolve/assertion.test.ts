@@ -255,6 +255,11 @@ test('the fix for the summary of a run is known only among the same words', () =
   assert.deepEqual([bandOf(shared, output('sums', 7)), bandOf(shared, output('ships', 4))], ['known', 'similar'])
 })
 
+test('another message that ends in "failed" is known among other words', () => {
+  const error = 'IntegrityError: FOREIGN KEY constraint failed'
+  assert.equal(bandOf({ error: `Importing invoices\n${error}`, action }, `Seeding customers\n${error}`), 'known')
+})
+
 const REASON = 'Environment variable PAYMENT_API_KEY is not set'
 const UNEXPECTED_ERRORS: Readonly<Record<string, Output>> = {
   'not.toThrow': jest(`expect(received).not.toThrow()\n\n    Error name:    "Error"\n    Error message: "${REASON}"`),
