@@ -113,5 +113,5 @@ export const shellWord = (text: string): string =>
   /^[\w./@:=,+%-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`
 
 /** Joins patterns into one that matches any of them, directly after `before`. Their own flags are dropped. */
-export const anyOf = (patterns: readonly RegExp[], { before = /(?:)/, flags = '' } = {}): RegExp =>
-  new RegExp(`${before.source}(?:${patterns.map(({ source }) => source).join('|')})`, flags)
+export const anyOf = (patterns: readonly RegExp[], { before = /(?:)/, after = /(?:)/, flags = '' } = {}): RegExp =>
+  new RegExp(`${before.source}(?:${patterns.map(({ source }) => source).join('|')})${after.source}`, flags)

@@ -3,11 +3,12 @@ import { withoutClient } from './clients.ts'
 import { normalCode, printedCode, systemCall } from './codes.ts'
 import { documentKind, isPassed } from './text/document-like.ts'
 import { environmentOf, type Runtime } from './parse/all.ts'
-import { lineReader, type LineReader, lineReaders } from './parse/lines.ts'
+import { isWrapperLine, lineReader, type LineReader, lineReaders } from './parse/lines.ts'
 import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
 import { type Draft, type Occurrence, type Role, WEIGHT } from './occurrence.ts'
-import { isHeading, KEYWORD, lastLinesOf, whole } from './parse/generic.ts'
+import { fallbacks } from './parse/fallback.ts'
+import { isHeading, KEYWORD } from './parse/generic.ts'
 import { isRoutine, isSymptom } from './parse/noise.ts'
 import { languageOf, placeOf } from './parse/place.ts'
 import { withReason } from './parse/reason.ts'
@@ -64,22 +65,12 @@ export function parse(text: string, exitCode?: number): Parsed {
       weight > WEIGHT.logged && /^(?:(?:fatal \w+ )?error|fatal): /i.test(cleaned.lines[start] ?? ''),
   )
   const kind = vague && !isLogged && !isLabelled && found.drafts.length > 0 ? documentKind(cleaned.lines) : undefined
-  const drafts = passed || kind === 'code' || (weak && kind === 'prose') ? [] : found.drafts
-  const isLog = cleaned.levels.includes('quiet')
-  const message =
-    !passed && !isLog && drafts.every(({ wrapper }) => wrapper)
-      ? whole(cleaned.lines, drafts, Boolean(exitCode))
-      : undefined
-  if (message) drafts.push(message)
-  const [failed] = steps
-  const isExplained = drafts.some(
-    ({ by, start, weight, wrapper }) =>
-      wrapper !== true &&
-      (by !== 'generic' || weight > WEIGHT.minor) &&
-      steps.some((step) => start >= step.start && start <= step.exit),
-  )
-  const last = failed === undefined || isExplained ? undefined : lastLinesOf(cleaned.lines, failed)
-  if (last) drafts.push(last)
+  const isDocument = passed || kind === 'code' || (weak && kind === 'prose')
+  const errors = isDocument ? [] : found.drafts
+  const drafts = [
+    ...errors,
+    ...fallbacks(cleaned, errors, { steps, hasFailed: Boolean(exitCode), hasPassed: passed }),
+  ]
   const noise = drafts.length > 1 ? [...testNoise(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
   const chosen = choose(drafts, { exitCode, lines: cleaned.lines, steps, noise }, counts)
   const named = (draft: Draft): Draft => ({
@@ -154,14 +145,17 @@ function quotedBy({ output }: Draft, lines: string[], levels: Severity[]): reado
   if (output === undefined) return []
   const { from, to, indent = '' } = output
   const quoted = lines.slice(from, to).map((line) => (line.startsWith(indent) ? line.slice(indent.length) : line))
-  const moved = (one: Draft): Draft => ({
-    ...one,
-    start: one.start + from,
-    end: one.end + from,
-    cause: one.cause && moved(one.cause),
-  })
-  return scan({ lines: quoted, levels: levels.slice(from, to) }).drafts.map(moved)
+  return scan({ lines: quoted, levels: levels.slice(from, to) }).drafts.map((one) => moved(one, from))
 }
+
+/** Returns a draft that was read from a part of the text, with the line numbers of the whole. */
+const moved = ({ cause, end, output, start, ...rest }: Draft, by: number): Draft => ({
+  ...rest,
+  start: start + by,
+  end: end + by,
+  output: output && { ...output, from: output.from + by, to: output.to + by },
+  cause: cause && moved(cause, by),
+})
 
 /** Occurrences kept per repeated message: the first ones, and the last if it has other numbers or may be in another step. */
 const REPEATS_MAX = 4
@@ -190,7 +184,8 @@ function draftAt(lines: string[], levels: Severity[], at: number, first: LineRea
   // Removes the log prefixes of a stack trace that appears in the middle of another program's output.
   for (let layer = 0; reader && layer < LAYERS_MAX && peelAt(lines, levels, at); layer++)
     reader = lineReader(lines[at] ?? '')
-  const draft = reader && !isQuiet(lines[at]) ? (afterUnfinished(lines, at) ?? reader(lines, at)) : undefined
+  const draft =
+    reader && !isQuiet(lines[at]) ? (afterUnfinished(lines, at) ?? aboveWrapper(reader, lines, at)) : undefined
   if (draft && isRoutine(lines[at] ?? '')) return { ...draft, by: 'generic', weight: WEIGHT.routine, end: at + 1 }
   const level = levels[at]
   if (level === 'warn' && draft) return { ...draft, weight: Math.min(draft.weight, WEIGHT.minor) }
@@ -199,6 +194,20 @@ function draftAt(lines: string[], levels: Severity[], at: number, first: LineRea
   return draft
 }
 const isQuiet = (line: string | undefined): boolean => QUIET_LINE.test(line ?? '')
+
+/** Lines above an error that its reader may need. */
+const LINES_ABOVE = 40
+
+/** Reads an error. If its message goes on into the report of the program that ran it, reads it without that. */
+function aboveWrapper(reader: LineReader, lines: readonly string[], at: number): Draft | undefined {
+  const draft = reader(lines, at)
+  if (!draft || draft.wrapper || draft.output) return draft
+  const stop = lines.slice(at + 1, draft.end).findIndex((line) => isWrapperLine(line))
+  if (stop < 0) return draft
+  const from = Math.max(0, at - LINES_ABOVE)
+  const own = reader(lines.slice(from, at + 1 + stop), at - from)
+  return own && moved(own, from)
+}
 
 /** Output that lacks its line break: progress dots, `Compiling... `, or a prompt. Two words or more follow it. */
 const UNFINISHED =

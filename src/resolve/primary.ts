@@ -106,7 +106,7 @@ export function choose(
   return [{ ...best.chosen, role: 'primary' }, ...rest.sort((a, b) => cascadesLast(a) - cascadesLast(b))]
 }
 
-const mayBeCause = (draft: Draft): boolean =>
+export const mayBeCause = (draft: Draft): boolean =>
   draft.weight >= WEIGHT.aside && !draft.wrapper && !isExit(draft) && !isSymptom(draft)
 const isClearError = (draft: Draft): boolean => draft.weight >= WEIGHT.weak && mayBeCause(draft)
 const areNear = (a: Draft, b: Draft): boolean => Math.max(a.start - b.end, b.start - a.end) < NEAR_LINES
@@ -191,11 +191,12 @@ function explainsCause({ cause, message, type = '' }: Draft): boolean {
 
 function weigh({ bonus, draft }: Link, position: number, { exitCode }: Run): number {
   let score = draft.weight + bonus
-  score += draft.firstWins === true ? -LAST_BONUS * position : LAST_BONUS * position
+  // The first wrapper is the innermost.
+  score += draft.firstWins === true || draft.wrapper === true ? -LAST_BONUS * position : LAST_BONUS * position
   if (draft.message === '' && draft.type === undefined) score -= 20
   if (draft.wrapper === true) score -= LAST_BONUS
   if (CASCADE.test(draft.message)) score -= CASCADE_PENALTY
-  if (isSymptom(draft)) score -= SYMPTOM_PENALTY
+  if (draft.weight > WEIGHT.wrapper && isSymptom(draft)) score -= SYMPTOM_PENALTY
   // A message that ends in a colon is only a heading for the lines below.
   if (draft.by === 'generic' && draft.message.endsWith(':')) score -= VAGUE_PENALTY + LAST_BONUS
   else if (draft.by === 'generic' && !SPECIFIC.test(draft.message)) score -= VAGUE_PENALTY

@@ -14,6 +14,7 @@ import { native } from '../tools/native.ts'
 import { network } from '../tools/network.ts'
 import { programs } from '../tools/programs.ts'
 import { python } from '../tools/python.ts'
+import { runners } from '../tools/runners.ts'
 import { scripts } from '../tools/scripts.ts'
 import { shells } from '../tools/shells.ts'
 import { systems } from '../tools/systems.ts'
@@ -41,6 +42,7 @@ export const TOOLS: readonly Tool[] = [
   ...network,
   ...systems,
   ...programs,
+  ...runners,
   ...shells,
 ]
 

@@ -70,7 +70,8 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
     message.cause ?? properties.cause ?? causeAt(lines, endOf(lines, properties.end, SOURCE, SOURCE_LINES_MAX), depth)
   const [tool, language] = frame ?? runtimeOf(head.type, cause)
   const { code, type } = typeAndCode(head.type, head.label)
-  const isStep = STEP.test(head.firstRow)
+  // zx repeats the output of a failed command as the message of its error.
+  const isStep = STEP.test(head.firstRow) || /^ {4}exit code: \d+$/.test(lines[stackEnd] ?? '')
   return {
     by: 'tool',
     tool,
@@ -132,7 +133,7 @@ function restOfMessage(lines: readonly string[], { at, isWarning, line }: Head, 
     const cause = causeAt(lines, end, depth)
     if (cause) return { rows, end: cause.end, cause }
     const row = lines[end] ?? ''
-    if (end > at + 1 && /^\w/.test(row) && HEAD.test(row)) break
+    if ((end > at + 1 || row.startsWith('Error:')) && /^\w/.test(row) && HEAD.test(row)) break
     if (row !== line && !STACK.test(row) && !MAVEN_LINE.test(row)) rows.push(row.trim())
   }
   return { rows, end }

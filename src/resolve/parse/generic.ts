@@ -1,7 +1,6 @@
 import { oneLine } from '../../common/index.ts'
 import { withoutBody } from '../clients.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
-import type { Step } from '../primary.ts'
 import { stringAfter, unescaped } from '../text/escaped.ts'
 import { bodyIn, isVague } from '../text/response-body.ts'
 import { STEP } from './exception.ts'
@@ -239,8 +238,8 @@ function readLabelled([, text = '']: RegExpExecArray, { above, line, next }: Con
 function readByKeyword({ above, line }: Context): Reading {
   if ((!KEYWORD.test(line) && !SENTENCE.test(line)) || line.startsWith('Hint: ')) return false
   if (FILE_REFUSED.test(line)) return wholeLine(line, WEIGHT.vague)
-  const { message, who = '' } = PLAIN.exec(line)?.groups ?? {}
-  if (message) return { message, weight: WEIGHT.vague, tool: programName(who) }
+  const plain = ofProgram(line)
+  if (plain) return { ...plain, weight: WEIGHT.vague }
   if (STEP.test(stripBoilerplate(line.trim()))) return wholeLine(line, WEIGHT.keyword - 6)
   const weight = /^\s/.test(line) || ADVICE.test(line) ? WEIGHT.aside : WEIGHT.keyword
   // A paragraph names the problem first, too.
@@ -269,71 +268,20 @@ function stripBoilerplate(message: string): string {
 /** Returns whether a message only introduces the lines below: it ends in a colon and has no full sentence before. */
 export const isHeading = (message: string): boolean => /^(?!.*[.!?] ).*:$/.test(message)
 
-const programName = (prefix: string): string =>
-  /^[a-z][\w-]{1,20}$/.test(prefix) &&
-  !/^(?:message|msg|name|code|reason|detail|cause|info|status|result|output)$/.test(prefix)
-    ? prefix
-    : ''
-
-const WHOLE_CHARS_MAX = 600
-/** A blank line, or a log level without a message. */
-const EMPTY = /^\s*(?:\[[A-Z]{3,8}\]\s*)?$/
-/** An error quoted in a sentence. */
-const QUOTED = /(?:^|[\s"'`(])(?:[\w$]+\.){0,6}([A-Z]\w{1,60}(?:Error|Exception)): ([^"\n]{4,})/
-const EMBEDDED_LINES_MAX = 12
-
-/** At least four words. Excludes the output of `diff` and `cmp`, which exit with code 1 when files merely differ. */
-const COMPLAINT = /^(?!.*\bdiffer\b)\p{L}\S* \S+ \S+ \S/u
-
-/**
- * Uses a short text with no recognized error as the message. If the command failed and the text is a sentence, it
- * counts as an error.
- */
-export function whole(lines: readonly string[], wrappers: readonly Draft[], hasFailed: boolean): Draft | undefined {
-  if (lines.length <= EMBEDDED_LINES_MAX) {
-    const [, type, message] = lines.map((line) => QUOTED.exec(line)).find(Boolean) ?? []
-    const embedded = message === undefined ? printedObject(lines) : { type, message }
-    if (embedded) return { by: 'generic', tool: '', weight: WEIGHT.weak, start: 0, end: lines.length, ...embedded }
-  }
-  const wrapped = new Set(
-    wrappers.flatMap(({ start, end }) => Array.from({ length: end - start }, (_, at) => start + at)),
-  )
-  const content = lines.filter((line, at) => !EMPTY.test(line) && !wrapped.has(at) && !isNoise(line))
-  if (content.length === 0 || content.length > 6) return undefined
-  const text = content.join('\n').slice(0, WHOLE_CHARS_MAX)
-  const plain = PLAIN.exec(text)?.groups
-  const message = plain?.['message'] ?? text
-  const by = hasFailed && COMPLAINT.test(text) ? 'generic' : 'whole'
-  return {
-    by,
-    tool: programName(plain?.['who'] ?? ''),
-    message,
-    weight: WEIGHT.fallback,
-    start: 0,
-    end: lines.length,
-  }
+/** Reads `program: message`. The tool is empty if the prefix does not look like the name of a program. */
+export function ofProgram(text: string): Pick<Draft, 'message' | 'tool'> | undefined {
+  const { message, who = '' } = PLAIN.exec(text)?.groups ?? {}
+  const isProgram =
+    /^[a-z][\w-]{1,20}$/.test(who) &&
+    !/^(?:message|msg|name|code|reason|detail|cause|info|status|result|output)$/.test(who)
+  return message === undefined ? undefined : { message, tool: isProgram ? who : '' }
 }
 
-/** Lines taken from the end of a step. */
-const LAST_LINES = 3
-
-/** Returns the last lines of a step that failed without an error message. */
-export function lastLinesOf(lines: readonly string[], { exit, start }: Step): Draft | undefined {
-  let from = exit
-  const tail: string[] = []
-  for (let at = exit - 1; at > start && at >= exit - 4 * LAST_LINES && tail.length < LAST_LINES; at--) {
-    const line = lines[at] ?? ''
-    if (line.trim() === '' || isNoise(line) || line.startsWith('##[')) continue
-    tail.unshift(line.trim())
-    from = at
-  }
-  if (tail.length === 0) return undefined
-  const message = tail.join('\n').slice(0, WHOLE_CHARS_MAX)
-  return { by: 'generic', tool: '', message, weight: WEIGHT.keyword - 4, start: from, end: exit }
-}
+/** Lines of a text in which a printed object or a quoted error is looked for. */
+export const EMBEDDED_LINES_MAX = 12
 
 /** Reads an error that was printed as an object. */
-function printedObject(lines: readonly string[]): Pick<Draft, 'code' | 'message' | 'type'> | undefined {
+export function printedObject(lines: readonly string[]): Pick<Draft, 'code' | 'message' | 'type'> | undefined {
   const fields = new Map(
     lines.flatMap((line) => {
       const hit = PROPERTY.exec(line)

@@ -10,7 +10,8 @@ import { traceback } from './traceback.ts'
 
 export type LineReader = Reader['read']
 
-const likelyRules = prefilter(TOOLS.flatMap(readersOf), ({ pattern }) => pattern)
+const READERS = TOOLS.flatMap(readersOf)
+const likelyRules = prefilter(READERS, ({ pattern }) => pattern)
 
 /** Returns a function that reads the error at this line, or at one that differs only in its digits. */
 export function lineReader(line: string): LineReader {
@@ -22,6 +23,15 @@ export function lineReader(line: string): LineReader {
     return draft ?? generic(lines, at)
   }
 }
+
+const likelyWrappers = prefilter(
+  READERS.filter(({ isWrapper }) => isWrapper),
+  ({ pattern }) => pattern,
+)
+
+/** Returns whether a line is another program's report of the failure above it, such as that of make. */
+export const isWrapperLine = (line = ''): boolean =>
+  /^\s?\S/.test(line) && likelyWrappers(line).some(({ pattern }) => pattern.test(line))
 
 /** Signs of an error of any program. A line without one is read only if the rule of a tool matches it. */
 const SIGNS = anyOf(

@@ -32,12 +32,15 @@ const RUNNER_OUTPUT = anyOf(
     /[\w.-]{1,60}@[\w.-]{1,60}[ :][^$#%\n]{0,200}[$#%] |\$ \S|\+ \S|#!\//,
     // npm and its scripts
     /> \S{1,100}@\d\S* \S|> (?:node|nx|npm|yarn|pnpm|\.\/|sh|bash|cross-env|tsc|vite|jest) ?|npm (?:error|ERR!)/,
+    // Task runners
+    /yarn run v\d|task: \[|nox > |✨ Pixi task|\[[\w:-]{1,60}\] \$ |[\w.-]{1,80}: commands\[\d|cache (?:miss|hit), /,
+    /\.\/[\w./-]{1,200}(?: [\w=./-]{1,200}){0,8}$|Tasks: TOP => |\(See full trace /,
     // Git
     /HEAD is now at |(?:Switched to|Reset) branch |\s?[*+-] \[new /,
     // CI services
     /Prepare all required actions|Cache (?:is )?not found|\[Pipeline\]|Running on |Run \S/,
     /Task {2,}:|Generating script|Starting Command|Finished: |CircleCI received|Executing "|\/\/ stage/,
-    /Exited with|Started /,
+    /Exited with|Started |Cleaning up project directory|info Visit https/,
     // Build tools
     /Starting a Gradle Daemon|Calculating task graph |\d+ actionable tasks?|\* Try:|\* What went wrong/,
     /> (?:Run with --|Task :|Process )|Use --(?:sandbox_debug|verbose_failures)|INFO: /,
@@ -128,14 +131,16 @@ const SYMPTOM = anyOf(
     // The end of a process
     /exit(?:ed)? (?:with )?(?:an? )?(?:non-?zero )?(?:exit )?(?:code|status|error|\d)/,
     /(?:failed|finished) with (?:exit|error|\d+ error|non-zero)|nonzero exit/,
-    /(?:invalid|unexpected|non-zero) (?:status|exit) code|subprocess-exited|cannot (?:execute|run) [^:]{0,80}/,
+    /(?:invalid|unexpected|non-zero) (?:status|exit) code(?! http)|subprocess-exited/,
+    /cannot (?:execute|run) (?!inside |with |as |.{0,80} (?:while|because) |this script)[^:]{0,80}/,
     /exited \(\d|return code (?:was|of)|^SIGTERM$|^execution of an external program failed/,
     /^exitcode '\d+': failure|exited with 'signal|did not exit normally/,
     // A clause or a long sentence before "aborting" gives the reason.
-    /(?<![a-z], )abort(?:ing(?<![^.]{40}\. [^.]{8,60})|ed)(?! because)/,
+    /(?<![a-z], |connection )abort(?:ing(?<![^.]{40}\. [^.]{8,60})|ed)(?! because| due to timeout)/,
     // A failed build or step
-    /(?:archive|build|bundling|command|linking|operation|run|step|job|task) (?:has )?(?:failed|was cancel)/,
+    /(?:archive|build|bundling|command|linking|operation|run|step|job|task) (?:has )?(?:failed(?! because it )|was cancel)/,
     /^Execution failed for task|marked build as failure|^error applying plan|^(?:testing|update) failed/,
+    /^\S{1,200}@\S{1,80} failed to resolve$|^Errors were encountered while/,
     /failed after [\d.]+ ?m?s|encountered errors? while|could not (?:compile|build wheels)/,
     /failed building wheel|^Failed to build '\S{1,200}' when .*|^running pod install|push rejected/,
     /^Couldn't start the build|^Failed to collect page data|^pub \w{1,12} failed \(\d{1,3}\)$/,
@@ -143,8 +148,8 @@ const SYMPTOM = anyOf(
     /^"build\.command" failed|-exec provisioner error|State: FAILED$/,
     // Summaries of tests and errors
     /(?:some|one or more) \S{0,12} ?(?:tests?|jobs?|errors?)|tests? (?:suites? )?failed/,
-    /\b(?:found|logged) \d+ (?:error|problem|issue|warning)|\b\d+ failed\b(?!:)/,
-    /passed\W{1,3}\d.{1,60}\bfailed\W{1,3}\d|^Failed \d+\/\d|errors? (?:occurred|generated|found)/,
+    /\b(?:found|logged) \d+ (?:error|problem|issue|warning)|(?<![.:]|port )\b\d+ failed\b(?!:| to )/,
+    /passed\W{1,3}\d.{1,60}\bfailed\W{1,3}\d|^Failed \d+\/\d|errors? (?:occurred(?!.{1,200}\. (?!Read |See ).{36})|generated|found)/,
     /^Failed tests:$|errors have been logged|tests did not pass|\d chart\(s\) failed|^\d+ compilation errors?/,
     /tests unsuccessful|failures=\d+|\d (?:failure is|failures are) detected|Status: FAILURE/,
     // References to other output
@@ -160,21 +165,25 @@ const SYMPTOM = anyOf(
 )
 const SYMPTOM_END =
   /(?:failures?|failed|(?:validation|unhandled|uncaught|unexpected) exception|\b(?:as|than|not) expected)[.:,]?$/i
+/** Failures that are causes, although they give no reason: "Host key verification failed". */
+const NAMED_FAILURE =
+  /\b(?:verification|authentication|authorization|handshake|constraint|link|network request) fail/i
 /** A quoted name, a path, a number or an identifier. */
 export const SPECIFIC = /['"`\u2018\u201c/\\_]|\w\.\w|[a-z][A-Z]|\d/
 
 /** Returns whether a draft only reports that something failed, without saying why. */
-export function isSymptom({ code, message }: Draft): boolean {
+export function isSymptom({ code, message }: Pick<Draft, 'code' | 'message'>): boolean {
   if (code !== undefined || message.startsWith('Assertion with ')) return false
   const hit = SYMPTOM.exec(message)
   // A message that goes on to give a reason is not a symptom: "Build failed: no such file or directory".
   const reason = hit && /^: (?!\d{1,3} \(Exit value)(.{16,})/s.exec(message.slice(hit.index + hit[0].length))?.[1]
-  return (hit !== null && (!reason || SYMPTOM.test(reason))) || (SYMPTOM_END.test(message) && !SPECIFIC.test(message))
+  if (hit !== null && (!reason || SYMPTOM.test(reason))) return true
+  return SYMPTOM_END.test(message) && !SPECIFIC.test(message) && !NAMED_FAILURE.test(message)
 }
 
 /** Messages in which a shell or a program reports how a process ended. */
 export const EXITED =
-  /\b(?:(?:exit(?:ed)?(?: with)?(?: exit)?|return) (?:code|status):?|exited with|^exit) \d+\W{0,4}$|^(?:Command failed|failed process)(?::| with (?:exit|status))|^assertion failed: .*(?:Command::new|\.success\(\)$)|^system .* failed: \d+$|^(?:Aborted|Trace\/breakpoint trap)$/
+  /\b(?:(?:exit(?:ed)?(?: with)?(?: exit| error)?|return) (?:code|status):?|exited with|^exit) \d+\W{0,4}$|^(?:Command failed|failed process)(?::| with (?:exit|status))|^assertion failed: .*(?:Command::new|\.success\(\)$)|^system .* failed: \d+$|^(?:Aborted|Trace\/breakpoint trap)$/
 
 /** Returns whether a draft reports the end of a process, which ranks below whatever that process complained of. */
 export const isExit = ({ message, type }: Pick<Draft, 'message' | 'type'>): boolean =>

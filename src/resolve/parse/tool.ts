@@ -41,6 +41,7 @@ const RULE_WEIGHTS = { errors: WEIGHT.tool, weak: WEIGHT.weak, warnings: WEIGHT.
 
 export interface Reader {
   readonly pattern: RegExp
+  readonly isWrapper: boolean
   readonly read: (lines: readonly string[], at: number) => Draft | undefined
 }
 
@@ -51,6 +52,7 @@ export const readersOf = (tool: Tool): readonly Reader[] =>
       const pattern = anchored(unanchored)
       return {
         pattern,
+        isWrapper: kind === 'wrappers',
         read(lines, at) {
           const hit = pattern.exec(lines[at] ?? '')
           if (!hit) return undefined

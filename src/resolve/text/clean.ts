@@ -1,4 +1,5 @@
 import { INPUT_BYTES_MAX } from '../../common/index.ts'
+import { isWrapperLine } from '../parse/lines.ts'
 import { unwrapExport, unwrapRecords } from './records.ts'
 import { withBodiesJoined } from './response-body.ts'
 import { withTypesInMessages } from './debug-page.ts'
@@ -226,6 +227,7 @@ function rejoin(text: NumberedLines): NumberedLines {
       !TABLE.test(line) &&
       next !== undefined &&
       !startsNewLine(line, next) &&
+      !isWrapperLine(next) &&
       !(AT_PLACE.test(line) && CARETS.test(lines[at + 2] ?? ''))
     )
   }

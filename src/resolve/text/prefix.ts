@@ -23,6 +23,8 @@ export interface Peeled extends LinesWithLevels {
 export function peel(text: LinesWithLevels): Peeled | undefined {
   const nonBlank = text.lines.filter((line) => line.trim() !== '' && !line.startsWith('Attaching to '))
   if (nonBlank.length === 0) return undefined
+  const task = turboTask(nonBlank)
+  if (task) return stripPrefix(task, text)
   const probe = nonBlank.length <= PROBE_LINES ? nonBlank : sample(nonBlank)
   const padded = probe.map(withTrailingSpace)
   for (const shape of likelyShapes(padded.join('\n'))) {
@@ -32,6 +34,16 @@ export function peel(text: LinesWithLevels): Peeled | undefined {
     if (hits > 0 && hits >= probe.length * (probe.length < 3 ? 1 : share)) return stripPrefix(shape, text)
   }
   return undefined
+}
+
+/** The first line of a task of Turborepo in a project with one package. */
+const TURBO_TASK = /^([\w-]{1,60}): cache (?:miss|hit|bypass), /
+
+/** Returns the prefix of such tasks. Without that line, `install: ` could be the name of a program. */
+function turboTask(lines: readonly string[]): Shape | undefined {
+  const names = new Set(lines.slice(0, PROBE_LINES).flatMap((line) => TURBO_TASK.exec(line)?.[1] ?? []))
+  if (names.size === 0) return undefined
+  return { layer: 'turbo', pattern: new RegExp(`^(?<source>${[...names].join('|')}):(?: |$)`) }
 }
 
 /** Longest line that could consist of only a prefix. */

@@ -101,7 +101,7 @@ const readTerraformError: ContextReader = (draft, lines, at) => {
     )
   const isLikely =
     from === 1 &&
-    /^[^#]/.test(paragraph) &&
+    /^(?!#)\S+ \S+ \S/.test(paragraph) &&
     // A usage error of click has no explanation below it.
     !/^(?:Missing (?:option|argument)|Invalid value for) '/.test(draft.message) &&
     /^(?:Failed to |Error |Unsupported |Invalid |Required |No (?!such )|Missing |Resource |Plugin |Provider |Saved plan|Cycle: |Reference |Duplicate |Argument |Unclosed |Could not |[a-z]+ing )/.test(

@@ -93,12 +93,21 @@ export const native: readonly Tool[] = [
     aside:
       /^(?:(?:in|fetching) [\w ]{1,80} rule )?[@\w.+~-]{0,80}\/\/\S{1,300}: |^[A-Z].{1,300}? failed: (?=missing input|undeclared inclusion)| and referenced by '\S{1,300}'$/g,
   },
-  { names: 'scons platformio pio', wrappers: [/^(?:scons: )?\*\*\* \[(?<message>.{1,300})\] Error \d+$/] },
+  {
+    names: 'scons platformio pio',
+    wrappers: [
+      /^(?:scons: )?\*\*\* \[(?<message>.{1,300})\] Error \d+$/,
+      /^scons: (?<message>building terminated because of errors)/,
+    ],
+  },
   { names: 'pod', errors: [[/(?:CocoaPods could not find compatible|\[!\] Unable to satisfy the) /, readPodReason]] },
   {
     names: 'ninja',
     errors: [/^ninja: (?:fatal|error): (?<message>.*)$/],
-    wrappers: [/^(?<message>FAILED: (?:\[code=\d{1,4}\] )?\S{0,300}(?:CMakeFiles|\.(?:o|obj|so|a)\b).*)$/],
+    wrappers: [
+      /^(?<message>FAILED: (?:\[code=\d{1,4}\] |\S{0,300}(?:CMakeFiles|\.(?:o|obj|so|a)\b)).*)$/,
+      /^ninja: (?<message>build stopped: subcommand failed)/,
+    ],
   },
   {
     names: 'meson',

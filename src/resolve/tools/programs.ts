@@ -23,7 +23,7 @@ const readAboveUsage: ContextReader = (draft, lines, at) => {
     : undefined
 }
 
-/** Usage errors from argparse, click, cobra, clap and getopt, and failure summaries from CI services. */
+/** Usage errors from argparse, click, cobra, clap and getopt. */
 export const programs: readonly Tool[] = [
   {
     names: '',
@@ -44,24 +44,6 @@ export const programs: readonly Tool[] = [
         /^qt\.qpa\.\w{1,20}: (?<message>could not connect to display|.{1,80} is needed(?= to load ))/,
         'Could not load the Qt platform plugin: $<message>',
       ],
-    ],
-  },
-  {
-    names: 'ci',
-    wrappers: [
-      /^(?<message>\s*(?:> )?(?:NX|Lerna \(powered by Nx\))\s+(?:Running|Ran) target.* failed.*|Failed tasks:)$/,
-      /^(?:##\[error\]|Error: )?(?<message>Process completed with exit code \d+)\.?$/,
-      /^(?:##\[error\])?(?<message>(?:The process '.{1,200}' failed with|Bash exited with|Cmd\.exe exited with|PowerShell exited with|Exited with code|CircleCI received exit).*)$/,
-      /^(?:ERROR: )?(?<message>(?:Job failed|Command failed|script returned|The command .{0,300} (?:exited|returned)).*)$/,
-      // Ranks above the warnings that pre-commit prints around its hooks.
-      [
-        /^(?<message>\S.{0,200}?)\.{3,200}Failed$/,
-        (draft) => ({ ...draft, message: `hook failed: ${draft.message}`, weight: WEIGHT.fallback }),
-      ],
-      /^(?<message>husky - [\w-]{1,40} (?:script failed|hook exited).*|\[FAILED\] .{1,300} \[FAILED\])$/,
-      /^(?:\[[\w:-]{1,60}\] |mise )?ERROR (?<message>task failed|Version: \d.*|Run with --verbose .*)$/,
-      /^(?:ERROR:? )?(?<message>Error during SonarScanner (?:CLI )?execution)$/,
-      /^\s*ERROR\s+(?<message>run failed: command\s+exited.*)$/,
     ],
   },
 ]

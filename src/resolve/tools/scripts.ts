@@ -60,7 +60,7 @@ const readMessageBelow: ContextReader = (draft, lines, at) => {
   )
   const text = (lines[next] ?? '').trim()
   const { message = text, type } = TYPED.exec(text)?.groups ?? {}
-  if (next < 0 || text.startsWith('Command failed with status')) return undefined
+  if (next < 0) return undefined
   // RSpec has the type on a line of its own. So has Rake if the message begins with an empty line.
   if (type !== undefined && ['', `(${type})`].includes(message.trim())) {
     const row = next + (lines[next + 1] === '' ? 2 : 1)
@@ -274,6 +274,12 @@ export const scripts: readonly Tool[] = [
   {
     ...ruby,
     names: 'rake',
+    wrappers: [
+      [
+        /^(?<message>(?:rake|rails|bin\/rails|cap) aborted!)$/,
+        (draft, lines, at) => (lines[at + 1]?.startsWith('Command failed with status') ? draft : undefined),
+      ],
+    ],
     errors: [[/^(?:rake|rails|bin\/rails|cap) aborted!$/, readMessageBelow]],
   },
   {
