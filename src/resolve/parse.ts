@@ -1,7 +1,7 @@
 import { type CleanedText, clean } from './text/clean.ts'
 import { withoutClient } from './clients.ts'
 import { normalCode, printedCode, systemCall } from './codes.ts'
-import { documentKind, isPassed } from './text/document-like.ts'
+import { documentKind, isCode, isPassed } from './text/document-like.ts'
 import { environmentOf, type Runtime } from './parse/all.ts'
 import { isWrapperLine, lineReader, type LineReader, lineReaders } from './parse/lines.ts'
 import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
@@ -54,23 +54,10 @@ export function parse(text: string, exitCode?: number): Parsed {
     loud.drafts.every((draft) => draft.wrapper === true || draft.weight <= WEIGHT.minor || isSymptom(draft))
   const found = isUninformative && cleaned.levels.includes('quiet') ? scan(unmuted(cleaned), steps) : loud
   const { count, counts } = found
-  // Words such as "failed" also occur in source code and prose.
-  const vague = found.drafts.every(({ by }) => by === 'generic')
-  const weak = vague && found.drafts.every(({ weight }) => weight <= WEIGHT.vague)
-  const passed = weak && isPassed(cleaned.lines)
-  const isLogged = cleaned.levels.includes('error')
-  // Source code has no line that starts with "error: ".
-  const isLabelled = found.drafts.some(
-    ({ start, weight }) =>
-      weight > WEIGHT.logged && /^(?:(?:fatal \w+ )?error|fatal): /i.test(cleaned.lines[start] ?? ''),
-  )
-  const kind = vague && !isLogged && !isLabelled && found.drafts.length > 0 ? documentKind(cleaned.lines) : undefined
-  const isDocument = passed || kind === 'code' || (weak && kind === 'prose')
-  const errors = isDocument ? [] : found.drafts
-  const drafts = [
-    ...errors,
-    ...fallbacks(cleaned, errors, { steps, hasFailed: Boolean(exitCode), hasPassed: passed }),
-  ]
+  const hasFailed = Boolean(exitCode)
+  const hasPassed = found.drafts.every(isWeak) && isPassed(cleaned.lines)
+  const errors = hasPassed ? [] : outsideDocument(cleaned, found.drafts, hasFailed)
+  const drafts = [...errors, ...fallbacks(cleaned, errors, { steps, hasFailed, hasPassed })]
   const noise = drafts.length > 1 ? [...testNoise(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
   const chosen = choose(drafts, { exitCode, lines: cleaned.lines, steps, noise }, counts)
   const named = (draft: Draft): Draft => ({
@@ -88,6 +75,31 @@ export function parse(text: string, exitCode?: number): Parsed {
     count,
     environment: drafts.length === 0 ? [] : environmentOf(cleaned.lines),
   }
+}
+
+const isWeak = ({ by, weight }: Draft): boolean => by === 'generic' && weight <= WEIGHT.vague
+
+/** Lines with text at the end of a document that may be the error of the command that printed it. */
+const ENDING_LINES = 2
+
+/**
+ * Drops the matches in source code and prose, where words such as "failed" occur too. A command may print code or
+ * data before it fails, so a line that does not fit in stays.
+ */
+function outsideDocument(
+  { levels, lines }: CleanedText,
+  drafts: readonly Draft[],
+  hasFailed: boolean,
+): readonly Draft[] {
+  const isOutput = levels.includes('error') || drafts.some(({ by }) => by !== 'generic')
+  const kind = isOutput || drafts.length === 0 ? undefined : documentKind(lines)
+  if (kind === undefined) return drafts
+  if (kind === 'prose') return hasFailed || !drafts.every(isWeak) ? drafts : []
+  const ending = lines.flatMap((line, at) => (line === '' ? [] : at)).at(-ENDING_LINES) ?? 0
+  return drafts.filter(
+    (draft) =>
+      !isCode(lines[draft.start] ?? '') && (draft.weight >= WEIGHT.logged || hasFailed || draft.start >= ending),
+  )
 }
 
 /** Adds the file and line that the text names near an error, the language of that file, and a code in its line. */

@@ -133,7 +133,7 @@ function restOfMessage(lines: readonly string[], { at, isWarning, line }: Head, 
     const cause = causeAt(lines, end, depth)
     if (cause) return { rows, end: cause.end, cause }
     const row = lines[end] ?? ''
-    if ((end > at + 1 || row.startsWith('Error:')) && /^\w/.test(row) && HEAD.test(row)) break
+    if (row !== line && /^\w/.test(row) && HEAD.test(row)) break
     if (row !== line && !STACK.test(row) && !MAVEN_LINE.test(row)) rows.push(row.trim())
   }
   return { rows, end }

@@ -17,7 +17,7 @@ const PASSING = anyOf(
     // Builds
     /checking (?!.*error: ).{1,200}\.\.\. |\[\d+\/\d+\]|Compiling|Finished|Running(?! error| as .{1,80} not )/,
     // Downloads and installations
-    /[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Downloading/,
+    /[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|(?:go: d|D)ownloading/,
     // Comments and lists
     /# |--? (?!error )/,
   ],

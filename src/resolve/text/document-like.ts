@@ -8,12 +8,12 @@ const LINE_CHARS = 400
 
 /** Lines of source code, in most languages. */
 const CODE =
-  /^\s*(?:(?:export |default |public |private |protected |static |final |abstract |async |readonly |pub(?:\(\w+\))? )*(?:function|class|interface|enum|struct|impl|trait|type|const|let|var|val|def|func|fn|module|namespace|package|import|from|use|using|require|include|#\s*(?:include|define|ifn?def|endif|if|else|elif|undef|pragma)|return|throw|raise|yield|await|if|elif|elsif|else|unless|for|while|switch|case|match|try|catch|except|rescue|finally|ensure|with|do|begin|end|break|continue|defer|go|extern|typedef|template|void|int|char|bool|assert\w*|expect|describe|it|test|self|this|super)\b|\/\/|\/\*|\*(?:\s|\/|$)|"""|'''|[})\]]|@\w|<\/?\w|[\w.$[\]]{1,60}\s(?:=|:=|\+=|<-|=>)\s)|[;{,([]\s*$|=>\s*\{?$|\)\s*(?:->|:)/
+  /^\s*(?:(?:export |default |public |private |protected |static |final |abstract |async |readonly |pub(?:\(\w+\))? )*(?:function|class|interface|enum|struct|impl|trait|type|const|let|var|val|def|func|fn|module|namespace|package|import|from|use|using|require|include|#\s*(?:include|define|ifn?def|endif|if|else|elif|undef|pragma)|return|throw|raise|yield|await|if|elif|elsif|else|unless|for|while|switch|case|match|try|catch|except|rescue|finally|ensure|with|do|begin|end|break|continue|defer|go(?!:)|extern|typedef|template|void|int|char|bool|assert\w*|expect|describe|it|test|self|this|super)\b|\/\/|\/\*|\*(?:\s(?!\[new )|\/|$)|"""|'''|[})\]]|@\w|<\/?\w|[\w.$[\]]{1,60}\s(?:=|:=|\+=|<-|=>)\s)|[;{,([]\s*$|=>\s*\{?$|\)\s*(?:->|:)/
 /** A line that starts with at least six words. */
 const SENTENCE = /^[\s>#*.)(\d-]{0,12}(?:[A-Za-z][A-Za-z'’-]*[,.:;!?)]?[`"*_]{0,3}\s{1,3}[`"*_(]{0,3}){6,}/
 /** A stack frame. A text that contains one is not a document. */
 const FRAME = /^(?:\s*at|\s+#) .{1,300}:\d{1,7}(?::\d{1,7}\)?|\)|:in .{1,200})?$/
-const HEADING = /^\s*(?:#{1,6} \S|[-=~*]{4,}\s*$|[-*] \S|\d{1,2}\. \S|\|.*\|\s*$|`{3})/
+const HEADING = /^\s*(?:#{1,6} \S|[-=~*]{4,}\s*$|[-*] (?!\[new )\S|\d{1,2}\. \S|\|.*\|\s*$|`{3})/
 
 /**
  * Classifies a text as mostly source code or mostly prose; both can contain words such as "error" without reporting a
@@ -35,6 +35,11 @@ export function documentKind(lines: readonly string[]): 'code' | 'prose' | undef
   if (code >= seen * CODE_SHARE) return 'code'
   return prose + code >= seen * PROSE_SHARE ? 'prose' : undefined
 }
+
+/** Returns whether a line may be a part of source code. An error is not indented, but may end in a bracket or comma. */
+export const isCode = (line: string): boolean =>
+  /^[\s#"'`;%-]/.test(line) ||
+  (!/^[\w.]{0,200}(?:error|exception|fatal): /i.test(line) && CODE.test(line.slice(0, LINE_CHARS)))
 
 /** Summaries of runs without failures. */
 const PASSED =

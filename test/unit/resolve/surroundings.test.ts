@@ -64,3 +64,34 @@ test('the line below an exception without a message in IPython is not its messag
     'AssertionError      Traceback (most recent call last)\nCell In[1]\n\nAssertionError: \nRun the next cell'
   assert.equal(understand({ text }).primary?.message, '')
 })
+
+const SETTINGS = `{\n${'  "region": "eu-west-1",\n'.repeat(20)}  "name": "shop"\n}`
+const PRINTED = {
+  JSON: SETTINGS,
+  'the downloads of Go': 'go: downloading github.com/docker/cli v24.0.7+incompatible\n'.repeat(20).trim(),
+  'the new branches of Git': `From github.com:acme/shop${'\n * [new branch]      cart -> origin/cart'.repeat(20)}`,
+}
+
+for (const [title, printed] of Object.entries(PRINTED))
+  test(`finds the error below ${title}`, () => {
+    for (const [error, message] of [...ERRORS, ['Port 3000 is already in use.', 'Port 3000 is already in use.']])
+      assert.equal(understand({ text: `${printed}\n${error}` }).primary?.message, message)
+  })
+
+test('above data, a line without a label is an error only if the command failed', () => {
+  const text = `Port 3000 is already in use.\n${SETTINGS}`
+  assert.equal(understand({ text }).primary, null)
+  assert.equal(understand({ text, exitCode: 1 }).primary?.message, 'Port 3000 is already in use.')
+  assert.equal(understand({ text: `KeyError: 'port'\n${SETTINGS}` }).primary?.type, 'KeyError')
+})
+
+test('source code has no error, even in its last line', () => {
+  const text = `${'const total = 1;\n'.repeat(20)}throw new Error('the cart is not valid');`
+  for (const exitCode of [undefined, 1]) assert.equal(understand({ text, exitCode }).primary, null)
+})
+
+test('an error without a stack does not take that of the next one', () => {
+  const text = 'ValueError: the cart is empty\nTypeError: pay is not a function\n    at pay (/srv/shop/a.js:1:2)'
+  const messages = understand({ text }).occurrences.map(({ message }) => message)
+  assert.deepEqual(messages, ['pay is not a function', 'the cart is empty'])
+})
