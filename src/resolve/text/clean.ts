@@ -198,7 +198,7 @@ const HORIZONTAL_RULE = /^(.)\1{9}|(?:={5}|-{5}|_{5}|\*{5}|─{5}|━{5}|⎯{5}|
 const TABLE = /\S {3,}\S.* {3,}\S|\.{5}/
 /** Starts of lines that do not continue the row above. */
 const OWN_LINE =
-  /^(?:\s{2}|\t|$| ❯ | --> |!{5}|LINE \d+: |(?:DETAIL|HINT): |[$>#+*=`~✖✗●|│╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL|exit status)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:|in)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
+  /^(?:\s{2}|\t|$| ❯ | --> |!{5}|(?:file|https?):\/\/|section_(?:start|end):|LINE \d+: |(?:DETAIL|HINT): |[$>#+*=`~✖✗●|│╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL|exit status)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:|in)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
 
 /** A compiler's message, which begins with its file and line. */
 const AT_PLACE = /^\S{1,300}:\d+:/

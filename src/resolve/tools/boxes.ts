@@ -83,7 +83,11 @@ const readTerraformError: ContextReader = (draft, lines, at) => {
     .find((hit) => hit !== null)
   const explanation = below.filter((line) => !/^\s{2,4}(?:on|with) \S|^\s{1,8}\d{1,6}: |^\s+[├│]/.test(line))
   const from = explanation.findIndex((line) => line.trim() !== '')
-  const to = explanation.findIndex((line, row) => row > from && line.trim() === '')
+  // Without a box, the line of another program may follow directly.
+  const to = explanation.findIndex(
+    (line, row) =>
+      row > from && (line.trim() === '' || (explanation[row - 1]?.endsWith('.') && /^[^A-Z\s]/.test(line))),
+  )
   // The first paragraph explains the error; the rest is advice.
   const paragraph =
     from < 0

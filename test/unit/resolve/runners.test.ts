@@ -111,3 +111,14 @@ test('a failure that names its cause ranks above a warning', () => {
   ])
     assert.equal(messageOf(`WARNING: the option --legacy is deprecated\n${error}`), error)
 })
+
+test('a line as wide as a terminal is not joined to a marker of GitLab, or to the heading of a crash', () => {
+  const error = 'Error: the invoice template has a variable that the selected customer never gets'
+  for (const next of ['section_end:1763517600:step_script\r\u001b[0K', 'file:///srv/shop/node_modules/execa/a.js:6'])
+    assert.equal(messageOf(`${error}\n${next}`), messageOf(error))
+})
+
+test("Terraform's explanation ends before the line of another program", () => {
+  const error = 'Error: Unsupported attribute\n\nThis object does not have an attribute named "id".'
+  assert.equal(messageOf(`${error}\n[Pipeline] }\n[Pipeline] // stage`), messageOf(error))
+})
