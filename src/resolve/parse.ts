@@ -7,7 +7,7 @@ import { isWrapperLine, lineReader, type LineReader, lineReaders } from './parse
 import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
 import { type Draft, type Occurrence, type Role, WEIGHT } from './occurrence.ts'
-import { fallbacks } from './parse/fallback.ts'
+import { fallback } from './parse/fallback.ts'
 import { isHeading, KEYWORD } from './parse/generic.ts'
 import { isRoutine, isSymptom } from './parse/noise.ts'
 import { languageOf, placeOf } from './parse/place.ts'
@@ -57,7 +57,7 @@ export function parse(text: string, exitCode?: number): Parsed {
   const hasFailed = Boolean(exitCode)
   const hasPassed = found.drafts.every(isWeak) && isPassed(cleaned.lines)
   const errors = hasPassed ? [] : outsideDocument(cleaned, found.drafts, hasFailed)
-  const drafts = [...errors, ...fallbacks(cleaned, errors, { steps, hasFailed, hasPassed })]
+  const drafts = errors.concat(fallback(cleaned, errors, { steps, hasFailed, hasPassed }) ?? [])
   const noise = drafts.length > 1 ? [...testNoise(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
   const chosen = choose(drafts, { exitCode, lines: cleaned.lines, steps, noise }, counts)
   const named = (draft: Draft): Draft => ({
@@ -79,8 +79,8 @@ export function parse(text: string, exitCode?: number): Parsed {
 
 const isWeak = ({ by, weight }: Draft): boolean => by === 'generic' && weight <= WEIGHT.vague
 
-/** Lines with text at the end of a document that may be the error of the command that printed it. */
-const ENDING_LINES = 2
+/** Lines at either end of a document that may be the error of the command that printed it. */
+const EDGE_LINES = 2
 
 /**
  * Drops the matches in source code and prose, where words such as "failed" occur too. A command may print code or
@@ -93,12 +93,12 @@ function outsideDocument(
 ): readonly Draft[] {
   const isOutput = levels.includes('error') || drafts.some(({ by }) => by !== 'generic')
   const kind = isOutput || drafts.length === 0 ? undefined : documentKind(lines)
-  if (kind === undefined) return drafts
-  if (kind === 'prose') return hasFailed || !drafts.every(isWeak) ? drafts : []
-  const ending = lines.flatMap((line, at) => (line === '' ? [] : at)).at(-ENDING_LINES) ?? 0
+  if (kind === undefined || (kind === 'prose' && !drafts.every(isWeak))) return drafts
+  if (kind === 'prose' && !hasFailed) return []
+  const ending = lines.flatMap((line, at) => (line === '' ? [] : at)).at(-EDGE_LINES) ?? 0
+  const isAtEdge = (at: number): boolean => at >= ending || (hasFailed && at < EDGE_LINES)
   return drafts.filter(
-    (draft) =>
-      !isCode(lines[draft.start] ?? '') && (draft.weight >= WEIGHT.logged || hasFailed || draft.start >= ending),
+    ({ start, weight }) => !isCode(lines[start] ?? '') && (weight >= WEIGHT.logged || isAtEdge(start)),
   )
 }
 

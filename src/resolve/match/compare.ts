@@ -1,6 +1,6 @@
 import { remembering, terms, withBigrams } from '../../common/index.ts'
 import { codeKeyOf, type Level } from '../fingerprint.ts'
-import type { Occurrence } from '../occurrence.ts'
+import { type Occurrence, WEIGHT } from '../occurrence.ts'
 import { related } from '../parse/all.ts'
 import { sampleHash } from '../search/confirmed-sample.ts'
 import { unpackMeta, type Variant } from '../search/meta.ts'
@@ -113,7 +113,7 @@ function questionOf(detail: Detail) {
     templateWords: templateWords(template),
     messageWords: hashesOf(detail.message),
     hasDecidingParams: decidingParams(primary).length > 0,
-    isClear: !detail.vague && !leavesCauseOpen(template),
+    isClear: (!detail.vague || isStatement(primary)) && !leavesCauseOpen(template),
     // A name, a distinctive message, or the standard port of a service identifies the problem.
     isSpecific: hasNames(params) || isDistinctive(template) || (service !== undefined && service !== 'web'),
     looksAlike: lookAlikeTest(detail),
@@ -121,6 +121,10 @@ function questionOf(detail: Detail) {
     repeats: quoteTest(detail),
   }
 }
+
+/** Returns whether an error without a label is more than a warning, and has words of its own. */
+const isStatement = (error: Occurrence | null): boolean =>
+  error !== null && error.weight > WEIGHT.minor && isDistinctive(error.template)
 
 /** Compares the words and fingerprints of a whole item. `rank` and `lead` relate its BM25 to the other candidates. */
 function compareItem(question: Question, candidate: Candidate, rank: number, lead: number) {

@@ -2,7 +2,7 @@ import { anyOf } from '../../common/index.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { afterScript, mayBeCause, type Step } from '../primary.ts'
 import type { CleanedText } from '../text/clean.ts'
-import { documentKind } from '../text/document-like.ts'
+import { documentKind, isCode } from '../text/document-like.ts'
 import { ADVICE, EMBEDDED_LINES_MAX, ofProgram, printedObject, SOURCE } from './generic.ts'
 import { isExit, isNoise, isSymptom } from './noise.ts'
 
@@ -18,25 +18,69 @@ interface Run {
   readonly hasPassed: boolean
 }
 
-/** Returns the guesses to add to the errors that were found. */
-export function fallbacks({ levels, lines }: CleanedText, found: readonly Draft[], run: Run): readonly Draft[] {
+/** Returns the best guess, if the errors that were found do not say why the run failed. */
+export function fallback({ levels, lines }: CleanedText, found: readonly Draft[], run: Run): Draft | undefined {
   const { hasFailed, hasPassed, steps } = run
-  const [failed] = steps
-  const isExplained = found.some(
-    ({ by, start, weight, wrapper }) =>
-      wrapper !== true &&
-      (by !== 'generic' || weight > WEIGHT.minor) &&
-      steps.some((step) => start >= step.start && start <= step.exit),
-  )
-  const step = isExplained ? undefined : failed
-  const isFailure = hasFailed || found.some((draft) => draft.wrapper === true || isExit(draft) || isSymptom(draft))
-  const isUnexplained = step !== undefined || (isFailure && !hasPassed && !found.some(mayBeCause))
-  const complaint = isUnexplained ? lastComplaint(lines, found, step) : undefined
-  if (complaint) return [complaint]
+  const step = found.some((draft) => explainsStep(draft, steps)) ? undefined : steps[0]
+  if (!step && (hasPassed || found.some(mayBeCause))) return undefined
+  const isFailure = hasFailed || step !== undefined || found.some(reportsFailure)
+  // Piped output has no exit code. A complaint far below a warning is still the likelier reason for the question.
+  const from = isFailure ? 0 : (found.at(-1)?.end ?? Infinity) + WARNING_LINES
+  const ending = endingOf(lines, found, step).filter((at) => at >= from)
   const hasNoError = !hasPassed && !levels.includes('quiet') && found.every(({ wrapper }) => wrapper)
-  return [hasNoError && whole(lines, found, hasFailed), step && lastLinesOf(lines, step)].filter(
-    (draft) => typeof draft === 'object',
+  return (
+    (hasNoError ? embedded(lines) : undefined) ??
+    lastComplaint(lines, ending) ??
+    (step && lastLinesOf(lines, step)) ??
+    (hasNoError ? whole(lines, found, hasFailed) : undefined) ??
+    (isFailure ? lastSentence(lines, ending, found) : undefined)
   )
+}
+
+const explainsStep = ({ by, start, weight, wrapper }: Draft, steps: readonly Step[]): boolean =>
+  wrapper !== true &&
+  (by !== 'generic' || weight > WEIGHT.minor) &&
+  steps.some((step) => start >= step.start && start <= step.exit)
+
+const reportsFailure = (draft: Draft): boolean => draft.wrapper === true || isExit(draft) || isSymptom(draft)
+
+/** Lines below a warning that may explain it. */
+const WARNING_LINES = 4
+/** Lines at the end of a run that are searched, and those with text among them that may be its error. */
+const ENDING_LINES = 60
+const CANDIDATE_LINES = 8
+
+/** Returns the last lines with text that belong to no error or warning; none if the run failed for its warnings. */
+function endingOf(lines: readonly string[], found: readonly Draft[], step?: Step): readonly number[] {
+  const to = step?.exit ?? lines.length
+  if (
+    lines
+      .slice(0, to)
+      .slice(-CANDIDATE_LINES)
+      .some((line) => STRICT.test(line))
+  )
+    return []
+  const rows: number[] = []
+  for (let at = Math.max(to - ENDING_LINES, step ? outputStart(lines, step) : 0); at < to; at++)
+    if (isContent(lines[at]) && !found.some(({ end, start }) => at >= start && at < end)) rows.push(at)
+  const last = rows.slice(-CANDIDATE_LINES)
+  // `cat notes.md; grep x a.ts` fails too. After a printed file, only the very last line can be an error.
+  return last.length > 0 && documentKind(lines) ? last.slice(-1).filter((at) => !isCode(lines[at] ?? '')) : last
+}
+
+/** A report that warnings count as errors. */
+const STRICT = /\bwarnings?\b.{0,40}\b(?:as errors|strict)/i
+const MESSAGE_CHARS_MAX = 600
+const textAt = (lines: readonly string[], at: number): string => (lines[at] ?? '').slice(0, MESSAGE_CHARS_MAX)
+
+/** Makes an error of some lines. */
+function guessOf(lines: readonly string[], rows: readonly number[], weight: number): Draft {
+  const message = rows
+    .map((at) => textAt(lines, at).trim())
+    .join('\n')
+    .slice(0, MESSAGE_CHARS_MAX)
+  const [start, end] = [Math.min(...rows), Math.max(...rows) + 1]
+  return { by: 'generic', tool: '', message, ...ofProgram(message), weight, start, end }
 }
 
 /** Words of a complaint. Progress reports and prose have them too, so they count only at the end of a failed run. */
@@ -51,16 +95,16 @@ const COMPLAINT = anyOf(
 )
 /** The same for codes and types: `ORA-28000: `, `SQLITE_BUSY: `, `binascii.Error: `. */
 const CODE = anyOf([
-  /^[A-Z]{2,12}-?\d{4,5}: |(?:^|::)[A-Z]{2,20}(?:_[A-Z\d]{2,20}){1,8}(?::| - |$)|\b[45]\d\d [A-Z][a-z]/,
+  /^[A-Z]{2,12}-?\d{4,5}: |^[A-Z]{2,20}(?:_[A-Z\d]{2,20}){1,8}(?::| - )|ERR(?:OR)?_[A-Z]|\b[45]\d\d [A-Z][a-z]/,
   /\bE(?:NO|CONN|ACCES|PERM|BUSY|TIMEDOUT|ADDR|EXIST|PIPE|INVAL|HOST)|: EOF$/,
   /[a-z](?:Error|Exception|Exceeded)\b|^(?:[a-z_]{1,40}\.){1,6}[A-Z]\w{2,80}: |(?:^|::)Invalid[A-Z]/,
 ])
-/** Good news in such words, commands, and indented details. */
+/** Good news in such words, commands, advice, and indented details. */
 const NO_COMPLAINT = anyOf(
   [
     /\b(?:no|0) (?:\w+ ){0,2}(?:changes|errors?|issues|problems|warnings|vulnerabilities|broken|updates)\b/,
     /^No [\w ]{1,40} to \w+(?: \w+)?\.?$|^Success|successfully\b|\bnot upgraded|\bpassed\b|\bskipping\b/,
-    /^\s|^(?:echo|sudo) |\$[({]/,
+    /^\s|^(?:echo|sudo|hint:|note:) |\$[({]|^To \w+ .{0,200}, |\berrors: 0/,
   ],
   { flags: 'i' },
 )
@@ -69,24 +113,30 @@ const isComplaint = (message: string): boolean =>
   ![NO_COMPLAINT, ADVICE, SOURCE].some((other) => other.test(message)) &&
   !isSymptom({ message })
 
-/** Lines with text at the end of a run among which a complaint is looked for, and the lines in all. */
-const COMPLAINT_LINES = 8
-const ENDING_LINES = 60
-const MESSAGE_CHARS_MAX = 600
+/** Returns the last complaint, with the lines directly below it: "flag provided but not defined: -x". */
+function lastComplaint(lines: readonly string[], ending: readonly number[]): Draft | undefined {
+  const complaints = ending.filter((at) => isComplaint(textAt(lines, at)))
+  const at = complaints.findLast((row) => !complaints.includes(row - 1))
+  if (at === undefined) return undefined
+  const rows = ending.filter((row) => row >= at).filter((row, nth) => row === at + nth)
+  return guessOf(lines, rows, WEIGHT.keyword - 2)
+}
 
-/** Returns the last line that complains, or the first of several in a row: "flag provided but not defined: -x". */
-function lastComplaint(lines: readonly string[], found: readonly Draft[], step?: Step): Draft | undefined {
-  const to = step?.exit ?? lines.length
-  const rows: number[] = []
-  for (let at = Math.max(to - ENDING_LINES, step ? outputStart(lines, step) : 0); at < to; at++)
-    if (isContent(lines[at]) && !found.some(({ end, start }) => at >= start && at < end)) rows.push(at)
-  const textAt = (at: number): string => (lines[at] ?? '').slice(0, MESSAGE_CHARS_MAX)
-  const complains = (at: number): boolean => rows.includes(at) && isComplaint(textAt(at))
-  let at = rows.slice(-COMPLAINT_LINES).findLast(complains)
-  if (at === undefined || documentKind(lines) === 'code') return undefined
-  while (complains(at - 1)) at--
-  const { message, tool } = ofProgram(textAt(at)) ?? { message: textAt(at), tool: '' }
-  return { by: 'generic', tool, message, weight: WEIGHT.keyword - 2, start: at, end: at + 1 }
+/**
+ * Returns the last line if it is a sentence below all warnings, and no signal ended the run. A warning or a runner's
+ * closing line would be the same for every failure of the command.
+ */
+function lastSentence(
+  lines: readonly string[],
+  ending: readonly number[],
+  found: readonly Draft[],
+): Draft | undefined {
+  const at = ending.at(-1)
+  if (at === undefined || found.length === 0 || !SENTENCE.test(textAt(lines, at)) || ADVICE.test(textAt(lines, at)))
+    return undefined
+  const isBetter = (draft: Draft): boolean =>
+    draft.wrapper === true ? /SIG[A-Z]+$/.test(draft.message) : draft.start > at || isSymptom(draft)
+  return found.some(isBetter) ? undefined : guessOf(lines, [at], WEIGHT.minor + 1)
 }
 
 /** A blank line, or a log level without a message. */
@@ -99,6 +149,15 @@ const outputStart = (lines: readonly string[], { start }: Step): number =>
 
 /** An error quoted in a sentence. */
 const QUOTED = /(?:^|[\s"'`(])(?:[\w$]+\.){0,6}([A-Z]\w{1,60}(?:Error|Exception)): ([^"\n]{4,})/
+
+/** Reads such an error, or a printed object, in a short text. */
+function embedded(lines: readonly string[]): Draft | undefined {
+  if (lines.length > EMBEDDED_LINES_MAX) return undefined
+  const [, type, message] = lines.map((line) => QUOTED.exec(line)).find(Boolean) ?? []
+  const fields = message === undefined ? printedObject(lines) : { type, message }
+  return fields && { by: 'generic', tool: '', weight: WEIGHT.weak, start: 0, end: lines.length, ...fields }
+}
+
 const WHOLE_LINES_MAX = 6
 /** At least four words. Excludes the output of `diff` and `cmp`, which exit with code 1 when files merely differ. */
 const SENTENCE = /^(?!.*\bdiffer\b)\p{L}\S* \S+ \S+ \S/u
@@ -108,12 +167,6 @@ const SENTENCE = /^(?!.*\bdiffer\b)\p{L}\S* \S+ \S+ \S/u
  * counts as an error.
  */
 function whole(lines: readonly string[], wrappers: readonly Draft[], hasFailed: boolean): Draft | undefined {
-  const all = { tool: '', start: 0, end: lines.length }
-  if (lines.length <= EMBEDDED_LINES_MAX) {
-    const [, type, message] = lines.map((line) => QUOTED.exec(line)).find(Boolean) ?? []
-    const embedded = message === undefined ? printedObject(lines) : { type, message }
-    if (embedded) return { ...all, by: 'generic', weight: WEIGHT.weak, ...embedded }
-  }
   const wrapped = new Set(
     wrappers.flatMap(({ start, end }) => Array.from({ length: end - start }, (_, at) => start + at)),
   )
@@ -121,7 +174,7 @@ function whole(lines: readonly string[], wrappers: readonly Draft[], hasFailed: 
   if (content.length === 0 || content.length > WHOLE_LINES_MAX) return undefined
   const message = content.join('\n').slice(0, MESSAGE_CHARS_MAX)
   const by = hasFailed && SENTENCE.test(message) ? 'generic' : 'whole'
-  return { ...all, by, message, weight: WEIGHT.fallback, ...ofProgram(message) }
+  return { by, tool: '', message, ...ofProgram(message), weight: WEIGHT.fallback, start: 0, end: lines.length }
 }
 
 /** Lines taken from the end of a step. */
@@ -132,12 +185,5 @@ function lastLinesOf(lines: readonly string[], step: Step): Draft | undefined {
   const rows: number[] = []
   for (let at = Math.max(outputStart(lines, step), step.exit - 4 * LAST_LINES); at < step.exit; at++)
     if (isContent(lines[at])) rows.push(at)
-  const tail = rows.slice(-LAST_LINES)
-  const [start] = tail
-  if (start === undefined) return undefined
-  const message = tail
-    .map((at) => lines[at]?.trim())
-    .join('\n')
-    .slice(0, MESSAGE_CHARS_MAX)
-  return { by: 'generic', tool: '', message, weight: WEIGHT.keyword - 4, start, end: step.exit }
+  return rows.length === 0 ? undefined : guessOf(lines, rows.slice(-LAST_LINES), WEIGHT.keyword - 4)
 }

@@ -43,7 +43,7 @@ const RUNNER_OUTPUT = anyOf(
     /Exited with|Started |Cleaning up project directory|info Visit https/,
     // Build tools
     /Starting a Gradle Daemon|Calculating task graph |\d+ actionable tasks?|\* Try:|\* What went wrong/,
-    /> (?:Run with --|Task :|Process )|Use --(?:sandbox_debug|verbose_failures)|INFO: /,
+    /(?:> )?Run with --|> (?:Task :|Process )|[*>] Get more help|Use --(?:sandbox_debug|verbose_failures)|INFO: /,
     /(?:make|ninja)(?:\[\d+\])?: (?:Entering|Leaving) directory|[Oo]pen(?:jdk|JDK) |Hint: run the command/,
     /\(\d+ failures?\)$/,
     // Docker

@@ -122,3 +122,38 @@ test("Terraform's explanation ends before the line of another program", () => {
   const error = 'Error: Unsupported attribute\n\nThis object does not have an attribute named "id".'
   assert.equal(messageOf(`${error}\n[Pipeline] }\n[Pipeline] // stage`), messageOf(error))
 })
+
+test('the last sentence of a failed run ranks above a warning, also below printed data', () => {
+  const data = `{\n${'  "region": "eu-west-1",\n'.repeat(20)}}`
+  for (const error of ['lease for vault-east no longer renewable', 'Received HTTP code 407 from proxy after CONNECT'])
+    for (const printed of [PROGRESS, `WARNING: the option --legacy is deprecated\n${data}`])
+      assert.equal(messageOf(`${printed}\n${error}`, 1), error)
+})
+
+test('a warning is the error of a run that failed for its warnings', () => {
+  for (const end of [
+    'build finished with problems, 1 warning (with warnings treated as errors).',
+    'No site was written.\nAborted with 1 warnings in strict mode!',
+  ])
+    assert.equal(
+      messageOf(`WARNING: the page cart.md has no title\nWriting\n${end}`, 1),
+      'the page cart.md has no title',
+    )
+})
+
+test('progress does not rank above the signal that ended a run', () => {
+  const text = `${'Copying a file to the server\n'.repeat(9)}web-1 exited with code 137`
+  assert.equal(messageOf(text), 'exit code 137: SIGKILL')
+})
+
+test('without a sign of failure, a complaint ranks above a warning only if it is far below', () => {
+  const [warning, complaint] = ['WARNING: the option --legacy is deprecated', 'It should be removed from the script']
+  assert.equal(messageOf(`${warning}\n${complaint}`), 'the option --legacy is deprecated')
+  assert.equal(messageOf(`${warning}\n${'Copying a file\n'.repeat(4)}${complaint}`), complaint)
+})
+
+test('a fix for a warning is not known for the complaint below it', () => {
+  const warning = 'WARNING: the option --legacy is deprecated'
+  const text = inside(RUNNERS['make'] ?? '', `${warning}\nquota for ledger-west too small for 3 replicas`)
+  assert.equal(bandOf({ error: warning, action: 'Use the new format.' }, text), 'similar')
+})
