@@ -12,6 +12,7 @@ import { isHeading, KEYWORD } from './parse/generic.ts'
 import { isRoutine, isSymptom } from './parse/noise.ts'
 import { languageOf, placeOf } from './parse/place.ts'
 import { withReason } from './parse/reason.ts'
+import { fencedLines } from './text/pasted.ts'
 import { PathAliases } from './text/path-aliases.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
@@ -56,7 +57,9 @@ export function parse(text: string, exitCode?: number): Parsed {
   const { count, counts } = found
   const hasFailed = Boolean(exitCode)
   const hasPassed = found.drafts.every(isWeak) && isPassed(cleaned.lines)
-  const errors = hasPassed ? [] : outsideDocument(cleaned, found.drafts, hasFailed)
+  const errors = hasPassed
+    ? []
+    : (inFences(text, cleaned, found.drafts) ?? outsideDocument(cleaned, found.drafts, hasFailed))
   const drafts = errors.concat(fallback(cleaned, errors, { steps, hasFailed, hasPassed }) ?? [])
   const noise = drafts.length > 1 ? [...testNoise(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
   const chosen = choose(drafts, { exitCode, lines: cleaned.lines, steps, noise }, counts)
@@ -78,6 +81,21 @@ export function parse(text: string, exitCode?: number): Parsed {
 }
 
 const isWeak = ({ by, weight }: Draft): boolean => by === 'generic' && weight <= WEIGHT.vague
+
+/** Longest post in which a fence counts as output. A manual has many blocks with examples. */
+const POST_LINES_MAX = 60
+
+/** Drops the weak matches around the fences of a post, if a block has an error: they are the words of its author. */
+function inFences(
+  text: string,
+  { lines, origins }: CleanedText,
+  drafts: readonly Draft[],
+): readonly Draft[] | undefined {
+  const fenced = fencedLines(text)
+  const isOutput = ({ start }: Draft): boolean => fenced.has(origins[start] ?? -1) && !isCode(lines[start] ?? '')
+  if (lines.length - fenced.size > POST_LINES_MAX || !drafts.some(isOutput)) return undefined
+  return drafts.filter((draft) => !isWeak(draft) || fenced.has(origins[draft.start] ?? -1))
+}
 
 /** Lines at either end of a document that may be the error of the command that printed it. */
 const EDGE_LINES = 2

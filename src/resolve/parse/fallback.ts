@@ -3,6 +3,7 @@ import { type Draft, WEIGHT } from '../occurrence.ts'
 import { afterScript, mayBeCause, type Step } from '../primary.ts'
 import type { CleanedText } from '../text/clean.ts'
 import { documentKind, isCode } from '../text/document-like.ts'
+import { PERSONAL } from '../text/pasted.ts'
 import { ADVICE, EMBEDDED_LINES_MAX, ofProgram, printedObject, SOURCE } from './generic.ts'
 import { isExit, isNoise, isSymptom } from './noise.ts'
 
@@ -110,7 +111,7 @@ const NO_COMPLAINT = anyOf(
 )
 const isComplaint = (message: string): boolean =>
   (COMPLAINT.test(message) || CODE.test(message)) &&
-  ![NO_COMPLAINT, ADVICE, SOURCE].some((other) => other.test(message)) &&
+  ![NO_COMPLAINT, ADVICE, SOURCE, PERSONAL].some((other) => other.test(message)) &&
   !isSymptom({ message })
 
 /** Returns the last complaint, with the lines directly below it: "flag provided but not defined: -x". */

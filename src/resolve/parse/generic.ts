@@ -2,6 +2,7 @@ import { oneLine } from '../../common/index.ts'
 import { withoutBody } from '../clients.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { stringAfter, unescaped } from '../text/escaped.ts'
+import { PERSONAL } from '../text/pasted.ts'
 import { bodyIn, isVague } from '../text/response-body.ts'
 import { STEP } from './exception.ts'
 import { isNoise } from './noise.ts'
@@ -237,6 +238,8 @@ function readLabelled([, text = '']: RegExpExecArray, { above, line, next }: Con
 
 function readByKeyword({ above, line }: Context): Reading {
   if ((!KEYWORD.test(line) && !SENTENCE.test(line)) || line.startsWith('Hint: ')) return false
+  // Some compilers speak in the first person too, so such a line is the error if there is no other.
+  if (PERSONAL.test(line)) return wholeLine(line, WEIGHT.routine)
   if (FILE_REFUSED.test(line)) return wholeLine(line, WEIGHT.vague)
   const plain = ofProgram(line)
   if (plain) return { ...plain, weight: WEIGHT.vague }

@@ -39,7 +39,8 @@ export function documentKind(lines: readonly string[]): 'code' | 'prose' | undef
 /** Returns whether a line may be a part of source code. An error is not indented, but may end in a bracket or comma. */
 export const isCode = (line: string): boolean =>
   /^[\s#"'`;%-]/.test(line) ||
-  (!/^[\w.]{0,200}(?:error|exception|fatal): /i.test(line) && CODE.test(line.slice(0, LINE_CHARS)))
+  (!/^[\w.]{0,200}(?:error|exception|fatal)[\w.]{0,200}: |^Error /i.test(line) &&
+    CODE.test(line.slice(0, LINE_CHARS)))
 
 /** Summaries of runs without failures. */
 const PASSED =

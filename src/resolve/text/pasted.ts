@@ -7,7 +7,9 @@ import type { NumberedLines } from './log-level.ts'
 
 /** Splits a text into the lines that the program printed. */
 export function printedLines(text: string): NumberedLines {
-  const rows = withoutMarkdown(withPlainQuotes(withoutHtml(failuresOfReport(text)))).split('\n')
+  const rows = withoutMarkdown(withPlainQuotes(withoutHtml(failuresOfReport(text))))
+    .replaceAll(STREAM, '')
+    .split('\n')
   const lines: string[] = []
   const origins: number[] = []
   for (const [at, row] of withoutNumbers(singleSpaced(uncommented(rows))).entries())
@@ -17,6 +19,9 @@ export function printedLines(text: string): NumberedLines {
     }
   return { lines, origins }
 }
+
+/** The name of a stream before its first line, as agents and wrappers print it. */
+const STREAM = /^(?:[Ss]td(?:out|err)|STD(?:OUT|ERR)): (?= *\S)/gm
 
 /** Tags around lines, unlike those in "<p> cannot contain <div>". */
 const TAGS = /^(?:<(?:pre|code|p|div)(?: [^<>\n]{1,100})?>){1,4}(?! [a-z])|(?:<\/(?:pre|code|p|div)>){1,4}(?=$|<)/gm
@@ -60,6 +65,9 @@ export const INTRODUCTION = new RegExp(
     .join(''),
 )
 const INTRODUCED = new RegExp(String.raw`(${INTRODUCTION.source}) *(?=\S)`)
+/** A sentence of the person who asks: "I cannot see why", "What am I missing?". */
+export const PERSONAL =
+  /^(?:[A-Z][\w,.!' -]{0,200} )?(?:I(?:'m|'ve| [a-z]{2})|[Mm]y [a-z]{2}|am I\b)|\b(?:[Aa]ny (?:ideas?|help)|[Ww]hat|[Hh]ow|[Ww]hy)\b[\w,' -]{0,200}\?$/
 /** The start of a text in which a person writes about an error. */
 const POST = anyOf([
   INTRODUCTION,
@@ -84,6 +92,19 @@ function withoutMarkdown(text: string): string {
     .replace(INTRODUCED, `$1${LINE_SEPARATOR}`)
     .replaceAll(BLOCK, (block) => block.replaceAll(/^(?:> ?| {4})/gm, ''))
     .replace(CODE_SPAN, '$1')
+}
+
+const FENCE = /^ {0,3}(?:```|~~~)[\w+.-]* *\r?$/
+
+/** Returns the numbers of the lines between the fences of a post, counted from 0. */
+export function fencedLines(text: string): ReadonlySet<number> {
+  const fenced = new Set<number>()
+  if (text.length > POST_CHARS_MAX || !/```|~~~/.test(text)) return fenced
+  let isInside = false
+  for (const [at, line] of text.split('\n').entries())
+    if (FENCE.test(line)) isInside = !isInside
+    else if (isInside) fenced.add(at)
+  return fenced
 }
 
 /** Lines in single backticks, which people often use in place of a fence. */

@@ -1,5 +1,6 @@
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+import { PERSONAL } from '../text/pasted.ts'
 
 /** Reads a chain of `  × error`, `  ├─▶ cause`, `  ╰─▶ root cause`, and reports the last link. */
 const readArrowChain: ContextReader = (draft, lines, at) => {
@@ -106,6 +107,7 @@ const readTerraformError: ContextReader = (draft, lines, at) => {
   const isLikely =
     from === 1 &&
     /^(?!#)\S+ \S+ \S/.test(paragraph) &&
+    !PERSONAL.test(paragraph) &&
     // A usage error of click has no explanation below it.
     !/^(?:Missing (?:option|argument)|Invalid value for) '/.test(draft.message) &&
     /^(?:Failed to |Error |Unsupported |Invalid |Required |No (?!such )|Missing |Resource |Plugin |Provider |Saved plan|Cycle: |Reference |Duplicate |Argument |Unclosed |Could not |[a-z]+ing )/.test(

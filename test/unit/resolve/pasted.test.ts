@@ -199,3 +199,37 @@ test('only the traceback of a notebook is read and stored, even if its middle is
 test('a traceback of 8 MiB in a notebook does not overflow the stack', () => {
   assert.doesNotThrow(() => beforeRedaction(JSON.stringify({ cells: [{ traceback: ['\n'.repeat(4_190_000)] }] })))
 })
+
+const CODE = `\`\`\`js\n${'const total = 1;\n'.repeat(12)}\`\`\``
+/** Texts around an error; `%s` stands for the error. */
+const POSTS: Readonly<Record<string, string>> = {
+  'a question': "%s\n\nIt doesn't happen on my laptop and I cannot figure out why. Any idea?",
+  'a fence between complaints': 'The build is not working.\n\n```\n%s\n```\n\nThe cache is not the reason.',
+  'source code and a question': `Here is the code:\n\n${CODE}\n\nIt prints:\n\n\`\`\`\n%s\n\`\`\`\n\nWhat am I missing?`,
+  'the form of an issue': `### Steps\n\n${'1. Start the service on the staging server\n'.repeat(12)}
+### Logs\n\n\`\`\`shell\n%s\n\`\`\`\n\n### Context\n\nIt worked last week, and nothing is missing.`,
+  'the name of a stream': 'Command: npm run deploy\nStdout: (empty)\nStderr: %s',
+}
+
+for (const [title, post] of Object.entries(POSTS))
+  test(`an error has the same message beside ${title}`, () => {
+    for (const text of [
+      'the input device is not a TTY',
+      'Could not find Nx modules in this workspace.',
+      "LINK : fatal error LNK1104: cannot open file 'shop.exe'",
+    ])
+      assert.equal(
+        understand({ text: post.replace('%s', text) }).primary?.message,
+        understand({ text }).primary?.message,
+      )
+  })
+
+test("a person's sentence is not the explanation of an error of Terraform", () => {
+  const text = 'Error: Could not open the device\n\nI already cleared the cache, but that does not help.'
+  assert.equal(understand({ text }).primary?.message, 'Could not open the device')
+})
+
+test('a message in the first person is an error if there is no other', () => {
+  const message = 'I cannot find a `total` variable:'
+  assert.equal(understand({ text: `Compiling\n${message}` }).primary?.message, message)
+})
