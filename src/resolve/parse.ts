@@ -1,18 +1,18 @@
 import { type CleanedText, clean } from './text/clean.ts'
 import { withoutClient } from './clients.ts'
 import { normalCode, printedCode, systemCall } from './codes.ts'
-import { documentKind, isCode, isPassed } from './text/document-like.ts'
+import { isPassed } from './text/document-like.ts'
 import { environmentOf, type Runtime } from './parse/all.ts'
 import { isWrapperLine, lineReader, type LineReader, lineReaders } from './parse/lines.ts'
 import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
 import { type Draft, type Occurrence, type Role, WEIGHT } from './occurrence.ts'
+import { isWeak, printedErrors } from './parse/documents.ts'
 import { fallback } from './parse/fallback.ts'
 import { isHeading, KEYWORD } from './parse/generic.ts'
 import { isRoutine, isSymptom } from './parse/noise.ts'
 import { languageOf, placeOf } from './parse/place.ts'
 import { withReason } from './parse/reason.ts'
-import { fencedLines } from './text/pasted.ts'
 import { PathAliases } from './text/path-aliases.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
@@ -57,9 +57,7 @@ export function parse(text: string, exitCode?: number): Parsed {
   const { count, counts } = found
   const hasFailed = Boolean(exitCode)
   const hasPassed = found.drafts.every(isWeak) && isPassed(cleaned.lines)
-  const errors = hasPassed
-    ? []
-    : (inFences(text, cleaned, found.drafts) ?? outsideDocument(cleaned, found.drafts, hasFailed))
+  const errors = hasPassed ? [] : printedErrors(text, cleaned, found.drafts, hasFailed)
   const drafts = errors.concat(fallback(cleaned, errors, { steps, hasFailed, hasPassed }) ?? [])
   const noise = drafts.length > 1 ? [...testNoise(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
   const chosen = choose(drafts, { exitCode, lines: cleaned.lines, steps, noise }, counts)
@@ -78,46 +76,6 @@ export function parse(text: string, exitCode?: number): Parsed {
     count,
     environment: drafts.length === 0 ? [] : environmentOf(cleaned.lines),
   }
-}
-
-const isWeak = ({ by, weight }: Draft): boolean => by === 'generic' && weight <= WEIGHT.vague
-
-/** Longest post in which a fence counts as output. A manual has many blocks with examples. */
-const POST_LINES_MAX = 60
-
-/** Drops the weak matches around the fences of a post, if a block has an error: they are the words of its author. */
-function inFences(
-  text: string,
-  { lines, origins }: CleanedText,
-  drafts: readonly Draft[],
-): readonly Draft[] | undefined {
-  const fenced = fencedLines(text)
-  const isOutput = ({ start }: Draft): boolean => fenced.has(origins[start] ?? -1) && !isCode(lines[start] ?? '')
-  if (lines.length - fenced.size > POST_LINES_MAX || !drafts.some(isOutput)) return undefined
-  return drafts.filter((draft) => !isWeak(draft) || fenced.has(origins[draft.start] ?? -1))
-}
-
-/** Lines at either end of a document that may be the error of the command that printed it. */
-const EDGE_LINES = 2
-
-/**
- * Drops the matches in source code and prose, where words such as "failed" occur too. A command may print code or
- * data before it fails, so a line that does not fit in stays.
- */
-function outsideDocument(
-  { levels, lines }: CleanedText,
-  drafts: readonly Draft[],
-  hasFailed: boolean,
-): readonly Draft[] {
-  const isOutput = levels.includes('error') || drafts.some(({ by }) => by !== 'generic')
-  const kind = isOutput || drafts.length === 0 ? undefined : documentKind(lines)
-  if (kind === undefined || (kind === 'prose' && !drafts.every(isWeak))) return drafts
-  if (kind === 'prose' && !hasFailed) return []
-  const ending = lines.flatMap((line, at) => (line === '' ? [] : at)).at(-EDGE_LINES) ?? 0
-  const isAtEdge = (at: number): boolean => at >= ending || (hasFailed && at < EDGE_LINES)
-  return drafts.filter(
-    ({ start, weight }) => !isCode(lines[start] ?? '') && (weight >= WEIGHT.logged || isAtEdge(start)),
-  )
 }
 
 /** Adds the file and line that the text names near an error, the language of that file, and a code in its line. */

@@ -32,6 +32,8 @@ const RUNNER_OUTPUT = anyOf(
     /[\w.-]{1,60}@[\w.-]{1,60}[ :][^$#%\n]{0,200}[$#%] |\$ \S|\+ \S|#!\//,
     // npm and its scripts
     /> \S{1,100}@\d\S* \S|> (?:node|nx|npm|yarn|pnpm|\.\/|sh|bash|cross-env|tsc|vite|jest) ?|npm (?:error|ERR!)/,
+    // The end of a session
+    /(?:Shared c|C)onnection to \S{1,200} closed\.$|Press any key to | \* {2}Terminal will be reused|Execution halted$/,
     // Task runners
     /yarn run v\d|task: \[|nox > |✨ Pixi task|\[[\w:-]{1,60}\] \$ |[\w.-]{1,80}: commands\[\d|cache (?:miss|hit), /,
     /\.\/[\w./-]{1,200}(?: [\w=./-]{1,200}){0,8}$|Tasks: TOP => |\(See full trace /,

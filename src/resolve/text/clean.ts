@@ -6,7 +6,7 @@ import { withTypesInMessages } from './debug-page.ts'
 import { withPageAsText } from './error-page.ts'
 import { embeddedOutput } from './escaped.ts'
 import { withLineBreaks } from './flattened.ts'
-import { printedLines } from './pasted.ts'
+import { FENCE, printedLines } from './pasted.ts'
 import { withoutFrame } from './frame.ts'
 import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LINES } from '../limits.ts'
 import type { LinesWithLevels, NumberedLines, Severity } from './log-level.ts'
@@ -49,7 +49,6 @@ const NEEDS_RENDERING = /[\x00-\x08\x0b-\x1f\x7f-\x9f\ufeff\u200b\u2801-\u28ff\u
 /** A cheap check for lines that may be a Markdown fence or a CI section marker. */
 const MARKUP_START = /^\s*[`~s:]/
 const SPINNER = /^[\u2801-\u28ff]+\s?/
-const FENCE = /^\s*(?:```|~~~)[\w+.-]*\s*$/
 const SECTION = /^(?:section_(?:start|end):\d+:\S*|::(?:group|endgroup|add-matcher)::.*)$/
 
 /** Removes everything that terminals, loggers and collectors add. Never throws. */

@@ -94,7 +94,7 @@ function withoutMarkdown(text: string): string {
     .replace(CODE_SPAN, '$1')
 }
 
-const FENCE = /^ {0,3}(?:```|~~~)[\w+.-]* *\r?$/
+export const FENCE = /^\s*(?:```|~~~)[\w+.-]*\s*$/
 
 /** Returns the numbers of the lines between the fences of a post, counted from 0. */
 export function fencedLines(text: string): ReadonlySet<number> {

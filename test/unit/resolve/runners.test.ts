@@ -34,6 +34,11 @@ Failed:    //#deploy\n\n ERROR  run failed: command  exited (1)`,
   'lint-staged': '✖ Failed to run tasks for staged files!\n✔ Done staging changes from tasks!\n\n%s',
   CTest: `1/1 Test #1: deploy ...........................***Failed    0.00 sec\n%s\n\n0% tests passed, 1 tests failed out of 1
 \nThe following tests FAILED:\n\t  1 - deploy (Failed)\nErrors while running CTest`,
+  kubectl: '%s\ncommand terminated with exit code 1',
+  SSH: '%s\nConnection to web1.example.com closed.\nmake: *** [Makefile:2: deploy] Error 1',
+  Composer: '> ./deploy.sh\n%s\nScript ./deploy.sh handling the deploy event returned with error code 1',
+  'Visual Studio Code': `%s\n\n *  The terminal process "/bin/bash '-c', './deploy.sh'" terminated with exit code: 1. 
+ *  Terminal will be reused by tasks, press any key to close it. `,
   'an agent': 'Exit code 1\n%s',
   'GitHub Actions': `##[group]Run ./deploy.sh\n./deploy.sh\nshell: /usr/bin/bash -e {0}\n##[endgroup]\n%s
 ##[error]Process completed with exit code 1.`,
