@@ -53,20 +53,24 @@ const CANDIDATE_LINES = 8
 
 /** Returns the last lines with text that belong to no error or warning; none if the run failed for its warnings. */
 function endingOf(lines: readonly string[], found: readonly Draft[], step?: Step): readonly number[] {
-  const to = step?.exit ?? lines.length
-  if (
-    lines
-      .slice(0, to)
-      .slice(-CANDIDATE_LINES)
-      .some((line) => STRICT.test(line))
-  )
-    return []
+  const to = beforeOptions(lines, step?.exit ?? lines.length)
+  if (lines.slice(Math.max(0, to - CANDIDATE_LINES), to).some((line) => STRICT.test(line))) return []
   const rows: number[] = []
   for (let at = Math.max(to - ENDING_LINES, step ? outputStart(lines, step) : 0); at < to; at++)
     if (isContent(lines[at]) && !found.some(({ end, start }) => at >= start && at < end)) rows.push(at)
   const last = rows.slice(-CANDIDATE_LINES)
   // `cat notes.md; grep x a.ts` fails too. After a printed file, only the very last line can be an error.
   return last.length > 0 && documentKind(lines) ? last.slice(-1).filter((at) => !isCode(lines[at] ?? '')) : last
+}
+
+const USAGE = /^ {0,4}usage ?:/i
+const OPTION_LINES_MAX = 200
+
+/** Returns the end of an output without a list of options, which is the same for every mistake. */
+function beforeOptions(lines: readonly string[], end: number): number {
+  const from = Math.max(0, end - OPTION_LINES_MAX)
+  const usage = lines.slice(from, Math.max(0, end - CANDIDATE_LINES)).findLastIndex((line) => USAGE.test(line))
+  return usage < 0 ? end : from + usage + 1
 }
 
 /** A report that warnings count as errors. */
@@ -124,7 +128,7 @@ function lastComplaint(lines: readonly string[], ending: readonly number[]): Dra
 }
 
 /**
- * Returns the last line if it is a sentence below all warnings, and no signal ended the run. A warning or a runner's
+ * Returns the last line if it is a sentence or a usage below all warnings, and no signal ended the run. A warning or a runner's
  * closing line would be the same for every failure of the command.
  */
 function lastSentence(
@@ -132,9 +136,9 @@ function lastSentence(
   ending: readonly number[],
   found: readonly Draft[],
 ): Draft | undefined {
-  const at = ending.at(-1)
-  if (at === undefined || found.length === 0 || !SENTENCE.test(textAt(lines, at)) || ADVICE.test(textAt(lines, at)))
-    return undefined
+  const at = ending.findLast((row) => !ADVICE.test(textAt(lines, row)))
+  if (at === undefined || found.length === 0) return undefined
+  if (![SENTENCE, USAGE].some((form) => form.test(textAt(lines, at)))) return undefined
   const isBetter = (draft: Draft): boolean =>
     draft.wrapper === true ? /SIG[A-Z]+$/.test(draft.message) : draft.start > at || isSymptom(draft)
   return found.some(isBetter) ? undefined : guessOf(lines, [at], WEIGHT.minor + 1)

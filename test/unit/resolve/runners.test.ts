@@ -162,3 +162,14 @@ test('a fix for a warning is not known for the complaint below it', () => {
   const text = inside(RUNNERS['make'] ?? '', `${warning}\nquota for ledger-west too small for 3 replicas`)
   assert.equal(bandOf({ error: warning, action: 'Use the new format.' }, text), 'similar')
 })
+
+test('a complaint above the help of a program is its error, or else its usage', () => {
+  const options = '\n  -k  keep the input files'.repeat(12)
+  for (const [output, message] of [
+    [`bzip2: Bad flag '-%'\nbzip2, a compressor.\n\n   usage: bzip2 [flags]${options}`, "Bad flag '-%'"],
+    ["uname: extra operand 'x'\nTry 'uname --help' for more information.", "extra operand 'x'"],
+    [`usage: lua [options] [script [args]]${options}`, 'lua [options] [script [args]]'],
+    ['usage: deploy TARGET\nno target given', 'no target given'],
+  ] as const)
+    assert.ok(messageOf(`${PROGRESS}\n${output}`, 1)?.includes(message), output)
+})
