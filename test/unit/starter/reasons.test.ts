@@ -134,3 +134,16 @@ test('commands are chosen by the system, and a variable is shown on any', () => 
     'lsof',
   ])
 })
+
+test('an unknown option and a directory in place of a file have a fix in any program', () => {
+  assertFirst(
+    'known',
+    'unix-unrecognized-option',
+    "tail: invalid option -- 'y'\nTry 'tail --help' for more information.",
+  )
+  assertFirst('known', 'unix-unrecognized-option', "base64: unrecognized option '--width'")
+  assertFirst('similar', 'py-not-a-directory', 'base64: read error: Is a directory')
+  assertFirst('similar', 'py-not-a-directory', "rm: cannot remove 'f/x': Not a directory")
+  assertFirst('similar', 'macos-bsd-tools', 'grep: invalid option -- P')
+  assertFirst('known', 'sh-is-a-directory', 'bash: ./build: Is a directory')
+})

@@ -76,7 +76,6 @@ test('a reason of the system from a Unix program gets no fix for another program
     'grep: priv/y: Permission denied',
     'wc: f: Permission denied',
     "touch: cannot touch 'ro/x': Permission denied",
-    "rm: cannot remove 'f/x': Not a directory",
     "rm: cannot remove 'old': No such file or directory",
     "head: cannot open 'app.log' for reading: No such file or directory",
     'Error: open ca.pem: no such file or directory',
