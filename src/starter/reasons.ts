@@ -64,7 +64,11 @@ export const REASONS: readonly Reason[] = [
   { fix: 'node-econnrefused-localhost', says: /connection refused/i },
   { fix: 'py-not-a-directory', says: /: (?:Is|Not) a directory\b/ },
   // The words of getopt, which most programs in C use.
-  { fix: 'unix-unrecognized-option', says: /unrecognized option [`'‘]-|invalid option -- '[!-~]'/, knownWith: ALWAYS },
+  {
+    fix: 'unix-unrecognized-option',
+    says: /unrecognized option [`'‘]-|invalid option -- '[!-~]'/,
+    knownWith: ALWAYS,
+  },
 ]
 
 /** Words of a test that only quotes a reason. */

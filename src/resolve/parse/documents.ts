@@ -2,6 +2,7 @@ import { type Draft, WEIGHT } from '../occurrence.ts'
 import type { CleanedText } from '../text/clean.ts'
 import { documentKind, isCode } from '../text/document-like.ts'
 import { fencedLines } from '../text/pasted.ts'
+import { findAbove } from './tool.ts'
 
 /** Returns the errors that a program printed, without the matches in the prose, source code or data around them. */
 export const printedErrors = (
@@ -9,7 +10,8 @@ export const printedErrors = (
   cleaned: CleanedText,
   drafts: readonly Draft[],
   hasFailed: boolean,
-): readonly Draft[] => inFences(text, cleaned, drafts) ?? outsideDocument(cleaned, drafts, hasFailed)
+): readonly Draft[] =>
+  outsideHelp(cleaned.lines, inFences(text, cleaned, drafts) ?? outsideDocument(cleaned, drafts, hasFailed))
 
 /** Returns whether only a word such as "failed" shows an error. */
 export const isWeak = ({ by, weight }: Draft): boolean => by === 'generic' && weight <= WEIGHT.vague
@@ -50,4 +52,14 @@ function outsideDocument(
   return drafts.filter(
     ({ start, weight }) => !isCode(lines[start] ?? '') && (weight >= WEIGHT.logged || isAtEdge(start)),
   )
+}
+
+/** The first line of a program's help, and the most lines that follow it. */
+export const USAGE = /^ {0,4}usage ?:/i
+export const HELP_LINES_MAX = 200
+
+/** Drops the matches in the descriptions of options. */
+function outsideHelp(lines: readonly string[], drafts: readonly Draft[]): readonly Draft[] {
+  const isIndented = (draft: Draft): boolean => isWeak(draft) && /^\s/.test(lines[draft.start] ?? '')
+  return drafts.filter((draft) => !isIndented(draft) || !findAbove(lines, draft.start, USAGE, HELP_LINES_MAX))
 }

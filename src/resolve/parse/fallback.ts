@@ -4,6 +4,7 @@ import { afterScript, mayBeCause, type Step } from '../primary.ts'
 import type { CleanedText } from '../text/clean.ts'
 import { documentKind, isCode } from '../text/document-like.ts'
 import { PERSONAL } from '../text/pasted.ts'
+import { HELP_LINES_MAX, USAGE } from './documents.ts'
 import { ADVICE, EMBEDDED_LINES_MAX, ofProgram, printedObject, SOURCE } from './generic.ts'
 import { isExit, isNoise, isSymptom } from './noise.ts'
 
@@ -63,12 +64,9 @@ function endingOf(lines: readonly string[], found: readonly Draft[], step?: Step
   return last.length > 0 && documentKind(lines) ? last.slice(-1).filter((at) => !isCode(lines[at] ?? '')) : last
 }
 
-const USAGE = /^ {0,4}usage ?:/i
-const OPTION_LINES_MAX = 200
-
 /** Returns the end of an output without a list of options, which is the same for every mistake. */
 function beforeOptions(lines: readonly string[], end: number): number {
-  const from = Math.max(0, end - OPTION_LINES_MAX)
+  const from = Math.max(0, end - HELP_LINES_MAX)
   const usage = lines.slice(from, Math.max(0, end - CANDIDATE_LINES)).findLastIndex((line) => USAGE.test(line))
   return usage < 0 ? end : from + usage + 1
 }
@@ -137,8 +135,9 @@ function lastSentence(
   found: readonly Draft[],
 ): Draft | undefined {
   const at = ending.findLast((row) => !ADVICE.test(textAt(lines, row)))
-  if (at === undefined || found.length === 0) return undefined
-  if (![SENTENCE, USAGE].some((form) => form.test(textAt(lines, at)))) return undefined
+  if (at === undefined) return undefined
+  const line = textAt(lines, at)
+  if (!USAGE.test(line) && (found.length === 0 || !SENTENCE.test(line))) return undefined
   const isBetter = (draft: Draft): boolean =>
     draft.wrapper === true ? /SIG[A-Z]+$/.test(draft.message) : draft.start > at || isSymptom(draft)
   return found.some(isBetter) ? undefined : guessOf(lines, [at], WEIGHT.minor + 1)

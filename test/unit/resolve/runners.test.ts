@@ -164,7 +164,7 @@ test('a fix for a warning is not known for the complaint below it', () => {
 })
 
 test('a complaint above the help of a program is its error, or else its usage', () => {
-  const options = '\n  -k  keep the input files'.repeat(12)
+  const options = '\n  -k  keep the input files, even if they are invalid'.repeat(12)
   for (const [output, message] of [
     [`bzip2: Bad flag '-%'\nbzip2, a compressor.\n\n   usage: bzip2 [flags]${options}`, "Bad flag '-%'"],
     ["uname: extra operand 'x'\nTry 'uname --help' for more information.", "extra operand 'x'"],
