@@ -70,8 +70,7 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
     message.cause ?? properties.cause ?? causeAt(lines, endOf(lines, properties.end, SOURCE, SOURCE_LINES_MAX), depth)
   const [tool, language] = frame ?? runtimeOf(head.type, cause)
   const { code, type } = typeAndCode(head.type, head.label)
-  // zx repeats the output of a failed command as the message of its error.
-  const isStep = STEP.test(head.firstRow) || /^ {4}exit code: \d+$/.test(lines[stackEnd] ?? '')
+  const isStep = STEP.test(head.firstRow) || repeatsOutput(lines, head, stackEnd)
   return {
     by: 'tool',
     tool,
@@ -87,6 +86,11 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
     cause: SELF_EXPLANATORY.test(shortType(head.type)) ? undefined : cause,
   }
 }
+
+/** Returns whether an error of zx adds nothing to the output of its failed command, which it has as its message. */
+const repeatsOutput = (lines: readonly string[], { at, firstRow }: Head, stackEnd: number): boolean =>
+  /^ {4}exit code: \d+$/.test(lines[stackEnd] ?? '') &&
+  (firstRow === '' || lines.slice(Math.max(0, at - MESSAGE_LINES_MAX), at).includes(firstRow))
 
 /** Reads the first line of an exception. */
 function headAt(lines: readonly string[], at: number) {

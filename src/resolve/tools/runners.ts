@@ -67,8 +67,8 @@ export const runners: readonly Tool[] = [
       /^(?:ERROR: )?(?<message>(?:Job failed|Command failed|script returned|The command .{0,300} (?:exited|returned)).*)$/,
       /^ERROR: (?<message>".{1,200}" exited with \d+)\.$/,
       // Higher codes have a meaning of their own: see `shells.ts`.
-      /^(?<message>(?:exit status|Exit code|\S.{0,200} exited with code) [1-9]\d?)$/,
-      // `kubectl exec`, `time`, Xcode, Visual Studio and its Code, and the scripts of Composer.
+      /^(?<message>(?:exit status|Exit code|(?!.{1,200}: )\S.{0,200} exited with code) [1-9]\d?)$/,
+      // `kubectl exec`, `time`, Xcode, Visual Studio, VS Code, and the scripts of Composer.
       /^(?<message>(?:command terminated|Command exited|Program ended|\S{1,300} \(process \d+\) exited| \* {2}The terminal process .{1,600} terminated) with [\w -]{4,20}:? [1-9]\d?)\.?$/,
       /^(?<message>Script .{1,600} handling the \S{1,80} event returned with error code \d+)$/,
       // Ranks above the warnings that pre-commit prints around its hooks.

@@ -173,3 +173,10 @@ test('a complaint above the help of a program is its error, or else its usage', 
   ] as const)
     assert.ok(messageOf(`${PROGRESS}\n${output}`, 1)?.includes(message), output)
 })
+
+test('an error of zx gives the reason if the output of its command is not shown', () => {
+  const thrown = (output: string): string => `Error: ${output}\n\n    at file:///srv/shop/z.mjs:1:8\n    exit code: 1`
+  assert.equal(messageOf(`${PROGRESS}\n${thrown('the vault is sealed')}`), 'the vault is sealed')
+  const output = 'Connecting\nfatal: the vault is sealed'
+  assert.equal(messageOf(`${output}\n${thrown(output)}`), 'the vault is sealed')
+})
