@@ -55,11 +55,11 @@ function outsideDocument(
 }
 
 /** The first line of a program's help, and the most lines that follow it. */
-export const USAGE = /^ {0,4}usage ?:/i
+export const HELP_START = /^ {0,4}usage ?:/i
 export const HELP_LINES_MAX = 200
 
 /** Drops the matches in the descriptions of options. */
 function outsideHelp(lines: readonly string[], drafts: readonly Draft[]): readonly Draft[] {
   const isIndented = (draft: Draft): boolean => isWeak(draft) && /^\s/.test(lines[draft.start] ?? '')
-  return drafts.filter((draft) => !isIndented(draft) || !findAbove(lines, draft.start, USAGE, HELP_LINES_MAX))
+  return drafts.filter((draft) => !isIndented(draft) || !findAbove(lines, draft.start, HELP_START, HELP_LINES_MAX))
 }

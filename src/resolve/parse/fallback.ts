@@ -4,13 +4,13 @@ import { afterScript, mayBeCause, type Step } from '../primary.ts'
 import type { CleanedText } from '../text/clean.ts'
 import { documentKind, isCode } from '../text/document-like.ts'
 import { PERSONAL } from '../text/pasted.ts'
-import { HELP_LINES_MAX, USAGE } from './documents.ts'
+import { HELP_LINES_MAX, HELP_START } from './documents.ts'
 import { ADVICE, EMBEDDED_LINES_MAX, ofProgram, printedObject, SOURCE } from './generic.ts'
 import { isExit, isNoise, isSymptom } from './noise.ts'
 
 /* Guesses the error of a text in which no line clearly names one. */
 
-/** What is known about the run that printed a text. */
+/** Facts about the run that printed a text. */
 interface Run {
   /** The failed steps of a CI log. */
   readonly steps: readonly Step[]
@@ -56,10 +56,8 @@ const CANDIDATE_LINES = 8
 function endingOf(lines: readonly string[], found: readonly Draft[], step?: Step): readonly number[] {
   const to = beforeOptions(lines, step?.exit ?? lines.length)
   if (lines.slice(Math.max(0, to - CANDIDATE_LINES), to).some((line) => STRICT.test(line))) return []
-  const rows: number[] = []
-  for (let at = Math.max(to - ENDING_LINES, step ? outputStart(lines, step) : 0); at < to; at++)
-    if (isContent(lines[at]) && !found.some(({ end, start }) => at >= start && at < end)) rows.push(at)
-  const last = rows.slice(-CANDIDATE_LINES)
+  const from = Math.max(to - ENDING_LINES, step ? outputStart(lines, step) : 0)
+  const last = contentRows(lines, from, to, found).slice(-CANDIDATE_LINES)
   // `cat notes.md; grep x a.ts` fails too. After a printed file, only the very last line can be an error.
   return last.length > 0 && documentKind(lines) ? last.slice(-1).filter((at) => !isCode(lines[at] ?? '')) : last
 }
@@ -67,21 +65,21 @@ function endingOf(lines: readonly string[], found: readonly Draft[], step?: Step
 /** Returns the end of an output without a list of options, which is the same for every mistake. */
 function beforeOptions(lines: readonly string[], end: number): number {
   const from = Math.max(0, end - HELP_LINES_MAX)
-  const usage = lines.slice(from, Math.max(0, end - CANDIDATE_LINES)).findLastIndex((line) => USAGE.test(line))
+  const usage = lines.slice(from, Math.max(0, end - CANDIDATE_LINES)).findLastIndex((line) => HELP_START.test(line))
   return usage < 0 ? end : from + usage + 1
 }
 
 /** A report that warnings count as errors. */
 const STRICT = /\bwarnings?\b.{0,40}\b(?:as errors|strict)/i
-const MESSAGE_CHARS_MAX = 600
-const textAt = (lines: readonly string[], at: number): string => (lines[at] ?? '').slice(0, MESSAGE_CHARS_MAX)
+const GUESS_CHARS_MAX = 600
+const textAt = (lines: readonly string[], at: number): string => (lines[at] ?? '').slice(0, GUESS_CHARS_MAX)
 
 /** Makes an error of some lines. */
 function guessOf(lines: readonly string[], rows: readonly number[], weight: number): Draft {
   const message = rows
     .map((at) => textAt(lines, at).trim())
     .join('\n')
-    .slice(0, MESSAGE_CHARS_MAX)
+    .slice(0, GUESS_CHARS_MAX)
   const [start, end] = [Math.min(...rows), Math.max(...rows) + 1]
   return { by: 'generic', tool: '', message, ...ofProgram(message), weight, start, end }
 }
@@ -126,8 +124,8 @@ function lastComplaint(lines: readonly string[], ending: readonly number[]): Dra
 }
 
 /**
- * Returns the last line if it is a sentence or a usage below all warnings, and no signal ended the run. A warning or a runner's
- * closing line would be the same for every failure of the command.
+ * Returns the last line if it is a sentence or a usage below all warnings, and no signal ended the run. A warning
+ * or a runner's closing line would be the same for every failure of the command.
  */
 function lastSentence(
   lines: readonly string[],
@@ -137,7 +135,7 @@ function lastSentence(
   const at = ending.findLast((row) => !ADVICE.test(textAt(lines, row)))
   if (at === undefined) return undefined
   const line = textAt(lines, at)
-  if (!USAGE.test(line) && (found.length === 0 || !SENTENCE.test(line))) return undefined
+  if (!HELP_START.test(line) && (found.length === 0 || !SENTENCE.test(line))) return undefined
   const isBetter = (draft: Draft): boolean =>
     draft.wrapper === true ? /SIG[A-Z]+$/.test(draft.message) : draft.start > at || isSymptom(draft)
   return found.some(isBetter) ? undefined : guessOf(lines, [at], WEIGHT.minor + 1)
@@ -145,7 +143,18 @@ function lastSentence(
 
 /** A blank line, or a log level without a message. */
 const EMPTY = /^\s*(?:\[[A-Z]{3,8}\]\s*)?$/
-const isContent = (line = ''): boolean => !EMPTY.test(line) && !isNoise(line) && !line.startsWith('##[')
+
+/** Returns the numbers of the lines in a range that are neither blank, noise, nor a part of these drafts. */
+function contentRows(lines: readonly string[], from: number, to: number, drafts: readonly Draft[] = []): number[] {
+  const taken = new Set(
+    drafts.flatMap(({ end, start }) => Array.from({ length: end - start }, (_, at) => start + at)),
+  )
+  return lines
+    .slice(from, to)
+    .flatMap((line, at) =>
+      taken.has(from + at) || EMPTY.test(line) || isNoise(line) || line.startsWith('##[') ? [] : from + at,
+    )
+}
 
 /** Returns the first line that the commands of a step printed. */
 const outputStart = (lines: readonly string[], { start }: Step): number =>
@@ -171,12 +180,12 @@ const SENTENCE = /^(?!.*\bdiffer\b)\p{L}\S* \S+ \S+ \S/u
  * counts as an error.
  */
 function whole(lines: readonly string[], wrappers: readonly Draft[], hasFailed: boolean): Draft | undefined {
-  const wrapped = new Set(
-    wrappers.flatMap(({ start, end }) => Array.from({ length: end - start }, (_, at) => start + at)),
-  )
-  const content = lines.filter((line, at) => !wrapped.has(at) && isContent(line))
-  if (content.length === 0 || content.length > WHOLE_LINES_MAX) return undefined
-  const message = content.join('\n').slice(0, MESSAGE_CHARS_MAX)
+  const rows = contentRows(lines, 0, lines.length, wrappers)
+  if (rows.length === 0 || rows.length > WHOLE_LINES_MAX) return undefined
+  const message = rows
+    .map((at) => lines[at])
+    .join('\n')
+    .slice(0, GUESS_CHARS_MAX)
   const by = hasFailed && SENTENCE.test(message) ? 'generic' : 'whole'
   return { by, tool: '', message, ...ofProgram(message), weight: WEIGHT.fallback, start: 0, end: lines.length }
 }
@@ -186,8 +195,6 @@ const LAST_LINES = 3
 
 /** Returns the last lines of a step that failed without an error message. */
 function lastLinesOf(lines: readonly string[], step: Step): Draft | undefined {
-  const rows: number[] = []
-  for (let at = Math.max(outputStart(lines, step), step.exit - 4 * LAST_LINES); at < step.exit; at++)
-    if (isContent(lines[at])) rows.push(at)
+  const rows = contentRows(lines, Math.max(outputStart(lines, step), step.exit - 4 * LAST_LINES), step.exit)
   return rows.length === 0 ? undefined : guessOf(lines, rows.slice(-LAST_LINES), WEIGHT.keyword - 4)
 }

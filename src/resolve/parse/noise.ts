@@ -35,8 +35,8 @@ const RUNNER_OUTPUT = anyOf(
     // The end of a session
     /(?:Shared c|C)onnection to \S{1,200} closed\.$|Press any key to | \* {2}Terminal will be reused|Execution halted$/,
     // Task runners
-    /yarn run v\d|task: \[|nox > |✨ Pixi task|\[[\w:-]{1,60}\] \$ |[\w.-]{1,80}: commands\[\d|cache (?:miss|hit), /,
-    /\.\/[\w./-]{1,200}(?: [\w=./-]{1,200}){0,8}$|Tasks: TOP => |\(See full trace /,
+    /yarn run v\d|task: \[|nox > (?:Running|\.\/)|✨ Pixi task|\[[\w:-]{1,60}\] \$ |[\w.-]{1,80}: commands\[\d|cache (?:miss|hit), /,
+    /\.\/[\w./-]{1,200}(?: -\S{1,200}){0,8}$|Tasks: TOP => |\(See full trace /,
     // Git
     /HEAD is now at |(?:Switched to|Reset) branch |\s?[*+-] \[new /,
     // CI services

@@ -180,3 +180,8 @@ test('an error of zx gives the reason if the output of its command is not shown'
   const output = 'Connecting\nfatal: the vault is sealed'
   assert.equal(messageOf(`${output}\n${thrown(output)}`), 'the vault is sealed')
 })
+
+test('a complaint that begins like an echoed command is still read', () => {
+  for (const line of ['./config.yml does not exist', 'nox > Program ruff not found.'])
+    assert.equal(messageOf(`${PROGRESS}\n${line}\nnox > Session lint failed.`), line)
+})
