@@ -20,6 +20,8 @@ const PLACE = new RegExp(
     String.raw`(?: on| at|^In) (?<file>[^\s:]{1,200}) line (?<line>\d{1,7})`,
     // `a.nim(3, 5)`
     String.raw`^(?<file>${FILE})\((?<line>\d{1,7})[,)]`,
+    // `app/page.tsx (3:5) @ Page`
+    String.raw`^(?<file>\S{1,300}\.[jt]sx?) \((?<line>\d{1,7}):\d{1,7}\) @ `,
     // `a.scss 3:5  root stylesheet`
     String.raw`^\s*(?<file>${FILE}) (?<line>\d{1,7}):\d{1,7} {2}`,
     // `(a.erl, line 3)`, `{file,"a.erl"},{line,3}`

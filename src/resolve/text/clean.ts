@@ -2,7 +2,7 @@ import { INPUT_BYTES_MAX } from '../../common/index.ts'
 import { isWrapperLine } from '../parse/lines.ts'
 import { unwrapExport, unwrapRecords } from './records.ts'
 import { withBodiesJoined } from './response-body.ts'
-import { withTypesInMessages } from './debug-page.ts'
+import { withExceptionLast, withTypesInMessages } from './debug-page.ts'
 import { withPageAsText } from './error-page.ts'
 import { embeddedOutput } from './escaped.ts'
 import { withLineBreaks } from './flattened.ts'
@@ -77,7 +77,15 @@ export function clean(text: string): CleanedText {
     // Escape sequences inside a record only appear once it is unpacked.
     marked = records ? renderRecords(records) : peeled
   }
-  for (const step of [dedent, dedentHooks, withPageAsText, withoutFrame, withLineBreaks, withTypesInMessages])
+  for (const step of [
+    dedent,
+    dedentHooks,
+    withPageAsText,
+    withoutFrame,
+    withLineBreaks,
+    withTypesInMessages,
+    withExceptionLast,
+  ])
     marked = step(marked)
   return { ...markQuietLines(marked), layers, cut }
 }

@@ -1,18 +1,28 @@
 import { anyOf } from '../../common/index.ts'
-import type { LinesWithLevels } from './log-level.ts'
+import { type LinesWithLevels, picked } from './log-level.ts'
 
-/* Errors that a user copies from the debug page of a framework, or from a debugger. */
+/* Errors that a user copies from the debug page of a framework, from an error tracker, or from a debugger. */
 
 /** The group of `heading` is the type of an exception; `before` matches from the next line up to its message. */
 const PAGES: readonly (readonly [heading: RegExp, before: RegExp])[] = [
-  // Django's page, and its text for copying
+  // Django
   [/^([A-Z]\w{1,80}) at \/\S{0,300}$/, /^\n*(?=[^]*\nRequest Method:)/],
-  [/^Exception Type: (\w{1,80}) at \/\S{0,300}$/, /^Exception Value: /],
+  // Type and message as two fields, which may be bold: Django's text for copying, Sentry, ComfyUI, Slim
+  [
+    /^(?:- )?\*{0,2}(?:Exception |Error )?Type:\*{0,2}\s{1,8}([\w.\\]{1,200}(?:Error|Exception)|Error|(?<=Exception Type:\W{1,10})[\w.]{1,80})(?: at \/\S{0,300})?$/,
+    /^\n*(?:\W*(?:Handled|Code):.*\n+)?(?:- )?\**(?:Exception |Error )?(?:Message|Value):\**\s+/,
+  ],
+  // Laravel's "Copy as Markdown"
+  [/^# ([A-Z][\w\\]{1,200}) - [A-Z][A-Za-z ]{1,40}$/, /^\n*(?=[^]*\nPHP \d)/],
+  // Crashlytics. Its stack begins with the number of a frame.
+  [/^Fatal Exception: ([A-Z]\w{1,80})$/, /^\n*(?=[^\d\n])/],
   // Rails
   [/^([A-Z]\w{0,60}(?:Error|::[\w:]{1,100})) in [A-Z][\w:]{1,100}#\w{1,60}$/, /^\n*(?:Showing .* raised:\n+)?/],
   // Next.js. Online judges and dbt also print "Runtime Error", so that needs another part of the overlay.
   [/^Runtime (Error)$/, /^\n*(?:(?:## Error Message|Server)\n+|(?=[^]*(?:\d\) @ |\nCall Stack)))/],
   [/^(?:Runtime|Console|Recoverable) (\w{0,60}Error)$/, /^\n*(?:(?:## Error Message|Server)\n+)?/],
+  // React Native
+  [/^Render (Error)$/, /^\n*/],
   // React Router
   [/^Unexpected Application (Error)!$/, /^\n*/],
   // Visual Studio and VS Code
@@ -48,4 +58,33 @@ export function withTypesInMessages(text: LinesWithLevels): LinesWithLevels {
     lines[row] = `${type}: ${parts.join(' ')}`
   }
   return lines ? { ...text, lines } : text
+}
+
+const PYTHON_FRAME = /^\s*File "[^"]{1,300}", line \d{1,7}, in /
+const EXCEPTION = /^[A-Za-z_][\w.]{0,200}(?:Error|Exception): \S/
+/** Lines between an exception and the frames below it. */
+const BETWEEN = /^(?:Traceback:|## Stack Trace|\(\d{1,4} additional frame.{1,40}|\.{3}|)$/
+const BETWEEN_LINES_MAX = 5
+
+/** Moves an exception below its frames, where Python prints it. Streamlit, Sentry and ComfyUI show it above them. */
+export function withExceptionLast(text: LinesWithLevels): LinesWithLevels {
+  const { lines } = text
+  const first = lines.findIndex((line) => PYTHON_FRAME.test(line))
+  let at = first - 1
+  while (at > 0 && first - at <= BETWEEN_LINES_MAX && BETWEEN.test(lines[at] ?? '')) at -= 1
+  if (!EXCEPTION.test(lines[at] ?? '')) return text
+  let end = first
+  while (PYTHON_FRAME.test(lines[end] ?? '') || /^(?:\s|$)/.test(lines[end] ?? 'end')) end += 1
+  // These frames have an exception of their own.
+  if (EXCEPTION.test(lines[end] ?? '')) return text
+  const rows = [...lines.keys()]
+  const moved = picked(text, [...rows.slice(0, at + 1), ...rows.slice(first, end), at, ...rows.slice(end)])
+  const below = at + 1 + end - first
+  const printed = (line: string, row: number): string =>
+    row === at
+      ? 'Traceback (most recent call last):'
+      : row > at && row < below
+        ? line.replace(/^File /, '  $&')
+        : line
+  return { ...moved, lines: moved.lines.map(printed) }
 }

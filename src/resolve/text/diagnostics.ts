@@ -95,5 +95,21 @@ const withXcodeIssues = (text: string): string =>
     ? text.replaceAll(OF_XCODE, (_, place: string, first: string) => `${place}: error: ${first.toLowerCase()}`)
     : text
 
+/** A row of the Error List of Visual Studio: severity, code, message, project, file and line. */
+const ERROR_LIST_ROW =
+  /^(Error|Warning)(?: \(active\))?\t([A-Z]{1,8}\d{3,5})\t([^\t\n]+)\t[^\t\n]*\t([^\t\n]*)\t(\d*).*/gm
+const ERROR_LIST_HEADING = /^Severity\tCode\tDescription\t.*/gm
+
+const withErrorList = (text: string): string =>
+  text
+    .replaceAll(ERROR_LIST_HEADING, '')
+    .replaceAll(
+      ERROR_LIST_ROW,
+      (_, level: string, code: string, message: string, file: string, line: string) =>
+        `${file || 'project'}(${line || 1},1): ${level.toLowerCase()} ${code}: ${message}`,
+    )
+
 export const withDiagnosticsPrinted = (text: string): string =>
-  text.length > CHARS_MAX ? text : withXcodeIssues(withFindings(withProblems(text))).replaceAll(BUTTONS, '')
+  text.length > CHARS_MAX
+    ? text
+    : withXcodeIssues(withErrorList(withFindings(withProblems(text)))).replaceAll(BUTTONS, '')

@@ -99,6 +99,11 @@ function errorsOfNotebook(text: string): string | undefined {
   return lists.flatMap((list) => (readJson(list) ?? []) as readonly string[]).join('\n') || undefined
 }
 
+/** The text of an entry that was copied from Google's Logs Explorer, which indents it. */
+const PAYLOAD = /^ {2}"textPayload": "/m
+const payloadOf = (text: string): string | undefined =>
+  text.startsWith('{\n') && text.indexOf('\n}') === text.length - 2 ? stringAfter(text, PAYLOAD) : undefined
+
 /** Longest list or line that is decoded. UTF-16 units. */
 const ENCODED_CHARS_MAX = 200_000
 /** The start of a list of strings, and the signs between its strings. */
@@ -138,11 +143,19 @@ function withEncodedBreaks(text: string): string | undefined {
 }
 const LOGIN = /(:\/\/[^\s/@]{1,400}@)/
 
+/** Decodes a text that is encoded like the query of an address. */
+function withoutPercents(text: string): string | undefined {
+  if (text.length > ENCODED_CHARS_MAX || /\s|:\/\//.test(text) || text.split('%20').length < 3) return undefined
+  return text.replaceAll(/(?:%[\dA-F]{2}){1,1000}/gi, (run) => Buffer.from(run.replaceAll('%', ''), 'hex').toString())
+}
+
 /** Returns the output in a text that is a string or a list of them, a notebook or the result of a tool; undefined for any other text. */
 export const embeddedOutput = (text: string): string | undefined =>
   errorsOfNotebook(text) ??
   outputOfResult(text) ??
+  payloadOf(text.trim()) ??
   linesOfList(text.trim()) ??
+  withoutPercents(text.trim()) ??
   withEncodedBreaks(text.trim()) ??
   contentOf(text.trim())
 

@@ -94,6 +94,8 @@ const POST = anyOf([
 /** A quotation or an indented block below a sentence. */
 const BLOCK = /(?<=[a-z][:.] ?\n\n)(?:(?:>.*(?:\n|$)){1,400}|(?:(?: {4}.*)?(?:\n|$)){1,400})/g
 const JIRA_BLOCK = /\{(?:code(?::\w{1,20})?|noformat)\}(?=\n|$)/g
+/** The mark before the title of an issue that was copied from Sentry, which is its error. */
+const SENTRY_HEADING = /^# (?=.+\n{1,2}\*\*Issue ID:)/m
 const MARKDOWN_ESCAPE = /\\([!-/:-@[\]^_`{-~])/g
 /** Longest text that is taken for a post. UTF-16 units. */
 const POST_CHARS_MAX = 32_000
@@ -102,6 +104,7 @@ function withoutMarkdown(text: string): string {
   if (text.length > POST_CHARS_MAX) return text
   const isEscaped = /\w\\_|\\\[[^\]\n]{0,200}\]/.test(text) && !/[_[\\]/.test(text.replaceAll(MARKDOWN_ESCAPE, ''))
   let bare = isEscaped ? text.replaceAll(MARKDOWN_ESCAPE, '$1') : text
+  if (bare.includes('**Issue ID:**')) bare = bare.replace(SENTRY_HEADING, 'ERROR ')
   if (/^\{(?:code|noformat)\b/m.test(bare)) bare = bare.replaceAll(JIRA_BLOCK, '')
   const lines = bare.split('\n')
   if (lines.every((line) => line === '' || unmarked(line) !== line)) return lines.map(unmarked).join('\n')

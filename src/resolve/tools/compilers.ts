@@ -237,7 +237,7 @@ export const compilers: readonly Tool[] = [
     language: 'objective-c',
     errors: [
       [
-        /\*\*\* Terminating app due to uncaught exception '(?<type>\w{1,80})', reason: '(?<message>.{1,600})'$/,
+        /\*\*\* Terminating app due to uncaught exception '(?<type>\w{1,80})', reason: '(?<message>.{1,600}?)'?$/,
         { weight: WEIGHT.stack },
       ],
     ],

@@ -47,7 +47,15 @@ export const interpreters: readonly Tool[] = [
       ],
     ],
   },
-  { names: 'godot', isCompiler: true, errors: [/^SCRIPT ERROR: (?:(?<type>Parse|Compile) Error: )?(?<message>.+)$/] },
+  {
+    names: 'godot',
+    isCompiler: true,
+    errors: [
+      /^SCRIPT ERROR: (?:(?<type>Parse|Compile) Error: )?(?<message>.+)$/,
+      // The debugger of the editor names the time, and the place or the function.
+      /^E \d{1,2}:\d\d:\d\d[:.]\d{3,4} {1,4}(?:(?<file>\S{1,200}):(?<line>\d{1,7}) @ )?\S{1,200}: (?<message>.+)$/,
+    ],
+  },
   {
     names: 'clojure clj lein',
     family: 'java',

@@ -107,3 +107,13 @@ test('an issue of Xcode is read as the compiler prints it', () => {
     read("/Users/kim/My Shop/Cart.swift:93:37: error: cannot find 'total' in scope"),
   )
 })
+
+test("a row of Visual Studio's Error List is read as the compiler prints it", () => {
+  const message = "The name 'totl' does not exist in the current context"
+  const list = [
+    'Severity\tCode\tDescription\tProject\tFile\tLine\tSuppression State',
+    "Warning\tCS0168\tThe variable 'sum' is declared but never used\tShop\tOld.cs\t9\t",
+    `Error (active)\tCS0103\t${message}\tShop\tCart.cs\t3\t`,
+  ]
+  assert.deepEqual(read(list.join('\n')), read(`Cart.cs(3,22): error CS0103: ${message}`))
+})
