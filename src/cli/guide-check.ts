@@ -13,7 +13,7 @@ import { projectFolder } from './stack.ts'
 import { usersEnvironment } from './windows.ts'
 import type { FoundGuide } from '../engine/index.ts'
 import type { Guide } from '../render/index.ts'
-import { hasComputedArgument, redact, type Risk, riskOf, RISKS, worse } from '../safety/index.ts'
+import { hasComputedArgument, redactOutput, type Risk, riskOf, RISKS, worse } from '../safety/index.ts'
 
 type Step = FoundGuide['steps'][number]
 
@@ -103,7 +103,7 @@ async function check(
   const command = isAsked && !gitFolderOf(folder) ? verify.run.replaceAll(SEARCH, PLAIN_SEARCH) : verify.run
   const { code, isLate, output } = await runIn(shell, portable(command), folder, Math.min(msMax, msLeft))
   if (isLate && msLeft < msMax) return unchecked(NO_TIME)
-  const lines = plain(redact(output).text)
+  const lines = plain(redactOutput(output).text)
     .split('\n')
     .filter((line) => line.trim() !== '' && !/bash: warning: setlocale:/.test(line))
   const ended = { ...about, ms: Math.round(performance.now() - started) }

@@ -9,9 +9,9 @@ import {
   SwarmError,
   utf8Length,
 } from '../common/index.ts'
-import { plain, plainDeep, redact, redactDeep } from '../safety/index.ts'
+import { plain, plainDeep, redact, redactDeep, redactOutput, summed } from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
-import { beforeRedaction, levelOf, packagesNamed, storedExcerpt, translated, understand } from '../resolve/index.ts'
+import { levelOf, packagesNamed, redactedOutput, storedExcerpt, translated, understand } from '../resolve/index.ts'
 import type { NewGuide, NewItem } from './inputs.ts'
 import { withRisks } from './item-view.ts'
 
@@ -35,10 +35,9 @@ export function draftItem(
   // Everything is redacted first, so that no derived field can contain a secret. The error output keeps its control
   // characters until it is parsed, because they mark line ends.
   const { error: output, ...rest } = fields
-  const { value: clean, found } = redactDeep({
-    ...plainDeep(rest),
-    ...(output === undefined ? {} : { error: beforeRedaction(output) }),
-  })
+  const error = output === undefined ? undefined : redactedOutput(output)
+  const { value, found } = redactDeep(plainDeep(rest), error?.redactRelated)
+  const clean = { ...value, ...(error && { error: error.text }) }
   const read = clean.error === undefined ? undefined : readError(clean.error)
   const { qa, slug, tags, text } = clean
   const title = clean.title ?? titleOf(clean, read && headline(read.error))
@@ -74,7 +73,7 @@ export function draftItem(
     item,
     /** The exact fingerprint of the error, if one was recognised. */
     problem: read?.problem,
-    redacted: found,
+    redacted: summed([...found, ...(error?.found ?? [])]),
     shortened: isShortened ? [{ field: 'error' as const, kept: kept.length, of: whole.length }] : [],
   }
 }
@@ -113,7 +112,7 @@ export function readError(clean: string): {
   const { detail, primary } = understand({ text: clean })
   const excerpt = primary ? storedExcerpt(detail, SAMPLE_MAX) : headAndTail(clean)
   // Reading decodes JSON and HTML, which can reveal a secret that was escaped.
-  const sample = clean.includes(excerpt) ? excerpt : redact(excerpt).text.slice(0, SAMPLE_MAX)
+  const sample = clean.includes(excerpt) ? excerpt : redactOutput(excerpt).text.slice(0, SAMPLE_MAX)
   return {
     error: {
       sample,

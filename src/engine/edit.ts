@@ -7,9 +7,9 @@ import {
   type Steps,
   SwarmError,
 } from '../common/index.ts'
-import { plainDeep, redactDeep } from '../safety/index.ts'
+import { plainDeep, redactDeep, summed } from '../safety/index.ts'
 import { type Draft, following, Item, type Revision, revisionId, unknownFields } from '../knowledge/index.ts'
-import { beforeRedaction } from '../resolve/index.ts'
+import { redactedOutput } from '../resolve/index.ts'
 import { checkedItem, readError, titleFrom, withCheck, withStepIds } from './draft-item.ts'
 import type { Changed, Shared } from './answers/index.ts'
 import { withRisks, readBody, readItem } from './item-view.ts'
@@ -108,12 +108,12 @@ function errorFrom(
   if (patch === null) return { value: undefined, found: [] }
   const given = isObject(patch) ? patch : typeof patch === 'string' ? { sample: patch } : undefined
   if (!given) return { value: patch, found: [] }
-  const { sample: output } = given
+  const { sample: output, ...fields } = given
   const isNew = typeof output === 'string' && output !== old?.sample
-  const { value, found } = redactDeep(isNew ? { ...given, sample: beforeRedaction(output) } : given)
-  const { sample, ...fields } = value
-  if (typeof sample !== 'string' || sample === old?.sample) return { value: mergePatch(old, fields), found }
-  return { value: mergePatch(readError(sample).error, fields), found }
+  const sample = isNew ? redactedOutput(output) : undefined
+  const { value, found } = redactDeep(fields, sample?.redactRelated)
+  const error = sample === undefined || sample.text === old?.sample ? old : readError(sample.text).error
+  return { value: mergePatch(error, value), found: [...found, ...(sample?.found ?? [])] }
 }
 
 /** Expands each `verify` that was given as a plain command, and gives every step an id. */
@@ -144,12 +144,6 @@ export function mergePatch(target: unknown, patch: unknown): unknown {
     if (value === null) merged.delete(field)
     else merged.set(field, mergePatch(merged.get(field), value))
   return Object.fromEntries(merged)
-}
-
-function summed(all: Shared['redacted']): Shared['redacted'] {
-  const counts = new Map<string, number>()
-  for (const { count, kind } of all) counts.set(kind, (counts.get(kind) ?? 0) + count)
-  return [...counts].map(([kind, count]) => ({ kind, count }))
 }
 
 /*

@@ -3,7 +3,6 @@ import { outbound } from '../safety/index.ts'
 import { type Item, proseOf, type StoredRevision } from '../knowledge/index.ts'
 import {
   askedText,
-  beforeRedaction,
   type Candidate,
   type CandidateScores,
   type Environment,
@@ -14,6 +13,7 @@ import {
   KNOWN_MIN,
   type Problem,
   rank,
+  redactedInput,
   sampleOf,
   SIMILAR_MIN,
   scoreEach,
@@ -120,7 +120,7 @@ function errorLookUp(input: ResolveInput, problem: Problem, { others, projects }
   const isSmall = (text?.length ?? 0) + (report ? JSON.stringify(report).length : 0) <= TEXT_CHARS_MAX
   const tool = problem.primary?.tool
   const question = () => {
-    const whole = { text: text && beforeRedaction(text), report, command, exitCode, projects, trace }
+    const whole = { ...redactedInput(input), exitCode, projects, trace }
     const { value } = outbound('peers', 'swarm', whole)
     // Redaction comes first: it can lengthen the command, and would miss half a secret.
     return Object.assign(value, { command: value.command?.slice(0, COMMAND_CHARS_MAX) })

@@ -14,7 +14,7 @@ import {
 import type { Coordinator } from '../cluster/leadership/index.ts'
 import { isGone, type Members } from '../cluster/membership/index.ts'
 import { millisOf } from '../knowledge/index.ts'
-import { beforeRedaction } from '../resolve/index.ts'
+import { redactedInput } from '../resolve/index.ts'
 import {
   type NewTask,
   type TaskKind,
@@ -148,8 +148,8 @@ function questionOf(
 ): Pick<NewTask, 'input' | 'sameAs'> {
   const { project, ...rest } = input
   const projects = scopes.keys(project)
-  const { report, text }: ResolveInput = rest
-  const joined = { ...rest, text: text && beforeRedaction(text), homes: homesIn(text ?? report?.stack) }
+  const asked: ResolveInput = rest
+  const joined = { ...rest, ...redactedInput(asked), homes: homesIn(asked.text ?? asked.report?.stack) }
   const question = outbound('peers', 'swarm', { ...joined, projects, forOthers: true }).value
   // Uses the format of release 0.1.0, so that a retry after an upgrade is recognised.
   const { value } = redactDeep(rest)

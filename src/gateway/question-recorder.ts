@@ -11,6 +11,7 @@ import {
   type ResolveInput,
 } from '../engine/index.ts'
 import type { GivenMemory, MemoryView, Recalled } from '../memory/index.ts'
+import { redactOutput } from '../safety/index.ts'
 
 /** Where this node's questions are remembered. */
 export interface QuestionRecorder {
@@ -92,7 +93,7 @@ function adding(past: readonly Recalled[], answer: Answer | GuideAnswer): NonNul
 
 /** Uses the end of a log, where a command says why it failed. */
 const questionIn = ({ goal, report, text }: AskedQuestion): string =>
-  (goal ?? report?.message ?? text?.trim().slice(-QUESTION_CHARS) ?? '').trim()
+  (goal ?? redactOutput(report?.message ?? text?.trim().slice(-QUESTION_CHARS) ?? '').text).trim()
 
 /** Returns what is stored of an answer: the problem in one line, and the solution. */
 function pairOf(

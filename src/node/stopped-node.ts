@@ -1,6 +1,6 @@
 import { createReadStream, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
-import { isPrivateOrigin, type OriginId, readJson, SwarmError } from '../common/index.ts'
+import { isObject, isPrivateOrigin, type OriginId, readJson, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import {
   makeDirectory,
@@ -14,7 +14,7 @@ import type { RestoreOptions } from '../gateway/index.ts'
 import { type MemoryStore, moveMemories } from '../memory/index.ts'
 import { lockNode } from './lock.ts'
 import { memoryUrl } from './memory.ts'
-import { holdsSecret, redactDeep } from '../safety/index.ts'
+import { holdsSecret, redactDeep, redactOutput } from '../safety/index.ts'
 import { type Manifest, readBackup, storedTexts } from '../storage/index.ts'
 import { swarmTag } from '../network/index.ts'
 import { isOwnBackup, ofAnotherSwarm } from './backups.ts'
@@ -163,7 +163,8 @@ async function* textsOn({ node, url }: MemoryServer): AsyncGenerator<{ item: str
 
 /**
  * Returns the items, or memories, of which a stored version contains a secret by this release's rules. Reads the oldest versions
- * first, and stops after `msMax`; `isComplete` is false then. The node may be running.
+ * first, and stops after `msMax`; `isComplete` is false then. The node may be running. Without a limit, `likely` has the
+ * other items whose error has a likely secret.
  */
 export async function itemsWithSecrets(
   paths: NodePaths,
@@ -174,11 +175,19 @@ export async function itemsWithSecrets(
   const read = store === 'memory' ? (await import('../storage/memory/index.ts')).storedMemories : storedTexts
   const until = performance.now() + msMax
   const found = new Set<string>()
+  const likely = new Set<string>()
   let versions = 0
   for await (const { body, item } of server ? textsOn(server) : existsSync(paths[store]) ? read(paths[store]) : []) {
-    if (performance.now() > until) return { items: [...found], versions, isComplete: false }
+    if (performance.now() > until) return { items: [...found], likely: [], versions, isComplete: false }
     versions += 1
-    if (holdsSecret(redactDeep(readJson(body) ?? body).found)) found.add(item)
+    const value = readJson(body) ?? body
+    if (holdsSecret(redactDeep(value).found)) found.add(item)
+    else if (msMax === Infinity && holdsSecret(redactOutput(sampleIn(value)).found)) likely.add(item)
   }
-  return { items: [...found], versions, isComplete: true }
+  return { items: [...found], likely: [...likely.difference(found)], versions, isComplete: true }
+}
+
+function sampleIn(item: unknown): string {
+  const sample = isObject(item) && isObject(item['error']) && item['error']['sample']
+  return typeof sample === 'string' ? sample : ''
 }

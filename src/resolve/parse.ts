@@ -26,7 +26,7 @@ import {
   survived,
   testNoise,
 } from './primary.ts'
-import { redact } from '../safety/index.ts'
+import { redactOutput } from '../safety/index.ts'
 
 export interface Parsed {
   readonly cleaned: CleanedText
@@ -261,7 +261,7 @@ function shortlist(drafts: Draft[], steps: readonly Step[]): Draft[] {
 /** Completes a draft: redacts its message, and adds code, template and parameters. */
 export function occurrenceOf(draft: Draft, role: Role): Occurrence {
   // Redacts first, so that two users get the same message and nothing derived from it can hold a secret.
-  const message = redact(withoutClient(draft.message.slice(0, MESSAGE_CHARS_MAX))).text
+  const message = redactOutput(withoutClient(draft.message.slice(0, MESSAGE_CHARS_MAX))).text
   const system = systemCall(message)
   const code = normalCode(draft.code ?? system.code, draft.tool)
   const { template, params } = mask(message, draft.tool)

@@ -1,19 +1,26 @@
-import { redact, withoutKeys } from '../safety/index.ts'
+import { redact, redactDeep, type RedactedOutput, redactOutput, withoutKeys } from '../safety/index.ts'
 import { clean, restored } from './text/clean.ts'
 import { outputOfResult } from './text/escaped.ts'
 import { QUIET_LINE } from './text/prefix.ts'
-import { type Detail, understand } from './understand.ts'
+import { type Detail, type ProblemInput, understand } from './understand.ts'
 
 /* Prepares terminal output for being stored or sent, so that it is read as the same error afterwards. */
 
 const secretsIn = (text: string): number => redact(text).found.reduce((sum, { count }) => sum + count, 0)
 
 /**
- * Decodes escapes and joins the rows that a terminal wrapped, as the step before redaction: either may hide a secret,
+ * Redacts terminal text. First it decodes escapes and joins the rows that a terminal wrapped: either may hide a secret,
  * and redacted rows have other lengths, so they cannot be joined later. Rows that only look wrapped may hide a secret
  * when they are joined; then the text stays as it is.
  */
-export const beforeRedaction = (text: string): string => withSecretsExposed(decoded(text))
+export const redactedOutput = (text: string): RedactedOutput => redactOutput(withSecretsExposed(decoded(text)))
+
+/** Redacts the texts of a question for other nodes. */
+export function redactedInput({ command, report, text }: ProblemInput): Omit<ProblemInput, 'exitCode'> {
+  const output = redactedOutput(text ?? '')
+  const { value } = redactDeep({ report, command }, (part) => redactOutput(output.redactRelated(part).text))
+  return { text: text && output.text, ...value }
+}
 
 function decoded(text: string): string {
   // The other fields of a result are dropped, so their secrets must not count.
@@ -69,7 +76,7 @@ export function shortenedOutput(text: string, message: string, charsMax: number)
   const end = text.slice(-charsMax)
   if (end === text || understand({ text: end }).primary?.message === message) return end
   // A key must be redacted while it is whole: the excerpt may begin inside it.
-  const redacted = redact(beforeRedaction(text)).text
+  const redacted = redactedOutput(text).text
   // Parsing all of a long log again takes as long as redacting it.
   const at = redacted.indexOf(message)
   const near =

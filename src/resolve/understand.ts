@@ -1,5 +1,5 @@
 import { distinctTerms, lazily, remembering } from '../common/index.ts'
-import { redact } from '../safety/index.ts'
+import { redactOutput } from '../safety/index.ts'
 import { describedError } from './described.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
@@ -139,7 +139,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
   // If every line is noise, all of them are searched.
   const searched = relevant.some((line) => line.trim() !== '') ? relevant : around
   // Stored errors and questions to other nodes are redacted, so the words of a home directory must not count here.
-  const context = redact(searched.join('\n').slice(0, TEXT_CHARS_MAX)).text
+  const context = redactOutput(searched.join('\n').slice(0, TEXT_CHARS_MAX)).text
   const shown = occurrences.slice(0, SUMMARIES_MAX).map((one) => ({ one, prints: fingerprints(one) }))
   const prints = lookups(shown)
   const errorText =

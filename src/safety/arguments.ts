@@ -18,7 +18,7 @@ const BEFORE: Readonly<Record<string, string>> = {
   'redis-cli': `redis-cli${MORE}-a `,
   sqlcmd: `sqlcmd${MORE}-P ?`,
   mosquitto_: `mosquitto_[ps]ub${MORE}-P `,
-  sqlplus: String.raw`sqlplus \w{1,40}/`,
+  sqlplus: String.raw`sqlplus ${FLAGS}\w{1,40}/`,
   'thin:': String.raw`oracle:thin:\w{1,40}/`,
   requirepass: 'requirepass (?=\\S*\\d|["\'])',
   'SecureString ': 'ConvertTo-SecureString (?:-String )?(?=["\'])',

@@ -74,7 +74,7 @@ const NO_SECRETS: readonly (readonly [name: RegExp, value: RegExp])[] = [
   // The identity of a .NET assembly.
   [/publickeytoken/i, ANY],
   // The working directory; in a connection string, PWD is a password.
-  [/^(?:OLD)?PWD$/, /^\/[a-z]+(?:\/|$)/],
+  [/^(?:OLD)?PWD$/, /^(?:~|\/[a-z]+)(?:\/|$)/],
   // A variable in a URL: `gitlab-ci-token:$CI_JOB_TOKEN@gitlab.com/…`.
   [ANY, /^\$[A-Z_]+@[\w./:-]+$/],
   // A required variable: `${DB_PASSWORD:?not set}`.

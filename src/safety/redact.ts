@@ -19,12 +19,25 @@ const WORD = /^[A-Za-z_]{0,15}$/
 /** Removes only credentials. Addresses, home directories and host names stay, because a log needs them. */
 export const withoutKeys = (text: string): string => applyRules(text, CREDENTIALS).text
 
-function applyRules(text: string, secrets: readonly Secret[]): Redacted {
+/** Removes what `redact` does, and returns the credentials among it too. */
+export function redactWithValues(text: string): Redacted & { readonly values: readonly string[] } {
+  const values: string[] = []
+  return { ...applyRules(text, SECRETS, values), values }
+}
+
+/** Called for each replacement, with the text that it has removed. */
+type Note = (kind: string, value: string) => void
+
+function applyRules(text: string, secrets: readonly Secret[], values?: string[]): Redacted {
   const counts = new Map<string, number>()
+  const note: Note = (kind, value) => {
+    counts.set(kind, (counts.get(kind) ?? 0) + 1)
+    if (!PRIVATE_ONLY.has(kind)) values?.push(value)
+  }
   const apply = (part: string, depth = 0): string => {
     let out = part
-    if (HINT.test(out)) for (const secret of secrets) out = applyRule(out, secret, counts)
-    out = redactServiceTokens(out, counts)
+    if (HINT.test(out)) for (const secret of secrets) out = applyRule(out, secret, note)
+    out = redactServiceTokens(out, note)
     if (depth === ESCAPE_DEPTH_MAX || !out.includes('\\"')) return out
     return out.replaceAll(STRING_CONTENT, (content) => applyInString(content, depth + 1))
   }
@@ -79,20 +92,19 @@ const CREDENTIALS = SECRETS.filter(({ kind }) => !PRIVATE_ONLY.has(kind))
 const BEFORE = 40
 const NONE: Readonly<Record<string, string | undefined>> = {}
 
-function redactServiceTokens(text: string, counts: Map<string, number>): string {
+function redactServiceTokens(text: string, note: Note): string {
   const spans = serviceTokens(text)
-  if (spans.length === 0) return text
-  counts.set('token', (counts.get('token') ?? 0) + spans.length)
   let out = ''
   let at = 0
   for (const [from, to] of spans) {
+    note('token', text.slice(from, to))
     out += `${text.slice(at, from)}<token>`
     at = to
   }
   return out + text.slice(at)
 }
 
-function applyRule(text: string, { kind, hints, pattern, replace }: Secret, counts: Map<string, number>): string {
+function applyRule(text: string, { kind, hints, pattern, replace }: Secret, note: Note): string {
   if (!hints.some((hint) => text.includes(hint))) return text
   return text.replaceAll(pattern, (...args: unknown[]) => {
     const hit = String(args[0])
@@ -101,9 +113,15 @@ function applyRule(text: string, { kind, hints, pattern, replace }: Secret, coun
       typeof groups === 'object' && groups !== null ? (groups as Readonly<Record<string, string | undefined>>) : NONE
     const at = Number(args.at(named === NONE ? -2 : -3))
     const replacement = replace(hit, named, text.slice(Math.max(0, at - BEFORE), at))
-    if (replacement !== hit) counts.set(kind, (counts.get(kind) ?? 0) + 1)
+    if (replacement !== hit) note(kind, removedPart(hit, replacement))
     return replacement
   })
+}
+
+/** Returns the part of a match that its replacement lacks. */
+function removedPart(hit: string, replacement: string): string {
+  const start = replacement.lastIndexOf('<')
+  return hit.slice(start, hit.length - (replacement.length - replacement.indexOf('>', start) - 1))
 }
 
 /** No item is nested this deeply; deeper values are dropped. */
@@ -112,16 +130,16 @@ const DEPTH_MAX = 32
 const SECRET_FIELD =
   /^(?:pass(?:word|wd|phrase)?|secret|token|api_?key|access_?key|private_?key|client_?secret|auth(?:orization)?|credentials?|cookie)$/i
 
-/** Redacts all strings of a JSON-like value, keys included, in a copy. */
-export function redactDeep<T>(value: T): { readonly value: T; readonly found: Redacted['found'] } {
-  const counts = new Map<string, number>()
-  const note = (found: Redacted['found']): void => {
-    for (const { kind, count } of found) counts.set(kind, (counts.get(kind) ?? 0) + count)
-  }
+/** Redacts all strings of a JSON-like value, keys included, in a copy. `redactText` is used for those that are no keys. */
+export function redactDeep<T>(
+  value: T,
+  redactText = redact,
+): { readonly value: T; readonly found: Redacted['found'] } {
+  const all: Redacted['found'][] = []
   const walk = (part: unknown, depth: number, named = true): unknown => {
     if (typeof part === 'string') {
-      const { text, found } = redact(part)
-      note(found)
+      const { text, found } = redactText(part)
+      all.push(found)
       return text
     }
     if (typeof part !== 'object' || part === null || depth > DEPTH_MAX) return depth > DEPTH_MAX ? null : part
@@ -131,12 +149,19 @@ export function redactDeep<T>(value: T): { readonly value: T; readonly found: Re
         const name = redact(key).text
         if (!named || typeof inner !== 'string' || !SECRET_FIELD.test(key) || inner === '' || inner.startsWith('<'))
           return [name, walk(inner, depth + 1, key !== 'packages')]
-        note([{ kind: 'field', count: 1 }])
+        all.push([{ kind: 'field', count: 1 }])
         return [name, '<secret>']
       }),
     )
   }
-  return { value: walk(value, 0) as T, found: [...counts].map(([kind, count]) => ({ kind, count })) }
+  return { value: walk(value, 0) as T, found: summed(all.flat()) }
+}
+
+/** Adds up the counts of each kind. */
+export function summed(all: Redacted['found']): Redacted['found'] {
+  const counts = new Map<string, number>()
+  for (const { count, kind } of all) counts.set(kind, (counts.get(kind) ?? 0) + count)
+  return [...counts].map(([kind, count]) => ({ kind, count }))
 }
 
 /** True when a credential was removed. */

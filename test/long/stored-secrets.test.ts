@@ -35,6 +35,22 @@ test('doctor names the items in which a secret is stored, until they are deleted
   assert.match(await doctor(), /✓ secrets +none found in 2 versions of items\n/)
 })
 
+test('doctor --secrets names the items whose error has a likely secret', async (t) => {
+  const home = new Home(t)
+  makeDirectory(join(home.dir, 'nodes/alpha'))
+  const store = openKnowledgeStore({ file: join(home.dir, 'nodes/alpha/knowledge.db'), clock: Date })
+  await store.open()
+  const error = { sample: "KeyError: 'q7Zk2Lm9XwR4tYb8'" }
+  await commit(store, [
+    revision({ seq: 1, item: someItem(1), body: JSON.stringify({ ...JSON.parse(note('old')), error }) }),
+  ])
+  await store.close()
+  await home.start('alpha')
+  assert.equal((await home.cli(['share', '--error', error.sample, '--action', 'Use the name.'])).code, 0)
+  const { stdout } = await home.cli(['doctor', '--secrets'])
+  assert.match(stdout, new RegExp(`! secrets +likely, and not hidden, in the error of 1 item: ${someItem(1)}\\n`))
+})
+
 test('doctor names the memories in which a secret is stored, and no export has it', async (t) => {
   const home = new Home(t)
   makeDirectory(join(home.dir, 'nodes/alpha'))

@@ -9,7 +9,7 @@ import { itemsOfPage } from '../../src/cli/markdown-items.ts'
 import { draftItem } from '../../src/engine/index.ts'
 import { leavesCauseOpen } from '../../src/resolve/match/look-alike.ts'
 import { isDistinctive } from '../../src/resolve/match/words.ts'
-import { destructiveIn, redact, riskOf, suspicionsIn } from '../../src/safety/index.ts'
+import { destructiveIn, redact, redactOutput, riskOf, suspicionsIn } from '../../src/safety/index.ts'
 import { longTest } from '../support/effort.ts'
 
 /* Inputs that take at most a second in linear time, and longer than the limit otherwise. */
@@ -43,6 +43,11 @@ test('long values after Bearer are redacted if their case is mixed', () => {
   const text = `Bearer ${'A'.repeat(1990)}${'a'.repeat(1990)}`
   assert.doesNotMatch(inTime(() => redact(`${text}\n`.repeat(50))).text, /<secret>/)
   assert.equal(redact(`${text}B`).text, 'Bearer <secret>')
+})
+
+test('output that is full of likely secrets is redacted', () => {
+  const lines = Array.from({ length: 20_000 }, (_, at) => `KeyError: 'q7Zk2Lm9XwR${at.toString(36)}Yb8'`)
+  assert.doesNotMatch(inTime(() => redactOutput(lines.join('\n'))).text, /q7Zk/)
 })
 
 test('an error with a long rule in its message gets a title', () => {

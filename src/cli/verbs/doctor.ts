@@ -334,7 +334,7 @@ async function storedSecrets(
       serverUser === undefined ? undefined : { node: serverUser, url: memoryUrl((await configHere()).config) }
     if (server?.url === '')
       return ok(name, 'not searched; to search the server, set MCP_SWARM_MEMORY_URL as for the node')
-    const { isComplete, items, versions } = await itemsWithSecrets(
+    const { isComplete, items, likely, versions } = await itemsWithSecrets(
       node.paths,
       store,
       isThorough ? Infinity : SECRETS.msMax,
@@ -342,12 +342,13 @@ async function storedSecrets(
     )
     const named = items.slice(0, isThorough ? Infinity : SECRETS.namedMax)
     const rest = isComplete && named.length === items.length ? '' : '; for the rest: mcp-swarm doctor --secrets'
-    if (items.length === 0) return ok(name, `none found in ${counted(versions, 'version')} of ${many}${rest}`)
-    return warning(
-      name,
-      `hidden when shown, but stored in ${counted(items.length, one, many)}: ${named.join(', ')}${rest}`,
-      next,
-    )
+    const findings = [
+      items.length > 0 && `hidden when shown, but stored in ${counted(items.length, one, many)}: ${named.join(', ')}`,
+      likely.length > 0 &&
+        `likely, and not hidden, in the error of ${counted(likely.length, one, many)}: ${likely.join(', ')}`,
+    ].filter(Boolean)
+    if (findings.length === 0) return ok(name, `none found in ${counted(versions, 'version')} of ${many}${rest}`)
+    return warning(name, `${findings.join('; ')}${rest}`, next)
   } catch (error) {
     return warning(name, `the ${many} cannot be read: ${messageOf(error)}`)
   }

@@ -1,5 +1,5 @@
 import { anyOf } from '../../common/index.ts'
-import { redact } from '../../safety/index.ts'
+import { redactOutput } from '../../safety/index.ts'
 import type { Occurrence, Param } from '../occurrence.ts'
 import { basename, placeInTest } from '../parse/place.ts'
 import { isTestRunner } from '../tools/tests.ts'
@@ -105,7 +105,7 @@ function testName(lines: readonly string[], error: Occurrence): string | undefin
   const rows = fromHeading(lines, error).slice(0, NESTED_LINES_MAX)
   const nested = NESTED_HEADING.exec(rows.join('\n'))?.[0].replaceAll(/\n */g, ' ')
   // A stored heading is redacted.
-  const heading = redact(nested ?? rows[0] ?? '').text
+  const heading = redactOutput(nested ?? rows[0] ?? '').text
   const name = (HEADING.exec(heading) ?? TAP_COMMENT.exec(heading))?.groups?.['name']
   // Playwright adds a line number and a rule. pytest writes `Cart.sums` in a heading, and `Cart::sums` in its summary.
   return name?.replaceAll(/: ?\d+| ─+$/g, '').replaceAll('::', '.')

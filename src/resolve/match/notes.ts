@@ -1,5 +1,5 @@
 import { distinctTerms } from '../../common/index.ts'
-import { redact } from '../../safety/index.ts'
+import { redactOutput } from '../../safety/index.ts'
 import { MESSAGE_CHARS_MAX } from '../limits.ts'
 import { mask } from '../mask.ts'
 import type { Occurrence } from '../occurrence.ts'
@@ -99,5 +99,5 @@ function detailLines(lines: readonly string[], { start }: Occurrence, max = NOTE
 /** Returns the words of some lines that an error's message lacks. */
 function wordsBeside({ message }: Occurrence, lines: readonly string[]): readonly string[] {
   const inMessage = new Set(distinctTerms(message))
-  return distinctTerms(redact(lines.join('\n')).text).filter((term) => !inMessage.has(term))
+  return distinctTerms(redactOutput(lines.join('\n')).text).filter((term) => !inMessage.has(term))
 }

@@ -1,4 +1,4 @@
-import { redact } from '../../safety/index.ts'
+import { redactOutput } from '../../safety/index.ts'
 import { CONTEXT_LINES } from '../limits.ts'
 import { mask } from '../mask.ts'
 import type { Occurrence } from '../occurrence.ts'
@@ -51,7 +51,7 @@ export function statementsBelow(lines: readonly string[], [primary, ...others]: 
     .map((line, row) => ({ place: `${row}${bulletOf(line)}`, text: line.replace(BULLET, '') }))
     .filter(({ text }) => (FOUR_WORDS.test(text) || KEYWORD.test(text)) && !isNoise(text) && !ADVICE.test(text))
     .slice(0, STATEMENTS_MAX)
-    .map(({ place, text }) => ({ place, words: templateWords(mask(redact(text).text).template) }))
+    .map(({ place, text }) => ({ place, words: templateWords(mask(redactOutput(text).text).template) }))
 }
 
 /** A text's sentences below its error, and its other words. */

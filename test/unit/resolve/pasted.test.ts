@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { beforeRedaction, showsError, understand } from '../../../src/resolve/index.ts'
+import { redactedOutput, showsError, understand } from '../../../src/resolve/index.ts'
 import { clean } from '../../../src/resolve/text/clean.ts'
-import { redact } from '../../../src/safety/index.ts'
 
 type Form = (text: string) => string
 const each =
@@ -155,7 +154,7 @@ test('leaves output alone that only resembles these forms', () => {
 
 test('an hour is no line number, and a letter is no log level', () => {
   for (const text of ['9:15AM ERR cannot pay', '10:15:01: error: cannot pay'])
-    assert.equal(beforeRedaction(text), text)
+    assert.equal(redactedOutput(text).text, text)
   assert.ok(!showsError('A modifier is either\nE to use the alternate forms, or\nO to use other digits.'))
 })
 
@@ -165,7 +164,7 @@ test('bytes that are decoded already stay as they are', () => {
 
 test('a result is decoded before redaction whatever its other fields hold', () => {
   const text = JSON.stringify({ cwd: '/home/ann', token: 'Zq81hhTr55aaPP', stderr: 'password="ab<Xk39fQ2vLm"' })
-  assert.doesNotMatch(redact(beforeRedaction(text)).text, /Xk39|Zq81/)
+  assert.doesNotMatch(redactedOutput(text).text, /Xk39|Zq81/)
 })
 
 test('an error keeps its line numbers in the text as it was given', () => {
@@ -177,18 +176,17 @@ test('an error keeps its line numbers in the text as it was given', () => {
 
 test('a secret is redacted after the text is decoded', () => {
   const text = 'error: the login failed\nconfig: {db_password: "Xk39fQ2vLm"}'
-  for (const [name, form] of Object.entries(FORMS))
-    assert.doesNotMatch(redact(beforeRedaction(form(text))).text, /Xk39/, name)
+  for (const [name, form] of Object.entries(FORMS)) assert.doesNotMatch(redactedOutput(form(text)).text, /Xk39/, name)
 })
 
 test('a password that was escaped twice for HTML is redacted', () => {
   const text = html('Error: login failed with password="hunter2x"').replaceAll('&', '&amp;')
-  assert.doesNotMatch(redact(beforeRedaction(text)).text, /hunter/)
+  assert.doesNotMatch(redactedOutput(text).text, /hunter/)
 })
 
 test('a password with a backslash is not split into two lines', () => {
   const text = String.raw`error: login with password=ab12cd\nXk39fQ2vLm was refused`
-  assert.doesNotMatch(redact(beforeRedaction(text)).text, /Xk39/)
+  assert.doesNotMatch(redactedOutput(text).text, /Xk39/)
 })
 
 test('a result without output has nothing to search for', () => {
@@ -213,9 +211,9 @@ test('a sentence in double quotes is a message, and a key is a name', () => {
 
 test('the number before a single line is stored, unless it hides a secret', () => {
   const text = "1045:Access denied for user 'ann'"
-  assert.equal(beforeRedaction(text), text)
+  assert.equal(redactedOutput(text).text, text)
   assert.deepEqual(read(text), read("Access denied for user 'ann'"))
-  assert.doesNotMatch(redact(beforeRedaction('12:DB_PASSWORD=ab12;Xk39fQ')).text, /Xk39/)
+  assert.doesNotMatch(redactedOutput('12:DB_PASSWORD=ab12;Xk39fQ').text, /Xk39/)
 })
 
 test('only the traceback of a notebook is read and stored, even if its middle is missing', () => {
@@ -224,12 +222,12 @@ test('only the traceback of a notebook is read and stored, even if its middle is
   const notebook = JSON.stringify({ cells }, null, 1)
   for (const text of [notebook, notebook.replace('"text": [', '')]) {
     assert.equal(understand({ text }).primary?.message, 'no "a[0]"')
-    assert.equal(beforeRedaction(text), traceback.join('\n'))
+    assert.equal(redactedOutput(text).text, traceback.join('\n'))
   }
 })
 
 test('a traceback of 8 MiB in a notebook does not overflow the stack', () => {
-  assert.doesNotThrow(() => beforeRedaction(JSON.stringify({ cells: [{ traceback: ['\n'.repeat(4_190_000)] }] })))
+  assert.doesNotThrow(() => redactedOutput(JSON.stringify({ cells: [{ traceback: ['\n'.repeat(4_190_000)] }] })))
 })
 
 const CODE = `\`\`\`js\n${'const total = 1;\n'.repeat(12)}\`\`\``
@@ -292,7 +290,7 @@ test('a password with encoded line breaks is not split before it is redacted', (
   const text =
     'Error: cannot reach postgres://shop:Xk29%0AvLq8%0ATz41@db.example/shop%0Apassword: Qm77rPw3Yd%0A at a%0A at b'
   assert.doesNotMatch(
-    JSON.stringify([understand({ text }).primary, redact(beforeRedaction(text)).text]),
+    JSON.stringify([understand({ text }).primary, redactedOutput(text).text]),
     /Xk29|vLq8|Tz41|Qm77/,
   )
 })
@@ -304,7 +302,7 @@ test("a secret in the line below its name is redacted behind a log's prefix", ()
     'db:\n  password: sunflower',
   ]) {
     const printed = `${setting}\n${'Waiting\n'.repeat(20)}${TRACEBACK}`
-    const { text } = redact(beforeRedaction(printed.replaceAll(/^/gm, '2026-12-01T10:00:00.1234567Z ')))
+    const { text } = redactedOutput(printed.replaceAll(/^/gm, '2026-12-01T10:00:00.1234567Z '))
     assert.doesNotMatch(text, /Xk29|sunflower/)
     assert.deepEqual(read(text), read(TRACEBACK))
   }

@@ -1,0 +1,60 @@
+import { withoutLikelySecrets } from './likely.ts'
+import { type Redacted, redact, redactWithValues, summed } from './redact.ts'
+import { shapeOf } from './shapes.ts'
+
+/** The redacted output of a program. */
+export interface RedactedOutput extends Redacted {
+  /** Redacts a text that belongs to the output, such as its fix. The output's secrets need no name there. */
+  readonly redactRelated: (text: string) => Redacted
+}
+
+/** Redacts the output of a program. Unlike `redact`, it also removes likely secrets, and each repetition of a secret. */
+export function redactOutput(text: string): RedactedOutput {
+  const { values, ...byRules } = redactWithValues(text)
+  // A password may be a word such as "postgres", which has to stay in other places.
+  const certain = [...values.map(withoutUser).filter(shapeOf), ...encodedSecrets(byRules.text)]
+  const rest = without(certain, byRules)
+  const guessed = withoutLikelySecrets(rest.text)
+  const likely = guessed.values.filter(shapeOf)
+  // A guess of the shape `chosen` may be the name of a database or a user, which a fix needs.
+  const inRelated = [...certain, ...likely.filter((value) => shapeOf(value) !== 'chosen')]
+  return {
+    ...without(likely, { text: guessed.text, found: withSecrets(rest.found, guessed.values.length) }),
+    redactRelated: (related) => without(inRelated, redact(related)),
+  }
+}
+
+/** Returns the password of `user:password`, and any other secret as it is. */
+const withoutUser = (secret: string): string => secret.replace(/^[\w.@-]{0,200}:/, '')
+
+/** Secrets whose repetitions are searched for. Each costs a pass over the text. */
+const REPEATED_MAX = 20
+
+const withSecrets = (found: Redacted['found'], count: number): Redacted['found'] =>
+  count === 0 ? found : summed([...found, { kind: 'secret', count }])
+
+/** Removes secrets from a redacted text, also in the form that they have in a URL. */
+function without(secrets: readonly string[], { found, text }: Redacted): Redacted {
+  let [rest, count] = [text, 0]
+  for (const secret of new Set(secrets).values().take(REPEATED_MAX))
+    for (const form of [secret, encodeURIComponent(secret.toWellFormed())]) {
+      const parts = rest.split(form)
+      count += parts.length - 1
+      rest = parts.join('<secret>')
+    }
+  return { text: rest, found: withSecrets(found, count) }
+}
+
+/** The gap between two arguments in a list, a doubled quote of CSV, or an escape of a URL. */
+const ENCODED = /["'](?:,\s{0,40}| )["']|(?<=[\w{])""|""(?=\w)|%[0-7][\dA-F]/g
+const decoded = (code: string): string =>
+  code.startsWith('%') ? decodeURIComponent(code) : code === '""' ? '"' : ' '
+/** A value of eight characters or more that is not only a name or a path. A list of names may read like a command. */
+const UNUSUAL = /^(?=[^]*(?:[^A-Za-z_./ -]|(?:-[a-z]+){3}))[^]{8}/
+
+/** Returns the secrets that only the decoded text shows. */
+function encodedSecrets(text: string): readonly string[] {
+  const plain = text.replaceAll(ENCODED, decoded)
+  const values = plain === text ? [] : redactWithValues(plain).values
+  return values.map(withoutUser).filter((value) => UNUSUAL.test(value))
+}
