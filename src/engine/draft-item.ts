@@ -9,7 +9,7 @@ import {
   SwarmError,
   utf8Length,
 } from '../common/index.ts'
-import { plain, plainDeep, redact, redactDeep, redactOutput, summed } from '../safety/index.ts'
+import { plain, plainDeep, redact, redactDeep, redactFix, redactOutput, summed } from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
 import { levelOf, packagesNamed, redactedOutput, storedExcerpt, translated, understand } from '../resolve/index.ts'
 import type { NewGuide, NewItem } from './inputs.ts'
@@ -36,7 +36,9 @@ export function draftItem(
   // characters until it is parsed, because they mark line ends.
   const { error: output, ...rest } = fields
   const error = output === undefined ? undefined : redactedOutput(output)
-  const { value, found } = redactDeep(plainDeep(rest), error?.redactRelated)
+  // A wrong guess must not change the items of an export, or the examples on a page.
+  const redactText = input.imported ? redact : (text: string) => redactFix(text, error?.secrets)
+  const { value, found } = redactDeep(plainDeep(rest), redactText)
   const clean = { ...value, ...(error && { error: error.text }) }
   const read = clean.error === undefined ? undefined : readError(clean.error)
   const { qa, slug, tags, text } = clean

@@ -7,7 +7,7 @@ import {
   type Steps,
   SwarmError,
 } from '../common/index.ts'
-import { plainDeep, redactDeep, summed } from '../safety/index.ts'
+import { plainDeep, redactDeep, redactOutput, summed } from '../safety/index.ts'
 import { type Draft, following, Item, type Revision, revisionId, unknownFields } from '../knowledge/index.ts'
 import { redactedOutput } from '../resolve/index.ts'
 import { checkedItem, readError, titleFrom, withCheck, withStepIds } from './draft-item.ts'
@@ -111,7 +111,7 @@ function errorFrom(
   const { sample: output, ...fields } = given
   const isNew = typeof output === 'string' && output !== old?.sample
   const sample = isNew ? redactedOutput(output) : undefined
-  const { value, found } = redactDeep(fields, sample?.redactRelated)
+  const { value, found } = redactDeep(fields, (text) => redactOutput(text, sample?.secrets))
   const error = sample === undefined || sample.text === old?.sample ? old : readError(sample.text).error
   return { value: mergePatch(error, value), found: [...found, ...(sample?.found ?? [])] }
 }

@@ -18,7 +18,7 @@ export const redactedOutput = (text: string): RedactedOutput => redactOutput(wit
 /** Redacts the texts of a question for other nodes. */
 export function redactedInput({ command, report, text }: ProblemInput): Omit<ProblemInput, 'exitCode'> {
   const output = redactedOutput(text ?? '')
-  const { value } = redactDeep({ report, command }, (part) => redactOutput(output.redactRelated(part).text))
+  const { value } = redactDeep({ report, command }, (part) => redactOutput(part, output.secrets))
   return { text: text && output.text, ...value }
 }
 

@@ -20,7 +20,7 @@ export const SECRET_NAME = String.raw`[\w.-]{0,60}?${anyCase(
 /** The operator. A type may stand before it: `token: str = "…"`. */
 const OPERATOR = String.raw`(?:: ?[&A-Za-z][A-Za-z.[\]<>]{1,30}(?: \| [A-Za-z]{3,9})? = (?=["'])|=>|:=|=(?!>)|:(?![=:]))`
 /** The start of a value. A setting without a value does not take the next line as its value. */
-const START = String.raw`(?:[ \t]{0,40}(?!\s)|\s{1,3}(?![A-Z]{1,30}_[A-Z_\d]{1,60}=))(?:(?:[bru@]|Some\(|SecretStr\()(?=["']))?`
+const START = String.raw`(?:[ \t]{0,40}(?!\s)|\s{1,3}(?![+-]?(?:export )?[A-Z]{1,30}_[A-Z_\d]{1,60}=))(?:(?:[bru@]|Some\(|SecretStr\()(?=["']))?`
 /** A value that ends a line of a settings file. It may contain separators, as generated passwords do. */
 const SETTING = String.raw`(?<=^[ \t+>-]{0,20}(?:export )?[\w.-]{1,80} {0,40}[=:] {0,40})(?![$({[])[^\s"']{3,200}(?<![,;])$`
 /** An escaped quote in a value. Before the next assignment it ends a value whose last character is a backslash. */
@@ -71,6 +71,12 @@ const NO_SECRETS: readonly (readonly [name: RegExp, value: RegExp])[] = [
   [ANY, /^[=~^<>]{0,2}\d{1,4}(?:\.[\dx*]{1,4}){1,2}$/],
   // A count.
   [/tokens/i, /^[\d_]{1,9}$/],
+  // A placeholder: `your_key_here`.
+  [ANY, /^your[_-][a-z_-]+$/i],
+  // References to a stored secret: in Terraform, in the Serverless Framework, in Helm and in Google Cloud.
+  [ANY, /^(?:var|local|data|module|random_password)(?:\.[a-z][\w-]*){1,4}$|^\$\{ssm:/],
+  [/existingSecret$/, /^[a-z-]+$/],
+  [/(?:set|update)-secrets$/, /^[\w/.-]+=[\w/-]+:(?:latest|\d+)$/],
   // The identity of a .NET assembly.
   [/publickeytoken/i, ANY],
   // The working directory; in a connection string, PWD is a password.

@@ -1,5 +1,5 @@
 export { type Outbound, outbound, outboundJson } from './outbound.ts'
-export { type RedactedOutput, redactOutput } from './output.ts'
+export { type RedactedOutput, redactFix, redactOutput } from './guesses.ts'
 export { inbound, type Marks } from './inbound.ts'
 export { plain, plainDeep } from '../common/index.ts'
 export { hasComputedArgument, riskOf } from './risk/command.ts'

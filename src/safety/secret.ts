@@ -13,13 +13,13 @@ export interface Secret {
 export const BOUNDARY = String.raw`(?:\b|(?<=\\[nrt]))`
 
 /** A command that fetches a secret, and so has none: `$(cat key)`. Others may take one, as `mkpasswd` does. */
-export const FETCHED = String.raw`\$\((?:cat|gh auth|gcloud auth|pass show) [\w ~./-]{1,200}\)`
+export const FETCHED = String.raw`\$\((?:cat|gh auth|gcloud (?:auth|secrets)|pass show|op read|openssl rand|aws (?:secretsmanager|ssm) get-[a-z-]{1,30}|az keyvault secret show|vault (?:kv get|read)) [\w ~./:-]{1,200}\)`
 
 export const put = (instead: string) => (): string => instead
 
 /** Placeholders and ordinary words that appear where a secret could; a fix needs them kept. */
 const HARMLESS =
-  /^(?:<[\w -]*>|\*+|\.{3}|x{3,}|null|none|undefined|true|false|nil|""|''|\$\{?[\w.]+\}?|\$\{?env:\w+\}?|%\w+%|process\.env\.\w+!?|os\.environ.*|string|str|number|invalid|expired|missing|required|empty|not|is|was|seems|must|could|cannot|has|in|for|to|of|and|or|the|that|here|at|with)$/i
+  /^(?:<[\w -]*>|\*+|\.{3}|x{3,}|null|none|undefined|true|false|nil|""|''|\$\{?[\w.]+\}?|\$\{?env:\w+\}?|%\w+%|process\.env\.\w+!?|os\.environ.*|string|str|number|invalid|expired|missing|required|hashed|<\|\w+\|>|empty|not|is|was|seems|must|could|cannot|has|in|for|to|of|and|or|the|that|here|at|with)$/i
 
 /** A reference in a template: `${{ secrets.NPM_TOKEN }}`, `{{ .Values.password }}`, or only `${{` in an unquoted value. */
 const REFERENCE = /^(?:\$\{\{(?:secrets\.\w+)?|\$?\{\{ ?\w*\.[\w.]+(?: \| \w+)* ?\}\}|\{\{ [a-z_]+ \}\})$/

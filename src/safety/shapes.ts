@@ -68,7 +68,7 @@ const CHOSEN = /^(?=.*[A-Za-z]{3})(?=.*[a-z])(?=.*(?:\d.|[!#+].*\d))[A-Za-z\d][\
 /** Technical terms, names of settings and versions, which have that form too. */
 const TERM = anyOf(
   [
-    /sha-?\d|md5|utf-?\d|base\d\d|25519|x509|pkcs|aes|rsa|[hre]s\d{3}|int\d|float\d|(?:amd|arm|x86_)64|log4j|^(?:lib|s3|ec2|k8s)/,
+    /sha-?\d|md5|utf-?\d|base\d\d|25519|x509|pkcs|aes|rsa|[hre]s\d{3}|int\d|float\d|(?:amd|arm|x86_|zip)64|log4j|^(?:lib|s3|ec2|k8s)/,
     /passw|secret|token/,
     /[a-z][23](?:\b|_|client|id|version)|(?:^|[_-])[a-z]{1,2}\d+[a-z]?(?:[_-]|$)|[-_]\d(?!\d\d)|@\d\b|^\d+-/,
   ],

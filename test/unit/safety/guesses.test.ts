@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { seededRandom } from '../../../src/common/index.ts'
 import { draftItem } from '../../../src/engine/index.ts'
 import { redactedInput } from '../../../src/resolve/index.ts'
-import { redact, redactOutput } from '../../../src/safety/index.ts'
+import { redact, redactFix, redactOutput } from '../../../src/safety/index.ts'
 import { fixtures } from '../../support/resolve-fixtures.ts'
 import { bandOf } from '../../support/shared-fix.ts'
 
@@ -116,6 +116,39 @@ test('a fix loses the secret of its error, but not a name that was only guessed'
   assert.doesNotMatch(JSON.stringify(fixFor(`KeyError: '${KEY}'`, `./configure.sh ${KEY}`)), /q7Zk/)
   const error = '    db = connect("db", "shop2026")\nOperationalError: Unknown database'
   assert.match(JSON.stringify(fixFor(error, 'createdb shop2026').item.solution), /createdb shop2026/)
+})
+
+test('a fix loses a likely secret only after a name in its line', () => {
+  for (const [text, secret] of [
+    ['+    source.setPassword("§")', 'walnut'],
+    ['+    response = get(url, auth=("shop", "§"))', CHOSEN],
+    ['The database password was rotated. It is `§`, so update your settings.', GENERATED],
+    ['vault write auth/approle/login secret_id=§', HEXADECIMAL],
+    ['nmcli dev wifi connect Office password §', 'walnut'],
+    ['lftp -u shop,§ ftp.example.com', 'walnut'],
+    ['sqlplus -s shop/§', 'walnut'],
+  ] as const)
+    assert.equal(redactFix(text.replace('§', () => secret)).text, text.replace('§', '<secret>'))
+  for (const text of [
+    `Remove the password.\n+PublicKey = ${KEY}`,
+    '+<assemblyIdentity name="Ledger" publicKeyToken="30ad4fe6b2a6aeed" />',
+    'Put the password into the address: cache:PASSWORD@localhost:6379',
+    'export DB_PASSWORD="$(aws secretsmanager get-secret-value --secret-id shop/db)"',
+    "+    'password' => 'hashed',",
+    '+tokenizer.pad_token = "<|endoftext|>"',
+    '+  password = random_password.db.result',
+    '+export MAIL_TOKEN=\n+export API_TOKEN=your_token_here',
+    'helm upgrade db --set auth.existingSecret=db-login',
+    'gcloud run deploy --set-secrets=DB_PASSWORD=db-login:latest',
+  ])
+    assert.equal(redactFix(text).text, text)
+})
+
+test('an import keeps what only looks like a secret', () => {
+  const fix = { source: 'cli', action: `Use the example password ${CHOSEN}.` } as const
+  const stored = (more: object): string => JSON.stringify(draftItem({ ...fix, ...more }, { node: 'a', at: 0 }).item)
+  assert.doesNotMatch(stored({}), /walnut/)
+  assert.match(stored({ imported: { restore: false } }), /walnut/)
 })
 
 test('a key in text that is encoded for a URL is not stored', () => {

@@ -1,26 +1,34 @@
-import { withoutLikelySecrets } from './likely.ts'
-import { type Redacted, redact, redactWithValues, summed } from './redact.ts'
+import { type TextKind, withoutLikelySecrets } from './likely.ts'
+import { type Redacted, redactWithValues, summed } from './redact.ts'
 import { shapeOf } from './shapes.ts'
+
+/* Redaction that goes beyond the rules of `redact`: it removes likely secrets, and each repetition of a secret. */
 
 /** The redacted output of a program. */
 export interface RedactedOutput extends Redacted {
-  /** Redacts a text that belongs to the output, such as its fix. The output's secrets need no name there. */
-  readonly redactRelated: (text: string) => Redacted
+  /** Secrets that must be removed from the fix of this output too. */
+  readonly secrets: readonly string[]
 }
 
-/** Redacts the output of a program. Unlike `redact`, it also removes likely secrets, and each repetition of a secret. */
-export function redactOutput(text: string): RedactedOutput {
+/** Redacts the output of a program. `known`: the secrets of other output. */
+export const redactOutput = (text: string, known: readonly string[] = []): RedactedOutput =>
+  redactWithGuesses(text, known, 'output')
+
+/** Redacts a part of a new fix or note. `known`: the secrets of its error. */
+export const redactFix = (text: string, known: readonly string[] = []): Redacted =>
+  redactWithGuesses(text, known, 'fix')
+
+function redactWithGuesses(text: string, known: readonly string[], kind: TextKind): RedactedOutput {
   const { values, ...byRules } = redactWithValues(text)
   // A password may be a word such as "postgres", which has to stay in other places.
-  const certain = [...values.map(withoutUser).filter(shapeOf), ...encodedSecrets(byRules.text)]
+  const certain = [...known, ...values.map(withoutUser).filter(shapeOf), ...encodedSecrets(byRules.text)]
   const rest = without(certain, byRules)
-  const guessed = withoutLikelySecrets(rest.text)
+  const guessed = withoutLikelySecrets(rest.text, kind)
   const likely = guessed.values.filter(shapeOf)
-  // A guess of the shape `chosen` may be the name of a database or a user, which a fix needs.
-  const inRelated = [...certain, ...likely.filter((value) => shapeOf(value) !== 'chosen')]
   return {
     ...without(likely, { text: guessed.text, found: withSecrets(rest.found, guessed.values.length) }),
-    redactRelated: (related) => without(inRelated, redact(related)),
+    // A guess of the shape `chosen` may be the name of a database or a user, which a fix needs.
+    secrets: [...certain, ...likely.filter((value) => shapeOf(value) !== 'chosen')],
   }
 }
 
