@@ -98,7 +98,7 @@ export const RULES: readonly (readonly [name: string, source: string])[] = [
   ],
   [
     'number',
-    String.raw`\b\d{1,5}h(?:\d{1,3}m)?(?:[\d.]{1,12}s)?\b|\b\d{1,5}m[\d.]{1,12}s\b|(?<![\w.])-?\d[\d,]{0,20}(?:\.\d{1,12})?(?:e[+-]?\d{1,3})?(?: ?(?:[munk]?s|min|[KMGT]i?B|bytes|%))?(?![\w])`,
+    String.raw`\b\d{1,5}h(?:\d{1,3}m)?(?:[\d.]{1,12}s)?\b|\b\d{1,5}m[\d.]{1,12}s\b|(?<![\w.])-?\d[\d,]{0,20}(?:\.\d{1,24})?(?:e[+-]?\d{1,3})?(?: ?(?:[munk]?s|min|[KMGT]i?B|bytes|%))?(?![\w])`,
   ],
   ['flag', String.raw`(?<=[\w-]=)(?:true|false|null|none|nil|undefined|yes|no|on|off)\b`],
   ['function', String.raw`(?<![\w$.])[A-Za-z_$][\w$]{0,80}(?:(?:\.|::|->)[A-Za-z_$<][\w$<>]{0,80}){0,10}\(\)`],

@@ -26,6 +26,11 @@ const SETTING = String.raw`(?<=^[ \t+>-]{0,20}(?:export )?[\w.-]{1,80} {0,40}[=:
 /** An escaped quote in a value. Before the next assignment it ends a value whose last character is a backslash. */
 const INNER_QUOTE = String.raw`(?<=[^\\]\\)"(?![ ,;]{1,2}[\w.-]{1,80} ?[=:] ?")`
 
+/** Any other value without quotes. It leaves the backtick that closes a quotation around it. */
+const BARE = String.raw`\x60[^\s"',;&)}\]]{1,4000}|[^\s"',;&)}\]]{1,4000}(?<!\x60)`
+/** The start of a message about a field: `password: Field required`. */
+const SENTENCE = '(?<=: )[A-Z][a-z]{1,14} [a-z]{2}'
+
 const WORD = '(?:[A-Z]{1,5}[a-z]{2,20}|Or|To|By)'
 /** An identifier that is made of words: `token`, `getJWTToken`, `read_key`, `API_KEY`. */
 const NAME = String.raw`(?:_{0,2}(?:[a-z]{2,20}|${WORD})(?:${WORD}|_[a-z]{1,20}){0,8}(?:ID|UUID|URL|JSON|JWT)?|[A-Z]{2,20}(?:_[A-Z]{1,20}){1,8})`
@@ -96,7 +101,7 @@ export const IN_ASSIGNMENTS: Secret = {
   kind: 'secret',
   hints: ['=', ':'],
   pattern: new RegExp(
-    String.raw`(?<![\w-])(?<name>["']?${SECRET_NAME}["']?)(?<between>(?:\s{0,3}| {4,40}(?==))${OPERATOR}${START})(?:"(?!${FETCHED}")(?<double>(?:[^"\n]|${INNER_QUOTE}){1,4000})"|'(?<single>[^'\n]{1,4000})'|(?!<secret>|${CALL})(?<bare>(?<setting>${SETTING})|[^\s"',;&)}\]]{1,4000}))`,
+    String.raw`(?<![\w-])(?<name>["']?${SECRET_NAME}["']?)(?<between>(?:\s{0,3}| {4,40}(?==))${OPERATOR}${START})(?:"(?!${FETCHED}")(?<double>(?:[^"\n]|${INNER_QUOTE}){1,4000})"|'(?<single>[^'\n]{1,4000})'|(?!<secret>|${CALL}|${SENTENCE})(?<bare>(?<setting>${SETTING})|${BARE}))`,
     'gm',
   ),
   replace: (hit, { name = '', between = '', double, single, bare, setting }, before) => {

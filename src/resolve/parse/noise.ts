@@ -193,5 +193,5 @@ export const EXITED =
 
 /** Returns whether a draft reports the end of a process, which ranks below whatever that process complained of. */
 export const isExit = ({ message, type }: Pick<Draft, 'message' | 'type'>): boolean =>
-  type?.endsWith('CalledProcessError') === true ||
+  /CalledProcessError$|^ProcessFailedException$|^ErrorReturnCode_/.test(type ?? '') ||
   EXITED.test(type === 'exit' || type === 'SystemExit' ? `exit ${message}` : message)

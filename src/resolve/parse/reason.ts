@@ -35,6 +35,10 @@ const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: n
   [/^(?:\w*Error: )?expect\(.{0,80}\)\.\w/, /^\s*(Matcher error: .+)/, 2],
   // PyYAML says first what it was reading.
   [/^(?:Scanner|Parser|Constructor)Error: while [a-z]+ing /, /^([a-z].+)/, 4],
+  // Ansible before version 2.19.
+  [/We were unable to read either as JSON nor YAML|^Syntax Error while loading YAML/, /^ {2}([a-z].+)/, 5],
+  // The client of AWS checks a request before it sends it.
+  [/Parameter validation failed:$/, /^((?:Invalid|Missing|Unknown) .+)/, 1],
   // Matplotlib's formulas.
   [/^ValueError: $/, /^Parse\w{0,10}Exception: (.+)/, 4],
   // The templates of EJS and Pug, and of Nunjucks.

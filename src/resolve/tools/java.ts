@@ -102,7 +102,7 @@ const readFailedGoal: ContextReader = (draft, lines, at) => {
   }
 }
 /** Summaries, headings and help. */
-const SUMMARY = String.raw`\[Help|To see the full|Re-run Maven|For more information|After correcting|-> \[Help|Some problems were|The build could not|\s+The project |\s*For project|COMPILATION ERROR|-{5,}|\s+Position: \d|SQL State |Error Code |Tests run:|Failures: ?$|Errors: ?$|There are test failures|Please refer to|See dump files|\s+mvn |BUILD |Crashed tests|\s*(?:location|symbol|required|found|reason):|T E S T S|Try downloading|\s*\d+\) `
+const SUMMARY = String.raw`\[Help|To see the full|Re-run Maven|For more information|After correcting|-> \[Help|Some problems were|Error executing Maven\.$|\d+ problems? w\w+ encountered while|The build could not|\s+The project |\s*For project|COMPILATION ERROR|-{5,}|\s+Position: \d|SQL State |Error Code |Tests run:|Failures: ?$|Errors: ?$|There are test failures|Please refer to|See dump files|\s+mvn |BUILD |Crashed tests|\s*(?:location|symbol|required|found|reason):|T E S T S|Try downloading|\s*\d+\) `
 
 const SCALA_MESSAGE = /^(?:\[error\])? +\| *([^\s^].*)$/
 const SCALATEST_FAILURE =

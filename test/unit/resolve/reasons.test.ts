@@ -163,3 +163,35 @@ test('an outcome with the versions that pip listed has the template without them
       primaryOf(`ERROR: ${start} axle==7 (from versions: ${listed})`)?.template,
     )
 })
+
+test('a heading that is the same for every fault gives way to its reason', () => {
+  for (const [text, message] of [
+    [
+      '[ERROR] Error executing Maven.\n[ERROR] 1 problem was encountered while building the effective settings\n[FATAL] Non-parseable settings settings.xml: Duplicated tag',
+      'Non-parseable settings settings.xml: Duplicated tag',
+    ],
+    [
+      'ERROR! We were unable to read either as JSON nor YAML, these are the errors we got from each:\nJSON: Expecting value: line 1 column 1 (char 0)\n\nSyntax Error while loading YAML.\n  did not find expected key',
+      'did not find expected key',
+    ],
+    [
+      'Traceback (most recent call last):\n  File "a.py", line 1, in <module>\nbotocore.exceptions.ParamValidationError: Parameter validation failed:\nMissing required parameter in input: "Key"',
+      'Missing required parameter in input: "Key"',
+    ],
+    [
+      `PHP Fatal error:  Uncaught Symfony\\Component\\Process\\Exception\\ProcessFailedException: The command "'git' 'pull'" failed.\n\nExit Code: 128(Invalid exit argument)\n\nError Output:\n================\nfatal: refusing to merge unrelated histories`,
+      'refusing to merge unrelated histories',
+    ],
+  ] as const)
+    assert.equal(messageOf(text), message)
+})
+
+test('the reason for an invalid field stays if the field has the name of a secret', () => {
+  const text =
+    'pydantic_core.ValidationError: 1 validation error for Settings\napi_key\n  Field required [type=missing]'
+  assert.equal(messageOf(text), "Invalid 'api_key': Field required")
+})
+
+test('a number with many decimals is masked like any other', () => {
+  assert.equal(mask('timed out after 0.0009708159996080212 seconds').template, 'timed out after <n> seconds')
+})

@@ -126,6 +126,7 @@ test('a fix loses a likely secret only after a name in its line', () => {
     ['vault write auth/approle/login secret_id=§', HEXADECIMAL],
     ['nmcli dev wifi connect Office password §', 'walnut'],
     ['lftp -u shop,§ ftp.example.com', 'walnut'],
+    ['Open `https://shop.example.com/?token=§` again.', 'walnut'],
     ['sqlplus -s shop/§', 'walnut'],
   ] as const)
     assert.equal(redactFix(text.replace('§', () => secret)).text, text.replace('§', '<secret>'))
