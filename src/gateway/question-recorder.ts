@@ -1,4 +1,4 @@
-import { isUserQuestion } from '../common/index.ts'
+import { isUserQuestion, remembering as cached } from '../common/index.ts'
 import {
   type Answer,
   type Ask,
@@ -91,9 +91,12 @@ function adding(past: readonly Recalled[], answer: Answer | GuideAnswer): NonNul
     .map(({ question, question_id, score }) => ({ question_id, question: question.slice(0, RECALLED_CHARS), score }))
 }
 
+/** Redacts an error, which may go to a database or an embedding endpoint. Many callers may ask about it at once. */
+const redacted = cached((text) => redactOutput(text).text, { charsMax: QUESTION_CHARS, totalMax: 100_000 })
+
 /** Uses the end of a log, where a command says why it failed. */
 const questionIn = ({ goal, report, text }: AskedQuestion): string =>
-  (goal ?? redactOutput(report?.message ?? text?.trim().slice(-QUESTION_CHARS) ?? '').text).trim()
+  (goal ?? redacted(report?.message ?? text?.trim().slice(-QUESTION_CHARS) ?? '')).trim()
 
 /** Returns what is stored of an answer: the problem in one line, and the solution. */
 function pairOf(
