@@ -41,7 +41,8 @@ export const BASE: ReadonlyMap<string, Risk> = new Map<string, Risk>([
      dropdb dropuser pg_dropcluster pg_resetwal initdb lvremove vgremove pvremove lvreduce userdel groupdel deluser delgroup visudo passwd chpasswd
      usermod iex invoke-expression eval crond at batch chroot pivot_root insmod rmmod modprobe grub-install update-grub efibootmgr
      bfg git-filter-repo cipher sdelete takeown debugfs e2fsck fsck xfs_repair ntfsfix badblocks losetup kexec nsenter unshare
-     remove-itemproperty set-executionpolicy set-mppreference uninstall-module uninstall-package remove-module disable-netadapter chattr fastboot`,
+     remove-itemproperty set-executionpolicy set-mppreference uninstall-module uninstall-package remove-module disable-netadapter chattr fastboot
+     drop-database k3s-uninstall`,
     D,
   ),
 ])

@@ -210,6 +210,8 @@ const wordsOf = ({ args, name }: Command): readonly string[] =>
 const HARMLESS_TARGET = /^(?:\/dev\/(?:null|stdout|stderr|tty|fd\/\d)|&?\d|-|nul|\$null)$/i
 const SYSTEM_TARGET =
   /^(?:\/dev\/|\/etc\/|\/boot\/|\/usr\/|\/bin\/|\/sbin\/|\/lib|\/proc\/|\/sys\/|~?\/?.*\.ssh\/authorized_keys|\\\\\.\\)/i
+/** Files in which a user has collected settings. `>` in place of `>>` loses them. */
+const OWN_SETTINGS = /\/\.(?:(?:bash|zsh)rc|(?:bash_|z)?profile|gitconfig|ssh\/(?:config|authorized_keys))$/
 
 /** `empties`: the command prints nothing, so the file's content is lost. */
 function redirectsRisk(redirects: readonly Redirection[], empties: boolean): Risk {
@@ -220,7 +222,7 @@ function redirectsRisk(redirects: readonly Redirection[], empties: boolean): Ris
       if (redirect.operator === '>&' && /^\d$|^-$/.test(target)) return 'none'
       if (HARMLESS_TARGET.test(target)) return 'none'
       if (SYSTEM_TARGET.test(target)) return 'destructive'
-      return empties && !redirect.operator.endsWith('>>') ? 'destructive' : 'writes'
+      return (empties || OWN_SETTINGS.test(target)) && !redirect.operator.endsWith('>>') ? 'destructive' : 'writes'
     }),
   )
 }
@@ -323,10 +325,23 @@ function tableRisk(program: string, joined: string): Risk {
 }
 
 /** A subcommand that deletes in most programs: `sqlx database drop`, `eksctl delete cluster`. Caches do not count. */
-const REMOVES = /^(?!.*cache)(?:\s\S+){0,5}?\s(?:--)?(?:delete|destroy|drop|purge|wipe|erase|reset)(?:[_-]\w+)?\s/
+const REMOVES =
+  /^(?!.*cache)(?:\s\S+){0,5}?\s(?:--?|factory-|\w{1,20}:)?(?:delete|destroy|drop|purge|wipe|erase|reset|nuke|prune|forget|truncate|undefine|(?<!--)rmr?|(?<=:)fresh)(?:[_-]\w+)?[\s=]/
+
+/** Package managers that run an installed program without `exec`: `pnpm prisma migrate reset`. */
+const RUNS_PROGRAMS = /^(?:pnpm|yarn|bun)$/
+const BEFORE_PROGRAM = /^(?:(?:--filter|-F|-C|--cwd|workspace) \S+ |--filter=\S+ |run ){0,3}/
+
+/** Returns whether such a program deletes. Other names are subcommands or scripts, which their manager's rules rate. */
+function runsDestructive(args: readonly string[], inner: (words: readonly string[]) => Risk): boolean {
+  const skipped = BEFORE_PROGRAM.exec(args.join(' '))?.[0] ?? ''
+  const words = args.slice(skipped.split(' ').length - 1)
+  return (words[0] === 'rimraf' || PROGRAMS.has(words[0] ?? '')) && inner(words) === 'destructive'
+}
 
 /** The command inside `docker exec db psql …` or `npm exec rimraf …`. */
 function insideRisk(program: string, args: readonly string[], inner: (words: readonly string[]) => Risk): Risk {
+  if (RUNS_PROGRAMS.test(program) && runsDestructive(args, inner)) return 'destructive'
   const marks = INNER.get(program)
   if (!marks) return 'none'
   // After `--`, git has paths.

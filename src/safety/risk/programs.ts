@@ -26,10 +26,10 @@ const flag = (letters: string): RegExp => new RegExp(`\\s-[a-zA-Z]*[${letters}][
 
 /** Statements that delete data, in any quotes. */
 export const SQL_LOSS =
-  /\b(?:drop\s+(?:table|database|schema|view|index|user|role|owned|column|constraint|collection|keyspace|materialized|sequence|type|function|trigger|extension)|truncate\s+(?:table\s+)?["`\w]|delete\s+from|alter\s+table\s[^;]{0,200}\bdrop\b|flushall|flushdb|dropdatabase|deletemany|update\s+["`\w.]+\s+set\b(?![^;]{0,2000}\bwhere\b))/i
+  /\b(?:drop\s+(?:table|database|schema|view|index|user|role|owned|column|constraint|collection|keyspace|materialized|sequence|type|function|trigger|extension)|truncate\s+(?:table\s+)?["`\w]|delete\s+from|alter\s+table\s[^;]{0,200}\bdrop\b|detach\s+delete|repair_allow_data_loss|restore\s+database\s[^;]{0,400}\breplace\b|flushall|flushdb|dropdatabase|deletemany|update\s+["`\w.]+\s+set\b(?![^;]{0,2000}\bwhere\b))/i
 /** Code of a scripting language that deletes, or runs text that cannot be checked. */
 const CODE_LOSS =
-  /rmtree|unlink|rmSync|rmdir|removeSync|\brm\(|rm_rf|rm_r\b|os\.remove|os\.system|subprocess|child_process|\bexec\w*\(|\bsystem\(|popen|shutil\.|File\.delete|FileUtils|eval\(|truncate|DROP TABLE|requests\.delete|base64/i
+  /rmtree|unlink|rmSync|rmdir|removeSync|\brm\(|rm_rf|rm_r\b|os\.remove|os\.system|subprocess|child_process|\bexec\w*\(|\bsystem\(|popen|shutil\.|File\.delete|FileUtils|eval\(|truncate|drop_all|DROP TABLE|requests\.delete|base64/i
 
 /** Flags that make a reading command write a file. */
 const OUTPUT_FILE = /\s(?:-o|--output(?:-dir)?)[\s=]/
@@ -43,7 +43,7 @@ const SQL: readonly Rule[] = [
 ]
 const CLOUD: readonly Rule[] = [
   [
-    /\s(?:\S*-)?(?:delete|destroy|terminate|remove|rm|rb|purge|wipe|reset|deprovision|detach|drop|revoke|rotate|deregister)(?:-\S*)?(?=\s)|\S:(?:destroy|delete|reset|remove)(?=\s)|--delete\b|\s-X ?DELETE\b/i,
+    /\s(?:\S*-)?(?:delete|destroy|terminate|remove|rm|rb|purge|wipe|reset|deprovision|detach|drop|revoke|rotate|deregister)(?:-\S*)?(?=\s)|\S:(?:destroy|delete|reset|remove)(?=\s)|\sdatabase:set\s|--delete\b|\s-X ?DELETE\b/i,
     D,
   ],
   [/^\s(?:--?version|version|help|--help)\s/, O],
@@ -225,7 +225,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
     [/\s(?:-l|-L|-s|-S|--list)\s/, O],
   ],
   curl: [
-    [/\s(?:-X ?|--request[ =])DELETE\b/i, D],
+    [/\s(?:-X ?|--request[ =])DELETE\b|\/_delete_by_query\b/i, D],
     [/\s(?:-o|--output)[ =]?\/(?!dev\/(?:null|stdout)\s)(?:dev|etc|boot|usr|bin|sbin)\//, D],
   ],
   wget: [[/\s-O ?\/(?!dev\/(?:null|stdout)\s)(?:dev|etc|boot|usr|bin|sbin)\//, D]],
@@ -235,7 +235,7 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
     [/\s(?:delete|deletefile|purge|sync|rmdir|rmdirs|cleanup|move|dedupe)\s/, D],
     [/\s(?:ls|lsl|lsd|size)\s/, N],
   ],
-  ...each('psql mysql mariadb sqlite3 sqlcmd sqlplus clickhouse-client cqlsh', SQL),
+  ...each('psql mysql mariadb sqlite3 sqlcmd sqlplus clickhouse-client cqlsh spark-sql duckdb', SQL),
   ...each('mongosh mongo', [[/drop|remove|delete|shutdown/i, D]]),
   mongorestore: [[/--drop/, D]],
   pg_restore: [[/\s(?:-c|--clean|-C|--create)\s/, D]],
@@ -274,26 +274,30 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
     [/^\s-m pip (?:list|show|freeze|check|--version)\s/, O],
     ...READS,
   ],
-  node: [[CODE_LOSS, D], ...READS],
+  node: [
+    [CODE_LOSS, D],
+    [/^\sace (?:migration:(?:fresh|reset|refresh|rollback)|db:(?:wipe|truncate))\s/, D],
+    ...READS,
+  ],
   deno: [
     [/\s(?:-A|--allow-all|--allow-run\S*)\s/, D],
     [/\s(?:run|install|cache|add)\s/, N],
     [first('lint|check|fmt --check|info'), O],
   ],
-  php: [
+  ...each('php sail', [
     [CODE_LOSS, D],
-    [/\sartisan (?:migrate:(?:fresh|reset|refresh|rollback)|db:wipe|cache:clear --all)/, D],
+    [/\sartisan (?:migrate:(?:fresh|reset|refresh|rollback)|db:wipe|queue:(?:clear|flush)|cache:clear --all)/, D],
     // A new key makes encrypted data unreadable.
     [/\sartisan key:generate\s(?!.*--show)/, D],
     [/\sdoctrine:(?:(?:database|schema):drop|fixtures:load(?!.*--append))\s/, D],
     ...READS,
-  ],
+  ]),
   rails: [
-    [/\sdb:(?:drop|reset|purge|schema:load|rollback|migrate:reset|setup|truncate_all)/, D],
+    [/\sdb:(?:drop|reset|purge|schema:load|rollback|migrate:reset|setup|truncate_all|seed:replant)/, D],
     [first('routes|about|stats|-v|--version'), O],
   ],
   rake: [
-    [/\s(?:db:(?:drop|reset|purge|schema:load|rollback|migrate:reset|setup|truncate_all)|clobber)/, D],
+    [/\s(?:db:(?:drop|reset|purge|schema:load|rollback|migrate:reset|setup|truncate_all|seed:replant)|clobber)/, D],
     [/^\s-T\s/, O],
   ],
   prisma: [
@@ -464,7 +468,9 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
   emulator: [[any('-wipe-data'), D]],
   // Deletes android/ and ios/, since SDK 57 also without --clean.
   expo: [[/^\sprebuild\s(?!.*--no-clean)/, D]],
-  dvc: [[first('gc'), D]],
+  ...each('dvc mlflow', [[first('gc'), D]]),
+  ...each('p4 svn hg', [[any('revert obliterate purge strip delete rm clean --clean -C'), D]]),
+  'update-database': [[/\s0\s/, D]],
   ...each('gradle gradlew', [[any('flywayClean'), D]]),
   // `nx reset` clears only a cache.
   nx: [[first('reset'), W]],
