@@ -41,8 +41,11 @@ export function normalCode(code: string | undefined, tool: string): Code | undef
   return { code: shape.startsWith(`${tool}:`) ? shape : `${tool}:${shape}`, strong: RULES.test(tool) }
 }
 
-/** Oracle's code before a message, which is the same in every client and language. Two only say where another arose. */
-const PRINTED = /(?<![\w-])ORA-(?!00604|06512)\d{5}(?=[:,\t]| {2})/
+/**
+ * Codes that are the same in every client and language: Oracle's before a message, and Chrome's reason for a failed
+ * request. Two of each only say that something failed.
+ */
+const PRINTED = /(?<![\w-])ORA-(?!00604|06512)\d{5}(?=[:,\t]| {2})|(?<=\bnet::)ERR_(?!FAILED|ABORTED)[A-Z_\d]{1,60}/
 
 /** Returns such a code in a line that no tool's rule has read. */
 export const printedCode = (line: string): string | undefined => PRINTED.exec(line)?.[0]

@@ -23,7 +23,7 @@ export const RULES: readonly (readonly [name: string, source: string])[] = [
   // Numbers that name the problem stay in the template.
   [
     'keep',
-    String.raw`\[(?:Errno|WinError) -?\d{1,6}\]|\(os error \d{1,6}\)|\butf-?(?:8|16|32)\b|\berror #\d{1,5}\b|\bbase \d{1,2}\b|\b0x(?:ff|fe|8b|89|80) in position [01]\b|\bx86_64\b|\b(?:HTTP(?:\/\d(?:\.\d)?)?|[Ss]tatus(?: ?[Cc]ode)?|[Rr]esponse(?: [Cc]ode)?|returned(?: error)?)(?: of| was| is)?[:=]? ?[1-5]\d\d\b(?![.:\w])|\b[45]\d\d(?= (?:Bad Request|Unauthorized|Forbidden|Not Found|Method Not|Conflict|Gone|Payload|Too Many|Unprocessable|Internal Server|Not Implemented|Bad Gateway|Service Unavailable|Gateway Time))|\bHTTP\/\d(?:\.\d)?|\b(?:[Ee]xit(?:ed)?(?: with)?(?: (?:code|status|value))?|signal|errno|SQLSTATE)[:=]? ?\[?-?\d{1,5}\b(?![.:\w])`,
+    String.raw`\[(?:Errno|WinError) -?\d{1,6}\]|\(os error \d{1,6}\)|\butf-?(?:8|16|32)\b|\berror #\d{1,5}\b|\bbase \d{1,2}\b|\b0x(?:ff|fe|8b|89|80) in position [01]\b|\bx86_64\b|\bnet::ERR_[A-Z_\d]{1,60}|\b(?:HTTP(?:\/\d(?:\.\d)?)?|[Ss]tatus(?: ?[Cc]ode)?|[Rr]esponse(?: [Cc]ode)?|returned(?: error)?)(?: of| was| is)?[:=]? ?[1-5]\d\d\b(?![.:\w])|\b[45]\d\d(?= (?:Bad Request|Unauthorized|Forbidden|Not Found|Method Not|Conflict|Gone|Payload|Too Many|Unprocessable|Internal Server|Not Implemented|Bad Gateway|Service Unavailable|Gateway Time))|\bHTTP\/\d(?:\.\d)?|\b(?:[Ee]xit(?:ed)?(?: with)?(?: (?:code|status|value))?|signal|errno|SQLSTATE)[:=]? ?\[?-?\d{1,5}\b(?![.:\w])`,
   ],
   // Parts of an address may be redacted: `https://<host>/api?token=<secret>`.
   ['url', String.raw`\b(?:[a-z][a-z0-9+.-]{1,20}):\/\/(?:[^\s'"<>()\u2018\u2019\u201c\u201d]|<[\w-]{1,30}>){1,800}`],

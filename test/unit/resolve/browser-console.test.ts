@@ -63,3 +63,11 @@ test('a warning of React is read without its place and its stack', () => {
   const message = 'Prop `className` did not match. Server: "wide" Client: "narrow"'
   assert.equal(messageOf(`hook.js:608 Warning: ${message} Error Component Stack\n    at div (<anonymous>)`), message)
 })
+
+test("a fix is known only for the same one of Chrome's reasons", () => {
+  const error = (reason: string): string =>
+    `selenium.common.exceptions.WebDriverException: Message: unknown error: net::ERR_CERT_${reason}_INVALID\n  (Session info: chrome=120.0.1)`
+  const fix = { error: error('COMMON_NAME'), action: 'Issue the certificate again.' }
+  assert.deepEqual([bandOf(fix, error('COMMON_NAME')), bandOf(fix, error('DATE'))], ['known', 'similar'])
+  assert.match(understand({ text: fix.error }).primary?.template ?? '', /net::ERR_CERT_COMMON_NAME_INVALID/)
+})
