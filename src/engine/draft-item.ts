@@ -9,9 +9,26 @@ import {
   SwarmError,
   utf8Length,
 } from '../common/index.ts'
-import { plain, plainDeep, redact, redactDeep, redactFix, redactOutput, summed } from '../safety/index.ts'
+import {
+  plain,
+  plainDeep,
+  redact,
+  redactDeep,
+  type Redacted,
+  redactFix,
+  redactOutput,
+  summed,
+} from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
-import { levelOf, packagesNamed, redactedOutput, storedExcerpt, translated, understand } from '../resolve/index.ts'
+import {
+  beforeRedaction,
+  levelOf,
+  packagesNamed,
+  redactedOutput,
+  storedExcerpt,
+  translated,
+  understand,
+} from '../resolve/index.ts'
 import type { NewGuide, NewItem } from './inputs.ts'
 import { withRisks } from './item-view.ts'
 
@@ -32,14 +49,8 @@ export function draftItem(
   },
 ) {
   const { installed = {}, project: _project, source, visibility: _visibility, ...fields } = input
-  // Everything is redacted first, so that no derived field can contain a secret. The error output keeps its control
-  // characters until it is parsed, because they mark line ends.
-  const { error: output, ...rest } = fields
-  const error = output === undefined ? undefined : redactedOutput(output)
-  // A wrong guess must not change the items of an export, or the examples on a page.
-  const redactText = input.imported ? redact : (text: string) => redactFix(text, error?.secrets)
-  const { value, found } = redactDeep(plainDeep(rest), redactText)
-  const clean = { ...value, ...(error && { error: error.text }) }
+  // Everything is redacted first, so that no derived field can contain a secret.
+  const { value: clean, found } = redacted(fields)
   const read = clean.error === undefined ? undefined : readError(clean.error)
   const { qa, slug, tags, text } = clean
   const title = clean.title ?? titleOf(clean, read && headline(read.error))
@@ -75,9 +86,21 @@ export function draftItem(
     item,
     /** The exact fingerprint of the error, if one was recognised. */
     problem: read?.problem,
-    redacted: summed([...found, ...(error?.found ?? [])]),
+    redacted: found,
     shortened: isShortened ? [{ field: 'error' as const, kept: kept.length, of: whole.length }] : [],
   }
+}
+
+/** Redacts a caller's input. The error keeps its control characters until it is parsed, because they mark line ends. */
+function redacted({ error: output, ...fields }: DraftInput): { value: DraftInput; found: Redacted['found'] } {
+  const rest = plainDeep(fields)
+  // A wrong guess must not change the items of an export, or the examples on a page.
+  if (fields.imported) return redactDeep({ ...rest, ...(output !== undefined && { error: beforeRedaction(output) }) })
+  const error = output === undefined ? undefined : redactedOutput(output)
+  const { value, found } = redactDeep(rest, (text) => redactFix(text, error?.secrets))
+  return error
+    ? { value: { ...value, error: error.text }, found: summed([...found, ...error.found]) }
+    : { value, found }
 }
 
 /**

@@ -29,7 +29,7 @@ export {
   type CandidateScores,
   scoreEach,
 } from './match/rank.ts'
-export { redactedInput, redactedOutput, shortenedOutput, storedExcerpt } from './stored-output.ts'
+export { beforeRedaction, redactedInput, redactedOutput, shortenedOutput, storedExcerpt } from './stored-output.ts'
 export { isPassed } from './text/document-like.ts'
 export { translated } from './text/translated.ts'
 export { languageOfTool, programOf, related, type Runtime } from './parse/all.ts'

@@ -20,7 +20,7 @@ const ZONE = String.raw`(?: ?(?:Z|UTC|GMT|[+-]\d\d:?\d\d)(?!\w))?`
 export const RULES: readonly (readonly [name: string, source: string])[] = [
   // A host that `mask.ts` has marked.
   ['host', String.raw`\u0001[^\u0001]{1,255}\u0001(?::\d{1,5})?`],
-  // Numbers that name the problem stay in the template.
+  // Numbers and codes that name the problem stay in the template.
   [
     'keep',
     String.raw`\[(?:Errno|WinError) -?\d{1,6}\]|\(os error \d{1,6}\)|\butf-?(?:8|16|32)\b|\berror #\d{1,5}\b|\bbase \d{1,2}\b|\b0x(?:ff|fe|8b|89|80) in position [01]\b|\bx86_64\b|\bnet::ERR_[A-Z_\d]{1,60}|\b(?:HTTP(?:\/\d(?:\.\d)?)?|[Ss]tatus(?: ?[Cc]ode)?|[Rr]esponse(?: [Cc]ode)?|returned(?: error)?)(?: of| was| is)?[:=]? ?[1-5]\d\d\b(?![.:\w])|\b[45]\d\d(?= (?:Bad Request|Unauthorized|Forbidden|Not Found|Method Not|Conflict|Gone|Payload|Too Many|Unprocessable|Internal Server|Not Implemented|Bad Gateway|Service Unavailable|Gateway Time))|\bHTTP\/\d(?:\.\d)?|\b(?:[Ee]xit(?:ed)?(?: with)?(?: (?:code|status|value))?|signal|errno|SQLSTATE)[:=]? ?\[?-?\d{1,5}\b(?![.:\w])`,

@@ -9,11 +9,13 @@ import { type Detail, type ProblemInput, understand } from './understand.ts'
 const secretsIn = (text: string): number => redact(text).found.reduce((sum, { count }) => sum + count, 0)
 
 /**
- * Redacts terminal text. First it decodes escapes and joins the rows that a terminal wrapped: either may hide a secret,
+ * Decodes escapes and joins the rows that a terminal wrapped, as the step before redaction: either may hide a secret,
  * and redacted rows have other lengths, so they cannot be joined later. Rows that only look wrapped may hide a secret
  * when they are joined; then the text stays as it is.
  */
-export const redactedOutput = (text: string): RedactedOutput => redactOutput(withSecretsExposed(decoded(text)))
+export const beforeRedaction = (text: string): string => withSecretsExposed(decoded(text))
+
+export const redactedOutput = (text: string): RedactedOutput => redactOutput(beforeRedaction(text))
 
 /** Redacts the texts of a question for other nodes. */
 export function redactedInput({ command, report, text }: ProblemInput): Omit<ProblemInput, 'exitCode'> {

@@ -44,12 +44,8 @@ function isSecretAfter(before: string, shape: Shape, kind: TextKind): boolean {
   // In a sentence about a login, words with digits are names of users, plugins or models.
   if (shape === 'chosen' && !isData) return false
   const linesAbove = kind === 'output' && (isData || /["']$/.test(label)) ? NEAR.lines : 0
-  return NAME.test(
-    before
-      .split('\n')
-      .slice(-1 - linesAbove)
-      .join('\n'),
-  )
+  const lines = before.split('\n').slice(-1 - linesAbove)
+  return NAME.test(lines.join('\n'))
 }
 
 /** A name with an operator, up to the quote of its value: `pw == '`, `[secret]="`, `"password";s:8:"`. */

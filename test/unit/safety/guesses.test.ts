@@ -146,10 +146,10 @@ test('a fix loses a likely secret only after a name in its line', () => {
 })
 
 test('an import keeps what only looks like a secret', () => {
-  const fix = { source: 'cli', action: `Use the example password ${CHOSEN}.` } as const
+  const fix = { source: 'cli', error: `KeyError: '${KEY}'`, action: `Use the example password ${CHOSEN}.` } as const
   const stored = (more: object): string => JSON.stringify(draftItem({ ...fix, ...more }, { node: 'a', at: 0 }).item)
-  assert.doesNotMatch(stored({}), /walnut/)
-  assert.match(stored({ imported: { restore: false } }), /walnut/)
+  assert.doesNotMatch(stored({}), /walnut|q7Zk/)
+  assert.match(stored({ imported: { restore: false } }), /walnut.*"sample":"KeyError: 'q7Zk/)
 })
 
 test('a key in text that is encoded for a URL is not stored', () => {
