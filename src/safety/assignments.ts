@@ -28,8 +28,9 @@ const INNER_QUOTE = String.raw`(?<=[^\\]\\)"(?![ ,;]{1,2}[\w.-]{1,80} ?[=:] ?")`
 
 /** Any other value without quotes. It leaves the backtick that closes a quotation around it. */
 const BARE = String.raw`\x60[^\s"',;&)}\]]{1,4000}|[^\s"',;&)}\]]{1,4000}(?<!\x60)`
-/** The start of a message about a field: `password: Field required`. */
-const SENTENCE = '(?<=: )[A-Z][a-z]{1,14} [a-z]{2}'
+/** The start of a message about a field: `password: Field required`. Any other word may be the password. */
+const SENTENCE =
+  '(?<=: )(?:Field|Extra|Input|String|Value|Path|This|Too|No|Permission|Access|Unable|Failed|Expected|Unexpected) [a-z`]'
 
 const WORD = '(?:[A-Z]{1,5}[a-z]{2,20}|Or|To|By)'
 /** An identifier that is made of words: `token`, `getJWTToken`, `read_key`, `API_KEY`. */

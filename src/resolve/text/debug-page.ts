@@ -79,12 +79,7 @@ export function withExceptionLast(text: LinesWithLevels): LinesWithLevels {
   if (EXCEPTION.test(lines[end] ?? '')) return text
   const rows = [...lines.keys()]
   const moved = picked(text, [...rows.slice(0, at + 1), ...rows.slice(first, end), at, ...rows.slice(end)])
-  const below = at + 1 + end - first
-  const printed = (line: string, row: number): string =>
-    row === at
-      ? 'Traceback (most recent call last):'
-      : row > at && row < below
-        ? line.replace(/^File /, '  $&')
-        : line
-  return { ...moved, lines: moved.lines.map(printed) }
+  const frames = lines.slice(first, end).map((line) => line.replace(/^File /, '  $&'))
+  const below = moved.lines.slice(at + 1 + frames.length)
+  return { ...moved, lines: [...lines.slice(0, at), 'Traceback (most recent call last):', ...frames, ...below] }
 }

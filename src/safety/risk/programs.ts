@@ -31,6 +31,9 @@ export const SQL_LOSS =
 const CODE_LOSS =
   /rmtree|unlink|rmSync|rmdir|removeSync|\brm\(|rm_rf|rm_r\b|os\.remove|os\.system|subprocess|child_process|\bexec\w*\(|\bsystem\(|popen|shutil\.|File\.delete|FileUtils|eval\(|truncate|drop_all|DROP TABLE|requests\.delete|base64/i
 
+/** Tasks of Rails that delete data. */
+const RAILS_LOSS = /\sdb:(?:drop|reset|purge|schema:load|rollback|migrate:reset|setup|truncate_all|seed:replant)/
+
 /** Flags that make a reading command write a file. */
 const OUTPUT_FILE = /\s(?:-o|--output(?:-dir)?)[\s=]/
 /** A second file is the output. */
@@ -293,11 +296,12 @@ export const PROGRAMS: ReadonlyMap<string, readonly Rule[]> = tableOf<readonly R
     ...READS,
   ]),
   rails: [
-    [/\sdb:(?:drop|reset|purge|schema:load|rollback|migrate:reset|setup|truncate_all|seed:replant)/, D],
+    [RAILS_LOSS, D],
     [first('routes|about|stats|-v|--version'), O],
   ],
   rake: [
-    [/\s(?:db:(?:drop|reset|purge|schema:load|rollback|migrate:reset|setup|truncate_all|seed:replant)|clobber)/, D],
+    [RAILS_LOSS, D],
+    [/\sclobber/, D],
     [/^\s-T\s/, O],
   ],
   prisma: [

@@ -127,6 +127,8 @@ test('a fix loses a likely secret only after a name in its line', () => {
     ['nmcli dev wifi connect Office password §', 'walnut'],
     ['lftp -u shop,§ ftp.example.com', 'walnut'],
     ['Open `https://shop.example.com/?token=§` again.', 'walnut'],
+    ['user: kim password: § host: db', 'Walnut'],
+    ['password: § was refused', 'Walnut'],
     ['sqlplus -s shop/§', 'walnut'],
   ] as const)
     assert.equal(redactFix(text.replace('§', () => secret)).text, text.replace('§', '<secret>'))
