@@ -18,7 +18,7 @@ const STOP_WORDS = new Set(
   ),
 )
 /** Minimum total weight of the words: `error`, `build` or `npm` alone match everything. */
-const WEIGHT_MIN = 3
+export const WEIGHT_MIN = 3
 
 /** Names and codes that people type for an error, and how programs print it. */
 const PRINTED = new Map(
@@ -103,7 +103,7 @@ export function rootsOf(text: string, isWanted: (word: string) => boolean = () =
 }
 
 /** Words of a typed question that say nothing about its subject. */
-const FILLERS = new Set([...STOP_WORDS, ...'am any here instead into need way we'.split(' ')])
+export const FILLERS = new Set([...STOP_WORDS, ...'am any here instead into need way we'.split(' ')])
 
 /** Returns the roots of a typed question; none for the output of a program. */
 export function askedRoots(detail: Asked): readonly string[] {
@@ -113,13 +113,16 @@ export function askedRoots(detail: Asked): readonly string[] {
 
 /** Returns the share of a question's words, by weight, that an item has in some form: `login` and `logged`, `large` and `larger`. */
 export function shareOfWords(words: readonly string[], item: ReadonlySet<number>): number {
-  const present = words.filter((word) => formsOf(word).some((form) => item.has(hashOf(form))))
+  const present = words.filter((word) => hasForm(word, item))
   return words.length === 0 ? 0 : weightOf(hashesOf(present)) / weightOf(hashesOf(words))
 }
 
 /** Returns the share of a question's words that a text has. */
 export const shareInText = (words: readonly string[], text: string): number =>
   shareOfWords(words, new Set(hashesOf(distinctTerms(text))))
+
+export const hasForm = (word: string, item: ReadonlySet<number>): boolean =>
+  formsOf(word).some((form) => item.has(hashOf(form)))
 
 const ENDINGS = ['', 's', 'es', 'd', 'ed', 'r', 'er', 'ing']
 const formsOf = (word: string): readonly string[] => {

@@ -21,6 +21,7 @@ import type { SearchQuery } from './search/search.ts'
 import { otherSystemsOf } from './text/other-systems.ts'
 import { unwrappedGuesses } from './text/clean.ts'
 import { isPassed } from './text/document-like.ts'
+import { mayBeTyped, type TypedWord, typedWords } from './typed.ts'
 import { isStack } from './parse/tool.ts'
 
 export interface ProblemInput {
@@ -89,6 +90,8 @@ export interface Detail {
   readonly program: Program
   /** The caller gave an exit code, so the text is the output of a program. */
   readonly hasExitCode: boolean
+  /** The words of the text, if it is a typed question. */
+  readonly typed: readonly TypedWord[]
 }
 
 /** Candidates requested from the index: enough for the ranking to correct the BM25 order. */
@@ -164,11 +167,17 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
           ...otherSystemsReadings(input, excerpt, summaries[0]),
         ],
   )
-  const terms = all.slice(0, QUERY_TERMS_MAX)
+  const typed = mayBeTyped(input) ? typedWords(context) : []
+  const terms = [...new Set([...all, ...typed.flatMap(({ others }) => others.flat())])].slice(0, QUERY_TERMS_MAX)
   return {
     get query() {
       const sought = new Set([...prints.keys(), ...guesses().flatMap((one) => one.primary?.fingerprints ?? [])])
-      return { fingerprints: [...sought].slice(0, QUERY_FINGERPRINTS_MAX), terms, limit: CANDIDATES }
+      return {
+        fingerprints: [...sought].slice(0, QUERY_FINGERPRINTS_MAX),
+        terms,
+        typed: typed.map(({ word }) => word),
+        limit: CANDIDATES,
+      }
     },
     primary: summaries[0] ?? null,
     occurrences: summaries,
@@ -196,6 +205,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
       hasCause: hasCause === true,
       program: programOf(input.command),
       hasExitCode: input.exitCode !== undefined,
+      typed,
     },
   }
 }

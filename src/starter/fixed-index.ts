@@ -1,3 +1,4 @@
+import { lazily, spellingsOf, termsIn } from '../common/index.ts'
 import type { Candidate, SearchDocument, SearchQuery } from '../resolve/index.ts'
 
 /*
@@ -63,9 +64,11 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
   const withPrint = new Map(index.fingerprints)
   const withTerm = new Map(index.postings)
   const rows = Uint32Array.from(documents, ({ row }) => row)
-  return ({ fingerprints, limit, terms }) => {
+  const words = lazily(() => [...withTerm.keys()].sort())
+  return ({ fingerprints, limit, terms, typed = [] }) => {
+    const spellings = spellingsOf(typed, (from) => (withTerm.has(from) ? from : firstFrom(words(), from)))
     const scores = new Uint32Array(documents.length)
-    for (const term of terms) {
+    for (const term of new Set([...terms, ...termsIn(spellings)])) {
       const postings = withTerm.get(term) ?? []
       for (let next = 0, at = 0; next < postings.length; next += 2) {
         at += postings[next] ?? 0
@@ -82,7 +85,7 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
       .flatMap((at) => {
         const document = documents[at]
         return document
-          ? { ...document, fingerprints: prints.get(at) ?? [], score: (scores[at] ?? 0) / HUNDREDTHS }
+          ? { ...document, fingerprints: prints.get(at) ?? [], score: (scores[at] ?? 0) / HUNDREDTHS, spellings }
           : []
       })
       .sort(
@@ -94,6 +97,17 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
       )
       .slice(0, limit)
   }
+}
+
+/** Returns the first of the sorted words that is not before `from`. */
+function firstFrom(words: readonly string[], from: string): string | undefined {
+  let [low, high] = [0, words.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if ((words[middle] ?? '') < from) low = middle + 1
+    else high = middle
+  }
+  return words[low]
 }
 
 /** Returns the positions of the `limit` greatest scores above 0. Later rows win ties: a common word causes thousands. */

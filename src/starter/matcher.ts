@@ -9,6 +9,7 @@ import {
   languagesDiffer,
   levelOf,
   type Match,
+  PLAIN_CONFIDENCE,
   type Problem,
   rank,
   related,
@@ -321,7 +322,8 @@ function ranked(problem: Problem, candidates: readonly Candidate[], others: read
   for (const match of matches) {
     const first = best.get(match.item) ?? match
     const least = first.why.includes('similar words') ? WORDS_ONLY_MIN : POSSIBLE_MIN
-    if (isShortQuestion || (first.confidence >= least && shown.some(({ item }) => item === match.item)))
+    const isClose = first.confidence >= least && shown.some(({ item }) => item === match.item)
+    if (isShortQuestion ? first.confidence >= PLAIN_CONFIDENCE : isClose)
       best.set(match.item, match.isQuoted ? { ...first, isQuoted: true } : first)
   }
   return best

@@ -1,5 +1,5 @@
 import type { Database } from 'better-sqlite3'
-import { facet, fused } from '../common/index.ts'
+import { facet, fused, spellingsOf, termsIn } from '../common/index.ts'
 import type { Candidate, SearchQuery } from '../resolve/index.ts'
 import { ChecksumError } from './database-file.ts'
 import { facetToken, type SearchWriter, tokensOf } from './search-write.ts'
@@ -88,6 +88,10 @@ export function searchFinder(
   const anyScoped = db.prepare('SELECT 1 FROM scoped LIMIT 1')
   const shownOf = db.prepare<[number], Pick<Candidate, 'item' | 'meta'>>('SELECT item, meta FROM doc WHERE id = ?')
 
+  // Unlike the table of rows, that of instances finds a word without counting its documents.
+  db.exec('CREATE VIRTUAL TABLE IF NOT EXISTS temp.words USING fts5vocab(main, fts, instance)')
+  const nextWord = db.prepare<[string], string>('SELECT term FROM temp.words WHERE term >= ? LIMIT 1').pluck()
+
   const countOfAny = (facets: readonly string[]): number => facets.reduce((sum, one) => sum + writer.countOf(one), 0)
 
   const filterOf = ({ except, projects }: SearchQuery): Filter => ({
@@ -168,7 +172,8 @@ export function searchFinder(
     const { facets = [] } = query
     const bounds = isIdentified ? WITH_FINGERPRINT : WORDS_ONLY
     const limit = Math.min(query.limit, bounds.limit)
-    const scores = scoresOf(query.terms, [...shared], limit, facets, bounds, filter)
+    const spellings = spellingsOf(query.typed ?? [], (from) => nextWord.get(from))
+    const scores = scoresOf([...termsIn(spellings), ...query.terms], [...shared], limit, facets, bounds, filter)
     const near = query.vector && vectors.near(query.vector)
     const ids = new Set([
       ...shared,
@@ -187,7 +192,7 @@ export function searchFinder(
       })
       .sort(byFingerprintsThenScore)
     return firstOf(near ? fused(matches) : matches, limit).flatMap(({ id, rarity: _rarity, ...match }) =>
-      shownOf.all(id).map((shown) => Object.assign(match, shown)),
+      shownOf.all(id).map((shown) => Object.assign(match, shown, spellings.size > 0 && { spellings })),
     )
   }
 }

@@ -149,6 +149,13 @@ export function searchContract(name: string, open: () => Promise<SearchIndex>): 
     assert.ok(hits.every(({ fingerprints }) => fingerprints.length === 0))
   })
 
+  contract('a typed word that no document has is searched for in other spellings', async (index) => {
+    await indexed(index, [document('k_a', 'zoneinfo missing'), document('k_b', 'zone missing')])
+    const hits = await found(index, { typed: ['zonienfo', 'zone'] })
+    assert.deepEqual(names(hits), ['k_a'])
+    assert.deepEqual(hits[0]?.spellings, new Map([['zonienfo', ['zoneinfo']]]))
+  })
+
   contract('the problem weighs more than the solution', async (index) => {
     const filler = Array.from({ length: 9 }, (_, at) => document(`k_${at}`, 'filler'))
     const solution = document('k_solution', 'other', [], {

@@ -4,6 +4,7 @@ import type { Param } from '../occurrence.ts'
 import { askedRoots, asPrinted, isHowTo, plainWords, shareOfWords } from '../plain.ts'
 import { unpackMeta } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
+import { shareOfTyped, weightOfTyped, wordDifferences } from '../typed.ts'
 import type { Problem } from '../understand.ts'
 import { compared, comparedWithOuter, type Comparison, type Feature, MEANING_MIN } from './compare.ts'
 import { differ } from './look-alike.ts'
@@ -136,8 +137,8 @@ function judge(comparison: Comparison): Pick<ScoredCandidate, 'confidence' | 'we
   for (const name in weights) sum += (weights[name as Feature] ?? 0) * features[name as Feature]
   const least = isQuoted && features.codeConflict + features.commandConflict === 0 ? QUOTED_CONFIDENCE : 0
   const confidence = Math.max((1 / (1 + Math.exp(-sum))) * (isLookAlike ? LOOK_ALIKE_FACTOR : 1), least)
-  const isIdentified = isSample ? !isAboutOtherLine : features.template + features.exact + features.code > 0
-  return { weights, confidence: isIdentified ? confidence : Math.min(confidence, LEXICAL_MAX) }
+  const mayBeKnown = isSample ? !isAboutOtherLine : features.template + features.exact + features.code > 0
+  return { weights, confidence: mayBeKnown ? confidence : Math.min(confidence, LEXICAL_MAX) }
 }
 
 /** Returns whether a fix has only a word or two in common with the question, as any two errors may have. */
@@ -163,8 +164,8 @@ const WORDS_SHARE = 0.75
 const WORDS_SHARE_MIN = 0.55
 /** Confidence given to an item that only has the words of a short question. */
 export const PLAIN_CONFIDENCE = 0.05
-/** Confidence given to a long note that shares only words: low enough that built-in fixes come first. */
-const LONG_NOTE_CONFIDENCE = 0.02
+/** Confidence given to a long note, or another item, that shares only some words: low enough that built-in fixes come first. */
+const WEAK_CONFIDENCE = 0.02
 /** Confidence of a note that has all words of a question in a heading. */
 const SECTION_CONFIDENCE = 0.6
 /** Least score of a section for a how-to question: two thirds of the words in its text will do. */
@@ -174,24 +175,69 @@ const WORDS_SCORE_MIN = 0.7
 /** Items with this confidence answer a short question whatever words they have. */
 export const SURE_MIN = 0.25
 
-/** Returns the items that fit as a whole. For a short question in plain words, these include those with its words. */
-function byWords(problem: Problem, all: readonly ScoredCandidate[]): readonly ScoredCandidate[] {
-  const { excerpt } = problem.detail
+/** Share of a typed question that an item needs to keep its confidence: among few items, one word gives a lead. */
+const TYPED_SHARE_MIN = 0.4
+
+/** A candidate with the share of the question's words that it has, by weight. */
+interface Sharing {
+  readonly one: ScoredCandidate
+  readonly share: number
+}
+
+/** Returns the items that fit as a whole. For a question in plain words, these include those with its words. */
+function byWords({ detail }: Problem, all: readonly ScoredCandidate[]): readonly ScoredCandidate[] {
+  const { excerpt, typed } = detail
   const asked = [plainWords(excerpt), plainWords(asPrinted(excerpt))].flatMap((words) => (words ? [words] : []))
-  if (asked.length === 0) return longNotesLast(all.filter(isShown))
-  const [sure, others] = [all.filter(isSure), all.filter((one) => !isSure(one))]
-  const shares = others.map((one) => {
-    const item = new Set(unpackWords(unpackMeta(one.candidate.meta).words))
-    return { one, share: Math.max(...asked.map((words) => shareOfWords(words, item))) }
+  const isTyped = typed.length > 0
+  if (asked.length === 0 && !isTyped) return all.filter(isShown)
+  const shares = all.map((one): Sharing => {
+    const item = wordsOf(one.candidate)
+    const share = isTyped
+      ? shareOfTyped(typed, item, one.candidate.spellings)
+      : Math.max(...asked.map((words) => shareOfWords(words, item)))
+    return { one, share }
   })
+  const keepsConfidence = ({ one, share }: Sharing): boolean =>
+    (asked.length > 0 ? isSure(one) : isShown(one)) &&
+    (!isTyped || share >= TYPED_SHARE_MIN || isIdentified(one.best))
+  const [sure, others] = [shares.filter(keepsConfidence), shares.filter((one) => !keepsConfidence(one))]
   // People paraphrase, so fewer shared words will do. A line printed by a program, `grep: invalid option`, is exact.
-  const isStrict = /\w: +\S/.test(excerpt) || shares.some(({ share }) => share >= WORDS_SHARE)
+  const isStrict = /\w: +\S/.test(excerpt) || others.some(({ share }) => share >= WORDS_SHARE)
   const least = isStrict ? WORDS_SHARE : WORDS_SHARE_MIN
-  const fitting = shares
+  const fitting = others
     .filter(({ share }) => share >= least)
-    .map(({ one }) => one)
+    .map(({ one }) => ({ ...one, confidence: PLAIN_CONFIDENCE }))
     .toSorted((a, b) => b.candidate.score - a.candidate.score)
-  return longNotesLast([...sure, ...fitting.map((one) => ({ ...one, confidence: PLAIN_CONFIDENCE }))])
+  const found = [...sure.map(({ one }) => one), ...fitting]
+  return found.length === 0 && isTyped && !isHowTo(detail) ? closest(others, weightOfTyped(typed)) : found
+}
+
+const wordsOf = ({ meta }: Candidate): ReadonlySet<number> => new Set(unpackWords(unpackMeta(meta).words))
+
+/** Returns whether more than some shared words speak for an item. */
+const isIdentified = ({ features, isConfirmed, isQuoted, isSample, levels }: Comparison): boolean =>
+  levels.size > 0 ||
+  isQuoted ||
+  isConfirmed ||
+  features.meaning >= MEANING_MIN ||
+  (isSample && features.missing === 0)
+
+/** The closest items need half of the question, or a quarter with the weight of two words. */
+const CLOSEST = { share: 0.45, shareOfTwo: 0.25, weightOfTwo: 7 }
+/** Items within this share of the best score are about as close. If there are more than three, none stands out. */
+const CLOSE_SCORE = 0.8
+const CLOSEST_MAX = 3
+
+/** Returns the items that stand out by a part of a typed question. `weight`: that of all its words. */
+function closest(all: readonly Sharing[], weight: number): readonly ScoredCandidate[] {
+  const scoreOf = ({ one, share }: Sharing): number => one.candidate.score * share
+  const least = CLOSE_SCORE * Math.max(...all.map(scoreOf))
+  const close = all.filter((one) => scoreOf(one) >= least).toSorted((a, b) => scoreOf(b) - scoreOf(a))
+  const isEnough = ({ share }: Sharing): boolean =>
+    share >= CLOSEST.share || (share >= CLOSEST.shareOfTwo && share * weight >= CLOSEST.weightOfTwo)
+  return (close.length > CLOSEST_MAX ? [] : close.filter(isEnough))
+    .filter(({ one }) => !one.best.isLongNote)
+    .map(({ one }) => ({ ...one, confidence: WEAK_CONFIDENCE }))
 }
 
 /**
@@ -200,7 +246,7 @@ function byWords(problem: Problem, all: readonly ScoredCandidate[]): readonly Sc
  */
 function answers(problem: Problem, candidates: readonly Candidate[], isTrusted: boolean): readonly ScoredCandidate[] {
   const all = judged(problem, candidates)
-  const shown = byWords(problem, all)
+  const shown = longNotesLast(byWords(problem, all))
   const roots = isTrusted ? askedRoots(problem.detail) : []
   if (roots.length === 0) return shown
   const mayBeError = !isHowTo(problem.detail)
@@ -234,7 +280,7 @@ const isSure = ({ best, confidence }: ScoredCandidate): boolean => confidence >=
 /** Moves long notes to the end, and lowers their confidence. */
 const longNotesLast = (all: readonly ScoredCandidate[]): readonly ScoredCandidate[] => [
   ...all.filter(({ best }) => !best.isLongNote),
-  ...all.filter(({ best }) => best.isLongNote).map((one) => ({ ...one, confidence: LONG_NOTE_CONFIDENCE })),
+  ...all.filter(({ best }) => best.isLongNote).map((one) => ({ ...one, confidence: WEAK_CONFIDENCE })),
 ]
 
 /** Returns the matches for a problem, best first; none when nothing is known. */
@@ -315,7 +361,10 @@ const SIMILAR_MESSAGE_MIN = 0.6
 const DIFFERENCES_MAX = 6
 
 /** Returns why a variant matches, strongest reason first, and where it differs. */
-function reasonsFor({ best, confidence }: ScoredCandidate, { detail }: Problem): Pick<Match, 'differs' | 'why'> {
+function reasonsFor(
+  { best, candidate, confidence }: ScoredCandidate,
+  { detail }: Problem,
+): Pick<Match, 'differs' | 'why'> {
   const { asked, secondaryLevels, variant, hasFailed, isConfirmed, isQuoted, levels, features } = best
   const { code, params = [], tool, type } = asked ?? {}
   const [isExact, isSame] = [levels.has('exact'), features.template > 0]
@@ -336,6 +385,8 @@ function reasonsFor({ best, confidence }: ScoredCandidate, { detail }: Problem):
   const differs = [...other('error type', type, variant.type), ...other('code', code, variant.code), ...values]
   const isUnexplained = best.isLookAlike && isSame && confidence < KNOWN_MIN && !hasFailed && differs.length === 0
   if (isUnexplained) differs.push(contextDifference(best, detail))
+  if (detail.typed.length > 0 && confidence < KNOWN_MIN && !isIdentified(best))
+    differs.push(...wordDifferences(detail.typed, wordsOf(candidate), candidate.spellings))
   return {
     why: why.length > 0 ? why : [features.meaning >= MEANING_MIN ? 'close in meaning' : 'similar words'],
     differs: (hasFailed ? [FAILED_BEFORE, ...differs] : differs).slice(0, DIFFERENCES_MAX),

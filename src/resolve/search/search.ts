@@ -1,4 +1,4 @@
-import type { Done, ItemId } from '../../common/index.ts'
+import type { Done, ItemId, Spellings } from '../../common/index.ts'
 import type { Embedding } from './embedder.ts'
 
 /** An item as the search index stores it. Terms have letters and digits only; the index splits them at spaces. */
@@ -28,6 +28,8 @@ export interface SearchQuery {
   readonly fingerprints: readonly string[]
   /** Distinct terms, the most important first; the index searches for the rarest of them. At most 64. */
   readonly terms: readonly string[]
+  /** Words that a person typed. For those that the index lacks, it searches for other spellings. */
+  readonly typed?: readonly string[] | undefined
   /** Candidates wanted: 1 to 100. */
   readonly limit: number
   /** Items that are no candidates. */
@@ -52,6 +54,8 @@ export interface Candidate {
    * How far its vector's similarity stands out, 0 to 1; absent unless item and query have vectors of the same space.
    */
   readonly meaning?: number
+  /** The spellings that were searched for, the same for all candidates; absent if there are none. */
+  readonly spellings?: Spellings
 }
 
 /** A document without a vector of the current model. */
