@@ -215,7 +215,8 @@ function substituted(solution: Adapted['solution'], differing: readonly Substitu
   const isAmount = matchesIn(fixText, AMOUNT).some(([, number]) => number === from)
   if (isPart || isAmount || isOtherPackage || !isInterchangeable(one) || endangers(solution, one)) return undefined
   if (hasWhole(fixText, to) || solution.patch?.includes(from)) return undefined
-  const put = (text: string): string => replaceWhole(text, from, to)
+  const put = (text: string): string => replaceWhole(replaceWhole(text, from, to), inFolder(from), inFolder(to))
+  if (runsOf(solution).some((run) => goesWith(put(run), one))) return undefined
   const { action, commands = [], verify } = solution
   // A command that takes a port or a path shows that the fix is not about one of them.
   const isPlace = /^\d+$|^[~.]{0,2}\//.test(from) && commandsOf(solution).some((run) => hasWhole(run, from))
@@ -231,6 +232,22 @@ function substituted(solution: Adapted['solution'], differing: readonly Substitu
   return isWorse || destructiveIn(next.action).length > destructiveIn(action).length
     ? undefined
     : { solution: next, from, to }
+}
+
+/** Returns a path as it is written inside its folder: `deploy.sh` for `./deploy.sh`. */
+const inFolder = (path: string): string => path.replace(/^\.\//, '')
+
+const SYSTEM_INSTALL = /\b(?:apt|apt-get|dnf|yum|apk|brew|pacman) +(?:-\S+ +)*(?:install|add|-S)\b/
+
+/**
+ * Returns whether an adapted command has something that belongs to the old value: `app.example.json` for `app.json`, or
+ * a package of the system that a gem needs.
+ */
+function goesWith(run: string, { from, to }: Substitution): boolean {
+  const [old, next] = [from, to].map((path) => /^(.{2,})\.[a-z]\w*$/i.exec(fileName(path))?.[1])
+  const isSibling =
+    old !== undefined && old !== next && run.split(/[\s/'"]/).some((word) => word.startsWith(`${old}.`))
+  return isSibling || (SYSTEM_INSTALL.test(run) && !/^\d+$|\//.test(to) && !run.includes(nameOf(to)))
 }
 
 /** A number with a unit, which only happens to equal a port: "wait 3000 ms". */
@@ -310,11 +327,12 @@ export function withoutOtherNames<Solution extends Commands>(
   const isOwn = ({ run }: { readonly run: string }): boolean => !names.some((name) => hasWhole(run, name))
   const [from, to] = [params.find(({ kind }) => kind === 'port')?.value, busyPort(asked)]
   const { verify } = solution
-  const commands = solution.commands?.map((one) =>
-    from && to && names.includes(from) && riskOf(one.run.replace(/^sudo /, '')) === 'none'
-      ? { ...one, run: replaceWhole(one.run, from, to) }
-      : one,
-  )
+  const commands = solution.commands?.map((one) => {
+    if (!from || !to || !names.includes(from)) return one
+    // The port that the example moves to may be the busy one.
+    const run = one.run.replace(new RegExp(`(?<=PORT ?= ?'?)${to}\\b`), String(Number(to) + 1))
+    return { ...one, run: riskOf(run.replace(/^sudo /, '')) === 'none' ? replaceWhole(run, from, to) : run }
+  })
   return { ...solution, commands: commands?.filter(isOwn), verify: verify && isOwn(verify) ? verify : undefined }
 }
 

@@ -37,7 +37,7 @@ export const BASE: ReadonlyMap<string, Risk> = new Map<string, Risk>([
   ...words(
     `rm unlink shred srm dd mkfs fdisk sfdisk cfdisk gdisk sgdisk parted wipefs blkdiscard mkswap swapoff format diskpart
      del erase rd remove-item ri clear-content clear-disk format-volume remove-partition initialize-disk clear-recyclebin stop-computer restart-computer
-     rimraf del-cli trash trash-put truncate shutdown reboot halt poweroff init telinit killall killall5 pkill skill xkill taskkill stop-process
+     rimraf del-cli trash trash-put truncate shutdown reboot halt poweroff init telinit killall killall5 kill-port fkill pkill skill xkill taskkill stop-process
      dropdb dropuser pg_dropcluster pg_resetwal initdb lvremove vgremove pvremove lvreduce userdel groupdel deluser delgroup visudo passwd chpasswd
      usermod iex invoke-expression eval crond at batch chroot pivot_root insmod rmmod modprobe grub-install update-grub efibootmgr
      bfg git-filter-repo cipher sdelete takeown debugfs e2fsck fsck xfs_repair ntfsfix badblocks losetup kexec nsenter unshare

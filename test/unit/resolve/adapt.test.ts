@@ -172,3 +172,24 @@ test('does not adapt a fix whose patch has the value', () => {
   const solution = { action: 'Free port 3000', patch: '--- a/.env\n+++ b/.env\n-PORT=3000\n+PORT=3001' }
   assert.equal(adapted(fix(PORT(3000), '', { solution }), understand({ text: PORT(8080) }).detail.primary), undefined)
 })
+
+test('replaces a script with and without its folder', () => {
+  const denied = (name: string): string => `bash: line 1: ./${name}: Permission denied`
+  const script = ['Make deploy.sh executable', 'chmod +x ./deploy.sh', 'git update-index --chmod=+x deploy.sh']
+  assert.deepEqual(
+    asked(denied('deploy.sh'), script, denied('build.sh'))?.slice(1),
+    script.map((text) => text.replace('deploy', 'build')),
+  )
+})
+
+test('leaves a fix unchanged if a command would keep something of the old value', () => {
+  const missing = (name: string): string => `Error: ENOENT: no such file or directory, open 'config/${name}.json'`
+  const copy = (source: string): readonly string[] => ['Create it', `cp config/${source}.json config/app.json`]
+  assert.equal(asked(missing('app'), copy('app.example'), missing('db')), undefined)
+  assert.notEqual(asked(missing('app'), copy('empty'), missing('db')), undefined)
+
+  const gem = (name: string): string => `a.rb:1:in 'require': cannot load such file -- ${name} (LoadError)`
+  const install = ['Install the gem mysql2', 'gem install mysql2']
+  assert.equal(asked(gem('mysql2'), [...install, 'apt install libmariadb-dev'], gem('nokogiri')), undefined)
+  assert.notEqual(asked(gem('mysql2'), install, gem('nokogiri')), undefined)
+})

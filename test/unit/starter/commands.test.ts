@@ -86,3 +86,8 @@ test('no command opens an editor, guesses the script that failed or replaces the
     [],
   )
 })
+
+test('the fix for a taken port does not suggest that port', () => {
+  const commands = commandsFor('linux', 'Error: listen EADDRINUSE: address already in use :::3001')
+  assert.deepEqual(commands, ['lsof -i :3001', 'PORT=3002 COMMAND'])
+})
