@@ -142,12 +142,15 @@ function judge(comparison: Comparison): Pick<ScoredCandidate, 'confidence' | 'we
 }
 
 /** Returns whether a fix has only a word or two in common with the question, as any two errors may have. */
-const isChanceMatch = ({ isAround, isSample, levels, secondaryLevels, features }: Comparison): boolean =>
-  isSample &&
-  isAround &&
-  levels.size + secondaryLevels.size === 0 &&
-  features.around < CHANCE_SHARE_MAX &&
-  features.meaning < MEANING_MIN
+function isChanceMatch(best: Comparison): boolean {
+  const { asked, features, isAboutOtherLine, isAround, isSample, levels, secondaryLevels, variant } = best
+  // All tracebacks of one project share their paths and the words of their runtime.
+  const sharesFrame = isAboutOtherLine && variant.tool !== '' && variant.tool === asked?.tool
+  const sharesLittle = features.around < CHANCE_SHARE_MAX || sharesFrame
+  return (
+    isSample && isAround && levels.size + secondaryLevels.size === 0 && sharesLittle && features.meaning < MEANING_MIN
+  )
+}
 
 function isShown({ best, candidate, confidence }: ScoredCandidate): boolean {
   const { isUnlike, levels, features } = best
@@ -351,6 +354,8 @@ export const scoreEach = (
 
 /** The entry in `differs` of an item that is reported to fail for the asked error. */
 export const FAILED_BEFORE = 'it did not help before'
+/** The entry in `why` of an item that is reported to work for the asked error, which is not its own. */
+export const HELPED_BEFORE = 'it helped against this error too'
 const OTHER_VALUES = 'same message, other names'
 
 /** Returns true if a match is for the asked message with another name in it, and not only another port or path. */
@@ -373,7 +378,7 @@ function reasonsFor(
     ours && theirs && ours !== theirs ? [`${what} ${ours} instead of ${theirs}`] : []
   const reasons: readonly (readonly [applies: boolean, reason: string])[] = [
     [isExact || isSame, isExact || values.length === 0 ? 'same message' : OTHER_VALUES],
-    [isConfirmed && !isExact, 'it helped against this error too'],
+    [isConfirmed && !isExact, HELPED_BEFORE],
     [features.strongCode > 0, `same error code ${code}`],
     [features.code > 0 && !features.strongCode, `same failure ${code} of the call ${variant.operation}`],
     [Boolean(type) && variant.type === type, `same error type ${type}`],

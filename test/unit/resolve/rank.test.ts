@@ -6,6 +6,7 @@ import { itemId } from '../../../src/common/index.ts'
 import { effort } from '../../support/effort.ts'
 import { briefFixtures, fixtures } from '../../support/resolve-fixtures.ts'
 import { fix, knowing, note } from '../../support/resolve-world.ts'
+import { matchOf } from '../../support/shared-fix.ts'
 
 const inUse = (port: number, file: string): string =>
   `Error: listen EADDRINUSE: address already in use :::${port}\n    at Server.setupListenHandle (node:net:1)\n    at start (${file}:12:3) {\n  code: 'EADDRINUSE',\n  syscall: 'listen',\n  port: ${port}\n}\n`
@@ -314,4 +315,11 @@ test("Maven's warnings are not the cause of failed tests, and its summary identi
 test('a common program that is missing is read like any other', () => {
   for (const name of ['vim', 'jq', 'zork'])
     assert.equal(understand({ text: `${name}: command not found` }).primary?.message, `command not found: '${name}'`)
+})
+
+test('an unrelated error of the same project is no possible match', () => {
+  const traceback = (code: string, error: string): string =>
+    `Traceback (most recent call last):\n  File "/srv/acme/webshop/orders/app.py", line 1, in <module>\n    ${code}\n${error}`
+  const fix = { error: traceback('import yaml', "ModuleNotFoundError: No module named 'yaml'"), action: 'Install it' }
+  assert.equal(matchOf(fix, traceback('charge(card)', 'PermissionError: payment gateway said no')), undefined)
 })
