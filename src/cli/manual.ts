@@ -13,7 +13,7 @@ $ mcp-swarm ask "how do we release"
   3/3  Approve the deployment in CI`,
   resolve: `The error can be piped in, typed, or read from a file; UTF-8, UTF-16 and Windows-1252 are accepted. It may be quoted or escaped, have line numbers, or be a JUnit report or a Jupyter notebook. A few words work too, even misspelt or unfinished ones: mcp-swarm resolve EADDRINUSE.
 
-"known fix": almost certainly the same problem. "unconfirmed fix": the same, but from a guest and not confirmed yet, or it failed for you or others. "possible matches": up to three fixes of similar problems; check which one is yours. A fix marked "adapted" was saved for another name, port or path, and shows yours instead.
+"known fix": almost certainly the same problem. "unconfirmed fix": the same, but from a guest and not confirmed yet, or it failed for you, or often for others. "possible matches": up to three fixes of similar problems; check which one is yours. A fix marked "adapted" was saved for another name, port or path, and shows yours instead.
 
 A mark after a command says what it may do: network, writes or destructive.
 
@@ -139,7 +139,7 @@ $ mcp-swarm knowledge merge k_hgiypcu65rixvxuc --take 5f3c`,
 $ mcp-swarm knowledge review reject k_hgiypcu65rixvxuc`,
   outcome: `Others see how often a fix worked. A verified result counts twice. "knowledge get" shows the five newest notes.
 
-A fix that worked becomes a known fix for the reported error too. Once it has worked for the same message with five different names, it is known for any name. A fix that failed for an error other than its own is only a possible match for that error.
+A fix that worked becomes a known fix for the reported error too, unless it is about another service, or about a name that cannot be adapted: then share a fix of its own. Once it has worked for the same message with five different names, it is known for any name. A fix that failed for an error other than its own is only a possible match for that error.
 
 Only the form of the error is shared: tool, type, code, the message without names, paths and numbers, and a 15-bit checksum of the names.
 $ mcp-swarm outcome r_dat7ueehj2tokfgd worked --verified`,

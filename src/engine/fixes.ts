@@ -7,6 +7,8 @@ import {
   FAILED_BEFORE,
   filledIn,
   type Fit,
+  hasWhole,
+  HELPED_BEFORE,
   isAboutContext,
   isForOtherName,
   isForOtherTest,
@@ -133,6 +135,27 @@ function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
   return fixes.toSorted((a, b) => place(a) - place(b))
 }
 
+/** Puts a known pitfall that names a command of a fix first, and marks that fix: some readers see only the first. */
+function pitfallsFirst(fixes: readonly Fix[], heads: readonly StoredRevision[]): readonly Fix[] {
+  if (fixes.length < 2) return fixes
+  const stored = byItem(heads)
+  const isPitfall = (fix: Fix): boolean =>
+    fix.band === 'known' && !fix.doubt && readItem(stored.get(fix.id)?.revision.body ?? '')?.kind === 'pitfall'
+  const pitfalls = fixes.filter(isPitfall).filter((one) => fixes.some((fix) => warnsOf(one, fix)))
+  const marked = (fix: Fix): Fix =>
+    pitfalls.some((one) => warnsOf(one, fix)) ? { ...fix, differs: [WARNED_OF, ...fix.differs] } : fix
+  return [...pitfalls, ...fixes.filter((fix) => !pitfalls.includes(fix))].map(marked)
+}
+const WARNED_OF = 'a pitfall names its command'
+
+function warnsOf({ solution, text }: Fix, fix: Fix): boolean {
+  const { action, avoid = [], commands = [] } = solution ?? {}
+  const warning = [action, text, ...avoid.map(({ tried }) => tried)].join('\n')
+  const isNamed = (run: string): boolean =>
+    hasWhole(warning, run.trim().replace(/^(?:sudo|export) /, '')) && commands.every((own) => own.run !== run)
+  return (fix.solution?.commands ?? []).some(({ run }) => isNamed(run))
+}
+
 /** Returns the first `limit` fixes. If notes would leave no place for a known fix, it takes the last one. */
 export function firstFixes(
   all: readonly Fix[],
@@ -167,7 +190,7 @@ const screened = (head: StoredRevision, { item }: AdaptedItem): SeenItem | undef
 function bandOf({ band, isForAnyName, match, verdict }: WeightedMatch, adaptation?: Adaptation): Fix['band'] {
   const isChanged = adaptation?.isAction && (!isForAnyName || adaptation.installs)
   if (!isChanged || hasFailed(match)) return band
-  if (!adaptation.isSame) return 'similar'
+  if (!adaptation.isSame && !match.why.includes(HELPED_BEFORE)) return 'similar'
   return verdict.confirmed ? 'known' : 'unconfirmed'
 }
 
@@ -340,7 +363,7 @@ export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): An
   const given = { ...NO_MATCHES, ...found }
   const { failing, heads, held, limit, matched, strict } = given
   const { all, redundant } = fixesOf(problem, given)
-  const best = surestFirst(all)
+  const best = pitfallsFirst(surestFirst(all), heads)
   const known = best.filter(({ band }) => band === 'known')
   // Many pages may have a section on the subject of a how-to question. They leave a place for the best fix.
   const keepsFix = limit !== 1 && known.length === 0 && isHowTo(problem.detail)

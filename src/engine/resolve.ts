@@ -36,7 +36,7 @@ import { findCandidates, offeredOf, scoredApart, trustGroups } from './candidate
 import { answerOf, doubtShown } from './fixes.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies, foldedInto } from './versions.ts'
-import type { Answer, AskedNode, ExplainedCandidate, Explanation } from './answers/index.ts'
+import type { Answer, AskedNode, ExplainedCandidate, Explanation, Fix } from './answers/index.ts'
 import { type Audience, isOffered, visibilityOf } from './scopes.ts'
 import { questionChecksum } from './receipts.ts'
 
@@ -88,13 +88,20 @@ function* makeAnswer(node: RequestContext, input: ResolveInput, mayRetry = true)
   })
   const ids = answer.fixes.map(({ id }) => id)
   const copies = yield* countCopies(node, ids)
-  const fixes = answer.fixes.map((fix) => ({ ...fix, copies: copies.get(fix.id) ?? 0 }))
+  const fixes = answer.fixes.map((fix) => ({ ...fix, ...failureNoteOf(node, fix), copies: copies.get(fix.id) ?? 0 }))
   return {
     answer: { ...answer, fixes, ...nodesOf(by, node) },
     met: areSwarmWide(heads, ids) ? sample : undefined,
     question,
     missing: by.some(({ node: id }) => id !== node.self) ? missing : 0,
   }
+}
+
+/** Returns why a fix for the same problem has failed, which may be the reason not to try it. */
+function failureNoteOf({ trust }: RequestContext, { band, evidence, id }: Fix): Pick<Fix, 'failure_note'> {
+  if (band === 'similar' || evidence.tried === evidence.worked) return {}
+  const note = trust.notes(id).find(({ result }) => result === 'failed')?.note
+  return note === undefined ? {} : { failure_note: note }
 }
 
 /**
@@ -245,9 +252,12 @@ function fitsOf(heads: readonly StoredRevision[], input: ResolveInput, problem: 
   const env = withRuntimes(input.env ?? {}, problem)
   const [given, homes] = [input.text ?? input.report?.stack, input.homes && homesIn(`${input.homes}/user/`)]
   const text = homes ? given?.replaceAll(/~(?=[\\/])/g, `${homes}/user`) : given
-  return new Map(
-    heads.map(({ revision: { body, item } }) => [item as ItemId, fitOf(readItem(body) ?? {}, env, text)]),
-  )
+  const fitted = (item: Item | undefined): Fit => {
+    const fit = fitOf(item ?? {}, env, text)
+    // Items of other projects are not offered, so this condition is met.
+    return visibilityOf(item ?? {}) === 'project' ? { ...fit, met: fit.met + 1 } : fit
+  }
+  return new Map(heads.map(({ revision: { body, item } }) => [item as ItemId, fitted(readItem(body))]))
 }
 
 /** Sorts known fixes first, then by weight, adjusted for how well each item fits the environment. */

@@ -113,8 +113,19 @@ function* write(node: RequestContext, read: Contribution): Steps<WriteResult<Sha
   if (head.deleted) return yield* writeAfterDeletion(node, given, head)
   if (isExcluded) return yield* writeNew(node, given)
   if (!present) return duplicateOf(present, given)
+  // An id stays when its item is edited to be about another error. The fix for the first one then needs a new id.
+  if (!imported && !isAboutSameError(present, item)) {
+    const id = newItemId(item, given.draft.item)
+    return yield* write(node, { ...withId(given, id), id })
+  }
   const isOther = compared ? compared !== 'same' : NAMED.has(present.kind) && !hasSameContent(present, item)
   return yield* isOther ? writeOtherText(node, given, head, present) : writeDetails(node, given, head, present)
+}
+
+function isAboutSameError(a: Item, b: Item): boolean {
+  if (a.kind !== 'fix' || !a.error?.sample || !b.error?.sample || a.error.sample === b.error.sample) return true
+  const [ours, theirs] = [a.error.sample, b.error.sample].map((text) => understand({ text }).primary?.template)
+  return ours === theirs
 }
 
 function* writeAfterDeletion(
@@ -167,6 +178,11 @@ function* writeDetails(
     return yield* record(node, after(present, item, draft), item, lost ? { ...report, note } : report)
   }
   const { unsaved } = unsavedOf(present, item)
+  // The details of an action that was edited since would undo a part of that edit.
+  if (!given.imported && present.kind === 'fix' && hasOtherAction(present, item)) {
+    const note = `its action was edited since: mcp-swarm knowledge history ${draft.item}`
+    return duplicateOf(present, given, { ...(unsaved && { unsaved }), note })
+  }
   // The same message from another place may need other commands, or another patch.
   const isSameError = present.error?.sample === item.error?.sample
   if (!unsaved || !isSameError || !isOwn(node, head) || isWider(present, item))
@@ -174,6 +190,9 @@ function* writeDetails(
   const next = withFields(present, item, unsaved)
   return yield* record(node, after(present, next, draft), next, { ...report, updated: true })
 }
+
+const hasOtherAction = (a: Item, b: Item): boolean =>
+  folded(a.solution?.action ?? '') !== folded(b.solution?.action ?? '')
 
 const isOwn = ({ trust: { authors, now } }: RequestContext, head: Revision): boolean =>
   authors.isOwn(authors.of(head), now)
@@ -330,7 +349,7 @@ export function isSameFix(a: Item, b: Item): boolean {
   if (a.kind !== 'fix' || b.kind !== 'fix' || !x?.message || !y?.message || !a.solution || !b.solution) return false
   const agree = (one = '', other = ''): boolean => one === '' || other === '' || one === other
   return (
-    folded(a.solution.action) === folded(b.solution.action) &&
+    !hasOtherAction(a, b) &&
     folded(x.message) === folded(y.message) &&
     agree(x.tool, y.tool) &&
     agree(x.type, y.type) &&

@@ -12,7 +12,7 @@ import {
   notesFromPeers,
   type Wording,
 } from './layout.ts'
-import { commandText, otherDifferences } from './words.ts'
+import { commandText, failedText, otherDifferences } from './words.ts'
 
 /* Text for agents. It names MCP tools. This program's own text stands outside a frame, and text of others inside. */
 
@@ -88,13 +88,15 @@ function fixText(fix: Fix): string {
   const { adapted, band, confidence, id, match, why } = fix
   const differs = otherDifferences(fix)
   return joinLines(
-    `${band === 'known' ? 'Known' : 'Unconfirmed'} ${fix.solution ? 'fix' : 'note'} (${match}, confidence ${confidence.toFixed(2)}), item ${id}`,
+    `${band === 'known' ? 'Known' : 'Unconfirmed'} ${fix.solution ? 'fix' : 'note'}${failedText(fix)} (${match}, confidence ${confidence.toFixed(2)}), item ${id}`,
     suspiciousText(fix.suspicious),
     evidenceText(fix),
     conflictText(fix),
     frame(
       sourceOf(fix),
       adviceText(fix),
+      fix.visibility === 'project' && 'Only for this project.',
+      fix.failure_note && `Why it failed: ${fix.failure_note}`,
       adapted && `Adapted: ${adapted.to} in place of ${adapted.from}`,
       `Why: ${why.join('; ')}${differs.length > 0 ? `. Different here: ${differs.join('; ')}` : ''}`,
     ),
@@ -129,7 +131,8 @@ export const repeatForAgent = ({ fixes, receipt }: Answer): string =>
       const commands = (fix.solution?.commands ?? []).map((one) => `$ ${fix.starter ? commandText(one) : one.run}`)
       return frame(sourceOf(fix), fix.title, ...commands, destructiveText(fix.destructive))
     }),
-    receipt !== null && `Tried it? Call report_outcome with ${receipt}.`,
+    // Built-in fixes collect no outcomes.
+    receipt !== null && fixes.some(({ starter }) => !starter) && `Tried it? Call report_outcome with ${receipt}.`,
   )
 
 const GUIDE_LABELS = { known: 'Known way', unconfirmed: 'Unconfirmed way', similar: 'Similar goal' } as const
@@ -248,8 +251,8 @@ export const reportedForAgent = ({ item, note, result, trust: { evidence } }: Re
 const HOOK_COMMAND_CHARS = 200
 /** The only difference that a hook shows: others may quote the text of a peer. */
 const OTHER_MANAGER = /^[a-z]{2,6} here, known fix uses [a-z]{2,6}$/
-/** Words with which an action limits its commands. */
-const CONDITION = /\b(?:only|unless|never|do not|don't|before|if)\b/i
+/** Words with which an action limits its commands, or a second sentence, which may do so. */
+const CONDITION = /\b(?:only|unless|never|do not|don't|before|first|after|if)\b|[.!] +\p{L}/iu
 
 /**
  * Renders the title and commands of a known fix, for an agent that has not asked. Prose from peers is left out, because

@@ -20,8 +20,13 @@ export const HELD = 'waiting for review: what guests have shared about this erro
 /** Says what was found, and how sure it is. */
 export function bandText(found: Fix | Pick<FoundGuide, 'band' | 'of'>): string {
   if (found.band === 'similar') return 'of' in found ? 'similar goal' : 'possible match'
-  return `${found.band} ${'of' in found ? 'guide' : found.solution ? 'fix' : 'note'}`
+  if ('of' in found) return `${found.band} guide`
+  return `${found.band} ${found.solution ? 'fix' : 'note'}${failedText(found)}`
 }
+
+/** Returns the warning for a known fix that has never worked: one failure does not make it unconfirmed. */
+export const failedText = ({ band, doubt }: Pick<Fix, 'band' | 'doubt'>): string =>
+  band === 'known' && doubt === 'failed' ? `, ${DOUBTS.failed}` : ''
 
 /**
  * Returns the differences to show. The value that a fix was adapted to has its own line. The error of a built-in fix is
@@ -36,7 +41,7 @@ export function otherDifferences({
 }: Omit<Fix, 'copies'>): readonly string[] {
   const advice = starter && solution && JSON.stringify([title, solution])
   return differs.filter((one) => {
-    const example = /^(?:name|function|url|path|number) .* instead of (.+)/.exec(one)?.[1]
+    const example = /^(?:name|function|url|path|port|number) .* instead of (.+)/.exec(one)?.[1]
     if (advice && example && !advice.includes(example)) return false
     return !adapted || !one.includes(` ${adapted.to} instead of `)
   })
@@ -47,8 +52,10 @@ export const matchLines = (found: Omit<Fix, 'copies'>): Lines => [
   `why: ${found.why.join(', ')} (${found.match}, confidence ${found.confidence.toFixed(2)})`,
   otherDifferences(found).length > 0 && `different here: ${otherDifferences(found).join(', ')}`,
   found.only_for && `only for: ${found.only_for}`,
+  found.visibility === 'project' && 'only for this project',
   found.adapted && `adapted: ${found.adapted.to} in place of ${found.adapted.from}`,
   found.evidence.text && `evidence: ${found.evidence.text}`,
+  found.failure_note && `why it failed: ${found.failure_note}`,
 ]
 
 /** Says when a guide is done, and when another way is better. */

@@ -12,9 +12,11 @@ export { DOCUMENT_VERSION, unpackMeta } from './search/meta.ts'
 export { type ConfirmedSample, sampleOf } from './search/confirmed-sample.ts'
 export type { Param, Role } from './occurrence.ts'
 export { mask } from './mask.ts'
+export { hasWhole } from './mentions.ts'
 export { packagesNamed } from './match/named-packages.ts'
 export {
   FAILED_BEFORE,
+  HELPED_BEFORE,
   isAboutContext,
   isForOtherName,
   isForOtherTest,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ItemId } from '../../src/common/index.ts'
 import { guideWithinBudget, withinBudget } from '../../src/engine/index.ts'
-import { answerForAgent, guideForAgent, guideForTerminal } from '../../src/render/index.ts'
+import { answerForAgent, fixForHook, guideForAgent, guideForTerminal } from '../../src/render/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 
 const ERROR = 'Error: ledger checksum mismatch in shard'
@@ -238,4 +238,79 @@ test('an edit warns once of a misspelt nested field', () => {
     '',
   )
   assert.match(noteOf({ solution: { commands: [{ run: 'make clean', wy: 'stale' }] } }), /`solution.commands.wy`/)
+})
+
+test('a fix is saved again after its item was edited to be about another error', () => {
+  const world = simulate({ seed: 21, nodes: 1 }).run(20)
+  const { id } = world.share('a', FIX)
+  world.wait('a', 'edit', { id, source: 'cli', patch: { error: { sample: 'Error: sms template bundle missing' } } })
+  const again = world.share('a', FIX)
+  assert.deepEqual([again.duplicate, world.resolve('a', ERROR).fixes[0]?.id], [false, again.id])
+  assert.notEqual(again.id, id)
+  assert.deepEqual(world.share('a', FIX).duplicate, true)
+})
+
+test('sharing a fix again does not undo the correction of its action', () => {
+  const world = simulate({ seed: 22, nodes: 1 }).run(20)
+  const fix = { ...FIX, commands: [{ run: 'make ledger' }] }
+  const { id } = world.share('a', fix)
+  edit(world, id, { action: 'Never rebuild it; restore the shard', commands: [{ run: 'make restore' }] })
+  assert.match(world.share('a', fix).note ?? '', /action was edited/)
+  assert.equal(world.wait('a', 'get', id).solution?.commands?.[0]?.run, 'make restore')
+})
+
+test('a fix that has never worked says so, with the reason', () => {
+  const world = simulate({ seed: 23, nodes: 2 }).run(20)
+  const { id } = world.share('a', FIX)
+  settle(world).wait('b', 'outcome', { of: id, result: 'failed', verified: true, note: 'it drops the tables' })
+  const text = answerForAgent(settle(world).resolve('a', ERROR))
+  assert.match(text, /^Known fix, reported to fail /)
+  assert.match(text, /Why it failed: it drops the tables\n/)
+})
+
+test('a pitfall that names the command of a fix comes before it', () => {
+  const world = simulate({ seed: 24, nodes: 1 }).run(20)
+  const { id } = world.share('a', { ...FIX, commands: [{ run: 'export LEDGER_INSECURE=1' }] })
+  world.wait('a', 'outcome', { of: id, result: 'worked', verified: true })
+  world.share('a', { error: ERROR, kind: 'pitfall', action: 'Do not restart: it does not help' })
+  assert.equal(world.resolve('a', ERROR).fixes[0]?.id, id)
+  const pitfall = world.share('a', {
+    error: ERROR,
+    kind: 'pitfall',
+    action: 'Do not set LEDGER_INSECURE=1: it leaks',
+  })
+  const [first, second] = world.resolve('a', ERROR).fixes
+  assert.deepEqual([first?.id, second?.id, second?.differs], [pitfall.id, id, ['a pitfall names its command']])
+  assert.doesNotMatch(fixForHook(world.resolve('a', ERROR)), /Commands of it/)
+})
+
+test('a fix for the project of the question comes before one for everyone', () => {
+  const world = simulate({ seed: 25, nodes: 1 }).run(20)
+  const project = 'example.com/shop'
+  const [, own] = ['Rebuild it', 'Run make ledger', 'Replay it'].map((action, at) =>
+    world.share('a', { error: ERROR, action, ...(at === 1 && { project, visibility: 'project' as const }) }),
+  )
+  const answer = world.wait('a', 'resolve', { text: ERROR, project })
+  assert.equal(answer.fixes[0]?.id, own?.id)
+  assert.match(answerForAgent(answer), /Only for this project/)
+})
+
+test('an adapted fix is known once it has worked for that name', () => {
+  const world = simulate({ seed: 26, nodes: 1 }).run(20)
+  const missing = (name: string): string => `ModuleNotFoundError: No module named '${name}'`
+  world.share('a', { error: missing('arrow'), action: 'Install arrow', commands: [{ run: 'pip install arrow' }] })
+  const { fixes, receipt } = world.resolve('a', missing('humanize'))
+  assert.equal(fixes[0]?.band, 'similar')
+  world.wait('a', 'outcome', { of: receipt ?? '', result: 'worked', verified: true })
+  const [fix] = settle(world).resolve('a', missing('humanize')).fixes
+  assert.deepEqual([fix?.band, fix?.solution?.action], ['known', 'Install humanize'])
+  assert.equal(world.resolve('a', missing('humanise')).fixes[0]?.band, 'similar')
+})
+
+test('a hook points to an action that says more than its commands', () => {
+  const world = simulate({ seed: 27, nodes: 1 }).run(20)
+  const { id } = world.share('a', { ...FIX, commands: [{ run: 'make ledger' }] })
+  assert.doesNotMatch(fixForHook(world.resolve('a', ERROR)), /to read it/)
+  edit(world, id, { action: 'Stop the worker, or the queue is lost. Then rebuild.' })
+  assert.match(fixForHook(settle(world).resolve('a', ERROR)), /to read it/)
 })

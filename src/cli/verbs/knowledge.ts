@@ -311,7 +311,11 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
     flags,
     { schema: 1, id: stays, folded: id, version, counts },
     () => `${counts ? 'merged' : 'proposed to merge'} ${id} into ${stays}: ${plain(into.title).slice(0, 100)}`,
-    [note !== null && `  ${plain(note)}`, `  bring it back: mcp-swarm knowledge restore ${id} ${follows[0]}`],
+    [
+      note !== null && `  ${plain(note)}`,
+      item.trust.evidence.tried > 0 && `  its outcomes do not count for ${stays}: ${item.trust.evidence.text}`,
+      `  bring it back: mcp-swarm knowledge restore ${id} ${follows[0]}`,
+    ],
   )
 }
 

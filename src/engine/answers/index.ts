@@ -114,6 +114,7 @@ export const Fix = z.object({
   /** Standing of the author, or the lowest standing among the authors of the items it was derived from. */
   trust: standing,
   doubt,
+  failure_note: z.string().optional().describe('The newest note of a member for whom it failed.'),
   /** Number of conflicting versions: see `conflicts`. */
   copies: count,
   /** Shortened to fit a token limit: only the text is always present. */
@@ -198,7 +199,7 @@ export type Answer = DeepReadonly<z.output<typeof Answer>>
 export type FailedAttempt = NonNullable<Answer['avoid']>[number]
 export type AskedNode = NonNullable<Answer['nodes']>[number]
 
-const FoundGuide = Fix.omit({ adapted: true, passage: true, copies: true }).extend({
+const FoundGuide = Fix.omit({ adapted: true, passage: true, copies: true, failure_note: true }).extend({
   copies: count.optional().describe('Number of conflicting versions; missing if there are none.'),
   goal: z.string(),
   done_when: texts,
