@@ -17,6 +17,7 @@ function directionOf(all: readonly string[]): Direction {
   const words = all.filter((word) => !FILLERS.has(word))
   const isBeforeTarget = (word: string, at: number): boolean =>
     word === 'into' ||
+    (word === 'over' && words.some((one) => /^(?:cho+se|prefer|pick)/.test(one))) ||
     (word === 'to' && !BEFORE_VERB.has(words[at - 1] ?? 'how')) ||
     ((word === 'with' || word === 'by') && words.includes('replace'))
   const [target, source] = [words.findLastIndex(isBeforeTarget), words.lastIndexOf('from')]

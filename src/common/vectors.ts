@@ -70,3 +70,6 @@ export function fused<Of extends Ranked>(candidates: readonly Of[]): readonly Of
     for (const [at, one] of ranking.entries()) sums.set(one, (sums.get(one) ?? 0) + 1 / (RRF_K + at))
   return [...byFingerprint, ...rest.toSorted((a, b) => (sums.get(b) ?? 0) - (sums.get(a) ?? 0))]
 }
+
+/** Name of the vector space of hashed character n-grams, which needs no model. Change it if the method changes. */
+export const LETTERS = 'letters-512'

@@ -2,8 +2,9 @@ import {
   asSwarmError,
   type Clock,
   DAY_MS,
-  HOUR_MS,
   errorTable,
+  HOUR_MS,
+  LETTERS,
   projectName,
   reach,
   SwarmError,
@@ -12,7 +13,7 @@ import {
 } from '../common/index.ts'
 import { outbound, plainDeep, redactDeep } from '../safety/index.ts'
 import type { EmbeddedTexts } from '../resolve/index.ts'
-import { LETTERS, lettersOf, ranked, type Scored } from './similarity.ts'
+import { lettersOf, ranked, type Scored } from './similarity.ts'
 import {
   type GivenMemory,
   isWrite,

@@ -1,9 +1,7 @@
-import { cosineOf, isReversed, stem, terms } from '../common/index.ts'
+import { cosineOf, isReversed, LETTERS, stem, terms } from '../common/index.ts'
 import { isStoredByCaller, questionKey } from './record.ts'
 import type { MemoryHit, MemoryVector } from './store.ts'
 
-/** Name of the vector space of hashed character n-grams, which needs no model. Change it if the method changes. */
-export const LETTERS = 'letters-512'
 /** The constant of reciprocal rank fusion (Cormack, Clarke & Büttcher 2009). */
 const RANK_CONSTANT = 60
 

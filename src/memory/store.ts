@@ -87,7 +87,7 @@ export interface MemoryHit {
   readonly memory: Memory
   /** Greater is better; 0 without a common word. */
   readonly text: number
-  /** -1 to 1; null when it was not computed. */
+  /** By the vectors of a model, -1 to 1; null when it was not computed. N-grams are compared again by `ranked`. */
   readonly cosine: number | null
 }
 

@@ -1,5 +1,5 @@
 import { type RawBuilder, sql } from 'kysely'
-import { SwarmError } from '../../common/index.ts'
+import { LETTERS, SwarmError } from '../../common/index.ts'
 import type { Audience, Memory, MemoryFacts, MemoryStore, MemoryVector } from '../../memory/index.ts'
 import { versionOf } from './migrations.ts'
 import {
@@ -81,7 +81,7 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
         if (!vector.values.some(Boolean) || !vector.values.every(Number.isFinite)) continue
         for (const { cosine, row, version } of await near(vector, limit, visible, asked.length > 0)) {
           const hit = hits.get(version) ?? { row, text: 0, cosine: null }
-          hit.cosine = Math.max(hit.cosine ?? -1, cosine)
+          if (vector.space !== LETTERS) hit.cosine = Math.max(hit.cosine ?? -1, cosine)
           hits.set(version, hit)
         }
       }
