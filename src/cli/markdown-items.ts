@@ -286,6 +286,8 @@ const CODE_COLUMN = /^\W*(?:error )?code\W*$/i
 const MEANING_COLUMN = /^\W*(?:error(?: message)?|message|description|meaning)\W*$/i
 /** A code such as PK_100 or E1042. A plain number, such as an HTTP status, is the same in many programs. */
 const CODE = /^\W*([A-Z][A-Z_-]*\d{3,})\W*$/
+/** A message that begins with such a code needs no word such as "failed". */
+const CODED = /^[A-Z][A-Z_-]*\d{3,}\W+\w/
 
 /** Returns a fix for each row with an error message or code, of tables with a column of errors and columns of advice. */
 function fixesInTables(blocks: readonly Block[]): readonly PageItem[] {
@@ -301,7 +303,7 @@ function fixesInTables(blocks: readonly Block[]): readonly PageItem[] {
     const quoted = quotedIn(cell) ?? /^`([^`]+)`$/.exec(cell)?.[1] ?? HEADING_MESSAGE.exec(cell)?.[1] ?? ''
     const code = CODE.exec(cellIn(CODE_COLUMN))?.[1]
     const meaning = withoutMarkup(cellIn(MEANING_COLUMN)).replaceAll('`', '')
-    const error = isMessage(quoted) ? quoted : code && meaning && `${code}: ${meaning}`
+    const error = isMessage(quoted) || CODED.test(quoted) ? quoted : code && meaning && `${code}: ${meaning}`
     const action = cells
       ?.filter((_, at) => ADVICE.test(head?.[at] ?? ''))
       .join('\n\n')
@@ -313,12 +315,12 @@ function fixesInTables(blocks: readonly Block[]): readonly PageItem[] {
 
 /** Stems of verbs that begin the name of a task. */
 const TASK_VERBS =
-  'add back build configur connect creat cut debug deploy enabl extend generat implement import install integrat migrat publish regenerat regist releas remov renew restor rotat run set submit test updat upgrad writ'
+  'add back build configur connect creat cut debug deploy enabl extend generat implement import install integrat migrat publish regenerat regist releas remov renew restor roll rotat run set submit test updat upgrad writ'
 /** Headings that name a task and its object: "Adding a service". "Installation" and "Build failures" do not. */
 const TASKS = [
   /^how (?:to|do (?:i|we)) \S+ \S/i,
   new RegExp(
-    `^(?:${TASK_VERBS.replaceAll(' ', '|')})(?:e|er|[a-z]?ing)? (?:an?|the|new|your|our|up|to|from|with|on) \\S`,
+    `^(?:${TASK_VERBS.replaceAll(' ', '|')})(?:e|er|[a-z]?ing)? (?:an?|the|new|your|our|up|back|out|to|from|with|on) \\S`,
     'i',
   ),
   /^(?:add|adding|configuring|creating|deploying|publishing|releasing|rotating|updating|upgrading) \S/i,

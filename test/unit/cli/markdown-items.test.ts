@@ -136,6 +136,10 @@ test('a section with numbered steps for a task is a guide, with the text before 
   )
 })
 
+test('a task may be named by a verb of two words', () => {
+  assert.equal(itemsOfPage('help', '## Rolling back the worker\n1. Find it.\n2. Deploy it.')[0]?.kind, 'guide')
+})
+
 test('other numbered lists stay in the note', () => {
   const sections = [
     '## Best practices\n1. Test.\n2. Review.',
@@ -219,6 +223,7 @@ test('each row with an error message and advice is a fix, and the table stays in
     '| `Error: the port is already in use` | 2.0 | It runs. | `ps \\| grep api` |',
     '| It is slow | 2.0 | | Wait. |',
     '| KeyError: missing setting | | | Set it. |',
+    '| `OPS-2001 cart expired` | | | Flush it. |',
     '',
     '| Error | Status |',
     '|---|---|',
@@ -229,6 +234,7 @@ test('each row with an error message and advice is a fix, and the table stays in
     { kind: 'note', title: 'file', text: page },
     fix('Error: the port is already in use', 'It runs.\n\n`ps | grep api`'),
     fix('KeyError: missing setting', 'Set it.'),
+    fix('OPS-2001 cart expired', 'Flush it.'),
   ])
 })
 
