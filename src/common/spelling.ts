@@ -5,23 +5,25 @@ import { stem } from './tokens.ts'
 /** The sorted words of an index: returns the first one that is not before `from`. */
 export type Vocabulary = (from: string) => string | undefined
 
-/** For each typed word that an index lacks, the words that it has instead. Two words are joined by a space. */
+/** For each typed word, the words that an index has for it. Two words are joined by a space. */
 export type Spellings = ReadonlyMap<string, readonly string[]>
 
 /** Only English words are tried. A code with another digit is another error. */
 const WORD = /^[a-z]{4,30}$/
 /** In a shorter word, one other letter often gives another word: "stale" and "scale". Two may still be swapped. */
 const TYPO_LETTERS_MIN = 6
+/** A word of this length is completed even if the index has it: "launchdarkly" begins `LaunchDarklyError`. */
+const NAME_LETTERS_MIN = 9
 const PART_LETTERS_MIN = 3
 /** Limits that keep a search quick. */
 const WORDS_MAX = 4
 const COMPLETIONS_MAX = 8
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz'.split('')
 
-/** Returns the other spellings of the words that a vocabulary lacks. */
+/** Returns the other spellings of the words that a vocabulary lacks, and the completions of long ones. */
 export function spellingsOf(words: readonly string[], next: Vocabulary): Spellings {
-  const lacking = words.filter((word) => WORD.test(word) && next(word) !== word)
-  const longest = lacking.toSorted((a, b) => b.length - a.length).slice(0, WORDS_MAX)
+  const open = words.filter((word) => WORD.test(word) && (word.length >= NAME_LETTERS_MIN || next(word) !== word))
+  const longest = open.toSorted((a, b) => b.length - a.length).slice(0, WORDS_MAX)
   return new Map(longest.map((word) => [word, alternatives(word, next)] as const).filter(([, all]) => all.length > 0))
 }
 

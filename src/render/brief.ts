@@ -56,14 +56,24 @@ const TEAM_NOTE_MIN = 0.3
 export const isTeamNote = ({ confidence, doubt, solution, suspicious }: Fix, least = TEAM_NOTE_MIN): boolean =>
   !solution && !doubt && suspicious.length === 0 && confidence >= least
 
+/** Returns whether a part of a fix that a brief leaves out limits its use. */
+const hasCondition = ({ avoid = [], cause }: Partial<Described['solution']> = {}): boolean =>
+  /\b(?:never|only (?:if|when|on|in|for|applies)|unless|do not (?:run|use)|don't (?:run|use))\b/i.test(
+    JSON.stringify([avoid, cause]),
+  )
+
 /** Describes a problem in one line, and its fix in about `fixTokens`. */
 export function brief(fix: Described, fixTokens: number): Brief {
   const { adapted, copies, destructive, differs, doubt, passage, solution, text = '', title } = fix
   // A truncated difference is useless, so it is shown whole or not at all.
-  const difference = differs
+  const fits = (one: string): boolean => tokenBound(one) <= fixTokens * DIFFERS_SHARE
+  const fitting = differs
     .filter((one) => !adapted || !one.includes(' instead of '))
     .map(oneLine)
-    .find((one) => tokenBound(one) <= fixTokens * DIFFERS_SHARE)
+    .filter(fits)
+  const [first, second = 'path'] = fitting
+  // Another path rarely matters beside another difference.
+  const difference = second.startsWith('path') || !fits(`${first}, ${second}`) ? first : `${first}, ${second}`
   const different =
     difference === undefined ? '' : ` (${difference.includes(' here, ') ? '' : 'here: '}${difference})`
   const added = solution?.patch?.match(/(?<=^\+(?!\+\+ )).*\S/gm)
@@ -75,6 +85,7 @@ export function brief(fix: Described, fixTokens: number): Brief {
     adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
     destructive.length === 0 ? '' : ' [destructive: ask first]',
     doubt === undefined ? '' : ` [${DOUBTS[doubt]}]`,
+    !fix.starter && hasCondition(solution) ? ' [has a condition: read it first]' : '',
     copies ? ` [${versionsText(copies)}]` : '',
   ]
   // The reason of a built-in command says for which shell or package manager it is.

@@ -41,7 +41,7 @@ export function otherDifferences({
 }: Omit<Fix, 'copies'>): readonly string[] {
   const advice = starter && solution && JSON.stringify([title, solution])
   return differs.filter((one) => {
-    const example = /^(?:name|function|url|path|port|number) .* instead of (.+)/.exec(one)?.[1]
+    const example = /^(?:name|function|url|path|port|number|word) .* instead of (.+)/.exec(one)?.[1]
     if (advice && example && !advice.includes(example)) return false
     return !adapted || !one.includes(` ${adapted.to} instead of `)
   })

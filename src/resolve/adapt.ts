@@ -5,7 +5,7 @@ import { SUMMARIES_MAX } from './limits.ts'
 import { differ, isAboutAnyPlace } from './match/look-alike.ts'
 import { fileName, isOwnName, isSharedName } from './match/names.ts'
 import { serviceAt, unreachedService } from './match/numbers.ts'
-import { similarity, templateWords } from './match/words.ts'
+import { replacedWords, similarity, templateWords } from './match/words.ts'
 import { hasWhole, holdsForAny, isListed, isPinnedIn, PREFIXED, PREFIXES, replaceWhole } from './mentions.ts'
 import type { Occurrence, Param } from './occurrence.ts'
 import { INSTALL } from './search/bound.ts'
@@ -143,6 +143,8 @@ function differences(known: Occurrence, asked: Occurrence): readonly Substitutio
   if (differ(known.type, asked.type) || differ(unreachedService(known), unreachedService(asked))) return []
   const isSame = known.template === asked.template
   if (!isSame && similarity(templateWords(known.template), templateWords(asked.template)) < SIMILARITY_MIN) return []
+  // The name of a role does not stand for that of a database.
+  if (replacedWords(known.template, asked.template)?.every((word) => KIND_OF_THING.test(word))) return []
   const isParallel = isSame || known.params.map(kindOf).join() === asked.params.map(kindOf).join()
   const params = known.params.flatMap((param, at) => {
     const other = asked.params[at]
@@ -152,6 +154,8 @@ function differences(known: Occurrence, asked: Occurrence): readonly Substitutio
   return isSame ? params : [...wordsBetween(known.template, asked.template), ...params]
 }
 
+const KIND_OF_THING =
+  /^(?:database|role|user|schema|relation|table|column|index|function|extension|branch|tag|network|volume|container|image)$/i
 const kindOf = ({ kind }: Param): string => kind
 
 /** Returns words that differ between equal neighbours: `gd` and `gmp` of "PHP's gd extension". */

@@ -40,6 +40,7 @@ export { passageOf } from './passage.ts'
 export { asPrinted, isHowTo, plainWords, shareInText } from './plain.ts'
 export type { ErrorReport } from './report.ts'
 export { isUnixProgram } from './tools/shells.ts'
+export { lacksWords } from './typed.ts'
 export { filledIn } from './slots.ts'
 export type {
   BrowseHit,

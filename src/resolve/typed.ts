@@ -1,5 +1,5 @@
-import { type Spellings, terms, withBigrams, withoutBigrams } from '../common/index.ts'
-import { hashOf, isRare, weightOf } from './match/words.ts'
+import { type Spellings, stem, terms, withBigrams, withoutBigrams } from '../common/index.ts'
+import { hashOf, weightOf } from './match/words.ts'
 import { asPrinted, FILLERS, hasForm, WEIGHT_MIN } from './plain.ts'
 
 /* A question that a person typed from memory, or that an agent wrote as a search: other words than those of the error. */
@@ -67,6 +67,9 @@ const SYNONYMS = new Map(
     .flatMap((all) => all.map((one) => [one, all.filter((other) => other !== one)] as const)),
 )
 
+/** People leave these out of a code: npm's E401, TS2307. */
+const CODE_PREFIXES = ['e', 'ts', 'cs']
+
 /** Returns whether a question is one line that does not look like the output of a program. */
 export const mayBeTyped = ({
   exitCode,
@@ -88,7 +91,8 @@ export function typedWords(text: string): readonly TypedWord[] {
     const synonyms = SYNONYMS.get(word) ?? SYNONYMS.get(word.replace(/s$/, '')) ?? []
     // "ts 2307" and "lock file" may be one word.
     const joined = [tokens[at - 1]?.concat(token), tokens[at + 1] && token + tokens[at + 1]]
-    const others = [...synonyms, asPrinted(word), parts.join(' '), ...joined]
+    const codes = /^\d{3,5}$/.test(word) ? CODE_PREFIXES.map((prefix) => prefix + word) : []
+    const others = [...synonyms, ...codes, asPrinted(word), parts.join(' '), ...joined]
     const phrases = others.flatMap((one) => (one && one !== word ? [terms(one.toLowerCase())] : []))
     words.set(word, { word, others: phrases.filter((phrase) => phrase.length > 0) })
   }
@@ -97,7 +101,7 @@ export function typedWords(text: string): readonly TypedWord[] {
 
 /** Further words that say nothing about the subject of a question. */
 const PADDING = new Set(
-  'again all anymore anyone anything before but cant didn didnt even every everything got has he hey hi idea isnt know last now ok only she since some someone something suddenly thanks their them they thing time today too very was week won wont yesterday'.split(
+  'again all anymore anyone anything before but cant didn didnt even every everything got has he hey hi idea isnt know last long now ok only she since some someone something suddenly thanks their them they thing time today too very was week won wont yesterday'.split(
     ' ',
   ),
 )
@@ -120,14 +124,22 @@ export function shareOfTyped(typed: readonly TypedWord[], item: Words, spellings
 }
 
 const NAMED_MAX = 3
+const LACKS = 'says nothing about '
 
-/** Says which words of a question an item has only in another spelling, and which rare ones it lacks. */
+export const lacksWords = ({ differs }: { readonly differs: readonly string[] }): boolean =>
+  differs.some((one) => one.startsWith(LACKS))
+
+/** Says which words of a question were taken for typos, and which ones an item lacks, except the most common. */
 export function wordDifferences(typed: readonly TypedWord[], item: Words, spellings?: Spellings): readonly string[] {
   const others = typed.filter((one) => !hasAsTyped(one, item))
   const spelt = others.map((one) => ({ word: one.word, spelling: spellingIn(one, item, spellings) }))
-  const lacking = spelt.flatMap(({ spelling, word }) => (!spelling && isRare(hashOf(word)) ? word : []))
+  const lacking = spelt.flatMap(({ spelling, word }) =>
+    !spelling && weightOf([hashOf(word)]) >= WEIGHT_MIN ? word : [],
+  )
   return [
-    ...spelt.flatMap(({ spelling, word }) => (spelling ? `word ${word} instead of ${spelling}` : [])),
-    ...(lacking.length > 0 ? [`says nothing about ${withoutBigrams(lacking).slice(0, NAMED_MAX).join(', ')}`] : []),
+    ...spelt.flatMap(({ spelling, word }) =>
+      spelling && !spelling.startsWith(stem(word)) ? `word ${word} instead of ${spelling}` : [],
+    ),
+    ...(lacking.length > 0 ? [LACKS + withoutBigrams(lacking).slice(0, NAMED_MAX).join(', ')] : []),
   ]
 }

@@ -78,7 +78,7 @@ const NO_SECRETS: readonly (readonly [name: RegExp, value: RegExp])[] = [
   // A count.
   [/tokens/i, /^[\d_]{1,9}$/],
   // A placeholder: `your_key_here`.
-  [ANY, /^your[_-][a-z_-]+$/i],
+  [ANY, /^(?:your[_-][a-z_-]+|dummy)$/i],
   // References to a stored secret: in Terraform, in the Serverless Framework, in Helm and in Google Cloud.
   [ANY, /^(?:var|local|data|module|random_password)(?:\.[a-z][\w-]*){1,4}$|^\$\{ssm:/],
   [/existingSecret$/, /^[a-z-]+$/],

@@ -42,7 +42,15 @@ import {
 } from '../engine/index.ts'
 import { match, readGoal, sharesSubject } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
-import { isHowTo, type Match, PLAIN_CONFIDENCE, type Problem, SURE_MIN, withoutOtherNames } from '../resolve/index.ts'
+import {
+  isHowTo,
+  lacksWords,
+  type Match,
+  PLAIN_CONFIDENCE,
+  type Problem,
+  SURE_MIN,
+  withoutOtherNames,
+} from '../resolve/index.ts'
 import { riskOf } from '../safety/index.ts'
 import { type Caller, fitterOf } from './commands.ts'
 import { ABOUT_TOOLS, forProject, otherManager } from './managers.ts'
@@ -504,7 +512,11 @@ function likeliestFirst(all: readonly Fix[], builtIn: readonly Fix[], limit: num
   const last = all.filter(hasWarning)
   const shared = all.filter((one) => !last.includes(one))
   const least = SHARED_FACTOR * (shared[0]?.confidence ?? 1)
-  const ahead = builtIn.filter(({ confidence }) => confidence > least).slice(0, Math.max(1, limit - 1))
+  // A built-in fix that lacks a word of a typed question is no likelier than a shared one with all of them.
+  const hasAllWords = shared[0] !== undefined && !lacksWords(shared[0])
+  const ahead = builtIn
+    .filter((one) => one.confidence > least && !(hasAllWords && lacksWords(one)))
+    .slice(0, Math.max(1, limit - 1))
   return [...ahead, ...shared, ...builtIn.filter((one) => !ahead.includes(one)), ...last]
 }
 

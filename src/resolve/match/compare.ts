@@ -274,7 +274,11 @@ function codeFeatures(
   const hasOtherKey = differ(codeKey, theirKey) && !(isSameTemplate && isDistinctive(template))
   // Each client has its own code for a message of a server: 1146 and ER_NO_SUCH_TABLE.
   const isOtherClient = isSameTemplate && differ(primary?.tool, variant.tool)
-  const codeConflict = Number((hasOtherKey || differ(primary?.code, variant.code)) && !isOtherClient)
+  // Node.js has one code for `import`, and one for `require`.
+  const isOtherLoader = [primary?.code, variant.code].every((one) => /^(?:ERR_)?MODULE_NOT_FOUND$/.test(one ?? ''))
+  const codeConflict = Number(
+    (hasOtherKey || differ(primary?.code, variant.code)) && !isOtherClient && !isOtherLoader,
+  )
   return { code, strongCode: primary?.strong ? code : 0, codeConflict }
 }
 

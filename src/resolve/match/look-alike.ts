@@ -42,6 +42,7 @@ import {
   differInNegation,
   differInReason,
   differInOneWord,
+  replacedWords,
   shareIn,
   similarity,
   stableWords,
@@ -81,6 +82,8 @@ const AROUND_MIN = 0.9
 const SAME_PLACE_MIN = 0.7
 /** Similarity from which two messages may be one in the words of two versions. */
 const REWORDED_MIN = 0.9
+/** A variable of the environment: it is missing for every file that reads it. */
+const VARIABLE = /^'[A-Z][A-Z\d]*(?:_[A-Z\d]+)+'$/
 /** A limit of PHP that is reached in an installed package. The file differs from run to run. */
 const LIMIT_IN_PACKAGE = /(?:memory size|execution time) of \d.{1,100}? in (?:phar:|.{0,300}?[/\\]vendor[/\\])/
 /** Messages about a wrong value or a missed deadline, as tests and parsers print them. They do not say why. */
@@ -194,7 +197,11 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const isBareReason = REASON.test(template) && params.length === 0
   const subjects = REASON.test(template) ? params.map(({ value }) => fileName(value)) : []
   const isVerdict = VERDICT.test(template)
-  const isFault = !assertion && FAULT.test(`${type}: ${message}`) && !LIMIT_IN_PACKAGE.test(excerpt)
+  const isFault =
+    !assertion &&
+    FAULT.test(`${type}: ${message}`) &&
+    !LIMIT_IN_PACKAGE.test(excerpt) &&
+    !(type === 'KeyError' && VARIABLE.test(message))
   // A quoted expression, `left == right`, is no name.
   const isNameless = namesChecksum(params.filter(({ value }) => !value.includes(' '))) === undefined
   const notesDecide = tool === 'tsc' || message.endsWith(':') || lacksReason(template) || !hasNames(params)
@@ -278,11 +285,18 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherRoutine(shown) ||
       hasOtherLocation(shown))
 
+  /** The message has another word where the fix's own has one that it names. Whoever reported a success replaced that. */
+  const isForOtherWord = (own: Variant | undefined, { bound }: Shown): boolean => {
+    const theirs = replacedWords(template, own?.template)?.[1].toLowerCase()
+    return theirs !== undefined && bound.includes(theirs) && !hasWord(text, theirs)
+  }
+
   /** The fix is meant for another value, or the same message has other names or detail lines. */
   const hasOtherValues = ({ variant, isConfirmed, isExact, isRenamed, own, shown }: Compared): boolean => {
     const isSame = areSameTemplate(variant.template, template)
     // Errors that others reported are stored without names, so the names of the item's own error are compared.
-    if (variant !== own) return isSame && !isConfirmed && !sharesName(deciding, own?.params)
+    if (variant !== own)
+      return isSame && ((!isConfirmed && !sharesName(deciding, own?.params)) || isForOtherWord(own, shown))
     return (
       shown.bound.some((value) => !hasWord(text, value)) ||
       (isSame && comparison !== undefined && differ(comparison, comparisonOf(variant))) ||

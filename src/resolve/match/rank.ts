@@ -11,7 +11,7 @@ import { differ } from './look-alike.ts'
 import { fileName } from './names.ts'
 import { sectionScores } from './sections.ts'
 import { DESCRIBED, LOOK_ALIKE_FACTOR, SHOWN, UNTITLED, type Weights } from './weights.ts'
-import { hasWord, unpackWords } from './words.ts'
+import { hasWord, replacedWords, unpackWords } from './words.ts'
 
 /** The reason why an item was found: the same message, the same kind of problem, or words in common. */
 export type MatchLevel = 'exact' | 'near' | 'lexical'
@@ -54,6 +54,8 @@ const AROUND_WEIGHT = 10
  */
 const CHANCE_CONFIDENCE_MIN = 0.2
 const CHANCE_SHARE_MAX = 0.3
+/** The same share beside a clear error: all output of one project has the same paths, and the same lines of its runner. */
+const SETTING_SHARE_MAX = 0.7
 const MATCHES_MAX = 20
 /** Maximum confidence of an item that shares neither message nor code, and has no sample or only a short title. */
 const LEXICAL_MAX = 0.8
@@ -142,15 +144,19 @@ function judge(comparison: Comparison): Pick<ScoredCandidate, 'confidence' | 'we
 }
 
 /** Returns whether a fix has only a word or two in common with the question, as any two errors may have. */
-function isChanceMatch(best: Comparison): boolean {
-  const { asked, features, isAboutOtherLine, isAround, isSample, levels, secondaryLevels, variant } = best
-  // All tracebacks of one project share their paths and the words of their runtime.
-  const sharesFrame = isAboutOtherLine && variant.tool !== '' && variant.tool === asked?.tool
-  const sharesLittle = features.around < CHANCE_SHARE_MAX || sharesFrame
-  return (
-    isSample && isAround && levels.size + secondaryLevels.size === 0 && sharesLittle && features.meaning < MEANING_MIN
-  )
-}
+const isChanceMatch = ({
+  isAboutOtherLine,
+  isAround,
+  isSample,
+  levels,
+  secondaryLevels,
+  features,
+}: Comparison): boolean =>
+  isSample &&
+  isAround &&
+  levels.size + secondaryLevels.size === 0 &&
+  features.around < (isAboutOtherLine ? SETTING_SHARE_MAX : CHANCE_SHARE_MAX) &&
+  features.meaning < MEANING_MIN
 
 function isShown({ best, candidate, confidence }: ScoredCandidate): boolean {
   const { isUnlike, levels, features } = best
@@ -192,7 +198,7 @@ function byWords({ detail }: Problem, all: readonly ScoredCandidate[]): readonly
   const { excerpt, typed } = detail
   const asked = [plainWords(excerpt), plainWords(asPrinted(excerpt))].flatMap((words) => (words ? [words] : []))
   const isTyped = typed.length > 0
-  if (asked.length === 0 && !isTyped) return all.filter(isShown)
+  if (asked.length === 0 && !isTyped) return withoutRemote(all.filter(isShown))
   const shares = all.map((one): Sharing => {
     const item = wordsOf(one.candidate)
     const share = isTyped
@@ -213,6 +219,14 @@ function byWords({ detail }: Problem, all: readonly ScoredCandidate[]): readonly
     .toSorted((a, b) => b.candidate.score - a.candidate.score)
   const found = [...sure.map(({ one }) => one), ...fitting]
   return found.length === 0 && isTyped && !isHowTo(detail) ? closest(others, weightOfTyped(typed)) : found
+}
+
+/** Leaves out the weakest fixes beside one for the same message: they share little more than its project. */
+function withoutRemote(shown: readonly ScoredCandidate[]): readonly ScoredCandidate[] {
+  const hasSame = shown.some(({ best, confidence }) => best.isSameTemplate && confidence >= SAMPLE_MIN)
+  const isRemote = ({ best, confidence }: ScoredCandidate): boolean =>
+    best.isSample && best.levels.size === 0 && confidence < POSSIBLE_MIN
+  return hasSame ? shown.filter((one) => !isRemote(one)) : shown
 }
 
 const wordsOf = ({ meta }: Candidate): ReadonlySet<number> => new Set(unpackWords(unpackMeta(meta).words))
@@ -387,7 +401,13 @@ function reasonsFor(
     [tool !== '' && variant.tool === tool, `same tool ${tool}`],
   ]
   const why = reasons.filter(([applies]) => applies).map(([, reason]) => reason)
-  const differs = [...other('error type', type, variant.type), ...other('code', code, variant.code), ...values]
+  const differs = [
+    ...other('error type', type, variant.type),
+    ...other('code', withoutTool(code), withoutTool(variant.code)),
+    ...values,
+  ]
+  const words = isSame || confidence >= KNOWN_MIN ? undefined : replacedWords(asked?.template, variant.template)
+  if (words && detail.typed.length === 0) differs.push(`word ${words[0]} instead of ${words[1]}`)
   const isUnexplained = best.isLookAlike && isSame && confidence < KNOWN_MIN && !hasFailed && differs.length === 0
   if (isUnexplained) differs.push(contextDifference(best, detail))
   if (detail.typed.length > 0 && confidence < KNOWN_MIN && !isIdentified(best))
@@ -397,6 +417,9 @@ function reasonsFor(
     differs: (hasFailed ? [FAILED_BEFORE, ...differs] : differs).slice(0, DIFFERENCES_MAX),
   }
 }
+
+/** Returns a code as programs print it: `E404` for `npm:E404`. */
+const withoutTool = (code: string | undefined): string | undefined => code?.replace(/^[\w-]*:(?!:)/, '')
 
 const OTHER_DETAILS = 'other details around the message'
 const OTHER_TEST = 'may be another test or assertion'

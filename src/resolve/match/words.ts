@@ -115,6 +115,7 @@ const folded = byTemplate((template) =>
   template
     .replaceAll('<version>', '<n>')
     .replaceAll(/(?<=\S)[,:;] /g, ' ')
+    .replace(/(?<=\w)\?$/, '')
     .toLowerCase(),
 )
 
@@ -193,6 +194,23 @@ export function differInOneWord(
         short.every((key, at) => key === long[at] || key === short[0])
       : !long.includes(short[0]) && short.slice(1).every((key, at) => key === long.at(at + 1 - short.length))
   return isOne && (ours.terms.some((term) => !theirText.has(term)) || theirs.terms.some((term) => !ourText.has(term)))
+}
+
+const REPLACED_MAX = 2
+const KEPT_MIN = 2
+
+/** Returns the word or two in which two templates differ, if all others are the same: "production" and "staging". */
+export function replacedWords(ours = '', theirs = ''): readonly [ours: string, theirs: string] | undefined {
+  const [a, b] = [ours.split(' '), theirs.split(' ')]
+  const start = a.findIndex((word, at) => word !== b[at])
+  const end = a.findIndex((_, at) => a.at(-1 - at) !== b.at(-1 - at))
+  if (start < 0 || end < 0 || start + end < KEPT_MIN) return undefined
+  const [first = '', second = ''] = [a, b]
+    .map((words) =>
+      words.length - start - end > REPLACED_MAX ? '' : words.slice(start, words.length - end).join(' '),
+    )
+    .map((part) => part.replace(/[:,;.]$/, '').replaceAll(/<[a-z]+>/g, '…'))
+  return /\w/.test(first) && /\w/.test(second) && first !== second ? [first, second] : undefined
 }
 
 /** Returns whether a text contains a value that is not part of a longer word. */

@@ -104,12 +104,16 @@ function namedValues({ excerpt, primary }: Detail, fixText: string): readonly st
   return named.map(({ value }) => value.toLowerCase()).filter((value) => hasWord(text, value))
 }
 
+/** A setting without quotes: `JWT_SECRET`. */
+const VARIABLE = /\b[A-Z][A-Z\d]{0,40}(?:_[A-Z\d]{1,40}){1,8}\b/g
+
 /** Returns the parts of parameters, and the names around the error, that a fix has too. */
 function namedParts({ context, primary }: Detail, fixText: string): readonly string[] {
   const { message = '', params = [] } = primary ?? {}
   const names = [
     ...valuesOf(params, 'path').flatMap((path) => STEM.exec(path)?.[1] ?? []),
     ...[PACKAGE_FOLDER, GIT_HOST, IDENTIFIER, MIGRATIONS].flatMap((pattern) => context.match(pattern) ?? []),
+    ...(MISSING.test(message) ? (message.match(VARIABLE) ?? []) : []),
     ...valuesOf(params, 'name').flatMap((name) => MEMBER.exec(name) ?? []),
     ...(params.length === 0 && UNNAMED.test(message) ? (context.match(QUOTED_NAME) ?? []) : []),
   ].map((name) => name.toLowerCase())

@@ -104,13 +104,6 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     'Ignore it in the support file.',
   ],
   [
-    "the reason below SonarScanner's heading",
-    (reason) => `ERROR: Error during SonarScanner execution\nERROR: ${reason}`,
-    'Not authorized. Please check the user token.',
-    'Your project contains .java files, please provide compiled classes.',
-    'Run make scan.',
-  ],
-  [
     'the package that pip cannot satisfy',
     (name) =>
       `ERROR: Cannot install -r requirements.txt (line 3) because these package versions have conflicting dependencies.\n\nThe conflict is caused by:\n    The user requested ${name}==2.2.0\n    reports 1.29.0 depends on ${name}<2`,
@@ -464,6 +457,16 @@ for (const [what, errorWith, own, other, action] of CASES)
     assert.equal(bandOf(shared, errorWith(own)), 'known')
     assert.equal(bandOf(shared, errorWith(other)), 'similar')
   })
+
+test("another reason below SonarScanner's heading is another problem", () => {
+  const failed = (reason: string): string => `ERROR: Error during SonarScanner execution\nERROR: ${reason}`
+  const shared = { error: failed('Not authorized. Please check the user token.'), action: 'Run make scan.' }
+  assert.equal(bandOf(shared, shared.error), 'known')
+  assert.equal(
+    bandOf(shared, failed('Your project contains .java files, please provide compiled classes.')),
+    undefined,
+  )
+})
 
 test('a look-alike with the same message says what differs', () => {
   const differs = (error: string, action: string, asked: string) => matchOf({ error, action }, asked)?.differs

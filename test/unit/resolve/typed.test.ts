@@ -29,6 +29,23 @@ test('a possible match names the words that it spells differently or lacks', () 
   ])
 })
 
+test('a code is found without its prefix, and a name at the start of a longer one', () => {
+  assert.deepEqual(matchOf({ error: 'npm error code E401', action: 'Log in' }, 'npm 401')?.differs, [])
+  const error = 'LaunchDarklyError: invalid SDK key'
+  const words = ['launchdarkly', 'launchdarklyerror']
+  assert.deepEqual(matchOf({ error, action: 'Copy it' }, 'launchdarkly sdk key')?.differs, [])
+  assert.ok(
+    spellingsOf(words, (from) => words.find((one) => one >= from))
+      .get('launchdarkly')
+      ?.includes('launchdarklyerror'),
+  )
+})
+
+test('a saved question is known without its question mark', () => {
+  const qa = { question: 'Which port does the API use?', response: '8081' }
+  assert.equal(matchOf({ qa }, 'which port does the api use')?.band, 'known')
+})
+
 test('one word of a longer question finds nothing', () => {
   assert.equal(matchOf(POD, 'grafana probe dashboard shows blank panels'), undefined)
 })

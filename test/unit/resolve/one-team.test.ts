@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { brief } from '../../../src/render/index.ts'
+import { adapted, understand } from '../../../src/resolve/index.ts'
+import { starter } from '../../support/built-in.ts'
+import { fix } from '../../support/resolve-world.ts'
+import { bandOf, matchOf } from '../../support/shared-fix.ts'
+
+/* The errors of one team have the same paths, log format and runner. */
+
+const logged = (message: string): string =>
+  `2027-01-03 10:00:01 INFO  [shop] starting\n2027-01-03 10:00:02 ERROR [shop] ${message}\nmake: *** [Makefile:12: check] Error 1`
+
+test('an unrelated error in the same log format is no possible match', () => {
+  const shared = { error: logged('pending migration add_coupons'), action: 'Migrate' }
+  assert.equal(matchOf(shared, logged('thumbnail generation failed')), undefined)
+})
+
+test('a possible match names the word in which the messages differ', () => {
+  for (const [saved, asked, difference] of [
+    [
+      'deploy to staging failed: timed out',
+      'deploy to production failed: timed out',
+      'production instead of staging',
+    ],
+    ['replica db-dev-1 is out of sync', 'replica db-prod-1 is out of sync', 'db-prod-… instead of db-dev-…'],
+    ['payments responded with status 401', 'payments responded with status 503', '503 instead of 401'],
+  ] as const)
+    assert.deepEqual(matchOf({ error: logged(saved), action: 'Retry' }, logged(asked))?.differs, [
+      `word ${difference}`,
+    ])
+})
+
+test('a success with another variable does not make a fix known that names its own', () => {
+  const missing = (name: string): string => `Error: Missing required environment variable ${name}`
+  const bandAfterSuccess = (action: string): string | undefined =>
+    bandOf({ error: missing('JWT_SECRET'), action }, missing('SENTRY_DSN'), [missing('SENTRY_DSN')])
+  assert.equal(bandAfterSuccess('Any random value works for JWT_SECRET'), 'similar')
+  assert.equal(bandAfterSuccess('Copy .env.example to .env'), 'known')
+})
+
+test('a missing variable of the environment is the same problem in any file, unlike another key', () => {
+  const lookup = (file: string, key: string): string =>
+    `Traceback (most recent call last):\n  File "/srv/shop/${file}", line 3, in <module>\n    values['${key}']\nKeyError: '${key}'`
+  const bandFor = (key: string): string | undefined =>
+    bandOf({ error: lookup('serve.py', key), action: 'Set it' }, lookup('worker.py', key))
+  assert.deepEqual([bandFor('DATABASE_URL'), bandFor('price')], ['known', 'similar'])
+})
+
+test('the fix for a package that is required is shown when it is imported', () => {
+  const error =
+    "Error: Cannot find module 'dayjs'\n    at load (node:internal/loader:1:1) {\n  code: 'MODULE_NOT_FOUND'\n}"
+  const imported = "Error [ERR_MODULE_NOT_FOUND]: Cannot find package 'dayjs' imported from /srv/shop/a.mjs"
+  assert.ok((matchOf({ error, action: 'npm install dayjs@1.11.10' }, imported)?.confidence ?? 0) > 0.3)
+})
+
+test('the name of a role is not put into the fix for a database', () => {
+  const item = fix('psql: error: FATAL:  database "shop_test" does not exist', 'Create shop_test')
+  const adaptedTo = (thing: string): string | undefined =>
+    adapted(item, understand({ text: `psql: error: FATAL:  ${thing} "alice" does not exist` }).detail.primary)?.to
+  assert.deepEqual([adaptedTo('database'), adaptedTo('role')], ['alice', undefined])
+})
+
+test("the fix for Flyway is not known for the checksum of a project's own script", () => {
+  const problem = understand({ text: logged('checksum mismatch for migration 0057_drop_users.sql') })
+  assert.deepEqual(starter.answer(problem, 3, true).fixes, [])
+})
+
+test('a brief shows two differences, and says that it leaves out a condition', () => {
+  const solution = { action: 'Recreate the volume', avoid: [{ tried: 'Never on live' }] }
+  const differs = ['name live instead of dev', 'number 2 instead of 1']
+  const shown = brief({ title: 'Read-only', destructive: [], differs, solution }, 60)
+  assert.match(shown.problem, /here: name live instead of dev, number 2 instead of 1/)
+  assert.match(shown.fix, /has a condition/)
+})
