@@ -279,6 +279,7 @@ export const COMMANDS = [
   everyday('ask', 'answer an error, a goal or a question (text, file or pipe)', 'ask.ask', {
     '[text...]': 'an error, a goal or a question',
     '-f, --file <file>': 'read the text from a file (- is standard input)',
+    '--limit <count>': [`number of fixes, 1 to ${FIXES_MAX}`, read(between(1, FIXES_MAX))],
   }),
   everyday('resolve', 'find the known fix for an error (text, file or pipe)', 'resolve.resolve', {
     '[text...]': 'the error',

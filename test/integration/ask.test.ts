@@ -13,12 +13,16 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   const question = 'How do I reset the local database?'
   const kept = [
     ['memory', 'store', '--question', question, '--response', 'Run make db-reset.'],
+    ['memory', 'store', '--question', 'How do I enable maintenance mode?', '--response', 'Run make closed.'],
+    ['share', '--error', 'Error: terraform state of shop is locked', '--action', 'Run make unlock.'],
     ['share', '--kind', 'guide', '--title', 'Release a new version of the shop', '--step', 'Update CHANGELOG.md'],
   ]
   for (const args of kept) assert.equal((await home.cli(args)).code, 0)
 
   const cases: readonly (readonly [asked: string, says: RegExp, not: RegExp])[] = [
     ['how do I reset the database', /^✓ remembered answer\n[^]*make db-reset/, /known|possible/],
+    ['How do I disable maintenance mode?', /~ remembered answer to a similar question/, /✓/],
+    ['maintenance', /make closed/, /✓/],
     ['how do we release', /^✓ known guide {2}Release[^]*Update CHANGELOG\.md/, /possible|remembered/],
     ['CORS error', /possible matches[^]*CORSMiddleware/, /remembered|\bguide/],
     [THERE, /^✓ known fix[^]*npm install left-pad/, /possible|\bguide/],
@@ -31,6 +35,8 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
     assert.match(stdout, says)
     assert.doesNotMatch(stdout, not)
   }
+  await home.cli(['share', '--error', 'Error: terraform state of blog is lost', '--action', 'Run make restore.'])
+  assert.match((await home.cli(['ask', 'terraform state', '--limit', '1'])).stdout, /^1 more: --limit 2/m)
   const missing = 'Error: pg_config executable not found.'
   await home.cli(['share', '--error', missing, '--action', 'brew install libpq'])
   assert.match((await home.cli(['ask', `in /Users/kim/shop\n${missing}`])).stdout, /^ {2}brew install libpq/m)
@@ -47,6 +53,7 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   // The rest restarts the node with its built-in knowledge, so it belongs to the long run.
   if (effort(true, false)) return
   await home.cli(['restart', '--with', 'memory,personality'], { env: { MCP_SWARM_STARTER: 'true' } })
+  assert.match((await home.cli(['ask', 'terraform'])).stdout, /^✓ known guide[^]*make unlock/)
   // The built-in guide is for React.
   writeFileSync(join(home.dir, 'package.json'), '{"dependencies": {"preact": "10"}}')
   assert.match(

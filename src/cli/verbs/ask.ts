@@ -1,8 +1,8 @@
 import { projectHere } from '../../common/files/index.ts'
-import { ASK_AGENT, asSwarmError } from '../../common/index.ts'
-import type { Answer } from '../../engine/index.ts'
+import { ASK_AGENT, asSwarmError, distinctTerms, stem } from '../../common/index.ts'
+import type { Answer, Fix } from '../../engine/index.ts'
 import { answerForTerminal, goalForTerminal, guideForTerminal, isTeamNote } from '../../render/index.ts'
-import { isComplaint } from '../../resolve/concepts/index.ts'
+import { GOAL, isComplaint, stop } from '../../resolve/concepts/index.ts'
 import { call, type LocalNode, type Reply, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { fitGuide, fittedGuide } from '../guide-check.ts'
@@ -31,11 +31,12 @@ const MEMORY_LIKE = 0.6
 const MEMORY_SAME = 0.85
 /** Items below this confidence are long notes that have the words of the question somewhere. */
 const TEAM_ITEM_MIN = 0.03
+const KEYWORDS_MAX = 2
 
 export async function ask(words: readonly string[], flags: Flags<'ask'>): Promise<number> {
   const { text } = await readError(words, flags.file)
   const node = await runningNode(flags)
-  const best = bestOf(await answersTo(node, text))
+  const best = bestOf(await answersTo(node, text, flags.limit), text)
   const { guide, memories, resolve } = best
   const verdict = verdictOf(best)
   const hasFixes = resolve.verdict !== 'nothing' || verdict === 'nothing'
@@ -81,13 +82,13 @@ function remembered(memory: Memory): string {
   return `${head}\n${renderMemory(memory, MEMORY_CHARS)}`
 }
 
-async function answersTo(node: LocalNode, error: string): Promise<Answers> {
+async function answersTo(node: LocalNode, error: string, limit: number | undefined): Promise<Answers> {
   const text = error.trim()
   const isQuestion = text.length <= QUESTION_CHARS_MAX && text.split('\n').length <= QUESTION_LINES_MAX
   const [project, stack] = await Promise.all([projectHere(), stackHere()])
   const about = { agent: ASK_AGENT, project }
   const [resolve, guide, memories] = await Promise.all([
-    call(node, 'POST /v1/resolve', { body: { error, ...about } }),
+    call(node, 'POST /v1/resolve', { body: { error, max_fixes: limit, ...about } }),
     isQuestion
       ? call(node, 'POST /v1/guide', {
           body: { goal: text, stack: stack.length > 0 ? stack : undefined, ...about },
@@ -109,11 +110,21 @@ async function recall(node: LocalNode, text: string, project: string | undefined
   if (questions === 'local' && !memory) return []
   try {
     const { memories } = await call(node, 'GET /v1/memories', { query: { q: text, limit: SEARCHED_MAX, project } })
-    return memories.filter(({ score = 0 }) => score >= MEMORY_LIKE)
+    return memories.filter(({ question, score = 0 }) => score >= MEMORY_LIKE || hasAllWords(question, text))
   } catch (error) {
     if (['SWARM_NO_NODE', 'SWARM_BAD_INPUT'].includes(asSwarmError(error).code)) return []
     throw error
   }
+}
+
+/** Returns whether a remembered question has all words of a shorter one: "wifi name". */
+function hasAllWords(question: string, asked: string): boolean {
+  const [ours, theirs] = [asked, question].map((text) =>
+    distinctTerms(text)
+      .filter((word) => !stop.has(word))
+      .map(stem),
+  )
+  return ours?.[0] !== undefined && ours.every((word) => theirs?.includes(word))
 }
 
 const isSame = ({ score = 0 }: Memory): boolean => score >= MEMORY_SAME
@@ -124,16 +135,22 @@ function verdictOf({ guide, memories, resolve }: Answers): Answer['verdict'] {
   return resolve.verdict === 'possible' || guide?.guide || memories.length > 0 ? 'possible' : 'nothing'
 }
 
-/** Hides possible matches when there is a known answer, except the team's notes beside a built-in guide. */
-function bestOf(all: Answers): Answers {
+/**
+ * Hides possible matches when there is a known answer. Beside a built-in guide, the team's notes stay. So do its fixes and
+ * memories if the text is no goal, but only keywords: "terraform".
+ */
+function bestOf(all: Answers, text: string): Answers {
   if (verdictOf(all) !== 'known') return all
   const { guide, memories, resolve } = all
   const none = { verdict: 'nothing' as const, match: 'none' as const, fixes: [], more: 0, receipt: null }
   const isBuiltIn = guide?.guide?.starter && !memories.some(isKnown)
-  const notes = isBuiltIn ? resolve.fixes.filter((fix) => isTeamNote(fix, TEAM_ITEM_MIN)) : []
+  const isKeywords = text.trim().split(/\s+/).length <= KEYWORDS_MAX && !GOAL.test(text)
+  const isKept = (fix: Fix): boolean =>
+    isKeywords ? !fix.starter && fix.confidence >= TEAM_ITEM_MIN : isTeamNote(fix, TEAM_ITEM_MIN)
+  const kept = isBuiltIn ? resolve.fixes.filter(isKept) : []
   return {
-    resolve: resolve.verdict === 'known' ? resolve : { ...resolve, ...(notes[0] ? { fixes: notes, more: 0 } : none) },
+    resolve: resolve.verdict === 'known' ? resolve : { ...resolve, ...(kept[0] ? { fixes: kept, more: 0 } : none) },
     guide: guide?.guide?.band === 'known' ? guide : null,
-    memories: memories.filter(isKnown),
+    memories: isBuiltIn && isKeywords ? memories : memories.filter(isKnown),
   }
 }

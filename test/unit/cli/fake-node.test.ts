@@ -220,7 +220,11 @@ longTest('learn saves a fix for each project in which it was found, also beside 
 })
 
 test('ask shows the answer to the same question, also behind those to similar ones', async (t) => {
-  const memories = [0.7, 0.7, 0.3, 0.3, 0.3, 0.9].map((score) => ({ score, response: `scored ${score}` }))
+  const memories = [0.7, 0.7, 0.3, 0.3, 0.3, 0.9].map((score) => ({
+    score,
+    question: 'port',
+    response: `scored ${score}`,
+  }))
   const home = await homeWith(t, ({ url = '' }, reply) => {
     const limit = Number(/limit=(\d+)/.exec(url)?.[1])
     reply.end(JSON.stringify({ verdict: 'nothing', fixes: [], memories: memories.slice(0, limit) }))
