@@ -1,6 +1,6 @@
 import { stem } from './tokens.ts'
 
-/* Finds the words of an index that a typed word may stand for, if the index lacks that word. */
+/* Finds the words of an index that a typed word may stand for. */
 
 /** The sorted words of an index: returns the first one that is not before `from`. */
 export type Vocabulary = (from: string) => string | undefined
@@ -18,7 +18,7 @@ const PART_LETTERS_MIN = 3
 /** Limits that keep a search quick. */
 const WORDS_MAX = 4
 const COMPLETIONS_MAX = 8
-const LETTERS = 'abcdefghijklmnopqrstuvwxyz'.split('')
+const ALPHABET = 'abcdefghijklmnopqrstuvwxyz'.split('')
 
 /** Returns the other spellings of the words that a vocabulary lacks, and the completions of long ones. */
 export function spellingsOf(words: readonly string[], next: Vocabulary): Spellings {
@@ -61,8 +61,8 @@ function typosOf(word: string): readonly string[] {
     return [
       swapped,
       ...(isExtra ? [head + rest] : []),
-      ...LETTERS.map((one) => head + one + letter + rest),
-      ...LETTERS.filter((one) => areSimilar(one, letter)).map((one) => head + one + rest),
+      ...ALPHABET.map((one) => head + one + letter + rest),
+      ...ALPHABET.filter((one) => areSimilar(one, letter)).map((one) => head + one + rest),
     ]
   }).flat()
 }

@@ -37,10 +37,9 @@ export { translated } from './text/translated.ts'
 export { languageOfTool, programOf, related, type Runtime } from './parse/all.ts'
 export { languageOf, languagesDiffer } from './parse/place.ts'
 export { passageOf } from './passage.ts'
-export { asPrinted, isHowTo, plainWords, shareInText } from './plain.ts'
+export { asPrinted, isHowTo, lacksWords, plainWords, shareInText } from './plain.ts'
 export type { ErrorReport } from './report.ts'
 export { isUnixProgram } from './tools/shells.ts'
-export { lacksWords } from './typed.ts'
 export { filledIn } from './slots.ts'
 export type {
   BrowseHit,

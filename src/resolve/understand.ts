@@ -14,14 +14,13 @@ import { type Draft, type Occurrence, WEIGHT } from './occurrence.ts'
 import { occurrenceOf, parse } from './parse.ts'
 import { isExit, isNoise } from './parse/noise.ts'
 import { type Thrower, throwerOf } from './parse/place.ts'
-import { asPrinted } from './plain.ts'
+import { asPrinted, mayBeTyped, type TypedWord, typedWords } from './plain.ts'
 import { choose } from './primary.ts'
 import { draftOf, type ErrorReport } from './report.ts'
 import type { SearchQuery } from './search/search.ts'
 import { otherSystemsOf } from './text/other-systems.ts'
 import { unwrappedGuesses } from './text/clean.ts'
 import { isPassed } from './text/document-like.ts'
-import { mayBeTyped, type TypedWord, typedWords } from './typed.ts'
 import { isStack } from './parse/tool.ts'
 
 export interface ProblemInput {
@@ -167,7 +166,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
           ...otherSystemsReadings(input, excerpt, summaries[0]),
         ],
   )
-  const typed = mayBeTyped(input) ? typedWords(context) : []
+  const typed = input.exitCode === undefined && !input.report && mayBeTyped(text) ? typedWords(context) : []
   const terms = [...new Set([...all, ...typed.flatMap(({ others }) => others.flat())])].slice(0, QUERY_TERMS_MAX)
   return {
     get query() {

@@ -1,10 +1,18 @@
 import type { ItemId } from '../../common/index.ts'
 import { type Level, levelOf } from '../fingerprint.ts'
 import type { Param } from '../occurrence.ts'
-import { askedRoots, asPrinted, isHowTo, plainWords, shareOfWords } from '../plain.ts'
+import {
+  askedRoots,
+  asPrinted,
+  isHowTo,
+  plainWords,
+  shareOfTyped,
+  shareOfWords,
+  weightOfTyped,
+  wordDifferences,
+} from '../plain.ts'
 import { unpackMeta } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
-import { shareOfTyped, weightOfTyped, wordDifferences } from '../typed.ts'
 import type { Problem } from '../understand.ts'
 import { compared, comparedWithOuter, type Comparison, type Feature, MEANING_MIN } from './compare.ts'
 import { differ } from './look-alike.ts'
@@ -54,7 +62,7 @@ const AROUND_WEIGHT = 10
  */
 const CHANCE_CONFIDENCE_MIN = 0.2
 const CHANCE_SHARE_MAX = 0.3
-/** The same share beside a clear error: all output of one project has the same paths, and the same lines of its runner. */
+/** The same share beside a clear error: all output of one project has the same paths and lines of its runner. */
 const SETTING_SHARE_MAX = 0.7
 const MATCHES_MAX = 20
 /** Maximum confidence of an item that shares neither message nor code, and has no sample or only a short title. */
@@ -173,7 +181,7 @@ const WORDS_SHARE = 0.75
 const WORDS_SHARE_MIN = 0.55
 /** Confidence given to an item that only has the words of a short question. */
 export const PLAIN_CONFIDENCE = 0.05
-/** Confidence given to a long note, or another item, that shares only some words: low enough that built-in fixes come first. */
+/** Confidence given to a long note or a fix with only some of the words: low enough that built-in fixes come first. */
 const WEAK_CONFIDENCE = 0.02
 /** Confidence of a note that has all words of a question in a heading. */
 const SECTION_CONFIDENCE = 0.6
