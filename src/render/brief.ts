@@ -69,6 +69,8 @@ export function brief(fix: Described, fixTokens: number): Brief {
   const fits = (one: string): boolean => tokenBound(one) <= fixTokens * DIFFERS_SHARE
   const fitting = differs
     .filter((one) => !adapted || !one.includes(' instead of '))
+    // The error of a built-in fix is only an example, so its wording says nothing.
+    .filter((one) => !fix.starter || !one.startsWith('word '))
     .map(oneLine)
     .filter(fits)
   const [first, second = 'path'] = fitting

@@ -51,6 +51,7 @@ const PREFIX = new RegExp(String.raw`^${PREFIXES}(?=\w)`)
 /** Registries where anyone can publish: a misspelt module name may be a malicious package. */
 const PUBLISHED = /\b(?:modules?|packages?|crates?|gems?|librar(?:y|ies)|import)\b/i
 const MISSING = /not found|cannot find|can't resolve|no module|missing|not installed/i
+const NO_FILE = /no such file|cannot find the (?:file|path)/i
 /** The packages that a command installs. */
 const INSTALLED = new RegExp(String.raw`${INSTALL}(?<names>[^\n;&|(,:\x60]{0,200})`, 'gi')
 /** Words of commands that fetch something. */
@@ -77,7 +78,7 @@ export function adapted({ error, solution }: Item, asked: Occurrence | null): Ad
     const differing = differences(known, asked)
     if (differing.length === 0) continue
     const found = substituted(solution, differing)
-    if (!found) return undefined
+    if (!found || (NO_FILE.test(asked.message) && isOtherKind(found))) return undefined
     const isAlone = differing.every(({ from, to }) => nameOf(from) === found.from && nameOf(to) === found.to)
     const installs = [found.solution.action, ...runsOf(found.solution)].some(
       (text) => text.includes(found.to) && FETCHES.test(text),
@@ -244,15 +245,20 @@ const inFolder = (path: string): string => path.replace(/^\.\//, '')
 const SYSTEM_INSTALL = /\b(?:apt|apt-get|dnf|yum|apk|brew|pacman) +(?:-\S+ +)*(?:install|add|-S)\b/
 
 /**
- * Returns whether an adapted command has something that belongs to the old value: `app.example.json` for `app.json`, or
- * a package of the system that a gem needs.
+ * Returns whether an adapted command has something that belongs to the old value: `app.example.json` for `app.json`,
+ * `packages/ui` for `@shop/ui`, or a package of the system that a gem needs.
  */
 function goesWith(run: string, { from, to }: Substitution): boolean {
-  const [old, next] = [from, to].map((path) => /^(.{2,})\.[a-z]\w*$/i.exec(fileName(path))?.[1])
-  const isSibling =
-    old !== undefined && old !== next && run.split(/[\s/'"]/).some((word) => word.startsWith(`${old}.`))
+  const [old, next] = [from, to].map((path) => fileName(path).replace(EXTENSION, ''))
+  const isNamesake = (word: string): boolean => /[./]/.test(word) && fileName(word).split('.', 1)[0] === old
+  const isSibling = from !== old && old !== next && run.split(/[\s'"]/).some(isNamesake)
   return isSibling || (SYSTEM_INSTALL.test(run) && !/^\d+$|\//.test(to) && !run.includes(nameOf(to)))
 }
+const EXTENSION = /(?<=.)\.[a-z]\w*$/i
+
+/** Returns whether two paths are files of different kinds: what creates one does not create the other. */
+const isOtherKind = ({ from, to }: Pick<Substitution, 'from' | 'to'>): boolean =>
+  shapeOf(from) === 'file' && differ(EXTENSION.exec(fileName(from))?.[0], EXTENSION.exec(fileName(to))?.[0])
 
 /** A number with a unit, which only happens to equal a port: "wait 3000 ms". */
 const AMOUNT = /(?<!\w)(\d+) ?(?:m?s|(?:milli)?seconds?|[KMG]i?B|bytes|times)\b/g

@@ -116,7 +116,8 @@ const fitsLabel = (slot: string, { kind }: Param): boolean =>
 function valueFor(slot: string, { kind, value }: Param): string {
   if (kind === 'package' && slot !== 'version') return withoutVersion(value)
   if (PACKAGES.has(slot)) return packageOf(value)
-  return kind === 'host' ? value.replace(/(?<=[^:]|::):\d{1,5}$/, '') : value
+  // An internal host is redacted, so the reader fills it in.
+  return kind === 'host' ? value.replace(/(?<=[^:]|::):\d{1,5}$/, '').replace('<host>', 'HOST') : value
 }
 
 /** Returns `foo` for `foo@1.2` and `foo>=1.2`. */

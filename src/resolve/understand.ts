@@ -166,7 +166,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
           ...otherSystemsReadings(input, excerpt, summaries[0]),
         ],
   )
-  const typed = input.exitCode === undefined && !input.report && mayBeTyped(text) ? typedWords(context) : []
+  const typed = isTyped(input) ? typedWords(context) : []
   const terms = [...new Set([...all, ...typed.flatMap(({ others }) => others.flat())])].slice(0, QUERY_TERMS_MAX)
   return {
     get query() {
@@ -208,6 +208,9 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
     },
   }
 }
+
+const isTyped = ({ exitCode, report, text = '' }: ProblemInput): boolean =>
+  exitCode === undefined && !report && mayBeTyped(text)
 
 /** Reads a line of Monolog again without its two objects: a fix may have been stored with only the message. */
 function withoutFields(line = ''): readonly Problem[] {

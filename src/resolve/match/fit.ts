@@ -50,6 +50,7 @@ export function fitOf(
       ? oneOf(applies.os, here.os, PLATFORMS)
       : otherSystem(solution, text, here.os && canonical(PLATFORMS, here.os)),
     ignoredPermissions(solution, error?.sample ?? '', text),
+    otherWorkspace(solution, error?.sample ?? '', text),
     oneOf(applies?.arch, here.arch, ARCHES),
     ...versions(applies?.runtime, here.runtime),
     ...versions(applies?.packages, here.packages),
@@ -58,6 +59,19 @@ export function fitOf(
     misfits: checks.filter((check) => check !== true),
     met: checks.filter((check) => check === true).length,
   }
+}
+
+/** The folder of one package in a repository with several. */
+const WORKSPACE = /(?<![\w.-])(?:packages|apps|services)\/[a-z][\w-]{0,60}(?![\w-]|\.\w)/g
+
+/** Returns why a fix that changes the package of its own error does not fit an error in another package. */
+function otherWorkspace(solution: Item['solution'], sample: string, text: string): string | undefined {
+  const foldersIn = (part: string): readonly string[] => part.replaceAll('\\', '/').match(WORKSPACE) ?? []
+  const named = foldersIn(textOf(solution))
+  const own = named.find((folder) => foldersIn(sample).includes(folder))
+  const here = own === undefined ? [] : foldersIn(endsOf(text))
+  const isOther = here.length > 0 && !here.some((folder) => named.includes(folder))
+  return isOther ? `${here[0]} here, known fix is for ${own}` : undefined
 }
 
 function oneOf(
@@ -229,7 +243,7 @@ function systemsShown(text: string, platform: string | undefined): readonly Syst
 /** Returns the platforms on which an error may have occurred, as Node.js names them; none if nothing shows that. */
 export function platformsOf(text: string, platform: string | undefined): readonly string[] {
   const ends = endsOf(text)
-  const shown = systemsShown(ends, platform).map((one) => one.platform)
+  const shown = systemsShown(ends, platform && canonical(PLATFORMS, platform)).map((one) => one.platform)
   return shown.length > 0 && REMOTE.test(ends) ? [...shown, 'linux'] : shown
 }
 

@@ -196,20 +196,24 @@ export function differInOneWord(
   return isOne && (ours.terms.some((term) => !theirText.has(term)) || theirs.terms.some((term) => !ourText.has(term)))
 }
 
+/** Most words that may differ, and least that must be the same. */
 const REPLACED_MAX = 2
 const KEPT_MIN = 2
 
 /** Returns the word or two in which two templates differ, if all others are the same: "production" and "staging". */
 export function replacedWords(ours = '', theirs = ''): readonly [ours: string, theirs: string] | undefined {
-  const [a, b] = [ours.split(' '), theirs.split(' ')]
+  const wordsIn = (template: string): readonly string[] => template.split(/[:,;.]?(?: |$)/).filter(Boolean)
+  const [a, b] = [wordsIn(ours), wordsIn(theirs)]
   const start = a.findIndex((word, at) => word !== b[at])
   const end = a.findIndex((_, at) => a.at(-1 - at) !== b.at(-1 - at))
   if (start < 0 || end < 0 || start + end < KEPT_MIN) return undefined
-  const [first = '', second = ''] = [a, b]
-    .map((words) =>
-      words.length - start - end > REPLACED_MAX ? '' : words.slice(start, words.length - end).join(' '),
-    )
-    .map((part) => part.replace(/[:,;.]$/, '').replaceAll(/<[a-z]+>/g, '…'))
+  if (Math.max(a.length, b.length) - start - end > REPLACED_MAX) return undefined
+  const between = (words: readonly string[]): string =>
+    words
+      .slice(start, words.length - end)
+      .join(' ')
+      .replaceAll(/<[a-z]+>/g, '…')
+  const [first, second] = [between(a), between(b)]
   return /\w/.test(first) && /\w/.test(second) && first !== second ? [first, second] : undefined
 }
 

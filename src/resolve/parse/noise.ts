@@ -6,7 +6,11 @@ import { CONSOLE_FRAME } from './tool.ts'
 /* Lists of lines and messages that look like errors, but do not say why a run failed. */
 
 /** Log lines at a quiet level. */
-const QUIET = /^\W{0,3}(?:\S{0,40} )?(?:DEBUG|INFO|TRACE|NOTICE|debug|info|trace|notice)\b/
+const QUIET = anyOf([
+  /^\W{0,3}(?:\S{0,40} )?(?:DEBUG|INFO|TRACE|NOTICE)\b/,
+  // A message may begin with such a word: "Error: debug build is not supported".
+  /^(?!(?:\w{0,40}(?:[Ee]rror|Exception)|ERROR|fatal|panic): [a-z]+ [a-z])\W{0,3}(?:\S{0,40} )?(?:debug|info|trace|notice)\b/,
+])
 /** Passing tests and progress. */
 const PASSING = anyOf(
   [

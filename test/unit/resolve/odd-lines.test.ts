@@ -81,3 +81,8 @@ test('reads a failure that begins like progress', () => {
     assert.match(primary?.message ?? 'nothing', /permission denied$/, action)
   }
 })
+
+test('a message may begin with the name of a log level', () => {
+  for (const message of ['debug build is not supported on this target', 'info file is corrupt'])
+    assert.equal(understand({ text: `Error: ${message}` }).primary?.message, message)
+})

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { brief } from '../../../src/render/index.ts'
-import { adapted, understand } from '../../../src/resolve/index.ts'
+import { adapted, fitOf, understand } from '../../../src/resolve/index.ts'
 import { starter } from '../../support/built-in.ts'
 import { fix } from '../../support/resolve-world.ts'
 import { bandOf, matchOf } from '../../support/shared-fix.ts'
@@ -72,4 +72,34 @@ test('a brief shows two differences, and says that it leaves out a condition', (
   const shown = brief({ title: 'Read-only', destructive: [], differs, solution }, 60)
   assert.match(shown.problem, /here: name live instead of dev, number 2 instead of 1/)
   assert.match(shown.fix, /has a condition/)
+})
+
+test('a fix that changes one package of a repository does not fit another', () => {
+  const failed = (name: string): string =>
+    `npm error location /srv/shop/packages/${name}\nnpm error Missing script: "dev"`
+  const misfits = (action: string, text: string): readonly string[] =>
+    fitOf(fix(failed('api'), action), {}, text).misfits
+  const own = 'npm run start -w packages/api'
+  assert.deepEqual(misfits(own, failed('web')), ['packages/web here, known fix is for packages/api'])
+  assert.deepEqual(misfits(own, failed('api')), [])
+  assert.deepEqual(misfits(own, 'npm error Missing script: "dev"'), [])
+  assert.deepEqual(misfits('Build packages/shared first', failed('web')), [])
+})
+
+test('a fix is not adapted to a file of another kind, nor if it still builds the old package', () => {
+  const adaptedTo = (errorWith: (value: string) => string, from: string, action: string, run: string, to: string) =>
+    adapted(
+      fix(errorWith(from), action, { solution: { action, commands: [{ run }] } }),
+      understand({ text: errorWith(to) }).detail.primary,
+    )?.to
+  const file = (path: string): string => `Error: ENOENT: no such file or directory, open '${path}'`
+  const created = (to: string) => adaptedTo(file, 'certs/dev.pem', 'Create it', 'mkcert -cert-file certs/dev.pem', to)
+  assert.deepEqual([created('certs/test.pem'), created('mail/welcome.html')], ['certs/test.pem', undefined])
+
+  const module = (name: string): string => `Error: Cannot find module '${name}'`
+  const built = (run: string) => adaptedTo(module, '@shop/shared', 'Build @shop/shared', run, '@shop/ui')
+  assert.deepEqual(
+    [built('npm run build -w @shop/shared'), built('npm run build -w packages/shared')],
+    ['@shop/ui', undefined],
+  )
 })

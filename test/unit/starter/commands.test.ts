@@ -20,6 +20,7 @@ test('a caller gets the commands for its system', () => {
   assert.deepEqual(commandsFor('linux', NO_HOST), [LINUX])
   assert.deepEqual(commandsFor('darwin', NO_HOST), [MAC])
   assert.deepEqual(commandsFor('win32', NO_HOST), [WINDOWS])
+  assert.deepEqual(commandsFor('Windows', NO_HOST), [WINDOWS])
 })
 
 test("the system that the text shows replaces the caller's", () => {
