@@ -153,7 +153,8 @@ function warnsOf({ solution, text }: Fix, fix: Fix): boolean {
   const warning = [action, text, ...avoid.map(({ tried }) => tried)].join('\n')
   const isNamed = (run: string): boolean =>
     hasWhole(warning, run.trim().replace(/^(?:sudo|export) /, '')) && commands.every((own) => own.run !== run)
-  return (fix.solution?.commands ?? []).some(({ run }) => isNamed(run))
+  const { from = '', to = '' } = fix.adapted ?? {}
+  return (fix.solution?.commands ?? []).some(({ run }) => isNamed(run) || isNamed(run.replaceAll(to, from)))
 }
 
 /** Returns the first `limit` fixes. If notes would leave no place for a known fix, it takes the last one. */

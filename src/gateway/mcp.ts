@@ -19,6 +19,7 @@ import {
   type Answer,
   ANSWER_TOKENS,
   conditionsShown,
+  type Fix,
   GUIDE_TOKENS,
   guideWithinBudget,
   proseOf,
@@ -256,7 +257,10 @@ function createServer(
     const fixes = answer.fixes.filter(({ band }) => band === 'known')
     const places = session === undefined ? [] : fixes.map(({ from, id }) => `${session} ${id} ${from.at}`)
     // The short form refers to the item by its id, which would give the original instead of an adapted fix.
-    const mayShorten = given.max_tokens === undefined && !fixes.some(({ adapted }) => adapted)
+    // Several fixes without commands would all look the same.
+    const isPlain = ({ adapted, differs, doubt, solution }: Fix): boolean =>
+      !adapted && !doubt && differs.length === 0 && (fixes.length === 1 || Boolean(solution?.commands?.length))
+    const mayShorten = given.max_tokens === undefined && fixes.every(isPlain)
     const isAgain = mayShorten && places.length > 0 && places.every((place) => seen.get(place))
     for (const place of places) seen.set(place, true)
     const tokensMax = given.max_tokens ?? (isAgain ? AGAIN_TOKENS : ANSWER_TOKENS)

@@ -132,7 +132,9 @@ export const repeatForAgent = ({ fixes, receipt }: Answer): string =>
       return frame(sourceOf(fix), fix.title, ...commands, destructiveText(fix.destructive))
     }),
     // Built-in fixes collect no outcomes.
-    receipt !== null && fixes.some(({ starter }) => !starter) && `Tried it? Call report_outcome with ${receipt}.`,
+    receipt !== null &&
+      fixes.some(({ starter }) => !starter) &&
+      `Tried it? Call report_outcome with ${receipt}${fixes.length > 1 ? ' and the item' : ''}.`,
   )
 
 const GUIDE_LABELS = { known: 'Known way', unconfirmed: 'Unconfirmed way', similar: 'Similar goal' } as const

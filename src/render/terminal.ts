@@ -38,8 +38,8 @@ const WORDING: Wording = {
 /** A question for a fact. "Why does …" is usually about an error. */
 const QUESTION = /^(?:who|where|when|which|what) /i
 
-/** Renders an answer. `words`: the question, when it was typed and not printed by a program. */
-export function answerForTerminal(answer: Answer, terminal: Terminal, words = ''): string {
+/** Renders an answer. `words`: the question, when it was typed and not printed by a program. `limitFlag`: how to get more. */
+export function answerForTerminal(answer: Answer, terminal: Terminal, words = '', limitFlag = '--limit'): string {
   const { elsewhere, fixes, more, omitted, problem, recalled = [], receipt } = answer
   const { paint } = terminal
   const about = problem?.message ?? words
@@ -47,7 +47,7 @@ export function answerForTerminal(answer: Answer, terminal: Terminal, words = ''
     return `${paint('yellow', 'no error found in this text')}\nPipe in all output of the failed command, stderr included: npm test 2>&1 | mcp-swarm resolve`
   const hints = [
     more > 0 &&
-      `${more} more${fixes.length < FIXES_MAX ? `: --limit ${Math.min(FIXES_MAX, fixes.length + more)}` : ''}`,
+      `${more} more${fixes.length < FIXES_MAX ? `: ${limitFlag} ${Math.min(FIXES_MAX, fixes.length + more)}` : ''}`,
     omitted && omittedText(omitted),
     ...recalled.map(
       ({ question, question_id: id }) => `asked before: ${firstLine(question, 100)} (mcp-swarm memory show ${id})`,

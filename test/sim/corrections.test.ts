@@ -314,3 +314,18 @@ test('a hook points to an action that says more than its commands', () => {
   edit(world, id, { action: 'Stop the worker, or the queue is lost. Then rebuild.' })
   assert.match(fixForHook(settle(world).resolve('a', ERROR)), /to read it/)
 })
+
+test('a pitfall also comes before a fix whose command was adapted', () => {
+  const world = simulate({ seed: 28, nodes: 1 }).run(20)
+  const taken = (port: number): string => `Error: listen EADDRINUSE: address already in use :::${port}`
+  world.share('a', { error: taken(8081), action: 'Free port 8081', commands: [{ run: 'fuser -k 8081/tcp' }] })
+  const { id } = world.share('a', { error: taken(8081), kind: 'pitfall', text: 'Never run `fuser -k 8081/tcp`.' })
+  assert.equal(world.resolve('a', taken(9090)).fixes[0]?.id, id)
+})
+
+test('a fix with a slot for the host is offered for an internal one', () => {
+  const world = simulate({ seed: 29, nodes: 1 }).run(20)
+  const error = 'Error: getaddrinfo ENOTFOUND vault.corp.internal'
+  world.share('a', { error, action: 'Connect the VPN', commands: [{ run: 'nslookup {host}' }] })
+  assert.equal(world.resolve('a', error).fixes[0]?.solution?.commands?.[0]?.run, 'nslookup HOST')
+})

@@ -43,7 +43,9 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
     const output = printed()
     if (output.trim() === '') return code
     const answer = await resolved(output, command, code, post)
-    say(`\n${answerForTerminal(answer, terminal(process.stderr), output.trim().split('\n').at(-1))}`)
+    say(
+      `\n${answerForTerminal(answer, terminal(process.stderr), output.trim().split('\n').at(-1), 'mcp-swarm resolve --limit')}`,
+    )
     const [fix, ...others] = answer.fixes
     if (fix?.band !== 'known') return code
     issues.push(issueOf(fix, annotateFix(fix), output))

@@ -263,7 +263,14 @@ async function printFix({ code, command, output: text }: CommandResult, flags: F
     })
     say(`\n${paint('red', '✗', process.stderr)} ${command} exited ${code}`)
     // Names the last line where no error was recognised, such as "No stash entries found."
-    say(answerForTerminal(answer, terminal(process.stderr), text.trim().split('\n').at(-1)))
+    say(
+      answerForTerminal(
+        answer,
+        terminal(process.stderr),
+        text.trim().split('\n').at(-1),
+        'mcp-swarm resolve --limit',
+      ),
+    )
     searchText({ ...answer, nodes: undefined }).forEach(say)
   } catch (error) {
     if (isTimeout(error)) throw error
