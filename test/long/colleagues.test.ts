@@ -37,7 +37,7 @@ test('machines compare failures, see who works on them, share memories, and fore
       ({ data }) => data.type === 'fixed' && data.from === 'cleo',
     ),
   )
-  assert.match((await run('ben')).stderr, /known fix[\s\S]*Set REGION/)
+  assert.match((await run('ben')).stderr, /✓ known fix[\s\S]*Set REGION/)
   assert.equal((await run('ben', { REGION: 'eu' })).code, 0)
 
   const compared =
@@ -53,12 +53,14 @@ test('machines compare failures, see who works on them, share memories, and fore
   assert.ok(unknown.stdout.endsWith(`mcp-swarm run -- node -e 'run("a b")'\n`), unknown.stdout)
 
   // A built-in fix knows nothing about the machines.
+  await home.cli(['restart', '--name', 'ana'], { env: { MCP_SWARM_STARTER: 'true' } })
+  await group.agree(names)
   const known = "if (!process.env.REGION) [].port.map(() => {}); else console.log('ok')"
   writeFileSync(join(shop('ana'), 'list.js'), known)
   const list = (env = {}): ReturnType<typeof home.cli> =>
     home.cli(['run', '--name', 'ana', '--', 'node', 'list.js'], { cwd: shop('ana'), env })
   assert.equal((await list({ REGION: 'eu' })).code, 0)
-  assert.match((await list()).stderr, /known fix[\s\S]*the same command fails on 1 machine without REGION/)
+  assert.match((await list()).stderr, /✓ known fix[\s\S]*the same command fails on 1 machine without REGION/)
 
   for (const name of ['ana', 'ben']) mkdirSync(join(home.dir, name, 'memory'))
   writeFileSync(join(home.dir, 'ana/memory/notes.md'), 'Use tabs.')
