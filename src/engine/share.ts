@@ -113,7 +113,7 @@ function* write(node: RequestContext, read: Contribution): Steps<WriteResult<Sha
   if (head.deleted) return yield* writeAfterDeletion(node, given, head)
   if (isExcluded) return yield* writeNew(node, given)
   if (!present) return duplicateOf(present, given)
-  // An id stays when its item is edited to be about another error. The fix for the first one then needs a new id.
+  // The item with this id was edited, and is about another error. This fix needs a new id.
   if (!imported && !isAboutSameError(present, item)) {
     const id = newItemId(item, given.draft.item)
     return yield* write(node, { ...withId(given, id), id })
@@ -178,7 +178,7 @@ function* writeDetails(
     return yield* record(node, after(present, item, draft), item, lost ? { ...report, note } : report)
   }
   const { unsaved } = unsavedOf(present, item)
-  // The details of an action that was edited since would undo a part of that edit.
+  // Someone has edited the action. Saving the old commands would undo part of that edit.
   if (!given.imported && present.kind === 'fix' && hasOtherAction(present, item)) {
     const note = `its action was edited since: mcp-swarm knowledge history ${draft.item}`
     return duplicateOf(present, given, { ...(unsaved && { unsaved }), note })

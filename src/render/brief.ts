@@ -56,7 +56,7 @@ const TEAM_NOTE_MIN = 0.3
 export const isTeamNote = ({ confidence, doubt, solution, suspicious }: Fix, least = TEAM_NOTE_MIN): boolean =>
   !solution && !doubt && suspicious.length === 0 && confidence >= least
 
-/** Returns whether a part of a fix that a brief leaves out limits its use. */
+/** Returns whether `avoid` or `cause`, which a brief leaves out, say when not to use the fix. */
 const hasCondition = ({ avoid = [], cause }: Partial<Described['solution']> = {}): boolean =>
   /\b(?:never|only (?:if|when|on|in|for|applies)|unless|do not (?:run|use)|don't (?:run|use))\b/i.test(
     JSON.stringify([avoid, cause]),
@@ -73,9 +73,10 @@ export function brief(fix: Described, fixTokens: number): Brief {
     .filter((one) => !fix.starter || !one.startsWith('word '))
     .map(oneLine)
     .filter(fits)
-  const [first, second = 'path'] = fitting
+  const [first, second] = fitting
   // Another path rarely matters beside another difference.
-  const difference = second.startsWith('path') || !fits(`${first}, ${second}`) ? first : `${first}, ${second}`
+  const both = second === undefined || second.startsWith('path ') ? undefined : `${first}, ${second}`
+  const difference = both !== undefined && fits(both) ? both : first
   const different =
     difference === undefined ? '' : ` (${difference.includes(' here, ') ? '' : 'here: '}${difference})`
   const added = solution?.patch?.match(/(?<=^\+(?!\+\+ )).*\S/gm)

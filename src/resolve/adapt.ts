@@ -339,7 +339,7 @@ export function withoutOtherNames<Solution extends Commands>(
   const { verify } = solution
   const commands = solution.commands?.map((one) => {
     if (!from || !to || !names.includes(from)) return one
-    // The port that the example moves to may be the busy one.
+    // The fix suggests another port, which must not be the busy one.
     const run = one.run.replace(new RegExp(`(?<=PORT ?= ?'?)${to}\\b`), String(Number(to) + 1))
     return { ...one, run: riskOf(run.replace(/^sudo /, '')) === 'none' ? replaceWhole(run, from, to) : run }
   })

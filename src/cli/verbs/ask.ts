@@ -119,12 +119,9 @@ async function recall(node: LocalNode, text: string, project: string | undefined
 
 /** Returns whether a remembered question has all words of a shorter one: "wifi name". */
 function hasAllWords(question: string, asked: string): boolean {
-  const [ours, theirs] = [asked, question].map((text) =>
-    distinctTerms(text)
-      .filter((word) => !stop.has(word))
-      .map(stem),
-  )
-  return ours?.[0] !== undefined && ours.every((word) => theirs?.includes(word))
+  const stems = new Set(distinctTerms(question).map(stem))
+  const words = distinctTerms(asked).filter((word) => !stop.has(word))
+  return words.length > 0 && words.every((word) => stems.has(stem(word)))
 }
 
 const isSame = ({ score = 0 }: Memory): boolean => score >= MEMORY_SAME
@@ -136,8 +133,8 @@ function verdictOf({ guide, memories, resolve }: Answers): Answer['verdict'] {
 }
 
 /**
- * Hides possible matches when there is a known answer. Beside a built-in guide, the team's notes stay. So do its fixes and
- * memories if the text is no goal, but only keywords: "terraform".
+ * Hides possible matches when there is a known answer. The team's notes stay beside a built-in guide. For keywords
+ * such as "terraform", its fixes and memories stay too.
  */
 function bestOf(all: Answers, text: string): Answers {
   if (verdictOf(all) !== 'known') return all

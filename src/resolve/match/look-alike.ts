@@ -10,6 +10,7 @@ import { FAULT, isGeneric, lacksReason, VERDICT } from './generic.ts'
 import {
   areInterchangeable,
   decidingParams,
+  ENV_VARIABLE,
   fileName,
   hasNames,
   isAboutItsNames,
@@ -82,8 +83,8 @@ const AROUND_MIN = 0.9
 const SAME_PLACE_MIN = 0.7
 /** Similarity from which two messages may be one in the words of two versions. */
 const REWORDED_MIN = 0.9
-/** A variable of the environment: it is missing for every file that reads it. */
-const VARIABLE = /^'[A-Z][A-Z\d]*(?:_[A-Z\d]+)+'$/
+/** An environment variable as the key of a `KeyError`. It is missing in every file that reads it. */
+const VARIABLE_KEY = new RegExp(`^'${ENV_VARIABLE}'$`)
 /** A limit of PHP that is reached in an installed package. The file differs from run to run. */
 const LIMIT_IN_PACKAGE = /(?:memory size|execution time) of \d.{1,100}? in (?:phar:|.{0,300}?[/\\]vendor[/\\])/
 /** Messages about a wrong value or a missed deadline, as tests and parsers print them. They do not say why. */
@@ -201,7 +202,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     !assertion &&
     FAULT.test(`${type}: ${message}`) &&
     !LIMIT_IN_PACKAGE.test(excerpt) &&
-    !(type === 'KeyError' && VARIABLE.test(message))
+    !(type === 'KeyError' && VARIABLE_KEY.test(message))
   // A quoted expression, `left == right`, is no name.
   const isNameless = namesChecksum(params.filter(({ value }) => !value.includes(' '))) === undefined
   const notesDecide = tool === 'tsc' || message.endsWith(':') || lacksReason(template) || !hasNames(params)
@@ -285,7 +286,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherRoutine(shown) ||
       hasOtherLocation(shown))
 
-  /** The message has another word where the fix's own has one that it names. Whoever reported a success replaced that. */
+  /** A fix that names JWT_SECRET is wrong for SENTRY_DSN, even if someone changed the name and reported success. */
   const isForOtherWord = (own: Variant | undefined, { bound }: Shown): boolean => {
     const theirs = replacedWords(template, own?.template)?.[1].toLowerCase()
     return theirs !== undefined && bound.includes(theirs) && !hasWord(text, theirs)

@@ -291,3 +291,6 @@ export function areInterchangeable({ message, template }: Occurrence, ours: Para
   if (extension !== undefined && extension === extensionOf(theirs.value)) return true
   return ours.kind !== 'path' && hasLabel(message, ours.value, OWN_PART)
 }
+
+/** Pattern for the name of an environment variable: `JWT_SECRET`. */
+export const ENV_VARIABLE = String.raw`[A-Z][A-Z\d]{0,40}(?:_[A-Z\d]{1,40}){1,8}`

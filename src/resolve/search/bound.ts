@@ -1,7 +1,7 @@
 import { matchesIn } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { MIGRATION } from '../mask-rules.ts'
-import { NAMING } from '../match/names.ts'
+import { ENV_VARIABLE, NAMING } from '../match/names.ts'
 import { highestVersion, namesVersion, raisedLimit, serviceAt, unreachedPort } from '../match/numbers.ts'
 import { isLocalLookup } from '../match/peer.ts'
 import { hasWord } from '../match/words.ts'
@@ -104,8 +104,7 @@ function namedValues({ excerpt, primary }: Detail, fixText: string): readonly st
   return named.map(({ value }) => value.toLowerCase()).filter((value) => hasWord(text, value))
 }
 
-/** A setting without quotes: `JWT_SECRET`. */
-const VARIABLE = /\b[A-Z][A-Z\d]{0,40}(?:_[A-Z\d]{1,40}){1,8}\b/g
+const VARIABLE = new RegExp(String.raw`\b${ENV_VARIABLE}\b`, 'g')
 
 /** Returns the parts of parameters, and the names around the error, that a fix has too. */
 function namedParts({ context, primary }: Detail, fixText: string): readonly string[] {
