@@ -195,7 +195,7 @@ type Found = Fix | Guide
 const SIGNS = { known: '✓', unconfirmed: '?', similar: '~' }
 
 const headline = (found: Found, { paint }: Terminal): string =>
-  `${paint(found.band === 'known' ? 'green' : 'yellow', `${SIGNS[found.band]} ${say.bandText(found)}`)}  ${paint('bold', plain(found.title).replaceAll(/\s+/g, ' '))}`
+  `${paint(found.band === 'known' ? 'green' : 'yellow', `${SIGNS[found.band]} ${say.bandText(found)}${say.failedText(found)}`)}  ${paint('bold', plain(found.title).replaceAll(/\s+/g, ' '))}`
 
 /** Renders the warnings of a fix or guide, and why it matched. */
 const aboutText = (found: Found, terminal: Terminal, origin: string): string =>

@@ -20,8 +20,7 @@ export const HELD = 'waiting for review: what guests have shared about this erro
 /** Says what was found, and how sure it is. */
 export function bandText(found: Fix | Pick<FoundGuide, 'band' | 'of'>): string {
   if (found.band === 'similar') return 'of' in found ? 'similar goal' : 'possible match'
-  if ('of' in found) return `${found.band} guide`
-  return `${found.band} ${found.solution ? 'fix' : 'note'}${failedText(found)}`
+  return `${found.band} ${'of' in found ? 'guide' : found.solution ? 'fix' : 'note'}`
 }
 
 /** Returns the warning for a known fix that has never worked: one failure does not make it unconfirmed. */
