@@ -14,23 +14,10 @@ export type { Param, Role } from './occurrence.ts'
 export { mask } from './mask.ts'
 export { hasWhole } from './mentions.ts'
 export { packagesNamed } from './match/named-packages.ts'
-export {
-  FAILED_BEFORE,
-  HELPED_BEFORE,
-  isAboutContext,
-  isForOtherName,
-  isForOtherTest,
-  type ScoredCandidate,
-  judged,
-  KNOWN_MIN,
-  type Match,
-  PLAIN_CONFIDENCE,
-  rank,
-  SIMILAR_MIN,
-  SURE_MIN,
-  type CandidateScores,
-  scoreEach,
-} from './match/rank.ts'
+export { type CandidateScores, type Match, rank, scoreEach } from './match/rank.ts'
+export { FAILED_BEFORE, HELPED_BEFORE, isAboutContext, isForOtherName, isForOtherTest } from './match/reasons.ts'
+export { judged, KNOWN_MIN, type ScoredCandidate } from './match/score.ts'
+export { PLAIN_CONFIDENCE, SIMILAR_MIN, SURE_MIN } from './match/select.ts'
 export { beforeRedaction, redactedInput, redactedOutput, shortenedOutput, storedExcerpt } from './stored-output.ts'
 export { isPassed } from './text/document-like.ts'
 export { translated } from './text/translated.ts'
