@@ -27,6 +27,10 @@ export function spellingsOf(words: readonly string[], next: Vocabulary): Spellin
   return new Map(longest.map((word) => [word, alternatives(word, next)] as const).filter(([, all]) => all.length > 0))
 }
 
+/** Returns the word of a vocabulary that a mistyped one was meant to be, if there is one. */
+export const correctionOf = (word: string, has: (word: string) => boolean): string | undefined =>
+  WORD.test(word) ? typosOf(word).find(has) : undefined
+
 /** Returns the completions and other endings of a word, else its corrections, else its two parts. */
 function alternatives(word: string, next: Vocabulary): readonly string[] {
   const root = stem(word)

@@ -329,3 +329,10 @@ test('a fix with a slot for the host is offered for an internal one', () => {
   world.share('a', { error, action: 'Connect the VPN', commands: [{ run: 'nslookup {host}' }] })
   assert.equal(world.resolve('a', error).fixes[0]?.solution?.commands?.[0]?.run, 'nslookup HOST')
 })
+
+test('a guide is found by a goal whose only subject has a typo', () => {
+  const world = simulate({ seed: 19, nodes: 1 }).run(20)
+  const { id } = world.share('a', { title: 'Add a warehouse', guide: { steps: [{ do: 'Fill in the form' }] } })
+  const { guide } = world.run(20).wait('a', 'guide', { goal: 'add a warehosue' })
+  assert.deepEqual([guide?.id, guide?.band], [id, 'similar'])
+})

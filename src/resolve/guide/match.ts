@@ -1,9 +1,26 @@
-import { clausesDiffer, facet, isReversed, type ItemId, terms, withoutBigrams } from '../../common/index.ts'
+import {
+  clausesDiffer,
+  correctionOf,
+  facet,
+  isReversed,
+  type ItemId,
+  terms,
+  withoutBigrams,
+} from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { KNOWN_MIN, type Match, type SearchQuery } from '../index.ts'
 import { frameworks, isComplaint, isTechnology } from '../concepts/index.ts'
 import { essentialWords, otherTask, type Task, taskOf } from './other-task.ts'
-import { isAgainst, type Rival, rivalsBetween, sequenceOf, spellings, type Word, wordsIn } from './words.ts'
+import {
+  isAgainst,
+  isUnlisted,
+  type Rival,
+  rivalsBetween,
+  sequenceOf,
+  spellings,
+  type Word,
+  wordsIn,
+} from './words.ts'
 
 /** A goal and the technologies of the project. */
 export interface Goal {
@@ -78,6 +95,7 @@ export function goalQuery({ words }: ReadGoal): SearchQuery {
   return {
     fingerprints: [],
     terms: [...new Set(all.flatMap((term) => [term, ...forms(term)]))].slice(0, TERMS_MAX),
+    typed: words.filter(isUnlisted).map(({ written }) => written),
     limit: CANDIDATES,
     facets: [[facet('kind', 'guide')]],
   }
@@ -133,10 +151,27 @@ interface GuideCandidate {
 
 const sigmoid = (x: number): number => 1 / (1 + Math.exp(-x))
 
-/** Returns the guides that lead to the goal, best first. */
-export function match(goal: ReadGoal, guides: readonly GuideCandidate[], similarMin = SIMILAR_MIN): readonly Match[] {
+/** Returns the guides that lead to the goal, best first. After a typo none is known: it may have been another word. */
+export function match(goal: ReadGoal, all: readonly GuideCandidate[], similarMin = SIMILAR_MIN): readonly Match[] {
+  const guides = all.filter(({ item }) => item.kind === 'guide')
+  const asTyped = ranked(goal, guides, similarMin)
+  const corrections = asTyped[0]?.band === 'known' ? new Map<string, string>() : correctionsOf(goal, guides)
+  if (corrections.size === 0) return asTyped
+  const text = goal.text.replaceAll(/[a-z]+/gi, (word) => corrections.get(word.toLowerCase()) ?? word)
+  const corrected = ranked({ ...readGoal({ goal: text, stack: [] }), stack: goal.stack }, guides, similarMin)
+  if ((corrected[0]?.confidence ?? 0) <= (asTyped[0]?.confidence ?? 0)) return asTyped
+  const notes = [...corrections].map(([typed, meant]) => `${typed} was read as ${meant}`)
+  return corrected.map((one) => ({
+    ...one,
+    level: 'lexical',
+    confidence: Math.min(one.confidence, HINT_MAX),
+    band: 'similar',
+    differs: [...notes, ...one.differs],
+  }))
+}
+
+function ranked(goal: ReadGoal, guides: readonly GuideCandidate[], similarMin: number): readonly Match[] {
   const found = guides
-    .filter(({ item }) => item.kind === 'guide')
     .map(({ also, id, item }) => ({ id, judged: judge(goal, item, also), words: guideWords(item, also ?? []) }))
     .filter(({ judged }) => judged.confidence >= similarMin)
     .sort(
@@ -162,6 +197,25 @@ export function match(goal: ReadGoal, guides: readonly GuideCandidate[], similar
     why: whyOf(judged),
     differs: differencesOf(judged),
   }))
+}
+
+/** Only this many words of a goal are tried as typos. */
+const TYPOS_MAX = 4
+
+/** Returns corrections for the words that no guide has, if one slip leads to a word in the name of a guide. */
+function correctionsOf({ words }: ReadGoal, candidates: readonly GuideCandidate[]): ReadonlyMap<string, string> {
+  const guides = candidates.map(({ also = [], item }) => guideWords(item, also))
+  const unknown = words
+    .filter((word) => isUnlisted(word) && !guides.some(({ body, head }) => head.has(word.key) || body.has(word.key)))
+    .slice(0, TYPOS_MAX)
+  if (unknown.length === 0) return new Map()
+  const named = new Set(guides.flatMap(({ names }) => names.flat().flatMap(({ written }) => written.split(' '))))
+  return new Map(
+    unknown.flatMap(({ written: typed }) => {
+      const meant = correctionOf(typed, (one) => named.has(one))
+      return meant === undefined ? [] : [[typed, meant]]
+    }),
+  )
 }
 
 /** Returns whether a title has a subject of the goal other than a technology. True if the goal has no such subject. */

@@ -75,6 +75,9 @@ const AGAINST = stems(against)
 /** Returns whether a word is a verb that says little about a goal, such as `add`. */
 export const isAction = (key: string): boolean => ACTION_STEMS.has(key)
 
+/** Returns whether a word is in none of the word lists. */
+export const isUnlisted = ({ weight }: Word): boolean => weight === UNKNOWN_WEIGHT
+
 /** Returns whether a word is a programming language, or a framework that implies one. */
 export const isLanguage = (key: string): boolean => RIVALS.get(key)?.some(({ group }) => group === LANGUAGES) ?? false
 
