@@ -88,8 +88,15 @@ export const shownFields = (
   ...conditionsShown(item),
   trust: verdict.standing,
   ...doubtShown(verdict),
-  evidence: evidenceOf(verdict),
+  evidence: evidenceShown(verdict, item),
 })
+
+/** Says that nobody else has tried a captured fix. Its steps came before a success, which may have been chance. */
+function evidenceShown(verdict: WeightedMatch['verdict'], { provenance }: SeenItem): Fix['evidence'] {
+  const evidence = evidenceOf(verdict)
+  const isOnlyCaptured = provenance.source === 'capture' && evidence.text === null
+  return isOnlyCaptured ? { ...evidence, text: 'saved automatically after one success' } : evidence
+}
 
 export function doubtShown({
   confirmed,

@@ -107,8 +107,7 @@ function* write(node: RequestContext, read: Contribution): Steps<WriteResult<Sha
   const isExcluded = EXCLUDED.has(node.trust.verdict(given.draft.item).state)
   const compared = imported && compareImport(head, item, imported)
   const present = readItem(head.body)
-  // A fix that `learn` finds in past sessions has no timestamp, so it counts as older than a deletion.
-  const isOld = compared ? compared === 'older' || isExcluded : head.deleted && item.provenance.source === 'import'
+  const isOld = compared ? compared === 'older' || isExcluded : head.deleted && isInferred(item)
   if (isOld && !imported?.restore) return duplicateOf(present, given, { kept: true })
   if (head.deleted) return yield* writeAfterDeletion(node, given, head)
   if (isExcluded) return yield* writeNew(node, given)
@@ -121,6 +120,13 @@ function* write(node: RequestContext, read: Contribution): Steps<WriteResult<Sha
   const isOther = compared ? compared !== 'same' : NAMED.has(present.kind) && !hasSameContent(present, item)
   return yield* isOther ? writeOtherText(node, given, head, present) : writeDetails(node, given, head, present)
 }
+
+/**
+ * Returns true for a fix that `learn` or capture has found, which must not undo a deletion. A private patch may: capture
+ * itself deletes the unused ones.
+ */
+const isInferred = (item: Item): boolean =>
+  item.provenance.source === 'import' || (item.provenance.source === 'capture' && visibilityOf(item) !== 'private')
 
 function isAboutSameError(a: Item, b: Item): boolean {
   if (a.kind !== 'fix' || !a.error?.sample || !b.error?.sample || a.error.sample === b.error.sample) return true

@@ -18,6 +18,7 @@ import {
   isTrivial,
   leavesSandbox,
   looksFailed,
+  mayHaveFailed,
   placeOfError,
   ranUntilTimeout,
   savedOutput,
@@ -25,7 +26,7 @@ import {
   withoutWrapping,
 } from '../agents/capture/index.ts'
 import { type Answer, type Fix, isGeneric, problemOf } from '../engine/index.ts'
-import type { CommandPlace } from '../agents/runs/index.ts'
+import { type CommandPlace, shellOf } from '../agents/runs/index.ts'
 import { projectHere } from '../common/files/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
 import { OWNER, placeOf, readBody } from './http.ts'
@@ -221,7 +222,8 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     const { command, event } = call
     const { failures } = contextOf(event)
     for (const [failure, last] of failures) {
-      if (last.command !== command) continue
+      // It may pass with a variable or another command before it.
+      if (last.command !== command && !command?.endsWith(` ${last.command}`)) continue
       failures.delete(failure)
       comparison.solved(last.problem)
     }
@@ -321,7 +323,8 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     if (!ran) return NOTHING
     // A failure without output: there is nothing to learn, but it must not count as a success.
     if (output === '' || event.exit_code) await record(call, { failure: { problem: null, output: '' } })
-    else if (end === 'unclear' || (end === 'passed' && capture.repeats(ran, printed))) capture.stepped(ran)
+    else if (end === 'unclear' || (end === 'passed' && capture.repeats(ran, printed)))
+      capture.stepped({ ...ran, isUnfinished: mayHaveFailed(printed) })
     else return handleSuccess(call, ran)
     return NOTHING
   }
@@ -377,12 +380,17 @@ function bareOf({ command, event }: HookCall, start?: Start): BareCommand | unde
 }
 
 /** Returns a command as capture needs it; false unless it is the owner's and its fix may be captured. */
-function watchedOf({ command, event, folder }: HookCall, bare?: BareCommand, startedAt?: number): CommandRun | false {
+function watchedOf(
+  { command, event, folder, place }: HookCall,
+  bare?: BareCommand,
+  startedAt?: number,
+): CommandRun | false {
   if (folder === undefined || command === undefined || WRAPPED_BY_RUN.test(command)) return false
   return {
     command: bare?.command ?? command,
     cwd: bare?.cwd ?? folder,
     startedAt,
+    shell: place && shellOf(place),
     agent: event.hook_event_name === RUN ? 'mcp-swarm run' : 'hook',
     // Subagents have the session id of their parent.
     session: event['agent_id'] ? `${event.session_id}\n${contextKey(event)}` : event.session_id,

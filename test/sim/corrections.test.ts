@@ -336,3 +336,19 @@ test('a guide is found by a goal whose only subject has a typo', () => {
   const { guide } = world.run(20).wait('a', 'guide', { goal: 'add a warehosue' })
   assert.deepEqual([guide?.id, guide?.band], [id, 'similar'])
 })
+
+test('a captured fix says so until someone else has tried it, and stays deleted', () => {
+  const world = simulate({ seed: 20, nodes: 2 }).run(20)
+  const { id } = world.wait('a', 'share', { ...FIX, source: 'capture' })
+  const evidenceAfter = (node: string): string | null | undefined => {
+    world.wait(node, 'outcome', { of: id, result: 'worked', verified: true })
+    return settle(world).wait('b', 'resolve', { text: ERROR }).fixes[0]?.evidence.text
+  }
+  assert.equal(evidenceAfter('a'), 'saved automatically after one success')
+  assert.match(evidenceAfter('b') ?? '', /^worked/)
+
+  world.wait('a', 'delete', { id, source: 'cli' })
+  assert.equal(settle(world).wait('b', 'share', { ...FIX, source: 'capture' }).kept, true)
+  assert.deepEqual(settle(world).wait('b', 'resolve', { text: ERROR }).fixes, [])
+  assert.equal(world.share('b', FIX).kept, undefined, 'a person may share it again')
+})

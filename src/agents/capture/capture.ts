@@ -28,6 +28,7 @@ import {
   inAnyClone,
   isHandEdit,
   lastArgumentOf,
+  OUTPUT_VARIABLES,
   type Period,
   stepsIn,
   SWITCHES,
@@ -51,6 +52,8 @@ export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished'> {
   readonly session?: string | undefined
   readonly agent: string
   readonly project?: string | undefined
+  /** Names of its variables, and `PATH=…`. Hooks of agents do not send them. */
+  readonly shell?: ReadonlySet<string> | undefined
   /** Path of the agent's record of the session. */
   readonly transcript?: unknown
 }
@@ -84,6 +87,8 @@ interface Failure extends OpenFailure {
   /** Time at which the same error last came again, milliseconds since 1970. */
   againAt?: number
   readonly output: string
+  /** The shell in which the error last occurred. */
+  shell: CommandRun['shell']
   /** Snapshot of the project at the failure. Without one, no new fix is kept. */
   tree: string | undefined
   /** A step ended before the snapshot, so that may contain a part of the fix. It still shows later edits. */
@@ -99,6 +104,7 @@ interface Failure extends OpenFailure {
   known: readonly ShownFix[]
 }
 
+const DELETED_BEFORE = 'Not saved: someone has deleted this fix before. To save it anyway, use `mcp-swarm share`.'
 const OUTPUT_CHARS = 64 * 1024
 /** Most entries in the briefing of a session, and most items that are read for it. */
 const BRIEFING_MAX = 4
@@ -172,6 +178,7 @@ export class Capture {
     if (before) before.shown = appliedOf(before.known, before.steps) ?? before.shown
     if (before && this.#failures.again(ran, problem.message)) {
       before.againAt = this.#parts.clock.now()
+      before.shell = ran.shell
       const isNew = (one: ShownFix): boolean => !before.known.some(({ item }) => item === one.item)
       before.known = [...before.known, ...known.filter((one) => isNew(one) && !isApplied({ ...before, shown: one }))]
       // The known fix was applied, and the command fails in the same way. A later success is not due to that fix.
@@ -183,6 +190,7 @@ export class Capture {
     this.#failures.add({
       ran,
       since,
+      shell: ran.shell,
       edits: new HandEdits([root, ran.cwd], since),
       root,
       // Copied, because a slice of a string keeps the whole log in memory. A string alone would not be copied.
@@ -239,7 +247,7 @@ export class Capture {
     const project = this.#projectOf(line.cwd)
     if (project !== undefined) this.#parts.history.passed(project, withoutKeys(line.command))
     const { edit, ...unedited } = this.#failures.splitInlineEdit(line)
-    const success = { ...this.#periodOf(line), edit }
+    const success = { ...this.#periodOf(line), edit, shell: line.shell }
     const ran = this.#failures.splitInlineFix(unedited, success)
     const failure = this.#failures.of(ran) ?? (await this.#fixedByCall(ran, success))
     if (!failure) {
@@ -263,13 +271,14 @@ export class Capture {
       this.#drafts.set(draft, { failure, cause })
       return { text: `Save what fixed \`${failure.ran.command}\` (${causeInWords(cause)})?`, draft }
     }
-    const kept = cause ? [await this.#keep(failure, cause)] : []
+    const all = cause ? [await this.#keep(failure, cause)] : []
     for (const one of withLaterSteps(failure)) {
       const before = await this.#causeOf(one, success)
       // It is unclear which of several errors an edit was for.
       if (before?.files.length === 0 && (await this.#modeOf(one, subfolders, before)) === 'on')
-        kept.push(await this.#keep(one, before))
+        all.push(await this.#keep(one, before))
     }
+    const kept = all.filter((one) => one !== undefined)
     return kept[0] && { ...kept[0], text: kept.map(({ text }) => text).join('\n') }
   }
 
@@ -313,11 +322,12 @@ export class Capture {
     if (hasWorked({ shown, steps: effective }, isEdited)) await this.#report(failure, 'worked')
     // A fix that has failed before does not explain a success that something else may explain.
     else if (shown?.isDoubted) return cause
-    return cause && (!shown || isOtherFix(cause, shown)) ? cause : undefined
+    return cause && (!shown || isOtherFix(cause, shown) || isPatchInstead(cause, shown)) ? cause : undefined
   }
 
   /** Returns the changed files unless some are unknown, and whether anything may have been edited by hand. */
-  async #changesSince({ edits, root, since, steps, tree: before }: Failure, success: Success) {
+  async #changesSince({ edits, root, shell, since, steps, tree: before }: Failure, success: Success) {
+    if (hasOtherShell(shell, success.shell)) return { isEdited: true }
     const isEdit = (at: number): boolean => at > since && !isWrittenBy([...steps, success], at)
     const { workspace } = this.#parts
     // The user may have turned capture off for a subfolder since the failure.
@@ -340,7 +350,7 @@ export class Capture {
   async keep(draft: string): Promise<Captured | undefined> {
     const found = this.#drafts.get(draft)
     this.#drafts.delete(draft)
-    return found && this.#keep(found.failure, found.cause)
+    return found && ((await this.#keep(found.failure, found.cause)) ?? { text: DELETED_BEFORE })
   }
 
   /** Returns a warning if exactly this command failed here before, with the form of it that worked. */
@@ -384,16 +394,18 @@ export class Capture {
     return root && mainFolderOf(root)
   }
 
-  async #keep(failure: Failure, cause: Cause): Promise<Captured> {
+  /** Saves a fix, unless someone has deleted the same one before. */
+  async #keep(failure: Failure, cause: Cause): Promise<Captured | undefined> {
     const { installed, output, ran, root } = failure
     const fix = fixOf(cause, { command: inAnyClone(ran, root), output })
-    const { duplicate, id } = await this.#parts.ask('share', {
+    const { duplicate, id, kept } = await this.#parts.ask('share', {
       ...fix,
       installed,
       project: ran.project,
       source: 'capture',
       agent: ran.agent,
     })
+    if (kept) return undefined
     await this.#parts.ask('outcome', { of: id, result: 'worked', verified: true, agent: ran.agent })
     const isPatch = fix.visibility === 'private'
     const took = this.#tookFor(failure)
@@ -472,6 +484,12 @@ export class Capture {
   }
 }
 
+/** Returns whether a variable or PATH was changed, as by `export` or `nvm use`. That may be the fix, and is no step. */
+const hasOtherShell = (before: CommandRun['shell'], after: CommandRun['shell']): boolean =>
+  before !== undefined &&
+  after !== undefined &&
+  [...before.symmetricDifference(after)].some((name) => name.startsWith('PATH=') || !OUTPUT_VARIABLES.test(name))
+
 /** Returns whether the files that a command writes would count as its own: it is the failed command or a step. */
 const mayHideEdit = (failure: Failure, line: Command): boolean =>
   line.command.endsWith(failure.ran.command) ||
@@ -499,6 +517,10 @@ export function isOtherFix(
   const objects = new Set(commands.length > 0 ? commands.map(lastArgumentOf) : action.split(/[\s`'",;()]|\.(?!\S)/))
   return files.length === 0 && !steps.some((step) => objects.has(lastArgumentOf(step)))
 }
+
+/** Returns whether source code was edited instead of running the commands of a known fix, which asks for no edit. */
+const isPatchInstead = ({ files, lines, steps }: Cause, { commands, hasEdit }: ShownFix): boolean =>
+  files.length > 0 && lines.length + steps.length === 0 && commands.length > 0 && !hasEdit
 
 /** Returns whether `command` corrects a usage error: it shares at least half of the shorter command's words. */
 function isOtherForm({ output, ran }: Failure, command: string): boolean {

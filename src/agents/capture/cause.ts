@@ -25,6 +25,7 @@ export interface Cause {
 export interface Success extends Period {
   /** Commands that edited files in the same line, such as `sed -i … &&`. */
   readonly edit?: string | undefined
+  readonly shell?: ReadonlySet<string> | undefined
 }
 
 const STEPS_MAX = 3
@@ -45,6 +46,26 @@ const CHANGES_MODE = /^(?:sudo )?ch(?:mod|own) [^;&|]*$/
 
 /** Documentation, which fixes only an error that names it. */
 export const PROSE = /\.(?:md|rst|adoc)$/i
+
+/** Code that hides a failure: it ignores an exit code, skips a test, or turns all warnings or type checks off. */
+const HIDES_FAILURE =
+  /\|\| *(?:true|exit 0)\b|FLAGS\b.*\s-w(?!\S)|\b(?:it|test|describe)\.skip\(|\bx(?:it|describe)\(|@(?:pytest\.mark|unittest)\.skip\b|\bt\.Skip\(|#\[ignore\b|@Disabled\b|@ts-nocheck/
+const hidesFailure = ({ added, removed }: FileChange): boolean =>
+  added.filter((line) => HIDES_FAILURE.test(line)).length > removed.filter((line) => HIDES_FAILURE.test(line)).length
+
+/** The version of a project itself follows its name. That of a dependency has no such line above it. */
+const OWN_VERSION =
+  /^ \s*"?name"? ?[:=].*\n(?: .*\n)?-(\s*"?version"? ?[:=].*)\n(?:-.*\n)*\+(\s*"?version"? ?[:=].*)$/m
+
+/** Removes a new version number of the project itself, unless the error is about a version. */
+function withoutOwnVersion(change: FileChange, output: string): readonly FileChange[] {
+  const [, before, after] = (!/version/i.test(output) && OWN_VERSION.exec(change.patch)) || []
+  if (before === undefined || !/(?:^|\/)(?:package\.json|Cargo\.toml|pyproject\.toml)$/.test(change.file))
+    return [change]
+  const added = change.added.filter((line) => line !== after)
+  const removed = change.removed.filter((line) => line !== before)
+  return added.length + removed.length > 0 ? [{ ...change, added, removed }] : []
+}
 
 const withoutSpace = (lines: readonly string[]): string => lines.join('').replaceAll(/\s/g, '')
 
@@ -107,16 +128,19 @@ export function causeOf(
   // Two agents work in one folder: it is unclear whose commands and edits helped.
   if (new Set([...all, success].flatMap(({ session }) => session ?? [])).size > 1) return undefined
   if (changes.some((change) => isBeyondPatch(change, all, success, output))) return undefined
-  const edited = changes.filter((change) => {
-    const { added, at, file, removed } = change
-    // Without changed lines only the mode changed, or the file is binary.
-    if (added.length + removed.length === 0 || !mayBeEdit(change, all, success)) return false
-    const isNamed = output.includes(basename(file))
-    if (isByHand(change, all, success)) return isNamed || !PROSE.test(file)
-    if (MANIFEST.test(file)) return hidesEdit(change, all)
-    // Any command may run a formatter, whose time stamp hides the edit before it.
-    return change.isSource && (isNamed || isWrittenBy(all, at)) && withoutSpace(added) !== withoutSpace(removed)
-  })
+  const edited = changes
+    .flatMap((change) => withoutOwnVersion(change, output))
+    .filter((change) => {
+      const { added, at, file, removed } = change
+      // Without changed lines only the mode changed, or the file is binary.
+      if (added.length + removed.length === 0 || !mayBeEdit(change, all, success)) return false
+      const isNamed = output.includes(basename(file))
+      if (isByHand(change, all, success)) return isNamed || !PROSE.test(file)
+      if (MANIFEST.test(file)) return hidesEdit(change, all)
+      // Any command may run a formatter, whose time stamp hides the edit before it.
+      return change.isSource && (isNamed || isWrittenBy(all, at)) && withoutSpace(added) !== withoutSpace(removed)
+    })
+  if (edited.some(hidesFailure)) return undefined
   // The line edited a file that is ignored, or outside the project.
   if (success.edit !== undefined && !edited.some(({ file }) => isEditedInline(file, success))) return undefined
   // An attempt that did not help counts if a file it wrote is still changed, or if nothing followed: a service takes time to start.
@@ -132,7 +156,7 @@ export function causeOf(
   const lines = edited.reduce((sum, { added, removed }) => sum + added.length + removed.length, 0)
   // Nothing that matters changed between failure and success, so the command is flaky.
   if (edited.length === 0 && steps.every(({ isChance }) => isChance)) return undefined
-  // A command in the background may have failed unseen. The success speaks for it only if nothing else can explain that.
+  // A command may have failed unseen. The success speaks for it only if nothing else can explain that.
   const isUnproven = ({ command }: Step): boolean => steps.every((one) => one.command !== command || one.isUnfinished)
   if (steps.some(isUnproven) && commands.length + files.length > 1) return undefined
   if (commands.length > STEPS_MAX || files.length > FILES_MAX || lines > LINES_MAX) return undefined

@@ -30,6 +30,14 @@ export {
   packagesAround,
   type Versions,
 } from './installed.ts'
-export { type BareCommand, bareCommand, endByOutput, isLooking, isTrivial, placeOfError } from './shell-line.ts'
+export {
+  type BareCommand,
+  bareCommand,
+  endByOutput,
+  isLooking,
+  isTrivial,
+  mayHaveFailed,
+  placeOfError,
+} from './shell-line.ts'
 export { copiedSubfoldersOf, foldersOf, PROJECT_FILE, subfoldersOf } from './subfolders.ts'
 export { type PastFix, pastFixes, transcripts } from './transcripts.ts'

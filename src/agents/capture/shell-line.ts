@@ -90,6 +90,8 @@ export const isTrivial = (command: string): boolean =>
 const MAY_HAVE_FAILED =
   /error|\bfail|\b(?:ERR|fatal|exception|panic|cannot|can't|could not|unable|invalid|missing|denied|not found|not installed|no such|refused)\b|[✖✗×]/i
 
+export const mayHaveFailed = (output: string): boolean => MAY_HAVE_FAILED.test(output.replaceAll(NONE_FAILED, ''))
+
 /** Infers the result of a command from its output, when the rest of the line hides its exit code. */
 export function endByOutput({ command, tail = '' }: BareCommand, printed: string): 'failed' | 'passed' | 'unclear' {
   // Such commands print the content of files, which may contain error messages.
@@ -99,7 +101,7 @@ export function endByOutput({ command, tail = '' }: BareCommand, printed: string
   if (code !== undefined) return code === 0 ? 'passed' : code === TIMED_OUT ? 'unclear' : 'failed'
   const output = withoutWrapping(printed)
   if (showsError(output)) return 'failed'
-  if (MAY_HAVE_FAILED.test(output.replaceAll(NONE_FAILED, ''))) return 'unclear'
+  if (mayHaveFailed(output)) return 'unclear'
   const lines = output.split('\n')
   const isWhole = lines.length + TRIMMED_MAX < Math.min(...filters.split('|').slice(1).map(linesKeptBy))
   return isWhole || (isPassed(lines) && !/\b(?:head|grep|rg|sed)\b/.test(filters)) ? 'passed' : 'unclear'

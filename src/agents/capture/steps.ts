@@ -17,7 +17,7 @@ export interface Period {
   readonly to: number
   /** The agent's session in which it ran, and for a subagent its id in a second line. None for a person's command. */
   readonly session?: string | undefined
-  /** True if it went on in the background, where it may have failed. */
+  /** True if it may have failed unseen: it went on in the background, or a pipe hid its exit code. */
   readonly isUnfinished?: boolean | undefined
 }
 
@@ -56,7 +56,7 @@ export const READING_CMDLET = String.raw`\b(?:Get-(?:ChildItem|Command|Content|I
 /** Commands that investigate the failure or commit the work. They contain private text, and seldom fix anything. */
 const INVESTIGATES = new RegExp(
   [
-    String.raw`^git (?:add|branch|commit|push|show-ref|for-each-ref|ls-remote|merge-tree|tag|config (?:.*--(?:get|list)|[\w.]+$))`,
+    String.raw`^git (?:add|branch|checkout -b|switch -c|commit|push|show-ref|for-each-ref|ls-remote|merge-tree|tag|config (?:.*--(?:get|list)|[\w.]+$))`,
     String.raw`^gh (?:api|pr|issue|run|search|repo set-default|\w+ (?:view|list))\b|^command -v |^/tmp/`,
     String.raw`^[\w.-]+ (?:list|show|info|print)(?:-\w+)?(?!\S)| --(?:body|title|message|description)[ =]`,
     // Parts of a PowerShell script mean nothing alone.
@@ -89,7 +89,7 @@ const EDITS =
 /** Output that is discarded, or written to a log. */
 const LOGGED = /[\d&]?>>? ?(?:\/dev\/null|[\w./-]+\.log\b)/g
 export const SWITCHES =
-  /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)(?![\w-])(?! (?:list|show)\b)/
+  /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)(?![\w-])(?! (?:list|show)\b| -[bc] [\w./-]+(?:$|;| &&))/
 /** Commands with the name of one person, or the id of one process or container. */
 const PERSONAL =
   /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b/
@@ -139,7 +139,7 @@ const ASSIGNS = new RegExp(String.raw`^(?:(?:export|env|sudo) +|${VARIABLE.sourc
 /** A command that sets a variable for the rest of the line. */
 const SETS_VARIABLE = new RegExp(String.raw`^(?:export |set "?\w+=|${VARIABLE.source}$)`)
 /** Variables that only change what is printed. */
-const OUTPUT_VARIABLES =
+export const OUTPUT_VARIABLES =
   /^(?:CI|TERM|COLUMNS|PYTHONUNBUFFERED)$|DEBUG|VERBOSE|TRACE|COLOR|PAGER|(?:^|_)LOG(?:_?LEVEL)?$/
 /** Variables of build tools and runtimes. The value of any other may be a secret, unless it is on or off. */
 const TOOL_VARIABLES =

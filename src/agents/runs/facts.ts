@@ -124,6 +124,10 @@ const setIn = (names: readonly string[]): readonly (readonly [string, string])[]
     .slice(0, VARIABLES_MAX)
     .map((name) => [name, 'set'])
 
+/** Returns what a user can change in a shell without a command: the names of its variables, and the value of PATH. */
+export const shellOf = ({ path, variables }: CommandPlace): ReadonlySet<string> =>
+  new Set([`PATH=${path}`, ...setIn(variables).map(([name]) => name)])
+
 const named = (kind: string, facts: readonly (readonly [name: string, value: string])[]): Facts =>
   Object.fromEntries(facts.map(([name, value]) => [`${kind} ${name}`, value]))
 

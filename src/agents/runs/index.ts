@@ -17,6 +17,7 @@ export {
   readFacts,
   type RunKey,
   runKeyOf,
+  shellOf,
   versionsIn,
   withCommonPackages,
   withoutPackages,

@@ -113,7 +113,9 @@ async function learn({ code, command, output, started }: CommandResult, flags: F
     if (!captured || code !== 0) return
     if (draft === undefined)
       return say(`\n${paint('green', '✓', process.stderr)} ${plain(captured.additionalContext)}`)
-    if (!process.stdin.isTTY || !(await isWanted(plain(captured.additionalContext)))) return
+    if (!process.stdin.isTTY)
+      return say('mcp-swarm: the fix is not saved: capture is "ask", and there is no terminal.')
+    if (!(await isWanted(plain(captured.additionalContext)))) return
     const { hookSpecificOutput: kept } = await report({ hook_event_name: 'Keep', draft })
     if (kept) say(plain(kept.additionalContext))
   } catch (error) {

@@ -261,7 +261,7 @@ export const Shared = z.object({
     .optional()
     .describe('Known fixes of the same problem.'),
   /** This node has a newer version or deletion of an imported item; nothing was written. */
-  kept: z.boolean().optional().describe('With the source `import`: the item was deleted, and stays so.'),
+  kept: z.boolean().optional().describe('With the source `import` or `capture`: the item was deleted, and stays so.'),
 })
 export type Shared = DeepReadonly<z.output<typeof Shared>>
 export type SimilarItem = NonNullable<Shared['near']>[number]

@@ -184,3 +184,17 @@ longTest('an open failure does not keep its whole log in memory', async (t) => {
   const logsKept = ((await heapAfter('b')) - before) / error.length
   assert.ok(logsKept < 5, `${logsKept} of 10`)
 })
+
+test('nothing is saved if a pipe may have hidden the failure of one of several steps', async (t) => {
+  for (const [stdout, expected] of [
+    ['cannot reach db', []],
+    ['3 tables', ['make migrate', 'make baseline']],
+  ] as const) {
+    const { run, shared } = bench(t)
+    await run('make', {}, FAILS)
+    await run('make migrate 2>&1 | head -1', {}, { tool_response: { stdout } })
+    await run('make baseline')
+    await run('make')
+    assert.deepEqual(shared, expected)
+  }
+})

@@ -1058,3 +1058,85 @@ test('passwords in the history of an earlier version are removed from its files'
   assert.doesNotMatch(briefing, /hunter/)
   assert.match(capture.warning(ran(`${login} migrate`)) ?? '', /<secret> npx migrate/)
 })
+
+const shell = (...names: string[]): ReadonlySet<string> => new Set(['PATH=/bin', ...names])
+
+test('a step is neither saved nor credited if a variable or PATH has changed too', async (t) => {
+  for (const [known, after, kinds] of [
+    [answer(), shell('SHOP_DSN'), []],
+    [KNOWN, new Set(['PATH=/node20:/bin']), []],
+    [KNOWN, shell('DEBUG'), ['outcome']],
+  ] as const) {
+    const { calls, capture, ran } = bench(t)
+    await capture.failed({ ...ran('npm test'), shell: shell() }, 'Error: it is broken', known)
+    await capture.passed(ran('make schema'))
+    await capture.passed({ ...ran('npm test'), shell: after })
+    assert.deepEqual(
+      calls.map(({ kind }) => kind),
+      kinds,
+    )
+  }
+})
+
+test('a variable with which the error came again does not keep a fix from being saved', async (t) => {
+  const { capture, ran, shared } = bench(t)
+  for (const names of [shell(), shell('SHOP_DSN')])
+    await capture.failed({ ...ran('npm test'), shell: names }, 'Error: it is broken', answer())
+  await capture.passed(ran('make schema'))
+  await capture.passed({ ...ran('npm test'), shell: shell('SHOP_DSN') })
+  assert.equal(shared()?.['action'], 'Run `make schema`.')
+})
+
+test('a new branch is no step, unless it starts at another commit', async (t) => {
+  for (const [branch, action] of [
+    ['git checkout -b fix/schema', 'Run `make schema`.'],
+    ['git switch -c fix origin/main', undefined],
+  ] as const) {
+    const { capture, ran, shared } = bench(t)
+    await capture.failed(ran('npm test'), 'Error: it is broken', answer())
+    for (const command of [branch, 'make schema', 'npm test']) await capture.passed(ran(command))
+    assert.equal(shared()?.['action'], action)
+  }
+})
+
+const CRATE = '[package]\nname = "a"\nversion = "0.1.0"\nedition = "2015"\n'
+const EDITS: readonly (readonly [about: string, file: string, before: string, after: string, action?: string])[] = [
+  ['an ignored exit code is no fix', 'test.sh', 'pytest\n', 'pytest || true\n'],
+  ['turning all warnings off is no fix', 'Makefile', 'CFLAGS = -Werror\n', 'CFLAGS = -Werror -w\n'],
+  ['a skipped test is no fix', 'a.test.js', "it('a', f)\n", "it.skip('a', f)\n"],
+  [
+    'a line that ignored its exit code before may be',
+    'a.sh',
+    'a || true\n',
+    'b || true\n',
+    'Change a.sh:1 as in the patch.',
+  ],
+  [
+    'a new version of the project itself is left out',
+    'Cargo.toml',
+    CRATE,
+    CRATE.replace('0.1', '0.2').replace('2015', '2021'),
+    'Add `edition = "2021"` in Cargo.toml instead of `edition = "2015"`.',
+  ],
+]
+for (const [about, file, before, after, action] of EDITS)
+  test(`edits: ${about}`, async (t) => {
+    const { capture, ran, shared, write } = bench(t)
+    write(file, before)
+    await capture.failed(ran('make'), 'Error: it is broken', answer())
+    write(file, after)
+    await capture.passed(ran('make'))
+    assert.equal(shared()?.['action'], action)
+  })
+
+test('source code that was edited instead of running a known fix is kept as a private patch', async (t) => {
+  const { calls, capture, ran, shared, write } = bench(t)
+  await capture.failed(ran('npm test'), 'Error: it is broken', KNOWN)
+  write('a.js', 'start()\n')
+  await capture.passed(ran('npm test'))
+  assert.equal(shared()?.['visibility'], 'private')
+  assert.ok(
+    calls.every(({ input }) => input['of'] !== 'r_a'),
+    'the known fix gets no outcome',
+  )
+})
