@@ -280,7 +280,7 @@ function wordsRisk(program: string, args: readonly string[], fetched: boolean, d
   const inner = (words: readonly string[]): Risk => innerRisk(words, fetched, depth)
   const joined = ` ${args.join(' ')} `
   charsLeft -= joined.length
-  if (charsLeft < 0) return 'destructive'
+  if (charsLeft < 0 || emptiesDatabase(program, joined)) return 'destructive'
   if (ROOT.test(program))
     return asRoot(program === 'su' ? codeOf(args, depth) : inner(withoutFlags(program, args)), joined)
   if (program === 'start-process') {
@@ -323,6 +323,16 @@ function tableRisk(program: string, joined: string): Risk {
   const rule = PROGRAMS.get(program)?.find(([pattern]) => pattern.test(joined))
   return rule?.[1] ?? BASE.get(program) ?? (!PROGRAMS.has(program) && REMOVES.test(joined) ? 'destructive' : 'writes')
 }
+
+const TASK_RUNNERS = /^(?:npm|pnpm|yarn|bun|make|just|task|composer|(?:ba)?sh)$/
+const EMPTIES = '(?:drop|reset|wipe|destroy|purge|nuke|fresh|recreate|truncate)'
+/** The name of a task or script that empties a database: `db:reset`, `reset-db.sh`. */
+const DATABASE_TASK = new RegExp(
+  String.raw`[\s/:_-](?:(?:db|database|prisma)[:_-](?:migrate[:_-])?${EMPTIES}|${EMPTIES}[:_-](?:db|database))[\s.:_-]`,
+)
+
+const emptiesDatabase = (program: string, joined: string): boolean =>
+  DATABASE_TASK.test(TASK_RUNNERS.test(program) && !/\s(?:install|add|i)\s/.test(joined) ? joined : ` ${program} `)
 
 /** A subcommand that deletes in most programs: `sqlx database drop`, `eksctl delete cluster`. Caches do not count. */
 const REMOVES =

@@ -555,3 +555,16 @@ test('psql runs no piped statements when it lists the databases', () => {
   for (const client of ['psql -o -l', 'psql -- shop -l', 'psql -L log', 'sqlcmd -l 5'])
     assert.equal(riskOf(`cat a | ${client}`), 'destructive', client)
 })
+
+test('a task or script that is named after emptying a database is destructive', () => {
+  for (const command of [
+    'npm run db:reset',
+    'make db-drop',
+    'yarn test:db:wipe',
+    './scripts/reset-db.sh',
+    'sh bin/db_reset.sh',
+  ])
+    assert.equal(riskOf(command), 'destructive', command)
+  for (const command of ['npm run db:migrate', 'make db-dropdown', 'npm install db-reset', 'cat reset-db.sh'])
+    assert.notEqual(riskOf(command), 'destructive', command)
+})
