@@ -252,22 +252,28 @@ longTest('ci reports that a known fix worked only on the branch that failed', as
   const git = (...args: string[]): unknown =>
     execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd, stdio: 'ignore' })
   git('init')
-  git('commit', '--allow-empty', '-m', 'begin')
+  const commit = (name: string, text: string): void => {
+    writeFileSync(join(cwd, name), text)
+    git('add', '.')
+    git('commit', '-m', 'change')
+  }
+  commit('state', 'sealed')
   const error = 'Error: the ledger of the shop is sealed'
-  await home.cli(['share', '--error', error, '--action', 'Open it'])
+  await home.cli(['share', '--error', error, '--action', 'Set it to `open`'])
   const build = async (ref: string): Promise<string> => {
     const env = { RUNNER_TEMP: home.dir, GITHUB_REF: ref }
-    return (await home.cli(['ci', '--', 'sh', '-c', `test -f open || { echo "${error}"; exit 1; }`], { cwd, env }))
-      .stderr
+    return (
+      await home.cli(['ci', '--', 'sh', '-c', `grep -q open state || { echo "${error}"; exit 1; }`], { cwd, env })
+    ).stderr
   }
   assert.match(await build('a'), /known fix/)
-  writeFileSync(join(cwd, 'open'), '')
+  commit('state', 'open')
   assert.doesNotMatch(await build('b'), /reported/)
   assert.match(await build('a'), /reported that k_\w+ worked/)
 
   await home.cli(['share', '--error', error, '--action', 'Ask the accountant to unseal it'])
-  rmSync(join(cwd, 'open'))
+  commit('state', 'sealed')
   assert.match(await build('a'), /accountant/)
-  writeFileSync(join(cwd, 'open'), '')
+  commit('state', 'open')
   assert.doesNotMatch(await build('a'), /reported/, 'either fix may have been applied')
 })

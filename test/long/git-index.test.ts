@@ -35,7 +35,7 @@ test("ci, forecast and import leave the user's index alone, and ci sees an edit 
   assert.match(await cli('forecast'), /^0 packages changed/)
 
   const error = 'Error: the ledger of the shop is sealed'
-  await cli('share', '--error', error, '--action', 'Open it')
+  await cli('share', '--error', error, '--action', 'Add `open` to it')
   const build = (): Promise<string> => cli('ci', '--', 'sh', '-c', `test -f ../open || { echo "${error}"; exit 1; }`)
   const rows = 'a row of the ledger\n'.repeat(100_000)
   write('ledger', rows)

@@ -1,13 +1,12 @@
-import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { environmentOf } from '../../agents/capture/index.ts'
 import { projectHere, relativePath } from '../../common/files/index.ts'
-import { asSwarmError, joinLines, projectName, shortHash } from '../../common/index.ts'
+import { asSwarmError, joinLines, projectName } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
 import { answerForTerminal, commandText } from '../../render/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
+import { forgetShown, keepShown, reportSuccess } from '../ci-outcome.ts'
 import { annotate, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
 import type { Flags } from '../commands.ts'
 import { say, terminal, withNext } from '../print.ts'
@@ -16,28 +15,16 @@ import { runBare } from './run.ts'
 
 const NOTHING: Answer = { verdict: 'nothing', match: 'none', problem: null, fixes: [], more: 0, receipt: null }
 
-/** The known fix shown for a failure, kept until the command succeeds on the same branch with changed files. */
-interface ShownFix {
-  readonly receipt: string
-  readonly item: string
-  readonly files: string
-  readonly branch: string
-}
-
 /** Runs a build command, and annotates its failure with the known fix. It never starts a node. */
 export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<number> {
   const { code, isStopped, printed } = await runBare(words, { pty: false })
   const command = words.join(' ')
-  const note = join(
-    process.env['RUNNER_TEMP'] || tmpdir(),
-    `mcp-swarm-ci-${shortHash(`${process.cwd()}\n${command}`, 16)}.json`,
-  )
   const issues: Issue[] = []
   try {
     if (isStopped) return code
     const post = postTo(flags)
     if (code === 0) {
-      await reportSuccess(note, post)
+      await reportSuccess(command, post)
       return code
     }
     const output = printed()
@@ -50,8 +37,8 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
     if (fix?.band !== 'known') return code
     issues.push(issueOf(fix, annotateFix(fix), output))
     // A later success does not say which of several known fixes was applied.
-    if (others.some(({ band, starter }) => band === 'known' && !starter)) rmSync(note, { force: true })
-    else if (answer.receipt !== null) keepShown(note, answer.receipt, fix)
+    if (others.some(({ band, starter }) => band === 'known' && !starter)) forgetShown(command)
+    else if (answer.receipt !== null) keepShown(command, answer.receipt, fix)
   } catch (error) {
     warn(error)
   } finally {
@@ -119,46 +106,6 @@ export function issueOf({ id, title }: Fix, text: string, output: string): Issue
 }
 /** The lookbehind keeps the search linear: a word is tried from its start only. */
 const PLACE = /(?<![\w@.+/-])((?:[\w@.+-]*\/)*[\w@.+-]+\.\w+)(?::|\(|", line )(\d+)/g
-
-function keepShown(note: string, receipt: string, { id }: Fix): void {
-  const shown: ShownFix = { receipt, item: id, files: workingTreeHash(), branch: branchHere() }
-  writeFileSync(note, JSON.stringify(shown), { mode: 0o600 })
-}
-
-/** Reports that the fix worked, if the files of its branch changed since the failure. */
-async function reportSuccess(note: string, post: Post | undefined): Promise<void> {
-  if (!post || !existsSync(note)) return
-  const { branch, files, item, receipt } = JSON.parse(readFileSync(note, 'utf8')) as ShownFix
-  if (branch !== branchHere()) return
-  rmSync(note)
-  if (files === workingTreeHash()) return
-  await post('/v1/outcomes', { receipt, item, result: 'worked', verified: true, agent: 'mcp-swarm ci' })
-  say(`mcp-swarm ci: reported that ${item} worked`)
-}
-
-/** Returns the output of a Git command, or an empty text if it fails. */
-function git(...args: readonly string[]): string {
-  try {
-    return execFileSync('git', ['--no-optional-locks', ...args], {
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-      maxBuffer: Infinity,
-    })
-  } catch {
-    return ''
-  }
-}
-
-/** Uses `diff-index`, because `git diff` rewrites the index and runs the user's diff programs. */
-const workingTreeHash = (): string =>
-  shortHash(git('rev-parse', 'HEAD') + git('diff-index', '--patch', 'HEAD', '--') + git('status', '--porcelain'), 16)
-
-/** Build servers check out a commit, and name its branch in a variable. */
-const BRANCH_VARIABLES = `GITHUB_REF CI_COMMIT_REF_NAME BRANCH_NAME GIT_BRANCH BUILD_SOURCEBRANCH CIRCLE_BRANCH
-  BUILDKITE_BRANCH BITBUCKET_BRANCH`.split(/\s+/)
-
-const branchHere = (): string =>
-  BRANCH_VARIABLES.map((name) => process.env[name]).join() + git('branch', '--show-current')
 
 /** The repository's URL on GitLab, Jenkins, Azure Pipelines, CircleCI, Buildkite and Bitbucket. */
 const URL_VARIABLES = `CI_PROJECT_URL GIT_URL BUILD_REPOSITORY_URI CIRCLE_REPOSITORY_URL BUILDKITE_REPO

@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { keepShown, reportSuccess } from '../../../src/cli/ci-outcome.ts'
+import type { Fix } from '../../../src/engine/index.ts'
+import { scratch } from '../../support/storage.ts'
+
+const INSTALL = { action: 'Install it', commands: [{ run: 'npm install --save-dev left-pad@1' }] }
+const PATCH = {
+  action: 'Change a.py as in the patch',
+  patch: '--- a/a.py\n+++ b/a.py\n@@ -1 +1 @@\n-x = 0\n+x = 1\n',
+}
+
+const CASES: readonly (readonly [solution: Fix['solution'], file: string, text: string, isReported: boolean])[] = [
+  [INSTALL, 'package.json', '"left-pad": "^1.3.0"', true],
+  [INSTALL, 'README.md', 'We use left-pad.', false],
+  [INSTALL, 'a.js', 'pad()', false],
+  [{ action: 'Build first', commands: [{ run: 'make schema' }] }, 'ci.yml', '- run: make schema', true],
+  [{ action: 'Use Python 3.8' }, '.python-version', '3.8', true],
+  [{ action: 'Use Python 3.8' }, 'a.py', 'print(13.8)', false],
+  [{ action: 'Pin it in requirements.txt' }, 'requirements.txt', 'six==1.2', true],
+  [{ action: 'Ask the accountant, e.g. by mail' }, 'b.py', '# e.g. this', false],
+  [PATCH, 'a.py', 'x = 2', false],
+  [PATCH, 'a.py', 'x = 1', true],
+]
+
+test('a build that passes again counts for the known fix only if something that it names has changed', async (t) => {
+  const [cwd, before] = [scratch(t), process.cwd()]
+  process.chdir(cwd)
+  t.after(() => process.chdir(before))
+  t.mock.method(process.stderr, 'write', () => true)
+  execFileSync('git', ['init', '--quiet'])
+  for (const [solution, file, text, isReported] of CASES) {
+    keepShown('make', 'r_a', { id: 'k_aaaaaaaaaaaaaaaa', solution } as Fix)
+    writeFileSync(join(cwd, file), `${text}\n`)
+    execFileSync('git', ['add', '.'])
+    const posted: string[] = []
+    await reportSuccess('make', (async (path: string) => posted.push(path)) as never)
+    assert.deepEqual(posted, isReported ? ['/v1/outcomes'] : [], `${solution?.action}: ${file}`)
+  }
+})
