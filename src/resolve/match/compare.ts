@@ -12,6 +12,7 @@ import {
   decidingParams,
   hasNames,
   haveSameValues,
+  NAMING,
   namesChecksum,
   namesDiffer,
   phrasesDiffer,
@@ -69,6 +70,8 @@ export interface Comparison {
    * may give it, so this holds only for an item that matches by a short title: "npm install".
    */
   readonly isAboutOtherLine: boolean
+  /** The item is for another error, and shares only the paths, frames or runner of a project. */
+  readonly sharesOnlySetting: boolean
   /** The item is a long note that shares only words with the text: neither a fingerprint nor its title or a quote. */
   readonly isLongNote: boolean
   /** A long note has most words of the message, or is far ahead of all other candidates. */
@@ -173,12 +176,27 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     isQuoted: match.isSample && question.repeats(variant.template),
     isAround: item.isAround,
     isAboutOtherLine: item.isAround && item.levels.size === 0 && (question.isClear || isByShortTitle),
+    sharesOnlySetting: match.isSample && sharesOnlySetting(question, item, match),
     isLongNote: isLong && item.isByWords && match.alike < SIMILAR_TITLE_MIN,
     standsOut: item.standsOut,
     libraries: item.libraries,
     features: featuresOf(question, item, variant, match),
   }
 }
+
+/** Returns whether both errors are in the user's own code, and neither has the message or a name of the other. */
+const sharesOnlySetting = (
+  { detail, isClear, params, templateWords: asked }: Question,
+  { isByWords, stored: { meta, words } }: ItemMatch,
+  { alike, isSameTemplate, stated }: MessageMatch,
+): boolean =>
+  isClear &&
+  isByWords &&
+  [detail.thrower, meta.shown?.thrower].every((thrower) => thrower?.line !== undefined) &&
+  alike === 0 &&
+  !isSameTemplate &&
+  !params.some(({ kind, value }) => NAMING.has(kind) && meta.faces[0]?.params.some((one) => one.value === value)) &&
+  Math.max(stated, shareIn(asked, words)) < STATED_MIN
 
 /** Decides whether a variant is the asked error (`isSame`), even with the same values (`isExact`), or a look-alike. */
 function compareMessage(question: Question, { around, hasFailed, levels, stored }: ItemMatch, variant: Variant) {
@@ -212,7 +230,7 @@ const rewords = (
   sample.type === primary?.type &&
   // An object in JSON and a status of gRPC are masked without a parameter, so they cannot be compared.
   !/\{|rpc error: /.test(primary?.message ?? '') &&
-  haveSameValues(params, sample.params) &&
+  haveSameValues(params, sample.params, sample.template) &&
   (shareIn(message, vocabulary) < 1 || namesDiffer(params, sample.params))
 
 const workedFor = ({ names }: Question, { confirmed = [], isForAnyName }: Variant): boolean =>

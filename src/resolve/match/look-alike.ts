@@ -217,7 +217,8 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   const needsLocation = (): boolean =>
     isNameless &&
     (weightOf(asked) < SHARED_REASON_WEIGHT_MIN || UNEXPECTED.test(`${type}: ${message}`) || hasManyCauses())
-  const hasContext = weightOf([...vocabulary]) - weightOf(hashesOf(detail.message)) >= DISTINCTIVE_WEIGHT_MIN
+  const messageWords = new Set(hashesOf(detail.message))
+  const hasContext = weightOf([...vocabulary]) - weightOf([...messageWords]) >= DISTINCTIVE_WEIGHT_MIN
 
   // Every test runner prints the name of the failed test somewhere, also one whose heading no rule reads.
   const surroundings = lazily(() => stableWords(detail.context))
@@ -275,9 +276,14 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     (service !== undefined && differ(service, unreachedService(own ?? variant))) ||
     (!isConfirmed && !hasSameClient(shown) && hasUnrelatedPort({ params, template }, own ?? variant))
 
+  /** The title is about the message in general. That of a fault in the user's code may only repeat the code above it. */
+  const isAboutMessage = ({ isUntitled, thrower: theirs, title, titled }: Shown): boolean =>
+    !isUntitled &&
+    (isFault && theirs?.line !== undefined ? shareIn(unpackWords(title), messageWords) : titled) >= TITLED_MIN
+
   /** The message has many causes, and its context differs. */
   const hasOtherCause = ({ around, variant, isConfirmed, isExact, shown, words }: Compared): boolean =>
-    (shown.isUntitled || shown.titled < TITLED_MIN) &&
+    !isAboutMessage(shown) &&
     ((isBareReason && !isExact) ||
       (target !== undefined && !isConfirmed && differ(target, targetOf(variant.params))) ||
       ((isVerdict || VERDICT.test(variant.template) || (isFault && thrower === undefined)) && around < AROUND_MIN) ||
@@ -322,9 +328,13 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     return statementsDiffer({ statements, words: vocabulary }, { statements: theirs, words })
   }
 
+  /** A message with the same code may be a translation. */
+  const hasSameCode = ({ code }: Variant): boolean => code !== undefined && code === primary?.code
+
   /** A program prints the same message for the same fault, so other words in the same surroundings are its next error. */
-  const isNextError = ({ around, variant }: Compared): boolean => {
-    if (around < SAME_PLACE_MIN || tool === '' || tool !== variant.tool) return false
+  const isNextError = ({ around, shown, variant }: Compared): boolean => {
+    const isInSameFile = thrower?.line !== undefined && thrower.file === shown.thrower?.file && !hasSameCode(variant)
+    if ((around < SAME_PLACE_MIN && !isInSameFile) || tool === '' || tool !== variant.tool) return false
     const theirs = templateWords(variant.template)
     const isContained = asked.every((word) => theirs.includes(word)) || theirs.every((word) => asked.includes(word))
     return !isContained && similarity(asked, theirs) < REWORDED_MIN
@@ -332,8 +342,6 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
 
   return (compared) => {
     const theirs = templateWords(compared.variant.template)
-    // A message with a code may be a translation.
-    const hasSameCode = primary?.code !== undefined && primary.code === compared.variant.code
     return (
       isMavenSummary ||
       differ(version, compared.shown.version) ||
@@ -350,7 +358,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherValues(compared) ||
       hasOtherReason(compared) ||
       isNextError(compared) ||
-      (!hasSameCode && clausesDiffer(template, compared.variant.template)) ||
+      (!hasSameCode(compared.variant) && clausesDiffer(template, compared.variant.template)) ||
       differInNegation(template, compared.variant.template) ||
       differInReason(asked, theirs) ||
       differInOneWord(template, compared.variant.template, vocabulary, compared.words)

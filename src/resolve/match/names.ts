@@ -83,14 +83,25 @@ function isSameFile(a: string, b: string): boolean {
   return shared >= (isSettings(ours[0] ?? '') ? 1 : 2) && !areSiblings && !isInstalled
 }
 
+const MISSING_COLUMN = /(?:no such|unknown) column:? <q>|\bcolumn <q> does not exist/i
+/** An alias of a table, which differs between queries: `o.`, `t0.`, `o1_0.`. */
+const ALIAS = /^(?:[a-z]{1,2}|[a-z]+\d\w*)\./i
+
+/** Returns whether two names are one column. A query may leave out its table: `orders.paid_at`, `o.paid_at`, `paid_at`. */
+function isSameColumn(a: string, b: string): boolean {
+  const [ours = '', theirs = ''] = [a, b].map((name) => name.replace(ALIAS, ''))
+  return ours === theirs || ours.endsWith(`.${theirs}`) || theirs.endsWith(`.${ours}`)
+}
+
 /** Returns whether two messages have the same values in the same places. Python before 3.10 omits a method's class. */
-export const haveSameValues = (ours: readonly Param[], theirs: readonly Param[]): boolean =>
+export const haveSameValues = (ours: readonly Param[], theirs: readonly Param[], template = ''): boolean =>
   ours.length === theirs.length &&
   ours.length < PARAMS_MAX &&
   ours.every(({ kind, value }, at) => {
     const other = theirs[at]?.value ?? ''
     if (value === other) return true
     if (kind === 'path' || kind === 'url') return isSameFile(value, other)
+    if (MISSING_COLUMN.test(template) && isSameColumn(value, other)) return true
     return kind === 'function' && (withoutClass(value) === other || withoutClass(other) === value)
   })
 

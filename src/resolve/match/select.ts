@@ -44,7 +44,7 @@ const isChanceMatch = ({
 function isShown({ best, candidate, confidence }: ScoredCandidate): boolean {
   const { isUnlike, levels, features } = best
   if (candidate.score <= 0 && levels.size === 0) return false
-  if (best.isLongNote && !best.standsOut) return false
+  if (best.sharesOnlySetting || (best.isLongNote && !best.standsOut)) return false
   if (confidence < CHANCE_CONFIDENCE_MIN && isChanceMatch(best)) return false
   if (confidence >= POSSIBLE_MIN) return true
   // All tracebacks of one tool have words in common.

@@ -43,9 +43,12 @@ interface Place {
   /** The function, if the frame names one. */
   readonly routine?: string | undefined
 }
-/** The function in a frame of Python, JavaScript, the JVM, .NET or Ruby. Short names are those of minified code. */
+/**
+ * The function in a frame of Python, JavaScript, the JVM, .NET or Ruby. TAP leaves out the `at`. Short names are those of
+ * minified code.
+ */
 const ROUTINE =
-  /", line \d+, in (?<name>\w{3,200}|<module>)$|^\s*at (?:async |new )?(?:[^\s(]{0,300}\.)?(?<name>[\w$]{3,200}) ?\(|:in [`'](?:block in )?(?:[\w:]{1,200}[#.])?(?<name>\w{3,200})/
+  /", line \d+, in (?<name>\w{3,200}|<module>)$|^\s*(?:at |(?=\S{1,300} \((?:file:|[A-Z]:)?[/\\]))(?:async |new )?(?:[^\s(]{0,300}\.)?(?<name>[\w$]{3,200}) ?\(|:in [`'](?:block in )?(?:[\w:]{1,200}[#.])?(?<name>\w{3,200})/
 /** Go names the function in the line above its file. */
 const GO_ROUTINE = /^\S{1,300}\.(?<name>\w{3,200})\(/
 

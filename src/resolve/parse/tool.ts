@@ -146,7 +146,11 @@ export const continued: ContextReader = (draft, lines, at) => {
 /** Interprets the label in brackets: a code in `Error [ERR_X]`, the actual type in `DOMException [TimeoutError]`. */
 export function typeAndCode(type: string, label = ''): Pick<Draft, 'code' | 'type'> {
   const isCode = /^[A-Z][A-Z0-9_]+$/.test(label)
-  return { type: label === '' || isCode ? shortType(type) : label, code: isCode ? label : undefined }
+  // The test runner of Node.js prints `TypeError [Error]` for an error with a code.
+  return {
+    type: label === '' || label === 'Error' || isCode ? shortType(type) : label,
+    code: isCode ? label : undefined,
+  }
 }
 
 /** Returns `JSONDecodeError` for `json.decoder.JSONDecodeError`. */

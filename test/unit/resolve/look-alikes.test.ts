@@ -301,14 +301,6 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     'Set REQUESTS_CA_BUNDLE',
   ],
   [
-    'the reason below a call of Prisma',
-    (why) =>
-      `PrismaClientKnownRequestError: \nInvalid \`prisma.user.findMany()\` invocation:\n\n\n${why}\n    at request (/app/library.js:122:69)`,
-    'The table `public.User` does not exist in the current database.',
-    'Timed out fetching a new connection from the connection pool.',
-    'npx prisma migrate deploy',
-  ],
-  [
     'the number of an error',
     (code) => `Error: Minified React error #${code}; visit https://react.dev/errors/${code} for the full message`,
     '310',
@@ -457,6 +449,15 @@ for (const [what, errorWith, own, other, action] of CASES)
     assert.equal(bandOf(shared, errorWith(own)), 'known')
     assert.equal(bandOf(shared, errorWith(other)), 'similar')
   })
+
+test('another reason below a call of Prisma is another problem', () => {
+  const failed = (why: string): string =>
+    `PrismaClientKnownRequestError: \nInvalid \`prisma.user.findMany()\` invocation:\n\n\n${why}\n    at request (/app/library.js:122:69)`
+  const error = failed('The table `public.User` does not exist in the current database.')
+  const shared = { error, action: 'npx prisma migrate deploy' }
+  assert.equal(bandOf(shared, error), 'known')
+  assert.equal(bandOf(shared, failed('Timed out fetching a new connection from the connection pool.')), undefined)
+})
 
 test("another reason below SonarScanner's heading is another problem", () => {
   const failed = (reason: string): string => `ERROR: Error during SonarScanner execution\nERROR: ${reason}`

@@ -103,3 +103,68 @@ test('a fix is not adapted to a file of another kind, nor if it still builds the
     ['@shop/ui', undefined],
   )
 })
+
+const traceback = (routine: string, line: number, code: string, error: string): string =>
+  [
+    'Traceback (most recent call last):',
+    '  File "/srv/ledger/ledger/report.py", line 28, in <module>',
+    '    print(monthly_report(open_ledger()))',
+    `  File "/srv/ledger/ledger/report.py", line ${line}, in ${routine}`,
+    `    ${code}`,
+    error,
+  ].join('\n')
+
+test('an error that shares only its frames with a fix does not get it', () => {
+  const thrown = (message: string): string => traceback('load', 9, 'raise RuntimeError(reason)', message)
+  const fix = { error: thrown('RuntimeError: locale archive is absent'), action: 'Run `make locales`.' }
+  assert.equal(bandOf(fix, thrown('RuntimeError: tile cache is cold')), undefined)
+  assert.equal(bandOf(fix, thrown('RuntimeError: locale archive is damaged')), 'similar')
+})
+
+test('another message about the same name in the same file is not known', () => {
+  const fix = {
+    title: 'Migration 0007 (paid_at) is not applied',
+    error: traceback('unpaid', 17, 'return db.execute(UNPAID)', 'sqlite3.OperationalError: no such column: paid_at'),
+    action: 'Apply the pending migrations.',
+  }
+  const asked = 'sqlite3.OperationalError: duplicate column name: paid_at'
+  const script = 'connection.executescript(Path("schema.sql").read_text(encoding="latin1", errors="replace"))'
+  assert.equal(bandOf(fix, traceback('connect', 7, script, asked)), 'similar')
+})
+
+test('a missing column is the same one with or without its table', () => {
+  const band = (ours: string, theirs: string) =>
+    bandOf(
+      { error: `ERROR:  column ${ours} does not exist`, action: 'Migrate' },
+      `ERROR:  column ${theirs} does not exist`,
+    )
+  assert.equal(band('"paid_at"', 'orders.paid_at'), 'known')
+  assert.equal(band('orders.paid_at', 't0.paid_at'), 'known')
+  assert.equal(band('orders.paid_at', 'users.paid_at'), 'similar')
+  assert.equal(band('"paid_at"', 'o.sent_at'), 'similar')
+})
+
+test('a title that repeats the code of a fault does not make its fix hold in other functions', () => {
+  const fault = (line: number, routine: string, code: string): string =>
+    `mail.rb:${line}:in \`${routine}': undefined method \`[]' for nil:NilClass (NoMethodError)\n\n    ${code}\n\tfrom mail.rb:13:in \`<main>'`
+  const fix = {
+    title: 'mail.yml has no smtp section',
+    error: fault(7, 'sender', "settings['smtp']['from']"),
+    action: 'Rename the section.',
+  }
+  assert.equal(bandOf(fix, fault(10, 'subject', 'order[:customer][:name]')), 'similar')
+  assert.equal(bandOf(fix, fault(9, 'sender', "settings['smtp']['from']")), 'known')
+})
+
+test("a fault is known in the output of Node's test runner after its lines have moved", () => {
+  const message = "Cannot read properties of null (reading 'email')"
+  const fix = {
+    error: `TypeError: ${message}\n    at receipt (/a/src/checkout.js:9:23)`,
+    action: 'Compare ids as text.',
+  }
+  const tap = (routine: string): string =>
+    `TAP version 13\nnot ok 1 - mails\n  ---\n  failureType: 'testCodeFailure'\n  error: "${message}"\n  name: 'TypeError'\n  stack: |-\n    Object.${routine} (/b/src/checkout.js:31:23)\n  ...`
+  assert.equal(bandOf(fix, tap('receipt')), 'known')
+  assert.equal(bandOf(fix, tap('reminder')), 'similar')
+  assert.equal(understand({ text: 'TypeError [Error]: Invalid URL' }).primary?.type, 'TypeError')
+})
