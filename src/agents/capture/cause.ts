@@ -47,9 +47,9 @@ const CHANGES_MODE = /^(?:sudo )?ch(?:mod|own) [^;&|]*$/
 /** Documentation, which fixes only an error that names it. */
 export const PROSE = /\.(?:md|rst|adoc)$/i
 
-/** Code that hides a failure: it ignores an exit code, skips a test, or turns all warnings or type checks off. */
+/** Code that hides a failure: it ignores an exit code, skips a test, or turns all warnings off. */
 const HIDES_FAILURE =
-  /\|\| *(?:true|exit 0)\b|FLAGS\b.*\s-w(?!\S)|\b(?:it|test|describe)\.skip\(|\bx(?:it|describe)\(|@(?:pytest\.mark|unittest)\.skip\b|\bt\.Skip\(|#\[ignore\b|@Disabled\b|@ts-nocheck/
+  /\|\| *(?:true|exit 0)\b|FLAGS\b.*\s-w(?!\S)|\b(?:it|test|describe)\.skip\(|\bx(?:it|describe)\(|@(?:pytest\.mark|unittest)\.skip\b|\bt\.Skip\(|#\[ignore\b|@Disabled\b/
 const hidesFailure = ({ added, removed }: FileChange): boolean =>
   added.filter((line) => HIDES_FAILURE.test(line)).length > removed.filter((line) => HIDES_FAILURE.test(line)).length
 
