@@ -52,8 +52,15 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   assert.equal(await confidence('ask'), await confidence('resolve'))
   // The rest restarts the node with its built-in knowledge, so it belongs to the long run.
   if (effort(true, false)) return
-  await home.cli(['restart', '--with', 'memory,personality'], { env: { MCP_SWARM_STARTER: 'true' } })
+  const restart = await home.cli(['restart', '--with', 'memory,personality'], { env: { MCP_SWARM_STARTER: 'true' } })
+  assert.equal(restart.code, 0, restart.stderr)
   assert.match((await home.cli(['ask', 'terraform'])).stdout, /^✓ known guide[^]*make unlock/)
+  await home.cli(['share', '--error', 'Error: rotate secrets before the audit', '--action', 'Run make rotation.'])
+  assert.match(
+    (await home.cli(['ask', 'rotate the secrets'])).stdout,
+    /make rotation[^]*✓ known guide/,
+    "a known built-in guide does not hide the team's fix with all words of the question",
+  )
   // The built-in guide is for React.
   writeFileSync(join(home.dir, 'package.json'), '{"dependencies": {"preact": "10"}}')
   assert.match(

@@ -7,7 +7,7 @@ import { call, type LocalNode, type Reply, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { fitGuide, fittedGuide } from '../guide-check.ts'
 import { readError } from '../input.ts'
-import { joinParagraphs, paint, sayMessage, show, terminal } from '../print.ts'
+import { joinParagraphs, paint, plain, say, sayMessage, show, terminal } from '../print.ts'
 import { stackHere } from '../stack.ts'
 import { type Memory, renderMemory } from './memory.ts'
 import { EXIT_NOTHING_KNOWN, searchText } from './resolve.ts'
@@ -32,6 +32,8 @@ const MEMORY_SAME = 0.85
 /** Items below this confidence are long notes that have the words of the question somewhere. */
 const TEAM_ITEM_MIN = 0.03
 const KEYWORDS_MAX = 2
+/** Least confidence of a team's fix that stands above a built-in guide. */
+const CLOSE_MIN = 0.25
 
 export async function ask(words: readonly string[], flags: Flags<'ask'>): Promise<number> {
   const { text } = await readError(words, flags.file)
@@ -57,10 +59,16 @@ export async function ask(words: readonly string[], flags: Flags<'ask'>): Promis
   return verdict === 'nothing' ? EXIT_NOTHING_KNOWN : 0
 }
 
+const areKeywords = (text: string): boolean => text.trim().split(/\s+/).length <= KEYWORDS_MAX && !GOAL.test(text)
+
+/** Returns true for a fix of the team that is likely and has all words of the question. */
+const isCloseFix = (fix: Fix): boolean => !fix.starter && fix.confidence >= CLOSE_MIN && fix.differs.length === 0
+
 /** Returns whether the guide stands above the fixes. A built-in guide to another goal stands below the team's items. */
 function isGuideFirst({ guide: answer, resolve: { fixes } }: Answers, text: string): boolean {
   const [guide, fix] = [answer?.guide, fixes[0]]
-  if (!guide || isComplaint(text) || (guide.starter && fixes.some((one) => isTeamNote(one)))) return false
+  const outranksBuiltIn = (one: Fix): boolean => isTeamNote(one) || (!areKeywords(text) && isCloseFix(one))
+  if (!guide || isComplaint(text) || (guide.starter && fixes.some(outranksBuiltIn))) return false
   const isOfTeam = fix !== undefined && !fix.starter && fix.confidence >= TEAM_ITEM_MIN
   if (isOfTeam && guide.starter && guide.band === 'similar' && guide.differs.length > 0) return false
   return guide.confidence > (fix?.confidence ?? 0)
@@ -104,7 +112,7 @@ async function answersTo(node: LocalNode, error: string, limit: number | undefin
   return { resolve: isQuestion ? answer : resolve, guide, memories: others.slice(0, MEMORIES_MAX) }
 }
 
-/** Returns nothing when no node has a memory, the memory refuses the question, or it must not leave this node. */
+/** Returns nothing when no node has a memory, the memory is down or refuses the question, or that must not leave this node. */
 async function recall(node: LocalNode, text: string, project: string | undefined): Promise<readonly Memory[]> {
   const { memory, questions } = await call(node, 'GET /v1/status')
   if (questions === 'local' && !memory) return []
@@ -112,8 +120,10 @@ async function recall(node: LocalNode, text: string, project: string | undefined
     const { memories } = await call(node, 'GET /v1/memories', { query: { q: text, limit: SEARCHED_MAX, project } })
     return memories.filter(({ question, score = 0 }) => score >= MEMORY_LIKE || hasAllWords(question, text))
   } catch (error) {
-    if (['SWARM_NO_NODE', 'SWARM_BAD_INPUT'].includes(asSwarmError(error).code)) return []
-    throw error
+    const { code, message } = asSwarmError(error)
+    if (code === 'SWARM_MEMORY_DOWN') say(`remembered answers are left out. ${plain(message)}`)
+    else if (code !== 'SWARM_NO_NODE' && code !== 'SWARM_BAD_INPUT') throw error
+    return []
   }
 }
 
@@ -133,17 +143,17 @@ function verdictOf({ guide, memories, resolve }: Answers): Answer['verdict'] {
 }
 
 /**
- * Hides possible matches when there is a known answer. The team's notes stay beside a built-in guide. For keywords
- * such as "terraform", its fixes and memories stay too.
+ * Hides possible matches when there is a known answer. The team's notes and close fixes stay beside a built-in guide.
+ * For keywords such as "terraform", its fixes and memories stay too.
  */
 function bestOf(all: Answers, text: string): Answers {
   if (verdictOf(all) !== 'known') return all
   const { guide, memories, resolve } = all
   const none = { verdict: 'nothing' as const, match: 'none' as const, fixes: [], more: 0, receipt: null }
   const isBuiltIn = guide?.guide?.starter && !memories.some(isKnown)
-  const isKeywords = text.trim().split(/\s+/).length <= KEYWORDS_MAX && !GOAL.test(text)
+  const isKeywords = areKeywords(text)
   const isKept = (fix: Fix): boolean =>
-    isKeywords ? !fix.starter && fix.confidence >= TEAM_ITEM_MIN : isTeamNote(fix, TEAM_ITEM_MIN)
+    isKeywords ? !fix.starter && fix.confidence >= TEAM_ITEM_MIN : isTeamNote(fix, TEAM_ITEM_MIN) || isCloseFix(fix)
   const kept = isBuiltIn ? resolve.fixes.filter(isKept) : []
   return {
     resolve: resolve.verdict === 'known' ? resolve : { ...resolve, ...(kept[0] ? { fixes: kept, more: 0 } : none) },

@@ -205,7 +205,7 @@ const COMPLAINT =
 
 /** Words for a problem that goals use too: "retry failed requests". */
 const SYMPTOM = anyOf(
-  "not, didn['’]?t, never, unable, fail(?:ed)?, crashed, denied, refused, rejected, forbidden, unauthori[sz]ed, blocked, locked, expired, exceeded, invalid, missing, undefined, unknown, unexpected, obsolete, deprecated, conflicts?, mismatch, too (?:many|few|long|large|big|old|slow), time[sd]? out, out of memory, no space, no such, in use, keeps \\w+ing",
+  "not, didn['’]?t, never, unable, fail(?:ed)?, crashed, denied, refused, rejected, forbidden, unauthori[sz]ed, blocked, locked, expired, exceeded, invalid, missing, undefined, unknown, unexpected, obsolete, deprecated, conflicts?, mismatch, too (?:many|few|long|large|big|old|slow), time[sd]? out, out of (?:memory|date), outdated, no space, no such, in use, keeps \\w+ing",
 )
 /** Words for a problem only at the end of a text, or before a colon: "error tracking" is a goal. */
 const LAST_SYMPTOM = anyOf('\\w*error, \\w*exception, fatal, failure, problem, timeout, required, [45]\\d\\d')

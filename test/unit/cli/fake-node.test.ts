@@ -705,6 +705,17 @@ test('ask answers without a memory that refuses the question', async (t) => {
   assert.match((await home.cli(['ask', 'which port', '--json', ...NODE])).stdout, /"verdict":"nothing"/)
 })
 
+test('ask answers without a memory that is down, and says so', async (t) => {
+  const home = await homeWith(t, ({ url = '' }, reply) =>
+    url.startsWith('/v1/memories')
+      ? reply.writeHead(503).end('{"code":"SWARM_MEMORY_DOWN","detail":"connection refused"}')
+      : reply.end('{"verdict":"nothing","fixes":[]}'),
+  )
+  const { stderr, stdout } = await home.cli(['ask', 'which port', '--json', ...NODE])
+  assert.match(stdout, /"verdict":"nothing"/)
+  assert.match(stderr, /^remembered answers are left out.*connection refused/)
+})
+
 test('compare suggests a shell for a line with several commands', async (t) => {
   const none = '{"recorded":true,"fails":0,"passes":0,"missing":[],"differences":[]}'
   const home = await homeWith(t, (_request, reply) => reply.end(none))
