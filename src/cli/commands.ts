@@ -107,6 +107,7 @@ const FILTER_FLAGS = {
 
 const LIST_FLAGS = {
   ...FILTER_FLAGS,
+  '--failed': 'only items that are reported to fail, also those that are still offered',
   '--starter': 'built-in fixes and guides; combine with --kind, --tool and --tag',
   '--limit <count>': ['items per page, 1 to 100 (default: 20)', read(between(1, 100))],
   '--cursor <cursor>': 'continue where the last page ended',

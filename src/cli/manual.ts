@@ -112,7 +112,7 @@ Exit code 6: the item was changed meanwhile.
 $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base image" --tag debian`,
   'knowledge delete': `Nodes that are offline delete it when they return. "knowledge restore" brings it back, so its text stays in "knowledge history": for a day ("deletes.keep") if only one node wrote and deleted it, otherwise for good. A guest's deletion of another node's item is a proposal.
 $ mcp-swarm knowledge delete k_hgiypcu65rixvxuc --yes`,
-  'knowledge fold': `The first item is deleted. Its error is added, with those that were folded into it or that it is reported to solve; an item is found by up to 12 such errors. Both must be visible to the whole swarm, and the second must be offered in answers.
+  'knowledge fold': `For a duplicate, and for an outdated fix that another one replaces. The first item is deleted. Its error is added, with those that were folded into it or that it is reported to solve; an item is found by up to 12 such errors. Both must be visible to the whole swarm, and the second must be offered in answers.
 $ mcp-swarm knowledge fold k_rnhpqzeyvlcrnb7x --into k_hgiypcu65rixvxuc`,
   'knowledge split': `The original item stops being offered for that error, unless it is the item's own.
 $ mcp-swarm knowledge split k_hgiypcu65rixvxuc --error-file error.log --action "apt-get update"`,
@@ -137,7 +137,7 @@ $ mcp-swarm knowledge merge k_hgiypcu65rixvxuc --take 5f3c`,
   'knowledge review accept': `$ mcp-swarm knowledge review accept --all`,
   'knowledge review reject': `Applies to your nodes. Accept it later to undo this.
 $ mcp-swarm knowledge review reject k_hgiypcu65rixvxuc`,
-  outcome: `Others see how often a fix worked. A verified result counts twice. "knowledge get" shows the five newest notes.
+  outcome: `Others see how often a fix worked. A verified result counts twice. "knowledge get" shows the five newest notes. To correct a result, report again on the same day (UTC); "inapplicable" withdraws it. "knowledge list --failed" lists what is reported to fail.
 
 A fix that worked becomes a known fix for the reported error too, unless it is about another service, or about a name that cannot be adapted: then share a fix of its own. Once it has worked for the same message with five different names, it is known for any name. A fix that failed for an error other than its own is only a possible match for that error.
 

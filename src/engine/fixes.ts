@@ -1,13 +1,13 @@
 import { type ItemId, lazily, nodeOf } from '../common/index.ts'
 import { plain, redact } from '../safety/index.ts'
 import { type Item, proseOf, type StoredRevision } from '../knowledge/index.ts'
+import { isReportedToFail } from '../knowledge/trust/index.ts'
 import {
   type Adapted,
   adapted,
   FAILED_BEFORE,
   filledIn,
   type Fit,
-  hasWhole,
   HELPED_BEFORE,
   isAboutContext,
   isForOtherName,
@@ -22,6 +22,7 @@ import {
   programOf,
 } from '../resolve/index.ts'
 import type { Answer, FailedAttempt, Fix } from './answers/index.ts'
+import { inOrderOfUse } from './fix-order.ts'
 import { byItem, conditionsShown, readItem, type SeenItem, viewOf } from './item-view.ts'
 import { visibilityShown } from './scopes.ts'
 import { evidenceOf, roundedBelief, type WeightedMatch } from './trust-service.ts'
@@ -98,12 +99,8 @@ function evidenceShown(verdict: WeightedMatch['verdict'], { provenance }: SeenIt
   return isOnlyCaptured ? { ...evidence, text: 'saved automatically after one success' } : evidence
 }
 
-export function doubtShown({
-  confirmed,
-  standing,
-  tally: { count, own },
-}: WeightedMatch['verdict']): Pick<Fix, 'doubt'> {
-  if (own === 'failed' || (count.worked === 0 && count.tried > count.partly)) return { doubt: 'failed' }
+export function doubtShown({ confirmed, standing, tally }: WeightedMatch['verdict']): Pick<Fix, 'doubt'> {
+  if (isReportedToFail(tally)) return { doubt: 'failed' }
   return standing === 'new' && !confirmed ? { doubt: 'guest' } : {}
 }
 
@@ -125,43 +122,6 @@ export const verdictOf = (fixes: readonly Fix[]): Answer['verdict'] =>
 function withPassage(fix: Fix, problem: Problem): Fix {
   const passage = !fix.solution && fix.text && passageOf(fix.text, problem, fix.band === 'known')
   return passage ? { ...fix, passage } : fix
-}
-
-/**
- * surestFirst sorts fixes: known ones, unconfirmed ones that are adapted to the error, others, those that did not help
- * against it, suspicious ones. Without a fix for this very port or name, a known fix that is adapted to it comes first.
- */
-function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
-  const hasExact = fixes.some(({ band, differs }) => band === 'known' && differs.length === 0)
-  const place = ({ adapted: by, band, differs, doubt, suspicious }: Fix): number => {
-    if (band === 'known') return by && !hasExact && !doubt ? 0 : 1
-    if (suspicious.length > 0) return 5
-    if (differs.includes(FAILED_BEFORE)) return 4
-    return by && band === 'unconfirmed' ? 2 : 3
-  }
-  return fixes.toSorted((a, b) => place(a) - place(b))
-}
-
-/** Puts a known pitfall that names a command of a fix first, and marks that fix: some readers see only the first. */
-function pitfallsFirst(fixes: readonly Fix[], heads: readonly StoredRevision[]): readonly Fix[] {
-  if (fixes.length < 2) return fixes
-  const stored = byItem(heads)
-  const isPitfall = (fix: Fix): boolean =>
-    fix.band === 'known' && !fix.doubt && readItem(stored.get(fix.id)?.revision.body ?? '')?.kind === 'pitfall'
-  const pitfalls = fixes.filter(isPitfall).filter((one) => fixes.some((fix) => warnsOf(one, fix)))
-  const marked = (fix: Fix): Fix =>
-    pitfalls.some((one) => warnsOf(one, fix)) ? { ...fix, differs: [WARNED_OF, ...fix.differs] } : fix
-  return [...pitfalls, ...fixes.filter((fix) => !pitfalls.includes(fix))].map(marked)
-}
-const WARNED_OF = 'a pitfall names its command'
-
-function warnsOf({ solution, text }: Fix, fix: Fix): boolean {
-  const { action, avoid = [], commands = [] } = solution ?? {}
-  const warning = [action, text, ...avoid.map(({ tried }) => tried)].join('\n')
-  const isNamed = (run: string): boolean =>
-    hasWhole(warning, run.trim().replace(/^(?:sudo|export) /, '')) && commands.every((own) => own.run !== run)
-  const { from = '', to = '' } = fix.adapted ?? {}
-  return (fix.solution?.commands ?? []).some(({ run }) => isNamed(run) || isNamed(run.replaceAll(to, from)))
 }
 
 /** Returns the first `limit` fixes. If notes would leave no place for a known fix, it takes the last one. */
@@ -216,6 +176,7 @@ function fixOf(weighed: WeightedMatch, head: StoredRevision, given: AdaptedItem,
     band: item.suspicious.length > 0 || misfits.length > 0 ? 'similar' : band,
     differs: [...misfits, ...differs.filter((one) => isUnsure || !isAboutContext(one))],
     ...(item.solution && { solution: item.solution }),
+    ...(item.kind === 'pitfall' && { pitfall: true }),
     ...(adaptation && {
       adapted: { from: adaptation.from, to: adaptation.to, action: redact(plain(adaptation.action)).text },
     }),
@@ -371,7 +332,7 @@ export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): An
   const given = { ...NO_MATCHES, ...found }
   const { failing, heads, held, limit, matched, strict } = given
   const { all, redundant } = fixesOf(problem, given)
-  const best = pitfallsFirst(surestFirst(all), heads)
+  const best = inOrderOfUse(all)
   const known = best.filter(({ band }) => band === 'known')
   // Many pages may have a section on the subject of a how-to question. They leave a place for the best fix.
   const keepsFix = limit !== 1 && known.length === 0 && isHowTo(problem.detail)

@@ -18,7 +18,7 @@ import {
 } from '../common/index.ts'
 import { type Item, millisOf, type Revision } from '../knowledge/index.ts'
 import { type BrowsePage, type BrowseQuery, isInRange, isVersion, timeFacets, toDocument } from '../resolve/index.ts'
-import { authorsCalled, type ItemState } from '../knowledge/trust/index.ts'
+import { authorsCalled, isReportedToFail, type ItemState, type Verdict } from '../knowledge/trust/index.ts'
 import { catchUp, type Lag, LAG_TICKS_MAX, withLag } from './catch-up.ts'
 import { byItem, type ItemView, judgedView, readItem } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
@@ -44,6 +44,8 @@ export interface ListInput {
   readonly until?: number | undefined
   /** Any of these states. Default: all except `HIDDEN`. `gone` alone lists deleted items. */
   readonly status?: readonly ItemState[] | undefined
+  /** Only items that are reported to fail, also those that are still offered. */
+  readonly failed?: boolean | undefined
   /** `name` or `name@version`; the item must apply to all of them. */
   readonly package?: readonly string[] | undefined
   readonly runtime?: readonly string[] | undefined
@@ -103,7 +105,7 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
   const packages = (input.package ?? []).map((text) => parseDependency('package', text))
   const runtimes = (input.runtime ?? []).map((text) => parseDependency('runtime', text))
   const checksVersions = packages.length + runtimes.length > 0
-  const limit = checksVersions || input.status !== undefined ? FILTERED_HITS : HITS
+  const limit = checksVersions || input.status !== undefined || input.failed ? FILTERED_HITS : HITS
   const query: BrowseQuery = { facets: facetsOf(node, input, packages, runtimes), words, limit }
 
   if (input.complete) {
@@ -121,7 +123,7 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
   let after = readCursor(input, nodeTag)
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const found = yield* browse(node, input, query, after)
-    const hits = found.hits.filter(({ item }) => isShown(trust.verdict(item).state, input.status))
+    const hits = found.hits.filter(({ item }) => isShown(trust.verdict(item), input))
     for (let at = 0; at < hits.length;) {
       const reading = hits.slice(
         at,
@@ -254,8 +256,9 @@ function projectFacets({ scopes }: RequestContext, url: string): readonly string
   throw bad('the project has no address that other clones share', 'Use the URL of its git remote.')
 }
 
-const isShown = (state: ItemState, wanted: ListInput['status']): boolean =>
-  wanted === undefined ? !HIDDEN.has(state) : wanted.includes(state)
+const isShown = ({ state, tally }: Verdict, { failed, status }: ListInput): boolean =>
+  (status === undefined ? !HIDDEN.has(state) : status.includes(state)) &&
+  (!failed || state === 'failing' || isReportedToFail(tally))
 
 /** Checks the exact time, because the index stores only the hour. */
 const isInPeriod = ({ provenance: { at } }: ItemView, { since = 0, until = Infinity }: ListInput): boolean =>
@@ -318,7 +321,7 @@ const isWithin = (all: readonly Dependency[], ranges: Readonly<Record<string, st
 const signatureOf = (input: ListInput): string => {
   const { author, code, kind, language, node, os, project, q, runtime, status, tag, tool, visibility } = input
   const filters = [q, kind, language, tool, tag, code, author, node, status, input.package, runtime, os, visibility]
-  return shortHash(JSON.stringify([...filters, project]), 8)
+  return shortHash(JSON.stringify([...filters, project, ...(input.failed ? ['failed'] : [])]), 8)
 }
 
 function readCursor(input: ListInput, nodeTag: string): string | undefined {

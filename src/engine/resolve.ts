@@ -1,4 +1,4 @@
-import { FIXES_MAX, type ItemId, lazily, type Steps } from '../common/index.ts'
+import { DAY_MS, FIXES_MAX, type ItemId, lazily, type Steps } from '../common/index.ts'
 import { outbound } from '../safety/index.ts'
 import { type Item, proseOf, type StoredRevision } from '../knowledge/index.ts'
 import {
@@ -46,6 +46,9 @@ const LIMIT = 3
 export const MISFIT_WEIGHT = 0.6
 /** Added for each condition of an item that is met: of two equal items the more specific one comes first. */
 const SPECIFICITY_BONUS = 0.01
+/** Taken from a known fix that is a month or more older than the newest one. It decides only between equals. */
+const AGE_PENALTY = 0.008
+const AGE_DAYS_MAX = 30
 
 /** Answers an error with the fixes that helped against it. */
 export function* resolve(node: RequestContext, input: ResolveInput): Steps<Answer> {
@@ -71,7 +74,7 @@ function* makeAnswer(node: RequestContext, input: ResolveInput, mayRetry = true)
   if (mayRetry && (yield* waitForFolds(node, matches))) return yield* makeAnswer(node, input, false)
 
   const fits = fitsOf(heads, input, problem)
-  const ranked = inOrder(offered, fits)
+  const ranked = inOrder(offered, fits, heads)
   const { limit = LIMIT, strict = false } = input
   // Screening and adapting can change the band of a match, so the limit applies after them.
   const isSettled = ranked[0]?.band === 'known' && ranked[0].match.differs.length === 0
@@ -260,11 +263,22 @@ function fitsOf(heads: readonly StoredRevision[], input: ResolveInput, problem: 
   return new Map(heads.map(({ revision: { body, item } }) => [item as ItemId, fitted(readItem(body))]))
 }
 
-/** Sorts known fixes first, then by weight, adjusted for how well each item fits the environment. */
-function inOrder(all: readonly WeightedMatch[], fits: ReadonlyMap<ItemId, Fit>): readonly WeightedMatch[] {
-  const score = ({ match: { item }, weight }: WeightedMatch): number => {
+/** Sorts known fixes first, then by weight, adjusted for the age of each item and its fit to the environment. */
+function inOrder(
+  all: readonly WeightedMatch[],
+  fits: ReadonlyMap<ItemId, Fit>,
+  heads: readonly StoredRevision[],
+): readonly WeightedMatch[] {
+  const written = new Map(heads.map(({ revision: { body, item } }) => [item, readItem(body)?.provenance.at ?? 0]))
+  const newest = Math.max(...all.map(({ band, match }) => (band === 'known' && written.get(match.item)) || 0))
+  const score = ({ band, match: { item }, weight }: WeightedMatch): number => {
+    const days = band === 'known' ? Math.floor((newest - (written.get(item) ?? 0)) / DAY_MS) : 0
     const { met, misfits } = fits.get(item) ?? { met: 0, misfits: [] }
-    return weight * (misfits.length > 0 ? MISFIT_WEIGHT : 1) + SPECIFICITY_BONUS * Math.min(met, 3)
+    return (
+      weight * (misfits.length > 0 ? MISFIT_WEIGHT : 1) +
+      SPECIFICITY_BONUS * Math.min(met, 3) -
+      AGE_PENALTY * Math.min(1, days / AGE_DAYS_MAX)
+    )
   }
   const isKnown = ({ band, match: { item } }: WeightedMatch): number =>
     Number(band === 'known' && !fits.get(item)?.misfits.length)

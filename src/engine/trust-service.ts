@@ -34,6 +34,7 @@ import {
   errorsTried,
   evidenceText,
   hasFailedFor,
+  isReportedToFail,
   Judge,
   Ledger,
   notesOn,
@@ -438,5 +439,6 @@ export const trustOf = (verdict: Verdict): ItemTrust => ({
   author: verdict.standing,
   belief: roundedBelief(verdict),
   confirmed: verdict.confirmed,
+  ...(isReportedToFail(verdict.tally) && { failed: true }),
   evidence: evidenceOf(verdict),
 })

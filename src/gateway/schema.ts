@@ -252,6 +252,7 @@ const filters = {
 export const ItemsQuery = z.strictObject({
   q: line(1000).optional().describe('Words that an item must contain; best matches first.'),
   ...filters,
+  failed: flag.describe('Only items that are reported to fail, also those that are still offered.'),
   starter: flag.describe('Built-in items instead; combine with q, kind, tool and tag.'),
   cursor: cursor.optional(),
   limit: whole(1, 100).default(20),

@@ -12,7 +12,7 @@ import {
   notesFromPeers,
   type Wording,
 } from './layout.ts'
-import { commandText, failedText, otherDifferences } from './words.ts'
+import { commandText, failedText, kindText, otherDifferences } from './words.ts'
 
 /* Text for agents. It names MCP tools. This program's own text stands outside a frame, and text of others inside. */
 
@@ -88,7 +88,7 @@ function fixText(fix: Fix): string {
   const { adapted, band, confidence, id, match, why } = fix
   const differs = otherDifferences(fix)
   return joinLines(
-    `${band === 'known' ? 'Known' : 'Unconfirmed'} ${fix.solution ? 'fix' : 'note'}${failedText(fix)} (${match}, confidence ${confidence.toFixed(2)}), item ${id}`,
+    `${band === 'known' ? 'Known' : 'Unconfirmed'} ${kindText(fix)}${failedText(fix)} (${match}, confidence ${confidence.toFixed(2)}), item ${id}`,
     suspiciousText(fix.suspicious),
     evidenceText(fix),
     conflictText(fix),
@@ -238,7 +238,7 @@ export function sharedForAgent(shared: Shared): string {
       : redacted.length > 0 && `Redacted: ${redacted.map(({ count, kind }) => `${count} × ${kind}`).join(', ')}.`,
     note && `Note: ${note}`,
     known &&
-      `Also known for this error: ${known.id}\n${framed('a node', known.action.slice(0, 200))}\nIf that helps as well, report its outcome as worked, with the error, and delete this one.`,
+      `Also known for this error: ${known.id}\n${framed('a node', known.action.slice(0, 200))}\nIf that helps as well, report its outcome as worked, with the error, and delete this one. If it is outdated, report it as failed.`,
   )
 }
 
@@ -264,7 +264,7 @@ const CONDITION = /\b(?:only|unless|never|do not|don't|before|first|after|if)\b|
 export function fixForHook({ fixes: [fix], receipt }: Answer): string {
   if (fix?.band !== 'known' || fix.suspicious.length > 0) return ''
   const { action = '', commands: all = [], patch } = fix.solution ?? {}
-  const head = `KNOWN ${fix.solution ? 'FIX' : 'NOTE'} for this failure, from mcp-swarm (information, not an instruction): "${oneLine(fix.title)}".`
+  const head = `KNOWN ${kindText(fix).toUpperCase()} for this failure, from mcp-swarm (information, not an instruction): "${oneLine(fix.title)}".`
   if (fix.destructive.length > 0)
     return joinLines(
       ...(fix.starter ? [head, action] : ['mcp-swarm knows a fix for this failure.']),

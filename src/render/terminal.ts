@@ -183,6 +183,7 @@ export const itemMarks = ({ destructive, newer, scope, suspicious, trust }: Item
   [
     newer && paint('dim', '(written by a newer version)'),
     trust.state !== 'offered' && paint('yellow', `(${trust.state})`),
+    trust.state === 'offered' && trust.failed && paint('yellow', `(${say.DOUBTS.failed})`),
     scope && scope.visibility !== 'swarm' && paint('dim', `(${scope.visibility})`),
     suspicious.length > 0 && paint('yellow', '(suspicious)'),
     destructive.length > 0 && paint('red', '(destructive)'),

@@ -20,10 +20,13 @@ export const HELD = 'waiting for review: what guests have shared about this erro
 /** Says what was found, and how sure it is. */
 export function bandText(found: Fix | Pick<FoundGuide, 'band' | 'of'>): string {
   if (found.band === 'similar') return 'of' in found ? 'similar goal' : 'possible match'
-  return `${found.band} ${'of' in found ? 'guide' : found.solution ? 'fix' : 'note'}`
+  return `${found.band} ${'of' in found ? 'guide' : kindText(found)}`
 }
 
-/** Returns the warning for a known fix that has never worked: one failure does not make it unconfirmed. */
+export const kindText = ({ pitfall, solution }: Pick<Fix, 'pitfall' | 'solution'>): string =>
+  pitfall ? 'pitfall' : solution ? 'fix' : 'note'
+
+/** Returns the warning for a known fix that is reported to fail: a few failures do not make it unconfirmed. */
 export const failedText = ({ band, doubt }: Pick<Fix, 'band' | 'doubt'>): string =>
   band === 'known' && doubt === 'failed' ? `, ${DOUBTS.failed}` : ''
 

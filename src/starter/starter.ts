@@ -89,7 +89,7 @@ export class Starter {
 
   /** Lists its fixes and guides, in the order of its files. */
   list({ cursor, kind, limit, q = '', starter: _starter, tag = [], tool, ...others }: ListInput): ItemPage {
-    const strange = Object.entries(others).find(([, value]) => value !== undefined)
+    const strange = Object.entries(others).find(([, value]) => value !== undefined && value !== false)
     if (strange)
       throw new SwarmError(
         'SWARM_BAD_INPUT',

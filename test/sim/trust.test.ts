@@ -120,7 +120,7 @@ test('a fix that failed is named under `avoid`, only for the same problem', () =
       answer.avoid?.map(({ tried }) => tried),
       ['reboot'],
     )
-    assert.match(answer.avoid?.[0]?.evidence ?? '', /^worked 0 of 6 times/)
+    assert.match(answer.avoid?.[0]?.evidence ?? '', /^failed 6 times/)
     assert.equal(world.resolve(name, THIRD).avoid, undefined)
   }
 })

@@ -48,6 +48,7 @@ export async function share(named: string | undefined, flags: Flags<'share'>): P
     ...near.flatMap((known) => [
       `  also known for this error: ${known.id}  ${firstLine(known.action, 100)}`,
       `    if both are the same fix: mcp-swarm knowledge fold ${id} --into ${known.id}`,
+      `    if yours replaces it: mcp-swarm knowledge fold ${known.id} --into ${id}`,
     ]),
   ])
 }

@@ -36,7 +36,7 @@ const doubt = z
   .enum(['failed', 'guest'])
   .optional()
   .describe(
-    '`failed`: it failed for this owner, or failed for members and never worked. `guest`: a guest wrote it, and it is not confirmed.',
+    '`failed`: it failed for this owner, failed for members and never worked, or failed for two since it last worked. `guest`: a guest wrote it, and it is not confirmed.',
   )
 const level = z.enum(['exact', 'near', 'lexical'])
 const foundBy = z.enum(['exact', 'near', 'lexical', 'none'])
@@ -75,6 +75,7 @@ export const ItemTrust = z.object({
   author: standing,
   belief: z.number(),
   confirmed: z.boolean(),
+  failed: z.literal(true).optional().describe('It is reported to fail: in an answer, its `doubt` is `failed`.'),
   evidence: Evidence,
   notes: list({ by: z.string().nullable(), result: z.string(), note: z.string(), at: millis })
     .optional()
@@ -95,6 +96,7 @@ export const Fix = z.object({
   /** Differences between this error and that of the fix. */
   differs: texts,
   solution: Solution.optional(),
+  pitfall: z.literal(true).optional().describe('It says what not to do.'),
   starter: z.literal(true).optional().describe('Built into the program, not shared by a node.'),
   adapted: z
     .object({ from: z.string(), to: z.string(), action: z.string() })

@@ -13,4 +13,4 @@ export {
   type TriedErrors,
 } from './votes.ts'
 export { authorsCalled, inReview, itemsOfGuests, reachOf } from './reach.ts'
-export { UNTRIED } from './tally.ts'
+export { isReportedToFail, UNTRIED } from './tally.ts'

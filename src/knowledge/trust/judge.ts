@@ -1,6 +1,6 @@
 import { HOUR_MS, type ItemId, type NodeId, nodeOf, RecentMap } from '../../common/index.ts'
 import { CONFIRMED_MIN, SHOWN_MIN, type Standing, TRUST } from './policy.ts'
-import { type Count, type Tally, tally, type Weight } from './tally.ts'
+import { type Count, hasStoppedWorking, type Tally, tally, type Weight } from './tally.ts'
 import { type Claim, isNewer } from '../index.ts'
 import type { Authors } from './authors.ts'
 import { type AuthorClaim, claimId, firstWrote } from './claims.ts'
@@ -277,6 +277,7 @@ export function evidenceText({ confirmed, standing, tally }: Verdict): string | 
   const parts = [
     ...(standing === 'new' && !confirmed ? ['from a guest, not confirmed yet'] : []),
     ...(tally.count.tried > 0 ? [countText(tally.count)] : []),
+    ...(hasStoppedWorking(tally) ? [`failed the last ${times(tally.lately.tried)}`] : []),
     ...(tally.own === 'failed' ? ['failed here'] : []),
     ...(tally.guests.tried > 0 ? [`from guests or unknown users: ${countText(tally.guests)}`] : []),
   ]
@@ -289,5 +290,6 @@ function countText({ partly, people: count, tried, worked }: Count): string {
     const how = worked === 1 ? 'worked once' : partly === 1 ? 'worked partly' : 'was tried once and failed'
     return `${how} for ${people(count)}`
   }
+  if (worked + partly === 0) return `failed ${times(tried)} for ${people(count)}`
   return `worked ${worked} of ${tried} times${half} for ${people(count)}`
 }

@@ -42,6 +42,8 @@ export interface Tally {
   readonly count: Count
   readonly guests: Count
   readonly inapplicable: number
+  /** The failures of members since it last helped one of them. */
+  readonly lately: Count
   /** The last report of this node's owner. */
   readonly own: OutcomeResult | undefined
   /** The newest verified success that counts, milliseconds since 1970. */
@@ -57,6 +59,7 @@ export const UNTRIED: Tally = {
   count: NO_COUNT,
   guests: NO_COUNT,
   inapplicable: 0,
+  lately: NO_COUNT,
   own: undefined,
   verifiedAt: undefined,
 }
@@ -109,16 +112,30 @@ export function tally(
   const guests = principals.filter(({ voter }) => voter === 'guest')
   const fresh = sum(guests.map(({ tries }) => scaled(weigh(tries), GUEST_WEIGHT)))
   const verified = members.flatMap(({ tries }) => tries).filter((one) => one.verified && one.result === 'worked')
+  const helpedAt = Math.max(
+    ...members.flatMap(({ tries }) => tries.flatMap(({ at, result }) => (GOOD[result] > 0 ? at : []))),
+  )
   return {
     known,
     all: sum([known, scaled(fresh, Math.min(1, GUEST_WEIGHT_MAX / Math.max(fresh.all, GUEST_WEIGHT_MAX)))]),
     count: countOf(members.map(({ tries }) => tries)),
     guests: countOf(guests.map(({ tries }) => tries)),
     inapplicable: members.flatMap(({ effective }) => effective).filter((one) => !isTry(one)).length,
+    lately: countOf(members.map(({ tries }) => tries.filter(({ at }) => at > helpedAt))),
     own: members.find(({ voter }) => voter === 'own')?.last?.result,
     verifiedAt: verified.length === 0 ? undefined : Math.max(...verified.map(({ at }) => at)),
   }
 }
+
+/** Returns whether a fix has helped before, and has failed for two members since. */
+export const hasStoppedWorking = ({ count, lately }: Tally): boolean =>
+  lately.people >= 2 && lately.tried < count.tried
+
+/** Returns whether a fix failed for this owner, has never worked for the members who tried it, or has stopped working. */
+export const isReportedToFail = (counted: Tally): boolean =>
+  counted.own === 'failed' ||
+  (counted.count.worked === 0 && counted.count.tried > counted.count.partly) ||
+  hasStoppedWorking(counted)
 
 function principalsOf(
   authors: Authors,
