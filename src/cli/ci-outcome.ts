@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { shortHash } from '../common/index.ts'
 import type { Fix } from '../engine/index.ts'
 import type { Post } from './ci-report.ts'
@@ -9,7 +9,7 @@ import { say } from './print.ts'
 
 /*
  * Decides whether a build that passes again has applied the known fix. Most pushes repair a build in some other way, so
- * the lines or files that the fix names must have changed. They are compared by a hash: a shallow clone lacks the commit
+ * there must be a new line that the fix asks for. The lines before are saved as hashes: a shallow clone lacks the commit
  * that failed.
  */
 
@@ -18,10 +18,10 @@ interface ShownFix {
   readonly receipt: string
   readonly item: string
   readonly branch: string
-  /** The code and the file names in the fix. Earlier releases did not save them. */
-  readonly subjects?: readonly string[]
-  /** Hash of their lines and files at the time of the failure. */
-  readonly traces: string
+  /** Earlier releases did not save these. */
+  readonly searches?: readonly Search[]
+  /** What the searches found at the time of the failure. */
+  readonly lines?: readonly string[]
 }
 
 const noteOf = (command: string): string =>
@@ -30,52 +30,71 @@ const noteOf = (command: string): string =>
 export const forgetShown = (command: string): void => rmSync(noteOf(command), { force: true })
 
 export function keepShown(command: string, receipt: string, { id, solution }: Fix): void {
-  const subjects = solution ? subjectsOf(solution) : []
-  const shown: ShownFix = { receipt, item: id, branch: branchHere(), subjects, traces: tracesOf(subjects) }
+  const searches = solution ? searchesFor(solution) : []
+  const shown: ShownFix = { receipt, item: id, branch: branchHere(), searches, lines: searches.flatMap(linesFound) }
   writeFileSync(noteOf(command), JSON.stringify(shown), { mode: 0o600 })
 }
 
-/** Reports that the fix worked, if what it names has changed on its branch since the failure. */
+/** Reports that the fix worked, if its branch has a new line that it asks for. */
 export async function reportSuccess(command: string, post: Post | undefined): Promise<void> {
   const note = noteOf(command)
   if (!post || !existsSync(note)) return
-  const { branch, item, receipt, subjects, traces } = JSON.parse(readFileSync(note, 'utf8')) as ShownFix
+  const { branch, item, lines, receipt, searches = [] } = JSON.parse(readFileSync(note, 'utf8')) as ShownFix
   if (branch !== branchHere()) return
   rmSync(note)
-  if (!subjects || traces === tracesOf(subjects)) return
+  if (new Set(searches.flatMap(linesFound)).isSubsetOf(new Set(lines))) return
   await post('/v1/outcomes', { receipt, item, result: 'worked', verified: true, agent: 'mcp-swarm ci' })
   say(`mcp-swarm ci: reported that ${item} worked`)
 }
 
-/** Code in backticks, and words that are no English: `requirements.txt`, `3.12`, `NODE_OPTIONS`, `Dockerfile`. */
-const CODE = /`[^`\n]+`|\b(?!e\.g|i\.e)\w+(?:[._/=@]+\w+)+|\b[A-Z][a-z]+file\b/g
-/** The last package that a command installs, which then appears in a manifest. */
-const INSTALLED = /(?<= (?:install|add|i|get|require) (?:\S+ ){0,9})@?\w[\w./-]*(?=\S*$)/
-const FILE_NAME = /^[\w./-]+$/
-const SUBJECTS_MAX = 40
-const SUBJECT_CHARS = { min: 3, max: 200 }
-
-function subjectsOf({ action, commands = [], patch = '' }: NonNullable<Fix['solution']>): readonly string[] {
-  const all = [
-    ...(patch.match(/(?<=^\+(?!\+\+ )).*/gm) ?? []),
-    ...commands.flatMap(({ run }) => [...run.split('\n'), INSTALLED.exec(run)?.[0] ?? '']),
-    // With a patch, another change of its file is another fix.
-    ...((patch === '' && action.match(CODE)) || []),
-  ].map((one) => one.replace(/^`(.*)`$/, '$1').trim())
-  const usable = all.filter(({ length }) => length >= SUBJECT_CHARS.min && length <= SUBJECT_CHARS.max)
-  return [...new Set(usable)].slice(0, SUBJECTS_MAX)
+/** A search in the tracked files. The text '' finds every line. */
+interface Search {
+  readonly texts: readonly string[]
+  /** File names; all files except documents if there are none. */
+  readonly files: readonly string[]
 }
 
-/** Returns a hash of the tracked lines that have a subject, and of the files that one names. Documents do not count. */
-function tracesOf(subjects: readonly string[]): string {
-  const grep = ['grep', '-I', '--no-line-number', '--no-column', '--fixed-strings']
-  const texts = subjects.flatMap((one) => ['-e', one])
-  const files = subjects.filter((one) => FILE_NAME.test(one)).map((name) => `:(top,glob)**/${name}`)
-  const lines = texts.length > 0 ? git(...grep, '--word-regexp', ...texts, '--', ':/', ...DOCUMENTS) : ''
-  return shortHash(lines + (files.length > 0 ? git(...grep, '-e', '', '--', ...files) : ''), 16)
+/** Code in backticks, and technical words: `requirements.txt`, `3.12`, `NODE_OPTIONS`, `Dockerfile`. */
+const CODE = /`[^`\n]+`|\b(?!e\.g|i\.e|[A-Z][a-z]+\.js\b)\w+(?:[._/=@]+\w+)+|\b[A-Z][a-z]+file\b/g
+const INSTALLS = /\b(?:install|add|i|get|require) ([^&;|]+)/
+const PACKAGE = /(?<!\S)@?\w[\w./-]*/g
+const FILE_NAME = /^(?:[\w./-]*\.[a-z]\w*|[A-Z][a-z]+file)$/
+const TEXTS_MAX = 40
+const TEXT_CHARS = { min: 3, max: 200 }
+
+/** Returns the searches for the lines that a fix adds: those of its patch, or else its commands, packages and code. */
+function searchesFor({ action, commands = [], patch }: NonNullable<Fix['solution']>): readonly Search[] {
+  if (patch !== undefined) {
+    const files = patch.match(/(?<=^\+\+\+ )\S+/gm)?.map((file) => basename(file)) ?? []
+    return [{ texts: usable(patch.match(/(?<=^\+(?!\+\+ )).*/gm) ?? []), files }]
+  }
+  const runs = commands.flatMap(({ run }) => run.split('\n'))
+  const packages = runs.flatMap((run) => INSTALLS.exec(run)?.[1]?.match(PACKAGE) ?? [])
+  const words = action.match(CODE)?.map((word) => word.replace(/^`(.*)`$/, '$1')) ?? []
+  const files = words.filter((word) => FILE_NAME.test(word))
+  const quoted = action.match(/(?<=")[\w.-]+(?=")/g) ?? []
+  const code = [...words.filter((word) => !files.includes(word)), ...quoted]
+  // An action that names only a file may mean any change of it.
+  const inFiles = files.length > 0 && code.length === 0 ? [{ texts: [''], files }] : []
+  return [{ texts: usable([...runs, ...packages, ...code]), files: [] }, ...inFiles]
 }
+
+const usable = (texts: readonly string[]): readonly string[] =>
+  texts
+    .map((text) => text.trim())
+    .filter(({ length }) => length >= TEXT_CHARS.min && length <= TEXT_CHARS.max)
+    .slice(0, TEXTS_MAX)
 
 const DOCUMENTS = ['*.md', '*.rst', '*.adoc'].map((name) => `:(top,exclude)${name}`)
+
+/** Returns a hash of each line that a search finds, with its file. */
+function linesFound({ files, texts }: Search): readonly string[] {
+  if (texts.length === 0) return []
+  const paths = files.length > 0 ? files.map((name) => `:(top,glob)**/${name}`) : [':/', ...DOCUMENTS]
+  const patterns = texts.flatMap((text) => (text === '' ? ['-e', text] : ['--word-regexp', '-e', text]))
+  const found = git('grep', '-I', '--no-line-number', '--no-column', '--fixed-strings', ...patterns, '--', ...paths)
+  return found.match(/.+/g)?.map((line) => shortHash(line, 8)) ?? []
+}
 
 /** Returns the output of a Git command, or an empty text if it fails. */
 function git(...args: readonly string[]): string {

@@ -25,10 +25,11 @@ function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
     fixes.filter(({ band }) => band !== 'similar'),
     (fix) => commandsOf(fix).join('\n') || fix.id,
   )
-  /** Several wordings of the same commands must not hide another fix, nor a failure of these commands. */
+  /** Untried wordings of the same commands must not hide another fix, nor a failure of these commands. */
   const isRepeated = (fix: Fix): boolean => {
+    if (fix.evidence.worked) return false
     const same = byCommands.get(commandsOf(fix).join('\n')) ?? [fix]
-    return same.some(({ doubt }) => doubt === 'failed') ? !fix.evidence.worked : same.find(isKnown) !== fix
+    return same.some(({ doubt }) => doubt === 'failed') || same.find(isKnown) !== fix
   }
   const placeOf = (fix: Fix): (typeof PLACES)[number] => {
     const { adapted, band, differs, doubt, suspicious } = fix
@@ -48,7 +49,8 @@ const isKnown = ({ band }: Fix): boolean => band === 'known'
 function warningsFirst(fixes: readonly Fix[]): readonly Fix[] {
   const mayWarn = fixes.filter((one) => isKnown(one) && !one.doubt && (one.pitfall || one.solution?.avoid))
   const warnings = mayWarn.filter((one) => fixes.some((fix) => warnsOf(one, fix)))
-  return [...warnings, ...fixes.filter((fix) => !warnings.includes(fix))].map((fix) => {
+  const first = warnings.filter((fix) => !warnings.some((one) => warnsOf(one, fix)))
+  return [...first, ...fixes.filter((fix) => !first.includes(fix))].map((fix) => {
     const warning = warnings.find((one) => warnsOf(one, fix))
     const note = warning?.pitfall ? 'a pitfall names its command' : 'a newer fix says that this does not help'
     return warning ? { ...fix, differs: [note, ...fix.differs] } : fix
@@ -63,10 +65,12 @@ function warnsOf(warning: Fix, fix: Fix): boolean {
   const { action, avoid = [] } = warning.solution ?? {}
   const isNewer = warning.from.at > Math.max(fix.from.at, fix.evidence.verified ?? 0)
   if (fix.pitfall || !(warning.pitfall || isNewer)) return false
-  const avoided = avoid.map(({ tried }) => tried)
-  const text = [...(warning.pitfall ? [action, warning.text] : []), ...avoided].join('\n')
-  const isNamed = (run: string): boolean =>
-    hasWhole(text, run.replace(/^(?:sudo|export) /, '')) && !commandsOf(warning).includes(run)
+  const avoided = avoid.map(({ tried }) => tried.trim())
+  const isAvoided = (run: string): boolean =>
+    warning.pitfall
+      ? hasWhole([action, warning.text, ...avoided].join('\n'), run.replace(/^(?:sudo|export) /, ''))
+      : avoided.some((tried) => tried === run || tried.includes(`\`${run}\``))
+  const isNamed = (run: string): boolean => isAvoided(run) && !commandsOf(warning).includes(run)
   const { from = '', to = '' } = fix.adapted ?? {}
   // A fix without commands may have one as its action.
   const runs = commandsOf(fix).length > 0 ? commandsOf(fix) : commandsIn(fix.solution?.action ?? '')

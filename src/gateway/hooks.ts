@@ -18,7 +18,7 @@ import {
   isTrivial,
   leavesSandbox,
   looksFailed,
-  mayHaveFailed,
+  mentionsFailure,
   placeOfError,
   ranUntilTimeout,
   savedOutput,
@@ -222,7 +222,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     const { command, event } = call
     const { failures } = contextOf(event)
     for (const [failure, last] of failures) {
-      // It may pass with a variable or another command before it.
+      // `NAME=value COMMAND` and `FIX && COMMAND` end the failure of COMMAND too.
       if (last.command !== command && !command?.endsWith(` ${last.command}`)) continue
       failures.delete(failure)
       comparison.solved(last.problem)
@@ -324,7 +324,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     // A failure without output: there is nothing to learn, but it must not count as a success.
     if (output === '' || event.exit_code) await record(call, { failure: { problem: null, output: '' } })
     else if (end === 'unclear' || (end === 'passed' && capture.repeats(ran, printed)))
-      capture.stepped({ ...ran, isUnfinished: mayHaveFailed(printed) })
+      capture.stepped({ ...ran, isUnfinished: mentionsFailure(printed) })
     else return handleSuccess(call, ran)
     return NOTHING
   }

@@ -286,7 +286,10 @@ export function fixForHook({ fixes: [fix], receipt }: Answer): string {
     commands.length > 0 && `Commands of it: ${commands.join(', then ')}.`,
     ...fix.differs.filter((one) => OTHER_MANAGER.test(one)).map((one) => `Package manager: ${one}.`),
     (commands.length === 0 || hasEdit || CONDITION.test(action)) && 'Call resolve_error with the output to read it.',
-    fix.solution && receipt !== null && `When you have tried it, call report_outcome with ${receipt} (${fix.id}).`,
+    fix.solution &&
+      !fix.pitfall &&
+      receipt !== null &&
+      `When you have tried it, call report_outcome with ${receipt} (${fix.id}).`,
   )
 }
 

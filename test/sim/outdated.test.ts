@@ -82,3 +82,22 @@ test('of two untried fixes, the one that is months newer comes first', () => {
     )
   }
 })
+
+test('advice against a longer command, or against a fix that is itself outdated, moves nothing to the front', () => {
+  const world = simulate({ seed: 6, nodes: 3 }).run(20)
+  const first = share(world, 'a', 'Build it', 'make')
+  const second = share(world, 'b', 'Fetch it', './b.sh', { avoid: [{ tried: 'make clean' }] })
+  assert.deepEqual(idsOn(world, 'a'), [first, second])
+  const third = share(world, 'a', 'Copy it', './c.sh', { avoid: [{ tried: 'make' }] })
+  const last = share(world, 'b', 'Link it', './d.sh', { avoid: [{ tried: './c.sh' }] })
+  assert.equal(idsOn(world, 'a')[0], last)
+  assert.ok(world.resolve('a', ERROR).fixes.some(({ differs, id }) => id === third && differs.length > 0))
+})
+
+test('a fix that has worked is no repeat of another with the same command', () => {
+  const world = simulate({ seed: 7, nodes: 3 }).run(20)
+  const proven = ['Set DB_URL', 'Raise the memory limit'].map((action) => share(world, 'a', action, 'make up'))
+  for (const id of proven) report(world, 'b', id, 'worked')
+  share(world, 'b', 'Build the tools', 'make tools')
+  assert.deepEqual(idsOn(world, 'c').slice(0, 2).toSorted(), proven.toSorted())
+})

@@ -47,23 +47,24 @@ const CHANGES_MODE = /^(?:sudo )?ch(?:mod|own) [^;&|]*$/
 /** Documentation, which fixes only an error that names it. */
 export const PROSE = /\.(?:md|rst|adoc)$/i
 
-/** Code that hides a failure: it ignores an exit code, skips a test, or turns all warnings off. */
+/** Code that hides a failure: it ignores the exit code of a check, skips a test, or turns all warnings off. */
 const HIDES_FAILURE =
-  /\|\| *(?:true|exit 0)\b|FLAGS\b.*\s-w(?!\S)|\b(?:it|test|describe)\.skip\(|\bx(?:it|describe)\(|@(?:pytest\.mark|unittest)\.skip\b|\bt\.Skip\(|#\[ignore\b|@Disabled\b/
+  /(?:test|spec|jest|lint|check|build|tsc|make)\b[^|]{0,200}\|\| *(?:true|exit 0)\b|\bC(?:XX|PP)?FLAGS\b.{0,200}\s-w(?!\S)|\b(?:it|test|describe)\.skip\(|\bx(?:it|describe)\(|@(?:pytest\.mark|unittest)\.skip\b|\bt\.Skip\(|#\[ignore\b|@Disabled\b/
 const hidesFailure = ({ added, removed }: FileChange): boolean =>
   added.filter((line) => HIDES_FAILURE.test(line)).length > removed.filter((line) => HIDES_FAILURE.test(line)).length
 
-/** The version of a project itself follows its name. That of a dependency has no such line above it. */
+/** A changed line `version` just below the line `name`: the version of the project itself, not of a dependency. */
 const OWN_VERSION =
   /^ \s*"?name"? ?[:=].*\n(?: .*\n)?-(\s*"?version"? ?[:=].*)\n(?:-.*\n)*\+(\s*"?version"? ?[:=].*)$/m
 
-/** Removes a new version number of the project itself, unless the error is about a version. */
+/** Removes a new version number of the project itself, unless the error is about a version or a release. */
 function withoutOwnVersion(change: FileChange, output: string): readonly FileChange[] {
-  const [, before, after] = (!/version/i.test(output) && OWN_VERSION.exec(change.patch)) || []
+  const [, before, after = ''] =
+    (!/version|already exists|publish/i.test(output) && OWN_VERSION.exec(change.patch)) || []
   if (before === undefined || !/(?:^|\/)(?:package\.json|Cargo\.toml|pyproject\.toml)$/.test(change.file))
     return [change]
-  const added = change.added.filter((line) => line !== after)
-  const removed = change.removed.filter((line) => line !== before)
+  const added = change.added.toSpliced(change.added.indexOf(after), 1)
+  const removed = change.removed.toSpliced(change.removed.indexOf(before), 1)
   return added.length + removed.length > 0 ? [{ ...change, added, removed }] : []
 }
 

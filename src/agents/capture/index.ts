@@ -36,7 +36,7 @@ export {
   endByOutput,
   isLooking,
   isTrivial,
-  mayHaveFailed,
+  mentionsFailure,
   placeOfError,
 } from './shell-line.ts'
 export { copiedSubfoldersOf, foldersOf, PROJECT_FILE, subfoldersOf } from './subfolders.ts'

@@ -90,7 +90,11 @@ export const isTrivial = (command: string): boolean =>
 const MAY_HAVE_FAILED =
   /error|\bfail|\b(?:ERR|fatal|exception|panic|cannot|can't|could not|unable|invalid|missing|denied|not found|not installed|no such|refused)\b|[✖✗×]/i
 
-export const mayHaveFailed = (output: string): boolean => MAY_HAVE_FAILED.test(output.replaceAll(NONE_FAILED, ''))
+const mayHaveFailed = (output: string): boolean => MAY_HAVE_FAILED.test(output.replaceAll(NONE_FAILED, ''))
+
+/** Like `mayHaveFailed`, but ignores the packages that an installation lists: `http-errors`, `thiserror`. */
+export const mentionsFailure = (output: string): boolean =>
+  mayHaveFailed(output.replaceAll(/[a-z_-]error|error[_-]/g, ''))
 
 /** Infers the result of a command from its output, when the rest of the line hides its exit code. */
 export function endByOutput({ command, tail = '' }: BareCommand, printed: string): 'failed' | 'passed' | 'unclear' {

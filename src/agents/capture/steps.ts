@@ -56,7 +56,7 @@ export const READING_CMDLET = String.raw`\b(?:Get-(?:ChildItem|Command|Content|I
 /** Commands that investigate the failure or commit the work. They contain private text, and seldom fix anything. */
 const INVESTIGATES = new RegExp(
   [
-    String.raw`^git (?:add|branch|checkout -b|switch -c|commit|push|show-ref|for-each-ref|ls-remote|merge-tree|tag|config (?:.*--(?:get|list)|[\w.]+$))`,
+    String.raw`^git (?:add|branch|(?:checkout|switch)(?: -q)? (?:-[bc]|--create)|commit|push|show-ref|for-each-ref|ls-remote|merge-tree|tag|config (?:.*--(?:get|list)|[\w.]+$))`,
     String.raw`^gh (?:api|pr|issue|run|search|repo set-default|\w+ (?:view|list))\b|^command -v |^/tmp/`,
     String.raw`^[\w.-]+ (?:list|show|info|print)(?:-\w+)?(?!\S)| --(?:body|title|message|description)[ =]`,
     // Parts of a PowerShell script mean nothing alone.
@@ -89,7 +89,7 @@ const EDITS =
 /** Output that is discarded, or written to a log. */
 const LOGGED = /[\d&]?>>? ?(?:\/dev\/null|[\w./-]+\.log\b)/g
 export const SWITCHES =
-  /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)(?![\w-])(?! (?:list|show)\b| -[bc] [\w./-]+(?:$|;| &&))/
+  /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)(?![\w-])(?! (?:list|show)\b|(?: -q)? (?:-[bc]|--create) ["']?[\w./-]+["']?(?: 2>&1)?(?:$|;| &&))/
 /** Commands with the name of one person, or the id of one process or container. */
 const PERSONAL =
   /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b/

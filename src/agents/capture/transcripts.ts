@@ -16,7 +16,7 @@ import {
   withoutWrapping,
 } from './hook-forms.ts'
 import { fields, list } from './json.ts'
-import { type BareCommand, bareCommand, endByOutput, isLooking, mayHaveFailed } from './shell-line.ts'
+import { type BareCommand, bareCommand, endByOutput, isLooking, mentionsFailure } from './shell-line.ts'
 import { isEditing } from './steps.ts'
 import { type FileChange, repositoryOf } from './workspace.ts'
 
@@ -365,7 +365,7 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
     const session = 'past'
     const line = { ...given, command: bare.command, cwd: bare.cwd, session }
     const end = endOf(given, bare)
-    const isInDoubt = end === 'unclear' && (isUnfinished(given.output) || mayHaveFailed(given.output))
+    const isInDoubt = end === 'unclear' && (isUnfinished(given.output) || mentionsFailure(given.output))
     const period = { from: given.at, to: given.at, session, isUnfinished: isInDoubt }
     if (end === 'failed') {
       const problem = understand({ text: given.output, exitCode: 1 }).primary?.message ?? ''

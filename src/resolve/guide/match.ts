@@ -316,6 +316,8 @@ function judge(goal: ReadGoal, item: Item, also: GuideCandidate['also']): GuideS
     (missing.length === 1 && named < NAMED_MIN && goal.words.length === guide.names[0]?.length) ||
     conflicting.size > 0 ||
     lacking !== undefined ||
+    // A similar spelling alone may be another word: "contact" and "contract".
+    !subjects.some(({ key }) => guide.head.has(key)) ||
     (subjects.length === 1 && !subjects.some(({ key }) => hasKey(guide.title, key)))
   const confidence = Math.min(sigmoid(logit), isSame ? 1 : confidenceMax(shared, isHint))
   return { confidence, logit, missing, foreign, shared, rivals, otherStack, lacking, other, isContrary, isSame }

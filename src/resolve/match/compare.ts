@@ -71,7 +71,7 @@ export interface Comparison {
    */
   readonly isAboutOtherLine: boolean
   /** The item is for another error, and shares only the paths, frames or runner of a project. */
-  readonly sharesOnlySetting: boolean
+  readonly sharesOnlyContext: boolean
   /** The item is a long note that shares only words with the text: neither a fingerprint nor its title or a quote. */
   readonly isLongNote: boolean
   /** A long note has most words of the message, or is far ahead of all other candidates. */
@@ -176,7 +176,7 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     isQuoted: match.isSample && question.repeats(variant.template),
     isAround: item.isAround,
     isAboutOtherLine: item.isAround && item.levels.size === 0 && (question.isClear || isByShortTitle),
-    sharesOnlySetting: match.isSample && sharesOnlySetting(question, item, match),
+    sharesOnlyContext: match.isSample && sharesOnlyContext(question, item, match),
     isLongNote: isLong && item.isByWords && match.alike < SIMILAR_TITLE_MIN,
     standsOut: item.standsOut,
     libraries: item.libraries,
@@ -185,7 +185,7 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
 }
 
 /** Returns whether both errors are in the user's own code, and neither has the message or a name of the other. */
-const sharesOnlySetting = (
+const sharesOnlyContext = (
   { detail, isClear, params, templateWords: asked }: Question,
   { isByWords, stored: { meta, words } }: ItemMatch,
   { alike, isSameTemplate, stated }: MessageMatch,

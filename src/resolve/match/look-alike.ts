@@ -276,7 +276,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     (service !== undefined && differ(service, unreachedService(own ?? variant))) ||
     (!isConfirmed && !hasSameClient(shown) && hasUnrelatedPort({ params, template }, own ?? variant))
 
-  /** The title is about the message in general. That of a fault in the user's code may only repeat the code above it. */
+  /** The title is about the message in general. For a fault in the user's code, words of the quoted source do not count. */
   const isAboutMessage = ({ isUntitled, thrower: theirs, title, titled }: Shown): boolean =>
     !isUntitled &&
     (isFault && theirs?.line !== undefined ? shareIn(unpackWords(title), messageWords) : titled) >= TITLED_MIN

@@ -84,14 +84,9 @@ function isSameFile(a: string, b: string): boolean {
 }
 
 const MISSING_COLUMN = /(?:no such|unknown) column:? <q>|\bcolumn <q> does not exist/i
-/** An alias of a table, which differs between queries: `o.`, `t0.`, `o1_0.`. */
-const ALIAS = /^(?:[a-z]{1,2}|[a-z]+\d\w*)\./i
 
-/** Returns whether two names are one column. A query may leave out its table: `orders.paid_at`, `o.paid_at`, `paid_at`. */
-function isSameColumn(a: string, b: string): boolean {
-  const [ours = '', theirs = ''] = [a, b].map((name) => name.replace(ALIAS, ''))
-  return ours === theirs || ours.endsWith(`.${theirs}`) || theirs.endsWith(`.${ours}`)
-}
+/** Returns whether one name is the other with its table: `orders.paid_at` and `paid_at`. */
+const isSameColumn = (a: string, b: string): boolean => a.endsWith(`.${b}`) || b.endsWith(`.${a}`)
 
 /** Returns whether two messages have the same values in the same places. Python before 3.10 omits a method's class. */
 export const haveSameValues = (ours: readonly Param[], theirs: readonly Param[], template = ''): boolean =>

@@ -24,7 +24,7 @@ const AROUND_WEIGHT = 10
 const CHANCE_CONFIDENCE_MIN = 0.2
 const CHANCE_SHARE_MAX = 0.3
 /** The same share beside a clear error: all output of one project has the same paths and lines of its runner. */
-const SETTING_SHARE_MAX = 0.7
+const CONTEXT_SHARE_MAX = 0.7
 
 /** Returns whether a fix has only a word or two in common with the question, as any two errors may have. */
 const isChanceMatch = ({
@@ -38,13 +38,13 @@ const isChanceMatch = ({
   isSample &&
   isAround &&
   levels.size + secondaryLevels.size === 0 &&
-  features.around < (isAboutOtherLine ? SETTING_SHARE_MAX : CHANCE_SHARE_MAX) &&
+  features.around < (isAboutOtherLine ? CONTEXT_SHARE_MAX : CHANCE_SHARE_MAX) &&
   features.meaning < MEANING_MIN
 
 function isShown({ best, candidate, confidence }: ScoredCandidate): boolean {
   const { isUnlike, levels, features } = best
   if (candidate.score <= 0 && levels.size === 0) return false
-  if (best.sharesOnlySetting || (best.isLongNote && !best.standsOut)) return false
+  if (best.sharesOnlyContext || (best.isLongNote && !best.standsOut)) return false
   if (confidence < CHANCE_CONFIDENCE_MIN && isChanceMatch(best)) return false
   if (confidence >= POSSIBLE_MIN) return true
   // All tracebacks of one tool have words in common.

@@ -280,7 +280,7 @@ function wordsRisk(program: string, args: readonly string[], fetched: boolean, d
   const inner = (words: readonly string[]): Risk => innerRisk(words, fetched, depth)
   const joined = ` ${args.join(' ')} `
   charsLeft -= joined.length
-  if (charsLeft < 0 || emptiesDatabase(program, joined)) return 'destructive'
+  if (charsLeft < 0 || tasksOf(program, args).some((name) => EMPTIES_DATABASE.test(name))) return 'destructive'
   if (ROOT.test(program))
     return asRoot(program === 'su' ? codeOf(args, depth) : inner(withoutFlags(program, args)), joined)
   if (program === 'start-process') {
@@ -324,15 +324,21 @@ function tableRisk(program: string, joined: string): Risk {
   return rule?.[1] ?? BASE.get(program) ?? (!PROGRAMS.has(program) && REMOVES.test(joined) ? 'destructive' : 'writes')
 }
 
-const TASK_RUNNERS = /^(?:npm|pnpm|yarn|bun|make|just|task|composer|(?:ba)?sh)$/
 const EMPTIES = '(?:drop|reset|wipe|destroy|purge|nuke|fresh|recreate|truncate)'
-/** The name of a task or script that empties a database: `db:reset`, `reset-db.sh`. */
-const DATABASE_TASK = new RegExp(
-  String.raw`[\s/:_-](?:(?:db|database|prisma)[:_-](?:migrate[:_-])?${EMPTIES}|${EMPTIES}[:_-](?:db|database))[\s.:_-]`,
+/** The name of a task or script that empties a database: `db:reset`, `reset-db`. */
+const EMPTIES_DATABASE = new RegExp(
+  String.raw`^(?:\w+[:_-])?(?:(?:db|database|prisma)[:_-](?:migrate[:_-])?${EMPTIES}|${EMPTIES}[:_-](?:db|database))(?:[:_-]\w+)?$`,
 )
 
-const emptiesDatabase = (program: string, joined: string): boolean =>
-  DATABASE_TASK.test(TASK_RUNNERS.test(program) && !/\s(?:install|add|i)\s/.test(joined) ? joined : ` ${program} `)
+/** Returns the names of the tasks or of the script that a command runs. */
+function tasksOf(program: string, args: readonly string[]): readonly string[] {
+  const words = args.filter((word) => !word.startsWith('-'))
+  const [first = '', second = ''] = words
+  if (/^(?:make|just|task)$/.test(program)) return args.includes('-n') ? [] : words
+  if (/^(?:npm|pnpm|yarn|bun|composer)$/.test(program)) return [first === 'run' ? second : first]
+  const isScript = /^(?:(?:ba|z)?sh|node|tsx|python|ruby|php)$/.test(program) && !first.includes(' ')
+  return [isScript ? programOf(first).replace(/\.\w+$/, '') : program]
+}
 
 /** A subcommand that deletes in most programs: `sqlx database drop`, `eksctl delete cluster`. Caches do not count. */
 const REMOVES =

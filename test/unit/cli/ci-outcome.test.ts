@@ -7,7 +7,7 @@ import { keepShown, reportSuccess } from '../../../src/cli/ci-outcome.ts'
 import type { Fix } from '../../../src/engine/index.ts'
 import { scratch } from '../../support/storage.ts'
 
-const INSTALL = { action: 'Install it', commands: [{ run: 'npm install --save-dev left-pad@1' }] }
+const INSTALL = { action: 'Install it', commands: [{ run: 'npm install left-pad@1 -D && npm test' }] }
 const PATCH = {
   action: 'Change a.py as in the patch',
   patch: '--- a/a.py\n+++ b/a.py\n@@ -1 +1 @@\n-x = 0\n+x = 1\n',
@@ -16,7 +16,12 @@ const PATCH = {
 const CASES: readonly (readonly [solution: Fix['solution'], file: string, text: string, isReported: boolean])[] = [
   [INSTALL, 'package.json', '"left-pad": "^1.3.0"', true],
   [INSTALL, 'README.md', 'We use left-pad.', false],
-  [INSTALL, 'a.js', 'pad()', false],
+  [INSTALL, 'a.js', "test('pads', pad)", false],
+  [INSTALL, 'package.json', '{}', false],
+  [{ action: 'Add "type": "module" to package.json' }, 'package.json', '"version": "2"', false],
+  [{ action: 'Add "type": "module" to package.json' }, 'package.json', '"type": "module"', true],
+  [{ action: 'Upgrade Node.js' }, 'a.js', '// for Node.js', false],
+  [PATCH, 'c.py', 'x = 1', false],
   [{ action: 'Build first', commands: [{ run: 'make schema' }] }, 'ci.yml', '- run: make schema', true],
   [{ action: 'Use Python 3.8' }, '.python-version', '3.8', true],
   [{ action: 'Use Python 3.8' }, 'a.py', 'print(13.8)', false],
@@ -26,7 +31,7 @@ const CASES: readonly (readonly [solution: Fix['solution'], file: string, text: 
   [PATCH, 'a.py', 'x = 1', true],
 ]
 
-test('a build that passes again counts for the known fix only if something that it names has changed', async (t) => {
+test('a build that passes again counts for the known fix only with a new line that it asks for', async (t) => {
   const [cwd, before] = [scratch(t), process.cwd()]
   process.chdir(cwd)
   t.after(() => process.chdir(before))

@@ -409,7 +409,11 @@ longTest('audit names nodes without a request that waits for them', async (t) =>
 })
 
 longTest('an item is not folded into one that is not offered, and the fold of a guest is a proposal', async (t) => {
-  const item = { title: 'Zork', error: { sample: 'zork' }, trust: { state: 'withdrawn', why: 'purged' } }
+  const item = {
+    title: 'Zork',
+    error: { sample: 'zork' },
+    trust: { state: 'withdrawn', why: 'purged', evidence: {} },
+  }
   const deletion = { counts: false, note: 'this node is a guest', follows: ['abcd'] }
   const home = await homeWith(t, ({ method }, reply) => reply.end(JSON.stringify(method === 'GET' ? item : deletion)))
   const fold = () => home.cli(['knowledge', 'fold', 'k_aaaaaaaaaaaaaaaa', '--into', 'k_bbbbbbbbbbbbbbbb', ...NODE])

@@ -139,7 +139,7 @@ test('a missing column is the same one with or without its table', () => {
       `ERROR:  column ${theirs} does not exist`,
     )
   assert.equal(band('"paid_at"', 'orders.paid_at'), 'known')
-  assert.equal(band('orders.paid_at', 't0.paid_at'), 'known')
+  assert.equal(band('u.paid_at', 'p.paid_at'), 'similar')
   assert.equal(band('orders.paid_at', 'users.paid_at'), 'similar')
   assert.equal(band('"paid_at"', 'o.sent_at'), 'similar')
 })

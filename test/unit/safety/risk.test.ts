@@ -563,8 +563,18 @@ test('a task or script that is named after emptying a database is destructive', 
     'yarn test:db:wipe',
     './scripts/reset-db.sh',
     'sh bin/db_reset.sh',
+    'make install db-reset',
+    'python reset_db.py',
   ])
     assert.equal(riskOf(command), 'destructive', command)
-  for (const command of ['npm run db:migrate', 'make db-dropdown', 'npm install db-reset', 'cat reset-db.sh'])
+  for (const command of [
+    'npm run db:migrate',
+    'make db-dropdown',
+    'npm install db-reset',
+    'cat reset-db.sh',
+    'npm test -- test/reset-db.test.ts',
+    'make -n db-drop',
+    "sh -c 'chmod +x bin/reset-db.sh'",
+  ])
     assert.notEqual(riskOf(command), 'destructive', command)
 })

@@ -188,7 +188,7 @@ longTest('an open failure does not keep its whole log in memory', async (t) => {
 test('nothing is saved if a pipe may have hidden the failure of one of several steps', async (t) => {
   for (const [stdout, expected] of [
     ['cannot reach db', []],
-    ['3 tables', ['make migrate', 'make baseline']],
+    ['+ http-errors 2.0.0', ['make migrate', 'make baseline']],
   ] as const) {
     const { run, shared } = bench(t)
     await run('make', {}, FAILS)

@@ -1090,6 +1090,7 @@ test('a variable with which the error came again does not keep a fix from being 
 test('a new branch is no step, unless it starts at another commit', async (t) => {
   for (const [branch, action] of [
     ['git checkout -b fix/schema', 'Run `make schema`.'],
+    ['git switch -q --create "fix"', 'Run `make schema`.'],
     ['git switch -c fix origin/main', undefined],
   ] as const) {
     const { capture, ran, shared } = bench(t)
@@ -1103,12 +1104,19 @@ const CRATE = '[package]\nname = "a"\nversion = "0.1.0"\nedition = "2015"\n'
 const EDITS: readonly (readonly [about: string, file: string, before: string, after: string, action?: string])[] = [
   ['an ignored exit code is no fix', 'test.sh', 'pytest\n', 'pytest || true\n'],
   ['turning all warnings off is no fix', 'Makefile', 'CFLAGS = -Werror\n', 'CFLAGS = -Werror -w\n'],
+  [
+    'ignoring the exit code of a clean-up may be',
+    'a.sh',
+    'rmdir a\n',
+    'rmdir a || true\n',
+    'Change a.sh:1 as in the patch.',
+  ],
   ['a skipped test is no fix', 'a.test.js', "it('a', f)\n", "it.skip('a', f)\n"],
   [
     'a line that ignored its exit code before may be',
     'a.sh',
-    'a || true\n',
-    'b || true\n',
+    'make a || true\n',
+    'make b || true\n',
     'Change a.sh:1 as in the patch.',
   ],
   [

@@ -251,6 +251,7 @@ test('tells Go from the verb, and the version of an image from the start of an u
 test('a typo leads to a possible match that names it', () => {
   assert.deepEqual(asked('Add pagination', 'add Paginaton'), ['similar', 'paginaton was read as pagination'])
   assert.deepEqual(asked(DARK, 'dark mdoe'), ['similar', 'mdoe was read as mode'])
+  assert.deepEqual(asked('Add a contract', 'add a contact'), ['similar', 'contact was read as contract'])
   assert.deepEqual(asked('Add a reactor', 'add a refactor'), [], 'another word is no typo')
   const invoices = 'Export monthly invoices of customers to CSV and merge them'
   assert.equal(asked(invoices, `${invoices} for the merger`)[0], 'known')
