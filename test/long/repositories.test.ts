@@ -94,7 +94,7 @@ test('ci reads the project and the branch from the variables of build servers', 
   const { cwd, git, write } = repository(home)
   const url = 'https://git.example/team/shop'
   git('remote', 'add', 'origin', url)
-  await home.cli(['share', '--project', '--error', ERROR, '--action', 'Open it'], { cwd })
+  await home.cli(['share', '--project', '--error', ERROR, '--action', 'Add `unsealed`'], { cwd })
   git('remote', 'remove', 'origin')
   const build = async (variables: Readonly<Record<string, string>>): Promise<string> => {
     const env = { RUNNER_TEMP: home.dir, GITHUB_REPOSITORY: '', CI_PROJECT_URL: '', ...variables }
@@ -103,7 +103,8 @@ test('ci reads the project and the branch from the variables of build servers', 
   assert.match(await build({ CI_PROJECT_URL: `${url}-other` }), /nothing known/)
   assert.match(await build({ GITHUB_SERVER_URL: 'https://git.example', GITHUB_REPOSITORY: 'team/shop' }), /known fix/)
   assert.match(await build({ BUILDKITE_REPO: 'git@git.example:team/shop.git', BUILDKITE_BRANCH: 'a' }), /known fix/)
-  write('open', '')
+  write('open', 'unsealed')
+  git('add', 'open')
   assert.doesNotMatch(await build({ BUILDKITE_BRANCH: 'b' }), /reported/)
   assert.match(await build({ BUILDKITE_BRANCH: 'a' }), /reported/)
 })
