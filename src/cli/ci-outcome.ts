@@ -18,9 +18,9 @@ interface ShownFix {
   readonly receipt: string
   readonly item: string
   readonly branch: string
-  /** Earlier releases did not save these. */
+  /** Searches for the lines that the fix asks for. Missing in a file of an earlier release. */
   readonly searches?: readonly Search[]
-  /** What the searches found at the time of the failure. */
+  /** Hashes of the lines that the searches found when the command failed. */
   readonly lines?: readonly string[]
 }
 

@@ -92,7 +92,7 @@ export const shownFields = (
   evidence: evidenceShown(verdict, item),
 })
 
-/** Says that nobody else has tried a captured fix. Its steps came before a success, which may have been chance. */
+/** Returns the evidence of an item. A captured fix without outcomes is marked, because it may be a coincidence. */
 function evidenceShown(verdict: WeightedMatch['verdict'], { provenance }: SeenItem): Fix['evidence'] {
   const evidence = evidenceOf(verdict)
   const isOnlyCaptured = provenance.source === 'capture' && evidence.text === null

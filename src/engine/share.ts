@@ -122,8 +122,8 @@ function* write(node: RequestContext, read: Contribution): Steps<WriteResult<Sha
 }
 
 /**
- * Returns true for a fix that `learn` or capture has found, which must not undo a deletion. A private patch may: capture
- * itself deletes the unused ones.
+ * Returns true for a fix that `learn` or capture has found, which must not undo a deletion. Private patches are
+ * exempt, because capture itself deletes unused ones and may need them again.
  */
 const isInferred = (item: Item): boolean =>
   item.provenance.source === 'import' || (item.provenance.source === 'capture' && visibilityOf(item) !== 'private')

@@ -112,7 +112,7 @@ async function answersTo(node: LocalNode, error: string, limit: number | undefin
   return { resolve: isQuestion ? answer : resolve, guide, memories: others.slice(0, MEMORIES_MAX) }
 }
 
-/** Returns nothing when no node has a memory, the memory is down or refuses the question, or that must not leave this node. */
+/** Returns remembered answers; none if no memory may be asked, or if it is down or refuses the question. */
 async function recall(node: LocalNode, text: string, project: string | undefined): Promise<readonly Memory[]> {
   const { memory, questions } = await call(node, 'GET /v1/status')
   if (questions === 'local' && !memory) return []

@@ -7,7 +7,7 @@ import { KNOWN_MIN, type ScoredCandidate } from './score.ts'
 import { isIdentified, wordsOf } from './select.ts'
 import { hasWord, replacedWords } from './words.ts'
 
-/** What a reader is told about a match. */
+/** The explanation of a match: why it was found, and how its error differs. */
 export interface Reasons {
   /** Why it matched, in words. */
   readonly why: readonly string[]
