@@ -39,6 +39,8 @@ test('a machine that was set up again is told from its former identity', async (
   await until('it can take over', async () => (await leader(present)).seat === 'standby')
   // Without discovery, only the server can introduce the two.
   await logged(worker, new RegExp(`connected to ${node.id}`))
+  // The worker adds the id to a name only if it knows that two members have that name.
+  await until('the worker knows both', async () => (await members(worker)) === 4)
   await server.cli(['stop'])
   await logged(worker, new RegExp(`laptop \\(\\w+…${node.id.slice(-6)}\\)`))
 
