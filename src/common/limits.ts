@@ -100,3 +100,6 @@ export const MEMORY_LIMITS = {
   tags: 16,
   model: 100,
 } as const
+
+/** A topic that a node prefers to answer: one word, such as `typescript`. */
+export const TOPIC = /^[a-z0-9][a-z0-9.+#-]{0,39}$/

@@ -41,7 +41,7 @@ export function usualOf(cosines: readonly number[]): number {
  * unrelated texts: 0.1 in some, 0.75 in others.
  */
 export const similarityAboveUsual = (cosine: number, usual: number): number =>
-  usual >= 1 ? 0 : Math.round(Math.max(0, Math.min(1, (cosine - usual) / (1 - usual))) * 1000) / 1000
+  usual >= 1 ? 0 : roundedScore(Math.max(0, Math.min(1, (cosine - usual) / (1 - usual))))
 
 export const isNear = (meaning: number): boolean => meaning >= MEANING_MIN
 
@@ -73,3 +73,6 @@ export function fused<Of extends Ranked>(candidates: readonly Of[]): readonly Of
 
 /** Name of the vector space of hashed character n-grams, which needs no model. Change it if the method changes. */
 export const LETTERS = 'letters-512'
+
+/** Rounds a score between 0 and 1 to the three decimals that answers show. */
+export const roundedScore = (score: number): number => Math.round(score * 1000) / 1000

@@ -1,4 +1,14 @@
-import { failed, type ItemId, ok, type Result, type Steps, SwarmError, unwrap } from '../common/index.ts'
+import {
+  failed,
+  type ItemId,
+  ok,
+  type Result,
+  roundedScore,
+  type Steps,
+  SwarmError,
+  TOPIC,
+  unwrap,
+} from '../common/index.ts'
 import { goalQuery, match, planOf, readGoal, type ReadGoal } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
 import { FAILED_BEFORE, fitOf, type SearchQuery } from '../resolve/index.ts'
@@ -9,7 +19,7 @@ import type { WeightedMatch } from './trust-service.ts'
 import { outbound } from '../safety/index.ts'
 import type { Finding, GuideQuestion } from '../router/index.ts'
 import { shownFields } from './fixes.ts'
-import { MISFIT_WEIGHT, nodesOf, TOPIC } from './resolve.ts'
+import { MISFIT_WEIGHT, nodesOf } from './resolve.ts'
 import { findCandidates, offeredOf, scoredApart } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies } from './versions.ts'
@@ -108,7 +118,7 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
     const item = guides.find(({ id }) => id === one.item)?.item
     const misfit = item && otherSystem(item, goal, os)
     if (!misfit) return item ? [one] : []
-    const confidence = Math.round(one.confidence * MISFIT_WEIGHT * 1000) / 1000
+    const confidence = roundedScore(one.confidence * MISFIT_WEIGHT)
     return [{ ...one, band: 'similar', confidence, differs: [misfit, ...one.differs] }]
   })
   const found = withDoubts(node, trust.weigh(trust.withFailures(offered, question)))

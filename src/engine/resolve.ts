@@ -1,4 +1,4 @@
-import { DAY_MS, FIXES_MAX, type ItemId, lazily, type Steps } from '../common/index.ts'
+import { DAY_MS, FIXES_MAX, type ItemId, lazily, roundedScore, type Steps, TOPIC } from '../common/index.ts'
 import { outbound } from '../safety/index.ts'
 import { type Item, proseOf, type StoredRevision } from '../knowledge/index.ts'
 import {
@@ -121,8 +121,6 @@ function* waitForFolds(node: RequestContext, matches: readonly Finding[]): Steps
   if (rows.length > 0) yield* node.findable(Math.max(...rows))
   return rows.length > 0
 }
-
-export const TOPIC = /^[a-z0-9][a-z0-9.+#-]{0,39}$/
 
 /** errorLookUp builds the question for the router. */
 function errorLookUp(input: ResolveInput, problem: Problem, { others, projects }: Audience): LookUp {
@@ -347,7 +345,7 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
             state: verdict.state,
             ...(verdict.confirmed ? {} : doubtShown(verdict)),
             belief: roundedBelief(verdict),
-            believed: Math.round(match.confidence * verdict.belief * 1000) / 1000,
+            believed: roundedScore(match.confidence * verdict.belief),
             held: verdict.why ?? (item ? whyNotOffered(problem, audience, item) : 'a newer version wrote it'),
           },
         ]

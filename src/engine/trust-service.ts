@@ -10,6 +10,7 @@ import {
   readJson,
   RecentMap,
   type RecordId,
+  roundedScore,
   shortHash,
   type Steps,
   waitFor,
@@ -326,7 +327,7 @@ export class TrustService {
     // Belief moves only with many outcomes, but one is enough to choose between two fixes for the same problem.
     const { all, good } = verdict.tally.known
     const factor = isSame ? 1 + (OUTCOMES_SHARE * (2 * good - all)) / (all + 1) : 1
-    const weight = Math.round(match.confidence * verdict.belief * factor * 1000) / 1000
+    const weight = roundedScore(match.confidence * verdict.belief * factor)
     return { match, verdict, weight, band: match.band === 'known' && !verdict.confirmed ? 'unconfirmed' : match.band }
   }
 
@@ -426,7 +427,7 @@ const inState = (all: readonly WeightedMatch[], state: Verdict['state']): readon
 const byBandThenWeight = (a: WeightedMatch, b: WeightedMatch): number =>
   Number(b.band === 'known') - Number(a.band === 'known') || b.weight - a.weight
 
-export const roundedBelief = ({ belief }: Verdict): number => Math.round(belief * 1000) / 1000
+export const roundedBelief = ({ belief }: Verdict): number => roundedScore(belief)
 
 export function evidenceOf(verdict: Verdict): Evidence {
   const { count, guests, inapplicable, verifiedAt } = verdict.tally

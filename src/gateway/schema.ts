@@ -14,7 +14,7 @@ import { type ErrorReport, type ExportMetadata, ITEM_KINDS, ITEM_STATES, TASK_KI
 import { SCOPES } from './access/index.ts'
 import { TOPICS } from './live/index.ts'
 import { CHANGES_MAX, LEVELS } from './reports.ts'
-import { MEMORY_MODES, redactedMax } from '../memory/index.ts'
+import { MEMORY_MODES, questionId, redactedMax } from '../memory/index.ts'
 import { LANGUAGE, PERSONALITY_NAME } from '../personality/index.ts'
 
 /*
@@ -443,8 +443,6 @@ export const ConflictsQuery = z.strictObject({
   limit: whole(1, 50).default(20),
 })
 
-const QUESTION_ID = /^[\w.:@-]{1,128}$/
-const questionId = z.string().regex(QUESTION_ID, 'a question id is 1 to 128 letters, digits and . _ : @ -')
 const tag = line(MEMORY_LIMITS.tag)
 const tags = z.array(tag).max(MEMORY_LIMITS.tags)
 const answer = line(MEMORY_LIMITS.response)
@@ -538,7 +536,7 @@ export const RecallInput = z.strictObject({
 })
 export const ForgetInput = z.strictObject({ question_id: questionId, project })
 
-export const isQuestionId = (text: string): boolean => QUESTION_ID.test(text)
+export const isQuestionId = (text: string): boolean => questionId.safeParse(text).success
 
 const personalityName = z
   .string()

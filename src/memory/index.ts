@@ -11,6 +11,7 @@ export {
   MemoryShape,
   MemoryStatus,
   PROJECT_KEYS_MAX,
+  questionId,
   redactedMax,
   type SimilarMemoryView,
   type MemoryView,

@@ -16,7 +16,9 @@ const redacted = (max: number) => [redactedMax(max), z.maxLength(2 * max)]
 /** Keys of a project in one operation for another node; released versions refuse more. */
 export const PROJECT_KEYS_MAX = 8
 
-const questionId = z.string().regex(/^[\w.:@-]{1,128}$/, 'a question id is 1 to 128 letters, digits and . _ : @ -')
+export const questionId = z
+  .string()
+  .regex(/^[\w.:@-]{1,128}$/, 'a question id is 1 to 128 letters, digits and . _ : @ -')
 const project = z.string().min(1).max(MEMORY_LIMITS.project)
 const projects = z.array(project).max(PROJECT_KEYS_MAX)
 const tag = z

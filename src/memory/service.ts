@@ -7,6 +7,7 @@ import {
   LETTERS,
   projectName,
   reach,
+  roundedScore,
   SwarmError,
   withBigrams,
   wordsOf,
@@ -633,7 +634,7 @@ const withoutAnswer = (memory: Memory): Memory =>
 
 const hitReply = ({ score, ...memory }: Memory & Pick<Scored, 'score'>): Recalled => ({
   ...memoryReply(memory),
-  score: rounded(score),
+  score: roundedScore(score),
 })
 
 const letterVector = ({
@@ -649,12 +650,12 @@ const letterVector = ({
 const similar = ({ memory, score }: Scored): SimilarMemoryView => ({
   question_id: memory.questionId,
   question: memoryReply(withoutAnswer(memory)).question.slice(0, 500),
-  score: rounded(score),
+  score: roundedScore(score),
 })
 const isSimilar = ({ score }: { readonly score: number }): boolean => score >= SIMILAR_MIN
 
 /** A user's own id often consists of words: `how-to-x`. */
 const spaced = (questionId: string): string => questionId.replaceAll(/[-_.:@]+/g, ' ')
-const rounded = (score: number): number => Math.round(score * 1000) / 1000
+
 const down = (why: string): SwarmError =>
   new SwarmError('SWARM_MEMORY_DOWN', why, 'New questions wait on disk; see `mcp-swarm memory status`.')

@@ -61,6 +61,3 @@ export const nodeOfMember = (member: MemberId): NodeId => member.slice(0, member
 
 /** Returns the random part of a member id: 64 bits, enough for the key of an entry. */
 export const serialOf = (member: MemberId): string => member.slice(-16)
-
-/** Returns an abbreviated node id for display, used when the node's name is unknown. */
-export const shortOf = (node: NodeId): string => `${node.slice(0, 6)}…${node.slice(-6)}`

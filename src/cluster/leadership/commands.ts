@@ -1,4 +1,4 @@
-import { failed, nearest, NODE_NAME, ok, type Result, SwarmError, utf8Length } from '../../common/index.ts'
+import { failed, nearest, NODE_NAME, ok, type Result, SwarmError, TOPIC, utf8Length } from '../../common/index.ts'
 import { z } from 'zod'
 import { node, ROLES } from '../membership/index.ts'
 import { count, historyId, member, Rank } from './cluster-history.ts'
@@ -105,7 +105,7 @@ const value = z.string().max(DOCUMENT_BYTES_MAX)
 export const DECISIONS_MAX = 100
 
 export const TOPICS_MAX = 16
-export const topic = z.string().regex(/^[a-z0-9][a-z0-9.+#-]{0,39}$/)
+export const topic = z.string().regex(TOPIC)
 
 /** A member in the roster, from its enrolment until it leaves or is removed. */
 export const Enrolled = z.strictObject({

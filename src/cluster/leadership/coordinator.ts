@@ -1,4 +1,13 @@
-import { type Clock, type Done, type NodeId, ok, type Random, type Result, shortHash } from '../../common/index.ts'
+import {
+  type Clock,
+  type Done,
+  type NodeId,
+  ok,
+  type Random,
+  type Result,
+  shortHash,
+  shortId,
+} from '../../common/index.ts'
 import type { MemberId, RaftFound, RaftRole, RaftState, Timing } from '../../raft/index.ts'
 import { Absences } from './absences.ts'
 import { LeaderRequests } from './leader-requests.ts'
@@ -32,7 +41,7 @@ import {
   recovery,
 } from './moves.ts'
 import { isInConfig, leaderOf, Peers, presenceOf, PresenceSender, remoteLeaderView, type Self } from './peers.ts'
-import { nodeOfMember, serialOf, shortOf } from './cluster-history.ts'
+import { nodeOfMember, serialOf } from './cluster-history.ts'
 import { type ElectionNews, Elections, whyNoLeader, whyNotMember } from './elections.ts'
 import { CHECKPOINT_ID, GroupMember, LogFollower } from './group-member.ts'
 import { handOverLeadership, electionDelayOf, rankAfter } from './autopilot.ts'
@@ -486,7 +495,7 @@ export class Coordinator {
   #nameOf(member: MemberId): string {
     const [name, node] = [this.nameOf(member), nodeOfMember(member)]
     const isShared = Object.values(this.state?.roster ?? {}).some((one) => one.name === name && one.node !== node)
-    return name === null ? shortOf(node) : isShared ? `${name} (${shortOf(node)})` : name
+    return name === null ? shortId(node) : isShared ? `${name} (${shortId(node)})` : name
   }
   nameOf(member: MemberId): string | null {
     const node = nodeOfMember(member)

@@ -1,6 +1,6 @@
 import { isIP, isIPv4 } from 'node:net'
 import { z } from 'zod'
-import { NODE_NAME, NODE_NAME_RULE, VISIBILITIES } from '../../common/index.ts'
+import { NODE_NAME, NODE_NAME_RULE, TOPIC, VISIBILITIES } from '../../common/index.ts'
 import { ROLES } from '../../cluster/membership/index.ts'
 
 /** Default port of the API for other machines; the local API uses 7700. */
@@ -116,7 +116,7 @@ export const Config = z.strictObject({
     ),
   tokenFile: word.optional().describe('File with such a token.'),
   specialize: list(
-    word.regex(/^[a-z0-9][a-z0-9.+#-]{0,39}$/, 'a topic is one word, such as typescript or postgres'),
+    word.regex(TOPIC, 'a topic is one word, such as typescript or postgres'),
     16,
     'Topics that this node knows well, such as typescript or postgres. It is asked first about them.',
   ),

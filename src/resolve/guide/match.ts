@@ -4,6 +4,7 @@ import {
   facet,
   isReversed,
   type ItemId,
+  roundedScore,
   terms,
   withoutBigrams,
 } from '../../common/index.ts'
@@ -192,7 +193,7 @@ function ranked(goal: ReadGoal, guides: readonly GuideCandidate[], similarMin: n
     item: id,
     row: 0,
     level: judged.isSame ? 'exact' : judged.missing.length === 0 ? 'near' : 'lexical',
-    confidence: Math.round(judged.confidence * 1000) / 1000,
+    confidence: roundedScore(judged.confidence),
     band: judged.confidence >= KNOWN_MIN && ((!isSubject && !isTied) || judged.isSame) ? 'known' : 'similar',
     why: whyOf(judged),
     differs: differencesOf(judged),

@@ -1,4 +1,4 @@
-import type { ItemId } from '../../common/index.ts'
+import { type ItemId, roundedScore } from '../../common/index.ts'
 import { type Level, levelOf } from '../fingerprint.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
@@ -43,7 +43,7 @@ export const rank = (
       level: foundBy(one.best),
       // One value for all below ORDERED_MIN, so that the order does not depend on trust in the author, which differs
       // between nodes.
-      confidence: one.confidence < ORDERED_MIN ? UNSURE : rounded(one.confidence),
+      confidence: one.confidence < ORDERED_MIN ? UNSURE : roundedScore(one.confidence),
       band: one.confidence >= KNOWN_MIN ? 'known' : 'similar',
       isQuoted: one.best.isQuoted,
       isAround: one.best.isAround,
@@ -54,8 +54,6 @@ const UNSURE = 0.001
 
 const foundBy = ({ levels }: Comparison): MatchLevel =>
   levels.has('exact') && levels.has('template') ? 'exact' : levels.size > 0 ? 'near' : 'lexical'
-
-const rounded = (value: number): number => Math.round(value * 1000) / 1000
 
 /** The scores of a candidate, for `explain`. */
 export interface CandidateScores extends Omit<Match, 'band' | 'row'> {
@@ -81,13 +79,13 @@ export const scoreEach = (
   return judged(problem, candidates).map((one) => ({
     item: one.candidate.item,
     level: foundBy(one.best),
-    confidence: rounded(one.confidence),
+    confidence: roundedScore(one.confidence),
     band: one.confidence >= KNOWN_MIN ? 'known' : shown.has(one.candidate.item) ? 'similar' : null,
-    score: rounded(one.candidate.score),
+    score: roundedScore(one.candidate.score),
     fingerprints: [...new Set(one.candidate.fingerprints.flatMap((print) => levelOf(print) ?? []))],
     weights: (Object.entries(one.weights) as [Feature, number][])
       .filter(([name]) => one.best.features[name] !== 0)
-      .map(([name, weight]) => ({ name, adds: rounded(weight * one.best.features[name]) }))
+      .map(([name, weight]) => ({ name, adds: roundedScore(weight * one.best.features[name]) }))
       .toSorted((a, b) => Math.abs(b.adds) - Math.abs(a.adds)),
     capped: one.best.isLookAlike,
     ...reasonsFor(one, problem),

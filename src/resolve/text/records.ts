@@ -1,3 +1,4 @@
+import { type Fields, isObject } from '../../common/index.ts'
 import { JSON_LINE_CHARS_MAX } from '../limits.ts'
 import { closingQuote, unescaped } from './escaped.ts'
 import { type Severity, severityOf, type LinesWithLevels, numericSeverity } from './log-level.ts'
@@ -5,8 +6,6 @@ import type { Peeled } from './prefix.ts'
 import { bodyIn, isVague, saysLittle } from './response-body.ts'
 
 const SHARE_MIN = 0.8
-
-type Fields = Readonly<Record<string, unknown>>
 
 const names = (list: string): readonly string[] => list.split(/\s+/)
 const MESSAGES = names('msg message MESSAGE textPayload log event @m Message short_message @message')
@@ -100,7 +99,7 @@ function jsonFields(line: string, isMostlyRecords: boolean): Fields | undefined 
   if (line.length > JSON_LINE_CHARS_MAX) return undefined
   try {
     const value: unknown = JSON.parse(line)
-    if (!isFields(value)) return undefined
+    if (!isObject(value)) return undefined
     const printed = printedText(value)
     if (printed !== undefined) return { message: printed }
     const fields = fromMongodb(withoutEnvelope(value))
@@ -116,7 +115,7 @@ function jsonFields(line: string, isMostlyRecords: boolean): Fields | undefined 
 function withoutEnvelope(record: Fields): Fields {
   const isWhole = (fields: Fields): boolean => [MESSAGES, LEVELS].every((keys) => first(fields, keys) !== undefined)
   const inner = first(record, ENVELOPES)
-  const merged = isFields(inner) && !isWhole(record) ? { ...inner, ...record } : record
+  const merged = isObject(inner) && !isWhole(record) ? { ...inner, ...record } : record
   // In a response body, "level" may be the name of a rejected field.
   return isWhole(merged) && !('errors' in record) ? merged : record
 }
@@ -125,20 +124,20 @@ function withoutEnvelope(record: Fields): Fields {
 function isResponse(fields: Fields, line: string): boolean {
   const error = first(fields, ERRORS)
   const isLogged = first(fields, [...LEVELS, ...STACKS, ...('status' in fields ? [] : STAMPS)]) !== undefined
-  const hasException = isFields(error) && !isVague(text(error['message']))
+  const hasException = isObject(error) && !isVague(text(error['message']))
   return !isLogged && !hasException && !STACK.test(messageOf(fields)) && bodyIn(line)?.isFailure === true
 }
 
 /** Returns the console text in a record of `go test -json`, Cargo, Terraform or Loguru, or in the JSON report of Jest. */
 function printedText(fields: Fields): string | undefined {
   const { diagnostic, message, reason, record, testResults } = fields
-  if (isFields(record) && 'elapsed' in record && 'text' in fields) return text(fields['text'])
-  if (isFields(diagnostic) && '@message' in fields)
+  if (isObject(record) && 'elapsed' in record && 'text' in fields) return text(fields['text'])
+  if (isObject(diagnostic) && '@message' in fields)
     return `${text(fields['@message'])}\n\n${text(diagnostic['detail'])}`
   if ('Action' in fields && ('Package' in fields || 'ImportPath' in fields)) return text(fields['Output'])
   if (/^(?:compiler-(?:message|artifact)|build-(?:finished|script-executed))$/.test(text(reason)))
-    return isFields(message) ? text(message['rendered']) : ''
-  const reports = Array.isArray(testResults) ? testResults.filter(isFields).map((one) => text(one['message'])) : []
+    return isObject(message) ? text(message['rendered']) : ''
+  const reports = Array.isArray(testResults) ? testResults.filter(isObject).map((one) => text(one['message'])) : []
   return reports.some(Boolean) ? reports.join('\n') : undefined
 }
 
@@ -147,14 +146,11 @@ function fromMongodb(fields: Fields): Fields {
   const level = 'ctx' in fields ? /^[FEWID]/.exec(text(fields['s']))?.[0] : undefined
   if (level === undefined) return fields
   // Routine records have errors too.
-  const { error, message } = isFields(fields['attr']) && 'FE'.includes(level) ? fields['attr'] : ({} as Fields)
+  const { error, message } = isObject(fields['attr']) && 'FE'.includes(level) ? fields['attr'] : ({} as Fields)
   const detail = message ?? error
-  const reason = text(isFields(detail) ? first(detail, ['errmsg', 'msg']) : detail)
+  const reason = text(isObject(detail) ? first(detail, ['errmsg', 'msg']) : detail)
   return { ...fields, level, ...(reason === '' ? {} : { error: { message: reason } }) }
 }
-
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const text = (value: unknown): string => (typeof value === 'string' ? value : '')
 const first = (fields: Fields, keys: readonly string[]): unknown =>
@@ -179,7 +175,7 @@ function messageOf(fields: Fields): string {
   const message = text(first(fields, MESSAGES))
   const own = errorOf(fields)
   const error = own ?? sideError(fields)
-  const inner = isFields(error) ? error : {}
+  const inner = isObject(error) ? error : {}
   const given = text(first(inner, ['message', 'msg', 'exc_value']))
   // An error in a group of fields may only be the response to the failure, or an earlier one.
   const reason =
@@ -213,7 +209,7 @@ const errorOf = (fields: Fields): unknown => [first(fields, ERRORS)].flat()[0]
 function sideError(fields: Fields): unknown {
   if (levelOf(fields) !== 'error') return undefined
   const grouped = Object.entries(fields).map(([key, value]) =>
-    isFields(value) ? errorOf(value) : /\.err(?:or)?$/.test(key) && value,
+    isObject(value) ? errorOf(value) : /\.err(?:or)?$/.test(key) && value,
   )
   return grouped.find(Boolean) ?? first(fields, ['panic', 'reason', 'message'])
 }
