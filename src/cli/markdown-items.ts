@@ -1,14 +1,6 @@
-import {
-  type Block,
-  blocksOf,
-  CAUTION,
-  ITEM_LIMITS,
-  REMEDY_NAMES,
-  sha256,
-  textOf,
-  withoutMarkup,
-} from '../common/index.ts'
-import { QUALIFIERS, type Section, sectionsOf, TROUBLESHOOTING } from './markdown-page.ts'
+import { type Block, blocksOf, CAUTION, ITEM_LIMITS, REMEDY_NAMES, textOf, withoutMarkup } from '../common/index.ts'
+import { guidesOf, type PageGuide } from './markdown-guides.ts'
+import { QUALIFIERS, type Section, sectionsOf, TROUBLESHOOTING, withoutRule } from './markdown-page.ts'
 
 /*
  * Converts a Markdown page to items. Each section that quotes an error, as on a troubleshooting page, becomes a fix: an answer
@@ -19,13 +11,7 @@ import { QUALIFIERS, type Section, sectionsOf, TROUBLESHOOTING } from './markdow
 export type PageItem =
   | { readonly kind: 'note'; readonly title: string; readonly text: string }
   | { readonly kind: 'fix'; readonly title: string; readonly error: string; readonly action: string }
-  | {
-      readonly kind: 'guide'
-      readonly title: string
-      readonly slug: string
-      readonly guide: { readonly goal?: string; readonly steps: readonly { readonly do: string }[] }
-      readonly text?: string
-    }
+  | PageGuide
 
 /** The name of a page that quotes errors of earlier releases, without advice. */
 const CHANGELOG = /change.?log|release.?notes/i
@@ -46,12 +32,16 @@ export function itemsOfPage(name: string, page: string): readonly PageItem[] {
     0,
     ITEM_LIMITS.titleMax,
   )
-  const sections = withSubsections(sectionsOf(all, TROUBLESHOOTING.test(`${name}\n${title}`)))
-    .flatMap(splitProblems)
-    .map((section, at, { [at + 1]: next }) => {
-      const fix = CHANGELOG.test(name) || isIntroduction(section, next) ? undefined : fixOf(section)
-      return { ...section, item: fix ?? guideOf(section) }
-    })
+  const parts = withSubsections(sectionsOf(all, TROUBLESHOOTING.test(`${name}\n${title}`))).flatMap(splitProblems)
+  const guides = guidesOf(parts, title)
+  const sections: { readonly blocks: readonly Block[]; readonly item: PageItem | undefined }[] = []
+  for (let at = 0; at < parts.length;) {
+    const part = parts[at] as Section
+    const fix = CHANGELOG.test(name) || isIntroduction(part, parts[at + 1]) ? undefined : fixOf(part)
+    const { item, length } = (!fix && guides[at]) || { item: fix, length: 1 }
+    sections.push({ blocks: parts.slice(at, at + length).flatMap(({ blocks }) => blocks), item })
+    at += length
+  }
   const rest = textOf(sections.flatMap(({ blocks, item }) => (item ? [] : blocks)))
   const notes = piecesOf(rest, ITEM_LIMITS.textMax).map((text) => ({ kind: 'note' as const, title, text }))
   return [...notes, ...sections.flatMap(({ blocks, item }) => [item ?? [], fixesInTables(blocks)].flat())]
@@ -143,7 +133,7 @@ function withSubsections(sections: readonly Section[]): readonly Section[] {
       below.length > 0 &&
       problemOf(section).error !== undefined &&
       ((ADVICE.test(last) && /:\**\s*$/.test(last)) ||
-        (isOneProblem() && fixOf(whole) && !below.some((one) => fixOf(one) ?? guideOf(one))))
+        (isOneProblem() && fixOf(whole) && !below.some((one) => fixOf(one) ?? guidesOf([one], '')[0])))
     joined.push(isAdvice ? whole : section)
     if (isAdvice) at = end - 1
   }
@@ -312,57 +302,3 @@ function fixesInTables(blocks: readonly Block[]): readonly PageItem[] {
     return { kind: 'fix', title: error.slice(0, ITEM_LIMITS.titleMax), error, action }
   })
 }
-
-/** Stems of verbs that begin the name of a task. */
-const TASK_VERBS =
-  'add back build configur connect creat cut debug deploy enabl extend generat implement import install integrat migrat publish regenerat regist releas remov renew restor roll rotat run set submit test updat upgrad writ'
-/** Headings that name a task and its object: "Adding a service". "Installation" and "Build failures" do not. */
-const TASKS = [
-  /^how (?:to|do (?:i|we)) \S+ \S/i,
-  new RegExp(
-    `^(?:${TASK_VERBS.replaceAll(' ', '|')})(?:e|er|[a-z]?ing)? (?:an?|the|new|your|our|up|back|out|to|from|with|on) \\S`,
-    'i',
-  ),
-  /^(?:add|adding|configuring|creating|deploying|publishing|releasing|rotating|updating|upgrading) \S/i,
-]
-const STEP = /^(\d{1,2})[.)]\s+(?=\S)/
-const STEPS_MIN = 2
-
-/** Returns a section as a guide. Undefined unless it names a task and has one numbered list, or if it is too long. */
-function guideOf({ blocks: [, ...blocks], heading }: Section): PageItem | undefined {
-  if (!TASKS.some((task) => task.test(heading.replaceAll(/\s+/g, ' ')))) return undefined
-  const starts = blocks.flatMap(({ code, text }, at) => (!code && STEP.test(text) ? [at] : []))
-  const numbers = starts.map((at) => Number.parseInt(blocks[at]?.text ?? '', 10))
-  const isOneList = numbers.every((number, at) => number >= (numbers[at - 1] ?? 0))
-  if (starts.length < STEPS_MIN || starts.length > ITEM_LIMITS.stepEntriesMax || !isOneList) return undefined
-  // The list ends at the first paragraph after its last step that is not indented.
-  const last = starts.at(-1) ?? 0
-  const after = blocks.findIndex(
-    ({ code, text }, at) => at > last && !code && /^\S/.test(text) && blocks[at - 1]?.text.trim() === '',
-  )
-  const end = after < 0 ? blocks.length : after
-  const steps = starts.map((at, n) => ({
-    do: textOf(blocks.slice(at, starts[n + 1] ?? end))
-      .replace(STEP, '')
-      .trim(),
-  }))
-  const goal = textOf(blocks.slice(0, starts[0])).trim()
-  const text = withoutRule(textOf(blocks.slice(end)))
-  const isTooLong =
-    goal.length > ITEM_LIMITS.goalMax ||
-    text.length > ITEM_LIMITS.textMax ||
-    steps.some((step) => step.do.length > ITEM_LIMITS.stepMax)
-  if (isTooLong) return undefined
-  const title = heading.slice(0, ITEM_LIMITS.titleMax)
-  // Named by its text: a guide with the same heading on another page must not replace it.
-  const slug = `page-${sha256(JSON.stringify([title, goal, steps, text]).normalize()).slice(0, SLUG_CHARS)}`
-  return { kind: 'guide', title, slug, guide: { ...(goal ? { goal } : {}), steps }, ...(text ? { text } : {}) }
-}
-const SLUG_CHARS = 16
-
-/** Trims a section, and removes the horizontal rule at its end. */
-const withoutRule = (text: string): string =>
-  text
-    .trim()
-    .replace(/(?:^|\n)---+$/, '')
-    .trimEnd()

@@ -54,3 +54,10 @@ export function sectionsOf(blocks: readonly Block[], isTroubleshooting: boolean)
   }
   return sections
 }
+
+/** Trims a section, and removes the horizontal rule at its end. */
+export const withoutRule = (text: string): string =>
+  text
+    .trim()
+    .replace(/(?:^|\n)---+$/, '')
+    .trimEnd()

@@ -102,6 +102,11 @@ test('a page with a long gap in its title is imported', () => {
   assert.equal(inTime(() => itemsOfPage('a', `---\ntitle: a${' '.repeat(200_000)}b\n---\nText.`)).length, 1)
 })
 
+test('a page with thousands of procedures is imported', () => {
+  const page = `# Runbook\nNever guess.\n${'## Add a job\n1. One.\n2. Two.\n'.repeat(3_000)}`
+  assert.equal(inTime(() => itemsOfPage('a', page)).length, 3_001)
+})
+
 test("an agent's output with unclosed tags or deep nesting is read", () => {
   const text = '<hook_context>'.repeat(100_000)
   assert.ok(inTime(() => withoutWrapping(text)) === text)

@@ -140,6 +140,51 @@ test('a task may be named by a verb of two words', () => {
   assert.equal(itemsOfPage('help', '## Rolling back the worker\n1. Find it.\n2. Deploy it.')[0]?.kind, 'guide')
 })
 
+/** Returns the steps of each guide of a page by its title, each with its pitfalls. */
+const guidesIn = (page: string): Readonly<Record<string, readonly string[]>> =>
+  Object.fromEntries(
+    itemsOfPage('help', page).flatMap((item) =>
+      item.kind === 'guide'
+        ? [[item.title, item.guide.steps.map(({ do: what, pitfalls = [] }) => [what, ...pitfalls].join(' ! '))]]
+        : [],
+    ),
+  )
+const LIST = '1. One.\n2. Two.\n'
+
+test('a how-to page is a guide in its usual forms', () => {
+  for (const title of ['How to release', 'Releasing', 'Release process', 'Upgrade Postgres', 'Onboard a tenant'])
+    assert.deepEqual(guidesIn(`# ${title}\n\n${LIST}`), { [title]: ['One.', 'Two.'] })
+  const pages = [
+    `---\ntitle: Add a job\n---\n${LIST}`,
+    `# Add a job\n## Steps\n${LIST}## Verify\nIt runs.`,
+    '# Add a job\n## Step 1: One.\n## Step 2 - Two.',
+    '# Add a job\n## 1. One.\n## 2. Two.',
+  ]
+  for (const page of pages) assert.deepEqual(guidesIn(page), { 'Add a job': ['One.', 'Two.'] }, page)
+})
+
+test('a guide takes along the warnings and prerequisites above it, and its own remarks', () => {
+  const page = [
+    '# Runbook\nAsk in the chat.\n\n> [!CAUTION]\n> For staging.\n',
+    '## Before you start\n- Take a snapshot\n- Stop the jobs',
+    `## Restore a backup\n${LIST}### Important\nDelete the dump.`,
+    `# How to release\nDo not release on Fridays.\n${LIST}## Roll back a release\n${LIST}`,
+  ].join('\n')
+  assert.deepEqual(guidesIn(page), {
+    'Restore a backup': ['One. ! For staging. ! Before you start: Take a snapshot; Stop the jobs', 'Two.'],
+    'How to release': ['One.', 'Two.'],
+    'Roll back a release': ['One.', 'Two.'],
+  })
+  assert.partialDeepStrictEqual(itemsOfPage('help', page)[1], { text: '### Important\nDelete the dump.' })
+  const long = `# Runbook\nNever ${'ever '.repeat(80)}\n## Restore a backup\n${LIST}`
+  assert.equal(guidesIn(long)['Restore a backup']?.[0], 'One. ! Read the warnings on the page "Runbook" first.')
+})
+
+test('a deprecated procedure is no guide', () => {
+  const page = `# Deprecated\n## Deploy to production\n${LIST}# Remove the deprecated API keys\n${LIST}`
+  assert.deepEqual(Object.keys(guidesIn(page)), ['Remove the deprecated API keys'])
+})
+
 test('other numbered lists stay in the note', () => {
   const sections = [
     '## Best practices\n1. Test.\n2. Review.',
