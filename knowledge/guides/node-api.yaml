@@ -499,7 +499,7 @@
 
 - id: webhook-send
   title: Offer webhooks to your customers
-  goal: Customers register a URL and get signed events, retried until they accept them.
+  goal: Customers enter a URL and get signed events, retried until they accept them.
   also: [call customer systems on events, outgoing webhooks with retries, event callbacks for integrations, notify the systems of customers about events, tell other services when data changes]
   for: { node: '>=20' }
   tags: [node, webhook, integration]

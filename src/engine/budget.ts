@@ -115,7 +115,10 @@ const CUTS: readonly Cut[] = [
   ...[1_200, 600, 300].map((max): Cut => ['action', 'fixes.0.solution', shorterAction(max, false)]),
 ]
 
-/** Shortens the explanation first, then drops steps from the end: a caller can ask for single steps. */
+/**
+ * Shortens the explanation first, then drops steps from the end: a caller can ask for single steps. It would follow a
+ * shortened step without asking, so only the last one that is left loses words or pitfalls.
+ */
 const GUIDE_CUTS: readonly Cut[] = [
   ...COMMON_CUTS,
   ['counts', 'guide', withoutCounts],
@@ -127,15 +130,15 @@ const GUIDE_CUTS: readonly Cut[] = [
   ['reasons', 'guide.steps.*.why', remove],
   ['files', 'guide.steps.*.files', remove],
   ['other guides', 'others', none],
-  ...[300, 160].map((max): Cut => ['words of steps', 'guide.steps.*.do', shorter(max)]),
   ['action', 'guide.solution', remove],
-  ['page of the team', 'page', remove],
-  ['pitfalls', 'guide.steps.*.pitfalls', remove],
-  ['words of steps', 'guide.steps.*.do', shorter(100)],
-  ['evidence', 'guide.evidence.text', () => null],
   ['conditions', 'guide.done_when', none],
   // A guide has at most 30 steps.
   ...Array.from({ length: 30 }, (): Cut => ['later steps', 'guide.steps', withoutLast]),
+  ['page of the team', 'page', remove],
+  ['evidence', 'guide.evidence.text', () => null],
+  ...[300, 160].map((max): Cut => ['words of steps', 'guide.steps.*.do', shorter(max)]),
+  ['pitfalls', 'guide.steps.*.pitfalls', remove],
+  ['words of steps', 'guide.steps.*.do', shorter(100)],
 ]
 
 /** Cuts an answer to `tokensMax`. `cost` counts the tokens of the form in which the answer is read. */

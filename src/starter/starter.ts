@@ -40,7 +40,7 @@ import {
   viewOf,
   type WeightedMatch,
 } from '../engine/index.ts'
-import { match, readGoal, sharesSubject } from '../resolve/guide/index.ts'
+import { lacksOnlyWords, match, readGoal, sharesSubject } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
 import {
   isHowTo,
@@ -352,7 +352,7 @@ function withBuiltInGuides(starter: Load, input: GuideInput, shared: GuideAnswer
   const isSettled =
     same && (same.band === 'known' || starter()?.guide({ ...input, step: undefined }).guide?.band !== 'known')
   const own = isSettled ? undefined : starter()?.guide(input)
-  const both = own?.guide ? joinedGuides(shared, own) : shared
+  const both = own?.guide ? joinedGuides(shared, own, isPreferred(starter, input, shared, own)) : shared
   // Only the titles of other guides are shown, so a title must say why its guide is listed, except in a tie.
   const goal = readGoal({ goal: input.goal ?? '', stack: [] })
   const tied = shared.others.filter(({ confidence }) => confidence === shared.guide?.confidence).map(({ id }) => id)
@@ -520,10 +520,21 @@ function likeliestFirst(all: readonly Fix[], builtIn: readonly Fix[], limit: num
   return [...ahead, ...shared, ...builtIn.filter((one) => !ahead.includes(one)), ...last]
 }
 
-/** Known guides come first; shared ones come before those of the program, unless they have a warning. */
-function joinedGuides(shared: GuideAnswer, own: GuideAnswer): GuideAnswer {
+/**
+ * Returns whether a shared guide that is not known comes before a built-in one. The team's way comes first if its title
+ * leads to the same built-in guide, or if it was asked for by its title and has failed: the answer says so.
+ */
+function isPreferred(starter: Load, { stack }: GuideInput, { guide }: GuideAnswer, own: GuideAnswer): boolean {
+  if (own.guide?.band === 'similar') return true
+  if (!guide || guide.doubt) return guide?.doubt === 'failed' && guide.match === 'exact'
+  const same = lacksOnlyWords(guide) ? starter()?.guide({ goal: guide.title, stack }).guide : undefined
+  return same?.band === 'known' && same.id === own.guide?.id
+}
+
+/** Joins the answers. A shared guide with a warning is left out: the list of other guides has no place for one. */
+function joinedGuides(shared: GuideAnswer, own: GuideAnswer, isSharedFirst: boolean): GuideAnswer {
   const isOffered = shared.guide !== null && !hasWarning(shared.guide)
-  const [first, second] = isOffered && own.guide?.band === 'similar' ? [shared, own] : [own, shared]
+  const [first, second] = isOffered && isSharedFirst ? [shared, own] : [own, shared]
   const beside = isOffered && second.guide ? [second.guide] : []
   const others = [...beside, ...first.others, ...second.others].map(({ band, confidence, id, title }) => ({
     id,

@@ -1,3 +1,3 @@
 export { isComplaint } from '../concepts/index.ts'
-export { goalQuery, match, readGoal, type ReadGoal, sharesSubject } from './match.ts'
+export { goalQuery, lacksOnlyWords, match, readGoal, type ReadGoal, sharesSubject } from './match.ts'
 export { type Plan, planOf, type PlanStep } from './plan.ts'

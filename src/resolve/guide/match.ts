@@ -313,8 +313,6 @@ function judge(goal: ReadGoal, item: Item, also: GuideCandidate['also']): GuideS
     foreign.length > 0 ||
     other !== undefined ||
     clausesDiffer(goal.text, [...guide.normalised].join(' ')) ||
-    // One word in place of another: "vehicle records" for "driver records".
-    (missing.length === 1 && named < NAMED_MIN && goal.words.length === guide.names[0]?.length) ||
     conflicting.size > 0 ||
     lacking !== undefined ||
     // A similar spelling alone may be another word: "contact" and "contract".
@@ -347,17 +345,21 @@ function compareWords(goal: ReadGoal, guide: GuideWords, asked: ReadonlySet<stri
   const { body, head, names } = guide
   const shared = goal.words.filter(({ key }) => hasKey(head, key))
   const rest = goal.words.filter((word) => !shared.includes(word))
+  const outside = rest.filter(({ weight }) => weight >= MISSING_MIN)
   // Rival technologies have their own penalty, so they do not also count as missing words.
   const counted = (words: readonly Word[], others: ReadonlySet<string>): readonly Word[] =>
     words.filter(({ key, within }) => !conflicting.has(key) && (within === undefined || !others.has(within)))
   const total = sum(counted(goal.words, head))
+  const named = Math.max(...names.map((words) => namedBy(counted(words, asked), asked)))
+  // One word in place of another: "vehicle records" for "driver records".
+  const isSwapped = outside.length === 1 && named < NAMED_MIN && goal.words.length === names[0]?.length
   return {
     shared,
-    missing: rest.filter(({ key, weight }) => weight >= MISSING_MIN && !body.has(key)),
-    foreign: foreignWords(goal, guide, total),
+    missing: outside.filter(({ key }) => !body.has(key)),
+    foreign: isSwapped ? outside : foreignWords(goal, guide, total),
     covered: share(sum(counted(shared, head)), total),
     inside: share(sum(rest.filter(({ key }) => body.has(key))), total),
-    named: Math.max(...names.map((words) => namedBy(counted(words, asked), asked))),
+    named,
   }
 }
 
@@ -465,3 +467,7 @@ function differencesOf(score: GuideScore): readonly string[] {
     ...(inPassing.length > 0 ? [`it only mentions ${listed(inPassing)}`] : []),
   ]
 }
+
+/** Returns whether a guide differs from a goal only in words that it lacks, and not in its task or technology. */
+export const lacksOnlyWords = ({ differs }: Pick<Match, 'differs'>): boolean =>
+  differs.every((one) => /^it (?:says nothing about|only mentions) /.test(one))

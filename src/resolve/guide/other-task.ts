@@ -12,6 +12,10 @@ const NUMBER = /(?<![\w.]|\bfrom |\bfrom [a-z.]{1,20} (?=[\d.]{1,20} to ))\d+(?:
 /** Verbs that only say "do". */
 const GENERAL = /^(?:adding|setting\b|running|getting|making|prepar|bootstrap|execut(?!able)|perform(?!ance))/
 
+/** Verbs for work on a thing that exists. A goal that names only the thing means another task: "make a backup". */
+const MAINTAINS =
+  /^(?:how (?:do (?:i|we) |to ))?((?:cancel|debug|downgrad|recover|renew|reset|restart|restor|revok|rotat)(?:e|[a-z]?ing)?|roll(?:ing)? ?back) /
+
 /** A question for a fact: "where are the logs", "how do I deploy here". One for advice is a goal: "where to keep secrets". */
 const FACT =
   /^(?!\w+ to |.*\badd\b)(?:(?:what|where|which|who|when (?:do|does|is|are)|how (?:does|is|are))\b(?!.*\b(?:i|should|can|best|way|need|library)\b)|.* here\W*$)/
@@ -37,6 +41,8 @@ const DETAIL = new RegExp(
 export interface Task {
   /** Its verb, unless that is as general as "add". */
   readonly verb: { readonly keys: readonly string[]; readonly written: string } | undefined
+  /** Its verb, if that is one of `MAINTAINS`. */
+  readonly maintains: Task['verb']
   /** The first word of each thing that it excludes. */
   readonly excluded: readonly string[]
   readonly numbers: readonly string[]
@@ -56,9 +62,11 @@ export function taskOf(text: string): Task {
   const lower = text.toLowerCase()
   const written = VERB.exec(lower)?.[1] ?? ''
   const keys = keysIn(GENERAL.test(written) ? '' : written).filter((key) => !isAction(key))
+  const [, maintains] = MAINTAINS.exec(lower) ?? []
   const [, ...excluded] = lower.split(EXCLUDES)
   return {
     verb: keys.length > 0 ? { keys, written } : undefined,
+    maintains: maintains === undefined ? undefined : { keys: keysIn(maintains), written: maintains },
     excluded: excluded.flatMap((text) => keysIn(text).slice(0, 1)),
     numbers: lower.match(NUMBER) ?? [],
     keys: new Set(keysIn(text)),
@@ -83,9 +91,11 @@ export function essentialWords(text: string): readonly Word[] {
 
 /** Returns how a goal differs from the task in a guide's title, in words. `head`: the words of all names of the guide. */
 export function otherTask(goal: Task, title: Task, head: ReadonlySet<string>): string | undefined {
-  const isIn = (keys: ReadonlySet<string>, { verb }: Task): boolean => verb?.keys.some((key) => keys.has(key)) ?? true
-  if (goal.verb && !isIn(head, goal)) return `it does not say how to ${goal.verb.written}`
-  if (goal.verb && title.verb && !isIn(goal.keys, title)) return `it says how to ${title.verb.written}`
+  const isIn = (keys: ReadonlySet<string>, verb: Task['verb']): boolean =>
+    verb?.keys.some((key) => keys.has(key)) ?? true
+  if (goal.verb && !isIn(head, goal.verb)) return `it does not say how to ${goal.verb.written}`
+  if (goal.verb && title.verb && !isIn(goal.keys, title.verb)) return `it says how to ${title.verb.written}`
+  if (!isIn(goal.keys, title.maintains)) return `its task is "${title.maintains?.written}"`
   const isForServer = title.keys.has('backend') && !title.keys.has('client') && !title.keys.has('call')
   if (goal.role === 'client' ? isForServer : goal.role && !head.has('backend'))
     return `it is not about a ${goal.role}`

@@ -16,7 +16,7 @@ export interface Plan {
   /** Total number of steps. */
   readonly of: number
   readonly alternatives?: readonly { readonly name: string; readonly when: string }[]
-  /** Free text; omitted for a single step. */
+  /** Free text. It may have prerequisites or closing remarks, so the first and the last step have it too. */
   readonly text?: string
 }
 
@@ -32,6 +32,7 @@ export function planOf(item: Guide, n?: number): Plan | undefined {
     ...(verify ? { verify } : {}),
     ...(pitfalls ? { pitfalls } : {}),
   }))
+  const text = item.text === undefined ? {} : { text: item.text }
   if (n === undefined)
     return {
       goal,
@@ -39,8 +40,17 @@ export function planOf(item: Guide, n?: number): Plan | undefined {
       steps,
       of: steps.length,
       ...(alternatives ? { alternatives } : {}),
-      ...(item.text === undefined ? {} : { text: item.text }),
+      ...text,
     }
   const step = steps[n - 1]
-  return step && { goal, done_when: n === steps.length ? conditions : [], steps: [step], of: steps.length }
+  const isLast = n === steps.length
+  return (
+    step && {
+      goal,
+      done_when: isLast ? conditions : [],
+      steps: [step],
+      of: steps.length,
+      ...((n === 1 || isLast) && text),
+    }
+  )
 }

@@ -88,7 +88,14 @@ test('a known guide of a user is shown alone, a similar one beside the built-in 
   assert.ok(own)
   const shared = (band: 'known' | 'similar', suspicious: readonly string[] = []): GuideAnswer => ({
     ...NOTHING,
-    guide: { ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), title: OURS, band, suspicious },
+    guide: {
+      ...own,
+      id: itemId('k_aaaaaaaaaaaaaaaa'),
+      title: OURS,
+      band,
+      suspicious,
+      differs: ['it is for vue, not react'],
+    },
     receipt: 'r_1',
   })
   assert.equal((await asks(shared('known'))('guide', { goal: GOAL })).guide?.title, OURS)
@@ -103,6 +110,27 @@ test('a known guide of a user is shown alone, a similar one beside the built-in 
   assert.ok(others.every(({ title }) => title !== OURS))
   assert.equal((await asks(NOTHING)('guide', { goal: GOAL })).guide?.starter, true)
   assert.equal((await asks(NOTHING)('guide', { goal: 'tame a dragon' })).guide, null)
+})
+
+test("the team's guide for the same goal comes before a known built-in one", async () => {
+  const own = starter.guide({ goal: GOAL }).guide
+  assert.ok(own)
+  const titles = async (more: Partial<typeof own>): Promise<unknown> => {
+    const guide = {
+      ...own,
+      id: itemId('k_aaaaaaaaaaaaaaaa'),
+      title: OURS,
+      band: 'similar' as const,
+      ...more,
+    }
+    const both = await asks({ ...NOTHING, guide })('guide', { goal: GOAL })
+    return [both.guide?.title, both.others[0]?.title]
+  }
+  assert.deepEqual(await titles({ differs: ['it says nothing about react'] }), [OURS, GOAL])
+  assert.deepEqual(await titles({ differs: ['it is for vue, not react'] }), [GOAL, OURS])
+  const failed = { band: 'unconfirmed', doubt: 'failed' } as const
+  assert.deepEqual(await titles({ ...failed, match: 'exact' }), [OURS, GOAL])
+  assert.deepEqual(await titles({ ...failed, match: 'near' }), [GOAL, OURS])
 })
 
 test("a guest's guide is listed beside a known built-in one, and comes before a similar one", async () => {

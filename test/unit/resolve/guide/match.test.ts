@@ -256,3 +256,16 @@ test('a typo leads to a possible match that names it', () => {
   const invoices = 'Export monthly invoices of customers to CSV and merge them'
   assert.equal(asked(invoices, `${invoices} for the merger`)[0], 'known')
 })
+
+test('a guide that restores or rolls back is not known for making the thing', () => {
+  assert.deepEqual(asked('Restore a backup', 'make a backup'), ['similar', 'its task is "restore"'])
+  assert.equal(asked('Rolling back a release', 'how do we release')[0], 'similar')
+  for (const goal of ['rollback the release', 'release rollback'])
+    assert.deepEqual(asked('Rolling back a release', goal), ['known'])
+  assert.deepEqual(asked('Rotate the Stripe key', 'stripe key rotation'), ['known'])
+})
+
+test('a guide is not known for another object that its text mentions', () => {
+  const found = asked('Rolling back a release', 'roll back a migration', [], { text: 'Never across a migration.' })
+  assert.deepEqual(found, ['similar', 'it only mentions migration'])
+})

@@ -81,3 +81,15 @@ for (const [form, written] of Object.entries(forms))
     )
     assert.doesNotMatch(written(100_000), /omitted|Left out/)
   })
+
+test('the steps that are shown are whole, and keep their pitfalls', () => {
+  const shown = guideWithinBudget(answer, GUIDE_TOKENS, (cut) => tokenBound(guideForAgent(cut))).guide?.steps ?? []
+  assert.ok(shown.length > 1 && shown.length < 12)
+  for (const [at, step] of shown.entries())
+    assert.deepEqual([step.do, step.pitfalls], [guide.guide?.steps[at]?.do, [WORDS.trim()]])
+})
+
+test('the first and the last step have the text of their guide', () => {
+  const texts = [1, 2, 12].map((n) => planOf({ ...guide, text: 'Ask first.' }, n)?.text)
+  assert.deepEqual(texts, ['Ask first.', undefined, 'Ask first.'])
+})
