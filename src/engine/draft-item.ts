@@ -60,10 +60,10 @@ export function draftItem(
     kind: kindOf(clean),
     title,
     tags,
-    solution: clean.action === undefined ? undefined : solutionOf(clean, clean.action),
+    solution: solutionOf(clean, title),
     text,
     slug,
-    guide: clean.guide && guideOf(withAvoided(clean.guide, clean), title),
+    guide: clean.guide && guideOf(withLastCheck(withAvoided(clean.guide, clean), clean), title),
     qa,
     ...withRisks(clean.content),
     error: withExported(read?.error, clean.content?.error),
@@ -153,8 +153,20 @@ export function readError(clean: string): {
 const headAndTail = (text: string): string =>
   text.length > SAMPLE_HEAD + SAMPLE_TAIL ? `${text.slice(0, SAMPLE_HEAD)}\n…\n${text.slice(-SAMPLE_TAIL)}` : text
 
-const solutionOf = ({ avoid, cause, commands, patch, verify }: DraftInput, action: string): object =>
-  withRisks(withCheck({ cause, action, patch, commands, verify, avoid }))
+/** Returns the solution of an item. For a guide with only other parts of one, its title stands for the action. */
+function solutionOf({ action, avoid, cause, commands, guide, patch, verify }: DraftInput, title: string) {
+  if (action !== undefined) return withRisks(withCheck({ cause, action, patch, commands, verify, avoid }))
+  const check = guide?.steps.at(-1)?.verify === undefined ? undefined : verify
+  const parts = { cause, patch, commands: commands?.length ? commands : undefined, verify: check }
+  return guide && Object.values(parts).some(Boolean) ? withRisks(withCheck({ ...parts, action: title })) : undefined
+}
+
+/** The check of a guide without an action becomes that of its last step, if that has none. */
+function withLastCheck(guide: NewGuide, { action, verify }: DraftInput): NewGuide {
+  const last = guide.steps.at(-1)
+  if (!last || last.verify !== undefined || action !== undefined || verify === undefined) return guide
+  return { ...guide, steps: [...guide.steps.slice(0, -1), { ...last, verify }] }
+}
 
 /** Expands a `verify` that was given as a plain command. */
 export const withCheck = (part: Fields): Fields =>

@@ -19,7 +19,7 @@ import type { ExportMetadata, NewItem, WidenInput } from './inputs.ts'
 import { readItem, viewOf } from './item-view.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { EXCLUDED } from './trust-service.ts'
-import { addedFields, saysOther, withFields, withSolutionId } from './solution-change.ts'
+import { addedFields, droppedParts, saysOther, withFields, withSolutionId } from './solution-change.ts'
 import { noItem, proposalNote } from './versions.ts'
 import type { Shared, SimilarItem } from './answers/index.ts'
 import { hasSameScope, isOffered, isWider, visibilityOf } from './scopes.ts'
@@ -163,7 +163,10 @@ function* writeOtherText(
   }
   const replaces = imported?.restore || isOwn(node, head)
   const next = after(present, item, replaces ? replacing(head, given) : draft)
-  return yield* record(node, next, item, replaces || imported?.section ? { ...report, updated: true } : report)
+  if (!replaces && !imported?.section) return yield* record(node, next, item, report)
+  const dropped = imported ? '' : droppedParts(present, item).join(', ')
+  const note = `only the earlier version has ${dropped}: mcp-swarm knowledge history ${draft.item}`
+  return yield* record(node, next, item, { ...report, updated: true, ...(dropped && { note }) })
 }
 
 /**

@@ -82,3 +82,15 @@ export function withFields(known: Item, given: Item, fields: readonly string[]):
     provenance: { ...given.provenance, ...(derived_from && { derived_from }) },
   }
 }
+
+/** Returns the parts that a guide has and its next version lacks altogether. */
+export function droppedParts(old: Item, next: Item): readonly string[] {
+  const partsOf = (item: Item) => ({
+    text: item.text,
+    checks: stepsOf(item).some(({ verify }) => verify),
+    pitfalls: stepsOf(item).some(({ pitfalls }) => pitfalls?.length),
+    commands: item.solution?.commands?.length,
+  })
+  const kept: Readonly<Record<string, unknown>> = partsOf(next)
+  return Object.entries(partsOf(old)).flatMap(([part, value]) => (value && !kept[part] ? part : []))
+}

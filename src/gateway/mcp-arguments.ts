@@ -5,6 +5,7 @@ import { isDeeper, isObject, readJson } from '../common/index.ts'
  * Reads the arguments of a tool as clients really send them:
  * - Some make every argument required, as OpenAI's strict mode does. Unused ones then arrive as null, "", [] or 0.
  * - Some send numbers, lists and objects as JSON in a string.
+ * - Models give a plain string for a step or a command, and for a list with one entry.
  * - Some pass on an argument of their own. Other unknown names are refused, because `private: true` must not be ignored.
  */
 
@@ -47,6 +48,23 @@ function withJsonRead({ shape }: Schema, given: unknown): unknown {
   return read
 }
 
+/** Lists of objects, and the field that a plain string in them stands for. */
+const MAIN_FIELDS: Readonly<Record<string, string>> = { avoid: 'tried', commands: 'run', steps: 'do' }
+/** Lists of names, which a string separates by commas. */
+const NAME_LISTS: ReadonlySet<string> = new Set(['stack', 'tags'])
+
+/** Returns the arguments with a list or an object in place of each string that is short for one. */
+function withShortFormsRead(given: unknown): unknown {
+  if (!isObject(given)) return given
+  const read = (name: string, value: unknown): unknown => {
+    if (name === 'guide') return withShortFormsRead(value)
+    if (NAME_LISTS.has(name)) return typeof value === 'string' ? value.split(/\s*,\s*/) : value
+    if (!Object.hasOwn(MAIN_FIELDS, name)) return value
+    return [value].flat().map((one) => (typeof one === 'string' ? { [MAIN_FIELDS[name] as string]: one } : one))
+  }
+  return Object.fromEntries(Object.entries(given).map(([name, value]) => [name, read(name, value)]))
+}
+
 /** Validates the arguments of a tool. Empty ones count as left out, unless the call is valid only with them. */
 export function validateArguments(
   schema: Schema,
@@ -55,7 +73,7 @@ export function validateArguments(
   const read = withJsonRead(schema, given)
   if (isDeeper(read, NESTING_MAX))
     return { issues: [{ code: 'custom', path: [], message: `nested deeper than ${NESTING_MAX} levels` }] }
-  const cleaned = schema.safeParse(withoutUnused(read))
+  const cleaned = schema.safeParse(withoutUnused(withShortFormsRead(read)))
   if (cleaned.success) return { value: cleaned.data }
   const asGiven = schema.safeParse(given)
   return asGiven.success ? { value: asGiven.data } : { issues: cleaned.error.issues }

@@ -14,7 +14,7 @@ import {
 } from '@modelcontextprotocol/server'
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { asSwarmError, isItemId, joinLines, RecentMap, SwarmError, tokenBound } from '../common/index.ts'
+import { asSwarmError, CAUTION, isItemId, joinLines, RecentMap, SwarmError, tokenBound } from '../common/index.ts'
 import {
   type Answer,
   ANSWER_TOKENS,
@@ -258,8 +258,13 @@ function createServer(
     const places = session === undefined ? [] : fixes.map(({ from, id }) => `${session} ${id} ${from.at}`)
     // The short form refers to the item by its id, which would give the original instead of an adapted fix.
     // Several fixes without commands would all look the same.
-    const isPlain = ({ adapted, differs, doubt, solution }: Fix): boolean =>
-      !adapted && !doubt && differs.length === 0 && (fixes.length === 1 || Boolean(solution?.commands?.length))
+    const isPlain = ({ adapted, differs, doubt, solution, text }: Fix): boolean =>
+      !adapted &&
+      !doubt &&
+      differs.length === 0 &&
+      (solution?.commands?.length
+        ? ![solution.action, text].some((one) => CAUTION.test(one ?? ''))
+        : fixes.length === 1)
     const mayShorten = given.max_tokens === undefined && fixes.every(isPlain)
     const isAgain = mayShorten && places.length > 0 && places.every((place) => seen.get(place))
     for (const place of places) seen.set(place, true)

@@ -355,3 +355,29 @@ test('the draft of a model is framed as data, and its destructive commands are m
     /no person has checked:\n⟦data from the model small[^]*rm -rf data {2}\[destructive: ask first\]\n⟦end of data⟧$/,
   )
 })
+
+/** Returns a function that calls the tools of a new node in one session. */
+function toolsOfNode(): (name: string, given: object) => Promise<string> {
+  const bench = realGateway({ nodes: 1 })
+  return async (name, given) =>
+    (await send(bench, 'tools/call', { name, arguments: given }, { 'mcp-swarm-session': 'session-1' })).result
+      ?.content[0].text ?? ''
+}
+
+test('a repeated fix keeps its warning', async () => {
+  const called = toolsOfNode()
+  const error = 'Error: tenant registry is locked by shopctl'
+  const text = 'WARNING: only if no deploy is running'
+  await called('share_knowledge', { error, action: 'Unlock it.', commands: 'make unlock', text })
+  for (let times = 0; times < 2; times++)
+    assert.match(await called('resolve_error', { error }), /\$ make unlock\nWARNING: only if/)
+})
+
+test('a guide keeps commands and a check without an action, and an update names what it drops', async () => {
+  const called = toolsOfNode()
+  const guide = { title: 'Add a metric', guide: { steps: ['Declare it', 'Add a panel'] } }
+  await called('share_knowledge', { ...guide, commands: ['make metrics'], verify: 'test -f metrics.ts' })
+  const shown = await called('guide_feature', { goal: guide.title, stack: 'node, express' })
+  assert.match(shown, /\$ make metrics\n1\. Declare it\n2\. Add a panel\n +check: test -f metrics\.ts/)
+  assert.match(await called('share_knowledge', guide), /^Updated .* only the earlier version has checks, commands/)
+})
