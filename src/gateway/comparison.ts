@@ -11,6 +11,7 @@ import {
   factsOf,
   type Forecast,
   forecastOf,
+  isSameEnvironment,
   mostImportant,
   namedIn,
   packagesHash,
@@ -98,8 +99,8 @@ export class Comparison {
     const done = this.#recorded.then(async () => {
       const [{ command, commit, project }, facts, isWanted, fix] = await all
       if (!isWanted) return
-      const failed = runs.of(command).find(({ error }) => error !== null)?.error
-      if (!failure && failed) solved(failed)
+      const failed = runs.of(command).find(({ error }) => error !== null)
+      if (!failure && failed?.error) solved(failed.error)
       const before = runs.of(command).find(({ error }) => error === null)
       const changes = before ? changesBetween(versionsIn(before.facts), versionsIn(facts)) : {}
       if (before && Object.keys(changes).length > 0) {
@@ -112,6 +113,8 @@ export class Comparison {
           (isEdited
             ? namedIn(failure.problem?.message ?? '', changes)
             : blamedFor(failure.output, changes, isIndirect))
+        const isUnfixed = !failure && failed && fix === undefined && isSameEnvironment(failed.facts, facts)
+        const clears = (isUnfixed && !(await isEditedSince(place.cwd, failed.at))) || undefined
         const kept = mostImportant(blamed ?? changes, isIndirect)
         for (const [language, packages] of Map.groupBy(kept, ([name]) => installed.get(name)?.language))
           upgrades.add({
@@ -121,6 +124,8 @@ export class Comparison {
             language,
             packages: Object.fromEntries(packages),
             item: fix,
+            command,
+            clears,
           })
       }
       runs.add(command, { at, error: failure ? errorOf(failure.problem) : null, facts, commit })

@@ -22,7 +22,7 @@ export {
   withCommonPackages,
   withoutPackages,
 } from './facts.ts'
-export { type Run, RUN_LINES_MAX, Runs, withRun } from './runs.ts'
+export { isSameEnvironment, type Run, RUN_LINES_MAX, Runs, withRun } from './runs.ts'
 export {
   blamedFor,
   type Changes,

@@ -43,7 +43,7 @@ export class Runs {
   add(key: string, run: Run): void {
     // A new commit alone is not written: each would add all packages again.
     const isKnown = this.of(key).some(
-      (one) => one.error === run.error && run.at - one.at < DAY_MS && isSame(one.facts, run.facts),
+      (one) => one.error === run.error && run.at - one.at < DAY_MS && isSameEnvironment(one.facts, run.facts),
     )
     const wasNewest = this.of(key)[0]?.error === run.error
     this.#take(key, run)
@@ -61,10 +61,10 @@ export class Runs {
  */
 export const withRun = (runs: readonly Run[], run: Run): readonly Run[] => [
   run,
-  ...runs.filter((one) => (one.error === null) !== (run.error === null) && !isSame(one.facts, run.facts)),
+  ...runs.filter((one) => (one.error === null) !== (run.error === null) && !isSameEnvironment(one.facts, run.facts)),
 ]
 
-const isSame = (a: Facts, b: Facts): boolean => {
+export const isSameEnvironment = (a: Facts, b: Facts): boolean => {
   const names = Object.keys(a)
   return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name])
 }

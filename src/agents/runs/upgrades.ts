@@ -21,6 +21,14 @@ export interface Upgrade {
   readonly item?: string | undefined
 }
 
+/** An upgrade as this machine records it. */
+interface Recorded extends Upgrade {
+  /** Hash of the command. */
+  readonly command?: string | undefined
+  /** True if the command passed after its failure although nothing had changed, so that had another cause. */
+  readonly clears?: true | undefined
+}
+
 export const UPGRADE_LINES_MAX = 1_000
 /** Changed packages remembered per upgrade, the largest version changes first. */
 const PACKAGES_MAX = 100
@@ -35,36 +43,46 @@ const pythonName = (name: string): string => name.toLowerCase().replaceAll(/[-_.
 export class Upgrades {
   readonly #clock: Clock
   readonly #journal: Journal
-  #upgrades: Upgrade[] = []
+  #upgrades: Recorded[] = []
 
   constructor(clock: Clock, journal: Journal) {
     this.#clock = clock
     this.#journal = journal
     for (const line of journal.lines) {
-      const upgrade = (readJson(line) ?? {}) as Upgrade
-      if (typeof upgrade.at === 'number' && typeof upgrade.packages === 'object') this.#upgrades.push(upgrade)
+      const upgrade = (readJson(line) ?? {}) as Recorded
+      if (typeof upgrade.at === 'number' && typeof upgrade.packages === 'object') this.#take(upgrade)
     }
   }
 
-  add(upgrade: Upgrade): void {
+  add(upgrade: Recorded): void {
     const names = Object.keys(upgrade.packages)
     const isKnown = this.#upgrades.some(
       (one) =>
         one.project === upgrade.project &&
         one.hasPassed === upgrade.hasPassed &&
+        (one.hasPassed || one.command === upgrade.command) &&
         one.item === upgrade.item &&
         one.language === upgrade.language &&
         names.every((name) => one.packages[name]?.[1] === upgrade.packages[name]?.[1]),
     )
-    if (names.length === 0 || isKnown) return
-    this.#upgrades = [...this.#upgrades.slice(1 - UPGRADE_LINES_MAX), upgrade]
+    if (names.length === 0 || (isKnown && !upgrade.clears)) return
+    this.#take(upgrade)
     this.#journal.append(JSON.stringify(upgrade))
+  }
+
+  #take(upgrade: Recorded): void {
+    const isCleared = ({ command, hasPassed, packages }: Recorded): boolean =>
+      !hasPassed &&
+      command === upgrade.command &&
+      Object.entries(packages).some(([name, [, to]]) => upgrade.packages[name]?.[1] === to)
+    const kept = upgrade.clears ? this.#upgrades.filter((one) => !isCleared(one)) : this.#upgrades
+    this.#upgrades = [...kept.slice(1 - UPGRADE_LINES_MAX), upgrade]
   }
 
   /** Returns the upgrades of these packages, without the other packages that changed. */
   of(names: ReadonlySet<string>): readonly Upgrade[] {
     const spellings = Map.groupBy(names, pythonName)
-    return this.#upgrades.flatMap((upgrade) => {
+    return this.#upgrades.flatMap(({ clears: _clears, command: _command, ...upgrade }) => {
       const packages = Object.entries(upgrade.packages).flatMap(([name, change]) =>
         (spellings.get(pythonName(name)) ?? [])
           .filter((asked) => asked === name || upgrade.language === 'python')

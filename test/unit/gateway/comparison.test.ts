@@ -134,6 +134,21 @@ test('an upgrade says nothing about a package of the same name for another langu
   assert.deepEqual([await broke('python'), await broke('javascript'), await broke()], [1, 0, 1])
 })
 
+test('an upgrade is not blamed for a failure that went away by itself', async (t) => {
+  for (const isEdited of [false, true]) {
+    const { broke, run, write, written } = machine(t)
+    write('package-lock.json', npmLock('4.0.0'))
+    await run()
+    write('package-lock.json', npmLock('5.0.0'))
+    await run(FAILURE)
+    if (isEdited) write('app.js', 'start()')
+    await run()
+    assert.equal(await broke(), Number(isEdited))
+    const restarted = new Upgrades({ now: () => 0 }, { lines: written, append: () => {}, close: async () => {} })
+    assert.equal(restarted.of(new Set(['redis'])).filter(({ hasPassed }) => !hasPassed).length, Number(isEdited))
+  }
+})
+
 test('after an edit of the code, only an error that names a package is blamed on its upgrade', async (t) => {
   const { broke, run, write } = machine(t)
   write('package-lock.json', npmLock('4.0.0'))
