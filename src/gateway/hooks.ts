@@ -16,6 +16,7 @@ import {
   isOfCursor,
   isStillRunning,
   isTrivial,
+  isUpToDate,
   leavesSandbox,
   looksFailed,
   mentionsFailure,
@@ -325,7 +326,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     if (output === '' || event.exit_code) await record(call, { failure: { problem: null, output: '' } })
     else if (end === 'unclear' || (end === 'passed' && capture.repeats(ran, printed)))
       capture.stepped({ ...ran, isUnfinished: mentionsFailure(printed) })
-    else return handleSuccess(call, ran)
+    else return handleSuccess(call, { ...ran, isUpToDate: isUpToDate(printed) })
     return NOTHING
   }
 

@@ -46,7 +46,7 @@ import {
 } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
-export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished'> {
+export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished' | 'isUpToDate'> {
   /** Start of the command, milliseconds since 1970; its end if the start is unknown. */
   readonly startedAt?: number | undefined
   readonly session?: string | undefined
@@ -450,9 +450,9 @@ export class Capture {
     this.#remember(failure, { instead: withoutKeys(instead) })
   }
 
-  #periodOf({ isUnfinished, session, startedAt }: CommandRun): Period {
+  #periodOf({ isUnfinished, isUpToDate, session, startedAt }: CommandRun): Period {
     const now = this.#parts.clock.now()
-    return { from: startedAt ?? now, to: now, session, isUnfinished }
+    return { from: startedAt ?? now, to: now, session, isUnfinished, isUpToDate }
   }
 
   #remember(

@@ -1,22 +1,22 @@
+import { basename } from 'node:path/posix'
 import { runGit } from '../../common/files/index.ts'
-import { causeOf } from './cause.ts'
+import { DAY_MS } from '../../common/index.ts'
+import { causeOf, LOCK } from './cause.ts'
+import { errorFixedBy } from './commit-errors.ts'
 import type { PastFix } from './transcripts.ts'
-import { changesIn } from './workspace.ts'
+import { changesIn, type FileChange } from './workspace.ts'
 
 /* Fixes in the history of a project: commits that say which error they fix. */
 
 const COMMITS_MAX = 5_000
 /** Most commits whose diff is read. */
 const FIXES_MAX = 200
+/** A change that is replaced sooner than this has probably not helped. */
+const PROVEN_MS = 14 * DAY_MS
 const GIT_MS_MAX = 30_000
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024
 const [END, FIELD] = ['\u0001', '\u0002']
 
-/** Matches the subject of a commit that fixes something. */
-const FIXES = /\b(?:fix(?:e[sd])?|repair(?:s|ed)?|resolve[sd]?|solve[sd]?|unbreak)\b/i
-/** A line as a program prints it, not a sentence about errors. */
-const ERROR_LINE =
-  /^[\s>`'"*-]*(?:(?:\w+\.)*(?:[A-Z]\w*)?(?:Error|Exception)\b(?: \[\w+\])?: |(?:fatal |internal )?error(?:\[\w+\]| [A-Z]+\d+)?: |npm (?:ERR!|error) |fatal: |panic: |E[A-Z]{4,}: |.{1,200}: (?:error|fatal error)(?: [A-Z]+\d+)?: )/m
 /** Files in which a wrong setting or version is fixed. */
 const SETTINGS =
   /(?:^|\/)(?:[\w.-]*lock[\w.-]*|[\w.-]+\.(?:json|ya?ml|toml|ini|cfg|mod|sum|properties|gradle|xml)|\.\w+rc|Makefile|Dockerfile|Gemfile|requirements[\w.-]*\.txt)$/
@@ -51,30 +51,46 @@ export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
     return []
   }
   const reverted = new Set(log.match(/(?<=This reverts commit )\w+/g))
-  const errors = new Set<string>()
   const named = log.split(END).flatMap((one) => {
     const [hash = '', at = '', subject = '', text = ''] = one.trimStart().split(FIELD)
-    const output = errorIn(text)
-    if (output === undefined || !FIXES.test(subject) || reverted.has(hash)) return []
-    // The newest commit comes first. An earlier one for the same error did not fix it for good.
-    const [line = ''] = output.split('\n', 1)
-    if (errors.has(line)) return []
-    errors.add(line)
-    return [{ hash, at: Number(at) * 1_000, output }]
+    const output = errorFixedBy(subject, text)
+    return output === undefined ? [] : [{ hash, at: Number(at) * 1_000, output }]
   })
+  const fixed = new Set<string>()
   const found: PastFix[] = []
   for (const { at, hash, output } of named.slice(0, FIXES_MAX)) {
+    // The newest commit comes first. An earlier one for the same error did not fix it for good.
+    const [line = ''] = output.split('\n', 1)
+    if (fixed.has(line)) continue
     // Skips a commit that is too large, or whose files a partial clone lacks.
     const changes = changesIn(await git(cwd, 'show', '--format=', ...PLAIN_DIFF, hash).catch(() => ''))
-    if (!changes.some(({ file }) => SETTINGS.test(file))) continue
-    const cause = causeOf(changes, [], { from: at, to: at }, output)
+    const settings = changes.filter(({ file }) => SETTINGS.test(file) && !LOCK.test(basename(file)))
+    const isKept =
+      (await areIn(cwd, 'HEAD', settings)) ||
+      (!reverted.has(hash) && (await areIn(cwd, await commitAfter(cwd, hash, at + PROVEN_MS), settings)))
+    if (!isKept) continue
+    fixed.add(line)
+    const cause =
+      changes.some(({ file }) => SETTINGS.test(file)) && causeOf(changes, [], { from: at, to: at }, output)
     if (cause) found.push({ failure: { cwd, command: '', output, hasFailed: true, at }, cause })
   }
   return found
 }
 
-/** Returns the error that a message quotes, up to the end of its paragraph. */
-function errorIn(text: string): string | undefined {
-  const paragraph = text.split(/\n\s*\n/).find((one) => ERROR_LINE.test(one))
-  return paragraph?.slice(paragraph.search(ERROR_LINE)).trim()
+/** Returns the last commit before a time that descends from a commit, or that commit itself. */
+async function commitAfter(cwd: string, hash: string, before: number): Promise<string> {
+  const until = `--before=${new Date(before).toISOString()}`
+  return (await git(cwd, 'rev-list', '-1', '--ancestry-path', until, `${hash}..HEAD`).catch(() => '')).trim() || hash
+}
+
+/** Returns whether a commit has the added lines of changes. If a change only removes lines, it must lack those. */
+async function areIn(cwd: string, commit: string, changes: readonly FileChange[]): Promise<boolean> {
+  const bare = (line: string): string => line.trim().replace(/,$/, '')
+  for (const { added, file, removed } of changes) {
+    const text = await git(cwd, 'show', `${commit}:${file}`).catch(() => '')
+    const lines = new Set(text.split('\n').map(bare))
+    const has = (line: string): boolean => lines.has(bare(line))
+    if (added.length > 0 ? !added.every(has) : removed.length > 0 && removed.every(has)) return false
+  }
+  return true
 }

@@ -36,6 +36,7 @@ export {
   endByOutput,
   isLooking,
   isTrivial,
+  isUpToDate,
   mentionsFailure,
   placeOfError,
 } from './shell-line.ts'

@@ -96,6 +96,10 @@ const mayHaveFailed = (output: string): boolean => MAY_HAVE_FAILED.test(output.r
 export const mentionsFailure = (output: string): boolean =>
   mayHaveFailed(output.replaceAll(/[a-z_-]error|error[_-]/g, ''))
 
+/** Returns whether npm, pnpm or Yarn installed nothing and ran no script. */
+export const isUpToDate = (output: string): boolean =>
+  /^(?:success )?(?:Already )?up[ -]to[ -]date\b/m.test(output) && !/^(?:[>$] |\. \w+\$ )/m.test(output)
+
 /** Infers the result of a command from its output, when the rest of the line hides its exit code. */
 export function endByOutput({ command, tail = '' }: BareCommand, printed: string): 'failed' | 'passed' | 'unclear' {
   // Such commands print the content of files, which may contain error messages.

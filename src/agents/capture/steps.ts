@@ -19,6 +19,8 @@ export interface Period {
   readonly session?: string | undefined
   /** True if it may have failed unseen: it went on in the background, or a pipe hid its exit code. */
   readonly isUnfinished?: boolean | undefined
+  /** True if a package manager says in its output that all was installed already. */
+  readonly isUpToDate?: boolean | undefined
 }
 
 /** A command that succeeded between the failure and the success. */
@@ -26,7 +28,7 @@ export interface Step extends Period {
   readonly command: string
   /** False for a command that may have helped, but that others must not repeat. */
   readonly isRepeatable: boolean
-  /** True if the error often goes away by itself, and this step is no usual fix for it. */
+  /** True if this step changed nothing, or is no usual fix for an error that often goes away by itself. */
   readonly isChance?: boolean
   /** True if the same error recurred after this step, or if this step undoes such a step. */
   isFailedAttempt?: boolean
@@ -229,6 +231,9 @@ const TRANSIENT =
 /** Steps that may end such an error: they control a service, change a setting or pin a version. */
 const RECONNECTS =
   /\b(?:(?:re)?start|up|serve|server|service|systemctl|docker|podman|kubectl|config|export|env)\b|timeout|proxy|registry|index-url|mirror|vpn|dns|\w(?:@[v^~]?|==)\d/i
+const ONLY_INSTALLS = /^(?:(?:npm|pnpm|yarn) (?:install|i)|yarn)$/
+/** Errors that an installation may end although it adds no package: it also writes the lockfile, and links programs. */
+const ABOUT_PACKAGES = /lock|package|module|depend|install|not found|not recognized|ENOENT/i
 /** `tsc` is a check, unless the error is about the files that it emits. */
 const EMITS = /^(?:npx |bunx |yarn |pnpm (?:exec )?)?tsc(?: -[bp]| --build| --project| --force| [\w.][\w./-]*)*$/
 const NOT_BUILT = /cannot find .*\b(?:dist|build|out)\/|has not been built|failed to resolve entry/i
@@ -245,7 +250,8 @@ export function stepsIn(
   const path = relativePath(ran.cwd, line.cwd)
   const inFolder = path === '' || command.startsWith('export ') ? command : `(cd ${shellWord(path)} && ${command})`
   const isUnfinished = period.isUnfinished || IN_BACKGROUND.test(command)
-  const isChance = TRANSIENT.test(problem) && !isUnfinished && !RECONNECTS.test(command)
+  const isIdle = period.isUpToDate && ONLY_INSTALLS.test(command) && !ABOUT_PACKAGES.test(problem)
+  const isChance = isIdle || (TRANSIENT.test(problem) && !isUnfinished && !RECONNECTS.test(command))
   return [{ command: inFolder, isRepeatable: use === 'repeatable', isChance, ...period, isUnfinished }]
 }
 

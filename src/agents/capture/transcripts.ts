@@ -16,7 +16,7 @@ import {
   withoutWrapping,
 } from './hook-forms.ts'
 import { fields, list } from './json.ts'
-import { type BareCommand, bareCommand, endByOutput, isLooking, mentionsFailure } from './shell-line.ts'
+import { type BareCommand, bareCommand, endByOutput, isLooking, isUpToDate, mentionsFailure } from './shell-line.ts'
 import { isEditing } from './steps.ts'
 import { type FileChange, repositoryOf } from './workspace.ts'
 
@@ -95,23 +95,39 @@ const mayEdit = ({ input, name }: Fields): boolean =>
     ? !/^(?:Explore|Plan)$/.test(textOf(fields(input)['subagent_type']))
     : /^NotebookEdit$|^mcp__.*__(?:edit|write|replace|move)/.test(textOf(name))
 
-/** Returns whether a line records a command that the user typed after `!`, and that may have changed something. */
-function isUserStep({ message, payload }: Fields): boolean {
-  const { command, source } = fields(fields(payload)['item'])
+/** Words with which users say that they changed something themselves: "I started it", "should work now". */
+const USER_ACTED =
+  /\b(?:I|we)(?:['’]ve| have)?(?: just| now)? (?:add|chang|configur|(?:re)?connect|delet|edit|enabl|fix|free|grant|(?:re)?install|kill|logg|remov|renew|(?:re)?start|stopp|switch|turn|updat|upgrad)e?d\b|\bshould (?:work|pass|be \w+) now\b|\bis (?:back )?(?:up|running) (?:now|again)\b/i
+
+/** Returns the text of a line in which the user speaks, in the formats of Claude Code, Codex and Gemini CLI. */
+function promptIn({ content, isMeta, message, payload, type }: Fields): string {
+  const { content: parts, role } = fields(payload)
+  if (role === 'user') return textOf(parts)
+  return type === 'user' && !isMeta ? textOf(content ?? fields(message)['content']) : ''
+}
+const saysUserActed = (line: Fields): boolean => USER_ACTED.test(promptIn(line))
+
+/** Returns whether a line shows that the user may have changed something: a command typed after `!`, or their words. */
+function isUserStep(line: Fields): boolean {
+  const { command, source } = fields(fields(line['payload'])['item'])
   const typed =
     source === 'user_shell'
       ? textOf(lineOf(command))
-      : /^<bash-input>(.*)<\/bash-input>$/s.exec(textOf(fields(message)['content']))?.[1]
-  return typed !== undefined && !isLooking(typed)
+      : /^<bash-input>(.*)<\/bash-input>$/s.exec(textOf(fields(line['message'])['content']))?.[1]
+  return typed === undefined ? saysUserActed(line) : !isLooking(typed)
 }
 
-/** Returns whether the user ran such a command since a time. Claude Code and Codex call no hook for it. */
+/** Returns whether there was such a step since a time. Claude Code and Codex call no hook for it. */
 export function hasUserStep(transcript: unknown, since: number): boolean {
   try {
     // Opening a named pipe would block the node.
     if (typeof transcript !== 'string' || !transcript.endsWith('.jsonl') || !statSync(transcript).isFile())
       return false
-    return newestLines(transcript, Infinity, (line) => /<bash-input>|"user_shell"/.test(line))
+    return newestLines(
+      transcript,
+      Infinity,
+      (line) => /<bash-input>|"user_shell"/.test(line) || (/"user"/.test(line) && !line.includes('"tool_result"')),
+    )
       .map((line) => fields(readJson(line)))
       .some((line) => timeOf(line['timestamp']) > since && isUserStep(line))
   } catch {
@@ -167,7 +183,9 @@ const codex: Reader = (lines, folder) => {
   const calls = new Map(
     lines.map(({ payload }) => fields(payload)).flatMap((one) => ('arguments' in one ? [[one['call_id'], one]] : [])),
   )
-  const events = lines.flatMap(({ payload, timestamp }) => {
+  const events = lines.flatMap((line) => {
+    if (saysUserActed(line)) return [UNSEEN]
+    const { payload, timestamp } = line
     const item = fields(fields(payload)['item'])
     const { aggregated_output: output, command, cwd, exit_code: exit } = item
     if (Array.isArray(command) && typeof exit === 'number') {
@@ -178,7 +196,7 @@ const codex: Reader = (lines, folder) => {
     if (item['type'] === 'CollabAgentToolCall') return [UNSEEN]
     return item['status'] === 'completed' ? changed(item['changes'], timestamp) : []
   })
-  return events.length > 0 ? events : codexCalls(lines, folder)
+  return events.length > lines.filter(saysUserActed).length ? events : codexCalls(lines, folder)
 }
 
 const SHELL_TOOL = /^(?:apply_patch|exec_command|(?:local_)?shell(?:_command)?)$/
@@ -213,8 +231,9 @@ const codexCalls: Reader = (lines) => {
   /** Events by the id of their call, in the order in which the calls ended. */
   const events = new Map<unknown, readonly Event[]>()
   const cwd = fields(lines[0]?.['payload'])['cwd']
-  for (const { payload: given, timestamp } of lines) {
-    const payload = fields(given)
+  for (const record of lines) {
+    if (saysUserActed(record)) events.set(record, [UNSEEN])
+    const [payload, timestamp] = [fields(record['payload']), record['timestamp']]
     const [id, type] = [payload['call_id'], textOf(payload['type'])]
     if (type.endsWith('_call')) calls.set(id, payload)
     if (type === 'patch_apply_end' && payload['success']) events.set(id, changed(payload['changes'], timestamp))
@@ -246,9 +265,12 @@ const codexCalls: Reader = (lines) => {
 const gemini: Reader = (lines, folder) => {
   const cwd = readText(join(folder, '..', '.project_root')).trim()
   const done = new Map<unknown, Fields>()
-  for (const line of lines)
+  for (const line of lines) {
+    if (saysUserActed(line)) done.set(line, UNSEEN)
     for (const call of list(line['toolCalls'])) if (call['result'] !== undefined) done.set(call['id'], call)
+  }
   return [...done.values()].flatMap((call) => {
+    if (call === UNSEEN) return [UNSEEN]
     const args = fields(call['args'])
     const response = fields(fields(list(call['result'])[0]?.['functionResponse'])['response'])
     const output = textOf(response['output'] ?? response['error'])
@@ -366,7 +388,13 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
     const line = { ...given, command: bare.command, cwd: bare.cwd, session }
     const end = endOf(given, bare)
     const isInDoubt = end === 'unclear' && (isUnfinished(given.output) || mentionsFailure(given.output))
-    const period = { from: given.at, to: given.at, session, isUnfinished: isInDoubt }
+    const period = {
+      from: given.at,
+      to: given.at,
+      session,
+      isUnfinished: isInDoubt,
+      isUpToDate: isUpToDate(given.output),
+    }
     if (end === 'failed') {
       const problem = understand({ text: given.output, exitCode: 1 }).primary?.message ?? ''
       const ran = failures.splitInlineFix(line, period, problem)

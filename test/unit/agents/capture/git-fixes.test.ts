@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { pathToFileURL } from 'node:url'
+import { errorFixedBy } from '../../../../src/agents/capture/commit-errors.ts'
 import { causeInWords, gitFixes } from '../../../../src/agents/capture/index.ts'
 
 test('commits that quote an error and change a setting are fixes', async (t) => {
@@ -26,9 +27,9 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
   commit("Fix the build\n\nIt said:\n\n    src/a.ts(1,5): error TS2583: Cannot find name 'Map'.\n\nSo it goes.", {
     'tsconfig.json': '{\n  "target": "es2022"\n}\n',
   })
-  commit('Fix error handling\n\nErrors were shown twice.', { 'tsconfig.json': '{\n  "target": "es2023"\n}\n' })
+  commit('Fix error handling\n\nErrors were shown twice.', { 'a.json': '[]\n' })
   commit('Fix a crash\n\nTypeError: x is not a function', { 'a.js': '2\n' })
-  commit('Upgrade\n\nTypeError: y is not a function', { 'tsconfig.json': '{}\n' })
+  commit('Upgrade\n\nTypeError: y is not a function', { 'a.json': '{}\n' })
   const found = (await gitFixes(folder)).map(({ cause, failure }) => [failure.output, causeInWords(cause)])
   assert.deepEqual(found, [
     [
@@ -36,7 +37,7 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
       '`"target": "es2022"` in tsconfig.json instead of `"target": "es5"`',
     ],
   ])
-  commit('Fix the tests', { 'tsconfig.json': '{\n  "strict": true\n}\n' })
+  commit('Fix the tests', { 'a.json': '{\n  "strict": true\n}\n' })
   git('notes', 'add', '-m', 'error TS7006: Parameter implicitly has an any type')
   assert.match((await gitFixes(folder))[0]?.failure.output ?? '', /TS7006/, 'from the notes of a build')
   git('config', 'diff.noprefix', 'true')
@@ -56,6 +57,47 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
   assert.deepEqual(await newest(), ['+cart==2'], 'not an earlier attempt')
   git('revert', '--no-edit', 'HEAD')
   assert.deepEqual(await newest(), ['+cart==1'], 'not a commit that was reverted')
+})
+
+const ERROR = 'CartError: the cart has no owner'
+
+test('a commit names the error that it fixes in many ways', () => {
+  const fixes = [
+    ['Pin cart to 2.1', `    ${ERROR}`],
+    ['Use cart 2.1', `Otherwise the app stops with:\n\`\`\`\n${ERROR}\n\`\`\`\nSee the tracker.`],
+    ['Fix the start', `It said \`${ERROR}\` in CI.`],
+    [`Fix "${ERROR}"`, ''],
+  ] as const
+  for (const [subject, body] of fixes) assert.equal(errorFixedBy(subject, body), ERROR, subject)
+  const others = [
+    ['Bump cart', ERROR],
+    ['Bump cart', `This does not fix it:\n\n${ERROR}`],
+    ['Fix a CVE', `After this change old workers log:\n\n${ERROR}`],
+    ['fix(deps): bump cart', `Release notes\n- ${ERROR}`],
+    ['WIP: fix the start', ERROR],
+  ] as const
+  for (const [subject, body] of others) assert.equal(errorFixedBy(subject, body), undefined, body)
+})
+
+test('a change counts as a fix if it is still there, or lasted two weeks', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'history-'))
+  t.after(() => rmSync(folder, { recursive: true, force: true }))
+  execFileSync('git', ['init', '-q'], { cwd: folder })
+  const countAfter = async (day: number, version: number, message: string): Promise<number> => {
+    writeFileSync(join(folder, 'requirements.txt'), `cart==${version}\n`)
+    const date = new Date(Date.UTC(2026, 0, day)).toISOString()
+    const env = { ...process.env, GIT_AUTHOR_DATE: date, GIT_COMMITTER_DATE: date }
+    for (const args of [
+      ['add', '.'],
+      ['commit', '-qm', message],
+    ])
+      execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: folder, env })
+    return (await gitFixes(folder)).length
+  }
+  assert.equal(await countAfter(1, 2, `Fix the start\n\n${ERROR}`), 1)
+  assert.equal(await countAfter(2, 1, 'That did not help'), 0)
+  assert.equal(await countAfter(3, 2, 'It did help'), 1)
+  assert.equal(await countAfter(30, 3, 'Upgrade'), 1)
 })
 
 test('a partial clone downloads nothing, and commits whose files it lacks are skipped', async (t) => {

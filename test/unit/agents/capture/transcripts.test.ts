@@ -467,3 +467,48 @@ test('a past failure of Claude Code has no fix if the user ran a command before 
   })
   assert.deepEqual(counts, [1, 0])
 })
+
+test('a past failure has no fix if the user says that they changed something', (t) => {
+  const { home, write } = sessions(t)
+  const counts = ['Yes, go on.', 'postgres was down, I started it', 'It should work now'].map((text) => {
+    write('.claude/projects/-shop/a.jsonl', [
+      ...claude(1, 'Bash', { command: 'make' }, 'Exit code 2\nerror: EIO', true),
+      ...claude(2, 'Bash', { command: 'npm rebuild' }, 'ok'),
+      { type: 'user', message: { content: text } },
+      ...claude(3, 'Bash', { command: 'make' }, 'ok'),
+    ])
+    write('.codex/sessions/a.jsonl', [
+      { payload: { cwd: '/shop' } },
+      ...codex(1, 'make', 2, 'error: EIO'),
+      ...codex(2, 'npm rebuild', 0, 'ok'),
+      { payload: { type: 'message', role: 'user', content: [{ type: 'input_text', text }] } },
+      ...codex(3, 'make', 0, 'ok'),
+    ])
+    write('.gemini/tmp/shop/chats/a.jsonl', [
+      gemini(1, 'make', 'Output: error: EIO\nExit Code: 2'),
+      gemini(2, 'npm rebuild', 'Output: ok'),
+      { type: 'user', content: [{ text }] },
+      gemini(3, 'make', 'Output: ok'),
+    ])
+    return [...transcripts(home)].flatMap(({ events }) => pastFixes(events)).length
+  })
+  assert.deepEqual(counts, [3, 0, 0])
+})
+
+test('an installation that changed nothing is no fix', (t) => {
+  const { home, write } = sessions(t)
+  const cases = [
+    ['Error: connect ECONNREFUSED 127.0.0.1:5432', 'up to date, audited 300 packages in 1s', 0],
+    ['Error: the client was not generated', '> shop@1.0.0 postinstall\n> prisma generate\n\nup to date in 1s', 1],
+    ['Error: the lockfile is not in sync', 'up to date in 1s', 1],
+    ['Error: the client is too old', 'changed 1 package in 1s', 1],
+  ] as const
+  for (const [error, output, count] of cases) {
+    write('.claude/projects/-shop/a.jsonl', [
+      ...claude(1, 'Bash', { command: 'make' }, `Exit code 2\n${error}`, true),
+      ...claude(2, 'Bash', { command: 'npm install' }, output),
+      ...claude(3, 'Bash', { command: 'make' }, 'ok'),
+    ])
+    assert.equal([...transcripts(home)].flatMap(({ events }) => pastFixes(events)).length, count, error)
+  }
+})
