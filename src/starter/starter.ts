@@ -353,12 +353,11 @@ function withBuiltInGuides(starter: Load, input: GuideInput, shared: GuideAnswer
     same && (same.band === 'known' || starter()?.guide({ ...input, step: undefined }).guide?.band !== 'known')
   const own = isSettled ? undefined : starter()?.guide(input)
   const both = own?.guide ? joinedGuides(shared, own, isPreferred(starter, input, shared, own)) : shared
-  // Only the titles of other guides are shown, so a title must say why its guide is listed, except in a tie.
+  // Only the titles of other guides are shown, so a title must say why its guide is listed, unless it is known or in a tie.
   const goal = readGoal({ goal: input.goal ?? '', stack: [] })
   const tied = shared.others.filter(({ confidence }) => confidence === shared.guide?.confidence).map(({ id }) => id)
-  const others = both.others.filter(
-    ({ id, title }) => id === same?.id || tied.includes(id) || sharesSubject(goal, title),
-  )
+  const kept = [same?.id, own?.guide?.band === 'known' && own.guide.id, ...tied]
+  const others = both.others.filter(({ id, title }) => kept.includes(id) || sharesSubject(goal, title))
   return { ...both, others: others.slice(0, OTHERS_MAX) }
 }
 
@@ -527,9 +526,13 @@ function likeliestFirst(all: readonly Fix[], builtIn: readonly Fix[], limit: num
 function isPreferred(starter: Load, { stack }: GuideInput, { guide }: GuideAnswer, own: GuideAnswer): boolean {
   if (own.guide?.band === 'similar') return true
   if (!guide || guide.doubt) return guide?.doubt === 'failed' && guide.match === 'exact'
-  const same = lacksOnlyWords(guide) ? starter()?.guide({ goal: guide.title, stack }).guide : undefined
-  return same?.band === 'known' && same.id === own.guide?.id
+  const alike = lacksOnlyWords(guide) ? starter()?.guide({ goal: guide.title, stack }) : undefined
+  return [alike?.guide, ...(alike?.others ?? [])].some(
+    (one) => one && one.id === own.guide?.id && one.confidence >= SAME_GOAL_MIN,
+  )
 }
+/** Confidence from which the title of a shared guide has the goal of a built-in one. */
+const SAME_GOAL_MIN = 0.75
 
 /** Joins the answers. A shared guide with a warning is left out: the list of other guides has no place for one. */
 function joinedGuides(shared: GuideAnswer, own: GuideAnswer, isSharedFirst: boolean): GuideAnswer {

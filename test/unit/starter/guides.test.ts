@@ -133,6 +133,14 @@ test("the team's guide for the same goal comes before a known built-in one", asy
   assert.deepEqual(await titles({ ...failed, match: 'near' }), [GOAL, OURS])
 })
 
+test("the team's guide comes first for a goal in other words, and the built-in one is listed", async () => {
+  const { ask } = editable()
+  const title = 'Add rate limiting to a route'
+  await ask('share', { title, guide: { steps: [{ do: 'Edit limits.yaml' }] }, source: 'cli' })
+  const { guide, others } = await ask('guide', { goal: 'throttle requests', stack: ['express'] })
+  assert.deepEqual([guide?.title, others[0]?.title], [title, 'Limit how often clients may call an Express API'])
+})
+
 test("a guest's guide is listed beside a known built-in one, and comes before a similar one", async () => {
   const shown = async (goal: string): Promise<unknown> => {
     const own = starter.guide({ goal }).guide
