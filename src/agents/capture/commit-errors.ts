@@ -5,15 +5,16 @@ import { showsError } from '../../resolve/index.ts'
 
 /** Matches the subject of a commit that fixes something. */
 const FIXES =
-  /\b(?:fix(?:e[sd])?|repair(?:s|ed)?|resolve[sd]?|solve[sd]?|unbreak|pin|downgrade|work ?around|add missing|revert)\b/i
+  /\b(?:fix(?:e[sd])?|repair(?:s|ed)?|resolve[sd]?|solve[sd]?|unbreak|work ?around)\b|(?:^|: )(?:pin|downgrade|add missing|revert)\b/i
 /** Words before an error which say that the commit ends it. */
 const ENDS_ERROR =
-  /\b(?:fix(?:es)?|resolves|avoids?|prevents?|otherwise|without (?:this|it)|(?:was|were) (?:failing|getting|seeing)|failed with)\b/i
+  /\b(?:(?:fix(?:es)?|resolves)(?!:? (?:#|https?:|[A-Z]+-\d))|avoids?|prevents?|otherwise|without (?:this|it)|(?:was|were) (?:failing|getting|seeing)|failed with)\b/i
 /** A subject of an attempt, or of a change that only reports errors. */
-const NO_FIX = /\b(?:wip|temp(?:orary)? hack|do not (?:keep|merge)|(?:try(?:ing)?|attempt) to|alerts?)\b/i
-/** Words before an error which say that it remains, or comes from the commit. */
+const NO_FIX =
+  /(?:^\W*|: )(?:wip|(?:try(?:ing)?|attempt) to)\b|\b(?:temp(?:orary)? hack|do not (?:keep|merge)|missing alert)\b/i
+/** Words before an error which say that it remains, comes from the commit, or is one of another project. */
 const KEEPS_ERROR =
-  /\b(?:not|n['’]t) (?:fix|help|solve)\b|\bstill (?:see|get|fail)|\bafter this (?:change|commit)\b|\b(?:release notes|changelog)\b/i
+  /\b(?:this|it) does(?: not|n['’]t) (?:fix|help|solve)\b|\bafter this (?:change|commit)\b|\bnow (?:gets?|sees?|raises?|throws?|rejected|fails?)\b|^(?:<\w+>|\W)*(?:release notes|changelog)\b/im
 
 /** A line as a program prints it, not a sentence about errors. */
 const ERROR_LINE =
@@ -26,7 +27,7 @@ export function errorFixedBy(subject: string, body: string): string | undefined 
   const message = `${subject}\n\n${body}`
   const error = printedIn(body) ?? quotedIn(message) ?? inCodeBlock(body)
   if (error === undefined) return undefined
-  const lead = message.slice(0, message.indexOf(error)).replaceAll(/\s+/g, ' ')
+  const lead = message.slice(0, message.indexOf(error)).replaceAll(/(?<=[a-z])\r?\n(?=[a-z])/g, ' ')
   return !KEEPS_ERROR.test(lead) && (FIXES.test(subject) || ENDS_ERROR.test(lead)) ? error : undefined
 }
 

@@ -11,7 +11,7 @@ import { changesIn, type FileChange } from './workspace.ts'
 const COMMITS_MAX = 5_000
 /** Most commits whose diff is read. */
 const FIXES_MAX = 200
-/** A change that is replaced sooner than this has probably not helped. */
+/** A change that is undone sooner than this has probably not helped. */
 const PROVEN_MS = 14 * DAY_MS
 const GIT_MS_MAX = 30_000
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024
@@ -65,10 +65,10 @@ export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
     // Skips a commit that is too large, or whose files a partial clone lacks.
     const changes = changesIn(await git(cwd, 'show', '--format=', ...PLAIN_DIFF, hash).catch(() => ''))
     const settings = changes.filter(({ file }) => SETTINGS.test(file) && !LOCK.test(basename(file)))
-    const isKept =
-      (await areIn(cwd, 'HEAD', settings)) ||
-      (!reverted.has(hash) && (await areIn(cwd, await commitAfter(cwd, hash, at + PROVEN_MS), settings)))
-    if (!isKept) continue
+    const isThere = settings.length > 0 && (await stateIn(cwd, 'HEAD', settings)) === 'there'
+    if (!isThere && reverted.has(hash)) continue
+    if (!isThere && (await stateIn(cwd, await commitAfter(cwd, hash, at + PROVEN_MS), settings)) === 'undone')
+      continue
     fixed.add(line)
     const cause =
       changes.some(({ file }) => SETTINGS.test(file)) && causeOf(changes, [], { from: at, to: at }, output)
@@ -83,14 +83,22 @@ async function commitAfter(cwd: string, hash: string, before: number): Promise<s
   return (await git(cwd, 'rev-list', '-1', '--ancestry-path', until, `${hash}..HEAD`).catch(() => '')).trim() || hash
 }
 
-/** Returns whether a commit has the added lines of changes. If a change only removes lines, it must lack those. */
-async function areIn(cwd: string, commit: string, changes: readonly FileChange[]): Promise<boolean> {
+/** Returns what has become of changes in a commit. `changed`: a version is another one, or a file has moved. */
+async function stateIn(
+  cwd: string,
+  commit: string,
+  changes: readonly FileChange[],
+): Promise<'changed' | 'there' | 'undone'> {
   const bare = (line: string): string => line.trim().replace(/,$/, '')
+  let isChanged = false
   for (const { added, file, removed } of changes) {
-    const text = await git(cwd, 'show', `${commit}:${file}`).catch(() => '')
-    const lines = new Set(text.split('\n').map(bare))
+    const text = await git(cwd, 'show', `${commit}:${file}`).catch(() => undefined)
+    const lines = new Set(text?.split('\n').map(bare))
     const has = (line: string): boolean => lines.has(bare(line))
-    if (added.length > 0 ? !added.every(has) : removed.length > 0 && removed.every(has)) return false
+    if (text !== undefined && (added.length > 0 ? added.every(has) : !removed.every(has))) continue
+    const hasName = (line: string): boolean => text?.includes(bare(line).replace(/\d.*/, '')) ?? true
+    if (removed.length > 0 ? removed.every(has) : !added.every(hasName)) return 'undone'
+    isChanged = true
   }
-  return true
+  return isChanged ? 'changed' : 'there'
 }

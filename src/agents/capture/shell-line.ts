@@ -98,7 +98,7 @@ export const mentionsFailure = (output: string): boolean =>
 
 /** Returns whether npm, pnpm or Yarn installed nothing and ran no script. */
 export const isUpToDate = (output: string): boolean =>
-  /^(?:success )?(?:Already )?up[ -]to[ -]date\b/m.test(output) && !/^(?:[>$] |\. \w+\$ )/m.test(output)
+  /^(?:success )?(?:Already )?up[ -]to[ -]date\b/m.test(output) && !/^(?:[>$+] |\S+ \w+\$ )/m.test(output)
 
 /** Infers the result of a command from its output, when the rest of the line hides its exit code. */
 export function endByOutput({ command, tail = '' }: BareCommand, printed: string): 'failed' | 'passed' | 'unclear' {

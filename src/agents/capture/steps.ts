@@ -233,7 +233,7 @@ const RECONNECTS =
   /\b(?:(?:re)?start|up|serve|server|service|systemctl|docker|podman|kubectl|config|export|env)\b|timeout|proxy|registry|index-url|mirror|vpn|dns|\w(?:@[v^~]?|==)\d/i
 const ONLY_INSTALLS = /^(?:(?:npm|pnpm|yarn) (?:install|i)|yarn)$/
 /** Errors that an installation may end although it adds no package: it also writes the lockfile, and links programs. */
-const ABOUT_PACKAGES = /lock|package|module|depend|install|not found|not recognized|ENOENT/i
+const ABOUT_PACKAGES = /lock|package|module|depend|install|import|resolve|not found|not recognized|ENOENT/i
 /** `tsc` is a check, unless the error is about the files that it emits. */
 const EMITS = /^(?:npx |bunx |yarn |pnpm (?:exec )?)?tsc(?: -[bp]| --build| --project| --force| [\w.][\w./-]*)*$/
 const NOT_BUILT = /cannot find .*\b(?:dist|build|out)\/|has not been built|failed to resolve entry/i

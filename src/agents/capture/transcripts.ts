@@ -97,15 +97,17 @@ const mayEdit = ({ input, name }: Fields): boolean =>
 
 /** Words with which users say that they changed something themselves: "I started it", "should work now". */
 const USER_ACTED =
-  /\b(?:I|we)(?:['’]ve| have)?(?: just| now)? (?:add|chang|configur|(?:re)?connect|delet|edit|enabl|fix|free|grant|(?:re)?install|kill|logg|remov|renew|(?:re)?start|stopp|switch|turn|updat|upgrad)e?d\b|\bshould (?:work|pass|be \w+) now\b|\bis (?:back )?(?:up|running) (?:now|again)\b/i
+  /(?:^|[.,;:!] |\b(?:and|but|ok|so) )(?:I|we)(?:['’]ve| have)?(?: just| now)? (?:add|chang|configur|(?:re)?connect|delet|edit|enabl|fix|free|grant|(?:re)?install|kill|logg|remov|renew|(?:re)?start|stopp|switch|turn|updat|upgrad)e?d\b|\bshould (?:work|pass|be \w+) now\b|(?<!\b(?:if|that|whether) [\w ]{1,40})\bis (?:back )?(?:up|running) (?:now|again)\b(?!\?)/im
 
 /** Returns the text of a line in which the user speaks, in the formats of Claude Code, Codex and Gemini CLI. */
-function promptIn({ content, isMeta, message, payload, type }: Fields): string {
+function promptIn({ content, isCompactSummary, isMeta, message, payload, type }: Fields): string {
   const { content: parts, role } = fields(payload)
   if (role === 'user') return textOf(parts)
-  return type === 'user' && !isMeta ? textOf(content ?? fields(message)['content']) : ''
+  return type === 'user' && !isMeta && !isCompactSummary ? textOf(content ?? fields(message)['content']) : ''
 }
-const saysUserActed = (line: Fields): boolean => USER_ACTED.test(promptIn(line))
+
+/** Text that begins with a tag comes from the agent's program. */
+const saysUserActed = (line: Fields): boolean => USER_ACTED.test(promptIn(line).replace(/^\s*<[\w-]+>.*/s, ''))
 
 /** Returns whether a line shows that the user may have changed something: a command typed after `!`, or their words. */
 function isUserStep(line: Fields): boolean {

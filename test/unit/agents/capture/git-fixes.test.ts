@@ -67,6 +67,7 @@ test('a commit names the error that it fixes in many ways', () => {
     ['Use cart 2.1', `Otherwise the app stops with:\n\`\`\`\n${ERROR}\n\`\`\`\nSee the tracker.`],
     ['Fix the start', `It said \`${ERROR}\` in CI.`],
     [`Fix "${ERROR}"`, ''],
+    ['Fix the crash when trying to log in', `A restart did not help, see the release notes:\n\n${ERROR}`],
   ] as const
   for (const [subject, body] of fixes) assert.equal(errorFixedBy(subject, body), ERROR, subject)
   const others = [
@@ -75,11 +76,13 @@ test('a commit names the error that it fixes in many ways', () => {
     ['Fix a CVE', `After this change old workers log:\n\n${ERROR}`],
     ['fix(deps): bump cart', `Release notes\n- ${ERROR}`],
     ['WIP: fix the start', ERROR],
+    ['Add PIN login', `Fixes #12. A wrong one gives:\n\n${ERROR}`],
+    ['Fix the checks', `Callers now get:\n\n${ERROR}`],
   ] as const
   for (const [subject, body] of others) assert.equal(errorFixedBy(subject, body), undefined, body)
 })
 
-test('a change counts as a fix if it is still there, or lasted two weeks', async (t) => {
+test('a change that was undone soon is no fix', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'history-'))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
   execFileSync('git', ['init', '-q'], { cwd: folder })
@@ -94,10 +97,12 @@ test('a change counts as a fix if it is still there, or lasted two weeks', async
       execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: folder, env })
     return (await gitFixes(folder)).length
   }
+  await countAfter(1, 1, 'Begin')
   assert.equal(await countAfter(1, 2, `Fix the start\n\n${ERROR}`), 1)
   assert.equal(await countAfter(2, 1, 'That did not help'), 0)
   assert.equal(await countAfter(3, 2, 'It did help'), 1)
-  assert.equal(await countAfter(30, 3, 'Upgrade'), 1)
+  assert.equal(await countAfter(4, 3, 'Upgrade'), 1)
+  assert.equal(await countAfter(30, 1, 'Go back, a month later'), 1)
 })
 
 test('a partial clone downloads nothing, and commits whose files it lacks are skipped', async (t) => {

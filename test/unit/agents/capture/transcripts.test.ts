@@ -470,7 +470,8 @@ test('a past failure of Claude Code has no fix if the user ran a command before 
 
 test('a past failure has no fix if the user says that they changed something', (t) => {
   const { home, write } = sessions(t)
-  const counts = ['Yes, go on.', 'postgres was down, I started it', 'It should work now'].map((text) => {
+  const others = ['That is how we fixed it last time', 'Check whether it is running now', '<note>\nI added it</note>']
+  const counts = [...others, 'postgres was down, I started it', 'It should work now'].map((text) => {
     write('.claude/projects/-shop/a.jsonl', [
       ...claude(1, 'Bash', { command: 'make' }, 'Exit code 2\nerror: EIO', true),
       ...claude(2, 'Bash', { command: 'npm rebuild' }, 'ok'),
@@ -492,7 +493,7 @@ test('a past failure has no fix if the user says that they changed something', (
     ])
     return [...transcripts(home)].flatMap(({ events }) => pastFixes(events)).length
   })
-  assert.deepEqual(counts, [3, 0, 0])
+  assert.deepEqual(counts, [3, 3, 3, 0, 0])
 })
 
 test('an installation that changed nothing is no fix', (t) => {
