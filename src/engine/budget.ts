@@ -116,8 +116,8 @@ const CUTS: readonly Cut[] = [
 ]
 
 /**
- * Shortens the explanation first, then drops steps from the end: a caller can ask for single steps. It would follow a
- * shortened step without asking, so only the last one that is left loses words or pitfalls.
+ * Shortens the explanation first, then drops steps from the end: a caller can ask for single steps. An agent does not
+ * ask for the rest of a shortened step, so words and pitfalls are cut only when one step is left.
  */
 const GUIDE_CUTS: readonly Cut[] = [
   ...COMMON_CUTS,

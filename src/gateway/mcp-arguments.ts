@@ -53,6 +53,8 @@ const MAIN_FIELDS: Readonly<Record<string, string>> = { avoid: 'tried', commands
 /** Lists of names, which a string separates by commas. */
 const NAME_LISTS: ReadonlySet<string> = new Set(['stack', 'tags'])
 
+const JSON_LIKE = /^\s*[[{]\s*[{"]/
+
 /** Returns the arguments with a list or an object in place of each string that is short for one. */
 function withShortFormsRead(given: unknown): unknown {
   if (!isObject(given)) return given
@@ -60,7 +62,10 @@ function withShortFormsRead(given: unknown): unknown {
     if (name === 'guide') return withShortFormsRead(value)
     if (NAME_LISTS.has(name)) return typeof value === 'string' ? value.split(/\s*,\s*/) : value
     if (!Object.hasOwn(MAIN_FIELDS, name)) return value
-    return [value].flat().map((one) => (typeof one === 'string' ? { [MAIN_FIELDS[name] as string]: one } : one))
+    const list = typeof value === 'string' && JSON_LIKE.test(value) ? readJson(value) : value
+    // Broken JSON must not be saved as a command.
+    if (list === undefined) return value
+    return [list].flat().map((one) => (typeof one === 'string' ? { [MAIN_FIELDS[name] as string]: one } : one))
   }
   return Object.fromEntries(Object.entries(given).map(([name, value]) => [name, read(name, value)]))
 }

@@ -92,7 +92,8 @@ export function layOutGuide(guide: Guide, wording: Wording): string {
   const { labels, prose } = wording
   return joinLines(
     goal !== title && `${labels.goal}${prose(goal)}`,
-    layOutAdvice({ solution }, wording),
+    // A guide that was shared without an action has its title there.
+    layOutAdvice({ solution: solution?.action === title ? { ...solution, action: '' } : solution }, wording),
     ...steps.map((step) => layOutStep(step, of, wording)),
     ...endLines(guide, labels, prose),
     text && prose(text),

@@ -12,6 +12,8 @@ dark theme: dark mode, night mode, light mode, colour scheme, color scheme, ligh
 colour: color
 rollback: roll back
 rotate: rotation
+recover: recovery
+renew: renewal
 container: docker, dockerize, dockerfile, containerize, docker image, oci image, container image, podman
 kubernetes: k8s, kube, helm, kubectl
 pod: pods
@@ -24,7 +26,7 @@ end to end: e2e, browser test, ui test, acceptance test
 migration: schema change, schema version, database change, schema migration
 schema: ddl
 database: db, rdbms
-rate limit: throttle, rate limiting, too many request, too often, quota, 429, limit request, limit how many request
+rate limit: throttle, rate limiting, too many request, too often, quota, 429, limit request per, limit how many request
 token: jwt, json web token, bearer token
 i18n: internationalize, internationalization, multilingual, localize, localization, l10n, several language, translate, translation, multiple language, spanish, french, german, italian, portuguese, polish, russian, chinese, japanese, arabic
 background job: task queue, job queue, background task, asynchronous, asynchronously, async job, in the background, worker queue, slow work

@@ -1,4 +1,5 @@
 import {
+  CAUTION,
   clausesDiffer,
   correctionOf,
   facet,
@@ -236,7 +237,7 @@ interface GuideWords {
   readonly stack: ReadonlySet<string>
   readonly head: ReadonlySet<string>
   readonly body: ReadonlySet<string>
-  /** Its body without reasons and pitfalls, which also name things that the guide does not do. */
+  /** Its body without reasons, pitfalls and warnings, which also name things that the guide does not do. */
   readonly instructions: ReadonlySet<string>
   readonly isEnglish: boolean
   readonly against: boolean
@@ -265,7 +266,13 @@ function guideWords(item: Item, also: readonly string[]): GuideWords {
   const names = texts.map((name) => wordsIn(name))
   const stack = stackOf(item)
   const steps = guide?.steps ?? []
-  const prose = [...(guide?.done_when ?? []), ...steps.map((step) => step.do), item.text]
+  const lines = item.text?.split('\n') ?? []
+  const warnings = lines.filter((line) => CAUTION.test(line))
+  const prose = [
+    ...(guide?.done_when ?? []),
+    ...steps.map((step) => step.do),
+    ...lines.filter((line) => !CAUTION.test(line)),
+  ]
   const instructions = keysIn(prose)
   const words: GuideWords = {
     names,
@@ -273,7 +280,7 @@ function guideWords(item: Item, also: readonly string[]): GuideWords {
     title: keysOf(names[0] ?? []),
     stack,
     head: keysOf([...names.flat(), ...(item.tags ?? []).flatMap((tag) => wordsIn(tag))], stack),
-    body: instructions.union(keysIn(steps.flatMap(({ pitfalls = [], why }) => [why, ...pitfalls]))),
+    body: instructions.union(keysIn([...warnings, ...steps.flatMap(({ pitfalls = [], why }) => [why, ...pitfalls])])),
     instructions,
     isEnglish: ENGLISH.test([...texts, ...prose].join('\n')),
     against: isAgainst(item.title),
@@ -342,10 +349,10 @@ function compareStacks(goal: ReadGoal, { head, stack, title }: GuideWords, asked
 
 /** Returns the words of a goal that a guide has and lacks, and the shares that `WEIGHTS` describes. */
 function compareWords(goal: ReadGoal, guide: GuideWords, asked: ReadonlySet<string>, conflicting: Set<string>) {
-  const { body, head, names } = guide
+  const { body, head, instructions, names } = guide
   const shared = goal.words.filter(({ key }) => hasKey(head, key))
   const rest = goal.words.filter((word) => !shared.includes(word))
-  const outside = rest.filter(({ weight }) => weight >= MISSING_MIN)
+  const outside = rest.filter(({ key, weight }) => weight >= MISSING_MIN && !instructions.has(key))
   // Rival technologies have their own penalty, so they do not also count as missing words.
   const counted = (words: readonly Word[], others: ReadonlySet<string>): readonly Word[] =>
     words.filter(({ key, within }) => !conflicting.has(key) && (within === undefined || !others.has(within)))

@@ -95,7 +95,7 @@ export function otherTask(goal: Task, title: Task, head: ReadonlySet<string>): s
     verb?.keys.some((key) => keys.has(key)) ?? true
   if (goal.verb && !isIn(head, goal.verb)) return `it does not say how to ${goal.verb.written}`
   if (goal.verb && title.verb && !isIn(goal.keys, title.verb)) return `it says how to ${title.verb.written}`
-  if (!isIn(goal.keys, title.maintains)) return `its task is "${title.maintains?.written}"`
+  if (!isIn(goal.keys, title.maintains)) return `only the guide says "${title.maintains?.written}"`
   const isForServer = title.keys.has('backend') && !title.keys.has('client') && !title.keys.has('call')
   if (goal.role === 'client' ? isForServer : goal.role && !head.has('backend'))
     return `it is not about a ${goal.role}`

@@ -258,7 +258,7 @@ test('a typo leads to a possible match that names it', () => {
 })
 
 test('a guide that restores or rolls back is not known for making the thing', () => {
-  assert.deepEqual(asked('Restore a backup', 'make a backup'), ['similar', 'its task is "restore"'])
+  assert.deepEqual(asked('Restore a backup', 'make a backup'), ['similar', 'only the guide says "restore"'])
   assert.equal(asked('Rolling back a release', 'how do we release')[0], 'similar')
   for (const goal of ['rollback the release', 'release rollback'])
     assert.deepEqual(asked('Rolling back a release', goal), ['known'])
