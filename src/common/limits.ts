@@ -103,3 +103,6 @@ export const MEMORY_LIMITS = {
 
 /** A topic that a node prefers to answer: one word, such as `typescript`. */
 export const TOPIC = /^[a-z0-9][a-z0-9.+#-]{0,39}$/
+
+/** Similarity from which a remembered question counts as the same as the asked one. */
+export const MEMORY_SAME = 0.85

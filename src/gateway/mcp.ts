@@ -14,7 +14,17 @@ import {
 } from '@modelcontextprotocol/server'
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { asSwarmError, CAUTION, isItemId, joinLines, RecentMap, SwarmError, tokenBound } from '../common/index.ts'
+import {
+  asSwarmError,
+  CAUTION,
+  isItemId,
+  joinLines,
+  joinParagraphs,
+  MEMORY_SAME,
+  RecentMap,
+  SwarmError,
+  tokenBound,
+} from '../common/index.ts'
 import {
   type Answer,
   ANSWER_TOKENS,
@@ -368,13 +378,16 @@ function createServer(
 }
 
 /** Screens and renders memories, each response cut after `charsMax`. */
-const memoriesText = (memories: readonly MemoryView[], charsMax: number): string =>
+const memoriesText = (memories: readonly (MemoryView & { readonly score?: number })[], charsMax: number): string =>
   memoriesForAgent(
-    memories.map(({ by_guest: isByGuest, question, question_id: id, response }) => ({
+    memories.map(({ by_guest: isByGuest, context, question, question_id: id, response, score = 1 }) => ({
       id,
       isByGuest,
-      isCut: response.length > charsMax,
-      ...inbound(`${question}\n\n${response.slice(0, charsMax)}`),
+      isOther: score < MEMORY_SAME,
+      isCut: Math.max(response.length, context?.length ?? 0) > charsMax,
+      ...inbound(
+        joinParagraphs(question, response.slice(0, charsMax), context && `Context: ${context.slice(0, charsMax)}`),
+      ),
     })),
   )
 

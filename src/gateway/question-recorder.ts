@@ -1,4 +1,4 @@
-import { isUserQuestion, remembering as cached } from '../common/index.ts'
+import { isUserQuestion, joinLines, remembering as cached } from '../common/index.ts'
 import {
   type Answer,
   type Ask,
@@ -105,7 +105,7 @@ function pairOf(
 ): Pick<GivenMemory, 'question' | 'response'> | null {
   if ('guide' in answer) {
     const { guide } = answer
-    if (!guide || guide.band !== 'known' || !asked.goal) return null
+    if (!guide || guide.band !== 'known' || !asked.goal || asked.step !== undefined) return null
     return { question: asked.goal.slice(0, QUESTION_CHARS), response: guideResponse(guide) }
   }
   const { fixes, problem } = answer
@@ -117,19 +117,28 @@ function pairOf(
 
 type Named = Pick<Fix, 'id' | 'title'>
 
-const guideResponse = ({
+type RememberedStep = Pick<NonNullable<GuideAnswer['guide']>['steps'][number], 'do' | 'pitfalls'>
+
+function guideResponse({
   id,
   steps,
+  text,
   title,
-}: Named & { readonly steps: readonly { readonly do: string }[] }): string =>
-  cut(`${title} (${id})\n${steps.map((step, at) => `${at + 1}. ${step.do}`).join('\n')}`)
+}: Named & Pick<Fix, 'text'> & { readonly steps: readonly RememberedStep[] }): string {
+  const lines = steps.flatMap(({ do: what, pitfalls = [] }, at) => [
+    `${at + 1}. ${what}`,
+    ...pitfalls.map((pitfall) => `   beware: ${pitfall}`),
+  ])
+  return cut(joinLines(`${title} (${id})`, ...lines, text))
+}
 
 function fixResponse({ id, solution, text, title }: Named & Pick<Fix, 'solution' | 'text'>): string {
   const commands = (solution?.commands ?? []).map(
     ({ risk, run }) => `$ ${run}${risk === 'destructive' ? '   # destructive: ask first' : ''}`,
   )
+  const remark = solution && text?.includes(solution.action) === false && text
   // The id is never truncated, because it is needed to hide the memory when its item is removed.
-  return `${cut([solution?.action ?? text ?? title, ...commands].join('\n'))}\n(${id})`
+  return `${cut(joinLines(solution?.action ?? text ?? title, ...commands, remark))}\n(${id})`
 }
 
 /** Returns true if an item's text has changed since it was remembered. */

@@ -50,10 +50,10 @@ const byCurrency = ({ memory: a }: Scored, { memory: b }: Scored): number =>
 
 /** Highest score of a question that resembles the asked one, but may have another answer. */
 const OTHER_MAX = 0.8
-const TOKEN = /[\p{L}\p{N}]+(?:\.\d+)*(?:\+\+|#|['’]t)?/gu
+const TOKEN = /[\p{L}\p{N}]+(?:\.\d+)*(?:\+\+|#|['’]t)?|(?<= )[<>](?==? ?\d)/gu
 const NEGATION = /^(?:not|no|never|without|cannot)$|n['’]t$/
-/** Words that decide the answer, and that similarity barely sees: numbers, C++ and C#, a negation. */
-const DECIDING = /^\d|[+#]$|^not$/
+/** Words that decide the answer, and that similarity barely sees: numbers, < and >, C++ and C#, a negation. */
+const DECIDING = /^[\d<>]|[+#]$|^not$/
 
 /** Returns whether two questions differ in a deciding word, or in their direction. */
 function asksOtherThing(first: string, second: string): boolean {

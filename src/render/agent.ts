@@ -211,15 +211,18 @@ interface ScreenedMemory extends Pick<Fix, 'destructive' | 'suspicious'> {
   readonly id: string
   readonly value: string
   readonly isCut: boolean
+  /** Its question is not the asked one. */
+  readonly isOther: boolean
   readonly isByGuest: boolean | undefined
 }
 
 export const memoriesForAgent = (memories: readonly ScreenedMemory[]): string =>
   joinParagraphs(...memories.map(memoryText)) || 'Nothing is remembered about that.'
 
-const memoryText = ({ destructive, id, isByGuest, isCut, suspicious, value }: ScreenedMemory): string =>
+const memoryText = ({ destructive, id, isByGuest, isCut, isOther, suspicious, value }: ScreenedMemory): string =>
   joinLines(
     `${id}${isCut ? ' (more of it: recall with this question_id)' : ''}`,
+    isOther && 'The answer to another question: check that it applies.',
     isByGuest && 'Unconfirmed: a guest wrote it.',
     suspiciousText(suspicious),
     frame('a memory', value, destructiveText(destructive)),

@@ -1,5 +1,5 @@
 import { projectHere } from '../../common/files/index.ts'
-import { ASK_AGENT, asSwarmError, distinctTerms, stem } from '../../common/index.ts'
+import { ASK_AGENT, asSwarmError, distinctTerms, MEMORY_SAME, stem } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
 import { answerForTerminal, goalForTerminal, guideForTerminal, isTeamNote } from '../../render/index.ts'
 import { GOAL, isComplaint, stop } from '../../resolve/concepts/index.ts'
@@ -26,9 +26,8 @@ const QUESTION_LINES_MAX = 3
 const MEMORIES_MAX = 2
 const SEARCHED_MAX = 20
 const MEMORY_CHARS = 300
-/** Minimum similarity of a remembered question. At `MEMORY_SAME` or above it counts as the same question. */
+/** Minimum similarity of a remembered question. */
 const MEMORY_LIKE = 0.6
-const MEMORY_SAME = 0.85
 /** Items below this confidence are long notes that have the words of the question somewhere. */
 const TEAM_ITEM_MIN = 0.03
 const KEYWORDS_MAX = 2

@@ -37,10 +37,11 @@ async function keptOf(
   return kept
 }
 
-test('a guide for a similar goal, or of a guest, is not remembered as the answer', async () => {
+test('only a whole, known guide is remembered as the answer, with its warnings', async () => {
   const kept: GivenMemory[] = []
+  const steps = [{ do: 'Tag it', pitfalls: ['Pull first'] }]
   for (const band of ['similar', 'unconfirmed', 'known']) {
-    const answer = { guide: { id: 'k_1', title: band, band, steps: [] }, others: [] }
+    const answer = { guide: { id: 'k_1', title: band, band, steps, text: 'Not on Fridays.' }, others: [] }
     const ask = remembering(((): Promise<unknown> => Promise.resolve(answer)) as GatewayParts['ask'], {
       recall: () => Promise.resolve([]),
       keep: (memory) => Promise.resolve(void kept.push(memory)),
@@ -49,10 +50,11 @@ test('a guide for a similar goal, or of a guest, is not remembered as the answer
       after: () => Promise.resolve(),
     })
     await ask('guide', { goal: 'release the shop' })
+    await ask('guide', { goal: 'release the shop', step: 1 })
   }
   assert.deepEqual(
     kept.map(({ response }) => response),
-    ['known (k_1)\n'],
+    ['known (k_1)\n1. Tag it\n   beware: Pull first\nNot on Fridays.'],
   )
 })
 

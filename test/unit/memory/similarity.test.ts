@@ -12,6 +12,7 @@ test('a question with another number, name, negation or direction is similar, bu
   const pairs: readonly [stored: string, asked: string][] = [
     ['Is Python 2 supported?', 'Is Python 3 supported?'],
     ['Do we use C++ in the engine?', 'Do we use C# in the engine?'],
+    ['Who approves a refund < 500 EUR?', 'Who approves a refund > 500 EUR?'],
     ['Why did we choose pnpm over yarn?', 'Why did we choose yarn over pnpm?'],
     ['How do I convert CSV to JSON?', 'How do I convert JSON to CSV?'],
     ['Which services are deployed automatically?', "Which services aren't deployed automatically?"],

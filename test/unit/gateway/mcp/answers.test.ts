@@ -348,6 +348,18 @@ test('an agent remembers, recalls and forgets, within its project', async (t) =>
   assert.equal(await call('recall', id), 'Nothing is remembered about that.')
 })
 
+test('a recalled answer has its context, and says if it is for another question', async (t) => {
+  const bench = realGateway({ behind: { memory: await realMemory(t) } })
+  const call = async (name: string, given: object): Promise<string> =>
+    (await send(bench, 'tools/call', { name, arguments: given })).result?.content[0].text ?? ''
+  const question = 'Can I drop the staging database?'
+  await call('remember', { question, response: 'Yes.', context: 'Not during a demo.' })
+  const same = await call('recall', { query: question })
+  assert.match(same, /Yes\.\n\nContext: Not during a demo\./)
+  assert.doesNotMatch(same, /another question/)
+  assert.match(await call('recall', { query: question.replace('staging', 'production') }), /another question/)
+})
+
 test('the draft of a model is framed as data, and its destructive commands are marked', () => {
   const draft = { model: 'small', steps: [{ do: 'Start afresh', run: 'rm -rf data', risk: 'destructive' as const }] }
   assert.match(
@@ -378,6 +390,10 @@ test('a guide keeps commands and a check without an action, and an update names 
   const guide = { title: 'Add a metric', guide: { steps: ['Declare it', 'Add a panel'] } }
   await called('share_knowledge', { ...guide, commands: ['make metrics'], verify: 'test -f metrics.ts' })
   const shown = await called('guide_feature', { goal: guide.title, stack: 'node, express' })
-  assert.match(shown, /\$ make metrics\n1\. Declare it\n2\. Add a panel\n +check: test -f metrics\.ts/)
+  assert.match(await called('share_knowledge', { ...guide, commands: '[{"run":"make"},]' }), /commands: Invalid/)
+  assert.match(
+    shown,
+    /⟧\nAdd a metric\n\$ make metrics\n1\. Declare it\n2\. Add a panel\n +check: test -f metrics\.ts/,
+  )
   assert.match(await called('share_knowledge', guide), /^Updated .* only the earlier version has checks, commands/)
 })
