@@ -31,7 +31,12 @@ interface Section {
   readonly since?: number | undefined
   /** The `sourceOf` the last import that had it. */
   readonly source?: string | undefined
+  /** The `READER` that read it. */
+  readonly reader?: number
 }
+
+/** Version of the rules that turn a page into items. Raise it when an unchanged page gives other texts. */
+const READER = 2
 
 /** Earlier texts that are remembered for a section. */
 const EARLIER_MAX = 64
@@ -191,7 +196,7 @@ export class PageImport {
     this.file = join(folder, `${key}.json`)
     const before = sectionsIn(this.file)
     const sections = items.map((item) => {
-      const now = { text: hashOf(key, item), name: nameOf(item), body: bodyOf(scope, item) }
+      const now = { text: hashOf(key, item), name: nameOf(item), body: bodyOf(scope, item), reader: READER }
       return { item, now, old: before.find(({ text }) => text === now.text) }
     })
     // Texts are matched before headings, because several sections may have one heading.
@@ -204,9 +209,10 @@ export class PageImport {
     for (const one of sections) one.old ??= take(({ isGone, name }) => name === one.now.name && !isGone)
     // Only a whole page counts: a section that was copied to another page must not take the item along.
     const copy = elsewhere.get(contentOf(sections.map(({ now }) => now)))
-    // Earlier releases kept HTML comments. Reading an unchanged page without them must not undo an edit or a deletion.
+    // Reading an unchanged page by newer rules must not undo an edit or a deletion.
     const isOnlyReread =
-      before.some(({ body }) => body === undefined) && statSync(page).ctimeMs < statSync(this.file).mtimeMs
+      before.some(({ isGone, reader }) => !isGone && reader !== READER) &&
+      statSync(page).ctimeMs < statSync(this.file).mtimeMs
     const byName = Map.groupBy(sections, ({ now }) => now.name)
     const time = sections.some(({ now, old }) => old && old.text !== now.text) ? timeOf(realpathSync(page)) : 0
     // An old checkout and a revert both bring back an earlier text, but the commit of a revert is newer.

@@ -11,7 +11,7 @@ import {
   rmSync,
   statSync,
 } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { type Common, type Query, runningNode, send } from './client.ts'
@@ -231,7 +231,7 @@ export function pageItems(file: string): readonly PageItem[] {
       `${file} is binary data, not text`,
       'Save it as text, or move it away. Nothing was imported.',
     )
-  return itemsOfPage(basename(file).replace(MARKDOWN, ''), page)
+  return itemsOfPage(basename(file).replace(MARKDOWN, ''), page, basename(dirname(resolve(file))))
 }
 
 /** Converts an entity of the reference memory server. */

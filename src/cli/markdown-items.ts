@@ -1,5 +1,14 @@
 import { type Block, blocksOf, CAUTION, ITEM_LIMITS, REMEDY_NAMES, textOf, withoutMarkup } from '../common/index.ts'
-import { guidesOf, type PageGuide } from './markdown-guides.ts'
+import {
+  asPitfalls,
+  type Context,
+  contextsOf,
+  NO_CONTEXT,
+  pointerTo,
+  statusOf,
+  warningsOf,
+} from './markdown-context.ts'
+import { guideAt, type PageGuide } from './markdown-guides.ts'
 import { QUALIFIERS, type Section, sectionsOf, TROUBLESHOOTING, withoutRule } from './markdown-page.ts'
 
 /*
@@ -8,13 +17,22 @@ import { QUALIFIERS, type Section, sectionsOf, TROUBLESHOOTING, withoutRule } fr
  * guide. The rest of the page is a note.
  */
 
-export type PageItem =
-  | { readonly kind: 'note'; readonly title: string; readonly text: string }
-  | { readonly kind: 'fix'; readonly title: string; readonly error: string; readonly action: string }
-  | PageGuide
+export type PageItem = { readonly kind: 'note'; readonly title: string; readonly text: string } | PageFix | PageGuide
+
+interface PageFix {
+  readonly kind: 'fix'
+  readonly title: string
+  readonly error: string
+  readonly action: string
+  /** The warnings of its page. */
+  readonly text?: string
+}
 
 /** The name of a page that quotes errors of earlier releases, without advice. */
 const CHANGELOG = /change.?log|release.?notes/i
+
+/** The title of a page that tells what was done in an incident, which may have been a mistake. */
+const POSTMORTEM = /\bpost-? ?mortem\b|^incident (?:report|review|\d)/i
 
 /** Returns whether a section only introduces an error, and leaves the advice to the sections after it. */
 const isIntroduction = (section: Section, next: Section | undefined): boolean =>
@@ -23,8 +41,8 @@ const isIntroduction = (section: Section, next: Section | undefined): boolean =>
   levelOf(next) >= levelOf(section) &&
   !hasRemedy(section)
 
-/** Returns the items of a page; none for one without text. `name` is its title if it has none. */
-export function itemsOfPage(name: string, page: string): readonly PageItem[] {
+/** Returns the items of a page; none for one without text. `name` is its title if it has none, and `folder` the name of its folder. */
+export function itemsOfPage(name: string, page: string, folder = ''): readonly PageItem[] {
   const [, front = '', body = ''] = /^(--- *\n.*?\n--- *\n)?(.*)/s.exec(page.replaceAll(/\r\n?/g, '\n')) ?? []
   const all = blocksOf(body.trim())
   const top = all.find(({ heading }) => heading?.level === 1 && heading.text !== '')?.heading?.text
@@ -33,18 +51,50 @@ export function itemsOfPage(name: string, page: string): readonly PageItem[] {
     ITEM_LIMITS.titleMax,
   )
   const parts = withSubsections(sectionsOf(all, TROUBLESHOOTING.test(`${name}\n${title}`))).flatMap(splitProblems)
-  const guides = guidesOf(parts, title)
-  const sections: { readonly blocks: readonly Block[]; readonly item: PageItem | undefined }[] = []
-  for (let at = 0; at < parts.length;) {
+  const status = statusOf(front, parts, folder)
+  // An outdated page is only a note. An answer shows a passage of it, so the title says so.
+  if (status) return notesOf(title.toLowerCase().includes(status) ? title : `(${status}) ${title}`, all)
+  let guideEnd = 0
+  const sections = contextsOf(parts).map((context, at) => {
     const part = parts[at] as Section
-    const fix = CHANGELOG.test(name) || isIntroduction(part, parts[at + 1]) ? undefined : fixOf(part)
-    const { item, length } = (!fix && guides[at]) || { item: fix, length: 1 }
-    sections.push({ blocks: parts.slice(at, at + length).flatMap(({ blocks }) => blocks), item })
-    at += length
-  }
-  const rest = textOf(sections.flatMap(({ blocks, item }) => (item ? [] : blocks)))
-  const notes = piecesOf(rest, ITEM_LIMITS.textMax).map((text) => ({ kind: 'note' as const, title, text }))
-  return [...notes, ...sections.flatMap(({ blocks, item }) => [item ?? [], fixesInTables(blocks)].flat())]
+    if (context.isOutdated) return { rest: part.blocks, items: [] }
+    const isStory = CHANGELOG.test(name) || (POSTMORTEM.test(title) && !hasRemedy(part))
+    const fix = isStory || isIntroduction(part, parts[at + 1]) ? undefined : fixOf(part)
+    const guide = fix || at < guideEnd ? undefined : guideAt(parts, at, title, context)
+    if (guide) guideEnd = at + guide.length
+    const items = [
+      ...(fix ? [withWarnings(fix, context.warnings, title)] : []),
+      ...(guide ? [guide.item] : []),
+      ...rowsOf(part, context, title),
+    ]
+    return { rest: fix || at < guideEnd ? [] : part.blocks, items }
+  })
+  return [
+    ...notesOf(
+      title,
+      sections.flatMap(({ rest }) => rest),
+    ),
+    ...sections.flatMap(({ items }) => items),
+  ]
+}
+
+const notesOf = (title: string, blocks: readonly Block[]): readonly PageItem[] =>
+  piecesOf(textOf(blocks), ITEM_LIMITS.textMax).map((text) => ({
+    kind: 'note',
+    title: title.slice(0, ITEM_LIMITS.titleMax),
+    text,
+  }))
+
+function withWarnings(fix: PageFix, warnings: Context['warnings'], title: string): PageFix {
+  const text = warnings?.join('\n') ?? pointerTo(title)
+  return text === '' ? fix : { ...fix, text }
+}
+
+/** Returns the fixes in the tables of a section, each with the warnings around them. */
+function rowsOf(section: Section, { warnings }: Context, title: string): readonly PageFix[] {
+  const rows = fixesInTables(section.blocks)
+  const all = rows.length > 0 && warnings ? asPitfalls([...warnings, ...warningsOf(section)]) : undefined
+  return rows.map((row) => withWarnings(row, all, title))
 }
 
 /** Splits a text that is too long, between paragraphs where possible. */
@@ -133,7 +183,7 @@ function withSubsections(sections: readonly Section[]): readonly Section[] {
       below.length > 0 &&
       problemOf(section).error !== undefined &&
       ((ADVICE.test(last) && /:\**\s*$/.test(last)) ||
-        (isOneProblem() && fixOf(whole) && !below.some((one) => fixOf(one) ?? guidesOf([one], '')[0])))
+        (isOneProblem() && fixOf(whole) && !below.some((one) => fixOf(one) ?? guideAt([one], 0, '', NO_CONTEXT))))
     joined.push(isAdvice ? whole : section)
     if (isAdvice) at = end - 1
   }
@@ -263,7 +313,7 @@ function errorInHeading(heading: string): string | undefined {
 }
 
 /** Returns a section as a fix. Undefined if it quotes no error, or is too long. */
-function fixOf(section: Section): PageItem | undefined {
+function fixOf(section: Section): PageFix | undefined {
   const { advice, error } = problemOf(section)
   const { heading } = section
   const action = withoutRule(textOf(advice))
@@ -272,6 +322,7 @@ function fixOf(section: Section): PageItem | undefined {
 }
 
 const ERROR_COLUMN = /^\W*(?:error(?: message)?|message|symptom|problem|issue)s?\W*$/i
+const REMARK_COLUMN = /^\W*(?:note|warning|caution|comment|remark|risk|condition|environment|only|applies|when)/i
 const CODE_COLUMN = /^\W*(?:error )?code\W*$/i
 const MEANING_COLUMN = /^\W*(?:error(?: message)?|message|description|meaning)\W*$/i
 /** A code such as PK_100 or E1042. A plain number, such as an HTTP status, is the same in many programs. */
@@ -280,9 +331,9 @@ const CODE = /^\W*([A-Z][A-Z_-]*\d{3,})\W*$/
 const CODED = /^[A-Z][A-Z_-]*\d{3,}\W+\w/
 
 /** Returns a fix for each row with an error message or code, of tables with a column of errors and columns of advice. */
-function fixesInTables(blocks: readonly Block[]): readonly PageItem[] {
+function fixesInTables(blocks: readonly Block[]): readonly PageFix[] {
   let head: readonly string[] | undefined
-  return blocks.flatMap(({ text }): PageItem | [] => {
+  return blocks.flatMap(({ text }): PageFix | [] => {
     const cells = /^\|(.*)\| *$/
       .exec(text)?.[1]
       ?.split(/(?<!\\)\|/)
@@ -294,11 +345,12 @@ function fixesInTables(blocks: readonly Block[]): readonly PageItem[] {
     const code = CODE.exec(cellIn(CODE_COLUMN))?.[1]
     const meaning = withoutMarkup(cellIn(MEANING_COLUMN)).replaceAll('`', '')
     const error = isMessage(quoted) || CODED.test(quoted) ? quoted : code && meaning && `${code}: ${meaning}`
-    const action = cells
-      ?.filter((_, at) => ADVICE.test(head?.[at] ?? ''))
-      .join('\n\n')
-      .trim()
-    if (!error || !action || action.length > ITEM_LIMITS.actionMax) return []
+    const advice = cells?.filter((text, at) => text !== '' && ADVICE.test(head?.[at] ?? '')) ?? []
+    const remarks = (cells ?? []).flatMap((text, at) =>
+      /\w/.test(text) && REMARK_COLUMN.test(head?.[at] ?? '') ? `${head?.[at]}: ${text}` : [],
+    )
+    const action = [...advice, ...remarks].join('\n\n')
+    if (!error || advice.length === 0 || action.length > ITEM_LIMITS.actionMax) return []
     return { kind: 'fix', title: error.slice(0, ITEM_LIMITS.titleMax), error, action }
   })
 }

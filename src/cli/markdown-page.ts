@@ -43,7 +43,9 @@ export function sectionsOf(blocks: readonly Block[], isTroubleshooting: boolean)
       level === partLevel &&
       Number(sections.at(-1)?.blocks[0]?.heading?.level) < level &&
       (isAdvice || (beforeAdvice.has(block) && !hasAdvice))
-    if (heading !== undefined && level <= partLevel && !isPart) partLevel = PART.test(heading) ? level : Infinity
+    const isAbove = level < (sections.at(-1)?.blocks[0]?.heading?.level ?? 0)
+    if (heading !== undefined && level <= partLevel && !isPart)
+      partLevel = PART.test(heading) && !isAbove ? level : Infinity
     if (heading !== undefined && partLevel === Infinity) {
       if (level <= troubleLevel) troubleLevel = TROUBLESHOOTING.test(heading) ? level : Infinity
       sections.push({ heading, blocks: [], isTroubleshooting: troubleLevel < Infinity })
@@ -54,6 +56,9 @@ export function sectionsOf(blocks: readonly Block[], isTroubleshooting: boolean)
   }
   return sections
 }
+
+/** Returns the level of a section's heading. The text before the first heading stands above all, at 0. */
+export const depthOf = ({ blocks }: Section): number => blocks[0]?.heading?.level ?? 0
 
 /** Trims a section, and removes the horizontal rule at its end. */
 export const withoutRule = (text: string): string =>

@@ -1,4 +1,4 @@
-import { distinctTerms, sha256 } from '../common/index.ts'
+import { blocksOf, distinctTerms, sha256 } from '../common/index.ts'
 import { type Item, SOLUTION_ID_CHARS } from '../knowledge/index.ts'
 
 /** Advice that keeps less than this share of its words is other advice. */
@@ -18,9 +18,16 @@ const adviceOf = (item: Item): string =>
     .trim() ||
   (item.text ?? '')
 
+/** Returns the code blocks of an action, in which an imported fix has its commands. */
+const codeOf = ({ solution }: Item): string =>
+  blocksOf(solution?.action ?? '')
+    .flatMap(({ code }) => code?.text ?? [])
+    .join('\n')
+
 /** Returns whether those who tried one version have not tried the other. A reworded solution is the same one. */
 function isReplaced(old: Item, next: Item): boolean {
   if (instructionsOf(old) !== '') return instructionsOf(old) !== instructionsOf(next)
+  if (codeOf(old) !== '' && codeOf(old) !== codeOf(next) && instructionsOf(next) === '') return true
   const added = instructionsOf(next).split('\n')
   if (added.some((line) => !adviceOf(old).includes(line))) return true
   const [before, after] = [distinctTerms(adviceOf(old)), new Set(distinctTerms(adviceOf(next)))]

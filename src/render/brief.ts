@@ -56,11 +56,14 @@ const TEAM_NOTE_MIN = 0.3
 export const isTeamNote = ({ confidence, doubt, solution, suspicious }: Fix, least = TEAM_NOTE_MIN): boolean =>
   !solution && !doubt && suspicious.length === 0 && confidence >= least
 
-/** Returns whether `avoid` or `cause`, which a brief leaves out, say when not to use the fix. */
-const hasCondition = ({ avoid = [], cause }: Partial<Described['solution']> = {}): boolean =>
-  /\b(?:never|only (?:if|when|on|in|for|applies)|unless|do not (?:run|use)|don't (?:run|use))\b/i.test(
-    JSON.stringify([avoid, cause]),
+/** Returns whether `avoid`, `cause` or the text, which a brief leaves out, say when not to use the fix. */
+function hasCondition({ solution, starter, text = '' }: Described): boolean {
+  if (starter || !solution) return false
+  const left = [solution.avoid, solution.cause, text.includes(solution.action) ? '' : text]
+  return /\b(?:never|only (?:if|when|on|in|for|applies)|unless|do not (?:run|use)|don't (?:run|use))\b/i.test(
+    JSON.stringify(left),
   )
+}
 
 /** Describes a problem in one line, and its fix in about `fixTokens`. */
 export function brief(fix: Described, fixTokens: number): Brief {
@@ -88,7 +91,7 @@ export function brief(fix: Described, fixTokens: number): Brief {
     adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
     destructive.length === 0 ? '' : ' [destructive: ask first]',
     doubt === undefined ? '' : ` [${DOUBTS[doubt]}]`,
-    !fix.starter && hasCondition(solution) ? ' [has a condition: read it first]' : '',
+    hasCondition(fix) ? ' [has a condition: read it first]' : '',
     copies ? ` [${versionsText(copies)}]` : '',
   ]
   // The reason of a built-in command says for which shell or package manager it is.

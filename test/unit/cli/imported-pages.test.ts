@@ -15,7 +15,7 @@ test('a page that an earlier release read differently replaces its item only if 
   const first = read('Take care. <!-- a comment -->')
   first.save(Object.fromEntries(first.sections.map(({ now }) => [now.text, 'k_1'])))
   const [state = ''] = globSync(join(folder, '*.json'))
-  writeFileSync(state, readFileSync(state, 'utf8').replace(/"body":"\w+",/, ''))
+  writeFileSync(state, readFileSync(state, 'utf8').replace(/"reader":\d+,/, ''))
 
   const replaces = (importedAt: number): boolean => {
     utimesSync(state, new Date(importedAt), new Date(importedAt))

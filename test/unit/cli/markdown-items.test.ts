@@ -152,13 +152,13 @@ const guidesIn = (page: string): Readonly<Record<string, readonly string[]>> =>
 const LIST = '1. One.\n2. Two.\n'
 
 test('a how-to page is a guide in its usual forms', () => {
-  for (const title of ['How to release', 'Releasing', 'Release process', 'Upgrade Postgres', 'Onboard a tenant'])
+  for (const title of ['How to release', 'Releasing', 'Release process', 'Upgrade Postgres', 'Configuring .env'])
     assert.deepEqual(guidesIn(`# ${title}\n\n${LIST}`), { [title]: ['One.', 'Two.'] })
   const pages = [
     `---\ntitle: Add a job\n---\n${LIST}`,
     `# Add a job\n## Steps\n${LIST}## Verify\nIt runs.`,
     '# Add a job\n## Step 1: One.\n## Step 2 - Two.',
-    '# Add a job\n## 1. One.\n## 2. Two.',
+    `# Add a job\n${LIST}## Verify\n1. Look.\n2. Look again.`,
   ]
   for (const page of pages) assert.deepEqual(guidesIn(page), { 'Add a job': ['One.', 'Two.'] }, page)
 })
@@ -177,18 +177,84 @@ test('a guide takes along the warnings and prerequisites above it, and its own r
   })
   assert.partialDeepStrictEqual(itemsOfPage('help', page)[1], { text: '### Important\nDelete the dump.' })
   const long = `# Runbook\nNever ${'ever '.repeat(80)}\n## Restore a backup\n${LIST}`
-  assert.equal(guidesIn(long)['Restore a backup']?.[0], 'One. ! Read the warnings on the page "Runbook" first.')
+  assert.equal(
+    guidesIn(long)['Restore a backup']?.[0],
+    'One. ! Read the warnings and remarks on the page "Runbook" first.',
+  )
+})
+
+test('a step keeps its subsections, and an error in a remark is a fix too', () => {
+  const page = '# Add a job\n## Step 1: One.\n### On Windows\nUse WSL.\n## Step 2: Two.\n### On Linux\nWait.'
+  assert.deepEqual(guidesIn(page), { 'Add a job': ['One.\n### On Windows\nUse WSL.', 'Two.\n### On Linux\nWait.'] })
+  const remark = `## Add a job\n${LIST}### Notes\n${fenced('Error: the job is not registered')}\nRegister it.`
+  assert.deepEqual(
+    itemsOfPage('help', remark).map(({ kind }) => kind),
+    ['guide', 'fix'],
+  )
+})
+
+const STALL = `## \`StallError: the worker is stalled\`\nRun \`kick\`.\n`
+
+test('a fix has the warnings above it, and one of a table the remarks of its row', () => {
+  const warning = '**Everything on this page is for staging only.**'
+  const table = '| Error | Fix | Notes |\n|---|---|---|\n| `E4101 manifest is closed` | `reopen` | Before 17:00 |'
+  const [, ...fixes] = itemsOfPage('help', `# Runbook\n${warning}\n${STALL}## Codes\n${table}\n\nNever in a pickup.`)
+  assert.partialDeepStrictEqual(fixes, [
+    { action: 'Run `kick`.', text: warning },
+    { action: '`reopen`\n\nNotes: Before 17:00', text: `${warning}\nNever in a pickup.` },
+  ])
+})
+
+test('an outdated page is a note whose title says so', () => {
+  const rest = `\n${STALL}## Restart the worker\n${LIST}`
+  const titlesOf = (top: string, folder?: string): readonly string[] =>
+    itemsOfPage('help', `${top}${rest}`, folder).map(({ title }) => title)
+  assert.deepEqual(titlesOf('# Worker\n> **DEPRECATED: do not follow this page.**'), ['(deprecated) Worker'])
+  assert.deepEqual(titlesOf('---\nstatus: rejected\n---\n# Worker'), ['(rejected) Worker'])
+  assert.deepEqual(titlesOf('# Worker\n## Status\nSuperseded by ADR 11'), ['(superseded) Worker'])
+  assert.deepEqual(titlesOf('# Worker\nThis page is outdated.'), ['(outdated) Worker'])
+  assert.deepEqual(titlesOf('# [DEPRECATED] Worker'), ['[DEPRECATED] Worker'])
+  assert.deepEqual(titlesOf('# Worker', 'archive'), ['(archived) Worker'])
+  const current = [
+    '# Outdated lockfile',
+    '# Push fails with ! [rejected]',
+    '# Worker\nDeprecated: Creation of dynamic property A::$b is deprecated',
+    '# Worker\nStatus: rejected means that the bank declined the card.',
+    '# Worker\n## Status\nAccepted\n\nSuperseded ADR 2.',
+    '# Old VPN\nThis section is deprecated.\n# Worker',
+    `# Worker\n${fenced('starting\n\nDeprecated: use run() instead')}`,
+  ]
+  for (const top of current) assert.equal(titlesOf(top).length, 3, top)
+})
+
+test('a warning in the output of a program is none of the page', () => {
+  const [, fix] = itemsOfPage('help', `# Runbook\n${fenced('starting\n\nWARNING: pip is old\n\ndone')}\n${STALL}`)
+  assert.deepEqual(Object.keys(fix ?? {}), ['kind', 'title', 'error', 'action'])
+})
+
+test('what a postmortem tells is a fix only under that name', () => {
+  const kinds = (more: string): readonly string[] =>
+    itemsOfPage('help', `# Postmortem: outage\n${STALL}${more}`).map(({ kind }) => kind)
+  assert.deepEqual([kinds(''), kinds('### Resolution\nRestart it.')], [['note'], ['note', 'fix']])
+})
+
+test('a fix ends at a higher heading', () => {
+  const [, fix] = itemsOfPage('help', `## Runtime\n#${STALL}## Workarounds\nRun \`wipe\`.`)
+  assert.partialDeepStrictEqual(fix, { action: 'Run `kick`.' })
 })
 
 test('a deprecated procedure is no guide', () => {
-  const page = `# Deprecated\n## Deploy to production\n${LIST}# Remove the deprecated API keys\n${LIST}`
-  assert.deepEqual(Object.keys(guidesIn(page)), ['Remove the deprecated API keys'])
+  const page = `# Deprecated\n## Deploy to production\n${LIST}# How to mark the API as deprecated\n${LIST}`
+  assert.deepEqual(Object.keys(guidesIn(page)), ['How to mark the API as deprecated'])
 })
 
 test('other numbered lists stay in the note', () => {
   const sections = [
     '## Best practices\n1. Test.\n2. Review.',
     '## Installation\n1. Clone.\n2. Build.',
+    '## Upgrade risks\n1. Downtime.\n2. Data loss.',
+    '## Deploy to production\nPick one.\n### 1. Vercel\n### 2. Docker',
+    '## Deploy the app\n### Step 1: One.\n### Step 2: Two.\n### On Windows\n### Step 3: Three.',
     '## Adding a service\n1. Only one step.',
     '## Adding a service\nOn Linux:\n1. One.\n2. Two.\n\nOn Windows:\n1. One.\n2. Two.',
     `## Adding a service\n1. ${'long '.repeat(200)}\n2. Two.`,

@@ -97,7 +97,7 @@ test('a person and an agent see every part of a fix', () => {
   const possible = { ...answer, fixes: answer.fixes.map((fix) => ({ ...fix, band: 'similar' as const })) }
   for (const render of [answerForAgent, (one: Answer) => answerForTerminal(one, terminal())]) {
     assert.match(render(answer), /Change a\.c\s+--- a\/a\.c[^]*-int a;\s+\+long a;[^]*no warning\s+Only on 32 bits/)
-    assert.match(render(possible), /Change a\.c It adds: long a;$/m)
+    assert.match(render(possible), /Change a\.c It adds: long a; \[has a condition: read it first\]$/m)
   }
 })
 
