@@ -232,8 +232,12 @@ const HEADING_MESSAGE =
 /** A heading with a program's label. After "Error:", only a code of the system or a quoted name shows that it is one. */
 const LABELLED_HEADING =
   /^(?:FATAL|ERROR|error(?:\[\w+\])?): \S+ \S+ \S|^Error: (?:.*\bE[A-Z]{4,}\b|\w.* (['"])\S+\1)/
-/** A message with a prefix that the author labels as an error, so it needs no word such as "failed". */
-const LABELLED_CODE = /^Error: `([\w.-]+: [^\s`]+(?: [^\s`]+){2,})`$/
+/** A heading that is all code, with or without the label "Error". */
+const CODE_HEADING = /^(Error: )?`([^`]+)`$/
+/** Four words, or three with a detail: "Permission denied (publickey)". */
+const DETAILED = /^(?:\S+ +){3}\S|\w: | \(/
+/** A function call or an option, as in the headings of a reference. */
+const SIGNATURE = /^-|^(?:\w+ )*[\w.]+\(/
 /** A quote of seven words in a heading is specific enough. */
 const LONG_QUOTE = /["“]((?:[^\s"“”]+ ){6,}[^\s"“”]+)["”]/
 
@@ -306,8 +310,11 @@ function isClearError(error: string, { code, text }: Block, before: string): boo
 }
 
 function errorInHeading(heading: string): string | undefined {
-  const message = quotedIn(heading) ?? (HEADING_MESSAGE.exec(heading) ?? LABELLED_CODE.exec(heading))?.[1]
+  const message = quotedIn(heading) ?? HEADING_MESSAGE.exec(heading)?.[1]
   if (message !== undefined) return message
+  const [, label, code = ''] = CODE_HEADING.exec(heading) ?? []
+  // With the label, a message needs no word such as "failed".
+  if (DETAILED.test(code) && (label || (isMessage(code) && !SIGNATURE.test(code)))) return code
   if (LABELLED_HEADING.test(heading) || SYSTEM_LINE.test(heading)) return heading
   return FAILURE.test(heading) ? LONG_QUOTE.exec(heading)?.[1] : undefined
 }

@@ -77,6 +77,8 @@ test('an error is found in a heading, in a quote that is announced, and behind t
       'FATAL: role "billing" does not exist',
       'bash: zork: command not found',
     ].map((message) => [message, message] as const),
+    ...['npm ERR! code ERESOLVE', 'Permission denied (publickey)'].map((code) => [`\`${code}\``, code] as const),
+    ['Error: `the slots are not enough`', 'the slots are not enough'],
     ['Issue: KeyError: no such zone', 'KeyError: no such zone'],
     ['TLS problem: unable to read the chain', 'TLS problem: unable to read the chain'],
     ['"The pool cannot hand out another slot" (Linux)', 'The pool cannot hand out another slot'],
@@ -88,6 +90,16 @@ test('an error is found in a heading, in a quote that is announced, and behind t
       itemsOfPage('help', `## ${section}\nRestart it.`).map((item) => item.kind === 'fix' && item.error),
       [error],
     )
+})
+
+test('a heading in code is no error if it is a command, a signature or too general', () => {
+  const headings = [
+    'kubectl get pods -A',
+    'throw new Error(message, options)',
+    '--strict fail on error',
+    'Cannot find module',
+  ]
+  for (const code of headings) assert.equal(itemsOfPage('help', `## \`${code}\`\nRead on.`)[0]?.kind, 'note', code)
 })
 
 test('headings may be underlined or in HTML, and titles have no markup', () => {
