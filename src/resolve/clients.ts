@@ -1,5 +1,6 @@
 import { anyOf } from '../common/index.ts'
 import { bodyIn } from './text/response-body.ts'
+import { STATEMENT } from './text/sql-statement.ts'
 
 /*
  * Each client library wraps the message of a database or a service in its own way. Without the wrapping, a fix that was
@@ -26,7 +27,7 @@ const PREFIXES = [
   /(?:.{1,600}?(?:; nested exception is|processing failed:) )?(?:[a-z]\w{0,40}\.){2,8}[A-Z]\w{1,80}Exception: /,
   // Knex, jOOQ and redis-py repeat the statement.
   /SQL \[.{1,1500}?\]; |Command # \d{1,6} \(.{1,400}?\) of pipeline caused error: /,
-  /(?:select|insert into|update|delete from|(?:create|alter|drop) table) ["`*].{1,1500}? - (?=[A-Za-z])/,
+  STATEMENT,
   // Programs that run Git, and Selenium in Python
   /fatal: |Message: (?=.{20})/,
   // MySQL

@@ -12,6 +12,7 @@ import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LI
 import type { LinesWithLevels, NumberedLines, Severity } from './log-level.ts'
 import { unwrapPowershell } from './powershell.ts'
 import { dedent, dedentHooks, peel, quiet } from './prefix.ts'
+import { withoutLongStatements } from './sql-statement.ts'
 import { translated } from './translated.ts'
 import { withoutViewer } from './viewer.ts'
 
@@ -85,6 +86,7 @@ export function clean(text: string): CleanedText {
     withLineBreaks,
     withTypesInMessages,
     withExceptionLast,
+    withoutLongStatements,
   ])
     marked = step(marked)
   return { ...markQuietLines(marked), layers, cut }
