@@ -27,7 +27,7 @@ const PREFIXES = [
   /(?:.{1,600}?(?:; nested exception is|processing failed:) )?(?:[a-z]\w{0,40}\.){2,8}[A-Z]\w{1,80}Exception: /,
   // Knex, jOOQ and redis-py repeat the statement.
   /SQL \[.{1,1500}?\]; |Command # \d{1,6} \(.{1,400}?\) of pipeline caused error: /,
-  STATEMENT,
+  new RegExp(`(?:error: )?${STATEMENT.source}`),
   // Programs that run Git, and Selenium in Python
   /fatal: |Message: (?=.{20})/,
   // MySQL
@@ -38,6 +38,7 @@ const PREFIXES = [
     String.raw`(?:ERROR|FATAL) ${SQLSTATE} \(\w{1,60}\) |${SQLSTATE}: (?=[a-z])|(?:Message +)?(?:: )?ERROR: +`,
   ),
   /(?:connection failed: )?(?:connection to server (?:at|on) .{1,300}? failed: )?FATAL: +/,
+  /(?:[^(]{1,200}?: )?pq: /,
   // SQLite
   /(?:SQLITE_[A-Z_]{3,30}|D1_ERROR): /,
   // Flyway
@@ -49,6 +50,7 @@ const PREFIXES = [
   AWS_CALL,
   // A test that expected no error
   /(?:Received )?unexpected error: |[Ee]xpected (?:no|nil) error,? (?:but )?got:? (?=.{20})/,
+  /ifError got unwanted exception: /,
   // Lambda, Helm, Spring and PHP say what they were doing.
   /Unable to import module '[\w.]{1,200}': (?!No module|attempted rel)/,
   /unable to build kubernetes objects from \w{1,20} manifest: |An error occurred while checking for chart dep.{1,120}?: /,
@@ -67,6 +69,8 @@ const SUFFIXES = [
   // Laravel. If a driver is missing, only this text shows which one: see DRIVER.
   /(?<!find driver) \((?:Connection: \w{1,40}, .{0,300}?)?SQL: .*/,
   new RegExp(String.raw` \((?:SQLSTATE ${SQLSTATE}|\d\dP\d\d)\)$| \(\d{1,6}\) \(SQL\w{1,30}\)`),
+  // Go's pq adds the position and the SQLSTATE.
+  /(?: at (?:column \d{1,6}|position \d{1,6}:\d{1,6}))? \((?:2[238]|3D|42|5[37])[\dP]\d\d\)$/,
   // nginx describes the request. The backend stays if it is unreachable, or has a protocol such as FastCGI.
   /(?<!to upstream), client: \S{1,45}, server: \S{0,200}(?:$|, request: (?!.{0,2000}upstream: "(?!http)).*)/,
   /, client: \S{1,45}, server: \S{0,200}, request: .{0,2000}?(?=, upstream: )/,

@@ -4,7 +4,7 @@ import type { LinesWithLevels } from './log-level.ts'
 
 /** The first words of a statement. Lower-case ones need more after them, because "update" also begins a sentence. */
 const START =
-  /(?:SELECT|INSERT INTO|UPDATE|DELETE FROM|WITH|TRUNCATE|(?:CREATE|ALTER|DROP) [A-Z]{2,12})\b|(?:select|insert into|update|delete from) (?=["`*])|(?:create|alter|drop) (?:table|(?:unique )?index|extension) /
+  /(?:SELECT|INSERT INTO|UPDATE|DELETE FROM|WITH|TRUNCATE|(?:CREATE|ALTER|DROP) [A-Z]{2,12})\b|(?:select(?: distinct)?|insert into|update|delete from) (?=["`*]|\w{1,40}\()|(?:create|alter|drop) (?:table|(?:unique )?index|extension) /
 /** The rest of a statement, up to the last dash outside quotes: it may subtract, and a message may quote a dash. */
 const REST = /(?:[^"'\n]|"[^"\n]{0,200}"|'[^'\n]{0,400}'){0,1500} - (?=[A-Za-z])/
 

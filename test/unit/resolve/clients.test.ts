@@ -33,6 +33,14 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
     '** (Postgrex.Error) FATAL 3D000 (invalid_catalog_name) %s',
     'panic: FATAL: %s (SQLSTATE 3D000)',
   ],
+  'relation "shelves" does not exist': [
+    'pq: %s at column 22 (42P01)',
+    'panic: pq: %s',
+    '2026/01/02 10:00:00 load shelves: pq: %s (42P01)',
+    'Error: line: 4, column: 35, position: 76: pq: %s at position 4:35 (42P01)',
+    node('AssertionError [ERR_ASSERTION]: ifError got unwanted exception: %s'),
+    `${node('DBError: select * from "shelves" - %s')} {\n${node('  nativeError: error: select * from "shelves" - %s')}\n}`,
+  ],
   'no such table: carts': [
     node('Error: SQLITE_ERROR: %s'),
     'Error: D1_ERROR: %s: SQLITE_ERROR',
@@ -151,7 +159,7 @@ const messageOf = (text: string): string | undefined => understand({ text }).pri
 
 for (const [message, forms] of Object.entries(WRAPPED))
   test(`reads the same message from each client: ${message}`, () => {
-    for (const form of forms) assert.equal(messageOf(form.replace('%s', message)), message, form)
+    for (const form of forms) assert.equal(messageOf(form.replaceAll('%s', message)), message, form)
   })
 
 test('keeps the wrapping where the message says too little without it', () => {

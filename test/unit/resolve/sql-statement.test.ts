@@ -9,6 +9,7 @@ test("the error of Knex is the database's message, whatever the statement", () =
   const message = 'invalid input syntax for type integer: "12 - boxes"'
   for (const statement of [
     'insert into "orders" ("total") values ($1)',
+    'select count(*) from "orders"',
     'create index "by_total" on "orders" ("total")',
     "UPDATE orders SET total = price - discount WHERE name = 'a - b'",
     '\n    CREATE TABLE orders (\n      total integer DEFAULT price - discount,\n\n      id uuid\n    )\n  ',
