@@ -91,6 +91,9 @@ const DRIVER = /(find driver \(Connection: \w{1,40}), .*/
 const ENCLOSING = [
   // Python's drivers for MySQL, ODBC and RabbitMQ print a tuple.
   /^\((?:\d{3,4}|'\w{5}'), ["'](.+)["']\)$/,
+  // pg8000 prints the fields of PostgreSQL's response, and psycopg the value of its exception with the statement.
+  /^\{'S': '\w{1,20}', .{0,60}?'M': ["'](.+?)["'], '[A-Za-z]': /,
+  /^[A-Z]\w{1,80}\(["'](.{12,}?)\\n(?:LINE \d{1,6}|DETAIL|HINT): /,
   // Hibernate, MongoDB in Java, and Redis in JavaScript
   /^(?:could not (?:execute|prepare) \w{1,20}|Unable to open JDBC Connection for DDL execution) \[(.+?)\] \[/,
   /^Command (?:execution )?failed (?:on MongoDB server )?with error \d{1,6}(?: \(\w{1,60}\))?: '(.+)' on server /,

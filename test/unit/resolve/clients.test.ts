@@ -36,6 +36,8 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
   'relation "shelves" does not exist': [
     'pq: %s at column 22 (42P01)',
     'panic: pq: %s',
+    python("pg8000.dbapi.ProgrammingError: {'S': 'ERROR', 'V': 'ERROR', 'C': '42P01', 'M': '%s', 'P': '16'}"),
+    String.raw`ERROR:root:query failed: UndefinedTable('%s\nLINE 1: SELECT id FROM shelves\n     ^\n')`,
     '2026/01/02 10:00:00 load shelves: pq: %s (42P01)',
     'Error: line: 4, column: 35, position: 76: pq: %s at position 4:35 (42P01)',
     node('AssertionError [ERR_ASSERTION]: ifError got unwanted exception: %s'),
