@@ -6,7 +6,7 @@ import { depthOf, type Section, withoutRule } from './markdown-page.ts'
  * prerequisites, and that it is outdated.
  */
 
-/** What the headings above a section say about it. A list is undefined if it is too long to be copied. */
+/** The remarks that a section inherits from those above it. A list is undefined if it is too long to be copied. */
 export interface Context {
   readonly isOutdated: boolean
   readonly warnings: readonly string[] | undefined
