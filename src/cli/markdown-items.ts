@@ -234,6 +234,8 @@ const LABELLED_HEADING =
   /^(?:FATAL|ERROR|error(?:\[\w+\])?): \S+ \S+ \S|^Error: (?:.*\bE[A-Z]{4,}\b|\w.* (['"])\S+\1)/
 /** A heading that is all code, with or without the label "Error". */
 const CODE_HEADING = /^(Error: )?`([^`]+)`$/
+/** Beginnings that a message has, but no command: `x509: `, `! [rejected]`, `no space`. */
+const PRINTED = /^(?:[\w./-]+: \S|! \[|no |too many )/i
 /** Four words, or three with a detail: "Permission denied (publickey)". */
 const DETAILED = /^(?:\S+ +){3}\S|\w: | \(/
 /** A function call or an option, as in the headings of a reference. */
@@ -300,7 +302,7 @@ function problemOf(section: Section): { readonly error: string | undefined; read
     if (error) return { error, advice: block.code ? blocks.filter((one) => one !== block && one !== label) : blocks }
     if (block.text.trim() !== '') before = block
   }
-  return { error: error || errorInHeading(heading), advice: blocks }
+  return { error: error || errorInHeading(heading, isProblem), advice: blocks }
 }
 
 /** Returns whether a quote is an error by its form, or by the words that introduce it. */
@@ -309,12 +311,13 @@ function isClearError(error: string, { code, text }: Block, before: string): boo
   return ERROR_LINE.test(error) || SYSTEM_LINE.test(error) || TROUBLE.test(lead)
 }
 
-function errorInHeading(heading: string): string | undefined {
+function errorInHeading(heading: string, isProblem: boolean): string | undefined {
   const message = quotedIn(heading) ?? HEADING_MESSAGE.exec(heading)?.[1]
   if (message !== undefined) return message
   const [, label, code = ''] = CODE_HEADING.exec(heading) ?? []
   // With the label, a message needs no word such as "failed".
-  if (DETAILED.test(code) && (label || (isMessage(code) && !SIGNATURE.test(code)))) return code
+  const isPrinted = (isMessage(code) && !SIGNATURE.test(code)) || (isProblem && PRINTED.test(code))
+  if (DETAILED.test(code) && (label || isPrinted)) return code
   if (LABELLED_HEADING.test(heading) || SYSTEM_LINE.test(heading)) return heading
   return FAILURE.test(heading) ? LONG_QUOTE.exec(heading)?.[1] : undefined
 }

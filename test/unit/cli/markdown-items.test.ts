@@ -92,6 +92,17 @@ test('an error is found in a heading, in a quote that is announced, and behind t
     )
 })
 
+test('in a troubleshooting section, a heading in code needs no word such as "failed"', () => {
+  const errorsBelow = (title: string, heading: string) =>
+    itemsOfPage('help', `# ${title}\n## ${heading}\nRead on.`).flatMap((one) => (one.kind === 'fix' ? one.error : []))
+  const messages = ['no space left on device', '! [rejected] main -> main', 'x509: certificate has expired']
+  for (const message of messages) {
+    assert.deepEqual(errorsBelow('Troubleshooting', `\`${message}\``), [message])
+    assert.deepEqual(errorsBelow('Settings', `\`${message}\``), [])
+  }
+  assert.deepEqual(errorsBelow('Troubleshooting', '`docker compose logs web`'), [])
+})
+
 test('a heading in code is no error if it is a command, a signature or too general', () => {
   const headings = [
     'kubectl get pods -A',
