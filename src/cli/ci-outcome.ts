@@ -87,13 +87,18 @@ const usable = (texts: readonly string[]): readonly string[] =>
 
 const DOCUMENTS = ['*.md', '*.rst', '*.adoc'].map((name) => `:(top,exclude)${name}`)
 
-/** Returns a hash of each line that a search finds, with its file. */
+const COMMENT = /^\s*(?:\/[/*]|[#*;](?!\S)|-- |<!--)/
+
+/** Returns a hash of each line that a search finds, with its file. A comment counts only if the fix asks for one. */
 function linesFound({ files, texts }: Search): readonly string[] {
   if (texts.length === 0) return []
   const paths = files.length > 0 ? files.map((name) => `:(top,glob)**/${name}`) : [':/', ...DOCUMENTS]
   const patterns = texts.flatMap((text) => (text === '' ? ['-e', text] : ['--word-regexp', '-e', text]))
   const found = git('grep', '-I', '--no-line-number', '--no-column', '--fixed-strings', ...patterns, '--', ...paths)
-  return found.match(/.+/g)?.map((line) => shortHash(line, 8)) ?? []
+  const wantsComment = texts.some((text) => COMMENT.test(text))
+  return (found.match(/.+/g) ?? [])
+    .filter((line) => wantsComment || !COMMENT.test(line.slice(line.indexOf(':') + 1)))
+    .map((line) => shortHash(line, 8))
 }
 
 /** Returns the output of a Git command, or an empty text if it fails. */

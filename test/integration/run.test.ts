@@ -205,20 +205,26 @@ longTest('ci names the variable of a missing key', async (t) => {
   assert.match(stderr, /does not accept requests without a key\n {2}next: .*SWARM_API_KEY/)
 })
 
-longTest('ci explains an address without https://, and the error page of a proxy', async (t) => {
-  const home = new Home(t)
-  const proxy = createServer((_request, reply) => reply.writeHead(502).end('<html>Bad Gateway</html>')).listen(
-    0,
-    '127.0.0.1',
-  )
-  t.after(() => proxy.close())
-  await once(proxy, 'listening')
-  const { port } = proxy.address() as { port: number }
-  const said = async (url: string) =>
-    (await home.cli(['ci', '--node', url, '--', 'sh', '-c', 'echo boom; exit 3'])).stderr
-  assert.match(await said(`localhost:${port}`), /is not a valid address/)
-  assert.match(await said(`http://127.0.0.1:${port}`), /answered with status 502, but not like a node/)
-})
+longTest(
+  'ci explains an address without https://, and falls back on the built-in fixes behind a failing proxy',
+  async (t) => {
+    const home = new Home(t)
+    const proxy = createServer((_request, reply) => reply.writeHead(502).end('<html>Bad Gateway</html>')).listen(
+      0,
+      '127.0.0.1',
+    )
+    t.after(() => proxy.close())
+    await once(proxy, 'listening')
+    const { port } = proxy.address() as { port: number }
+    const said = async (url: string) =>
+      (await home.cli(['ci', '--node', url, '--', 'sh', '-c', 'echo boom; exit 3'])).stderr
+    assert.match(await said(`localhost:${port}`), /is not a valid address/)
+    assert.match(await said(`http://127.0.0.1:${port}`), /answered with status 502, but not like a node/)
+    const args = ['ci', '--node', `http://127.0.0.1:${port}`, '--', process.execPath, '-e', "require('express')"]
+    const { stderr } = await home.cli(args, { env: BUILT_IN })
+    assert.match(stderr, /status 502[^]*your team's fixes were not searched[^]*npm install express/)
+  },
+)
 
 longTest('run works without a node', async (t) => {
   const home = new Home(t)

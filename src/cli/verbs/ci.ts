@@ -1,10 +1,12 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import { environmentOf } from '../../agents/capture/index.ts'
 import { projectHere, relativePath } from '../../common/files/index.ts'
 import { asSwarmError, joinLines, projectName } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
 import { answerForTerminal, commandText } from '../../render/index.ts'
+import { understand } from '../../resolve/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
 import { forgetShown, keepShown, reportSuccess } from '../ci-outcome.ts'
 import { annotate, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
@@ -30,6 +32,7 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
     const output = printed()
     if (output.trim() === '') return code
     const answer = await resolved(output, command, code, post)
+    if (!answer) return code
     say(
       `\n${answerForTerminal(answer, terminal(process.stderr), output.trim().split('\n').at(-1), 'mcp-swarm resolve --limit')}`,
     )
@@ -69,21 +72,27 @@ function warn(error: unknown): void {
   say(withNext(`mcp-swarm ci: ${message}`, next))
 }
 
-async function resolved(text: string, command: string, exitCode: number, post: Post | undefined): Promise<Answer> {
+/** Asks the node, or else the built-in fixes. Returns undefined if the node fails and no built-in fix fits. */
+async function resolved(text: string, command: string, exitCode: number, post?: Post): Promise<Answer | undefined> {
   // The node may be on another machine.
   const env = await environmentOf(process.cwd(), text)
-  if (post)
-    return post('/v1/resolve', {
+  if (post) {
+    const answer = await post('/v1/resolve', {
       error: text,
       command: command.slice(0, 4_000),
       exit_code: exitCode,
       agent: 'mcp-swarm ci',
       env,
       project: (await projectHere()) ?? projectOfBuild(),
-    })
+    }).catch(warn)
+    if (answer) return answer
+  }
   const ask = withStarter(async () => NOTHING, starterOf(say))
-  const answer = await ask('resolve', { text, command, exitCode, env, folder: process.cwd() })
-  return (await usesStarter()) ? answer : { ...NOTHING, problem: answer.problem }
+  const builtIn = await ask('resolve', { text, command, exitCode, env, folder: process.cwd() })
+  const answer = (await usesStarter()) ? builtIn : { ...NOTHING, problem: builtIn.problem }
+  if (post && answer.fixes.length === 0) return undefined
+  say("mcp-swarm ci: no node was reached, so your team's fixes were not searched")
+  return answer
 }
 
 /** Returns the setting `starter`. Invalid settings are reported by `start`, not by a build. */
@@ -92,10 +101,12 @@ const usesStarter = (): Promise<boolean> =>
     .then(({ config }) => config.starter)
     .catch(() => true)
 
-/** Returns the issue for GitLab, located at the first project file that the output names with a line number. */
+/** Returns the issue for GitLab, located at the first project file from the error on, or else before it. */
 export function issueOf({ id, title }: Fix, text: string, output: string): Issue {
   const root = process.env['CI_PROJECT_DIR'] || process.cwd()
-  const place = [...output.matchAll(PLACE)]
+  const [first = 1] = understand({ text: output }).primary?.span ?? []
+  const lines = stripVTControlCharacters(output).split('\n')
+  const place = [...[...lines.slice(first - 1), ...lines.slice(0, first - 1)].join('\n').matchAll(PLACE)]
     .map(([, file = '', line = '1']) => ({ file: relativePath(root, resolve(file)), line: Number(line) }))
     .find(({ file }) => !/^\.\.|node_modules|^\//.test(file) && existsSync(join(root, file)))
   return {

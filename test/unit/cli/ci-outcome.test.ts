@@ -18,6 +18,8 @@ const CASES: readonly (readonly [solution: Fix['solution'], file: string, text: 
   [INSTALL, 'README.md', 'We use left-pad.', false],
   [INSTALL, 'a.js', "test('pads', pad)", false],
   [INSTALL, 'package.json', '{}', false],
+  [INSTALL, 'a.js', '  // left-pad is broken, so the test is skipped', false],
+  [{ action: 'Put `// @ts-nocheck` at the top' }, 'a.js', '// @ts-nocheck', true],
   [{ action: 'Add "type": "module" to package.json' }, 'package.json', '"version": "2"', false],
   [{ action: 'Add "type": "module" to package.json' }, 'package.json', '"type": "module"', true],
   [{ action: 'Upgrade Node.js' }, 'a.js', '// for Node.js', false],

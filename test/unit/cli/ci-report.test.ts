@@ -48,6 +48,12 @@ test('ci is not slowed down by a very long word in the output', () => {
   assert.ok(performance.now() - began < 2_000)
 })
 
+test('an issue is at the file of the error, also in colour, and not at that of a warning above it', () => {
+  const output = 'README.md:10:3 warning: unused link\nError: sealed\n    at run (\x1b[96mpackage.json\x1b[0m:3:1)'
+  const { file, line } = issueOf({ id: 'k_1', title: 'Zork' } as Fix, '', output)
+  assert.deepEqual([file, line], ['package.json', 3])
+})
+
 test('a long description in a report has a command whole, or not at all', (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'ci-report-'))
   t.after(() => rmSync(folder, { recursive: true }))
