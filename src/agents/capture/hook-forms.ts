@@ -83,11 +83,11 @@ export function editedIn({ tool_input: given, tool_name: tool }: Fields): readon
 export const leavesSandbox = (args: Fields): boolean =>
   args['dangerouslyDisableSandbox'] === true || args['sandbox_permissions'] === 'require_escalated'
 
-/** Cline runs several commands in one call; the event is about the one that failed. */
+/** Cline runs several commands in one call; the event is about the failed one with the most output. */
 function fromCline(given: Fields): Fields {
   const { executionTimeMs, parameters, result, toolName } = fields(given['postToolUse'] ?? given['preToolUse'])
   const runs = list(parsed(result))
-  const failed = runs.find(({ success }) => success === false)
+  const [failed] = runs.filter(({ success }) => success === false).sort((a, b) => textIn(b).length - textIn(a).length)
   const commands = parsed(fields(parameters)['commands'])
   const command = failed?.['query'] ?? (Array.isArray(commands) ? commands.join(' && ') : undefined)
   return defined({

@@ -238,12 +238,17 @@ const ABOUT_PACKAGES = /lock|package|module|depend|install|import|resolve|not fo
 const EMITS = /^(?:npx |bunx |yarn |pnpm (?:exec )?)?tsc(?: -[bp]| --build| --project| --force| [\w.][\w./-]*)*$/
 const NOT_BUILT = /cannot find .*\b(?:dist|build|out)\/|has not been built|failed to resolve entry/i
 
+/** The rest of a line that repeats the failed command: options for more output, or a further command. */
+const AFTER_RERUN = /^(?: --)?(?: (?:-v+|--(?:verbose|debug|info|stacktrace|trace[\w-]*)))+$|^ && /
+
 /** Returns a command as a step if it may be a part of a fix, in a form that works in the folder of the failure. */
 export function stepsIn(
   { problem = '', ran, root }: { readonly problem?: string; readonly ran: Command; readonly root: string },
   line: Command,
   period: Period,
 ): readonly Step[] {
+  const isRerun = line.cwd === ran.cwd && line.command.startsWith(ran.command)
+  if (isRerun && AFTER_RERUN.test(line.command.slice(ran.command.length))) return []
   const command = bareInstall(inAnyClone(line, root))
   const use = EMITS.test(command) && NOT_BUILT.test(problem) ? 'repeatable' : useOf(command)
   if (use === 'none') return []

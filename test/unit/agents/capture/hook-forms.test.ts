@@ -28,9 +28,10 @@ const FAILED: Readonly<Record<string, object>> = {
     tool_result: { name: 'run_commands', output: [] },
     postToolUse: {
       toolName: 'run_commands',
-      parameters: { commands: '["ls","npm test"]' },
+      parameters: { commands: '["ls","grep x a.js","npm test"]' },
       result: JSON.stringify([
         { query: 'ls', result: 'a.js', success: true },
+        { query: 'grep x a.js', result: '[Command exited with code 1]', success: false },
         { query: 'npm test', result: `[Command exited with code 1]\n${FAILURE}`, success: false },
       ]),
       success: true,

@@ -26,6 +26,11 @@ test('read-only probes are not steps of a fix, but their writing relatives are',
   assert.deepEqual(steps.filter(isStep), steps)
 })
 
+test('the failed command is no step if it only prints more, or is followed by another', () => {
+  assert.deepEqual(['make --debug', 'make && make docs'].filter(isStep), [])
+  assert.ok(isStep('make schema'))
+})
+
 test('checks, commits and publications are not steps that a colleague repeats', () => {
   const others = [
     'go build ./...',
