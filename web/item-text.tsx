@@ -176,11 +176,18 @@ const Check = ({ expect, ...command }: NonNullable<Solution['verify']>): JSX.Ele
   <Command {...command} why={`checks that it worked${expect ? `; ${say.LABELS.expect}${expect}` : ''}`} />
 )
 
+/** A command after a prompt, with the lines that continue it. */
+const PROMPTED = /(?<=^\$ )(?:.*\\\n)*.+/gm
+
+/** Returns only the commands of a terminal session. The lines of a here-document cannot be told from output. */
+const withoutOutput = (text: string): string =>
+  (text.startsWith('$ ') && !text.includes('<<') && text.match(PROMPTED)?.join('\n')) || text
+
 const Command = ({ risk, run, why }: NonNullable<Solution['commands']>[number]): JSX.Element => (
   <div class="command">
     <code>{run}</code>
     {risk && risk !== 'none' && <Badge kind={risk}>{risk}</Badge>}
-    <Copy text={run} />
+    <Copy text={withoutOutput(run)} />
     {why && <small>{why}</small>}
   </div>
 )

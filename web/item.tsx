@@ -187,13 +187,20 @@ function Edit({
   const [hadConflict, setHadConflict] = useState(false)
   const [isChanged, setChanged] = useState(false)
   const hasSolution = item.solution !== undefined
+  const commands = item.solution?.commands ?? []
   const save = submitTo(task, async (fields) => {
     // Only changed fields are sent, so that saving after a conflict keeps the other edit's fields.
     const changed = (name: string, before = ''): Readonly<Record<string, string | null>> => {
       const text = fields[name]?.trim() ?? ''
       return text === before.trim() ? {} : { [name]: text || null }
     }
-    const solution = { ...changed('action', item.solution?.action), ...changed('cause', item.solution?.cause) }
+    const isCommandChanged = commands.some(({ run }, at) => fields[`run${at}`]?.trim() !== run.trim())
+    const kept = commands.map(({ why }, at) => ({ run: fields[`run${at}`]?.trim(), why })).filter(({ run }) => run)
+    const solution = {
+      ...changed('action', item.solution?.action),
+      ...changed('cause', item.solution?.cause),
+      ...(isCommandChanged ? { commands: kept.length > 0 ? kept : null } : {}),
+    }
     const tags = (fields['tags'] ?? '').split(',').flatMap((tag) => tag.trim() || [])
     const body = {
       ...changed('title', item.title),
@@ -222,6 +229,12 @@ function Edit({
           <label>
             What to do <textarea name="action" rows={3} defaultValue={item.solution?.action ?? ''} required />
           </label>
+          {commands.map(({ run }, at) => (
+            <label key={at}>
+              Command {commands.length > 1 && at + 1} (empty to remove it){' '}
+              <textarea name={`run${at}`} rows={run.split('\n').length} defaultValue={run} spellcheck={false} />
+            </label>
+          ))}
           <label>
             Cause <textarea name="cause" rows={2} defaultValue={item.solution?.cause ?? ''} />
           </label>
@@ -237,7 +250,7 @@ function Edit({
       </label>
       <p>
         <small>
-          To change other parts, such as commands, steps or an answer: <code>mcp-swarm knowledge edit {item.id}</code>
+          To change other parts, such as steps or an answer: <code>mcp-swarm knowledge edit {item.id}</code>
         </small>
       </p>
       {hasStatus(task.error, 409) ? (

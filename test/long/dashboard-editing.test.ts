@@ -51,6 +51,27 @@ test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }
     await page.getByRole('article').getByText('typed before the expiry').waitFor()
   })
 
+  await t.test('the commands of a fix can be changed and removed', async () => {
+    const commands = [{ run: 'make manifest', why: 'writes it' }, { run: 'make clean' }]
+    const id = await share({ error: 'BuildError: the manifest does not verify', action: 'Write it again', commands })
+    await open(`knowledge/${id}`)
+    await button('Edit').click()
+    await page.getByLabel('Command 1').fill('make sign')
+    await page.getByLabel('Command 2').fill('')
+    await button('Save for all nodes').click()
+    await page.getByRole('article').getByText('make sign', { exact: true }).waitFor()
+    assert.deepEqual(await page.locator('.command :is(code, small)').allTextContents(), ['make sign', 'writes it'])
+  })
+
+  await t.test('only the commands of a terminal session are copied', async () => {
+    await context.grantPermissions(['clipboard-read', 'clipboard-write'])
+    const text = '```console\n$ make unlock\nUnlocked\n$ make \\\n  all\n```'
+    await open(`knowledge/${await share({ title: 'Session', text })}`)
+    await page.locator('.command').getByRole('button').click()
+    await sees('Copied')
+    assert.equal(await page.evaluate('navigator.clipboard.readText()'), 'make unlock\nmake \\\n  all')
+  })
+
   await t.test('a link asks before it discards changes', async () => {
     await open(`knowledge/${await share({ title: 'Leaving', text: 'saved' })}`)
     await button('Edit').click()
