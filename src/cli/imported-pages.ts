@@ -36,7 +36,7 @@ interface Section {
 }
 
 /** Version of the rules that turn a page into items. Raise it when an unchanged page gives other texts. */
-const READER = 2
+const READER = 3
 
 /** Earlier texts that are remembered for a section. */
 const EARLIER_MAX = 64
@@ -159,6 +159,12 @@ export function linesOf(pages: readonly PageImport[]): readonly string[] {
     return JSON.stringify({ ...item, id: isUpdate || !isChanged ? id : undefined, provenance })
   })
 }
+
+/** Returns the items that an import of a page without `--project` and `--visibility` has made. */
+export const unscopedItems = (folder: string, page: string): readonly string[] =>
+  sectionsIn(join(folder, `${hashOf(realpathSync(page), [undefined, undefined])}.json`)).flatMap(({ id, isGone }) =>
+    isGone ? [] : (id ?? []),
+  )
 
 /** One import of one page. */
 export class PageImport {

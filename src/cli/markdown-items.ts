@@ -1,4 +1,13 @@
-import { type Block, blocksOf, CAUTION, ITEM_LIMITS, REMEDY_NAMES, textOf, withoutMarkup } from '../common/index.ts'
+import {
+  type Block,
+  blocksOf,
+  CAUTION,
+  distinctTerms,
+  ITEM_LIMITS,
+  REMEDY_NAMES,
+  textOf,
+  withoutMarkup,
+} from '../common/index.ts'
 import {
   asPitfalls,
   type Context,
@@ -283,6 +292,11 @@ const LEAD_CHARS_MAX = 400
 /** An entry of a list or a row of a table. */
 const ENTRY = /^(?:[-*+] |\d+[.)] |\|)/
 
+/** A sentence that goes on in the code block below it, and makes the advice depend on it: "If the log says". */
+const CONDITION = /\b(?:if|unless)\b[^.!?]{0,200}$/i
+/** A longer block is the whole error, which an answer need not repeat. */
+const CONDITION_CHARS_MAX = 200
+
 /** Returns the error that a section quotes before its advice, and the blocks of the advice. */
 function problemOf(section: Section): { readonly error: string | undefined; readonly advice: readonly Block[] } {
   const { heading } = section
@@ -290,6 +304,7 @@ function problemOf(section: Section): { readonly error: string | undefined; read
   // In other sections, commands and examples have words such as "error" too.
   const isProblem = section.isTroubleshooting || TROUBLE.test(heading) || hasRemedy(section)
   const hasTable = fixesInTables(blocks).length > 0
+  const headed = errorInHeading(heading, isProblem)
   let error: string | undefined
   let before: Block = { text: '', start: 0 }
   for (const block of blocks) {
@@ -299,10 +314,19 @@ function problemOf(section: Section): { readonly error: string | undefined; read
     error = errorIn(block, before.text)
     if (error && !isProblem && !isClearError(error, block, before.text)) error = undefined
     const label = LABEL.test(before.text) && before
-    if (error) return { error, advice: block.code ? blocks.filter((one) => one !== block && one !== label) : blocks }
+    const isCondition = error !== undefined && CONDITION.test(before.text)
+    if (error && isCondition && headed && !isAbout(error, headed)) return { error: headed, advice: blocks }
+    const stays = !block.code || (isCondition && block.text.length <= CONDITION_CHARS_MAX)
+    if (error) return { error, advice: stays ? blocks : blocks.filter((one) => one !== block && one !== label) }
     if (block.text.trim() !== '') before = block
   }
-  return { error: error || errorInHeading(heading, isProblem), advice: blocks }
+  return { error: error || headed, advice: blocks }
+}
+
+/** Returns whether a text has most words of a message. */
+function isAbout(text: string, message: string): boolean {
+  const [words, known] = [distinctTerms(message), new Set(distinctTerms(text))]
+  return 2 * words.filter((word) => known.has(word)).length >= words.length
 }
 
 /** Returns whether a quote is an error by its form, or by the words that introduce it. */

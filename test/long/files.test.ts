@@ -68,4 +68,11 @@ test('import --project offers the items only in this project, and needs one', as
     mine: 'private',
     value: 'project',
   })
+
+  const page = join(shop, 'ledger.md')
+  writeFileSync(page, '# Ledger\nIt is sealed each night.')
+  await home.json(['import', page])
+  const narrowed = async () => (await home.cli(['import', '--project', page], { cwd: shop })).stderr
+  assert.match(await narrowed(), /import without these flags stays.*knowledge delete k_/)
+  assert.doesNotMatch(await narrowed(), /stays/)
 })

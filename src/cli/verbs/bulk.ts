@@ -27,6 +27,7 @@ import {
   pageAddresses,
   PageImport,
   sourceOf,
+  unscopedItems,
 } from '../imported-pages.ts'
 import { change, getItem } from '../items.ts'
 import { sayLag } from '../lag.ts'
@@ -113,6 +114,9 @@ async function importPages(
   for (const { id } of pages.flatMap(({ gone }) => gone))
     if (!used.has(id) && !pruned)
       say(`  the item of a removed or renamed section stays; use --prune, or: mcp-swarm knowledge delete ${id}`)
+  const earlier = files.flatMap((page, at) => (pages[at]?.isNew ? unscopedItems(imports, page) : []))
+  for (const id of earlier.filter((one) => !used.has(one)))
+    say(`  the copy of an import without these flags stays; to remove it: mcp-swarm knowledge delete ${id}`)
   if (taken.added > 0 && taken.known > 0 && !flags.json && !addressOf && pages.every(({ isNew }) => isNew))
     say('  if a section has changed, its earlier text is still offered: see `mcp-swarm knowledge search`')
   if (taken.updated)

@@ -103,6 +103,17 @@ test('in a troubleshooting section, a heading in code needs no word such as "fai
   assert.deepEqual(errorsBelow('Troubleshooting', '`docker compose logs web`'), [])
 })
 
+test('a block that is the condition of the advice stays in it, and does not replace the error in the heading', () => {
+  const advice = 'Look at the log. If it says\n\n```\nError: the tray cannot be read\n```\n\nopen tray 2.'
+  const fixBelow = (heading: string) => itemsOfPage('help', `## ${heading}\n\n${advice}`)[0]
+  const error = 'ShipError: printer rejected the job'
+  assert.partialDeepStrictEqual(fixBelow(`\`${error}\``), { error, action: advice })
+  assert.partialDeepStrictEqual(fixBelow('Printing fails'), {
+    error: 'Error: the tray cannot be read',
+    action: advice,
+  })
+})
+
 test('a heading in code is no error if it is a command, a signature or too general', () => {
   const headings = [
     'kubectl get pods -A',
