@@ -28,16 +28,22 @@ const PREFIXES = [
   // Knex, jOOQ and redis-py repeat the statement.
   /SQL \[.{1,1500}?\]; |Command # \d{1,6} \(.{1,400}?\) of pipeline caused error: /,
   new RegExp(`(?:error: )?${STATEMENT.source}`),
-  // Programs that run Git, and Selenium in Python
-  /fatal: |Message: (?=.{20})/,
+  // Programs that run Git or a C compiler, and Selenium in Python
+  /fatal(?: error)?: |Message: (?=.{20})/,
   // MySQL
   /ER_[A-Z\d_]{3,60}: |\(\d{4}\) \(ER_\w{3,60}\) |\(conn=\d{1,10}\) /,
   new RegExp(String.raw`(?:(?:.{1,200}?: )?Error )?\d{4} \(${SQLSTATE}\): `),
+  /(?:.{1,200}?: )?Error [134]\d{3}: (?=[A-Z]\S{0,40} \S)/,
+  // Perl's DBI
+  /(?:DBD::\w{1,20}::(?:db|st) \w{1,30}|DBI connect\(.{1,400}?\)) failed: /,
+  // Redis: redis-py drops these codes, and other clients keep them.
+  /(?:ERR|OOM(?= command)|READONLY|LOADING|NOSCRIPT|NOPERM|WRONGPASS|EXECABORT|CROSSSLOT|CLUSTERDOWN) (?=[A-Za-z][a-z]* [a-z])/,
   // PostgreSQL
   new RegExp(
     String.raw`(?:ERROR|FATAL) ${SQLSTATE} \(\w{1,60}\) |${SQLSTATE}: (?=[a-z])|(?:Message +)?(?:: )?ERROR: +`,
   ),
   /(?:connection failed: )?(?:connection to server (?:at|on) .{1,300}? failed: )?FATAL: +/,
+  /(?:connection failed: )?connection to server (?:at|on) .{1,300}? failed: (?=server does not support|fe_sendauth)/,
   /(?:[^(]{1,200}?: )?pq: /,
   // SQLite
   /(?:SQLITE_[A-Z_]{3,30}|D1_ERROR): /,
@@ -45,7 +51,7 @@ const PREFIXES = [
   /Unable to obtain connection from database \(.{1,400}?\) for user '[^']{0,80}': /,
   // Doctrine, PDO, sqlx and ODBC
   /(?:Doctrine\S{1,100} )?An exception occurred (?:while executing a query|in (?:the )?driver): /,
-  /SQLSTATE\[\w{5}\]: (?:[^:[]{3,60}: \d{1,5} |(?=\[))|error returned from database: (?:\(code: \d{1,5}\) )?/,
+  /SQLSTATE\[\w{5}\](?:: (?:[^:[]{3,60}: \d{1,5} |(?=\[))| \[[14]\d{3}\] )|error returned from database: (?:\(code: \d{1,5}\) )?/,
   /(?:\[\w{5}\] )?\[Microsoft\]\[ODBC [^\]]{1,60}\](?:\[SQL Server\])? ?/,
   AWS_CALL,
   // A test that expected no error
@@ -80,6 +86,8 @@ const SUFFIXES = [
   / \{(?:"\w{1,30}":[^{},]{1,200},){0,9}"stack":"\w{1,80}: .*/,
   / \{"(?:userId":\d{1,20},")?exception":"\[object\].*/,
   /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$| \(on \S{1,200}:27\d{3}\b.*/,
+  // Redis repeats the arguments of an unknown command.
+  /, with args beginning with:.*/,
   /: SQLITE_[A-Z_]{3,30}$| \(code \d{1,5} SQLITE_.*/,
   / \(Service: [\w ]{1,60}[,;] Status Code: .*| \(request_id: .*| - https:\/\/docs\.github\.com\/\S{0,200}$/,
 ]
@@ -97,7 +105,7 @@ const ENCLOSING = [
   // Hibernate, MongoDB in Java, and Redis in JavaScript
   /^(?:could not (?:execute|prepare) \w{1,20}|Unable to open JDBC Connection for DDL execution) \[(.+?)\] \[/,
   /^Command (?:execution )?failed (?:on MongoDB server )?with error \d{1,6}(?: \(\w{1,60}\))?: '(.+)' on server /,
-  /^\[ErrorReply: (.+)\]$/,
+  /^(?:[^[]{1,100}: )?\[(?:ErrorReply|SimpleError): (.+)\]$/,
   // MongoDB in Go and .NET
   /^(?:bulk )?write exception: write errors: \[(.+)\]$/,
   /^A (?:bulk )?write operation resulted in .{1,200}? Message : "(.+)" \}/,
@@ -118,7 +126,7 @@ const ENCLOSING = [
   /^[^{]{0,100}\{ ?code: '\w{5,8}', details: .{1,300}?, message: ['"`](.+)['"`] ?\}?$/,
   // SQLite in .NET and Java
   /^SQLite Error \d{1,5}: '(.+)'\.?$/,
-  /^(?:\[SQLITE_\w{1,30}\] )?SQL error or missing database \((.+)\)$/,
+  /^(?:\[SQLITE_\w{1,30}\] [^()]{1,100}|SQL error or missing database) \((.+)\)$/,
   // RabbitMQ in Go
   /^Exception \(\d{3}\) Reason: "(.+)"$/,
   // gRPC in Go, Python and .NET
@@ -131,7 +139,7 @@ const ENCLOSING = [
   /^\d{3} \w{6} Error for http\S{1,400} [\w ]{1,40} \("(.+)"\)$/,
   /^Resource handler returned message: "(.+)" \(RequestToken/,
   // An exception as Python, Laravel and Node.js print its value, if that is one message and no key
-  /^(?:\d{1,2} +)?[\w.\\]{1,120}(?:Error|Exception)(?:::)?\(["'](?=\S{1,200} )(?!.{1,2000}["'], )(.{12,})["'],?\)$/,
+  /^(?:\d{1,2} +|[^'"(]{1,200}: )?[\w.\\]{1,120}(?:Error|Exception)(?:::)?\(["'](?=\S{1,200} )(?!.{1,2000}["'], )(.{12,})["'],?\)$/,
   /^(?:\{ )?\[Error: (.{12,}?)\](?: \w{1,40}: .{1,300})?$/,
   // Visual Studio puts the message of an exception in quotes.
   /^'([A-Z]\S{0,40} .{20,}\.(?: \(.{1,200}\))?)'$/,

@@ -1,6 +1,6 @@
 /** File extensions that mark a single word as a file. */
 export const EXTENSIONS =
-  '(?:[cm]?[jt]sx?|json5?|ya?ml|toml|xml|html?|css|s[ac]ss|less|vue|svelte|py[cio]?|ipynb|rs|go|java|kts?|scala|groovy|gradle|class|jar|rb|erb|gemspec|php|cs|fs|csproj|sln|c|cc|cpp|cxx|h|hh|hpp|o|a|so|dll|dylib|exe|sh|bash|zsh|ps1|sql|db|sqlite3?|lock|log|txt|md|csv|tsv|env|ini|cfg|conf|pem|crt|cer|key|png|jpe?g|svg|wasm|proto|tf|map|tar|gz|zip|tgz|node|exs?|erl|p[lm]|swift|dart|lua|sock|pid|mk|cmake|bzl|bin|pdf|mp4|pkl|onnx|xlsx|apk)'
+  '(?:[cm]?[jt]sx?|json5?|ya?ml|toml|xml|html?|css|s[ac]ss|less|vue|svelte|py[cio]?|ipynb|rs|go|java|kts?|scala|groovy|gradle|class|jar|rb|erb|twig|jinja2?|j2|hbs|ejs|gemspec|php|cs|fs|csproj|sln|c|cc|cpp|cxx|h|hh|hpp|o|a|so|dll|dylib|exe|sh|bash|zsh|ps1|sql|db|sqlite3?|lock|log|txt|md|csv|tsv|env|ini|cfg|conf|pem|crt|cer|key|png|jpe?g|svg|wasm|proto|tf|map|tar|gz|zip|tgz|node|exs?|erl|p[lm]|swift|dart|lua|sock|pid|mk|cmake|bzl|bin|pdf|mp4|pkl|onnx|xlsx|apk)'
 
 /** Excludes package names in reverse domain notation, which are not files: `org.cactoos.map`. */
 export const NO_PACKAGE = String.raw`(?!(?:com|org|net|io)\.[a-z]\w*\.)`
@@ -23,7 +23,7 @@ export const RULES: readonly (readonly [name: string, source: string])[] = [
   // Numbers and codes that name the problem stay in the template.
   [
     'keep',
-    String.raw`\[(?:Errno|WinError) -?\d{1,6}\]|\(os error \d{1,6}\)|\butf-?(?:8|16|32)\b|\berror #\d{1,5}\b|\bbase \d{1,2}\b|\b0x(?:ff|fe|8b|89|80) in position [01]\b|\bx86_64\b|\bnet::ERR_[A-Z_\d]{1,60}|\b(?:HTTP(?:\/\d(?:\.\d)?)?|[Ss]tatus(?: ?[Cc]ode)?|[Rr]esponse(?: [Cc]ode)?|returned(?: error)?)(?: of| was| is)?[:=]? ?[1-5]\d\d\b(?![.:\w])|\b[45]\d\d(?= (?:Bad Request|Unauthorized|Forbidden|Not Found|Method Not|Conflict|Gone|Payload|Too Many|Unprocessable|Internal Server|Not Implemented|Bad Gateway|Service Unavailable|Gateway Time))|\bHTTP\/\d(?:\.\d)?|\b(?:[Ee]xit(?:ed)?(?: with)?(?: (?:code|status|value))?|signal|errno|SQLSTATE)[:=]? ?\[?-?\d{1,5}\b(?![.:\w])`,
+    String.raw`\[(?:Errno|WinError) -?\d{1,6}\]|\(os error \d{1,6}\)|\b(?:utf|UTF)-?(?:8|16|32)\b|\berror #\d{1,5}\b|\bbase \d{1,2}\b|\b0x(?:ff|fe|8b|89|80) in position [01]\b|\bx86_64\b|\bnet::ERR_[A-Z_\d]{1,60}|\b(?:HTTP(?:\/\d(?:\.\d)?)?|[Ss]tatus(?: ?[Cc]ode)?|[Rr]esponse(?: [Cc]ode)?|returned(?: error)?)(?: of| was| is)?[:=]? ?[1-5]\d\d\b(?![.:\w])|\b[45]\d\d(?= (?:Bad Request|Unauthorized|Forbidden|Not Found|Method Not|Conflict|Gone|Payload|Too Many|Unprocessable|Internal Server|Not Implemented|Bad Gateway|Service Unavailable|Gateway Time))|\bHTTP\/\d(?:\.\d)?|\b(?:[Ee]xit(?:ed)?(?: with)?(?: (?:code|status|value))?|signal|errno|SQLSTATE)[:=]? ?\[?-?\d{1,5}\b(?![.:\w])`,
   ],
   // Parts of an address may be redacted: `https://<host>/api?token=<secret>`.
   ['url', String.raw`\b(?:[a-z][a-z0-9+.-]{1,20}):\/\/(?:[^\s'"<>()\u2018\u2019\u201c\u201d]|<[\w-]{1,30}>){1,800}`],

@@ -117,6 +117,13 @@ const KIND =
 const BARE: readonly Wording[] = [
   [/(?<=[a-z])’(?=[a-z])/g, "'"],
   ...OTHER_VERSIONS,
+  // Of OpenSSL's fields, only the library and the reason are the same in every version and program.
+  [
+    /\b(?:[\dA-F]{8,16}:)?(?:error:[\dA-F]{8}:)?((?:[\w.]{1,20} ){1,2}?routines):\w{0,80}:([^:]{1,100})(?::\S{1,200}\.cc?:\d{1,6}:?)?/,
+    '$1: $2',
+  ],
+  // Django, its REST framework and marshmallow list their sentences by field.
+  [/\{'([\w.-]{1,80})': \[(?:ErrorDetail\(string=)?(['"])([A-Z].{3,300}?)\2[,\]].*\}$/, "'$1': $3"],
   // Chats put an address into angle brackets.
   [/<(https?:[^\s<>]{1,800})>/g, '$1'],
   // Prefixes that each service adds when it passes an error on.

@@ -1,4 +1,4 @@
-import { remembering, terms, withBigrams } from '../../common/index.ts'
+import { lazily, remembering, terms, withBigrams } from '../../common/index.ts'
 import { codeKeyOf, type Level } from '../fingerprint.ts'
 import { type Occurrence, WEIGHT } from '../occurrence.ts'
 import { related } from '../parse/all.ts'
@@ -24,6 +24,7 @@ import {
   byTemplate,
   hashesOf,
   isDistinctive,
+  REASON,
   shareIn,
   similarity,
   templateWords,
@@ -90,11 +91,20 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   const question = questionOf(problem.detail)
   const best = Math.max(...candidates.map(({ score }) => score), 1e-9)
   const ahead = leads(problem, candidates)
+  const similarities = candidates.map(({ meta }) => similarityToSample(question, unpacked(meta)))
+  const hasMessage = problem.detail.typed.length === 0 && weightOf(question.templateWords) >= SHARED_WEIGHT_MIN
+  const closest = hasMessage ? Math.max(CLOSE_MIN, ...similarities) : undefined
   return candidates.map((candidate, at) => {
-    const item = compareItem(question, candidate, candidate.score / best, ahead[at] ?? 0)
+    // The fix with the most similar message does not trail one that shares the paths and frames of the asker's program.
+    const lead = Math.max(ahead[at] ?? 0, similarities[at] === closest ? 0 : -1)
+    const item = compareItem(question, candidate, candidate.score / best, lead)
     return item.stored.meta.faces.map((variant) => compareVariant(question, item, variant))
   })
 }
+
+/** Returns the similarity of the asked message to that of a fix; 0 for an item without a sample. */
+const similarityToSample = (question: Question, { meta: { faces, shown } }: ReturnType<typeof unpacked>): number =>
+  shown && faces[0] ? similarity(question.templateWords, templateWords(faces[0].template)) : 0
 
 type Question = ReturnType<typeof questionOf>
 type ItemMatch = ReturnType<typeof compareItem>
@@ -119,11 +129,18 @@ function questionOf(detail: Detail) {
     isClear: (!detail.vague || isStatement(primary)) && !leavesCauseOpen(template),
     // A name, a distinctive message, or the standard port of a service identifies the problem.
     isSpecific: hasNames(params) || isDistinctive(template) || (service !== undefined && service !== 'web'),
+    isInformative: lazily(() => primary !== null && isInformative(primary)),
     looksAlike: lookAlikeTest(detail),
     isRenamedFrom: renamedTest(detail),
     repeats: quoteTest(detail),
   }
 }
+
+/** Returns whether a message says what is wrong without its type. */
+const isInformative = ({ message, params, template, tool, type }: Occurrence): boolean =>
+  !UNCOMPARABLE.test(message) &&
+  (isDistinctive(template) || (hasNames(params) && !REASON.test(template) && templateWords(template).length > 1)) &&
+  !isGeneric({ message, tool, type })
 
 /** Returns whether an error without a label is more than a warning, and has words of its own. */
 const isStatement = (error: Occurrence | null): boolean =>
@@ -213,13 +230,21 @@ function compareMessage(question: Question, { around, hasFailed, levels, stored 
     (shown
       ? question.looksAlike({ variant, own, shown, words, around, isExact, isConfirmed, isRenamed })
       : variant === own && isSameTemplate && isOtherSubject(question, variant))
+  const hasSameValues =
+    isSample && isSameTemplate && !isLookAlike && haveSameValues(question.params, variant.params, variant.template)
+  // Each client passes the message of a server on under a type of its own.
+  const isRelayed = hasSameValues && variant.type !== question.detail.primary?.type && question.isInformative()
   const isIdentified = isConfirmed || isRenamed || question.isSpecific
   const isSame =
     isExact || (!isLookAlike && (isSameTemplate ? isIdentified : isSample && hasSameReason(question, variant)))
   const stated = isSame ? 1 : shareIn(message, question.detail.vocabulary)
   const alike = similarity(question.templateWords, templateWords(variant.template))
-  return { isSample, isSameTemplate, isReworded, isExact, isConfirmed, isRenamed, isLookAlike, isSame, stated, alike }
+  const tests = { isSample, isSameTemplate, isReworded, isExact, isRelayed, isConfirmed, isRenamed, isLookAlike }
+  return { ...tests, hasSameValues, isSame, stated, alike }
 }
+
+/** An object in JSON and a status of gRPC are masked without a parameter, so they cannot be compared. */
+const UNCOMPARABLE = /\{|rpc error: /
 
 /** Returns whether the error is the sample in other words. A text with all words of its `message` needs no such help. */
 const rewords = (
@@ -228,8 +253,7 @@ const rewords = (
   message: readonly number[],
 ) =>
   sample.type === primary?.type &&
-  // An object in JSON and a status of gRPC are masked without a parameter, so they cannot be compared.
-  !/\{|rpc error: /.test(primary?.message ?? '') &&
+  !UNCOMPARABLE.test(primary?.message ?? '') &&
   haveSameValues(params, sample.params, sample.template) &&
   (shareIn(message, vocabulary) < 1 || namesDiffer(params, sample.params))
 
@@ -255,9 +279,8 @@ function featuresOf(question: Question, item: ItemMatch, variant: Variant, match
   // Among few items one always has the best score, so another error that the item solved counts only if it
   // resembles this one.
   const isOther = meta.shown !== undefined && !isSample && alike === 0 && !isSameTemplate
-  // An item for exactly this error does not trail one that has a rare word of the text around it.
-  const lead = Math.max(item.lead, (isExact && isSample) || isRenamed ? 0 : -1)
-  const { code, codeConflict, strongCode } = codeFeatures(question, variant, isSameTemplate)
+  const lead = Math.max(item.lead, leastLead(match))
+  const { code, codeConflict, strongCode } = codeFeatures(question, variant, match)
   return {
     bias: 1,
     // A lead over the other candidates counts only as far as the text contains the item's message.
@@ -269,7 +292,9 @@ function featuresOf(question: Question, item: ItemMatch, variant: Variant, match
     around: item.around,
     same: Number(isSame),
     // Clients of one service wrap its message in types of their own.
-    exact: Number(isExact || (isSame && (isConfirmed || isRenamed || !question.hasDecidingParams))),
+    exact: Number(
+      isExact || match.isRelayed || (isSame && (isConfirmed || isRenamed || !question.hasDecidingParams)),
+    ),
     whole: Number(isExact && item.around > WHOLE_MIN),
     template: Number(isSameTemplate || item.levels.has('template') || item.levels.has('message')),
     alike,
@@ -282,16 +307,22 @@ function featuresOf(question: Question, item: ItemMatch, variant: Variant, match
   }
 }
 
+/** An item for exactly this message does not trail one that has a rare word of the text around it. */
+function leastLead({ hasSameValues, isExact, isRelayed, isRenamed, isSample }: MessageMatch): number {
+  if (isRelayed) return RELAYED_LEAD
+  return (isExact && isSample) || hasSameValues || isRenamed ? 0 : -1
+}
+
 function codeFeatures(
   { codeKey, detail: { primary }, template }: Question,
   variant: Variant,
-  isSameTemplate: boolean,
+  { alike, isSameTemplate }: MessageMatch,
 ) {
   const theirKey = codeKeyOf(variant)
   const code = Number(codeKey !== undefined && codeKey === theirKey)
   const hasOtherKey = differ(codeKey, theirKey) && !(isSameTemplate && isDistinctive(template))
-  // Each client has its own code for a message of a server: 1146 and ER_NO_SUCH_TABLE.
-  const isOtherClient = isSameTemplate && differ(primary?.tool, variant.tool)
+  // Each program has its own code for one reason: 1146 and ER_NO_SUCH_TABLE, `[Errno 24]` and EMFILE.
+  const isOtherClient = (isSameTemplate || alike >= CLOSE_MIN) && differ(primary?.tool, variant.tool)
   // Node.js has one code for `import`, and one for `require`.
   const isOtherLoader = [primary?.code, variant.code].every((one) => /^(?:ERR_)?MODULE_NOT_FOUND$/.test(one ?? ''))
   const codeConflict = Number(
@@ -354,8 +385,13 @@ const SIMILAR_TITLE_MIN = 0.5
 const STANDS_OUT_SHARE = 0.6
 const STANDS_OUT_LEAD = 0.3
 
+/** Similarity from which two programs may give one reason, each with its own words around it. */
+export const CLOSE_MIN = 0.45
+
 /** Cap on the lead: in a small index the best candidate is nearly always far ahead. */
 const LEAD_MAX = 0.6
+/** Least lead of a fix for the same message from another client. Its rivals share only the words of the asker's client. */
+const RELAYED_LEAD = 0.25
 const SAME: ReadonlySet<Level> = new Set(['exact', 'template', 'message'])
 
 /** Share of a message's words that a note must have to be about that error. */

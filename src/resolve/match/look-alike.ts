@@ -331,11 +331,13 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   /** A message with the same code may be a translation. */
   const hasSameCode = ({ code }: Variant): boolean => code !== undefined && code === primary?.code
 
-  /** A program prints the same message for the same fault, so other words in the same surroundings are its next error. */
+  /** A program prints one message for one fault, so other words in the same place or of the same type are another error. */
   const isNextError = ({ around, shown, variant }: Compared): boolean => {
     const isInSameFile = thrower?.line !== undefined && thrower.file === shown.thrower?.file && !hasSameCode(variant)
-    if ((around < SAME_PLACE_MIN && !isInSameFile) || tool === '' || tool !== variant.tool) return false
+    const isInSamePlace = (around >= SAME_PLACE_MIN || isInSameFile) && tool !== '' && tool === variant.tool
+    const hasSameType = type !== undefined && type === variant.type && !hasSameCode(variant)
     const theirs = templateWords(variant.template)
+    if (!isInSamePlace && !(hasSameType && theirs.some((word) => !vocabulary.has(word)))) return false
     const isContained = asked.every((word) => theirs.includes(word)) || theirs.every((word) => asked.includes(word))
     return !isContained && similarity(asked, theirs) < REWORDED_MIN
   }

@@ -2,7 +2,7 @@ import { askedRoots, asPrinted, isHowTo, plainWords, shareOfTyped, shareOfWords,
 import { unpackMeta } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
-import { type Comparison, MEANING_MIN } from './compare.ts'
+import { CLOSE_MIN, type Comparison, MEANING_MIN } from './compare.ts'
 import { judged, KNOWN_MIN, SAMPLE_MIN, type ScoredCandidate } from './score.ts'
 import { sectionScores } from './sections.ts'
 import { unpackWords } from './words.ts'
@@ -41,12 +41,19 @@ const isChanceMatch = ({
   features.around < (isAboutOtherLine ? CONTEXT_SHARE_MAX : CHANCE_SHARE_MAX) &&
   features.meaning < MEANING_MIN
 
+/** Confidence threshold for a fix with a close message. It is low for one without a title. */
+const CLOSE_CONFIDENCE_MIN = 0.03
+
+/** Returns whether a fix has much of the message, and no other candidate is ahead of it. */
+const hasCloseMessage = ({ features, isLookAlike, isSample }: Comparison): boolean =>
+  isSample && !isLookAlike && features.alike >= CLOSE_MIN && features.lead >= 0
+
 function isShown({ best, candidate, confidence }: ScoredCandidate): boolean {
   const { isUnlike, levels, features } = best
   if (candidate.score <= 0 && levels.size === 0) return false
   if (best.sharesOnlyContext || (best.isLongNote && !best.standsOut)) return false
   if (confidence < CHANCE_CONFIDENCE_MIN && isChanceMatch(best)) return false
-  if (confidence >= POSSIBLE_MIN) return true
+  if (confidence >= POSSIBLE_MIN || (hasCloseMessage(best) && confidence >= CLOSE_CONFIDENCE_MIN)) return true
   // All tracebacks of one tool have words in common.
   return !isUnlike && Math.log(confidence / (1 - confidence)) + AROUND_WEIGHT * features.around >= LOGIT_MIN
 }
@@ -90,7 +97,7 @@ function byWords({ detail }: Problem, all: readonly ScoredCandidate[]): readonly
     return { one, share }
   })
   const keepsConfidence = ({ one, share }: Sharing): boolean =>
-    (asked.length > 0 ? isSure(one) : isShown(one)) &&
+    (asked.length > 0 && !one.best.isSameTemplate ? isSure(one) : isShown(one)) &&
     (!isTyped || share >= TYPED_SHARE_MIN || isIdentified(one.best))
   const [sure, others] = [shares.filter(keepsConfidence), shares.filter((one) => !keepsConfidence(one))]
   // People paraphrase, so fewer shared words will do. A line printed by a program, `grep: invalid option`, is exact.

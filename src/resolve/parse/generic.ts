@@ -22,7 +22,7 @@ const TYPED =
 const NESTED_TYPE = /^(?<type>(?:[\w$]{1,80}[.\\]){0,8}[A-Z][\w$]{1,80}(?:Error|Exception)): (?<message>\S.{3,})$/
 /** An error type in the middle of a line, after a log prefix or a description of the failed action. */
 const TYPED_WITHIN =
-  /^.{1,200}?[\s:\])(]((?:[\w$]{1,80}[.\\]){0,8}[A-Z][\w$]{0,80}(?:Error|Exception|Violation)) {0,2}: (\S.{3,})$/
+  /^.{1,200}?[\s:\])(]((?:[\w$]{1,80}[.\\]){0,8}[A-Z][\w$]{0,80}(?:Error|Exception|Violation)|(?<=: )(?:[A-Z]\w{0,80}::){1,6}[A-Z][a-z]\w{0,80}) {0,2}: (\S.{3,})$/
 /**
  * A label on its own line, or the heading of a record of ASP.NET Core; the message is on the next. The framework's own
  * records begin with the same sentence for every cause.

@@ -73,7 +73,7 @@ export interface Shown {
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.80`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.81`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

@@ -48,7 +48,7 @@ export const databases: readonly Tool[] = [
     standalone: 'redis-cli',
     aside: /^AUTH failed: /g,
     errors: [
-      /^\(error\) (?<message>(?:ERR |(?<code>[A-Z]{4,20}) ).{3,400})/,
+      /^\(error\) (?<message>(?:ERR |(?<code>[A-Z]{3,20}) ).{3,400})/,
       [
         /^\*{3} FATAL CONFIG FILE ERROR/,
         (draft, lines, at) => {

@@ -64,7 +64,7 @@ export const runners: readonly Tool[] = [
       /^(?<message>\s*(?:> )?(?:NX|Lerna \(powered by Nx\))\s+(?:Running|Ran) target.* failed.*|Failed tasks:)$/,
       /^(?:##\[error\]|Error: )?(?<message>Process completed with exit code \d+)\.?$/,
       /^(?:##\[error\])?(?<message>(?:The process '.{1,200}' failed with|Bash exited with|Cmd\.exe exited with|PowerShell exited with|Exited with code|CircleCI received exit).*)$/,
-      /^(?:ERROR: )?(?<message>(?:Job failed|Command failed|script returned|The command .{0,300} (?:exited|returned)).*)$/,
+      /^(?:ERROR: )?(?<message>(?:Job failed(?!: \[?(?:\w{0,60}Error|[A-Z]{4}))|Command failed|script returned|The command .{0,300} (?:exited|returned)).*)$/,
       /^ERROR: (?<message>".{1,200}" exited with \d+)\.$/,
       // Higher codes have a meaning of their own: see `shells.ts`.
       /^(?<message>(?:exit status|Exit code|(?!.{1,200}: )\S.{0,200} exited with code) [1-9]\d?)$/,

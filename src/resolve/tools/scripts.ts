@@ -49,6 +49,12 @@ const readRubyException: ContextReader = (draft, lines, at) => {
 const RUBY_EXCEPTION =
   /^\s*(?<file>(?:<internal:|[A-Z]:)?[^\s:][^:\n]{0,300}):(?<line>\d{1,7}):in [`'][^'\n]{1,200}': (?<message>.*?)(?: \((?<type>[A-Z][\w:]*)\))?$/
 
+/** Accepts an error only if the next line is a frame of Ruby. */
+const aboveRubyFrame: ContextReader = (draft, lines, at) =>
+  /^\s*(?:# |from )?\S{1,300}:\d{1,7}:in [`']/.test(lines[at + 1] ?? '')
+    ? { ...draft, type: shortType(draft.type ?? '') }
+    : undefined
+
 /** Reads the type and message from the lines below a heading. */
 const readMessageBelow: ContextReader = (draft, lines, at) => {
   // RSpec prints a multi-line source excerpt below the label, up to the next empty line.
@@ -194,7 +200,7 @@ export const scripts: readonly Tool[] = [
     errors: [
       [
         new RegExp(
-          String.raw`^\s*(?:PHP )?(?:Fatal|Recoverable fatal) error: {1,2}Uncaught (?:exception ')?(?<type>[A-Z_][\w\\]*|mysqli_sql_exception)(?:(?:: |' with message ')(?<message>.*?)'?)?${PHP_LOCATION}?$`,
+          String.raw`^\s*(?:PHP )?(?:Fatal|Recoverable fatal) error: {1,2}Uncaught (?:exception ')?(?<type>[A-Z_][\w\\]*|mysqli_sql_exception)(?:(?:: |(')(?: with message '))(?<message>.*?)\2)?${PHP_LOCATION}?$`,
         ),
         readPhpException,
       ],
@@ -325,12 +331,11 @@ export const scripts: readonly Tool[] = [
             ? { ...draft, type: shortType(draft.type ?? '') }
             : undefined,
       ],
+      [TYPED, aboveRubyFrame],
+      // Sinatra
       [
-        TYPED,
-        (draft, lines, at) =>
-          /^\s*(?:# |from )?\S{1,300}:\d{1,7}:in [`']/.test(lines[at + 1] ?? '')
-            ? { ...draft, type: shortType(draft.type ?? '') }
-            : undefined,
+        /^(?:[\d :-]{19} )?(?:- )?(?<type>(?:[A-Z]\w{0,80}::){0,6}[A-Z]\w{1,80}) - (?<message>.{1,1000}):$/,
+        aboveRubyFrame,
       ],
     ],
     // Ruby 3.4 changed how the receiver is printed; older versions add its class.

@@ -48,6 +48,20 @@ const readPowershellMessage: ContextReader = (draft, lines, at) => {
     : undefined
 }
 
+/** Signs of systemd in a line. Any program may say "Failed to get the user". */
+const OF_SYSTEMD =
+  /^(?!Failed to )|\.(?:service|socket|mount|timer|target)\b|\b(?:units?|bus|daemon)\b|^Failed to (?:start|mount|listen) [^:]+\.$/i
+
+const readSystemdMessage: ContextReader = (draft, lines, at) => {
+  if (!OF_SYSTEMD.test(lines[at] ?? '')) return undefined
+  return {
+    ...draft,
+    message: draft.message.replace(/^Failed to \w+ \S{1,120}: (?=Unit )/, ''),
+    // In the journal, "Failed to start Shop." has its reason in the lines of the service.
+    weight: /^Failed to start (?!.* because )[^:]+\.$/.test(draft.message) ? WEIGHT.minor : WEIGHT.typed,
+  }
+}
+
 /** Programs whose errors have the form `program: message`. */
 const PROGRAMS = new Set(
   '[ ar awk gawk mawk base64 basename bzip2 cat chattr chgrp chmod chown chroot cmp comm cp cpio crontab cut date dd df diff dirname dmesg du env expr fdisk file find findmnt flock fuser getent gpg gpg2 grep egrep groupadd gunzip gzip head hostname iconv id ifconfig install ip iptables join jq kill killall ln locale ls lsof md5sum mkdir mkfifo mkfs mknod mktemp modprobe more mount mv nano nc netstat nice nohup nproc nslookup objcopy objdump passwd paste patch pgrep pidof ping pkill ps readelf readlink realpath renice rm rmdir rsync screen sed seq setfacl sha1sum sha256sum shred shuf sleep sort split ss stat strace strip stty su sudo swapon sync sysctl tac tail tar tee telnet test time timeout tmux top touch tr truncate tty ulimit umount uniq unlink unshare unxz unzip useradd userdel usermod vi vim watch wc which who xargs xmllint xz yq zcat zip zstd'.split(
@@ -209,12 +223,7 @@ export const shells: readonly Tool[] = [
       /(?:^|: )(?<message>(?:Failed at step [A-Z_]+ spawning|Failed to (?:execute(?= command| \S*\/)|locate executable|load environment files?)) .{1,300})/,
       [
         /^(?:systemctl: |systemd\[\d+\]: )?(?<message>(?:Failed to (?:start|stop|restart|reload|enable|disable|mask|unmask|get |issue method|list |set |mount |listen |add )|Unit \S{1,120} (?:not found|could not be found|has a bad|is masked|not loaded)|System has not been booted|Unknown (?:command verb|operation)).{0,300})/,
-        (draft) => ({
-          ...draft,
-          message: draft.message.replace(/^Failed to \w+ \S{1,120}: (?=Unit )/, ''),
-          // In the journal, "Failed to start Shop." has its reason in the lines of the service.
-          weight: /^Failed to start (?!.* because )[^:]+\.$/.test(draft.message) ? WEIGHT.minor : WEIGHT.typed,
-        }),
+        readSystemdMessage,
       ],
     ],
     // Weak, because a more specific reason may be printed above it.

@@ -24,7 +24,25 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
     'MySqlConnector.MySqlException (0x80004005): %s',
     'Error: error returned from database: 1146 (42S02): %s',
     '** (MyXQL.Error) (1146) (ER_NO_SUCH_TABLE) %s',
+    'panic: Error 1146: %s',
+    'DBD::mysql::st execute failed: %s at report.pl line 6.',
   ],
+  "Unknown database 'shop'": [
+    'PHP Fatal error:  Uncaught mysqli_sql_exception: %s in /srv/shop/a.php:3',
+    'PHP Fatal error:  Uncaught PDOException: SQLSTATE[HY000] [1049] %s in /srv/shop/a.php:3',
+    "PHP Fatal error:  Uncaught exception 'Exception' with message '%s' in /srv/shop/a.php:3",
+    "DBI connect('database=shop','app',...) failed: %s at report.pl line 5.",
+  ],
+  'file is not a database': [
+    'org.sqlite.SQLiteException: [SQLITE_NOTADB] File opened that is not a database file (%s)\n\tat org.sqlite.DB.open(DB.java:9)',
+    node('Job failed: SqliteError: %s'),
+  ],
+  "command not allowed when used memory > 'maxmemory'.": [
+    '(error) OOM %s',
+    'Job failed: [ErrorReply: OOM %s]',
+    python('redis.exceptions.OutOfMemoryError: %s'),
+  ],
+  "unknown command 'JSON.GET'": ["(error) ERR %s, with args beginning with: 'cart:1' "],
   'database "shop" does not exist': [
     python('psycopg2.OperationalError: connection to server at "127.0.0.1", port 5432 failed: FATAL:  %s'),
     python('psycopg.OperationalError: connection failed: connection to server at "db", port 5432 failed: FATAL:  %s'),
@@ -84,6 +102,10 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
     "[2026-01-02 10:00:00,123: ERROR/ForkPoolWorker-1] Task shop.pay[4f1a] raised unexpected: ValueError('%s')",
     python(`ValueError: Caught ValueError in DataLoader worker process 0.\nOriginal ${python('ValueError: %s')}`),
     'System.AggregateException: One or more errors occurred. (%s)',
+    "WARNING [shop] attempt 1/3 failed: ValueError('%s')",
+    "2026-01-02 10:00:00 - Shop::Expired - %s:\n\t/srv/shop/app.rb:3:in `pay'",
+    'E, [2026-01-02T10:00:00.088451 #104] ERROR -- : Failed to pay: Shop::Expired: %s',
+    '[2026-01-02T10:00:00+00:00] app.ERROR: Failed to list carts {"exception":"[object] (Exception(code: 0): %s at /srv/a.php:3)"} []',
   ],
   'E11000 duplicate key error collection: shop.users index: email_1': [
     'write exception: write errors: [%s]',
@@ -169,6 +191,7 @@ test('keeps the wrapping where the message says too little without it', () => {
     '404 Client Error: Not Found for url: https://shop.example/a/long/path',
     'could not find driver (SQL: PRAGMA foreign_keys = ON)',
     '14 UNAVAILABLE: read ECONNRESET',
+    'SQLSTATE[HY000] [2002] Connection refused',
     "expected {'message': 'the cart has no items'} to be empty",
   ])
     assert.equal(messageOf(python(`ShopError: ${message}`)), message)
@@ -179,6 +202,56 @@ test('finds a fix from a client that has another code for the message', () => {
   const ask = knowing({ migrate: fix(`ERROR 1146 (42S02): ${message}`) })
   const [match] = ask({ text: `${node(`Error: ${message}`)} {\n  code: 'ER_NO_SUCH_TABLE'\n}` })
   assert.equal(match?.band, 'known')
+})
+
+/** Returns a fix for another error that has all frames and paths of a client, and some for unrelated errors. */
+const fixesOf = (client: (error: string) => string) => ({
+  ledger: fix(client('OperationalError: the ledger is sealed')),
+  ...Object.fromEntries(
+    ['cart', 'tax', 'stock', 'coupon'].map((name) => [name, fix(`fatal: the ${name} list is empty`)]),
+  ),
+})
+const worker = (error: string): string =>
+  `starting nightly warehouse importer\nloading supplier catalogue from staging bucket\n${python(error)}`
+
+test('the same message from another client is known, although other fixes share the client', () => {
+  const message = "Got a packet bigger than 'max_allowed_packet' bytes"
+  const ask = knowing({ ...fixesOf(worker), raise: fix(node(`SqlError: ${message}`)) })
+  assert.partialDeepStrictEqual(ask({ text: worker(`OperationalError: ${message}`) })[0], {
+    item: 'raise',
+    band: 'known',
+  })
+})
+
+test('a short message is only a possible match for another library', () => {
+  const ask = knowing({ login: fix(node('MongoServerError: Authentication failed')) })
+  assert.equal(ask({ text: node('Error: Authentication failed') })[0]?.band, 'similar')
+})
+
+test('another message of the same type is only a possible match, even if the title fits', () => {
+  const error = (reason: string): string => `ValidationError: {'currency': ['${reason}']}`
+  const title = 'ValidationError for the required field currency'
+  const ask = knowing({ ...fixesOf(node), allow: fix(python(error('Unknown field.')), 'Allow it', { title }) })
+  assert.equal(ask({ text: error('Missing data for required field.') })[0]?.band, 'similar')
+})
+
+test('the same reason of the system is found first under another code', () => {
+  const ask = knowing({ ...fixesOf(worker), limit: fix(node("Error: EMFILE: too many open files, open 'a.csv'")) })
+  assert.equal(ask({ text: worker("OSError: [Errno 24] Too many open files: 'b.csv'") })[0]?.item, 'limit')
+})
+
+test('the reasons of OpenSSL and of validators are part of the template', () => {
+  const templateOf = (error: string): string | undefined => understand({ text: python(error) }).primary?.template
+  for (const fields of [
+    'error:0A00010B:SSL routines::wrong version number',
+    '80AC8BB82C7F0000:error:1408F10B:SSL routines:ssl3_get_record:wrong version number:../ssl/record.c:350:',
+  ])
+    assert.equal(templateOf(`ShopError: ${fields}`), 'SSL routines: wrong version number')
+  for (const list of [
+    "['This field is required.']",
+    "[ErrorDetail(string='This field is required.', code='required')]",
+  ])
+    assert.equal(templateOf(`ValidationError: {'price': ${list}}`), '<q>: This field is required')
 })
 
 test('keeps the words before a long address', () => {
