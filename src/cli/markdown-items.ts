@@ -244,7 +244,7 @@ const LABELLED_HEADING =
 /** A heading that is all code, with or without the label "Error". */
 const CODE_HEADING = /^(Error: )?`([^`]+)`$/
 /** Beginnings that a message has, but no command: `x509: `, `! [rejected]`, `no space`. */
-const PRINTED = /^(?:[\w./-]+: \S|! \[|no |too many )/i
+const PRINTED = /^(?:(?!(?:fix|feat|chore|docs): )[\w./-]+: \S+ \S+ \S|! \[|no |too many )/i
 /** Four words, or three with a detail: "Permission denied (publickey)". */
 const DETAILED = /^(?:\S+ +){3}\S|\w: | \(/
 /** A function call or an option, as in the headings of a reference. */

@@ -33,7 +33,8 @@ const PREFIXES = [
   // MySQL
   /ER_[A-Z\d_]{3,60}: |\(\d{4}\) \(ER_\w{3,60}\) |\(conn=\d{1,10}\) /,
   new RegExp(String.raw`(?:(?:.{1,200}?: )?Error )?\d{4} \(${SQLSTATE}\): `),
-  /(?:.{1,200}?: )?Error [134]\d{3}: (?=[A-Z]\S{0,40} \S)/,
+  // Windows has such numbers too, and only the words before them say which service or program failed.
+  /(?!.{0,200}(?:[Ss]ervice|Windows|[Ii]nstall).{0,200}: Error)(?:.{1,200}?: )?Error [134]\d{3}: (?=[A-Z]\S{0,40} \S)/,
   // Perl's DBI
   /(?:DBD::\w{1,20}::(?:db|st) \w{1,30}|DBI connect\(.{1,400}?\)) failed: /,
   // Redis: redis-py drops these codes, and other clients keep them.

@@ -1,6 +1,6 @@
 /** File extensions that mark a single word as a file. */
 export const EXTENSIONS =
-  '(?:[cm]?[jt]sx?|json5?|ya?ml|toml|xml|html?|css|s[ac]ss|less|vue|svelte|py[cio]?|ipynb|rs|go|java|kts?|scala|groovy|gradle|class|jar|rb|erb|twig|jinja2?|j2|hbs|ejs|gemspec|php|cs|fs|csproj|sln|c|cc|cpp|cxx|h|hh|hpp|o|a|so|dll|dylib|exe|sh|bash|zsh|ps1|sql|db|sqlite3?|lock|log|txt|md|csv|tsv|env|ini|cfg|conf|pem|crt|cer|key|png|jpe?g|svg|wasm|proto|tf|map|tar|gz|zip|tgz|node|exs?|erl|p[lm]|swift|dart|lua|sock|pid|mk|cmake|bzl|bin|pdf|mp4|pkl|onnx|xlsx|apk)'
+  '(?:[cm]?[jt]sx?|json5?|ya?ml|toml|xml|html\\.twig|html?|css|s[ac]ss|less|vue|svelte|py[cio]?|ipynb|rs|go|java|kts?|scala|groovy|gradle|class|jar|rb|erb|j2|hbs|ejs|gemspec|php|cs|fs|csproj|sln|c|cc|cpp|cxx|h|hh|hpp|o|a|so|dll|dylib|exe|sh|bash|zsh|ps1|sql|db|sqlite3?|lock|log|txt|md|csv|tsv|env|ini|cfg|conf|pem|crt|cer|key|png|jpe?g|svg|wasm|proto|tf|map|tar|gz|zip|tgz|node|exs?|erl|p[lm]|swift|dart|lua|sock|pid|mk|cmake|bzl|bin|pdf|mp4|pkl|onnx|xlsx|apk)'
 
 /** Excludes package names in reverse domain notation, which are not files: `org.cactoos.map`. */
 export const NO_PACKAGE = String.raw`(?!(?:com|org|net|io)\.[a-z]\w*\.)`

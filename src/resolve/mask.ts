@@ -117,13 +117,16 @@ const KIND =
 const BARE: readonly Wording[] = [
   [/(?<=[a-z])’(?=[a-z])/g, "'"],
   ...OTHER_VERSIONS,
-  // Of OpenSSL's fields, only the library and the reason are the same in every version and program.
+  // Of OpenSSL's fields, only the library and the reason are the same everywhere. "unsupported" says too little alone.
   [
-    /\b(?:[\dA-F]{8,16}:)?(?:error:[\dA-F]{8}:)?((?:[\w.]{1,20} ){1,2}?routines):\w{0,80}:([^:]{1,100})(?::\S{1,200}\.cc?:\d{1,6}:?)?/,
+    /\b(?:[\dA-F]{8,16}:)?(?:error:[\dA-F]{8}:)?((?:[\w.]{1,20} ){1,2}?routines):\w{0,80}:(?!unsupported(?::|$))([^:]{1,100})(?::\S{1,200}\.cc?:\d{1,6})?/,
     '$1: $2',
   ],
-  // Django, its REST framework and marshmallow list their sentences by field.
-  [/\{'([\w.-]{1,80})': \[(?:ErrorDetail\(string=)?(['"])([A-Z].{3,300}?)\2[,\]].*\}$/, "'$1': $3"],
+  // Django, its REST framework and marshmallow put the sentence about a single field in quotes.
+  [
+    /^([^{]{0,200})\{'([\w.-]{1,80})': \[(?:ErrorDetail\(string=)?(['"])([A-Z][^[\]]{3,300}?)\3(?:, code='\w{1,40}'\))?\]\}$/,
+    "$1'$2': $4",
+  ],
   // Chats put an address into angle brackets.
   [/<(https?:[^\s<>]{1,800})>/g, '$1'],
   // Prefixes that each service adds when it passes an error on.

@@ -101,12 +101,12 @@ const usesStarter = (): Promise<boolean> =>
     .then(({ config }) => config.starter)
     .catch(() => true)
 
-/** Returns the issue for GitLab, located at the first project file from the error on, or else before it. */
+/** Returns the issue for GitLab, located at the first project file in the lines of the error, or else in the output. */
 export function issueOf({ id, title }: Fix, text: string, output: string): Issue {
   const root = process.env['CI_PROJECT_DIR'] || process.cwd()
-  const [first = 1] = understand({ text: output }).primary?.span ?? []
+  const [first = 1, last = 0] = understand({ text: output }).primary?.span ?? []
   const lines = stripVTControlCharacters(output).split('\n')
-  const place = [...[...lines.slice(first - 1), ...lines.slice(0, first - 1)].join('\n').matchAll(PLACE)]
+  const place = [...[...lines.slice(first - 1, last), ...lines].join('\n').matchAll(PLACE)]
     .map(([, file = '', line = '1']) => ({ file: relativePath(root, resolve(file)), line: Number(line) }))
     .find(({ file }) => !/^\.\.|node_modules|^\//.test(file) && existsSync(join(root, file)))
   return {

@@ -200,7 +200,7 @@ export const scripts: readonly Tool[] = [
     errors: [
       [
         new RegExp(
-          String.raw`^\s*(?:PHP )?(?:Fatal|Recoverable fatal) error: {1,2}Uncaught (?:exception ')?(?<type>[A-Z_][\w\\]*|mysqli_sql_exception)(?:(?:: |(')(?: with message '))(?<message>.*?)\2)?${PHP_LOCATION}?$`,
+          String.raw`^\s*(?:PHP )?(?:Fatal|Recoverable fatal) error: {1,2}Uncaught (?:exception ')?(?<type>[A-Z_][\w\\]*|mysqli_sql_exception)(?:(?:: |(')(?: with message '))(?<message>.*?)\2?)?${PHP_LOCATION}?$`,
         ),
         readPhpException,
       ],

@@ -50,7 +50,7 @@ const readPowershellMessage: ContextReader = (draft, lines, at) => {
 
 /** Signs of systemd in a line. Any program may say "Failed to get the user". */
 const OF_SYSTEMD =
-  /^(?!Failed to )|\.(?:service|socket|mount|timer|target)\b|\b(?:units?|bus|daemon)\b|^Failed to (?:start|mount|listen) [^:]+\.$/i
+  /^(?!Failed to )|\.(?:socket|mount|timer|target)\b|\b(?:service|units?|bus|daemon)\b|^Failed to (?:start|mount|listen) [^:]+\.$/i
 
 const readSystemdMessage: ContextReader = (draft, lines, at) => {
   if (!OF_SYSTEMD.test(lines[at] ?? '')) return undefined

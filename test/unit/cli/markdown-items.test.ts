@@ -100,7 +100,8 @@ test('in a troubleshooting section, a heading in code needs no word such as "fai
     assert.deepEqual(errorsBelow('Troubleshooting', `\`${message}\``), [message])
     assert.deepEqual(errorsBelow('Settings', `\`${message}\``), [])
   }
-  assert.deepEqual(errorsBelow('Troubleshooting', '`docker compose logs web`'), [])
+  for (const code of ['docker compose logs web', 'runs-on: ubuntu-latest', 'fix: handle empty cart totals'])
+    assert.deepEqual(errorsBelow('Troubleshooting', `\`${code}\``), [])
 })
 
 test('a block that is the condition of the advice stays in it, and does not replace the error in the heading', () => {

@@ -36,6 +36,7 @@ const WRAPPED: Readonly<Record<string, readonly string[]>> = {
   'file is not a database': [
     'org.sqlite.SQLiteException: [SQLITE_NOTADB] File opened that is not a database file (%s)\n\tat org.sqlite.DB.open(DB.java:9)',
     node('Job failed: SqliteError: %s'),
+    "PHP Fatal error:  Uncaught exception 'Exception' with message '%s",
   ],
   "command not allowed when used memory > 'maxmemory'.": [
     '(error) OOM %s',
@@ -192,6 +193,7 @@ test('keeps the wrapping where the message says too little without it', () => {
     'could not find driver (SQL: PRAGMA foreign_keys = ON)',
     '14 UNAVAILABLE: read ECONNRESET',
     'SQLSTATE[HY000] [2002] Connection refused',
+    'Failed to start service MySQL80: Error 1053: The service did not respond in time',
     "expected {'message': 'the cart has no items'} to be empty",
   ])
     assert.equal(messageOf(python(`ShopError: ${message}`)), message)
@@ -252,6 +254,20 @@ test('the reasons of OpenSSL and of validators are part of the template', () => 
     "[ErrorDetail(string='This field is required.', code='required')]",
   ])
     assert.equal(templateOf(`ValidationError: {'price': ${list}}`), '<q>: This field is required')
+})
+
+test('an unsupported algorithm, a second invalid field or another dotted name is another problem', () => {
+  const refused = 'error:0308010C:digital envelope routines:'
+  const fields = "ValidationError: {'email': ['This field is required.'], "
+  for (const [ours, theirs] of [
+    [
+      `Error: ${refused}:unsupported`,
+      `80AC8BB8:${refused}inner_evp_generic_fetch:unsupported:../evp_fetch.c:349:Global default library context, Algorithm (RC2-40-CBC : 0)`,
+    ],
+    [`${fields}'password': ['Too short.']}`, `${fields}'tenant': ['Invalid pk.']}`],
+    ['Error: non-existent service "templating.engine.twig"', 'Error: non-existent service "sonata.admin.twig"'],
+  ] as const)
+    assert.notEqual(knowing({ one: fix(ours) })({ text: theirs })[0]?.band, 'known', theirs)
 })
 
 test('keeps the words before a long address', () => {
