@@ -6,7 +6,6 @@ import { projectHere, relativePath } from '../../common/files/index.ts'
 import { asSwarmError, joinLines, projectName } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
 import { answerForTerminal, commandText } from '../../render/index.ts'
-import { understand } from '../../resolve/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
 import { forgetShown, keepShown, reportSuccess } from '../ci-outcome.ts'
 import { annotate, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
@@ -38,7 +37,7 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
     )
     const [fix, ...others] = answer.fixes
     if (fix?.band !== 'known') return code
-    issues.push(issueOf(fix, annotateFix(fix), output))
+    issues.push(issueOf(fix, annotateFix(fix), output, answer.problem?.message))
     // A later success does not say which of several known fixes was applied.
     if (others.some(({ band, starter }) => band === 'known' && !starter)) forgetShown(command)
     else if (answer.receipt !== null) keepShown(command, answer.receipt, fix)
@@ -102,11 +101,10 @@ const usesStarter = (): Promise<boolean> =>
     .catch(() => true)
 
 /** Returns the issue for GitLab, located at the first project file in the lines of the error, or else in the output. */
-export function issueOf({ id, title }: Fix, text: string, output: string): Issue {
+export function issueOf({ id, title }: Fix, text: string, output: string, message = ''): Issue {
   const root = process.env['CI_PROJECT_DIR'] || process.cwd()
-  const [first = 1, last = 0] = understand({ text: output }).primary?.span ?? []
-  const lines = stripVTControlCharacters(output).split('\n')
-  const place = [...[...lines.slice(first - 1, last), ...lines].join('\n').matchAll(PLACE)]
+  const printed = stripVTControlCharacters(output)
+  const place = [...`${linesOf(message, printed)}\n${printed}`.matchAll(PLACE)]
     .map(([, file = '', line = '1']) => ({ file: relativePath(root, resolve(file)), line: Number(line) }))
     .find(({ file }) => !/^\.\.|node_modules|^\//.test(file) && existsSync(join(root, file)))
   return {
@@ -115,6 +113,13 @@ export function issueOf({ id, title }: Fix, text: string, output: string): Issue
     ...(place ?? { file: '.gitlab-ci.yml', line: 1 }),
   }
 }
+
+/** Returns the line with a message and the indented lines below it, or an empty text. */
+function linesOf(message: string, output: string): string {
+  const at = message === '' ? -1 : output.indexOf(message.replace(/\n.*/s, ''))
+  return at < 0 ? '' : (/.*(?:\r?\n[ \t].*){0,50}/.exec(output.slice(output.lastIndexOf('\n', at) + 1))?.[0] ?? '')
+}
+
 /** The lookbehind keeps the search linear: a word is tried from its start only. */
 const PLACE = /(?<![\w@.+/-])((?:[\w@.+-]*\/)*[\w@.+-]+\.\w+)(?::|\(|", line )(\d+)/g
 

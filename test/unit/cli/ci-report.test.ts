@@ -50,10 +50,10 @@ test('ci is not slowed down by a very long word in the output', () => {
 
 test('an issue is at the file of the error, also in colour, and not at that of a warning near it', () => {
   const output = 'README.md:10:3 warning: unused link\nError: sealed\n    at run (\x1b[96mpackage.json\x1b[0m:3:1)'
-  const { file, line } = issueOf({ id: 'k_1', title: 'Zork' } as Fix, '', output)
+  const { file, line } = issueOf({ id: 'k_1', title: 'Zork' } as Fix, '', output, 'sealed')
   assert.deepEqual([file, line], ['package.json', 3])
   const pytest = "package.json:2: in <module>\nE   ModuleNotFoundError: No module named 'a'\n\nREADME.md:40: old api"
-  assert.equal(issueOf({ id: 'k_1', title: 'Zork' } as Fix, '', pytest).file, 'package.json')
+  assert.equal(issueOf({ id: 'k_1', title: 'Zork' } as Fix, '', pytest, 'No module named').file, 'package.json')
 })
 
 test('a long description in a report has a command whole, or not at all', (t) => {
