@@ -179,7 +179,10 @@ const Check = ({ expect, ...command }: NonNullable<Solution['verify']>): JSX.Ele
 /** A command after a prompt, with the lines that continue it. */
 const PROMPTED = /(?<=^\$ )(?:.*\\\n)*.+/gm
 
-/** Returns only the commands of a terminal session. The lines of a here-document cannot be told from output. */
+/**
+ * Returns the commands of a terminal session without prompts and output. A text with `<<` stays whole, because the lines
+ * after it belong to the command although they have no prompt.
+ */
 const withoutOutput = (text: string): string =>
   (text.startsWith('$ ') && !text.includes('<<') && text.match(PROMPTED)?.join('\n')) || text
 

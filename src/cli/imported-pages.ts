@@ -160,9 +160,12 @@ export function linesOf(pages: readonly PageImport[]): readonly string[] {
   })
 }
 
+/** Returns the name under which the imports of a page with one visibility and project are remembered. */
+const keyOf = (page: string, scope: readonly unknown[]): string => hashOf(realpathSync(page), scope)
+
 /** Returns the items that an import of a page without `--project` and `--visibility` has made. */
 export const unscopedItems = (folder: string, page: string): readonly string[] =>
-  sectionsIn(join(folder, `${hashOf(realpathSync(page), [undefined, undefined])}.json`)).flatMap(({ id, isGone }) =>
+  sectionsIn(join(folder, `${keyOf(page, [undefined, undefined])}.json`)).flatMap(({ id, isGone }) =>
     isGone ? [] : (id ?? []),
   )
 
@@ -198,7 +201,7 @@ export class PageImport {
     address?: string,
     restore = false,
   ) {
-    const key = hashOf(realpathSync(page), scope)
+    const key = keyOf(page, scope)
     this.file = join(folder, `${key}.json`)
     const before = sectionsIn(this.file)
     const sections = items.map((item) => {

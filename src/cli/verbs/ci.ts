@@ -90,7 +90,7 @@ async function resolved(text: string, command: string, exitCode: number, post?: 
   const builtIn = await ask('resolve', { text, command, exitCode, env, folder: process.cwd() })
   const answer = (await usesStarter()) ? builtIn : { ...NOTHING, problem: builtIn.problem }
   if (post && answer.fixes.length === 0) return undefined
-  say("mcp-swarm ci: no node was reached, so your team's fixes were not searched")
+  say(`mcp-swarm ci: ${post ? '' : 'no node runs here, so '}your team's fixes were not searched`)
   return answer
 }
 
