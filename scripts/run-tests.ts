@@ -8,6 +8,7 @@
  * passing process, and the whole output of a failing one. With CI=true a skip is a failure.
  */
 import { type ChildProcess, fork, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { globSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { basename, join, relative, sep } from 'node:path'
@@ -94,6 +95,11 @@ if (!process.argv.includes('long')) {
   mkdirSync(process.env['SHARED_PROGRAM'], { recursive: true })
 }
 
+/** The build needs one core, and the checks run on another meanwhile. A failed build has printed its reason. */
+const built = once(spawn('sh', ['scripts/install'], { stdio: 'inherit' }), 'close').then(([code]) => {
+  if (code !== 0) process.exit(1)
+})
+
 function launch({ files, hasNodes = false, isThorough = false }: Batch): ChildProcess {
   const stdio: ['ignore', 'pipe', 'pipe', 'ipc'] = ['ignore', 'pipe', 'pipe', 'ipc']
   const env = isThorough ? { ...process.env, THOROUGH: 'true' } : process.env
@@ -104,6 +110,7 @@ function launch({ files, hasNodes = false, isThorough = false }: Batch): ChildPr
 }
 
 async function runBatch(batch: Batch): Promise<void> {
+  await built
   const { name } = batch
   for (const file of batch.files) started.add(nameOf(file))
   const begun = performance.now()
@@ -156,6 +163,7 @@ if (parts.includes('long')) {
   await work(jobsFor([...moreCases.map((batch) => ({ ...batch, hasNodes: true })), ...withNodes('long')]))
 }
 
+await built
 for (const name of names)
   if (!started.has(name)) problems.push(`${parts.join(', ')}: there is no file ${name}.test.ts`)
 const failed = counts.flatMap((one) => one.failed)

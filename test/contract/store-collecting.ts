@@ -10,6 +10,7 @@ import {
 } from '../../src/knowledge/index.ts'
 import { body, commit, everything, headsOf, ORIGIN, OTHER, revision, someItem, value } from '../support/storage.ts'
 import type { Opened, StorePlace } from './store-contract.ts'
+import { longTest } from '../support/effort.ts'
 
 /**
  * Tests of forgetting deleted items, dropping revisions by number, sums up to a time, and the side table for unreadable
@@ -114,7 +115,7 @@ export function collecting(place: StorePlace, opened: Opened): void {
     assert.deepEqual(await collect(store, 100), [11, 12, 13])
   })
 
-  test('many deleted items are removed in steps, and nothing else', async (t) => {
+  longTest('many deleted items are removed in steps, and nothing else', async (t) => {
     const store = await opened(t)
     const all = Array.from({ length: 600 }, (_, at) => [
       revision({ seq: at * 2 + 1, item: someItem(at), hlc: 10 }),

@@ -101,34 +101,37 @@ test('one command connects agents, and disconnect restores their files', async (
   assert.match((await run('disconnect')).stdout, /no agent is connected/)
 })
 
-test('agents are connected in the folders that their variables name, and cleaned after a second connect', async (t) => {
-  const home = new Home(t)
-  const user = join(home.dir, 'user')
-  mkdirSync(join(user, '.vscode-server/data/User'), { recursive: true })
-  const moved = Object.fromEntries(AGENT_HOMES.map((name) => [name, join(user, name)]))
-  const env = { HOME: user, MCP_SWARM_STATE_DIR: join(home.dir, "o'"), ...moved }
-  const connect = ['connect', 'claude', 'cline', 'codex', 'copilot', 'gemini', 'qwen', 'vscode', '--no-test']
-  await home.cli([...connect, '--no-hooks'], { cwd: user, env })
-  const settings = join(user, 'QWEN_HOME/settings.json')
-  writeFileSync(settings, readFileSync(settings, 'utf8').replace('{', '{"theme": "dark",'))
-  await home.cli(connect, { cwd: user, env })
-  assert.deepEqual(readdirSync(user).sort(), ['.vscode-server', ...AGENT_HOMES])
-  for (const file of [
-    '.vscode-server/data/User/mcp.json',
-    'CLAUDE_CONFIG_DIR/.claude.json',
-    'COPILOT_HOME/mcp-config.json',
-    'GEMINI_CLI_HOME/.gemini/settings.json',
-  ])
-    assert.ok(existsSync(join(user, file)), file)
-  assert.equal(execFileSync(join(user, 'CLINE_DIR/hooks/PostToolUse'), { input: '{}', encoding: 'utf8' }), '')
+longTest(
+  'agents are connected in the folders that their variables name, and cleaned after a second connect',
+  async (t) => {
+    const home = new Home(t)
+    const user = join(home.dir, 'user')
+    mkdirSync(join(user, '.vscode-server/data/User'), { recursive: true })
+    const moved = Object.fromEntries(AGENT_HOMES.map((name) => [name, join(user, name)]))
+    const env = { HOME: user, MCP_SWARM_STATE_DIR: join(home.dir, "o'"), ...moved }
+    const connect = ['connect', 'claude', 'cline', 'codex', 'copilot', 'gemini', 'qwen', 'vscode', '--no-test']
+    await home.cli([...connect, '--no-hooks'], { cwd: user, env })
+    const settings = join(user, 'QWEN_HOME/settings.json')
+    writeFileSync(settings, readFileSync(settings, 'utf8').replace('{', '{"theme": "dark",'))
+    await home.cli(connect, { cwd: user, env })
+    assert.deepEqual(readdirSync(user).sort(), ['.vscode-server', ...AGENT_HOMES])
+    for (const file of [
+      '.vscode-server/data/User/mcp.json',
+      'CLAUDE_CONFIG_DIR/.claude.json',
+      'COPILOT_HOME/mcp-config.json',
+      'GEMINI_CLI_HOME/.gemini/settings.json',
+    ])
+      assert.ok(existsSync(join(user, file)), file)
+    assert.equal(execFileSync(join(user, 'CLINE_DIR/hooks/PostToolUse'), { input: '{}', encoding: 'utf8' }), '')
 
-  await home.cli(['disconnect'], { cwd: user, env })
-  assert.deepEqual(Object.keys(contents(user)), ['/QWEN_HOME/settings.json'])
-  assert.match(readFileSync(settings, 'utf8'), /dark/)
-  assert.doesNotMatch(readFileSync(settings, 'utf8'), /mcp-swarm/)
-})
+    await home.cli(['disconnect'], { cwd: user, env })
+    assert.deepEqual(Object.keys(contents(user)), ['/QWEN_HOME/settings.json'])
+    assert.match(readFileSync(settings, 'utf8'), /dark/)
+    assert.doesNotMatch(readFileSync(settings, 'utf8'), /mcp-swarm/)
+  },
+)
 
-test('a broken settings file is named, and the other agents are connected', async (t) => {
+longTest('a broken settings file is named, and the other agents are connected', async (t) => {
   const home = new Home(t)
   const user = join(home.dir, 'user')
   mkdirSync(join(user, '.gemini'), { recursive: true })

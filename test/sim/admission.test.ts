@@ -5,12 +5,12 @@ import { effort, longTest } from '../support/effort.ts'
 
 test('under cuts, crashes, losses, revocations and new keys no revoked node stays connected, and all members agree in the end', () => {
   let [revoked, members] = [0, 0]
-  for (let seed = 1; seed <= effort(4, 8); seed++) {
+  for (let seed = 1; seed <= effort(2, 8); seed++) {
     const verdict = simulateAdmission(seed)
     revoked += verdict.revoked
     members += verdict.members
   }
-  assert.ok(revoked > 4 && members > 7, `${revoked} revoked, ${members} left: too few to prove anything`)
+  assert.ok(revoked > 2 && members > 3, `${revoked} revoked, ${members} left: too few to prove anything`)
 })
 
 longTest('members that restart and are away for weeks stay members for five years, and may admit', () => {

@@ -54,7 +54,7 @@ test('a worker without a leader follows the next node that founds a swarm', () =
   world.runUntil(() => view(world, 'b').leader?.id === 'c', { ticksMax: 600 })
 })
 
-test('a node that left counts as removed after the log was compacted, and after a fork', () => {
+longTest('a node that left counts as removed after the log was compacted, and after a fork', () => {
   const world = formed(1, 3)
   world.ask('c', { kind: 'leave', input: null }, () => {})
   world.runUntil(() => view(world, 'a').members === 2 && view(world, 'a').voters.length === 1, { ticksMax: 100 })

@@ -22,11 +22,11 @@ export function runSeed(seed: number): void {
 }
 
 test('a swarm under all faults becomes one again and loses no acknowledged write', () => {
-  for (let seed = 1; seed <= effort(3, 8); seed++) simulateSwarm({ seed, nodes: nodesOf(seed) })
+  for (let seed = 1; seed <= effort(2, 8); seed++) simulateSwarm({ seed, nodes: nodesOf(seed) })
 })
 
 test('a voter that handed over its only vote and restarts does not take its log for an old copy', () => register(116))
 
 test('reads, writes and compare-and-sets of a setting are linearizable under all faults', () => {
-  for (let seed = 1; seed <= effort(3, 15); seed++) register(seed)
+  for (let seed = 1; seed <= effort(1, 15); seed++) register(seed)
 })

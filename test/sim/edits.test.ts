@@ -299,7 +299,7 @@ test("a guest's change of another node's item is a proposal, until a member acce
 })
 
 test('all nodes show the same after random edits, deletions and imports in a divided swarm', () => {
-  for (let seed = 100; seed < effort(103, 112); seed++) {
+  for (let seed = 100; seed < effort(101, 112); seed++) {
     const world = office(seed, 4)
     const random = seededRandom(seed)
     const names = ['a', 'b', 'c', 'd'] as const

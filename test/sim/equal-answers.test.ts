@@ -30,7 +30,7 @@ const alike = ({ fixes, match, problem }: Answer): object => ({
 test('every node gives the same answer with the same confidence, also after absences and restarts', () => {
   const world = simulate({ seed: 11, nodes: 3 })
   world.run(20)
-  const learnt = fixtures().slice(0, effort(12, 60))
+  const learnt = fixtures().slice(0, effort(6, 60))
   for (const [at, { text }] of learnt.entries()) {
     if (at === learnt.length / 3) world.cut(['c'])
     if (at === (2 * learnt.length) / 3) world.heal()

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { type ItemId, unwrap } from '../../src/common/index.ts'
 import type { Answer } from '../../src/engine/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
+import { longTest } from '../support/effort.ts'
 
 const failed = (what: string, file: string): string =>
   `Error: ${what}, write\n    at writeSync (/home/ana/app/src/${file}:12:3)`
@@ -90,7 +91,7 @@ test('a text without an error of a tool is refused', () => {
   )
 })
 
-test('the error of a folded item has a known fix at every moment, on every node', () => {
+longTest('the error of a folded item has a known fix at every moment, on every node', () => {
   const error = failed(QUOTA, 'b.js')
   for (const seed of [1, 2, 3]) {
     const world = simulate({ seed, nodes: 2 }).run(20)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { simulate, type World } from '../../src/simulation/index.ts'
-import { effort } from '../support/effort.ts'
+import { effort, longTest } from '../support/effort.ts'
 
 const view = (world: World, name: string) => world.status(name).coordination
 const set = (world: World, at: string, key: string, value: number) =>
@@ -134,7 +134,7 @@ test('a node with the role leader takes over once the other has led for five min
   world.runUntil(() => view(world, 'a').leader?.id === node, SOON)
 })
 
-test('a history that is an hour old absorbs a new one, whatever their ids', () => {
+longTest('a history that is an hour old absorbs a new one, whatever their ids', () => {
   for (const seed of effort([1, 2], [1, 2, 3, 4])) {
     const world = simulate({ seed, nodes: 2, asleep: true }).cut(['a']).restart('a').run(36_200)
     const { lineage } = view(world, 'a')

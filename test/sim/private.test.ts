@@ -5,7 +5,7 @@ import type { Answer } from '../../src/engine/index.ts'
 import { NO_FAULTS, simulate, type World } from '../../src/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 
-const SEEDS = effort(4, 20)
+const SEEDS = effort(2, 20)
 const ERROR = 'Error: ENOSPC: no space left on device, write'
 const rough = { ...NO_FAULTS, frameLoss: 0.05, gossipLoss: 0.3, frameTwice: 0.05, delayMsMax: 80 }
 const HERE = 'git@github.com:acme/shop.git'

@@ -56,7 +56,7 @@ test('a group elects one leader, and another one when it dies', () => {
 })
 
 test('a group loses nothing under the faults that each seed draws', () => {
-  for (let seed = 1; seed <= effort(12, 40); seed++) runSeed(seed, 3000)
+  for (let seed = 1; seed <= effort(8, 40); seed++) runSeed(seed, 3000)
 })
 
 test('a group loses nothing under faults that are so rare that they find it quiescent', () => {

@@ -22,7 +22,7 @@ function lose(disk: MemoryDisk, each: number): void {
   disk.openKnowledge((run) => run()).store.drop(numbers, Number.MAX_SAFE_INTEGER, () => {})
 }
 
-test('a missing revision with a known number is found by its content', () => {
+longTest('a missing revision with a known number is found by its content', () => {
   const world = grown(1, 40)
   world.crash('c')
   lose(world.node('c').disk, 5)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { simulate, type World } from '../../src/simulation/index.ts'
+import { effort } from '../support/effort.ts'
 
 const set = (world: World, at: string, key: string, value = 1) =>
   world.wait(at, 'write-setting', { key, value, expect: null, idempotencyKey: null })
@@ -12,8 +13,8 @@ const CASES = [
   { name: 'the last of three voters', atBackup: 3, later: 1, writesAlone: 0 },
 ]
 
-for (const { atBackup, later, name, writesAlone } of CASES)
-  for (const others of ['run', 'restart'])
+for (const [nth, { atBackup, later, name, writesAlone }] of CASES.entries())
+  for (const others of ['run', 'restart'].filter((_, at) => effort(at === nth % 2, true)))
     test(`${name} is restored from a backup while the others ${others}: all nodes have all settings`, (t) => {
       const world = simulate({ seed: 1, nodes: 4, roles: ['auto', 'auto', 'auto', 'worker'] }).run(150)
       // Raft's invariants assume that a disk loses nothing.

@@ -147,7 +147,7 @@ test('a disk that forgets acknowledged writes is detected within some seeds', (t
 })
 
 test('runs with crashes, cuts, losses and wrong clocks: no acknowledged write is lost, and all nodes agree', () => {
-  for (let seed = 1000; seed < effort(1002, 1024); seed++) {
+  for (let seed = 1000; seed < effort(1001, 1024); seed++) {
     const { acknowledged } = story({ seed, nodes: 3 + (seed % 4) })
     assert.ok(acknowledged > 0, `seed ${seed} wrote nothing`)
   }

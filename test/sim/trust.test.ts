@@ -428,7 +428,7 @@ test('of several fixes for one error, those that worked come first and those tha
   }
 })
 
-test('a guide is known again after the author of many copies is purged', () => {
+longTest('a guide is known again after the author of many copies is purged', () => {
   const world = simulate({ seed: 12, nodes: 2, trust: trust(() => false) })
   world.run(20)
   const add = (node: string, step: string): ItemId =>

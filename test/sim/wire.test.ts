@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { simulateWire } from './wire.ts'
 import { effort } from '../support/effort.ts'
 
-const SEEDS = effort(2, 6)
+const SEEDS = effort(1, 6)
 
 test('no frame contains a secret, a private item or the name of a project, whatever is asked and whatever fails', () => {
   const sums = { asked: 0, routed: 0, copied: 0 }

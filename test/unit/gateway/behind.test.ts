@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { lagText } from '../../../src/cli/lag.ts'
 import { NO_FAULTS } from '../../../src/simulation/index.ts'
 import { type RealBench, realGateway } from '../../support/real-gateway.ts'
+import { longTest } from '../../support/effort.ts'
 
 const FIX = { error: 'Error: the mail relay is unreachable', action: 'Old advice' }
 const NOTES = 150
@@ -23,7 +24,7 @@ function returning() {
   return { bench, id, line, world }
 }
 
-test('an export right after a start waits for the changes of other nodes', async () => {
+longTest('an export right after a start waits for the changes of other nodes', async () => {
   const { bench } = returning()
   assert.equal((await bench.send('GET', '/v1/knowledge')).body.trimEnd().split('\n').length, NOTES + 1)
 })

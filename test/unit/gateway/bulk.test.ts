@@ -110,7 +110,7 @@ async function filled(fixes: number): Promise<RealBench> {
   return bench
 }
 
-test('another node imports every exported line, and repeating it changes nothing', async () => {
+longTest('another node imports every exported line, and repeating it changes nothing', async () => {
   // An export reads pages of 100 items.
   const [from, to] = [await filled(110), realGateway()]
   const out = await from.send('GET', '/v1/knowledge')
@@ -141,7 +141,7 @@ test('another node imports every exported line, and repeating it changes nothing
   assert.equal(some.body.trimEnd().split('\n').length, 1)
 })
 
-test('while the index is built again, an export waits or fails, and lists and answers say so', async () => {
+longTest('while the index is built again, an export waits or fails, and lists and answers say so', async () => {
   const bench = realGateway({ faults: { ...NO_FAULTS, indexMsMax: 1_500 } })
   const notes = Array.from({ length: 250 }, (_, n) => `{"text":"note ${n}"}`)
   assert.equal((await post(bench, notes.join('\n'))).json<Taken>().added, 250)

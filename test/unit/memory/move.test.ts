@@ -40,7 +40,7 @@ async function two(t: TestContext): Promise<readonly [RawStore, RawStore]> {
   return stores
 }
 
-test('all versions are moved, also private and forgotten ones, and nothing on a second run', async (t) => {
+longTest('all versions are moved, also private and forgotten ones, and nothing on a second run', async (t) => {
   const [from, to] = await two(t)
   // More than one page is read, and more than one is written.
   await from.take(Array.from({ length: 230 }, (_, at) => version(`q${at}`, `${at}`.padStart(9_000, 'long '))))

@@ -4,7 +4,7 @@ import * as fc from 'fast-check'
 import { decode } from '../../../src/engine/index.ts'
 import { hostileKinds } from '../../support/hostile.ts'
 import { fuzzAdmission, fuzzDecode, fuzzNode } from '../../support/wire-fuzz.ts'
-import { effort } from '../../support/effort.ts'
+import { effort, longTest } from '../../support/effort.ts'
 
 // `npm run fuzz:wire` runs more cases.
 const CASES = effort(200, 1_200)
@@ -23,6 +23,6 @@ test('every frame is a valid message or refused with a code', () => {
   assert.ok(fuzzDecode(CASES) > CASES / 4)
 })
 
-test('a node that gets random messages still writes and answers', () => fuzzNode(CASES))
+longTest('a node that gets random messages still writes and answers', () => fuzzNode(CASES))
 
 test('random certificates, revocations and join requests admit and exclude no node', () => fuzzAdmission(CASES))

@@ -7,7 +7,7 @@ import { redact } from '../../../src/safety/index.ts'
 import { understand } from '../../../src/resolve/understand.ts'
 import { fixtures, sharedSet, skipWithout } from '../../support/resolve-fixtures.ts'
 import { SCREEN, WRAPPINGS } from '../../support/wrappings.ts'
-import { effort } from '../../support/effort.ts'
+import { effort, longTest } from '../../support/effort.ts'
 
 const templateOf = (text: string): string | undefined => {
   const primary = parse(text).occurrences[0]
@@ -17,7 +17,7 @@ const templateOf = (text: string): string | undefined => {
 const all = fixtures().map(({ name, text }) => ({ name, text, template: templateOf(text) }))
 const wrappings = Object.entries({ ...WRAPPINGS, 'narrow screen': SCREEN })
 /** Of this many texts each wrapping gets one, and the next wrapping the next. */
-const EVERY = effort(20, 1)
+const EVERY = effort(40, 1)
 for (const [nth, [name, wrap]] of wrappings.entries()) {
   test(`${name}: the template fingerprint of 99.5 % stays as it is`, () => {
     const tried = all.filter((_, at) => at % EVERY === nth % EVERY)
@@ -38,7 +38,7 @@ test('a usage error is read above the summary of Gradle', () => {
 test('redaction does not change the template fingerprint', () => {
   const homes = ['/home/ana/work', '/Users/mike/dev', '/root/x']
   for (const [at, { name, text }] of all.entries()) {
-    for (const home of homes.filter((_, nth) => effort(nth === at % homes.length, true))) {
+    for (const home of homes.filter((_, nth) => effort(nth === at % (4 * homes.length), true))) {
       const moved = text.replaceAll('/srv/shop', home)
       assert.equal(templateOf(redact(moved).text), templateOf(moved), name)
     }
@@ -54,7 +54,7 @@ test('99.5 % of real errors keep their template fingerprint in all wrappings', s
   let checks = 0
   const changed = texts.flatMap(({ id, text }, at) => {
     const template = templateOf(text)
-    const every = effort(18, 6)
+    const every = effort(36, 6)
     const tried = wrappings.filter((_, nth) => nth % every === at % every)
     checks += tried.length
     return tried.filter(([, wrap]) => templateOf(wrap(text)) !== template).map(([name]) => `${id} in ${name}`)
@@ -94,6 +94,7 @@ test('never throws, on any characters', () => {
   )
 })
 
-test('the same text gives the same result', () => {
-  for (const { text } of all) assert.deepEqual(understand({ text }), understand({ text }))
+longTest('the same text gives the same result', () => {
+  // With an exit code, the second result does not come from the cache.
+  for (const { text } of all) assert.deepEqual(understand({ text, exitCode: 1 }), understand({ text, exitCode: 1 }))
 })

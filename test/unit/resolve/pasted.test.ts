@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { redactedOutput, showsError, understand } from '../../../src/resolve/index.ts'
 import { clean } from '../../../src/resolve/text/clean.ts'
+import { longTest } from '../../support/effort.ts'
 
 type Form = (text: string) => string
 const each =
@@ -226,7 +227,7 @@ test('only the traceback of a notebook is read and stored, even if its middle is
   }
 })
 
-test('a traceback of 8 MiB in a notebook does not overflow the stack', () => {
+longTest('a traceback of 8 MiB in a notebook does not overflow the stack', () => {
   assert.doesNotThrow(() => redactedOutput(JSON.stringify({ cells: [{ traceback: ['\n'.repeat(4_190_000)] }] })))
 })
 

@@ -62,7 +62,7 @@ suite('storage: damage found at opening', () => {
     assert.match(state.repaired ?? '', new RegExp(`${200 - lost} revisions were saved`))
   })
 
-  test('any single damaged page costs only the rows with a part in it', async (t) => {
+  longTest('any single damaged page costs only the rows with a part in it', async (t) => {
     const source = await damaged(t, () => {})
     const pages = sizeOf(source) / PAGE
     let repairs = 0

@@ -265,7 +265,7 @@ suite('search: the file', () => {
     assert.deepEqual(await again(t, file), { row: 20 })
   })
 
-  test('a garbage, truncated or torn file is rebuilt with the reason', async (t) => {
+  longTest('a garbage, truncated or torn file is rebuilt with the reason', async (t) => {
     const harms: ((file: string) => void)[] = [
       (file) => writeFileSync(file, 'nonsense '.repeat(2000)),
       (file) => overwrite(file, 0, Buffer.alloc(60, 'z')),
