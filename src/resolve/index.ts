@@ -1,5 +1,6 @@
 export { type Adapted, adapted, withoutOtherNames } from './adapt.ts'
-export { bareDocument, toDocument } from './search/document.ts'
+export { bareDocument, BUILT_IN, toDocument } from './search/document.ts'
+export { type CauseId, sameCause } from './match/causes.ts'
 export { clusters } from './match/drain.ts'
 export { type Environment, type Fit, fitOf, isFromWindows, isInRange, isVersion, platformsOf } from './match/fit.ts'
 export { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder, type Embedding } from './search/embedder.ts'

@@ -4,6 +4,7 @@ import { describedError } from './described.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
 import { type Assertion, assertionOf, fromHeading } from './match/assertion.ts'
+import { type Cause, causeOf, causeTerm } from './match/causes.ts'
 import { isGeneric } from './match/generic.ts'
 import { notesOf } from './match/notes.ts'
 import { peerOf } from './match/peer.ts'
@@ -77,6 +78,8 @@ export interface Detail {
   readonly thrower: Thrower | undefined
   /** Present if the error is a failed assertion of a test. */
   readonly assertion: Assertion | undefined
+  /** The common cause that the primary error states. */
+  readonly cause: Cause | undefined
   /** The client of a failed connection, see `peerOf`. */
   readonly peer: string | undefined
   /** The last exception of a chain in Python, as a problem of its own: people often share only that line. */
@@ -167,12 +170,15 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
         ],
   )
   const typed = isTyped(input) ? typedWords(context) : []
-  const terms = [...new Set([...all, ...typed.flatMap(({ others }) => others.flat())])].slice(0, QUERY_TERMS_MAX)
+  const ownLines = primary === null ? '' : linesAround(lines, primary, false, 0).join('\n')
+  const cause = primary === null || assertion ? undefined : causeOf(primary, ownLines)
+  const sought = [...(cause ? [causeTerm(cause)] : []), ...all, ...typed.flatMap(({ others }) => others.flat())]
+  const terms = [...new Set(sought)].slice(0, QUERY_TERMS_MAX)
   return {
     get query() {
-      const sought = new Set([...prints.keys(), ...guesses().flatMap((one) => one.primary?.fingerprints ?? [])])
+      const own = new Set([...prints.keys(), ...guesses().flatMap((one) => one.primary?.fingerprints ?? [])])
       return {
-        fingerprints: [...sought].slice(0, QUERY_FINGERPRINTS_MAX),
+        fingerprints: [...own].slice(0, QUERY_FINGERPRINTS_MAX),
         terms,
         typed: typed.map(({ word }) => word),
         limit: CANDIDATES,
@@ -186,7 +192,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
       prints,
       vague,
       excerpt,
-      ownLines: primary === null ? '' : linesAround(lines, primary, false, 0).join('\n'),
+      ownLines,
       context,
       hashes: hashesOf(all.slice(0, 200)),
       message,
@@ -196,6 +202,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
       statements: statementsBelow(lines, occurrences),
       thrower: primary === null ? undefined : throwerOf(lines, primary),
       assertion,
+      cause,
       peer: primary === null ? undefined : peerOf(lines, primary),
       outer: outer?.language === 'python' ? understand({ report: { ...outer, cause: undefined } }) : undefined,
       get guesses() {

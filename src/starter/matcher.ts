@@ -13,6 +13,7 @@ import {
   type Problem,
   rank,
   related,
+  sameCause,
   understand,
   unpackMeta,
   type CandidateScores,
@@ -22,7 +23,7 @@ import { type Find, finderOf } from './fixed-index.ts'
 import { generalFingerprints } from './general-fixes.ts'
 import { idOf, type Pack } from './pack.ts'
 import { hasKeywords, isBroad, isQuestion, preference, shareInTitle } from './questions.ts'
-import { onlySharesReason, statedReason } from './reasons.ts'
+import { FIX_BY_CAUSE, onlySharesReason, statedReason } from './reasons.ts'
 import { fittingRefusal } from './refusals.ts'
 import { caseOf, specialFinder } from './special-cases.ts'
 import { wordOrderSimilarity } from './word-order.ts'
@@ -56,6 +57,8 @@ const WORDING_CONFIDENCE = 0.6
 const TITLE_SHARE_MIN = 0.75
 /** Confidence of the general fix for a reason of the system, by where the text states it. */
 const BY_REASON = { cause: KNOWN_MIN, message: 0.7, nearby: 0.45 }
+/** Confidence of the general fix for a common cause. */
+const BY_CAUSE = 0.6
 const CANDIDATES = 32
 /** Candidates for a question of one or two words. */
 const BROAD_CANDIDATES = 120
@@ -89,7 +92,7 @@ export class Matcher {
 
   /** Returns the matching fixes, best first; each once, by the closest of its errors. */
   matches(problem: Problem): readonly Match[] {
-    const found = this.#matches(problem)
+    const found = this.#withCause(problem, this.#matches(problem))
     if (found.length > 0 || problem.detail.program.name === '' || !hasKeywords(problem)) return found
     // Agents also send the command with a typed question. It may be output, so a title must have its words.
     const typed = { ...problem, detail: { ...problem.detail, program: { name: '', isStandalone: false } } }
@@ -199,6 +202,18 @@ export class Matcher {
       ...closer,
       { item: id, row: 0, level: 'near', confidence, band, why: ['same reason'], differs: [] },
       ...rest,
+    ]
+  }
+
+  /** Adds the general fix for the error's cause, unless a fix is likely. */
+  #withCause({ detail: { cause } }: Problem, matches: readonly Match[]): readonly Match[] {
+    const fix = cause && FIX_BY_CAUSE[cause.id]
+    if (!cause || !fix || matches.some(({ confidence }) => confidence >= BY_CAUSE)) return matches
+    const item = idOf(fix)
+    if (!this.#items.has(item)) return matches
+    return [
+      { item, row: 0, level: 'near', confidence: BY_CAUSE, band: 'similar', why: [sameCause(cause)], differs: [] },
+      ...matches.filter((one) => one.item !== item),
     ]
   }
 

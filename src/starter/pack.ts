@@ -1,9 +1,9 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { z } from 'zod'
-import { type ItemId, itemId, nodeId, readJson, sha256, shortHash, SwarmError } from '../common/index.ts'
+import { type ItemId, itemId, readJson, sha256, shortHash, SwarmError } from '../common/index.ts'
 import { Item } from '../knowledge/index.ts'
-import { toDocument } from '../resolve/index.ts'
+import { BUILT_IN, toDocument } from '../resolve/index.ts'
 import { commandOf } from './commands.ts'
 import { type FixedIndex, fixedIndexOf } from './fixed-index.ts'
 import { generalFixes } from './general-fixes.ts'
@@ -75,7 +75,7 @@ export interface Pack {
   readonly phrases: readonly (readonly [id: ItemId, phrase: string])[]
 }
 
-const PROVENANCE: Item['provenance'] = { node: nodeId('mcp-swarm'), source: 'import', at: 0 }
+const PROVENANCE: Item['provenance'] = { node: BUILT_IN, source: 'import', at: 0 }
 /** Set by the build: the hash of the generated file. */
 declare const STARTER_SHA256: string | undefined
 

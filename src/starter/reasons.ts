@@ -1,4 +1,4 @@
-import { isHowTo, type Problem } from '../resolve/index.ts'
+import { type CauseId, isHowTo, type Problem } from '../resolve/index.ts'
 
 /* Each program has its own words around a reason of the system, such as "Address already in use". */
 
@@ -70,6 +70,23 @@ export const REASONS: readonly Reason[] = [
     knownWith: ALWAYS,
   },
 ]
+
+/** The general fix for other common causes, which programs put in words of their own. */
+export const FIX_BY_CAUSE: Partial<Record<CauseId, string>> = {
+  architecture: 'sh-exec-format',
+  comma: 'node-json-property-name',
+  crlf: 'sh-carriage-return',
+  executable: 'permission-denied-script',
+  gzip: 'tar-gzip',
+  hostkey: 'git-host-key',
+  html: 'node-json-html',
+  library: 'shared-library',
+  plain: 'py-wrong-version-ssl',
+  rate: 'api-rate-limit',
+  redirects: 'http-redirect-loop',
+  unauthorized: 'http-401',
+  untrusted: 'tls-untrusted',
+}
 
 /** Words of a test that only quotes a reason. */
 const QUOTES = /assert|\b(?:expect(?:ed|s)?|want(?:ed)?|should)\b|[✓✔]/i

@@ -6,6 +6,7 @@ import { sampleHash } from '../search/confirmed-sample.ts'
 import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
+import { compareCauses } from './causes.ts'
 import { isGeneric } from './generic.ts'
 import { differ, haveSameReason, leavesCauseOpen, lookAlikeTest, renamedTest } from './look-alike.ts'
 import {
@@ -56,6 +57,8 @@ export interface Comparison {
   readonly isConfirmed: boolean
   /** The item is reported to fail for this message with these names. */
   readonly hasFailed: boolean
+  /** Another message states the same common cause: see `causes.ts`. */
+  readonly byCause: ReturnType<typeof compareCauses>
   /** The fix may hold for only one system. */
   readonly namesSystem: boolean
   /** The fix may be for another problem: see `look-alike.ts`. */
@@ -187,6 +190,10 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     isUnlike: match.alike === 0 && differ(primary?.type, variant.type) && variant.tool === primary?.tool,
     isConfirmed: match.isConfirmed,
     hasFailed: item.hasFailed,
+    byCause:
+      meta.shown && match.isSample && !match.isSameTemplate && !item.hasFailed
+        ? compareCauses(question.detail, meta.shown)
+        : undefined,
     namesSystem: meta.namesSystem === true,
     isLookAlike: match.isLookAlike,
     bound: meta.shown?.bound ?? [],

@@ -91,5 +91,15 @@ function judge(comparison: Comparison): Pick<ScoredCandidate, 'confidence' | 'we
   const least = isQuoted && features.codeConflict + features.commandConflict === 0 ? QUOTED_CONFIDENCE : 0
   const confidence = Math.max((1 / (1 + Math.exp(-sum))) * (isLookAlike ? LOOK_ALIKE_FACTOR : 1), least)
   const mayBeKnown = isSample ? !isAboutOtherLine : features.template + features.exact + features.code > 0
-  return { weights, confidence: mayBeKnown ? confidence : Math.min(confidence, LEXICAL_MAX) }
+  return { weights, confidence: withCause(mayBeKnown ? confidence : Math.min(confidence, LEXICAL_MAX), comparison) }
+}
+
+/** Least confidence of a fix for the same common cause, and of one that also has the same subject. */
+const BY_CAUSE = { possible: 0.4, same: 0.9 }
+
+/** Raises the confidence of a fix for the same cause. Several of them keep their order. */
+function withCause(confidence: number, { byCause }: Comparison): number {
+  if (byCause === undefined) return confidence
+  const [least, most] = [BY_CAUSE[byCause], byCause === 'same' ? 1 : LEXICAL_MAX]
+  return Math.max(confidence, least + (most - least) * confidence)
 }

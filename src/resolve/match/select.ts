@@ -51,6 +51,7 @@ const hasCloseMessage = ({ features, isLookAlike, isSample }: Comparison): boole
 function isShown({ best, candidate, confidence }: ScoredCandidate): boolean {
   const { isUnlike, levels, features } = best
   if (candidate.score <= 0 && levels.size === 0) return false
+  if (best.byCause) return true
   if (best.sharesOnlyContext || (best.isLongNote && !best.standsOut)) return false
   if (confidence < CHANCE_CONFIDENCE_MIN && isChanceMatch(best)) return false
   if (confidence >= POSSIBLE_MIN || (hasCloseMessage(best) && confidence >= CLOSE_CONFIDENCE_MIN)) return true
@@ -122,8 +123,9 @@ function withoutRemote(shown: readonly ScoredCandidate[]): readonly ScoredCandid
 export const wordsOf = ({ meta }: Candidate): ReadonlySet<number> => new Set(unpackWords(unpackMeta(meta).words))
 
 /** Returns whether more than some shared words speak for an item. */
-export const isIdentified = ({ features, isConfirmed, isQuoted, isSample, levels }: Comparison): boolean =>
+export const isIdentified = ({ byCause, features, isConfirmed, isQuoted, isSample, levels }: Comparison): boolean =>
   levels.size > 0 ||
+  byCause !== undefined ||
   isQuoted ||
   isConfirmed ||
   features.meaning >= MEANING_MIN ||

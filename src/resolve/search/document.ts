@@ -1,9 +1,10 @@
-import { type ItemId, type NodeId, distinctTerms, terms, withBigrams } from '../../common/index.ts'
+import { type ItemId, type NodeId, distinctTerms, nodeId, terms, withBigrams } from '../../common/index.ts'
 import { type Item, proseOf } from '../../knowledge/index.ts'
 import { type Code, normalCode } from '../codes.ts'
 import { fingerprints, levelOf } from '../fingerprint.ts'
 import { COLUMN_TERMS_MAX, TEXT_CHARS_MAX } from '../limits.ts'
 import { mask } from '../mask.ts'
+import { causeTerm } from '../match/causes.ts'
 import { namesSystem } from '../match/fit.ts'
 import { isAboutAnyPlace } from '../match/look-alike.ts'
 import { fileName, MISSING, namesChecksum } from '../match/names.ts'
@@ -26,6 +27,9 @@ import {
 import { facetsOf } from './facets.ts'
 import { type Variant, packMeta, type Shown } from './meta.ts'
 import type { SearchDocument } from './search.ts'
+
+/** The author of the built-in fixes. */
+export const BUILT_IN = nodeId('mcp-swarm')
 
 const MESSAGE_WORDS_MAX = 80
 const ITEM_WORDS_MAX = 300
@@ -66,7 +70,9 @@ export function toDocument(
   ]
   const prose = joined([...subject, ...remedy])
   const others = reported.map(textOf)
-  const parsed = primary ? [primary.message, primary.type, primary.code] : []
+  // Built-in fixes are each for one tool, and are not found by their cause.
+  const cause = error.sample && item.provenance.node !== BUILT_IN ? detail.cause : undefined
+  const parsed = primary ? [cause && causeTerm(cause), primary.message, primary.type, primary.code] : []
   const hasOtherWordings = [primary?.message ?? '', ...others].some((one) => otherSystemsOf(one).length > 0)
   return {
     item: id,
@@ -87,7 +93,7 @@ export function toDocument(
       namesSystem: (hasOtherWordings && namesSystem(item)) || undefined,
       sections: advice === '' ? undefined : packSections(title, advice),
       failed: failed.length === 0 ? undefined : otherErrors(failures, own),
-      ...(error.sample ? { shown: shownOf(item, detail) } : {}),
+      ...(error.sample ? { shown: { ...shownOf(item, detail), cause } } : {}),
     }),
     facets: facetsOf(item, {
       author,

@@ -1,6 +1,7 @@
 import { FINGERPRINT_VERSION } from '../fingerprint.ts'
 import { META_BYTES_MAX } from '../limits.ts'
 import type { Assertion } from '../match/assertion.ts'
+import type { Cause } from '../match/causes.ts'
 import type { Param } from '../occurrence.ts'
 import type { Thrower } from '../parse/place.ts'
 
@@ -45,6 +46,7 @@ export interface Shown {
   readonly statements?: readonly (readonly [place: string, words: string])[] | undefined
   readonly thrower?: Thrower | undefined
   readonly assertion?: Assertion | undefined
+  readonly cause?: Cause | undefined
   /**
    * Marks a fix that may apply only to the file that threw its error. `edit`: a patch of source code. `seen`:
    * captured commands, which no person has reviewed.
@@ -73,7 +75,7 @@ export interface Shown {
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.81`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.82`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import type { Fix } from '../../../src/engine/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
 import { idOf } from '../../../src/starter/pack.ts'
-import { REASONS } from '../../../src/starter/reasons.ts'
+import { FIX_BY_CAUSE, REASONS } from '../../../src/starter/reasons.ts'
 import { entries, starter } from '../../support/built-in.ts'
 
 const fixesOf = (text: string): readonly Fix[] => starter.answer(understand({ text }), 3).fixes
@@ -14,7 +14,8 @@ function assertFirst(band: Fix['band'], id: string, text: string): void {
 }
 
 test('each reason of the system has a fix', () => {
-  for (const { fix } of REASONS) assert.ok(starter.item(idOf(fix)), fix)
+  for (const fix of [...REASONS.map((one) => one.fix), ...Object.values(FIX_BY_CAUSE)])
+    assert.ok(starter.item(idOf(fix)), fix)
 })
 
 test('a reason with one cause has a known fix, whichever program states it', () => {

@@ -1,0 +1,243 @@
+import { prefilter } from '../../common/index.ts'
+import type { Occurrence } from '../occurrence.ts'
+import { fileName } from './names.ts'
+import { unreachedPort } from './numbers.ts'
+
+/*
+ * Programs may have no word in common for one cause: "spawn flatc ENOENT" and "flatc: command not found". This list has
+ * the causes that lie outside the program, so that one fix may help whichever program failed.
+ */
+
+/** A common cause of an error, and what it is about. */
+export interface Cause {
+  readonly id: CauseId
+  /** The program, library, variable, host or port, if the message has it. */
+  readonly subject?: string | undefined
+}
+
+interface Wordings {
+  /** The cause in plain words. */
+  readonly is: string
+  /** Patterns for the type, code and message of an error. The first group that matches is the subject. */
+  readonly says: readonly RegExp[]
+  /** Each pattern has a subject, which identifies the problem. */
+  readonly isNamed?: true
+}
+
+const CAUSES = {
+  command: {
+    is: 'the command is not found',
+    isNamed: true,
+    says: [
+      /command not found: '([\w.+-]{1,60})'$/,
+      /\bspawn(?:Sync)? ([\w.+-]{1,60}) ENOENT/,
+      /exec: "([\w.+-]{1,60})": executable file not found/,
+      /Cannot run program "([\w.+-]{1,60})".{0,300}error[=:] ?2\b/,
+      /^(?:env|subprocess) .{0,60}(?:['‘]([\w.+-]{1,60})['’]: No such file|No such file or directory(?:: '| - )([\w.+-]{1,60})'?$)/,
+    ],
+  },
+  executable: {
+    is: 'the file is not executable',
+    isNamed: true,
+    says: [
+      /\bspawn(?:Sync)? (\S{1,300}) EACCES/,
+      /fork\/exec (\S{1,300}): permission denied/,
+      /Cannot run program "(\S{1,300})".{0,300}error[=:] ?13\b/,
+      /^(?:bash|make) (\.\/\S{1,300}): Permission denied$/,
+      /^subprocess .{0,60}Permission denied(?:: '| - )([^\s']{1,300})'?$/,
+    ],
+  },
+  library: {
+    is: 'the shared library is not found',
+    isNamed: true,
+    says: [
+      /\b(lib[\w.+-]{1,60}): cannot open shared object file/,
+      /Error loading shared library (lib[\w.+-]{1,60}): No such file/,
+    ],
+  },
+  variable: {
+    is: 'the environment variable is not set',
+    isNamed: true,
+    says: [
+      /\b([A-Z][A-Z\d]{0,30}_\w{1,60})['"`]?:? (?:unbound variable|(?:[Ee]nvironment variable |env var )?(?:is )?(?:not set|not defined in the environment|must be set))/,
+      /[Ee]nv(?:ironment)? var(?:iable)?s?(?: not found| not set)?:? ['"`]?([A-Z][A-Z\d]{0,30}_\w{1,60})\b/,
+      /\bKeyError (?:key not found: )?['"]([A-Z][A-Z\d]{0,30}_[A-Z\d_]{1,60})['"]$/,
+    ],
+  },
+  architecture: {
+    is: 'the program is for another processor',
+    says: [/exec format error|\bENOEXEC\b|cannot execute binary file|bad CPU type/i],
+  },
+  crlf: { is: 'the script has Windows line endings', says: [/\\r['’"]|\^M\b/] },
+  space: { is: 'the disk is full', says: [/no space left on device|not enough space on the disk|disk is full/i] },
+  files: { is: 'too many files are open', says: [/too many open files|\bEMFILE\b/i] },
+  readonly: { is: 'the file system is read-only', says: [/read-only file ?system|\bEROFS\b/i] },
+  port: {
+    is: 'the port is in use',
+    says: [
+      /address (?:already )?in use|\bEADDRINUSE\b|port (?:\d{2,5} )?(?:is|was) (?:already )?(?:in use|allocated)/i,
+    ],
+  },
+  refused: {
+    is: 'the connection is refused',
+    says: [
+      /connection refused|\bECONNREFUSED\b|actively refused|(?:Can|Could)(?:n?'t| ?not) connect to (?:\w{1,12} ){0,2}server/i,
+    ],
+  },
+  host: {
+    is: 'the host name is not found',
+    says: [
+      /\b(?:ENOTFOUND|EAI_AGAIN|UnknownHostException|lookup|resolve host(?:name| address)?:?|translate host name|server host|getaddrinfo for) ['"‘]?([a-z][\w.-]{1,100})/,
+      /name or service not known|failure in name resolution|nodename nor servname|no such host\b/i,
+    ],
+  },
+  plain: {
+    is: 'the port does not speak TLS',
+    says: [
+      /wrong.version.number|HTTP response to HTTPS client|unrecognized SSL message|not look like a TLS handshake|not an SSL\/TLS record|packet length too long|unexpected TLS packet/i,
+    ],
+  },
+  unencrypted: {
+    is: 'the database has TLS turned off',
+    says: [/server does(?: not|n't) support (?:SSL|TLS|secure connection)|(?:SSL|TLS) is not enabled on the server/i],
+  },
+  expired: {
+    is: 'the certificate has expired',
+    says: [/cert(?:ificate)?(?:.has)?.?expired|validity check failed/i],
+  },
+  mismatch: {
+    is: 'the certificate is for another host',
+    says: [
+      /hostname.{0,100}(?:mismatch|(?:not|n't) match)|ALTNAME_INVALID|certificate is (?:not )?valid for|no (?:subject )?alternative (?:\w{1,12} ){0,2}names?\b|IP address mismatch|contain any IP SANs|owner does not match hostname/i,
+    ],
+  },
+  untrusted: {
+    is: 'the certificate is not trusted',
+    says: [
+      /self.signed.cert|unable to get (?:local )?issuer|unable to verify the first certificate|PKIX path building|unable to find valid certification path|signed by unknown authority|UnknownIssuer/i,
+    ],
+  },
+  hostkey: {
+    is: 'the host key has changed',
+    says: [
+      /host identification has changed|BadHostKey|HostKeyMismatch|HostKey has been changed|knownhosts: key mismatch/i,
+    ],
+  },
+  unauthorized: {
+    is: 'the request is not authorized (401)',
+    says: [/\b401:? \(?Unauthorized|\b(?:status|code|error|HTTP)[ :=]{1,3}401\b|\b401 Client Error/i],
+  },
+  rate: {
+    is: 'the server limits the rate of requests (429)',
+    says: [/too ?many ?requests|\b(?:status|code|error|HTTP)[ :=]{1,3}429\b/i],
+  },
+  large: {
+    is: 'the request is too large (413)',
+    says: [/(?:entity|payload|content) ?too ?large|\b(?:status|code|error|HTTP)[ :=]{1,3}413\b/i],
+  },
+  redirects: {
+    is: 'the redirects do not end',
+    says: [
+      /too.?many.?redirect|redirected too many|(?:maximum|exceeded|stopped after) .{0,20}redirect|redirect(?:ions| count) exceeded|infinite loop.{0,100}30x/i,
+    ],
+  },
+  encoding: {
+    is: 'the text is not UTF-8',
+    says: [
+      /'utf-8' codec can't decode|invalid byte sequence (?:in|for encoding) "?UTF-?8|not (?:contain )?valid (?:for encoding )?UTF-?8|(?:invalid|malformed|illegal) UTF-?8|MalformedInputException/i,
+    ],
+  },
+  bom: {
+    is: 'the file begins with a byte order mark',
+    says: [/UTF-8 BOM|byte.order.mark|\\ufeff|character 'ï'|\\xEF\\xBB\\xBF|code 65279/i],
+  },
+  comma: {
+    is: 'JSON lacks a key, as after a trailing comma',
+    says: [
+      /Expected double-quoted property name|Expecting property name enclosed in double quotes|beginning of object key string|Expected another key-value pair|double-quote to start field name|trailing comma/i,
+    ],
+  },
+  html: {
+    is: 'HTML is read as JSON',
+    says: [
+      /Unexpected (?:token|character) \(?'?<'?(?:,| in JSON| \(code)|invalid character '<' looking|unexpected (?:token at|character:) '<(?:!doctype|html)/i,
+    ],
+  },
+  gzip: {
+    is: 'the data is not in gzip format',
+    says: [/not in gzip format|not a gzipped file|gzip: invalid header|incorrect header check|invalid gzip header/i],
+  },
+  conflict: {
+    is: 'a file has the markers of a merge conflict',
+    says: [/conflict marker|<<<<<<< |\bEJSONPARSE.{0,200}<<<|Merge conflict detected|token ['"`]?<<<?['"`]?$/i],
+  },
+  lockfile: {
+    is: 'the lockfile is out of date',
+    says: [
+      /lock ?file needs to be updated|can only install packages when your|OUTDATED_LOCKFILE|lockfile would have been modified|lockfile had changes|--locked was (?:passed|provided)|changed significantly since poetry\.lock/i,
+    ],
+  },
+  engine: {
+    is: 'the project needs another version of Node.js',
+    says: [/engine "node" is incompatible|UNSUPPORTED_ENGINE|\bEBADENGINE\b/],
+  },
+  integrity: {
+    is: 'a download has another checksum',
+    says: [
+      /\bEINTEGRITY\b|TARBALL_INTEGRITY|integrity check(?:sum)? failed|checksum mismatch|do not match the hashes/i,
+    ],
+  },
+} as const satisfies Record<string, Wordings>
+
+export type CauseId = keyof typeof CAUSES
+
+const wordingsOf = (id: CauseId): Wordings => CAUSES[id]
+const patternsFor = prefilter(
+  (Object.keys(CAUSES) as CauseId[]).flatMap((id) => CAUSES[id].says.map((says) => ({ id, says }))),
+  ({ says }) => says,
+)
+
+/** Frames that show that Python or Ruby started a program: their message is the same for any missing file. */
+const STARTS_PROGRAM = /\bin _execute_child\b|:in [`'](?:Kernel[#.]|Process\.|IO\.)?(?:system|spawn|exec|popen|`)'/
+const MESSAGE_CHARS_MAX = 600
+
+/** Returns the common cause that an error states, if any. `ownLines`: the error as it was printed. */
+export function causeOf(error: Occurrence, ownLines: string): Cause | undefined {
+  const source = STARTS_PROGRAM.test(ownLines) ? 'subprocess' : error.tool
+  const text = [source, error.code, error.type, error.message.slice(0, MESSAGE_CHARS_MAX)].filter(Boolean).join(' ')
+  for (const { id, says } of patternsFor(text)) {
+    const found = says.exec(text)
+    if (!found) continue
+    const named = found.slice(1).find(Boolean)
+    const port = id === 'port' ? error.params.find(({ kind }) => kind === 'port')?.value : unreachedPort(error)
+    return { id, subject: named === undefined ? port : fileName(named) }
+  }
+  return undefined
+}
+
+/** Returns the search term that all errors with a cause share. */
+export const causeTerm = ({ id }: Cause): string => `${id}cause`
+
+/** Returns the reason why a fix for this cause matches. */
+export const sameCause = ({ id }: Cause): string => `same cause: ${wordingsOf(id).is}`
+
+/** Programs that are mostly installed. Starting one fails for other reasons, such as a missing working folder. */
+const INSTALLED = /^(?:sh|bash|cmd(?:\.exe)?|git|node|npm|npx|pnpm|yarn|python3?)$/
+
+/** The cause of an error, its client if it is a failed connection, and the kind of its fix. */
+interface Stated {
+  readonly cause?: Cause | undefined
+  readonly peer?: string | undefined
+  readonly fix?: string | undefined
+}
+
+const agree = (a?: string, b?: string): boolean => a === undefined || b === undefined || a === b
+
+/** Returns `same` if an error and that of a fix are one problem, and `possible` if they only have one cause. */
+export function compareCauses({ cause, peer }: Stated, theirs: Stated): 'same' | 'possible' | undefined {
+  if (!cause || cause.id !== theirs.cause?.id) return undefined
+  if (!agree(cause.subject, theirs.cause.subject) || !agree(peer, theirs.peer)) return undefined
+  // A patch of source code is for one program.
+  const isSame = wordingsOf(cause.id).isNamed && theirs.fix !== 'edit' && !INSTALLED.test(cause.subject ?? '')
+  return isSame ? 'same' : 'possible'
+}
