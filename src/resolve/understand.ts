@@ -4,7 +4,7 @@ import { describedError } from './described.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
 import { type Assertion, assertionOf, fromHeading } from './match/assertion.ts'
-import { type Cause, causeOf, causeTerm } from './match/causes.ts'
+import { type Cause, causeOf, causeTerms } from './match/causes.ts'
 import { isGeneric } from './match/generic.ts'
 import { notesOf } from './match/notes.ts'
 import { peerOf } from './match/peer.ts'
@@ -171,14 +171,14 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
   )
   const typed = isTyped(input) ? typedWords(context) : []
   const ownLines = primary === null ? '' : linesAround(lines, primary, false, 0).join('\n')
-  const cause = primary === null || assertion ? undefined : causeOf(primary, ownLines)
-  const sought = [...(cause ? [causeTerm(cause)] : []), ...all, ...typed.flatMap(({ others }) => others.flat())]
-  const terms = [...new Set(sought)].slice(0, QUERY_TERMS_MAX)
+  const cause = assertion ? undefined : causeOf(primary, ownLines)
+  const words = [...causeTerms(cause), ...all, ...typed.flatMap(({ others }) => others.flat())]
+  const terms = [...new Set(words)].slice(0, QUERY_TERMS_MAX)
   return {
     get query() {
-      const own = new Set([...prints.keys(), ...guesses().flatMap((one) => one.primary?.fingerprints ?? [])])
+      const sought = new Set([...prints.keys(), ...guesses().flatMap((one) => one.primary?.fingerprints ?? [])])
       return {
-        fingerprints: [...own].slice(0, QUERY_FINGERPRINTS_MAX),
+        fingerprints: [...sought].slice(0, QUERY_FINGERPRINTS_MAX),
         terms,
         typed: typed.map(({ word }) => word),
         limit: CANDIDATES,

@@ -202,7 +202,8 @@ const STARTS_PROGRAM = /\bin _execute_child\b|:in [`'](?:Kernel[#.]|Process\.|IO
 const MESSAGE_CHARS_MAX = 600
 
 /** Returns the common cause that an error states, if any. `ownLines`: the error as it was printed. */
-export function causeOf(error: Occurrence, ownLines: string): Cause | undefined {
+export function causeOf(error: Occurrence | null, ownLines: string): Cause | undefined {
+  if (error === null) return undefined
   const source = STARTS_PROGRAM.test(ownLines) ? 'subprocess' : error.tool
   const text = [source, error.code, error.type, error.message.slice(0, MESSAGE_CHARS_MAX)].filter(Boolean).join(' ')
   for (const { id, says } of patternsFor(text)) {
@@ -215,8 +216,8 @@ export function causeOf(error: Occurrence, ownLines: string): Cause | undefined 
   return undefined
 }
 
-/** Returns the search term that all errors with a cause share. */
-export const causeTerm = ({ id }: Cause): string => `${id}cause`
+/** Returns the search term that all errors with this cause share; none without a cause. */
+export const causeTerms = (cause: Cause | undefined): readonly string[] => (cause ? [`${cause.id}cause`] : [])
 
 /** Returns the reason why a fix for this cause matches. */
 export const sameCause = ({ id }: Cause): string => `same cause: ${wordingsOf(id).is}`
