@@ -36,7 +36,7 @@ interface Section {
 }
 
 /** Version of the rules that turn a page into items. Raise it when an unchanged page gives other texts. */
-const READER = 3
+const READER = 4
 
 /** Earlier texts that are remembered for a section. */
 const EARLIER_MAX = 64

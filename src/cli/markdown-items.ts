@@ -72,7 +72,7 @@ export function itemsOfPage(name: string, page: string, folder = ''): readonly P
     const guide = fix || at < guideEnd ? undefined : guideAt(parts, at, title, context)
     if (guide) guideEnd = at + guide.length
     const items = [
-      ...(fix ? [withWarnings(fix, context.warnings, title)] : []),
+      ...(fix ? [fix, ...otherFixesOf(part, fix)] : []).map((one) => withWarnings(one, context.warnings, title)),
       ...(guide ? [guide.item] : []),
       ...rowsOf(part, context, title),
     ]
@@ -297,8 +297,15 @@ const CONDITION = /\b(?:if|unless)\b[^.!?]{0,200}$/i
 /** A longer block is the whole error, which an answer need not repeat. */
 const CONDITION_CHARS_MAX = 200
 
-/** Returns the error that a section quotes before its advice, and the blocks of the advice. */
-function problemOf(section: Section): { readonly error: string | undefined; readonly advice: readonly Block[] } {
+interface Problem {
+  readonly error: string | undefined
+  /** Further errors that have the same advice. */
+  readonly others?: readonly string[]
+  readonly advice: readonly Block[]
+}
+
+/** Returns the errors that a section quotes before its advice, and the blocks of the advice. */
+function problemOf(section: Section): Problem {
   const { heading } = section
   const blocks = section.blocks.slice(1)
   // In other sections, commands and examples have words such as "error" too.
@@ -307,7 +314,7 @@ function problemOf(section: Section): { readonly error: string | undefined; read
   const headed = errorInHeading(heading, isProblem)
   let error: string | undefined
   let before: Block = { text: '', start: 0 }
-  for (const block of blocks) {
+  for (const [at, block] of blocks.entries()) {
     if (ADVICE.test(block.text) && !block.code) break
     const isAside = ENTRY.test(block.text) || block.start - (blocks[0]?.start ?? 0) > LEAD_CHARS_MAX
     if ((isAside && !isProblem && !FAILURE.test(heading)) || (hasTable && block.text.startsWith('|'))) continue
@@ -317,10 +324,51 @@ function problemOf(section: Section): { readonly error: string | undefined; read
     const isCondition = error !== undefined && CONDITION.test(before.text)
     if (error && isCondition && headed && !isAbout(error, headed)) return { error: headed, advice: blocks }
     const stays = !block.code || (isCondition && block.text.length <= CONDITION_CHARS_MAX)
-    if (error) return { error, advice: stays ? blocks : blocks.filter((one) => one !== block && one !== label) }
+    if (error) {
+      const { errors: others, length } = errorsAfter(error, block, blocks.slice(at + 1))
+      const dropped = new Set(stays ? [] : [label, ...blocks.slice(at, at + 1 + length)])
+      return { error, others, advice: blocks.filter((one) => !dropped.has(one)) }
+    }
     if (block.text.trim() !== '') before = block
   }
-  return { error: error || headed, advice: blocks }
+  return { error: error || headed, others: headed ? alternativesIn(heading, headed) : [], advice: blocks }
+}
+
+/** The next quote of a list in one line: "`A` or `B`", "`A`<br>`B`". */
+const NEXT_QUOTE = /(?:,? or |, | ?\/ ?| ?(?:<br ?\/?> ?)+)(`[^`]+`|"[^"]+")/gy
+
+/** Returns the messages that a line quotes as alternatives to its `first`. */
+const alternativesIn = (line: string, first: string): readonly string[] =>
+  [...line.slice(line.indexOf(first) + first.length + 1).matchAll(NEXT_QUOTE)]
+    .map(([, quote = '']) => quote.slice(1, -1))
+    .filter((text) => ERROR_LINE.test(text) || (isMessage(text) && SPECIFIC.test(text)))
+
+/** An entry of a list that is only a quote. */
+const QUOTED_ENTRY = /^[-*+] +`([^`]+)`[.,;]?(?: or)?\s*$/
+
+/** Returns the errors that follow one in its block, or below it in the same form, and how many `blocks` they take. */
+function errorsAfter(
+  message: string,
+  first: Block,
+  blocks: readonly Block[],
+): { errors: readonly string[]; length: number } {
+  const errors = first.code ? [] : [...alternativesIn(first.text, message)]
+  let length = 0
+  for (const [at, { code, text }] of blocks.entries()) {
+    if (!code && /^\W*(?:or\W*)?$/i.test(text)) continue
+    const between = blocks.slice(length, at)
+    const printed = first.code && code && OUTPUT.has(code.language) ? code.text : undefined
+    const entry = QUOTED_ENTRY.test(first.text) ? QUOTED_ENTRY.exec(text)?.[1] : undefined
+    // Lines of one quotation are one error.
+    const isQuotation = between.length > 0 && [first.text, text].every((one) => one.startsWith('>'))
+    const error = printed ?? entry ?? (isQuotation ? text.slice(1).trim() : '')
+    // The next code block is often the command that helps.
+    const isListed = entry !== undefined || between.some((one) => /or/i.test(one.text))
+    if (!ERROR_LINE.test(error) && !SYSTEM_LINE.test(error) && !(isListed && isMessage(error))) break
+    errors.push(error)
+    length = at + 1
+  }
+  return { errors, length }
 }
 
 /** Returns whether a text has most words of a message. */
@@ -355,6 +403,16 @@ function fixOf(section: Section): PageFix | undefined {
   return { kind: 'fix', title: heading.slice(0, ITEM_LIMITS.titleMax), error, action }
 }
 
+/** Returns a fix for each further error of a section. Its title is another, because the next import finds an item by it. */
+const otherFixesOf = (section: Section, fix: PageFix): readonly PageFix[] =>
+  [...new Set(problemOf(section).others)]
+    .filter((error) => error !== fix.error)
+    .map((error) => {
+      const [line = ''] = error.split('\n').filter(isMessage)
+      const title = fix.title.includes(error) ? error : `${fix.title}: ${line || error}`.replaceAll(/\s+/g, ' ')
+      return { ...fix, title: title.slice(0, ITEM_LIMITS.titleMax), error }
+    })
+
 const ERROR_COLUMN = /^\W*(?:error(?: message)?|message|symptom|problem|issue)s?\W*$/i
 const REMARK_COLUMN = /^\W*(?:note|warning|caution|comment|remark|risk|condition|environment|only|applies|when)/i
 const CODE_COLUMN = /^\W*(?:error )?code\W*$/i
@@ -367,7 +425,7 @@ const CODED = /^[A-Z][A-Z_-]*\d{3,}\W+\w/
 /** Returns a fix for each row with an error message or code, of tables with a column of errors and columns of advice. */
 function fixesInTables(blocks: readonly Block[]): readonly PageFix[] {
   let head: readonly string[] | undefined
-  return blocks.flatMap(({ text }): PageFix | [] => {
+  return blocks.flatMap(({ text }): readonly PageFix[] => {
     const cells = /^\|(.*)\| *$/
       .exec(text)?.[1]
       ?.split(/(?<!\\)\|/)
@@ -385,6 +443,7 @@ function fixesInTables(blocks: readonly Block[]): readonly PageFix[] {
     )
     const action = [...advice, ...remarks].join('\n\n')
     if (!error || advice.length === 0 || action.length > ITEM_LIMITS.actionMax) return []
-    return { kind: 'fix', title: error.slice(0, ITEM_LIMITS.titleMax), error, action }
+    const errors = [error, ...(error === quoted ? alternativesIn(cell, quoted) : [])]
+    return errors.map((one) => ({ kind: 'fix', title: one.slice(0, ITEM_LIMITS.titleMax), error: one, action }))
   })
 }

@@ -563,3 +563,33 @@ test('the heading of another problem is no part of the one before', () => {
 test('an empty code block does not hide the error in the heading', () => {
   assert.deepEqual(errorsOf(`## \`${KEY}\`\nError:\n${fenced('')}\nSolution: Renew it.`), [KEY])
 })
+
+test('each error that is listed with another gets the advice', () => {
+  const [a, b] = ['SeedError: fixture tenant missing', 'QueueError: channel closed by broker']
+  const pages = [
+    `## Seed errors\n${fenced(a)}\n\nor\n\n${fenced(b)}\nRenew it.`,
+    `## Seed errors\n- \`${a}\`\n- \`${b}\`\n\nRenew it.`,
+    `## Seed errors\n> ${a}\n\n> ${b}\n\nRenew it.`,
+    `## Seed errors\nIf you get \`${a}\` or \`${b}\`, renew it.`,
+    `## \`${a}\` or \`${b}\`\nRenew it.`,
+    `| Error | Fix |\n|---|---|\n| \`${a}\`<br>\`${b}\` | Renew it. |`,
+  ]
+  for (const page of pages) {
+    const fixes = itemsOfPage('help', page).filter((item) => item.kind === 'fix')
+    assert.deepEqual(
+      fixes.map(({ action, error }) => [error, /renew it\.$/i.test(action)]),
+      [
+        [a, true],
+        [b, true],
+      ],
+      page,
+    )
+    assert.notEqual(fixes[0]?.title, fixes[1]?.title)
+  }
+})
+
+test('a command below an error, or an error with advice of its own, is not a further error', () => {
+  const command = fenced('pool reset --failed jobs now', 'sh')
+  assert.deepEqual(fixesOf('help', `## Key errors\n${fenced(KEY)}\n${command}`), [[KEY, command]])
+  assert.deepEqual(errorsOf(`## Key errors\n- \`${KEY}\`: renew it\n- \`${MIRROR}\`: wait`), [KEY])
+})
