@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { joinLines, RecentMap, sha256, TEST_AGENT } from '../common/index.ts'
 import {
@@ -11,7 +12,7 @@ import {
   environmentOf,
   exitCodeIn,
   hookAnswer,
-  hookEvent,
+  hookEvents,
   isLooking,
   isOfCursor,
   isStillRunning,
@@ -59,6 +60,8 @@ const UNENDED_MAX = 4
 const KEPT_MS_MAX = 200
 /** Longest time that a command waits until the edits before it are listed. Milliseconds. */
 const EDITS_MS_MAX = 100
+/** Longest wait for a failure to be recorded before the next command of the same call. Milliseconds. */
+const RECORDED_MS_MAX = 30
 /** Usual time from the end of a command to its event. Milliseconds. */
 const HOOK_MS = 40
 /** Longest such time, on a busy machine. Milliseconds. */
@@ -78,6 +81,8 @@ const SAMPLES = ["Error: Cannot find module 'warm-up'\n    at run (/app/a.js:1:1
 interface HookOutput {
   readonly text: string | undefined
   readonly draft?: string | undefined
+  /** Resolves when a failure is recorded. */
+  readonly recorded?: Promise<unknown>
 }
 
 /** Texts that an agent has seen in its context window. Each subagent has its own window. */
@@ -123,6 +128,12 @@ interface Start {
 interface Failure {
   readonly output: string
   readonly isSure: boolean
+}
+
+/** Loads the built-in fixes by asking sample questions: a cold node is too slow for a hook's time-out. */
+export function warmUp(askAgain: GatewayParts['askAgain']): void {
+  const question = { exitCode: 1, strict: true, isLocal: true, via: 'api', agent: TEST_AGENT } as const
+  for (const text of SAMPLES) askAgain('resolve', { ...question, text }).catch(() => undefined)
 }
 
 export function mountHooks(mount: Mount, parts: GatewayParts): void {
@@ -215,7 +226,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     const recorded = record(call, { failure: { problem: found.all.problem, output: failure.output }, item })
     const looked = capture.failed({ ...ran, project }, failure.output, found.all).catch(logError)
     if (call.event.hook_event_name === RUN) await Promise.all([looked, recorded])
-    return { text }
+    return { text, recorded: looked }
   }
 
   /** Closes the errors of a command that passes, and captures what fixed them. */
@@ -239,11 +250,10 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     return (await Promise.race([noted, sleep(KEPT_MS_MAX)])) ?? NOTHING
   }
 
-  /** Loads the built-in fixes and lockfiles, and asks sample questions: a cold node is too slow for a hook's time-out. */
+  /** Warms up the node, and loads the lockfiles of a session's project. */
   const preload = ({ event, folder }: HookCall): void => {
     preloaded.set(event.session_id, true)
-    const question = { exitCode: 1, strict: true, isLocal: true, via: 'api', agent: TEST_AGENT } as const
-    for (const text of SAMPLES) askAgain('resolve', { ...question, text }).catch(() => undefined)
+    warmUp(askAgain)
     if (folder !== undefined) void environmentOf(folder, '').catch(logError)
   }
 
@@ -341,25 +351,41 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     log('warn', `capture: ${String(error)}`)
   }
 
+  /** Handles an event of a request. */
+  const handle = async (
+    event: Event,
+    request: FastifyRequest,
+    onDelivered: HookCall['onDelivered'],
+  ): Promise<HookOutput> => {
+    const isOwner = request.caller === OWNER
+    const command = commandOf(event)
+    // A long output of `git log` or `curl` is content, in which an error message means nothing.
+    const mayShowFailure = command === undefined ? event.tool_name === undefined : !isTrivial(command)
+    if (isOwner && AFTER.test(event.hook_event_name))
+      Object.assign(event, endInSession(event), mayShowFailure && (await savedOutput(event)))
+    const place = placeOf(request, command, event.cwd)
+    return handleEvent({ event, command, folder: isOwner ? event.cwd : undefined, isOwner, place, onDelivered })
+  }
+
   mount('POST /v1/hooks', async ({ query: { client }, reply, request }) => {
-    const event = readBody(HookBody, hookEvent(request.body))
+    const [first, ...later] = hookEvents(request.body)
+    const event = readBody(HookBody, first)
     const isOwner = request.caller === OWNER
     if (isOwner && event.cwd) for (const file of editedIn(Object(request.body))) capture.editing(event.cwd, file)
     if (isRepeated(event)) return reply.send({})
     const { hook_event_name: name, session_id: session } = event
     const onDelivered = (run: () => void): void => void reply.raw.once('finish', run)
-    const command = commandOf(event)
-    // A long output of `git log` or `curl` is content, in which an error message means nothing.
-    const mayShowFailure = command === undefined ? event.tool_name === undefined : !isTrivial(command)
-    if (isOwner && AFTER.test(name))
-      Object.assign(event, endInSession(event), mayShowFailure && (await savedOutput(event)))
-    const place = placeOf(request, command, event.cwd)
-    const folder = isOwner ? event.cwd : undefined
-    const { draft, text } = await handleEvent({ event, command, folder, isOwner, place, onDelivered })
+    const outputs = [await handle(event, request, onDelivered)]
+    for (const next of later) {
+      // The next command may be a step of the fix for this one.
+      await Promise.race([outputs.at(-1)?.recorded, sleep(RECORDED_MS_MAX)])
+      outputs.push(await handle(readBody(HookBody, next), request, onDelivered))
+    }
+    const draft = outputs.find((one) => one.draft !== undefined)?.draft
     const notices = (isOwner && AFTER.test(name) && pendingNotices.get(session)) || []
     if (notices.length > 0)
       onDelivered(() => pendingNotices.set(session, pendingNotices.get(session)?.slice(notices.length) ?? []))
-    const lines = [...notices, ...(text === undefined ? [] : [text])]
+    const lines = [...notices, ...new Set(outputs.flatMap(({ text }) => text ?? []))]
     const answer = lines.length === 0 ? {} : hookAnswer(isOfCursor(event) ? 'cursor' : client, name, lines.join('\n'))
     // Uses the agent's own format, without `schema`. Codex, recognised by `turn_id`, rejects extra fields.
     return reply.send(draft === undefined || 'turn_id' in event ? answer : { ...answer, draft })

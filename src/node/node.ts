@@ -2,7 +2,16 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { type NodePaths, nodePaths, noteStateDir, type StatePaths, userId } from '../common/files/index.ts'
 import type { Clock } from '../common/index.ts'
-import { answerFault, AwaitedFixes, type Gateway, Live, type Reports, tablesOf, Traffic } from '../gateway/index.ts'
+import {
+  answerFault,
+  AwaitedFixes,
+  type Gateway,
+  Live,
+  type Reports,
+  tablesOf,
+  Traffic,
+  warmUp,
+} from '../gateway/index.ts'
 import { loadOrCreateIdentity } from '../network/index.ts'
 import { openAgentServices } from './agent-services.ts'
 import { openApi, requestChain } from './api.ts'
@@ -21,6 +30,9 @@ import { openData } from './stores.ts'
 import { admit } from './swarm-entry.ts'
 import { keepSyncTime } from './sync-time.ts'
 import type { Log } from './telemetry/index.ts'
+
+/** Time from the start to the warm-up, which would delay the first answer to `start --detach`. Milliseconds. */
+const WARM_UP_AFTER_MS = 1_000
 
 export interface NodeOptions {
   readonly config: Readonly<Config>
@@ -148,6 +160,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     unreadable: () => data.logs.unreadable,
   })
   services.folders.start()
+  // An agent's session may outlive a restart, and then sends no event that would warm the node up in time.
+  if (existsSync(state.connections)) {
+    const timer = setTimeout(warmUp, WARM_UP_AFTER_MS, requests.askAgain)
+    onStop(() => clearTimeout(timer))
+  }
 
   onStop(() => stopEngine(engine))
   onStop(keepSyncTime(context, engine, admission))

@@ -28,10 +28,13 @@ const NOT_RUN = /^(?:The user (?:chose to skip|cancelled) the tool call|Note: Th
 /** Returns whether an event comes from Cursor, which runs Claude Code's hooks as well as its own. */
 export const isOfCursor = (event: Fields): boolean => 'workspace_roots' in event
 
-/** Returns the event with the fields of Claude Code. */
-export function hookEvent(given: unknown): unknown {
-  if (!isObject(given)) return given
-  if ('preToolUse' in given || 'postToolUse' in given) return fromCline(given)
+/** Returns an event with the fields of Claude Code, or one for each of its commands. */
+export function hookEvents(given: unknown): readonly unknown[] {
+  if (!isObject(given)) return [given]
+  return 'preToolUse' in given || 'postToolUse' in given ? fromCline(given) : [fromOther(given)]
+}
+
+function fromOther(given: Fields): Fields {
   const name = given['hook_event_name'] ?? given['hookEventName']
   const input = parsed(given['tool_input'])
   const session = given['session_id'] ?? given['sessionId'] ?? given['conversation_id']
@@ -83,23 +86,27 @@ export function editedIn({ tool_input: given, tool_name: tool }: Fields): readon
 export const leavesSandbox = (args: Fields): boolean =>
   args['dangerouslyDisableSandbox'] === true || args['sandbox_permissions'] === 'require_escalated'
 
-/** Cline runs several commands in one call; the event is about the failed one with the most output. */
-function fromCline(given: Fields): Fields {
+/** Commands of one call of Cline that are read: each takes some of the time that a hook waits. */
+const COMMANDS_MAX = 16
+
+/** Cline runs several commands in one call. Each becomes an event. */
+function fromCline(given: Fields): readonly Fields[] {
   const { executionTimeMs, parameters, result, toolName } = fields(given['postToolUse'] ?? given['preToolUse'])
-  const runs = list(parsed(result))
-  const [failed] = runs.filter(({ success }) => success === false).sort((a, b) => textIn(b).length - textIn(a).length)
   const commands = parsed(fields(parameters)['commands'])
-  const command = failed?.['query'] ?? (Array.isArray(commands) ? commands.join(' && ') : undefined)
-  return defined({
-    hook_event_name: 'postToolUse' in given ? 'PostToolUse' : 'PreToolUse',
-    session_id: given['taskId'],
-    cwd: first(given['workspaceRoots']),
-    tool_name: toolName,
-    tool_input: { command },
-    duration: executionTimeMs,
-    error: failed && textIn(failed),
-    exit_code: runs.length > 0 ? Number(failed !== undefined) : undefined,
-  })
+  const ended = list(parsed(result))
+  const runs = ended.length > 0 || !Array.isArray(commands) ? ended : commands.map((query): Fields => ({ query }))
+  return (runs.length > 0 ? runs.slice(-COMMANDS_MAX) : [{}]).map((run) =>
+    defined({
+      hook_event_name: 'postToolUse' in given ? 'PostToolUse' : 'PreToolUse',
+      session_id: given['taskId'],
+      cwd: first(given['workspaceRoots']),
+      tool_name: toolName,
+      tool_input: { command: commands !== undefined && typeof run['query'] === 'string' ? run['query'] : undefined },
+      duration: executionTimeMs,
+      error: run['success'] === false ? textIn(run) : undefined,
+      exit_code: ended.length > 0 ? Number(run['success'] === false) : undefined,
+    }),
+  )
 }
 
 const defined = (event: Fields): Fields =>

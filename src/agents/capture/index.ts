@@ -10,7 +10,7 @@ export {
   HOOK_CLIENTS,
   hookAnswer,
   type HookClient,
-  hookEvent,
+  hookEvents,
   isOfCursor,
   isStillRunning,
   leavesSandbox,

@@ -12,7 +12,7 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs'
-import { basename, dirname, join, sep } from 'node:path'
+import { basename, dirname, sep } from 'node:path'
 import { codeOf, decodeText, sha256, SwarmError } from '../../common/index.ts'
 import {
   fileReason,
@@ -134,7 +134,7 @@ export class Connections {
   #written: readonly WrittenFile[]
 
   constructor(stateDir: string) {
-    this.#file = join(stateDir, 'connections.json')
+    this.#file = statePaths({}, stateDir).connections
     this.#written = recordedIn(this.#file)
   }
 

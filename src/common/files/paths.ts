@@ -56,6 +56,8 @@ export function statePaths(env: NodeJS.ProcessEnv, flag?: string) {
     swarm: join(root, 'swarm.json'),
     /** The swarm's own key, on the machine that founded it. Anyone who can read it can admit nodes. */
     swarmKey: join(root, 'swarm.key'),
+    /** The files of agents that `connect` has written. */
+    connections: join(root, 'connections.json'),
     /** One folder per node. */
     nodes: join(root, 'nodes'),
     /** Where nodes of this machine announce themselves to each other. */

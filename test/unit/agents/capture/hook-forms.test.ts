@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { hookAnswer, hookEvent, looksFailed, textIn, withoutWrapping } from '../../../../src/agents/capture/index.ts'
+import { hookAnswer, hookEvents, looksFailed, textIn, withoutWrapping } from '../../../../src/agents/capture/index.ts'
 
 type Event = Readonly<Record<string, unknown>>
 const FAILURE = 'Error: Cannot find module "a"'
@@ -58,7 +58,7 @@ const FAILED: Readonly<Record<string, object>> = {
 
 for (const [client, payload] of Object.entries(FAILED))
   test(`a failed command of ${client} is read like one of Claude Code`, () => {
-    const event = hookEvent(payload) as Event
+    const event = hookEvents(payload).at(-1) as Event
     assert.equal(event['hook_event_name'], 'PostToolUse')
     assert.equal(event['session_id'], 's')
     assert.equal(event['cwd'], '/shop')
@@ -68,10 +68,22 @@ for (const [client, payload] of Object.entries(FAILED))
     assert.equal(withoutWrapping(output), FAILURE)
   })
 
+test('each command in a call of Cline is an event with its own result', () => {
+  const events = hookEvents(FAILED['cline']) as readonly Event[]
+  assert.deepEqual(
+    events.map((event) => [(event['tool_input'] as Event)['command'], event['exit_code']]),
+    [
+      ['ls', 0],
+      ['grep x a.js', 1],
+      ['npm test', 1],
+    ],
+  )
+})
+
 test('an event of Claude Code stays as it is, and each agent gets its form of answer', () => {
   const event = { hook_event_name: 'PostToolUse', tool_input: { command: 'ls' }, error: 'x', more: 1 }
-  assert.deepEqual(hookEvent(event), event)
-  assert.equal(hookEvent('text'), 'text')
+  assert.deepEqual(hookEvents(event), [event])
+  assert.deepEqual(hookEvents('text'), ['text'])
   assert.deepEqual(hookAnswer('cline', 'PostToolUse', 'hi'), { cancel: false, contextModification: 'hi' })
   assert.deepEqual(hookAnswer('cursor', 'PostToolUse', 'hi'), { additional_context: 'hi' })
   const [own, copilot] = [hookAnswer(undefined, 'PostToolUse', 'hi'), hookAnswer('copilot', 'PostToolUse', 'hi')]
