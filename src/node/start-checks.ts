@@ -4,7 +4,7 @@ import type { NodePaths, StatePaths } from '../common/files/index.ts'
 import { asSwarmError, type SwarmError } from '../common/index.ts'
 import { userCertificate } from '../gateway/tls/index.ts'
 import { endpointOf } from '../memory/embeddings/index.ts'
-import { loadOrCreateIdentity } from '../network/index.ts'
+import { loadOrCreateIdentity, parseJoin } from '../network/index.ts'
 import type { Config } from './config/index.ts'
 import { openKeyring } from './keys.ts'
 import { keptOf, readRoot, swarmFile } from './membership.ts'
@@ -29,6 +29,17 @@ export const settingFileFaults = (config: Readonly<Config>): readonly SwarmError
     () => endpointOf(config.embeddings),
     () => endpointOf(config.adviser, 'adviser'),
   ].flatMap(faultsOf)
+
+/** Returns why a start would refuse the addresses for other nodes. */
+export async function addressFaults({ discovery, swarm }: Readonly<Config>): Promise<readonly SwarmError[]> {
+  const others = discovery.bootstrap.flatMap((address) => faultsOf(() => parseJoin(address)))
+  if (swarm.hosts.length === 0) return others
+  const { pickPort } = await import('../network/libp2p/index.ts')
+  return pickPort(swarm.hosts, 0, false).then(
+    () => others,
+    (error: unknown) => [asSwarmError(error), ...others],
+  )
+}
 
 /** Returns why a start would refuse the key files that exist. */
 export function keyFileFaults(state: StatePaths, paths: NodePaths): readonly SwarmError[] {

@@ -29,13 +29,12 @@ export const configHere = async (given: Settings = {}): Promise<LoadedConfig> =>
 const valueText = (value: unknown): string => plain(JSON.stringify(value))
 
 export async function configList(flags: Flags<'config list'>): Promise<number> {
-  if (!flags.swarm)
-    return show(flags, { schema: 1, settings: await ownSettings(flags) }, ({ settings }) =>
-      columns(
-        ['KEY', 'VALUE', 'FROM'],
-        settings.map(({ from, key, value }) => [key, value === null ? '-' : valueText(value), plain(from)]),
-      ),
-    )
+  if (!flags.swarm) {
+    const settings = await ownSettings(flags)
+    const rows = settings.map(({ from, key, value }) => [key, value === null ? '-' : valueText(value), plain(from)])
+    const table = columns(['KEY', 'VALUE', 'FROM'], rows)
+    return show(flags, { schema: 1, settings }, () => table, await pendingOf(settings, flags))
+  }
   return show(flags, await call(flags, 'GET /v1/settings'), ({ settings }) =>
     settings.length === 0
       ? 'no setting of the swarm was changed from its default (see docs/operating.md)'
@@ -51,6 +50,19 @@ async function ownSettings(flags: Common): Promise<readonly ShownSetting[]> {
   const loaded = await configHere({ name: flags.name })
   const node = pickNode(flags)
   return (node.holder && (await runningSettings(node))) ?? shownSettings(loaded)
+}
+
+/** Returns a note for each setting of a running node that the user's file has changed since the start. */
+async function pendingOf(running: readonly ShownSetting[], flags: Common): Promise<readonly string[]> {
+  const node = pickNode(flags)
+  const file = node.holder && (await call(node, 'GET /v1/config/file').catch(() => undefined))
+  return running.flatMap(({ from, key, value }) => {
+    const next = file?.next.find((one) => one.key === key)
+    const isOfFile = from === file?.path || (from === 'default' && next?.from === file?.path)
+    return next && isOfFile && valueText(next.value) !== valueText(value)
+      ? `${key} is ${valueText(next.value)} after the next restart`
+      : []
+  })
 }
 
 /** Returns the settings in use; undefined for a node of an earlier version, which cannot list them. */
@@ -83,7 +95,8 @@ export async function configGet(key: string, flags: Flags<'config get'>): Promis
   if (!flags.swarm) {
     const own = (await ownSettings(flags)).find((one) => one.key === key)
     if (!own) throw notANodeSetting(key)
-    return show(flags, { schema: 1, ...own }, ({ from, value }) => `${valueText(value)}  (${plain(from)})`)
+    const text = `${valueText(own.value)}  (${plain(own.from)})`
+    return show(flags, { schema: 1, ...own }, () => text, await pendingOf([own], flags))
   }
   const asked = { params: { key }, query: { local: flags.local } }
   const setting = await call(flags, 'GET /v1/settings/:key', asked).catch((error: unknown) => {
@@ -131,7 +144,8 @@ async function setOwn(key: string, text: string | undefined, flags: Flags<'confi
   if (flags.ifVersion !== undefined) warn('--if-version is ignored: only settings of the swarm have versions')
   const file = userFile(flags)
   await file.set(key, text)
-  const { from, value } = shownSettings(await configHere()).find((one) => one.key === key) as ShownSetting
+  const loaded = await configHere()
+  const { from, value } = shownSettings(loaded).find((one) => one.key === key) as ShownSetting
   show(
     flags,
     { schema: 1, key, value, from, file: file.path },
@@ -139,6 +153,8 @@ async function setOwn(key: string, text: string | undefined, flags: Flags<'confi
   )
   if (text !== undefined && from !== file.path && !flags.json)
     warn(`${from} sets it too, and takes precedence over ${file.path}`)
+  const obstacle = await startObstacle(loaded.config, flags)
+  if (obstacle) warn(withNext(`A start would fail: ${obstacle.why}`, obstacle.next))
   return remindOfRestart(flags, [{ key, value }])
 }
 
@@ -155,6 +171,14 @@ async function changedIn({ path, text }: SettingsFile, before: string): Promise<
 /** Says how changes reach a running node, which reads its settings only at start. Returns the exit code. */
 function remindOfRestart(flags: Common, changed: Changed): number {
   const node = pickNode(flags)
+  const renamed = changed.find(({ key, value }) => key === 'name' && value !== null && value !== node.name)
+  if (renamed && existsSync(node.paths.identity)) {
+    const what = `this does not rename the node "${node.name}": the next start uses another node, without its private items`
+    warn(
+      withNext(what, 'To rename it, see "A new name" in docs/operating.md. To undo this: mcp-swarm config rollback'),
+    )
+    return 0
+  }
   const kept = (savedSettings(node)?.settings ?? []).filter(
     ({ from, key, value }) =>
       (from === COMMAND_LINE || from.startsWith('MCP_SWARM_')) &&
@@ -187,19 +211,21 @@ export async function configValidate(file: string | undefined, flags: Common): P
 }
 
 /**
- * Returns why this user could not start a node although the settings are valid: a bad token or file, or no API key for `api.listen`.
+ * Returns why this user could not start a node although the settings are valid: a bad token, file or address, or no API key for `api.listen`.
  * Callers only warn, because a service running as another user may have them.
  */
 export async function startObstacle(config: Config, flags: Common): Promise<SwarmError | undefined> {
   const { adviser, api, embeddings, memory } = config
   // Loading the code of a node takes 0.3 s.
-  const toCheck = [config.token, config.tokenFile, memory.urlFile, embeddings.keyFile, adviser.keyFile, ...api.listen]
+  const files = [config.tokenFile, memory.urlFile, embeddings.keyFile, adviser.keyFile]
+  const toCheck = [config.token, ...files, ...api.listen, ...config.swarm.hosts, ...config.discovery.bootstrap]
   if (toCheck.every((one) => one === undefined)) return undefined
   const bad =
     (config.token ?? config.tokenFile) === undefined ? undefined : await checkToken(config).catch(asSwarmError)
-  const { isTokenSpent, noLanKey, openKeyring, settingFileFaults } = await import('../../node/index.ts')
+  const { addressFaults, isTokenSpent, noLanKey, openKeyring, settingFileFaults } =
+    await import('../../node/index.ts')
   if (bad && !isTokenSpent(config, stateOf(flags))) return bad
-  const [fault] = settingFileFaults(config)
+  const [fault] = [...settingFileFaults(config), ...(await addressFaults(config))]
   if (fault || config.api.listen.length === 0) return fault
   const { name, paths } = pickNode(config.name === undefined ? flags : { name: config.name, ...flags })
   return existsSync(paths.keys) && openKeyring(paths, { now: Date.now }).hasMade

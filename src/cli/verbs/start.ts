@@ -55,6 +55,7 @@ import {
 } from '../../node/config/index.ts'
 import type { NodeOptions, RunningNode } from '../../node/index.ts'
 
+const DECIDING = ['with', 'api.listen', 'swarm.hosts', 'discovery.bootstrap']
 /** Time to wait for the node's search for other swarms, which takes a second unless one does not answer. Milliseconds. */
 const SEARCH_MS_MAX = 3_000
 
@@ -70,6 +71,7 @@ export async function start(flags: Flags<'start'>): Promise<number> {
   // Checked before the state directory, whose error in a sandbox would advise a second node.
   await refuseOtherContainer(local.paths, name)
   if (config.name === undefined) warnOfOtherNames(state, name)
+  else if (flags.name === undefined && !process.env['MCP_SWARM_NAME']) warnOfOtherNames(state, name, undefined, true)
   const settings = shownSettings(loaded)
   leaveFolder(settings)
   keepHeapSmall()
@@ -133,16 +135,17 @@ function refuseSudo({ name, paths }: LocalNode): void {
     )
 }
 
-/** Warns if a start without a name creates a node beside stopped ones, for example on another machine. */
-export function warnOfOtherNames(state: StatePaths, name: string, service?: Unit): void {
+/** Warns if a start without `--name` creates a node beside stopped ones, for example on another machine. */
+export function warnOfOtherNames(state: StatePaths, name: string, service?: Unit, isSetting = false): void {
   const known = knownNodes(state).filter(({ paths }) => existsSync(paths.identity))
   const [first, ...more] = known.filter((one) => !one.holder && !runsElsewhere(one))
   if (!first || known.some((one) => one.name === name)) return
   const stop = `mcp-swarm stop ${nodeFlags({ name, paths: nodePaths(state, name) })}`
-  const instead = service ? serviceFor(service, first) : `${stop} && ${startCommand(first)}`
+  const again = isSetting ? `mcp-swarm start ${nodeFlags(first)}` : startCommand(first)
+  const instead = service ? serviceFor(service, first) : `${stop} && ${again}`
   const others = more.length > 0 ? ` (and ${more.length} more in ${state.nodes})` : ''
   warn(
-    `"${name}" is a new node, named after this machine. The stopped node "${first.name}"${others} keeps its own private items and memories; to use it instead: ${instead}`,
+    `"${name}" is a new node, named ${isSetting ? 'in your settings' : 'after this machine'}. The stopped node "${first.name}"${others} keeps its own private items and memories; to use it instead: ${instead}`,
   )
 }
 
@@ -404,12 +407,17 @@ export async function restart(flags: Flags<'restart'>): Promise<number> {
   const kept = earlier.filter(({ key }) => !given.some((one) => one.key === key))
   keepVariables(running)
   if (saved?.config) process.env['MCP_SWARM_CONFIG'] ||= saved.config
-  // These two flags decide which files a start reads.
-  const deciding = kept.flatMap(({ key, value }) => (key === 'with' || key === 'api.listen' ? [[key, value]] : []))
+  // These flags decide which files and addresses a start uses.
+  const deciding = kept.flatMap(({ key, value }) => (DECIDING.includes(key) ? [[key, value]] : []))
   // A typo in a settings file or a token, or a damaged key, must not leave the machine without a node either.
   const { config } = await configHere({ ...settingsOf(flags), ...Object.fromEntries(deciding) })
-  const { isTokenSpent, keyFileFaults, settingFileFaults, tokenOf } = await import('../../node/index.ts')
-  const [fault] = [...settingFileFaults(config), ...keyFileFaults(stateOf(flags), node.paths)]
+  const { addressFaults, isTokenSpent, keyFileFaults, settingFileFaults, tokenOf } =
+    await import('../../node/index.ts')
+  const [fault] = [
+    ...settingFileFaults(config),
+    ...keyFileFaults(stateOf(flags), node.paths),
+    ...(await addressFaults(config)),
+  ]
   if (fault) throw fault
   if (flags.tokenFile !== undefined || !isTokenSpent(config, stateOf(flags))) tokenOf(config)
   finishDespiteSignals()

@@ -60,7 +60,7 @@ export class SettingsFile {
     )
   }
 
-  /** Sets one setting, or removes it when `text` is undefined. Comments stay. */
+  /** Sets one setting, or removes it when `text` is undefined. Comments stay, except those of what is removed. */
   async set(key: string, text: string | undefined): Promise<void> {
     if (!leafKeys().includes(key)) {
       const close = nearest(key, leafKeys())
@@ -89,13 +89,18 @@ export class SettingsFile {
       // `log:` without settings is a scalar, which holds the comments below it.
       if (path.length > 1 && yaml.isScalar(empty))
         document.set(group, Object.assign(new yaml.YAMLMap(), { commentBefore: empty.comment }))
-      document.setIn(path, value)
+      const old = document.getIn(path, true)
+      // The entries that stay in a list keep their comments.
+      if (yaml.isSeq(old) && Array.isArray(value))
+        old.items = value.map((one) => old.items.find((item) => yaml.isScalar(item) && item.value === one) ?? one)
+      else document.setIn(path, value)
     } else if (document.hasIn(path)) {
       document.deleteIn(path)
       const rest = document.get(group)
       if (yaml.isMap(rest) && rest.items.length === 0) document.delete(group)
     }
-    await this.#replace(String(document))
+    const indent = /^ +(?=\w)/m.exec(before)?.[0].length ?? 2
+    await this.#replace(document.toString({ indent }))
   }
 
   /**

@@ -25,6 +25,12 @@ test('a setting is changed in place and removed, and comments stay', async (t) =
   assert.equal(statSync(file.path).mode & 0o777, 0o600)
 })
 
+test('a list keeps the comments of its entries, and the file its indentation', async (t) => {
+  const file = fileWith(t, 'log:\n    level: info\nspecialize:\n    - sql # my job\n    - go\n')
+  await file.set('specialize', 'sql,kafka')
+  assert.equal(file.text, 'log:\n    level: info\nspecialize:\n    - sql # my job\n    - kafka\n')
+})
+
 test('the first setting creates the file', async (t) => {
   const file = fileWith(t)
   await file.set('role', 'backup')
