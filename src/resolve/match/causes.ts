@@ -13,6 +13,8 @@ export interface Cause {
   readonly id: CauseId
   /** The program, library, variable, host or port, if the message has it. */
   readonly subject?: string | undefined
+  /** The fix installs the missing command, which helps whichever program started it. */
+  readonly isInstalledByFix?: true
 }
 
 interface Wordings {
@@ -20,56 +22,55 @@ interface Wordings {
   readonly is: string
   /** Patterns for the type, code and message of an error. The first group that matches is the subject. */
   readonly says: readonly RegExp[]
-  /** Each pattern has a subject, which identifies the problem. */
-  readonly isNamed?: true
 }
 
 const CAUSES = {
   command: {
     is: 'the command is not found',
-    isNamed: true,
     says: [
       /command not found: '([\w.+-]{1,60})'$/,
       /\bspawn(?:Sync)? ([\w.+-]{1,60}) ENOENT/,
       /exec: "([\w.+-]{1,60})": executable file not found/,
       /Cannot run program "([\w.+-]{1,60})".{0,300}error[=:] ?2\b/,
+      /Can't exec "([\w.+-]{1,60})": No such file/,
       /^(?:env|subprocess) .{0,60}(?:['‘]([\w.+-]{1,60})['’]: No such file|No such file or directory(?:: '| - )([\w.+-]{1,60})'?$)/,
     ],
   },
   executable: {
     is: 'the file is not executable',
-    isNamed: true,
     says: [
       /\bspawn(?:Sync)? (\S{1,300}) EACCES/,
       /fork\/exec (\S{1,300}): permission denied/,
       /Cannot run program "(\S{1,300})".{0,300}error[=:] ?13\b/,
-      /^(?:bash|make) (\.\/\S{1,300}): Permission denied$/,
+      /^(?:bash|env|make) ['‘]?(\.\/[^\s'’]{1,300})(?<!\.log|\.txt)['’]?: Permission denied$/,
       /^subprocess .{0,60}Permission denied(?:: '| - )([^\s']{1,300})'?$/,
     ],
   },
   library: {
     is: 'the shared library is not found',
-    isNamed: true,
     says: [
-      /\b(lib[\w.+-]{1,60}): cannot open shared object file/,
+      /\b(lib[\w.+-]{1,60}): cannot open shared object file: No such/,
       /Error loading shared library (lib[\w.+-]{1,60}): No such file/,
     ],
   },
   variable: {
     is: 'the environment variable is not set',
-    isNamed: true,
     says: [
-      /\b([A-Z][A-Z\d]{0,30}_\w{1,60})['"`]?:? (?:unbound variable|(?:[Ee]nvironment variable |env var )?(?:is )?(?:not set|not defined in the environment|must be set))/,
-      /[Ee]nv(?:ironment)? var(?:iable)?s?(?: not found| not set)?:? ['"`]?([A-Z][A-Z\d]{0,30}_\w{1,60})\b/,
-      /\bKeyError (?:key not found: )?['"]([A-Z][A-Z\d]{0,30}_[A-Z\d_]{1,60})['"]$/,
+      /\b([A-Z][A-Z\d]{0,30}_\w{1,60})['"`]?:? (?:unbound variable|parameter (?:null or )?not set|(?:[Ee]nvironment variable |env var )?(?:is )?(?:not set|not defined in the environment|must be set(?! to)))/,
+      /(?:[Mm]issing (?:required )?env(?:ironment)? var(?:iable)?s?|nvironment variable not (?:found|set)):? ['"`]?([A-Z][A-Z\d]{0,30}_\w{1,60})\b/,
+      /nvironment variable ['"`]?([A-Z][A-Z\d]{0,30}_\w{1,60})['"`]? (?:is )?(?:missing|required|not (?:found|defined))/,
+      /^environ .{0,20}KeyError (?:key not found: )?['"]([A-Z][A-Z\d]{0,30}_[A-Z\d_]{1,60})['"]$/,
     ],
   },
   architecture: {
     is: 'the program is for another processor',
     says: [/exec format error|\bENOEXEC\b|cannot execute binary file|bad CPU type/i],
   },
-  crlf: { is: 'the script has Windows line endings', says: [/\\r['’"]|\^M\b/] },
-  space: { is: 'the disk is full', says: [/no space left on device|not enough space on the disk|disk is full/i] },
+  crlf: { is: 'the script has Windows line endings', says: [/^(?:bash|env|make) .{0,300}(?:\\r['’"]|\^M\b)/] },
+  space: {
+    is: 'the disk is full',
+    says: [/(?<!shared memory.{0,100})no space left on device|not enough space on the disk|disk is full/i],
+  },
   files: { is: 'too many files are open', says: [/too many open files|\bEMFILE\b/i] },
   readonly: { is: 'the file system is read-only', says: [/read-only file ?system|\bEROFS\b/i] },
   port: {
@@ -81,13 +82,13 @@ const CAUSES = {
   refused: {
     is: 'the connection is refused',
     says: [
-      /connection refused|\bECONNREFUSED\b|actively refused|(?:Can|Could)(?:n?'t| ?not) connect to (?:\w{1,12} ){0,2}server/i,
+      /connection refused|\bconnect ECONNREFUSED\b|\bECONNREFUSED$|actively refused|(?:Can|Could)(?:n?'t| ?not) connect to (?:\w{1,12} ){0,2}server/i,
     ],
   },
   host: {
     is: 'the host name is not found',
     says: [
-      /\b(?:ENOTFOUND|EAI_AGAIN|UnknownHostException|lookup|resolve host(?:name| address)?:?|translate host name|server host|getaddrinfo for) ['"‘]?([a-z][\w.-]{1,100})/,
+      /\b(?:ENOTFOUND|EAI_AGAIN|UnknownHostException|lookup(?= \S{1,100}(?: on \S{1,60})?: (?:no such host|Temporary|server mis))|resolve host(?:name| address)?:?|translate host name|server host|getaddrinfo for) ['"‘]?([a-z][\w.-]{1,100})/,
       /name or service not known|failure in name resolution|nodename nor servname|no such host\b/i,
     ],
   },
@@ -108,7 +109,7 @@ const CAUSES = {
   mismatch: {
     is: 'the certificate is for another host',
     says: [
-      /hostname.{0,100}(?:mismatch|(?:not|n't) match)|ALTNAME_INVALID|certificate is (?:not )?valid for|no (?:subject )?alternative (?:\w{1,12} ){0,2}names?\b|IP address mismatch|contain any IP SANs|owner does not match hostname/i,
+      /hostname.{0,100}(?:mismatch|(?:not|n't) match)|ALTNAME_INVALID|certificate is (?:not )?valid for|no (?:subject )?alternative (?:\w{1,12} ){0,2}names?\b|IP address mismatch|contain any IP SANs|owner does not match hostname|not match target host name/i,
     ],
   },
   untrusted: {
@@ -129,16 +130,16 @@ const CAUSES = {
   },
   rate: {
     is: 'the server limits the rate of requests (429)',
-    says: [/too ?many ?requests|\b(?:status|code|error|HTTP)[ :=]{1,3}429\b/i],
+    says: [/too many requests|toomanyrequests: |\b(?:status|code|error|HTTP)[ :=]{1,3}429\b/i],
   },
   large: {
     is: 'the request is too large (413)',
-    says: [/(?:entity|payload|content) ?too ?large|\b(?:status|code|error|HTTP)[ :=]{1,3}413\b/i],
+    says: [/(?:entity|payload|content) too large|\b(?:status|code|error|HTTP)[ :=]{1,3}413\b/i],
   },
   redirects: {
     is: 'the redirects do not end',
     says: [
-      /too.?many.?redirect|redirected too many|(?:maximum|exceeded|stopped after) .{0,20}redirect|redirect(?:ions| count) exceeded|infinite loop.{0,100}30x/i,
+      /too[ _]many[ _]redirect|TooManyRedirects |redirection (?:loop|limit reached)|redirected too many|(?:maximum|exceeded|stopped after) .{0,20}redirect|redirect(?:ions| count) exceeded|lead to an infinite loop/i,
     ],
   },
   encoding: {
@@ -149,12 +150,14 @@ const CAUSES = {
   },
   bom: {
     is: 'the file begins with a byte order mark',
-    says: [/UTF-8 BOM|byte.order.mark|\\ufeff|character 'ï'|\\xEF\\xBB\\xBF|code 65279/i],
+    says: [
+      /UTF-8 BOM|byte.order.mark|\\ufeff|character 'ï'|\\xEF\\xBB\\xBF|code 65279|\\x\{ef\}\\x\{bb\}|Unexpected token '', /i,
+    ],
   },
   comma: {
-    is: 'JSON lacks a key, as after a trailing comma',
+    is: 'the JSON has a trailing comma or an unquoted key',
     says: [
-      /Expected double-quoted property name|Expecting property name enclosed in double quotes|beginning of object key string|Expected another key-value pair|double-quote to start field name|trailing comma/i,
+      /Expected double-quoted property name|Expecting property name enclosed in double quotes|beginning of object key string|Expected another key-value pair|double-quote to start field name|Illegal trailing comma|trailing comma at line/i,
     ],
   },
   html: {
@@ -182,7 +185,7 @@ const CAUSES = {
     says: [/engine "node" is incompatible|UNSUPPORTED_ENGINE|\bEBADENGINE\b/],
   },
   integrity: {
-    is: 'a download has another checksum',
+    is: 'the checksum of a download does not match',
     says: [
       /\bEINTEGRITY\b|TARBALL_INTEGRITY|integrity check(?:sum)? failed|checksum mismatch|do not match the hashes/i,
     ],
@@ -199,12 +202,18 @@ const patternsFor = prefilter(
 
 /** Frames that show that Python or Ruby started a program: their message is the same for any missing file. */
 const STARTS_PROGRAM = /\bin _execute_child\b|:in [`'](?:Kernel[#.]|Process\.|IO\.)?(?:system|spawn|exec|popen|`)'/
+/** Frames that show that Python or Ruby read the environment: their message is the same for any missing key. */
+const READS_ENVIRONMENT = /\benviron\[|<frozen os>|[/\\]os\.py", |\bENV[.[]/
 const MESSAGE_CHARS_MAX = 600
 
 /** Returns the common cause that an error states, if any. `ownLines`: the error as it was printed. */
 export function causeOf(error: Occurrence | null, ownLines: string): Cause | undefined {
   if (error === null) return undefined
-  const source = STARTS_PROGRAM.test(ownLines) ? 'subprocess' : error.tool
+  const source = STARTS_PROGRAM.test(ownLines)
+    ? 'subprocess'
+    : READS_ENVIRONMENT.test(ownLines)
+      ? 'environ'
+      : error.tool
   const text = [source, error.code, error.type, error.message.slice(0, MESSAGE_CHARS_MAX)].filter(Boolean).join(' ')
   for (const { id, says } of patternsFor(text)) {
     const found = says.exec(text)
@@ -222,23 +231,26 @@ export const causeTerms = (cause: Cause | undefined): readonly string[] => (caus
 /** Returns the reason why a fix for this cause matches. */
 export const sameCause = ({ id }: Cause): string => `same cause: ${wordingsOf(id).is}`
 
-/** Programs that are mostly installed. Starting one fails for other reasons, such as a missing working folder. */
+/** Programs that are usually installed. Starting one fails for other reasons, such as a missing working folder. */
 const INSTALLED = /^(?:sh|bash|cmd(?:\.exe)?|git|node|npm|npx|pnpm|yarn|python3?)$/
 
-/** The cause of an error, its client if it is a failed connection, and the kind of its fix. */
+/** Returns the cause of a fix's error as the index stores it. `remedy`: the text and commands of the fix. */
+export const withRemedy = (cause: Cause, remedy: string): Cause =>
+  cause.id === 'command' && /\binstall\b/i.test(remedy) && !INSTALLED.test(cause.subject ?? '')
+    ? { ...cause, isInstalledByFix: true }
+    : cause
+
+/** The cause of an error, and its client if it is a failed connection. */
 interface Stated {
   readonly cause?: Cause | undefined
   readonly peer?: string | undefined
-  readonly fix?: string | undefined
 }
 
 const agree = (a?: string, b?: string): boolean => a === undefined || b === undefined || a === b
 
-/** Returns `same` if an error and that of a fix are one problem, and `possible` if they only have one cause. */
-export function compareCauses({ cause, peer }: Stated, theirs: Stated): 'same' | 'possible' | undefined {
-  if (!cause || cause.id !== theirs.cause?.id) return undefined
-  if (!agree(cause.subject, theirs.cause.subject) || !agree(peer, theirs.peer)) return undefined
-  // A patch of source code is for one program.
-  const isSame = wordingsOf(cause.id).isNamed && theirs.fix !== 'edit' && !INSTALLED.test(cause.subject ?? '')
-  return isSame ? 'same' : 'possible'
-}
+/** Returns whether two errors have one cause, and neither another subject nor another client. */
+export const haveSameCause = ({ cause, peer }: Stated, theirs: Stated = {}): boolean =>
+  cause !== undefined &&
+  cause.id === theirs.cause?.id &&
+  agree(cause.subject, theirs.cause.subject) &&
+  agree(peer, theirs.peer)

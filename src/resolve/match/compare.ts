@@ -6,7 +6,7 @@ import { sampleHash } from '../search/confirmed-sample.ts'
 import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
-import { compareCauses } from './causes.ts'
+import { haveSameCause } from './causes.ts'
 import { isGeneric } from './generic.ts'
 import { differ, haveSameReason, leavesCauseOpen, lookAlikeTest, renamedTest } from './look-alike.ts'
 import {
@@ -57,8 +57,8 @@ export interface Comparison {
   readonly isConfirmed: boolean
   /** The item is reported to fail for this message with these names. */
   readonly hasFailed: boolean
-  /** Another message states the same common cause: see `causes.ts`. */
-  readonly byCause: ReturnType<typeof compareCauses>
+  /** What the fix is at least, because its error has the same common cause: see `causes.ts`. */
+  readonly byCause: 'known' | 'possible' | undefined
   /** The fix may hold for only one system. */
   readonly namesSystem: boolean
   /** The fix may be for another problem: see `look-alike.ts`. */
@@ -97,12 +97,23 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   const similarities = candidates.map(({ meta }) => similarityToSample(question, unpacked(meta)))
   const hasMessage = problem.detail.typed.length === 0 && weightOf(question.templateWords) >= SHARED_WEIGHT_MIN
   const closest = hasMessage ? Math.max(CLOSE_MIN, ...similarities) : undefined
+  const byCause = causeMatches(question, candidates)
   return candidates.map((candidate, at) => {
     // The fix with the most similar message does not trail one that shares the paths and frames of the asker's program.
     const lead = Math.max(ahead[at] ?? 0, similarities[at] === closest ? 0 : -1)
-    const item = compareItem(question, candidate, candidate.score / best, lead)
+    const item = { ...compareItem(question, candidate, candidate.score / best, lead), byCause: byCause[at] }
     return item.stored.meta.faces.map((variant) => compareVariant(question, item, variant))
   })
+}
+
+/**
+ * Returns what each candidate is by its cause. A fix that installs the missing command is known, unless there is one for the
+ * asked message itself: that may be about how this program starts the command.
+ */
+function causeMatches({ detail, template }: Question, candidates: readonly Candidate[]): Comparison['byCause'][] {
+  const same = candidates.map(({ meta }) => unpacked(meta).meta).map((one) => haveSameCause(detail, one.shown) && one)
+  const hasOwn = same.some((one) => one && areSameTemplate(one.faces[0]?.template ?? '', template))
+  return same.map((one) => (one ? (one.shown?.cause?.isInstalledByFix && !hasOwn ? 'known' : 'possible') : undefined))
 }
 
 /** Returns the similarity of the asked message to that of a fix; 0 for an item without a sample. */
@@ -110,7 +121,7 @@ const similarityToSample = (question: Question, { meta: { faces, shown } }: Retu
   shown && faces[0] ? similarity(question.templateWords, templateWords(faces[0].template)) : 0
 
 type Question = ReturnType<typeof questionOf>
-type ItemMatch = ReturnType<typeof compareItem>
+type ItemMatch = ReturnType<typeof compareItem> & Pick<Comparison, 'byCause'>
 type MessageMatch = ReturnType<typeof compareMessage>
 
 /** Prepares the facts and tests of a problem that are the same for all candidates. */
@@ -190,10 +201,7 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     isUnlike: match.alike === 0 && differ(primary?.type, variant.type) && variant.tool === primary?.tool,
     isConfirmed: match.isConfirmed,
     hasFailed: item.hasFailed,
-    byCause:
-      meta.shown && match.isSample && !match.isSameTemplate && !item.hasFailed
-        ? compareCauses(question.detail, meta.shown)
-        : undefined,
+    byCause: match.isSample && !item.hasFailed ? item.byCause : undefined,
     namesSystem: meta.namesSystem === true,
     isLookAlike: match.isLookAlike,
     bound: meta.shown?.bound ?? [],

@@ -40,7 +40,7 @@ export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { d
   const reasons: readonly (readonly [applies: boolean, reason: string])[] = [
     [isExact || isSame, isExact || values.length === 0 ? 'same message' : OTHER_VALUES],
     [isConfirmed && !isExact, HELPED_BEFORE],
-    [best.byCause !== undefined, detail.cause ? sameCause(detail.cause) : ''],
+    [best.byCause !== undefined && !isSame, detail.cause ? sameCause(detail.cause) : ''],
     [features.strongCode > 0, `same error code ${code}`],
     [features.code > 0 && !features.strongCode, `same failure ${code} of the call ${variant.operation}`],
     [Boolean(type) && variant.type === type, `same error type ${type}`],

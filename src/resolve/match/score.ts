@@ -94,12 +94,12 @@ function judge(comparison: Comparison): Pick<ScoredCandidate, 'confidence' | 'we
   return { weights, confidence: withCause(mayBeKnown ? confidence : Math.min(confidence, LEXICAL_MAX), comparison) }
 }
 
-/** Least confidence of a fix for the same common cause, and of one that also has the same subject. */
-const BY_CAUSE = { possible: 0.4, same: 0.9 }
+/** Least confidence of a fix for the same common cause. */
+const CAUSE_MIN = 0.4
 
 /** Raises the confidence of a fix for the same cause. Several of them keep their order. */
 function withCause(confidence: number, { byCause }: Comparison): number {
   if (byCause === undefined) return confidence
-  const [least, most] = [BY_CAUSE[byCause], byCause === 'same' ? 1 : LEXICAL_MAX]
+  const [least, most] = byCause === 'known' ? [KNOWN_MIN, 1] : [CAUSE_MIN, LEXICAL_MAX]
   return Math.max(confidence, least + (most - least) * confidence)
 }

@@ -4,7 +4,7 @@ import { type Code, normalCode } from '../codes.ts'
 import { fingerprints, levelOf } from '../fingerprint.ts'
 import { COLUMN_TERMS_MAX, TEXT_CHARS_MAX } from '../limits.ts'
 import { mask } from '../mask.ts'
-import { causeTerms } from '../match/causes.ts'
+import { causeTerms, withRemedy } from '../match/causes.ts'
 import { namesSystem } from '../match/fit.ts'
 import { isAboutAnyPlace } from '../match/look-alike.ts'
 import { fileName, MISSING, namesChecksum } from '../match/names.ts'
@@ -71,7 +71,8 @@ export function toDocument(
   const prose = joined([...subject, ...remedy])
   const others = reported.map(textOf)
   // Built-in fixes are each for one tool, and are not found by their cause.
-  const cause = error.sample && item.provenance.node !== BUILT_IN ? detail.cause : undefined
+  const stated = error.sample && item.provenance.node !== BUILT_IN ? detail.cause : undefined
+  const cause = stated && withRemedy(stated, joined(remedy))
   const parsed = primary ? [...causeTerms(cause), primary.message, primary.type, primary.code] : []
   const hasOtherWordings = [primary?.message ?? '', ...others].some((one) => otherSystemsOf(one).length > 0)
   return {

@@ -4,8 +4,8 @@ import { understand } from '../../../src/resolve/index.ts'
 import { starter } from '../../support/built-in.ts'
 import { fix, knowing } from '../../support/resolve-world.ts'
 
-const bandOf = (shared: string, text: string, more: object = {}): string | undefined =>
-  knowing({ fix: fix(shared, 'Ask the baker', more) })({ text })[0]?.band
+const bandOf = (shared: string, text: string, action = 'Install the compiler'): string | undefined =>
+  knowing({ fix: fix(shared, action) })({ text })[0]?.band
 
 const inPython = (last: string): string => `Traceback (most recent call last):
   File "/srv/shop/build.py", line 3, in <module>
@@ -30,12 +30,31 @@ test('a fix for a missing command is known whichever program started it, and not
     }
 })
 
-test('a missing file, a patch and a command that is mostly installed make no fix known', () => {
+test('a missing file, other advice and a command that is usually installed make no fix known', () => {
   const [shell = '', spawn = ''] = MISSING
   assert.notEqual(bandOf(shell, "FileNotFoundError: [Errno 2] No such file or directory: 'flatc'"), 'known')
-  const solution = { action: 'Call it by its path', patch: '--- a/gen.js\n+++ b/gen.js\n@@ -1 +1 @@\n-a\n+b\n' }
-  assert.equal(bandOf(spawn, shell, { solution }), 'similar')
+  assert.equal(bandOf(spawn, shell, 'Pass shell: true'), 'similar')
   assert.equal(bandOf('Error: spawn npm ENOENT', 'bash: npm: command not found'), 'similar')
+})
+
+test('a fix for the same message stays before one for the same cause', () => {
+  const [shell = '', spawn = ''] = MISSING
+  const ask = knowing({ other: fix(shell, 'Install the compiler'), own: fix(spawn, 'Create the working folder') })
+  const [first, second] = ask({ text: spawn })
+  assert.deepEqual([first?.item, second?.band], ['own', 'similar'])
+})
+
+test('a message that only has the words of a cause has none', () => {
+  for (const text of [
+    "KeyError: 'CUSTOMER_ID'",
+    "KeyError: 'name\\r'",
+    'Error: environment variable DATABASE_URL is not a valid URL',
+    'go: module lookup disabled by GOPROXY=off',
+    './a.go:3:1: undefined: http.StatusTooManyRequests',
+    'SyntaxError: trailing comma not allowed without surrounding parentheses',
+    'OSError: libpq.so.5: cannot open shared object file: Permission denied',
+  ])
+    assert.equal(understand({ text }).detail.cause, undefined, text)
 })
 
 test('a cause without a subject is a possible match, and the answer names it', () => {
