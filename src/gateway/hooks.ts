@@ -62,6 +62,8 @@ const KEPT_MS_MAX = 200
 const EDITS_MS_MAX = 100
 /** Longest wait for a failure to be recorded before the next command of the same call. Milliseconds. */
 const RECORDED_MS_MAX = 30
+/** Longest wait for the further commands of a call; the rest is recorded without an answer. Milliseconds. */
+const LATER_MS_MAX = 150
 /** Usual time from the end of a command to its event. Milliseconds. */
 const HOOK_MS = 40
 /** Longest such time, on a busy machine. Milliseconds. */
@@ -104,16 +106,23 @@ const newContext = (): Context => ({
 })
 const contextKey = (event: Event): string => sha256(JSON.stringify([event.session_id, event['agent_id']]))
 
-/** One request of a hook. */
-interface HookCall {
+/** One request of a hook, which may have several events. */
+interface HookRequest {
+  readonly request: FastifyRequest
+  /** Runs a function once the answer was delivered; never if the agent has stopped waiting. */
+  readonly onDelivered: (run: () => void) => void
+  /** The errors and fixes that its answer has so far. */
+  readonly answered: Set<string>
+}
+
+/** One event of a request. */
+interface HookCall extends Omit<HookRequest, 'request'> {
   readonly event: Event
   readonly command: string | undefined
   readonly isOwner: boolean
   /** The event's folder; undefined unless the node's owner sent it. */
   readonly folder: string | undefined
   readonly place: CommandPlace | undefined
-  /** Runs a function once the answer was delivered; never if the agent has stopped waiting. */
-  readonly onDelivered: (run: () => void) => void
 }
 
 /** The event before a command. */
@@ -186,17 +195,19 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
   /** Counts a failure, and returns the part of its answer that the agent has not seen. */
   const unseenIn = async (
     { all, answer, key }: Awaited<ReturnType<typeof lookUp>>,
-    { command, event, onDelivered, place }: HookCall,
+    { answered, command, event, onDelivered, place }: HookCall,
   ): Promise<HookOutput> => {
+    if (answered.has(key)) return NOTHING
     const { failures, shown } = contextOf(event)
     const times = answer.problem ? (failures.get(key)?.times ?? 0) + 1 : 1
     failures.set(key, { times, command, problem: structuredClone(answer.problem) })
     // A failure that comes again gets the next known fix.
-    const isSeen = ({ id }: Fix): boolean => shown.get(id) === true
+    const isSeen = ({ id }: Fix): boolean => shown.get(id) === true || answered.has(id)
     const next = times > 1 && answer.fixes.every(isSeen) ? all : answer
     const fix = next.fixes.find((one) => !isSeen(one))
     // A note has no commands, so the first fix comes with it.
     const after = fix && !fix.solution ? all.fixes.find((one) => one.solution && !isSeen(one)) : undefined
+    for (const one of [key, fix?.id, after?.id]) if (one) answered.add(one)
     const isStuck = times >= STUCK_AFTER && !shown.get(key)
     const compared =
       times === 1 && event.hook_event_name !== RUN ? await aboutUnknown(parts, answer, place, true) : answer
@@ -352,11 +363,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
   }
 
   /** Handles an event of a request. */
-  const handle = async (
-    event: Event,
-    request: FastifyRequest,
-    onDelivered: HookCall['onDelivered'],
-  ): Promise<HookOutput> => {
+  const handle = async (event: Event, { request, ...shared }: HookRequest): Promise<HookOutput> => {
     const isOwner = request.caller === OWNER
     const command = commandOf(event)
     // A long output of `git log` or `curl` is content, in which an error message means nothing.
@@ -364,7 +371,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     if (isOwner && AFTER.test(event.hook_event_name))
       Object.assign(event, endInSession(event), mayShowFailure && (await savedOutput(event)))
     const place = placeOf(request, command, event.cwd)
-    return handleEvent({ event, command, folder: isOwner ? event.cwd : undefined, isOwner, place, onDelivered })
+    return handleEvent({ event, command, folder: isOwner ? event.cwd : undefined, isOwner, place, ...shared })
   }
 
   mount('POST /v1/hooks', async ({ query: { client }, reply, request }) => {
@@ -375,12 +382,16 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     if (isRepeated(event)) return reply.send({})
     const { hook_event_name: name, session_id: session } = event
     const onDelivered = (run: () => void): void => void reply.raw.once('finish', run)
-    const outputs = [await handle(event, request, onDelivered)]
-    for (const next of later) {
-      // The next command may be a step of the fix for this one.
-      await Promise.race([outputs.at(-1)?.recorded, sleep(RECORDED_MS_MAX)])
-      outputs.push(await handle(readBody(HookBody, next), request, onDelivered))
+    const asked = { request, onDelivered, answered: new Set<string>() }
+    const outputs = [await handle(event, asked)]
+    const handleLater = async (): Promise<void> => {
+      for (const next of later) {
+        // The next command may be a step of the fix for this one.
+        await Promise.race([outputs.at(-1)?.recorded, sleep(RECORDED_MS_MAX)])
+        outputs.push(await handle(readBody(HookBody, next), asked))
+      }
     }
+    if (later.length > 0) await Promise.race([handleLater().catch(logError), sleep(LATER_MS_MAX)])
     const draft = outputs.find((one) => one.draft !== undefined)?.draft
     const notices = (isOwner && AFTER.test(name) && pendingNotices.get(session)) || []
     if (notices.length > 0)

@@ -86,8 +86,8 @@ export function editedIn({ tool_input: given, tool_name: tool }: Fields): readon
 export const leavesSandbox = (args: Fields): boolean =>
   args['dangerouslyDisableSandbox'] === true || args['sandbox_permissions'] === 'require_escalated'
 
-/** Commands of one call of Cline that are read: each takes some of the time that a hook waits. */
-const COMMANDS_MAX = 16
+/** Most commands that are read from one call of Cline. */
+const COMMANDS_MAX = 64
 
 /** Cline runs several commands in one call. Each becomes an event. */
 function fromCline(given: Fields): readonly Fields[] {

@@ -631,3 +631,18 @@ test('a command that Codex finished in the background is a step, unless it was r
   for (const command of ['make', 'make test']) await send('PostToolUse', command)
   assert.deepEqual(steps, ['make slow in /shop/web'])
 })
+
+test('commands of one Cline call that fail in the same way get the fix once, and no warning', async (t) => {
+  const { app, local } = gatewayBench({ behind: { ask: (() => Promise.resolve(ANSWER)) as never } })
+  t.after(() => app.app.close())
+  const runs = ['a', 'b', 'c'].map((name) => ({ query: `node ${name}.js`, result: ERROR, success: false }))
+  const postToolUse = { toolName: 'run_commands', parameters: { commands: '[]' }, result: JSON.stringify(runs) }
+  const { body } = await app.app.inject({
+    method: 'POST',
+    url: '/v1/hooks?client=cline',
+    headers: { authorization: `Bearer ${local}` },
+    payload: { taskId: 's', postToolUse },
+  })
+  assert.equal(body.match(/npm install left-pad/g)?.length, 1, body)
+  assert.doesNotMatch(body, /same failure/)
+})
