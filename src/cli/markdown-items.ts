@@ -260,6 +260,9 @@ function quotedIn(line: string): string | undefined {
   return quotes?.find((text) => isMessage(text) && SPECIFIC.test(text) && !/(?: -[ce]|echo) "/.test(text))?.trim()
 }
 
+/** A script, which has the words of a failure in its comments, strings and searches. */
+const SCRIPT = /^ *#[ !]|\| *grep /m
+
 /** Returns the message in a block. `before` is the line above it. */
 function errorIn({ code, text }: Block, before: string): string | undefined {
   if (!code && INDENTED_OUTPUT.test(text) && isMessage(text) && /^(?=\p{L}).*(?:error|fail).*:$/iu.test(before))
@@ -269,9 +272,7 @@ function errorIn({ code, text }: Block, before: string): string | undefined {
   if (code.language === '' && LABEL.test(before)) return code.text
   // A session has output below its commands, and # is the prompt of root.
   if (code.language === 'console' && LABEL.test(before) && /^[^#$\s]/m.test(code.text)) return code.text
-  // A script has such words in its comments, strings and searches.
-  const isScript = /^ *#[ !]|\| *grep /m.test(code.text)
-  return !isScript && isMessage(code.text.replaceAll(/"[^"]*"/g, '""')) ? code.text : undefined
+  return !SCRIPT.test(code.text) && isMessage(code.text.replaceAll(/"[^"]*"/g, '""')) ? code.text : undefined
 }
 
 /** Words of a heading or a sentence about something that goes wrong. */
@@ -343,8 +344,10 @@ const alternativesIn = (line: string, first: string): readonly string[] =>
     .map(([, quote = '']) => quote.slice(1, -1))
     .filter((text) => ERROR_LINE.test(text) || (isMessage(text) && SPECIFIC.test(text)))
 
+/** A line that only says that a process failed, as it does for any error. */
+const ONLY_EXIT = /^.{0,80}(?:exit(?:ed with)? (?:code|status):? \d+|\] Error \d+|build failed)\W*$/i
 /** An entry of a list that is only a quote. */
-const QUOTED_ENTRY = /^[-*+] +`([^`]+)`[.,;]?(?: or)?\s*$/
+const QUOTED_ENTRY = /^(?:[-*+]|\d+[.)]) +`([^`]+)`[.,;]?(?: or)?\s*$/
 
 /** Returns the errors that follow one in its block, or below it in the same form, and how many `blocks` they take. */
 function errorsAfter(
@@ -357,7 +360,7 @@ function errorsAfter(
   for (const [at, { code, text }] of blocks.entries()) {
     if (!code && /^\W*(?:or\W*)?$/i.test(text)) continue
     const between = blocks.slice(length, at)
-    const printed = first.code && code && OUTPUT.has(code.language) ? code.text : undefined
+    const printed = code?.language === first.code?.language && !SCRIPT.test(code?.text ?? '') ? code?.text : undefined
     const entry = QUOTED_ENTRY.test(first.text) ? QUOTED_ENTRY.exec(text)?.[1] : undefined
     // Lines of one quotation are one error.
     const isQuotation = between.length > 0 && [first.text, text].every((one) => one.startsWith('>'))
@@ -365,7 +368,7 @@ function errorsAfter(
     // The next code block is often the command that helps.
     const isListed = entry !== undefined || between.some((one) => /or/i.test(one.text))
     if (!ERROR_LINE.test(error) && !SYSTEM_LINE.test(error) && !(isListed && isMessage(error))) break
-    errors.push(error)
+    if (!ONLY_EXIT.test(error)) errors.push(error)
     length = at + 1
   }
   return { errors, length }
@@ -403,12 +406,13 @@ function fixOf(section: Section): PageFix | undefined {
   return { kind: 'fix', title: heading.slice(0, ITEM_LIMITS.titleMax), error, action }
 }
 
-/** Returns a fix for each further error of a section. Its title is another, because the next import finds an item by it. */
+/** Returns a fix for each further error of a section. Each has its own title, because the next import finds an item by it. */
 const otherFixesOf = (section: Section, fix: PageFix): readonly PageFix[] =>
   [...new Set(problemOf(section).others)]
     .filter((error) => error !== fix.error)
-    .map((error) => {
-      const [line = ''] = error.split('\n').filter(isMessage)
+    .map((error, _, all) => {
+      const isOwn = (line: string): boolean => all.every((other) => other === error || !other.includes(line))
+      const [line = ''] = error.split('\n').filter((one) => isMessage(one) && isOwn(one))
       const title = fix.title.includes(error) ? error : `${fix.title}: ${line || error}`.replaceAll(/\s+/g, ' ')
       return { ...fix, title: title.slice(0, ITEM_LIMITS.titleMax), error }
     })

@@ -591,5 +591,10 @@ test('each error that is listed with another gets the advice', () => {
 test('a command below an error, or an error with advice of its own, is not a further error', () => {
   const command = fenced('pool reset --failed jobs now', 'sh')
   assert.deepEqual(fixesOf('help', `## Key errors\n${fenced(KEY)}\n${command}`), [[KEY, command]])
+  for (const next of [
+    '# Error: means that the lock is stale\npool reset',
+    'Error: Process completed with exit code 1.',
+  ])
+    assert.deepEqual(errorsOf(`## Key errors\n${fenced(KEY)}\n${fenced(next)}\nRenew it.`), [KEY])
   assert.deepEqual(errorsOf(`## Key errors\n- \`${KEY}\`: renew it\n- \`${MIRROR}\`: wait`), [KEY])
 })
