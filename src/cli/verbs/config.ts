@@ -59,7 +59,8 @@ async function pendingOf(running: readonly ShownSetting[], flags: Common): Promi
   return running.flatMap(({ from, key, value }) => {
     const next = file?.next.find((one) => one.key === key)
     const isOfFile = from === file?.path || (from === 'default' && next?.from === file?.path)
-    return next && isOfFile && valueText(next.value) !== valueText(value)
+    // A restart keeps the name.
+    return next && key !== 'name' && isOfFile && valueText(next.value) !== valueText(value)
       ? `${key} is ${valueText(next.value)} after the next restart`
       : []
   })
@@ -154,8 +155,9 @@ async function setOwn(key: string, text: string | undefined, flags: Flags<'confi
   if (text !== undefined && from !== file.path && !flags.json)
     warn(`${from} sets it too, and takes precedence over ${file.path}`)
   const obstacle = await startObstacle(loaded.config, flags)
-  if (obstacle) warn(withNext(`A start would fail: ${obstacle.why}`, obstacle.next))
-  return remindOfRestart(flags, [{ key, value }])
+  if (!obstacle) return remindOfRestart(flags, [{ key, value }])
+  warn(withNext(`A start would fail: ${obstacle.why}`, obstacle.next))
+  return 0
 }
 
 type Changed = readonly Pick<ShownSetting, 'key' | 'value'>[]
@@ -175,7 +177,10 @@ function remindOfRestart(flags: Common, changed: Changed): number {
   if (renamed && existsSync(node.paths.identity)) {
     const what = `this does not rename the node "${node.name}": the next start uses another node, without its private items`
     warn(
-      withNext(what, 'To rename it, see "A new name" in docs/operating.md. To undo this: mcp-swarm config rollback'),
+      withNext(
+        what,
+        `To rename it, see "A new name" in docs/operating.md. To keep this node: mcp-swarm config set name ${node.name}`,
+      ),
     )
     return 0
   }

@@ -55,6 +55,7 @@ import {
 } from '../../node/config/index.ts'
 import type { NodeOptions, RunningNode } from '../../node/index.ts'
 
+/** Settings that decide which files and addresses a start uses. */
 const DECIDING = ['with', 'api.listen', 'swarm.hosts', 'discovery.bootstrap']
 /** Time to wait for the node's search for other swarms, which takes a second unless one does not answer. Milliseconds. */
 const SEARCH_MS_MAX = 3_000
@@ -407,7 +408,6 @@ export async function restart(flags: Flags<'restart'>): Promise<number> {
   const kept = earlier.filter(({ key }) => !given.some((one) => one.key === key))
   keepVariables(running)
   if (saved?.config) process.env['MCP_SWARM_CONFIG'] ||= saved.config
-  // These flags decide which files and addresses a start uses.
   const deciding = kept.flatMap(({ key, value }) => (DECIDING.includes(key) ? [[key, value]] : []))
   // A typo in a settings file or a token, or a damaged key, must not leave the machine without a node either.
   const { config } = await configHere({ ...settingsOf(flags), ...Object.fromEntries(deciding) })
