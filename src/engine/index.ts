@@ -33,7 +33,7 @@ export type {
   VersionHead,
 } from './answers/index.ts'
 export { isComplaint } from '../resolve/guide/index.ts'
-export { type ErrorReport, isGeneric } from '../resolve/index.ts'
+export { BUILT_IN, type ErrorReport, isGeneric } from '../resolve/index.ts'
 export type { Member } from '../cluster/membership/index.ts'
 export type { TransportReport } from '../network/index.ts'
 export { isDocumentKey } from '../cluster/leadership/index.ts'

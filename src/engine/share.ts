@@ -10,7 +10,7 @@ import {
   wordsOf,
 } from '../common/index.ts'
 import { folded, following, type Item, millisOf, newItemId, type Revision, revisionId } from '../knowledge/index.ts'
-import { type Problem, rank, understand } from '../resolve/index.ts'
+import { isStockPhrase, type Problem, rank, understand } from '../resolve/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
 import { findCandidates } from './candidates.ts'
 import { catchUp, indexLagOf } from './catch-up.ts'
@@ -229,9 +229,10 @@ function* writeNew(node: RequestContext, { draft, item, report }: Contribution):
   const sample = item.kind === 'fix' ? item.error?.sample : undefined
   // Imports skip the comparison, because they may have thousands of lines.
   if (!sample || item.provenance.source === 'import') return yield* record(node, draft, item, report)
-  const { same, similar } = yield* findSimilar(node, understand({ text: sample }), item, draft.item)
+  const problem = understand({ text: sample })
+  const { same, similar } = yield* findSimilar(node, problem, item, draft.item)
   if (same) return { reply: { ...same, duplicate: true, ...report } }
-  const note = indexLagOf(node).unindexed && UNCOMPARED
+  const note = indexLagOf(node).unindexed ? UNCOMPARED : vagueNote(problem, draft.item)
   return yield* record(node, draft, item, {
     ...report,
     ...(note && { note }),
@@ -241,6 +242,13 @@ function* writeNew(node: RequestContext, { draft, item, report }: Contribution):
 
 const UNCOMPARED =
   'the search index is not complete, so this may be a duplicate; check later: mcp-swarm knowledge alike'
+
+/** Returns a warning if the error of a new fix is too short to tell it from others. */
+function vagueNote({ detail: { context, primary } }: Problem, id: ItemId): string | undefined {
+  const isVague = !context.trim().includes('\n') && (primary === null || isStockPhrase(primary))
+  const next = `give the whole message: mcp-swarm knowledge edit ${id} --error-file FILE`
+  return isVague ? `many errors have these words, so this is only a possible match for them; ${next}` : undefined
+}
 
 interface Similar {
   readonly same?: Pick<Shared, 'id' | 'unsaved' | 'visibility'>

@@ -11,7 +11,7 @@ import { unreachedPort } from './numbers.ts'
 /** A common cause of an error, and what it is about. */
 export interface Cause {
   readonly id: CauseId
-  /** The program, library, variable, host or port, if the message has it. */
+  /** The program, file, library, variable, host or port, if the message has it. */
   readonly subject?: string | undefined
   /** The fix installs the missing command, which helps whichever program started it. */
   readonly isInstalledByFix?: true
@@ -67,6 +67,13 @@ const CAUSES = {
     says: [/exec format error|\bENOEXEC\b|cannot execute binary file|bad CPU type/i],
   },
   crlf: { is: 'the script has Windows line endings', says: [/^(?:bash|env|make) .{0,300}(?:\\r['’"]|\^M\b)/] },
+  file: {
+    is: 'the file is missing',
+    says: [
+      /[Nn]o such file or directory(?::|, \w{1,12}| @ \w{1,20} -) '?([^\s']{1,300})'?$/,
+      /['‘]?([^\s'‘’:]{1,300})['’]?(?:: | \()[Nn]o such file or directory\)?$/,
+    ],
+  },
   space: {
     is: 'the disk is full',
     says: [/(?<!shared memory.{0,100})no space left on device|not enough space on the disk|disk is full/i],

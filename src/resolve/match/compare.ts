@@ -6,7 +6,7 @@ import { sampleHash } from '../search/confirmed-sample.ts'
 import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
-import { haveSameCause } from './causes.ts'
+import { type Cause, haveSameCause } from './causes.ts'
 import { isGeneric } from './generic.ts'
 import { differ, haveSameReason, leavesCauseOpen, lookAlikeTest, renamedTest } from './look-alike.ts'
 import {
@@ -59,6 +59,8 @@ export interface Comparison {
   readonly hasFailed: boolean
   /** What the fix is at least, because its error has the same common cause: see `causes.ts`. */
   readonly byCause: 'known' | 'possible' | undefined
+  /** The common cause of the item's own error. */
+  readonly cause: Cause | undefined
   /** The fix may hold for only one system. */
   readonly namesSystem: boolean
   /** The fix may be for another problem: see `look-alike.ts`. */
@@ -202,6 +204,7 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     isConfirmed: match.isConfirmed,
     hasFailed: item.hasFailed,
     byCause: match.isSample && !item.hasFailed ? item.byCause : undefined,
+    cause: meta.shown?.cause,
     namesSystem: meta.namesSystem === true,
     isLookAlike: match.isLookAlike,
     bound: meta.shown?.bound ?? [],

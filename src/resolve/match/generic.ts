@@ -1,8 +1,9 @@
 import { anyOf } from '../../common/index.ts'
 import { mask } from '../mask.ts'
+import type { Occurrence } from '../occurrence.ts'
 import { namesChecksum } from './names.ts'
 import { unreachedService } from './numbers.ts'
-import { isDistinctive, isRare, REASON, templateWords } from './words.ts'
+import { DISTINCTIVE_WEIGHT_MIN, isDistinctive, isRare, REASON, templateWords, weightOf } from './words.ts'
 
 /** Messages that say only that something failed: the cause is in the text around them. */
 export const VERDICT =
@@ -52,3 +53,15 @@ export function isGeneric({ message, tool, type }: ErrorFields): boolean {
   const isOwn = (!tool || type === 'Error') && !REASON.test(template) && templateWords(template).some(isRare)
   return !(isNamed || isOwn || isDistinctive(template))
 }
+
+/** Returns whether an error is only a few common words, which many messages contain: "command not found". */
+export const isStockPhrase = ({
+  code,
+  params,
+  template,
+  type,
+}: Pick<Occurrence, 'code' | 'params' | 'template' | 'type'>): boolean =>
+  code === undefined &&
+  type === undefined &&
+  params.length === 0 &&
+  (weightOf(templateWords(template)) < DISTINCTIVE_WEIGHT_MIN || REASON.exec(template)?.index === 0)

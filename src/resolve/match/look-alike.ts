@@ -6,7 +6,7 @@ import type { Shown, Variant } from '../search/meta.ts'
 import { FOREIGN, FOREIGN_MISSING } from '../text/translated.ts'
 import type { Detail } from '../understand.ts'
 import { hidesTest, isCommonAssertion, isSameAssertion, showsTest } from './assertion.ts'
-import { FAULT, isGeneric, lacksReason, VERDICT } from './generic.ts'
+import { FAULT, isGeneric, isStockPhrase, lacksReason, VERDICT } from './generic.ts'
 import {
   areInterchangeable,
   decidingParams,
@@ -342,6 +342,14 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     return !isContained && similarity(asked, theirs) < REWORDED_MIN
   }
 
+  /** A fix that was shared with only a stock phrase, "permission denied", does not show which error it is for. */
+  const isForPhrase = ({ isConfirmed, own, shown, variant }: Compared): boolean =>
+    variant === own &&
+    !isConfirmed &&
+    shown.isUntitled === true &&
+    isStockPhrase(variant) &&
+    !areSameTemplate(variant.template, template)
+
   return (compared) => {
     const theirs = templateWords(compared.variant.template)
     return (
@@ -360,6 +368,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherValues(compared) ||
       hasOtherReason(compared) ||
       isNextError(compared) ||
+      isForPhrase(compared) ||
       (!hasSameCode(compared.variant) && clausesDiffer(template, compared.variant.template)) ||
       differInNegation(template, compared.variant.template) ||
       differInReason(asked, theirs) ||

@@ -1,7 +1,7 @@
 import type { Param } from '../occurrence.ts'
 import { wordDifferences } from '../plain.ts'
 import type { Problem } from '../understand.ts'
-import { sameCause } from './causes.ts'
+import { type Cause, sameCause } from './causes.ts'
 import { type Comparison, MEANING_MIN } from './compare.ts'
 import { fileName } from './names.ts'
 import { KNOWN_MIN, type ScoredCandidate } from './score.ts'
@@ -35,12 +35,10 @@ export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { d
   const { code, params = [], tool, type } = asked ?? {}
   const [isExact, isSame] = [levels.has('exact'), features.template > 0]
   const values = isSame ? differences(params, variant.params) : []
-  const other = (what: string, ours: string | undefined, theirs: string | undefined): readonly string[] =>
-    ours && theirs && ours !== theirs ? [`${what} ${ours} instead of ${theirs}`] : []
   const reasons: readonly (readonly [applies: boolean, reason: string])[] = [
     [isExact || isSame, isExact || values.length === 0 ? 'same message' : OTHER_VALUES],
     [isConfirmed && !isExact, HELPED_BEFORE],
-    [best.byCause !== undefined && !isSame, detail.cause ? sameCause(detail.cause) : ''],
+    ...(isSame ? [] : causeReason(best)),
     [features.strongCode > 0, `same error code ${code}`],
     [features.code > 0 && !features.strongCode, `same failure ${code} of the call ${variant.operation}`],
     [Boolean(type) && variant.type === type, `same error type ${type}`],
@@ -51,8 +49,8 @@ export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { d
   const why = reasons.filter(([applies]) => applies).map(([, reason]) => reason)
   const differs = [
     ...other('error type', type, variant.type),
-    ...other('code', withoutTool(code), withoutTool(variant.code)),
-    ...values,
+    ...codeDifference(best),
+    ...(isSame ? values : subjectDifference(detail.cause, best.cause)),
   ]
   const words = isSame || confidence >= KNOWN_MIN ? undefined : replacedWords(asked?.template, variant.template)
   if (words && detail.typed.length === 0) differs.push(`word ${words[0]} instead of ${words[1]}`)
@@ -65,6 +63,21 @@ export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { d
     differs: (hasFailed ? [FAILED_BEFORE, ...differs] : differs).slice(0, DIFFERENCES_MAX),
   }
 }
+
+const causeReason = ({ byCause, cause }: Comparison): readonly (readonly [boolean, string])[] =>
+  byCause && cause ? [[true, sameCause(cause)]] : []
+
+const other = (what: string, ours: string | undefined, theirs: string | undefined): readonly string[] =>
+  ours && theirs && ours !== theirs ? [`${what} ${ours} instead of ${theirs}`] : []
+
+/** Returns the codes if they differ, except for one cause in two programs: each has its own code for it. */
+const codeDifference = ({ asked, byCause, variant }: Comparison): readonly string[] =>
+  byCause && asked?.tool !== variant.tool ? [] : other('code', withoutTool(asked?.code), withoutTool(variant.code))
+
+const subjectDifference = (ours?: Cause, theirs?: Cause): readonly string[] =>
+  ours?.id === theirs?.id
+    ? other(/^\d+$/.test(ours?.subject ?? '') ? 'port' : 'name', ours?.subject, theirs?.subject)
+    : []
 
 /** Returns a code as programs print it: `E404` for `npm:E404`. */
 const withoutTool = (code: string | undefined): string | undefined => code?.replace(/^[\w-]*:(?!:)/, '')

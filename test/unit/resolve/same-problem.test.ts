@@ -332,3 +332,10 @@ test('an outcome that was stored with the text of a client counts for the messag
   assert.equal(bestOf(stored, [])?.isSameTemplate, true)
   assert.equal(bestOf([], stored)?.hasFailed, true)
 })
+
+test('a fix that was shared with only a stock phrase is not known for the messages that contain it', () => {
+  assert.ok(!isKnown('permission denied', 'git@github.com: Permission denied (publickey).'))
+  assert.ok(!isKnown('connection refused', 'Could not connect to Redis at 127.0.0.1:6379: Connection refused'))
+  assert.ok(!isKnown('command not found', 'bash: jq: command not found'))
+  assert.ok(isKnown('permission denied', 'permission denied'))
+})
