@@ -24,12 +24,24 @@ const codeOf = ({ solution }: Item): string =>
     .flatMap(({ code }) => code?.text ?? [])
     .join('\n')
 
+/** Returns the settings, versions and numbers in the advice: `BUCKET=dev`, `3.11`. A link may move, so it does not count. */
+const valuesOf = (item: Item): ReadonlySet<string> =>
+  new Set(
+    adviceOf(item)
+      .replaceAll(/^ *\d+[.)] |https?:\S+/gm, '')
+      .split(/[\s`'",;()]+/)
+      .filter((word) => /[\d=]/.test(word))
+      .map((word) => word.replace(/[.:!?]$/, '')),
+  )
+
 /** Returns whether those who tried one version have not tried the other. A reworded solution is the same one. */
 function isReplaced(old: Item, next: Item): boolean {
   if (instructionsOf(old) !== '') return instructionsOf(old) !== instructionsOf(next)
   if (codeOf(old) !== '' && codeOf(old) !== codeOf(next) && instructionsOf(next) === '') return true
   const added = instructionsOf(next).split('\n')
   if (added.some((line) => !adviceOf(old).includes(line))) return true
+  const [was, is] = [valuesOf(old), valuesOf(next)]
+  if (!was.isSubsetOf(is) && !is.isSubsetOf(was)) return true
   const [before, after] = [distinctTerms(adviceOf(old)), new Set(distinctTerms(adviceOf(next)))]
   return before.length === 0
     ? adviceOf(old) !== adviceOf(next)

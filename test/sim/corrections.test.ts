@@ -65,7 +65,7 @@ test('outcomes stay with a reworded fix, and do not count for other commands, al
   assert.deepEqual(seen(), ['known', 1, undefined])
 })
 
-test('a fix without commands loses its outcomes when most of its action changes', () => {
+test('a fix without commands loses its outcomes when most of its action changes, or a value in it', () => {
   const world = simulate({ seed: 5, nodes: 1 }).run(20)
   const { id } = world.share('a', FIX)
   world.wait('a', 'outcome', { of: id, result: 'worked', verified: true })
@@ -74,6 +74,10 @@ test('a fix without commands loses its outcomes when most of its action changes'
     return world.wait('a', 'get', id).trust.evidence.tried
   }
   assert.deepEqual(['Rebuild the ledger from its journal', 'Restart the importer'].map(triedAfter), [1, 0])
+  triedAfter('Restart the importer with SHARD=old')
+  world.run(20).wait('a', 'outcome', { of: id, result: 'worked', verified: true })
+  const actions = ['Restart the importer with `SHARD=old`.', 'Restart the importer with SHARD=new']
+  assert.deepEqual(actions.map(triedAfter), [1, 0])
 })
 
 test('an outcome counts for the commands that its answer showed, and again when they are restored', () => {
