@@ -623,12 +623,32 @@
       check: { js: '\.shutdown\(' }
   done: [A request through two services is one trace]
 
+- id: node-health
+  title: Add health check endpoints to a Node.js service
+  goal: One endpoint says that the process is alive, and another that it can serve requests.
+  also: [readiness and liveness endpoints, healthz route for a load balancer, health check for Kubernetes probes]
+  for: { node: '>=20' }
+  tags: [node, health, deploy]
+  steps:
+    - do: Add `GET /health`, which returns 200 without asking any other service. Register it before authentication and rate limits.
+      why: A failed liveness probe restarts the process, which does not repair a database.
+      files: [src/app.js]
+      check: { js: '/(health|live)' }
+    - do: Add `GET /ready`, which runs `SELECT 1` on the database and returns 503 if that fails or takes more than a second.
+      files: [src/app.js]
+      check: { js: '/read(y|iness)' }
+      beware: ['Do not put the error into the response: the endpoint is public, and the message may name hosts and users.']
+    - do: Test that `/ready` returns 503 while the database is down, and `/health` still 200.
+      files: [test]
+      check: { js: '/read(y|iness)', run: npm test }
+  done: [/health answers while the database is down, /ready returns 503 until it is back]
+
 - id: node-shutdown
   title: Shut a Node.js service down gracefully
   goal: On SIGTERM the service stops accepting requests, finishes those in flight, closes its connections and exits.
-  also: [no dropped requests on restart, handle termination signals, readiness and liveness endpoints, requests fail during a restart]
+  also: [no dropped requests on restart, handle termination signals, requests fail during a restart]
   for: { node: '>=20' }
-  tags: [node, shutdown, deploy, health]
+  tags: [node, shutdown, deploy]
   steps:
     - do: Listen for SIGTERM and SIGINT, and start the shutdown once.
       files: [src/server.js]

@@ -26,7 +26,7 @@ $ npm test 2>&1 | mcp-swarm resolve
   why: same message, same tool node (exact, confidence 1.00)
   evidence: worked 7 of 8 times for 4 people
   from: alpha, 3 min ago, k_yvw2vwkqqwz2kkru`,
-  guide: `Searches shared guides, then 117 built-in ones. The project's languages and tools are read from its manifests in this folder or up to four folders above, and in parts such as frontend/ and apps/*; only their names are sent to the node. The first steps of a built-in guide are marked "may be done" if their checks find something here. Unless a guide of the team is known, the team's page that fits the goal best is named first.
+  guide: `Searches shared guides, then 118 built-in ones. The project's languages and tools are read from its manifests in this folder or up to four folders above, and in parts such as frontend/ and apps/*; only their names are sent to the node. The first steps of a built-in guide are marked "may be done" if their checks find something here. Unless a guide of the team is known, the team's page that fits the goal best is named first.
 
 --check runs the check of each step in this project, with sh (on Windows, the Bash of Git). Most checks of built-in guides search for a word, so look at the line that they found; --step shows the whole command. A step is done, open (nothing found), failed, or unchecked (no check, or it needs --allow). Read-only checks time out after 10 s, others after 5 minutes. Destructive commands never run, and checks of an unconfirmed guide only with --allow. Exit code 0 if all steps are done, otherwise 1.
 
@@ -106,7 +106,7 @@ $ mcp-swarm knowledge get k_yvw2vwkqqwz2kkru`,
 $ mcp-swarm knowledge publish k_yvw2vwkqqwz2kkru`,
   'knowledge edit': `Each flag changes its field and leaves the others; an empty text removes a field, and a repeatable flag replaces the whole list. Without flags the item opens in $VISUAL or $EDITOR. If the node refuses the text, it stays in a file that the error names. Editing a built-in item shares a copy of it.
 
-Earlier outcomes stop counting when you change the commands or the patch of an item, or most of its advice if it has neither. Your version counts as yours, also if a guest wrote the item.
+Earlier outcomes stop counting when you change the commands or the patch of an item, or, if it has neither, most of its advice or a value in it, such as a version. Your version counts as yours, also if a guest wrote the item.
 
 Exit code 6: the item was changed meanwhile.
 $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base image" --tag debian`,
