@@ -213,7 +213,9 @@ export function* missingItem(node: RequestContext, id: ItemId): Steps<SwarmError
   return new SwarmError(
     'SWARM_NOT_FOUND',
     `the item was deleted${into ? `: it was folded into ${into}` : ''}`,
-    `See who deleted it, and restore it: mcp-swarm knowledge history ${id}`,
+    into
+      ? `Use ${into} instead. To see who folded it: mcp-swarm knowledge history ${id}`
+      : `See who deleted it, and restore it: mcp-swarm knowledge history ${id}`,
   )
 }
 

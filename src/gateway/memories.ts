@@ -121,7 +121,10 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
 
 function idIn({ question_id: id }: { readonly question_id: string }): string {
   if (isQuestionId(id)) return id
-  throw badInput('a question id is 1 to 128 letters, digits and . _ : @ -')
+  throw badInput(
+    'a question id is 1 to 128 letters, digits and . _ : @ -',
+    'Find the id: mcp-swarm memory search WORDS',
+  )
 }
 
 /** Converts a caller's input to a memory; the tool `remember` uses it too. */

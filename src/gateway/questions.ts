@@ -5,6 +5,7 @@ import type { Changes, CommandPlace, Forecast } from '../agents/runs/index.ts'
 import { isItemId, SwarmError, tokenBound } from '../common/index.ts'
 import {
   type Answer,
+  BUILT_IN,
   type GuideAnswer,
   type GuideInput,
   guideWithinBudget,
@@ -271,6 +272,8 @@ async function forecast(
       const { broke, items, of } = byName.get(name) ?? { broke: 0, items: [], of: 0 }
       const change = changes[name] ?? ['', '']
       const all = [...(await named(items)), ...(await fixesFor(name, change))]
+      // A built-in fix is for the message in general, and the team's for this upgrade.
+      all.sort((a, b) => Number(a.provenance.node === BUILT_IN) - Number(b.provenance.node === BUILT_IN))
       const fixes = [...new Map(all.map(({ id, title }) => [id, { id, title }])).values()].slice(0, FIXES_MAX)
       return { name, from: change[0], to: change[1], broke, projects: of, fixes }
     }),

@@ -265,7 +265,8 @@ export class Reports {
     const elsewhere = { nodes: ages.length, ago_s: Math.round(Math.min(...ages) / 1_000) }
     // A node that solved the error may have shared the fix that is shown as unconfirmed.
     const isAnswered = answer.fixes.some(({ band }) => band === 'unconfirmed')
-    const lease = isGeneric(problem) || isAnswered ? undefined : leaseOf(others, own?.reply?.metMs ?? 0)
+    const hasShared = answer.fixes.some(({ starter }) => !starter)
+    const lease = isGeneric(problem) || isAnswered ? undefined : leaseOf(others, own?.reply?.metMs ?? 0, hasShared)
     return {
       ...answer,
       ...(verdict === 'nothing' && ages.length > 0 ? { elsewhere } : {}),
@@ -342,7 +343,7 @@ function shortLine(line: string): string {
  * Returns the node that solved the error most recently, or else the first node working on it, if that started before
  * this one.
  */
-function leaseOf(others: AskedReports, ownMs: number): Answer['lease'] {
+function leaseOf(others: AskedReports, ownMs: number, hasShared: boolean): Answer['lease'] {
   const each = (of: 'metMs' | 'solvedMs') =>
     others
       .flatMap(({ name: node, reply }) => (reply?.[of] == null ? [] : [{ node, ms: reply[of] }]))
@@ -353,7 +354,7 @@ function leaseOf(others: AskedReports, ownMs: number): Answer['lease'] {
   if (!held) return undefined
   const { ms, node } = held
   const text = solver
-    ? `${node} solved this error ${ago(ms)} ago, but has not shared a fix: ask there`
+    ? `${node} solved this error ${ago(ms)} ago${hasShared ? '' : ', but has not shared a fix'}: ask there`
     : `${node} met this error ${ago(ms)} ago and works on it`
   return { node, ago_s: Math.round(ms / 1_000), solved: solver !== undefined, text }
 }

@@ -208,7 +208,7 @@ export class Folders {
       throw new SwarmError(
         'SWARM_CONFLICT',
         'the folders of this machine have another key',
-        'Remove them first (mcp-swarm folders remove), or use the key of this machine on the other one.',
+        'Remove them first (mcp-swarm folders remove PATH), or use the key of this machine on the other one.',
       )
     const path = checkedPath(given.path)
     this.#refuseShared(name, path)

@@ -48,10 +48,9 @@ export async function ask(words: readonly string[], flags: Flags<'ask'>): Promis
     { schema: 1, verdict, ...best },
     () => {
       const fixes = hasFixes && answerForTerminal(resolve, terminal(), words.join(' '))
-      return joinParagraphs(
-        ...(isGuideFirst(best, text) ? [steps, fixes] : [fixes, steps]),
-        ...memories.map(remembered),
-      )
+      const found = isGuideFirst(best, text) ? [steps, fixes] : [fixes, steps]
+      const answers = memories.map(remembered)
+      return joinParagraphs(...(areMemoriesFirst(best) ? [...answers, ...found] : [...found, ...answers]))
     },
     searchText({ ...resolve, nodes: undefined }),
   )
@@ -62,6 +61,11 @@ const areKeywords = (text: string): boolean => text.trim().split(/\s+/).length <
 
 /** Returns true for a fix of the team that is likely and has all words of the question. */
 const isCloseFix = (fix: Fix): boolean => !fix.starter && fix.confidence >= CLOSE_MIN && fix.differs.length === 0
+
+/** Returns whether the team's remembered answers stand above the rest: all else is built in, and no fix is known. */
+const areMemoriesFirst = ({ guide, resolve }: Answers): boolean =>
+  resolve.verdict !== 'known' &&
+  [...resolve.fixes, ...(guide?.guide ? [guide.guide] : [])].every((one) => one.starter)
 
 /** Returns whether the guide stands above the fixes. A built-in guide to another goal stands below the team's items. */
 function isGuideFirst({ guide: answer, resolve: { fixes } }: Answers, text: string): boolean {

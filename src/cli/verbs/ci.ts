@@ -33,7 +33,7 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
     const answer = await resolved(output, command, code, post)
     if (!answer) return code
     say(
-      `\n${answerForTerminal(answer, terminal(process.stderr), output.trim().split('\n').at(-1), 'mcp-swarm resolve --limit')}`,
+      `\n${answerForTerminal(answer, terminal(process.stderr), output.trim().split('\n').at(-1), 'pipe the output into mcp-swarm resolve --limit')}`,
     )
     const [fix, ...others] = answer.fixes
     if (fix?.band !== 'known') return code

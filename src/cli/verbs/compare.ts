@@ -25,7 +25,7 @@ export async function compare(words: readonly string[], flags: Common): Promise<
   const text = (): string => {
     if (!recorded) return `${title} cannot be compared: commands such as ls, git and curl are not recorded`
     if (fails + passes === 0)
-      return `${title} has not run on any machine${missing.length > 0 ? ' that answered' : ''}\n${hint('Run it through mcp-swarm')}`
+      return `${title} has not run in this project on any machine${missing.length > 0 ? ' that answered' : ''}\n${hint("Change to the project's folder, or run it through mcp-swarm")}`
     const lines = [
       `${title} fails on ${counted(fails, 'machine')} and passes on ${passes}`,
       ...differences.map((one) => `  ${plain(one.text)}`),

@@ -270,7 +270,7 @@ async function printFix({ code, command, output: text }: CommandResult, flags: F
         answer,
         terminal(process.stderr),
         text.trim().split('\n').at(-1),
-        'mcp-swarm resolve --limit',
+        'pipe the output into mcp-swarm resolve --limit',
       ),
     )
     searchText({ ...answer, nodes: undefined }).forEach(say)
