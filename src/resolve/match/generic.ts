@@ -54,14 +54,14 @@ export function isGeneric({ message, tool, type }: ErrorFields): boolean {
   return !(isNamed || isOwn || isDistinctive(template))
 }
 
+/** Phrases of countless errors, whose words the weights take for rare ones. */
+const STOCK =
+  /^(?:(?:permission|access) (?:is )?denied|connection (?:refused|reset)|operation not permitted|timed? ?out|unauthorized|forbidden|traceback \(.*)$/i
+
 /** Returns whether an error is only a few common words, which many messages contain: "command not found". */
-export const isStockPhrase = ({
-  code,
-  params,
-  template,
-  type,
-}: Pick<Occurrence, 'code' | 'params' | 'template' | 'type'>): boolean =>
-  code === undefined &&
-  type === undefined &&
-  params.length === 0 &&
-  (weightOf(templateWords(template)) < DISTINCTIVE_WEIGHT_MIN || REASON.exec(template)?.index === 0)
+export function isStockPhrase(error: Pick<Occurrence, 'code' | 'params' | 'template' | 'type'>): boolean {
+  const { code, params, template, type } = error
+  if (code !== undefined || type !== undefined || params.length > 0) return false
+  const words = templateWords(template)
+  return STOCK.test(template) || (!words.some(isRare) && weightOf(words) < DISTINCTIVE_WEIGHT_MIN)
+}

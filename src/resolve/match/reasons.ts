@@ -38,7 +38,7 @@ export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { d
   const reasons: readonly (readonly [applies: boolean, reason: string])[] = [
     [isExact || isSame, isExact || values.length === 0 ? 'same message' : OTHER_VALUES],
     [isConfirmed && !isExact, HELPED_BEFORE],
-    ...(isSame ? [] : causeReason(best)),
+    causeReason(best),
     [features.strongCode > 0, `same error code ${code}`],
     [features.code > 0 && !features.strongCode, `same failure ${code} of the call ${variant.operation}`],
     [Boolean(type) && variant.type === type, `same error type ${type}`],
@@ -64,8 +64,10 @@ export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { d
   }
 }
 
-const causeReason = ({ byCause, cause }: Comparison): readonly (readonly [boolean, string])[] =>
-  byCause && cause ? [[true, sameCause(cause)]] : []
+const causeReason = ({ byCause, cause, features }: Comparison): readonly [applies: boolean, reason: string] => [
+  byCause !== undefined && features.template === 0,
+  cause ? sameCause(cause) : '',
+]
 
 const other = (what: string, ours: string | undefined, theirs: string | undefined): readonly string[] =>
   ours && theirs && ours !== theirs ? [`${what} ${ours} instead of ${theirs}`] : []

@@ -338,4 +338,5 @@ test('a fix that was shared with only a stock phrase is not known for the messag
   assert.ok(!isKnown('connection refused', 'Could not connect to Redis at 127.0.0.1:6379: Connection refused'))
   assert.ok(!isKnown('command not found', 'bash: jq: command not found'))
   assert.ok(isKnown('permission denied', 'permission denied'))
+  assert.ok(isKnown('ledger is sealed', 'Error: the nightly ledger is sealed'))
 })
