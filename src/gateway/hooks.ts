@@ -62,8 +62,8 @@ const KEPT_MS_MAX = 200
 const EDITS_MS_MAX = 100
 /** Longest wait for a failure to be recorded before the next command of the same call. Milliseconds. */
 const RECORDED_MS_MAX = 30
-/** Longest wait for the further commands of a call; the rest is recorded without an answer. Milliseconds. */
-const LATER_MS_MAX = 150
+/** Time after which a call with several commands is answered; the rest is only recorded. Milliseconds. */
+const CALL_MS_MAX = 250
 /** Usual time from the end of a command to its event. Milliseconds. */
 const HOOK_MS = 40
 /** Longest such time, on a busy machine. Milliseconds. */
@@ -383,6 +383,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     const { hook_event_name: name, session_id: session } = event
     const onDelivered = (run: () => void): void => void reply.raw.once('finish', run)
     const asked = { request, onDelivered, answered: new Set<string>() }
+    const late = later.length > 0 ? sleep(CALL_MS_MAX) : undefined
     const outputs = [await handle(event, asked)]
     const handleLater = async (): Promise<void> => {
       for (const next of later) {
@@ -391,7 +392,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
         outputs.push(await handle(readBody(HookBody, next), asked))
       }
     }
-    if (later.length > 0) await Promise.race([handleLater().catch(logError), sleep(LATER_MS_MAX)])
+    await Promise.race([handleLater().catch(logError), late])
     const draft = outputs.find((one) => one.draft !== undefined)?.draft
     const notices = (isOwner && AFTER.test(name) && pendingNotices.get(session)) || []
     if (notices.length > 0)

@@ -633,7 +633,7 @@ test('a command that Codex finished in the background is a step, unless it was r
 })
 
 test('commands of one Cline call that fail in the same way get the fix once, and no warning', async (t) => {
-  const { app, local } = gatewayBench({ behind: { ask: (() => Promise.resolve(ANSWER)) as never } })
+  const { app, local } = gatewayBench({ behind: { ask: () => Promise.resolve(ANSWER as never) } })
   t.after(() => app.app.close())
   const runs = ['a', 'b', 'c'].map((name) => ({ query: `node ${name}.js`, result: ERROR, success: false }))
   const postToolUse = { toolName: 'run_commands', parameters: { commands: '[]' }, result: JSON.stringify(runs) }
