@@ -66,7 +66,7 @@ async function fromFlags(flags: Flags<'share'>): Promise<object> {
       'the error that this action fixes is missing',
       'Add --error "…" or --title "…", or pipe the output in: npm test 2>&1 | mcp-swarm share --action "…"',
     )
-  if ([error, action].some((one) => one?.trim() === '…'))
+  if ([error, action].some((one) => /^(?:…|\.{3})$/.test(one?.trim() ?? '')))
     throw wrongUsage('"…" is only a placeholder', 'Put the message of the error, and what helped, in its place.')
   const steps = step?.map((words) => ({ do: words }))
   return {

@@ -57,7 +57,7 @@ export interface Comparison {
   readonly isConfirmed: boolean
   /** The item is reported to fail for this message with these names. */
   readonly hasFailed: boolean
-  /** What the fix is at least, because its error has the same common cause: see `causes.ts`. */
+  /** The least band of a fix whose error has the same common cause: see `causes.ts`. */
   readonly byCause: 'known' | 'possible' | undefined
   /** The common cause of the item's own error. */
   readonly cause: Cause | undefined
@@ -109,8 +109,8 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
 }
 
 /**
- * Returns what each candidate is by its cause. A fix that installs the missing command is known, unless there is one for the
- * asked message itself: that may be about how this program starts the command.
+ * Returns the least band of each candidate with the same cause. A fix that installs the missing command is known,
+ * unless there is one for the asked message itself: that may be about how this program starts the command.
  */
 function causeMatches({ detail, template }: Question, candidates: readonly Candidate[]): Comparison['byCause'][] {
   const same = candidates.map(({ meta }) => unpacked(meta).meta).map((one) => haveSameCause(detail, one.shown) && one)
