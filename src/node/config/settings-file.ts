@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import type { Document } from 'yaml'
+import type { Document, Node, Pair, YAMLMap } from 'yaml'
 import { codeOf, fieldDiffs, messageOf, nearest, SwarmError } from '../../common/index.ts'
 import { lockFile } from '../../common/files/index.ts'
 import { leafKeys, loadConfig, parseYaml, readSettings, readValue, settingOf, type Settings, TYPED } from './load.ts'
@@ -60,7 +60,7 @@ export class SettingsFile {
     )
   }
 
-  /** Sets one setting, or removes it when `text` is undefined. Comments stay, except those of what is removed. */
+  /** Sets one setting, or removes it when `text` is undefined. All comments stay. */
   async set(key: string, text: string | undefined): Promise<void> {
     if (!leafKeys().includes(key)) {
       const close = nearest(key, leafKeys())
@@ -76,6 +76,9 @@ export class SettingsFile {
     const { default: yaml } = await import('yaml')
     const document: Document = yaml.parseDocument(before)
     if (!yaml.isMap(document.contents)) document.contents = document.createNode({})
+    const root = document.contents as YAMLMap
+    // A file without settings is `{}`, whose style would put all later ones on one line.
+    if (root.items.length === 0) root.flow = false
     const path = key.split('.')
     const [group = ''] = path
     if (text !== undefined) {
@@ -91,13 +94,15 @@ export class SettingsFile {
         document.set(group, Object.assign(new yaml.YAMLMap(), { commentBefore: empty.comment }))
       const old = document.getIn(path, true)
       // The entries that stay in a list keep their comments.
-      if (yaml.isSeq(old) && Array.isArray(value))
-        old.items = value.map((one) => old.items.find((item) => yaml.isScalar(item) && item.value === one) ?? one)
-      else document.setIn(path, value)
+      if (yaml.isSeq(old) && Array.isArray(value)) {
+        const { items } = old
+        old.items = value.map((one) => items.find((item) => yaml.isScalar(item) && item.value === one) ?? one)
+        old.comment = commentsIn(...items.filter((item) => !old.items.includes(item)), { comment: old.comment })
+      } else document.setIn(path, value)
     } else if (document.hasIn(path)) {
-      document.deleteIn(path)
-      const rest = document.get(group)
-      if (yaml.isMap(rest) && rest.items.length === 0) document.delete(group)
+      const parent = document.get(group)
+      if (path.length > 1 && yaml.isMap(parent) && parent.items.length > 1) removeKey(parent, path[1], parent)
+      else removeKey(root, group, document)
     }
     const indent = /^ +(?=\w)/m.exec(before)?.[0].length ?? 2
     await this.#replace(document.toString({ indent }))
@@ -139,6 +144,29 @@ export class SettingsFile {
     }
     for (const { file } of this.versions.slice(VERSIONS_MAX)) rmSync(file)
   }
+}
+
+type Commented = Partial<Pick<Node, 'comment' | 'commentBefore'> & Pair & { items: unknown[] }>
+
+/** Returns the comments of YAML nodes and of everything in them, one a line. */
+const commentsIn = (...nodes: readonly unknown[]): string =>
+  nodes
+    .flatMap((node) => {
+      const { comment, commentBefore, items = [], key, value } = (node ?? {}) as Commented
+      return [commentBefore, node && commentsIn(key, value, ...items), comment]
+    })
+    .filter(Boolean)
+    .join('\n')
+
+/** Removes a key of a map. Its comments go above the next key, or else to the comment at the `end`. */
+function removeKey(map: YAMLMap, name: string | undefined, end: Pick<Node, 'comment'>): void {
+  const at = map.items.findIndex(({ key }) => String(key) === name)
+  const comments = commentsIn(...map.items.splice(at, 1))
+  if (comments === '') return
+  const next = map.items[at]?.key as Node | undefined
+  // The empty line shows that they are not about the next key.
+  if (next) next.commentBefore = [comments.trimEnd(), '', next.commentBefore ?? []].flat().join('\n')
+  else end.comment = commentsIn({ commentBefore: comments, comment: end.comment })
 }
 
 /** Throws SWARM_BAD_CONFIG if the text is not a valid settings file; `name` is the file name for the message. */

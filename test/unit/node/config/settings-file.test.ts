@@ -31,6 +31,37 @@ test('a list keeps the comments of its entries, and the file its indentation', a
   assert.equal(file.text, 'log:\n    level: info\nspecialize:\n    - sql # my job\n    - kafka\n')
 })
 
+test('the comments of a removed setting stay', async (t) => {
+  const cases = [
+    ['role', '# mine\nrole: worker # why\n# other\nname: a\n', '# mine\n# why\n\n# other\nname: a\n'],
+    ['role', '# mine\nrole: worker\n', '{}\n\n# mine\n'],
+    ['log.level', '# mine\nlog:\n  # less\n  level: info\nname: a\n', '# mine\n# less\n\nname: a\n'],
+    ['specialize', 'specialize:\n  - sql # my job\nname: a\n', '# my job\n\nname: a\n'],
+    [
+      'discovery.mdns',
+      'discovery:\n  beacon: false\n  # VPN\n  mdns: false\n',
+      'discovery:\n  beacon: false\n  # VPN\n',
+    ],
+  ] as const
+  for (const [key, before, after] of cases) {
+    const file = fileWith(t, before)
+    await file.set(key, undefined)
+    assert.equal(file.text, after)
+  }
+})
+
+test('the comment of a removed list entry stays', async (t) => {
+  const file = fileWith(t, 'specialize:\n  - sql # my job\n  - go\n')
+  await file.set('specialize', 'go')
+  assert.equal(file.text, 'specialize:\n  - go\n  # my job\n')
+})
+
+test('a file whose last setting was removed gets later ones in block style', async (t) => {
+  const file = fileWith(t, '{}\n')
+  await file.set('log.level', 'warn')
+  assert.equal(file.text, 'log:\n  level: warn\n')
+})
+
 test('the first setting creates the file', async (t) => {
   const file = fileWith(t)
   await file.set('role', 'backup')
