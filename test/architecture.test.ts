@@ -166,6 +166,7 @@ const modules: Readonly<Record<string, Rules>> = {
       'agents/capture',
       'agents/connect',
       'agents/runs',
+      'cluster/leadership',
       'common',
       'common/files',
       'engine',

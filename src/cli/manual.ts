@@ -269,7 +269,8 @@ $ mcp-swarm leader
   'leader step-down': `Returns when another node leads. Exit code 6: there is no other voter.
 $ mcp-swarm leader step-down --to beta`,
   'config list': `Shows each setting of the running node and where it comes from, or what the next start would use.`,
-  'config get': `$ mcp-swarm config get --swarm voters.max`,
+  'config get': `Exit code 4: the setting of the swarm is not set. Its default is shown, if it has one.
+$ mcp-swarm config get --swarm voters.max`,
   'config set': `A setting of the node applies after a restart. A setting of the swarm applies on all nodes when the command returns. Exit code 6: --if-version does not match. 7: the leader did not answer, so read the setting again.
 $ mcp-swarm config set log.level warn
 $ mcp-swarm config set --swarm voters.max 3`,

@@ -105,9 +105,11 @@ export async function configGet(key: string, flags: Flags<'config get'>): Promis
     if (code !== 'SWARM_NO_LEADER') throw error
     throw new SwarmError(code, why, `To read the value that this node last saw, add --local. ${next}`)
   })
-  const isSet = setting.version !== '0'
-  show(flags, setting, ({ value }) => (isSet ? valueText(value) : `${key} is not set`))
-  return isSet ? 0 : 4
+  if (setting.version !== '0') return show(flags, setting, ({ value }) => valueText(value))
+  const { SWARM_SETTINGS } = await import('../../cluster/leadership/index.ts')
+  const known = Object.entries(SWARM_SETTINGS).find(([name]) => name === key)?.[1]
+  show(flags, setting, () => `${key} is not set${known ? `; the default is ${valueText(known.fallback)}` : ''}`)
+  return 4
 }
 
 const settingText = ({ key, value, version }: Reply<'PUT /v1/settings/:key'>): string =>

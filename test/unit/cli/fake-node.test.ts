@@ -660,6 +660,12 @@ longTest('ci annotates a failure with the text of a known note', async (t) => {
   assert.match(stdout, /^::error .*::Ask Ana\.$/m)
 })
 
+test('config get --swarm shows the default of a setting that is not set', async (t) => {
+  const home = await homeWith(t, (_request, reply) => reply.end('{"value":null,"version":"0"}'))
+  const { code, stdout } = await home.cli(['config', 'get', '--swarm', 'voters.max', ...NODE])
+  assert.deepEqual([code, stdout], [4, 'voters.max is not set; the default is 5\n'])
+})
+
 longTest('a flag that needs another one gets a warning without it', async (t) => {
   const home = await homeWith(t, (_request, reply) => reply.end('{}'))
   const commands = ['config set log.level warn --if-version 7', 'nodes remove beta --with-admitted']
