@@ -328,7 +328,8 @@ function problemOf(section: Section): Problem {
     if (error) {
       const { errors: others, length } = errorsAfter(error, block, blocks.slice(at + 1))
       const dropped = new Set(stays ? [] : [label, ...blocks.slice(at, at + 1 + length)])
-      return { error, others, advice: blocks.filter((one) => !dropped.has(one)) }
+      const [first, ...listed] = errorsListedIn(error, before.text, others)
+      return { error: first, others: [...listed, ...others], advice: blocks.filter((one) => !dropped.has(one)) }
     }
     if (block.text.trim() !== '') before = block
   }
@@ -372,6 +373,28 @@ function errorsAfter(
     length = at + 1
   }
   return { errors, length }
+}
+
+/** Words that announce several errors: "one of these errors". */
+const CHOICE = /\b(?:one|any|either) of (?:these|the following)\b/i
+/** A line between two errors: "or", "-- OR --". */
+const OR_LINE = /^[^\w\n]{0,6}or[^\w\n]{0,6}$/im
+/** A line that continues an error: indented, or with the prefix that npm puts on every line. */
+const CONTINUATION = /^(?:[ \t]|npm |Caused by)/m
+
+/**
+ * Returns the errors of a code block. One error often has several lines that look like errors, so a block is split only
+ * at "or", or if the line `before` it announces a choice and no `others` follow it.
+ */
+function errorsListedIn(text: string, before: string, others: readonly string[]): readonly string[] {
+  const isChoice = others.length === 0 && CHOICE.test(before)
+  const separators = [OR_LINE, ...(isChoice ? [/\n\n(?=\S)/, ...(CONTINUATION.test(text) ? [] : [/\n/])] : [])]
+  const separator = separators.find((one) => one.test(text))
+  const parts = separator ? text.split(separator).map((part) => part.trim()) : []
+  const isError = (part: string): boolean =>
+    !ONLY_EXIT.test(part) &&
+    (ERROR_LINE.test(part) || SYSTEM_LINE.test(part) || (separator === OR_LINE && isMessage(part)))
+  return separator && parts.every(isError) ? parts : [text]
 }
 
 /** Returns whether a text has most words of a message. */

@@ -35,7 +35,7 @@ test('a page finds its items without the files of earlier imports, as on another
 
   await imported('first', 'app')
   assert.match(await imported('second', 'app'), /^imported 0 new items and 3 newer versions/)
-  assert.match(await imported('second', 'app'), /^imported 0 new items from 3 lines; 3 known already/)
+  assert.match(await imported('second', 'app'), /^imported 0 new items from 1 page; 3 known already/)
   await imported('third', 'app')
   assert.match(await imported('second', 'app'), /kept because newer or deleted here: 3/, 'an older checkout')
   assert.match(await imported('elsewhere', 'shop'), /^imported 3 new items from/)

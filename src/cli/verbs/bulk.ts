@@ -109,7 +109,7 @@ async function importPages(
       `  this checkout lacks ${plain(lacking)}, so the items of all missing pages stay; prune them in a full checkout`,
     )
   const pruned = flags.prune && { pruned: await prune(imports, lacking ? null : source, pages, flags) }
-  const code = showImported({ ...taken, ...pruned }, flags, newItems, 'import')
+  const code = showImported({ ...taken, ...pruned }, flags, newItems, 'import', counted(files.length, 'page'))
   const used = new Set<unknown>(Object.values(sections))
   for (const { id } of pages.flatMap(({ gone }) => gone))
     if (!used.has(id) && !pruned)
@@ -189,11 +189,17 @@ export async function memoryImport(file: string | undefined, flags: Flags<'memor
   )
 }
 
-function showImported(taken: ImportResult, flags: Common, nameOf: (count: number) => string, verb: string): number {
-  const { added, failed, kept, known, lines, updated = 0 } = taken
+function showImported(
+  taken: ImportResult,
+  flags: Common,
+  nameOf: (count: number) => string,
+  verb: string,
+  source = counted(taken.lines, 'line'),
+): number {
+  const { added, failed, kept, known, updated = 0 } = taken
   const versions = updated === 0 ? '' : ` and ${counted(updated, 'newer version')}`
   const text = joinLines(
-    `imported ${nameOf(added - updated)}${versions} from ${counted(lines, 'line')}; ${known} known already, ${failed} refused`,
+    `imported ${nameOf(added - updated)}${versions} from ${source}; ${known} known already, ${failed} refused`,
     kept > 0 && `  kept because newer or deleted here: ${kept}; to replace them: mcp-swarm ${verb} --restore FILE`,
   )
   show(flags, taken, () => text, refusedText(taken.errors))

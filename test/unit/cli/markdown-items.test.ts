@@ -568,6 +568,9 @@ test('each error that is listed with another gets the advice', () => {
   const [a, b] = ['SeedError: fixture tenant missing', 'QueueError: channel closed by broker']
   const pages = [
     `## Seed errors\n${fenced(a)}\n\nor\n\n${fenced(b)}\nRenew it.`,
+    `## Seed errors\n${fenced(`${a}\nor\n${b}`)}\nRenew it.`,
+    `## Seed errors\nYou see one of these:\n${fenced(`${a}\n${b}`)}\nRenew it.`,
+    `## Seed errors\nYou see one of these:\n${fenced(`${a}\n\n${b}`)}\nRenew it.`,
     `## Seed errors\n- \`${a}\`\n- \`${b}\`\n\nRenew it.`,
     `## Seed errors\n> ${a}\n\n> ${b}\n\nRenew it.`,
     `## Seed errors\nIf you get \`${a}\` or \`${b}\`, renew it.`,
@@ -597,4 +600,17 @@ test('a command below an error, or an error with advice of its own, is not a fur
   ])
     assert.deepEqual(errorsOf(`## Key errors\n${fenced(KEY)}\n${fenced(next)}\nRenew it.`), [KEY])
   assert.deepEqual(errorsOf(`## Key errors\n- \`${KEY}\`: renew it\n- \`${MIRROR}\`: wait`), [KEY])
+})
+
+test('an error of several lines stays whole', () => {
+  const errors = (lead: string, ...blocks: string[]) =>
+    errorsOf(`## Build errors\n${lead}\n${blocks.map((one) => fenced(one)).join('\n')}\nRenew it.`)
+  const pip = 'ERROR: Could not find a version of zork\nERROR: No matching distribution found for zork'
+  const npm = 'npm ERR! code E404\nnpm ERR! 404 Not Found'
+  const trace = 'SeedError: tenant missing\n    at seed (seed.js:1:1)\nTypeError: tenant is null'
+  const make = 'a.c:1: error: zork is undeclared\nmake: *** [a.o] Error 1'
+  assert.deepEqual(errors('You see:', pip), [pip])
+  for (const whole of [npm, trace, make]) assert.deepEqual(errors('One of these steps fails:', whole), [whole])
+  assert.deepEqual(errors('You see one of these:', pip, npm), [pip, npm])
+  assert.deepEqual(errors('You see one of these:', `${pip}\n\n${npm}`), [pip, npm])
 })
