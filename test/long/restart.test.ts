@@ -34,6 +34,11 @@ test('a running node: its flags are shown, other ones refused, and restart keeps
   assert.deepEqual([typo.code, await pid()], [78, before], 'a wrong setting stops nothing')
   const noToken = await home.cli(['restart', '--token-file', 'none'])
   assert.deepEqual([noToken.code, await pid()], [5, before], 'a wrong token stops nothing')
+  // 192.0.2.1 is reserved for documentation, so no machine has it.
+  for (const env of [{ MCP_SWARM_SWARM_HOSTS: '192.0.2.1' }, { MCP_SWARM_DISCOVERY_BOOTSTRAP: '127.0.0.1:99999' }]) {
+    const address = await home.cli(['restart'], { env })
+    assert.deepEqual([address.code, await pid()], [78, before], 'a wrong address stops nothing')
+  }
   const { code, stderr } = await home.cli(['restart', '--with', 'memory'])
   assert.equal(code, 0, stderr)
   assert.notEqual(await pid(), before)
@@ -134,10 +139,24 @@ test('`config set` and `rollback` suggest a restart only if that applies the set
   assert.match(await set('log.level', 'warn'), /"debug" from the command line, and a restart keeps that/)
   assert.match(await set('specialize', 'sql'), /from MCP_SWARM_SPECIALIZE[^]*without that variable/)
   assert.match(await set('backup.keep', '3'), /^restart the node to apply it/)
+  const notes = async (...args: string[]): Promise<string> => (await home.cli(['config', ...args])).stderr
+  assert.equal(await notes('get', 'backup.keep'), 'backup.keep is 3 after the next restart\n')
+  assert.equal(await notes('list'), 'backup.keep is 3 after the next restart\n', 'flags and variables stay')
   const rollback = async (number: string) => (await home.cli(['config', 'rollback', number])).stderr
   assert.match(await rollback('1'), /^restart the node to apply it/)
   await set('log.level', 'error')
   assert.match(await rollback('1'), /"debug" from the command line, and a restart keeps that/)
+
+  const addresses = [
+    ['swarm.hosts', '192.0.2.1', /^! A start would fail: .*does not have the addresses 192\.0\.2\.1\n.*\n$/],
+    ['discovery.bootstrap', '127.0.0.1:99999', /^! A start would fail: .*is not an address to join\n.*\n$/],
+  ] as const
+  for (const [key, value, warning] of addresses) {
+    assert.match(await set(key, value), warning)
+    await notes('unset', key)
+  }
+  assert.match(await set('name', 'beta'), /^! this does not rename the node "alpha".*\n.*config set name alpha\n$/)
+  assert.doesNotMatch(await set('name', 'alpha'), /rename/)
 })
 
 test('of two starts at the same moment, only the one whose flags apply succeeds', async (t) => {

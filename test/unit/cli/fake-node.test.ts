@@ -693,6 +693,15 @@ longTest('--error - reads the error from standard input', async (t) => {
   assert.deepEqual(sent, [input, input])
 })
 
+test('share refuses a placeholder as the error or the action', async (t) => {
+  const home = await homeWith(t, (_request, reply) => reply.end('{}'))
+  for (const words of ['--error … --action retry', '--error zork --action ...']) {
+    const { code, stderr } = await home.cli(['share', ...words.split(' '), ...NODE])
+    assert.equal(code, 2, words)
+    assert.match(stderr, /is only a placeholder/)
+  }
+})
+
 test('with --json, a partial result and the error are one object', async (t) => {
   const problem = { code: 'SWARM_BAD_INPUT', errors: [{ line: 1, detail: 'zork' }] }
   const home = await homeWith(t, ({ url }, reply) =>
