@@ -166,7 +166,6 @@ const modules: Readonly<Record<string, Rules>> = {
       'agents/capture',
       'agents/connect',
       'agents/runs',
-      'cluster/leadership',
       'common',
       'common/files',
       'engine',
