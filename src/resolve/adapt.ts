@@ -8,9 +8,10 @@ import { serviceAt, unreachedService } from './match/numbers.ts'
 import { replacedWords, similarity, templateWords } from './match/words.ts'
 import { hasWhole, holdsForAny, isListed, isPinnedIn, PREFIXED, PREFIXES, replaceWhole } from './mentions.ts'
 import type { Occurrence, Param } from './occurrence.ts'
-import { INSTALL } from './search/bound.ts'
+import { DELETES, INSTALL, signsOfGenerated } from './search/bound.ts'
 import { packageOf, rewritten, withoutVersion } from './slots.ts'
 import { parse } from './parse.ts'
+import { isSettings } from './parse/place.ts'
 
 /*
  * Adapts a fix that names a value of its own error: "install gd" for "ext-gd is missing" becomes "install gmp" for
@@ -78,7 +79,7 @@ export function adapted({ error, solution }: Item, asked: Occurrence | null): Ad
     const differing = differences(known, asked)
     if (differing.length === 0) continue
     const found = substituted(solution, differing)
-    if (!found || (NO_FILE.test(asked.message) && isOtherKind(found))) return undefined
+    if (!found || isForGenerated(found) || (NO_FILE.test(asked.message) && isOtherKind(found))) return undefined
     const isAlone = differing.every(({ from, to }) => nameOf(from) === found.from && nameOf(to) === found.to)
     const installs = [found.solution.action, ...runsOf(found.solution)].some(
       (text) => text.includes(found.to) && FETCHES.test(text),
@@ -213,7 +214,7 @@ function substituted(solution: Adapted['solution'], differing: readonly Substitu
   const [one] = named
   if (!one || named.some(({ from, to }) => from !== one.from || to !== one.to)) return undefined
   const { from, to } = one
-  const isPart = replaceWhole(fixText, from, '').toLowerCase().includes(from.toLowerCase())
+  const isPart = replaceWhole(fixText, from, '').toLowerCase().includes(from.toLowerCase()) || isTask(fixText, from)
   // A fix that installs another package only mentions the value: "setuptools, since pkg_resources is gone".
   const installed = matchesIn(fixText, INSTALLED).map(({ groups }) => groups?.['names'] ?? '')
   const isOtherPackage = installed.length > 0 && !installed.some((names) => hasWhole(names, from))
@@ -239,6 +240,10 @@ function substituted(solution: Adapted['solution'], differing: readonly Substitu
     : { solution: next, from, to }
 }
 
+/** Returns whether a name is the last part of a task: `migrate` of `npm run db:migrate`. */
+const isTask = (text: string, name: string): boolean =>
+  text.matchAll(/\b(?:run|yarn|pnpm|rake|rails|artisan|task) (?:[\w-]+:)+([\w-]+)/g).some(([, last]) => last === name)
+
 /** Returns a path as it is written inside its folder: `deploy.sh` for `./deploy.sh`. */
 const inFolder = (path: string): string => path.replace(/^\.\//, '')
 
@@ -260,6 +265,10 @@ const EXTENSION = /(?<=.)\.[a-z]\w*$/i
 const isOtherKind = ({ from, to }: Pick<Substitution, 'from' | 'to'>): boolean =>
   shapeOf(from) === 'file' && differ(EXTENSION.exec(fileName(from))?.[0], EXTENSION.exec(fileName(to))?.[0])
 
+/** Returns whether only the old file is a generated one, which a fix may throw away: a lockfile, but not `cart.js`. */
+const isForGenerated = ({ from, solution, to }: Substituted): boolean =>
+  DELETES.test(textOf(solution).toLowerCase()) && signsOfGenerated([from]).length > signsOfGenerated([to]).length
+
 /** A number with a unit, which only happens to equal a port: "wait 3000 ms". */
 const AMOUNT = /(?<!\w)(\d+) ?(?:m?s|(?:milli)?seconds?|[KMG]i?B|bytes|times)\b/g
 
@@ -279,7 +288,7 @@ const nameOf = (value: string): string => value.replace(PREFIX, '')
 const formsOf = (value: string, isByPath: boolean): readonly string[] => [
   value,
   withoutVersion(value),
-  isByPath ? packageOf(value) : value,
+  isByPath && !isSettings(value) ? packageOf(value) : value,
   nameOf(value),
 ]
 

@@ -55,7 +55,7 @@ const LIST_FOLLOWS = /^, [\w./-]+(?:,| and | or )/
 export const isPinnedIn = (command: string, value: string): boolean => mentionsOf(command, value).some(isPinned)
 const isPinned = ({ after }: Mention): boolean => PINNED.test(after)
 const PINNED =
-  /^(?:[`'"]? ?(?:[<>=!~^]=|[<>~^] ?\d|[-=]>|→)|=(?![{$<.…]|\s|$)|[`'"]?(?:[ :]| (?:to|below|at) (?:version )?)v?\d)/
+  /^(?:[`'"]? ?(?:[<>=!~^]=|[<>~^] ?\d|[-=]>|→)|=(?![{$<.…]|\s|$)|=\$(?:\(|\{?\w+\}?\/)|[`'"]?(?:[ :]| (?:to|below|at) (?:version )?)v?\d)/
 
 /** Returns whether all that a text says about a value also holds for another value. */
 export function holdsForAny(text: string, value: string): boolean {

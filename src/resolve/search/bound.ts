@@ -196,15 +196,15 @@ function targetsOfCommand({ context, excerpt }: Detail, run: string): readonly s
 }
 
 /** Words that throw a file away, unlike "remove the comma" or the choice to "stash or discard". */
-const DELETES =
-  /^(?!.*\b(?:stash\b[^.;]{0,40} or|or (?:git )?stash)\b).*\b(?:(?:delete|discard|regenerate)d?|rm|removed? (?:it|them|the (?:file|folder|directory)))\b/s
+export const DELETES =
+  /^(?!.*\b(?:stash\b[^.;]{0,40} or|or (?:git )?stash)\b).*\b(?:(?:delete|discard|regenerate)d?|rm|checkout --(?:ours|theirs)|removed? (?:it|them|the (?:file|folder|directory)))\b/s
 /** Folders of installed packages, whatever hidden folders lie above or below them. */
 const INSTALLED = /\b(node_modules|site-packages)\b/
 /** The last sign in a path that a tool wrote the file: a lock, or a hidden file or folder that holds no source code. */
 const GENERATED = /^.*(?:[.-](lock)\b|(?:^|[/\\])(go\.sum|\.(?!github|jenkins|worktrees)\w[\w-]{1,40})(?=$|[/\\:]))/
 
 /** Returns the signs that files are generated. A fix that deletes such a file would lose work in another. */
-const signsOfGenerated = (paths: readonly string[]): readonly string[] =>
+export const signsOfGenerated = (paths: readonly string[]): readonly string[] =>
   paths
     .flatMap((path) => (INSTALLED.exec(path) ?? GENERATED.exec(path.toLowerCase()))?.slice(1).find(Boolean) ?? [])
     .slice(0, TARGETS_MAX)
