@@ -10,7 +10,7 @@ import {
   wordsOf,
 } from '../common/index.ts'
 import { folded, following, type Item, millisOf, newItemId, type Revision, revisionId } from '../knowledge/index.ts'
-import { isStockPhrase, type Problem, rank, understand } from '../resolve/index.ts'
+import { isClosingLine, isStockPhrase, type Problem, rank, understand } from '../resolve/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
 import { findCandidates } from './candidates.ts'
 import { catchUp, indexLagOf } from './catch-up.ts'
@@ -245,7 +245,8 @@ const UNCOMPARED =
 
 /** Returns a warning if the error of a new fix is too short to tell it from others. */
 function vagueNote({ detail: { context, primary } }: Problem, id: ItemId): string | undefined {
-  const isVague = !context.trim().includes('\n') && (primary === null || isStockPhrase(primary))
+  const isVague =
+    !context.trim().includes('\n') && (primary === null || isStockPhrase(primary) || isClosingLine(primary))
   const next = `give the whole message: mcp-swarm knowledge edit ${id} --error-file FILE`
   return isVague ? `many errors have these words, so this is only a possible match for them; ${next}` : undefined
 }

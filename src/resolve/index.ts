@@ -6,7 +6,7 @@ export { type Environment, type Fit, fitOf, isFromWindows, isInRange, isVersion,
 export { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder, type Embedding } from './search/embedder.ts'
 export { timeFacets } from './search/facets.ts'
 export { type Level, levelOf } from './fingerprint.ts'
-export { isGeneric, isStockPhrase } from './match/generic.ts'
+export { isClosingLine, isGeneric, isStockPhrase } from './match/generic.ts'
 export { isDistinctive } from './match/words.ts'
 export { askedText, itemText } from './match/meaning-text.ts'
 export { DOCUMENT_VERSION, unpackMeta } from './search/meta.ts'
@@ -16,7 +16,14 @@ export { mask } from './mask.ts'
 export { hasWhole } from './mentions.ts'
 export { packagesNamed } from './match/named-packages.ts'
 export { type CandidateScores, type Match, rank, scoreEach } from './match/rank.ts'
-export { FAILED_BEFORE, HELPED_BEFORE, isAboutContext, isForOtherName, isForOtherTest } from './match/reasons.ts'
+export {
+  FAILED_BEFORE,
+  HELPED_BEFORE,
+  isAboutContext,
+  isForOtherName,
+  isForOtherTest,
+  mentionsOtherName,
+} from './match/reasons.ts'
 export { judged, KNOWN_MIN, type ScoredCandidate } from './match/score.ts'
 export { PLAIN_CONFIDENCE, SIMILAR_MIN, SURE_MIN } from './match/select.ts'
 export { beforeRedaction, redactedInput, redactedOutput, shortenedOutput, storedExcerpt } from './stored-output.ts'

@@ -98,7 +98,8 @@ function weightsText({ capped, confidence, differs, held, item, score, starter, 
     dim(`  why: ${why.join(', ')}; BM25 ${score.toFixed(2)}`),
     starter &&
       dim('  built into mcp-swarm: further rules set its confidence, and it must be higher to count as known'),
-    capped && dim(`  lowered to ${confidence.toFixed(2)}: it was saved for other values than those in this text`),
+    capped &&
+      dim(`  lowered to ${confidence.toFixed(2)}: the text shows signs of another cause, such as other values`),
     differs.length > 0 && dim(`  different here: ${plain(differs.join(', '))}`),
     held !== null && dim(`  not offered: ${plain(held)}`),
   )

@@ -30,7 +30,7 @@ const CAUSES = {
     says: [
       /command not found: '([\w.+-]{1,60})'$/,
       /\bspawn(?:Sync)? ([\w.+-]{1,60}) ENOENT/,
-      /exec: "([\w.+-]{1,60})": executable file not found/,
+      /"([\w.+-]{1,60})": executable file not found/,
       /Cannot run program "([\w.+-]{1,60})".{0,300}error[=:] ?2\b/,
       /Can't exec "([\w.+-]{1,60})": No such file/,
       /^(?:env|subprocess) .{0,60}(?:['‘]([\w.+-]{1,60})['’]: No such file|No such file or directory(?:: '| - )([\w.+-]{1,60})'?$)/,

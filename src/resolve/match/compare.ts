@@ -7,7 +7,7 @@ import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
 import { type Cause, haveSameCause } from './causes.ts'
-import { isGeneric } from './generic.ts'
+import { isClosingLine, isGeneric } from './generic.ts'
 import { differ, haveSameReason, leavesCauseOpen, lookAlikeTest, renamedTest } from './look-alike.ts'
 import {
   decidingParams,
@@ -76,6 +76,8 @@ export interface Comparison {
    * may give it, so this holds only for an item that matches by a short title: "npm install".
    */
   readonly isAboutOtherLine: boolean
+  /** The item was shared with only the closing line of a tool, and the text has an error that says more. */
+  readonly isForClosingLine: boolean
   /** The item is for another error, and shares only the paths, frames or runner of a project. */
   readonly sharesOnlyContext: boolean
   /** The item is a long note that shares only words with the text: neither a fingerprint nor its title or a quote. */
@@ -143,6 +145,7 @@ function questionOf(detail: Detail) {
     messageWords: hashesOf(detail.message),
     hasDecidingParams: decidingParams(primary).length > 0,
     isClear: (!detail.vague || isStatement(primary)) && !leavesCauseOpen(template),
+    statesCause: detail.typed.length === 0 && !isClosingLine(primary),
     // A name, a distinctive message, or the standard port of a service identifies the problem.
     isSpecific: hasNames(params) || isDistinctive(template) || (service !== undefined && service !== 'web'),
     isInformative: lazily(() => primary !== null && isInformative(primary)),
@@ -211,6 +214,8 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     isQuoted: match.isSample && question.repeats(variant.template),
     isAround: item.isAround,
     isAboutOtherLine: item.isAround && item.levels.size === 0 && (question.isClear || isByShortTitle),
+    isForClosingLine:
+      match.isSample && meta.shown?.isClosingLine === true && question.statesCause && match.alike < CLOSE_MIN,
     sharesOnlyContext: match.isSample && sharesOnlyContext(question, item, match),
     isLongNote: isLong && item.isByWords && match.alike < SIMILAR_TITLE_MIN,
     standsOut: item.standsOut,
@@ -250,15 +255,30 @@ function compareMessage(question: Question, { around, hasFailed, levels, stored 
       : variant === own && isSameTemplate && isOtherSubject(question, variant))
   const hasSameValues =
     isSample && isSameTemplate && !isLookAlike && haveSameValues(question.params, variant.params, variant.template)
-  // Each client passes the message of a server on under a type of its own.
-  const isRelayed = hasSameValues && variant.type !== question.detail.primary?.type && question.isInformative()
+  const isRepeated = hasSameValues && identifiesProblem(question, variant, isExact)
   const isIdentified = isConfirmed || isRenamed || question.isSpecific
   const isSame =
     isExact || (!isLookAlike && (isSameTemplate ? isIdentified : isSample && hasSameReason(question, variant)))
   const stated = isSame ? 1 : shareIn(message, question.detail.vocabulary)
   const alike = similarity(question.templateWords, templateWords(variant.template))
-  const tests = { isSample, isSameTemplate, isReworded, isExact, isRelayed, isConfirmed, isRenamed, isLookAlike }
+  const tests = { isSample, isSameTemplate, isReworded, isExact, isRepeated, isConfirmed, isRenamed, isLookAlike }
   return { ...tests, hasSameValues, isSame, stated, alike }
+}
+
+/**
+ * Returns whether a message with the values of a sample is its problem. Each client passes the message of a server on
+ * under a type of its own, and a line that was copied without its stack may have neither type nor code.
+ */
+function identifiesProblem(question: Question, { code, type }: Variant, isExact: boolean): boolean {
+  const {
+    detail: { primary },
+    isInformative,
+    params,
+  } = question
+  if (type !== primary?.type && isInformative()) return true
+  const isNamed = hasNames(params) || params.some(({ kind }) => kind === 'path')
+  const isBare = type === undefined && code === undefined && (primary?.type ?? primary?.code) !== undefined
+  return isNamed && (isExact || (isBare && !UNCOMPARABLE.test(primary?.message ?? '')))
 }
 
 /** An object in JSON and a status of gRPC are masked without a parameter, so they cannot be compared. */
@@ -311,7 +331,7 @@ function featuresOf(question: Question, item: ItemMatch, variant: Variant, match
     same: Number(isSame),
     // Clients of one service wrap its message in types of their own.
     exact: Number(
-      isExact || match.isRelayed || (isSame && (isConfirmed || isRenamed || !question.hasDecidingParams)),
+      isExact || match.isRepeated || (isSame && (isConfirmed || isRenamed || !question.hasDecidingParams)),
     ),
     whole: Number(isExact && item.around > WHOLE_MIN),
     template: Number(isSameTemplate || item.levels.has('template') || item.levels.has('message')),
@@ -326,8 +346,8 @@ function featuresOf(question: Question, item: ItemMatch, variant: Variant, match
 }
 
 /** An item for exactly this message does not trail one that has a rare word of the text around it. */
-function leastLead({ hasSameValues, isExact, isRelayed, isRenamed, isSample }: MessageMatch): number {
-  if (isRelayed) return RELAYED_LEAD
+function leastLead({ hasSameValues, isExact, isRenamed, isRepeated, isSample }: MessageMatch): number {
+  if (isRepeated) return REPEATED_LEAD
   return (isExact && isSample) || hasSameValues || isRenamed ? 0 : -1
 }
 
@@ -408,8 +428,8 @@ export const CLOSE_MIN = 0.45
 
 /** Cap on the lead: in a small index the best candidate is nearly always far ahead. */
 const LEAD_MAX = 0.6
-/** Least lead of a fix for the same message from another client. Its rivals share only the words of the asker's client. */
-const RELAYED_LEAD = 0.25
+/** Least lead of a fix for the same message with the same values. Its rivals share only the words of the asker's program. */
+const REPEATED_LEAD = 0.25
 const SAME: ReadonlySet<Level> = new Set(['exact', 'template', 'message'])
 
 /** Share of a message's words that a note must have to be about that error. */

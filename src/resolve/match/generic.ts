@@ -1,6 +1,7 @@
 import { anyOf } from '../../common/index.ts'
 import { mask } from '../mask.ts'
-import type { Occurrence } from '../occurrence.ts'
+import { type Occurrence, WEIGHT } from '../occurrence.ts'
+import { isSymptom } from '../parse/noise.ts'
 import { namesChecksum } from './names.ts'
 import { unreachedService } from './numbers.ts'
 import { DISTINCTIVE_WEIGHT_MIN, isDistinctive, isRare, REASON, templateWords, weightOf } from './words.ts'
@@ -65,3 +66,7 @@ export function isStockPhrase(error: Pick<Occurrence, 'code' | 'params' | 'templ
   const words = templateWords(template)
   return STOCK.test(template) || (!words.some(isRare) && weightOf(words) < DISTINCTIVE_WEIGHT_MIN)
 }
+
+/** Returns whether an error is the line with which a tool ends after any failure: "failed to push some refs". */
+export const isClosingLine = (error: Occurrence | null): boolean =>
+  error !== null && (error.weight <= WEIGHT.wrapper || isSymptom(error))

@@ -14,6 +14,7 @@ import {
   fileName,
   hasNames,
   isAboutItsNames,
+  isPackageFolder,
   namesChecksum,
   namesDiffer,
   phrasesDiffer,
@@ -194,7 +195,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     (MISSING_FILE.test(template) && !UNDECLARED_ASSET.test(message)) ||
     FOREIGN_MISSING.test(template) ||
     (REASON.test(template) && FOREIGN.test(template))
-  const target = REFUSAL.test(template) || isMissing ? targetOf(params) : undefined
+  const target = REFUSAL.test(template) || isMissing || (primary && isExit(primary)) ? targetOf(params) : undefined
   const isBareReason = REASON.test(template) && params.length === 0
   const subjects = REASON.test(template) ? params.map(({ value }) => fileName(value)) : []
   const isVerdict = VERDICT.test(template)
@@ -237,8 +238,9 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   /** Files such as `views.py` and `main.rs` have many places with the same fault, and many folders have such a file. */
   const hasOtherRoutine = ({ thrower: theirs }: Shown): boolean =>
     isFault &&
-    differ(thrower?.line, theirs?.line) &&
-    (thrower?.routine === undefined || thrower.routine !== theirs?.routine)
+    (thrower?.routine !== undefined && theirs?.routine !== undefined
+      ? thrower.routine !== theirs.routine
+      : differ(thrower?.line, theirs?.line))
 
   /** The fix is for another assertion. An outcome does not say in which test a fix worked. */
   const hasOtherTest = ({ isConfirmed, isExact, own, shown, variant, words }: Compared): boolean => {
@@ -276,10 +278,12 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     (service !== undefined && differ(service, unreachedService(own ?? variant))) ||
     (!isConfirmed && !hasSameClient(shown) && hasUnrelatedPort({ params, template }, own ?? variant))
 
-  /** The title is about the message in general. For a fault in the user's code, words of the quoted source do not count. */
-  const isAboutMessage = ({ isUntitled, thrower: theirs, title, titled }: Shown): boolean =>
-    !isUntitled &&
-    (isFault && theirs?.line !== undefined ? shareIn(unpackWords(title), messageWords) : titled) >= TITLED_MIN
+  /** The title is about the message in general. Words of a missing file, or of the source that threw a fault, do not count. */
+  const isAboutMessage = ({ isUntitled, thrower: theirs, title, titled }: Shown): boolean => {
+    const isInOwnCode = isFault && theirs?.line !== undefined
+    const words = target === undefined ? isInOwnCode && messageWords : new Set(templateWords(`${type} ${template}`))
+    return !isUntitled && (words ? shareIn(unpackWords(title), words) : titled) >= TITLED_MIN
+  }
 
   /** The message has many causes, and its context differs. */
   const hasOtherCause = ({ around, variant, isConfirmed, isExact, shown, words }: Compared): boolean =>
@@ -371,7 +375,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       isForPhrase(compared) ||
       (!hasSameCode(compared.variant) && clausesDiffer(template, compared.variant.template)) ||
       differInNegation(template, compared.variant.template) ||
-      differInReason(asked, theirs) ||
+      (differInReason(asked, theirs) && !theirs.every((word) => messageWords.has(word))) ||
       differInOneWord(template, compared.variant.template, vocabulary, compared.words)
     )
   }
@@ -396,5 +400,7 @@ export const differ = <Value>(a: Value | undefined, b: Value | undefined): boole
 function targetOf(params: readonly Param[]): string | undefined {
   const { kind, value } = params.find((one) => one.kind === 'path' || one.kind === 'url') ?? {}
   const parts = value?.split(/[/\\]/).filter(Boolean)
-  return kind === 'url' ? parts?.[1] : /^\/usr\/(?!src\/)/.test(value ?? '') ? '/usr' : parts?.at(-1)
+  if (kind === 'url') return parts?.[1]
+  if (/^\/usr\/(?!src\/)/.test(value ?? '')) return '/usr'
+  return parts?.some(isPackageFolder) ? `installed ${parts.at(-1)}` : parts?.at(-1)
 }

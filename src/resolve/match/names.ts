@@ -66,20 +66,23 @@ const OUTSIDE_CHECKOUT = anyOf([
 const isInCheckout = (path: string): boolean => ABSOLUTE.test(path) && !OUTSIDE_CHECKOUT.test(path)
 /** A folder with several checkouts of one project. */
 const CHECKOUTS = /worktrees?$|^workspaces?$/
-const INSTALLED = /^(?:node_modules|(?:site|dist)-packages|vendor)$/
+export const isPackageFolder = (name: string): boolean =>
+  /^(?:node_modules|(?:site|dist)-packages|vendor)$/.test(name)
+/** The way up from an importing file. */
+const UPWARDS = /^(?:\.\.?\/)+(?=[^./][^/]*\/)/
 
 /**
  * Returns whether two paths name one file in two checkouts: they end in the same folder and name, or in the same file
  * of settings. Those of two packages may too, but have a parent in common: `packages/cart` and `packages/stock`.
  */
 function isSameFile(a: string, b: string): boolean {
-  if (!isInCheckout(a) || !isInCheckout(b)) return false
+  if (!isInCheckout(a) || !isInCheckout(b)) return a.replace(UPWARDS, '') === b.replace(UPWARDS, '')
   const [ours = [], theirs = []] = [a, b].map((path) => path.split(/[/\\]+/).reverse())
   const shared = ours.findIndex((name, at) => name !== theirs[at])
   if (shared < 0) return true
   const parent = ours.slice(0, -1)[shared + 1]
   const areSiblings = parent !== undefined && parent === theirs[shared + 1] && !CHECKOUTS.test(parent)
-  const isInstalled = [...ours.slice(shared), ...theirs.slice(shared)].some((name) => INSTALLED.test(name))
+  const isInstalled = [...ours.slice(shared), ...theirs.slice(shared)].some(isPackageFolder)
   return shared >= (isSettings(ours[0] ?? '') ? 1 : 2) && !areSiblings && !isInstalled
 }
 

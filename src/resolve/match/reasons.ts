@@ -26,6 +26,13 @@ const OTHER_VALUES = 'same message, other names'
 export const isForOtherName = ({ differs, why }: Reasons): boolean =>
   why.includes(OTHER_VALUES) && differs.some((one) => /^(?:name|package|function) /.test(one))
 
+/** Returns true if a fix mentions a name of its own error that differs here: `export DEPLOY_ENV=…` for `API_TOKEN`. */
+export const mentionsOtherName = ({ differs }: Pick<Reasons, 'differs'>, fixText: string): boolean =>
+  differs.some((one) => {
+    const theirs = /^(?:name|package|function) .+ instead of (.+)$/.exec(one)?.[1]
+    return theirs !== undefined && hasWord(fixText.toLowerCase(), theirs.toLowerCase())
+  })
+
 const SIMILAR_MESSAGE_MIN = 0.6
 const DIFFERENCES_MAX = 6
 
@@ -52,8 +59,7 @@ export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { d
     ...codeDifference(best),
     ...(isSame ? values : subjectDifference(detail.cause, best.cause)),
   ]
-  const words = isSame || confidence >= KNOWN_MIN ? undefined : replacedWords(asked?.template, variant.template)
-  if (words && detail.typed.length === 0) differs.push(`word ${words[0]} instead of ${words[1]}`)
+  if (!isSame && confidence < KNOWN_MIN && detail.typed.length === 0) differs.push(...wordDifference(best, differs))
   const isUnexplained = best.isLookAlike && isSame && confidence < KNOWN_MIN && !hasFailed && differs.length === 0
   if (isUnexplained) differs.push(contextDifference(best, detail))
   if (detail.typed.length > 0 && confidence < KNOWN_MIN && !isIdentified(best))
@@ -75,6 +81,12 @@ const other = (what: string, ours: string | undefined, theirs: string | undefine
 /** Returns the codes if they differ, except for one cause in two programs: each has its own code for it. */
 const codeDifference = ({ asked, byCause, variant }: Comparison): readonly string[] =>
   byCause && asked?.tool !== variant.tool ? [] : other('code', withoutTool(asked?.code), withoutTool(variant.code))
+
+/** Returns the word or two in which the messages differ, unless they are a name that is `listed` already. */
+function wordDifference({ asked, variant }: Comparison, listed: readonly string[]): readonly string[] {
+  const words = replacedWords(asked?.template, variant.template)?.join(' instead of ')
+  return words === undefined || listed.includes(`name ${words}`) ? [] : [`word ${words}`]
+}
 
 const subjectDifference = (ours?: Cause, theirs?: Cause): readonly string[] =>
   ours?.id === theirs?.id

@@ -12,6 +12,9 @@ const LEXICAL_MAX = 0.8
 /** Minimum confidence of an item whose message the question contains. */
 const QUOTED_CONFIDENCE = 0.3
 
+/** Confidence factor for a fix that has only the closing line of the text, which follows any failure of that tool. */
+const CLOSING_FACTOR = 0.1
+
 /** A candidate with its confidence, and the features and weights that produced it. */
 export interface ScoredCandidate {
   readonly candidate: Candidate
@@ -91,7 +94,8 @@ function judge(comparison: Comparison): Pick<ScoredCandidate, 'confidence' | 'we
   const least = isQuoted && features.codeConflict + features.commandConflict === 0 ? QUOTED_CONFIDENCE : 0
   const confidence = Math.max((1 / (1 + Math.exp(-sum))) * (isLookAlike ? LOOK_ALIKE_FACTOR : 1), least)
   const mayBeKnown = isSample ? !isAboutOtherLine : features.template + features.exact + features.code > 0
-  return { weights, confidence: withCause(mayBeKnown ? confidence : Math.min(confidence, LEXICAL_MAX), comparison) }
+  const limited = mayBeKnown ? confidence : Math.min(confidence, LEXICAL_MAX)
+  return { weights, confidence: withCause(limited * (comparison.isForClosingLine ? CLOSING_FACTOR : 1), comparison) }
 }
 
 /** Least confidence of a fix for the same common cause. */

@@ -70,12 +70,14 @@ export interface Shown {
   readonly peer?: string | undefined
   /** The sample also shows the exception that caused its error. */
   readonly hasCause?: true | undefined
+  /** The sample is one line, and says only that something failed: see `isClosingLine`. */
+  readonly isClosingLine?: true | undefined
   /** The error number in the message: `0x80070005`. */
   readonly number?: string | undefined
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.82`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.83`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 
