@@ -40,7 +40,12 @@ type Adaptation = Adapted & {
   /** The action or a command was adapted, not only the cause or the check. */
   readonly isAction: boolean
 }
-const instructionText = ({ action, commands = [] }: Pick<Adapted['solution'], 'action' | 'commands'>): string =>
+
+interface Instruction {
+  readonly action: string
+  readonly commands?: readonly { readonly run: string }[] | undefined
+}
+export const instructionText = ({ action, commands = [] }: Instruction): string =>
   [action, ...commands.map(({ run }) => run)].join('\n')
 
 /** The best matches, from which an answer is built. `matched` counts all matches above the confidence floor. */

@@ -1,7 +1,7 @@
 export { type SimilarGroup, similarGroups } from './swarm-jobs.ts'
 export { draftItem } from './draft-item.ts'
 export { type Edit, edited } from './edit.ts'
-export { answerOf, firstFixes, hasWarning, isKnownFix, verdictOf } from './fixes.ts'
+export { answerOf, firstFixes, hasWarning, instructionText, isKnownFix, verdictOf } from './fixes.ts'
 export { shortenedQuestion } from './resolve.ts'
 export { problemOf } from './answer-cache.ts'
 export { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from './budget.ts'

@@ -25,6 +25,7 @@ import {
   guideAnswer,
   type GuideInput,
   hasWarning,
+  instructionText,
   isKnownFix,
   namedGuide,
   NO_GUIDE,
@@ -46,6 +47,7 @@ import {
   isHowTo,
   lacksWords,
   type Match,
+  mentionsOtherName,
   PLAIN_CONFIDENCE,
   type Problem,
   SURE_MIN,
@@ -325,10 +327,10 @@ function withOtherManagers(shared: Answer, caller: Caller): Answer {
   return { ...shared, fixes }
 }
 
-/** Adds the built-in fixes to an answer, unless a shared fix is known. A note or a guest's fix hides only possible ones. */
+/** Adds the built-in fixes to an answer, unless a shared fix is known by its message. A note, a guest's fix, or one that is known only by its words hides only possible ones. */
 function withBuiltInFixes(starter: Load, input: ResolveInput, shared: Answer): Answer {
   const { limit = LIMIT, strict = false } = input
-  if (shared.fixes.some(isKnownFix)) return shared
+  if (shared.fixes.some((fix) => isKnownFix(fix) && fix.match !== 'lexical')) return shared
   const pack = starter()
   if (pack === undefined) return shared
   const problem = problemOf(input)
@@ -340,7 +342,12 @@ function withBuiltInFixes(starter: Load, input: ResolveInput, shared: Answer): A
     isHowTo(problem.detail) &&
     shared.fixes.some((fix) => fix.confidence >= SURE_MIN && !fix.doubt && !hasWarning(fix))
   const fixes = isAnswered ? own.fixes.filter(({ confidence }) => confidence > PLAIN_CONFIDENCE) : own.fixes
-  const both = joined(shared, { ...own, fixes }, limit)
+  const isSettled = fixes.some(isKnown) && problem.detail.typed.length === 0
+  const both = joined(
+    isSettled ? { ...shared, fixes: shared.fixes.filter(mayAdd) } : shared,
+    { ...own, fixes },
+    limit,
+  )
   const first = both.fixes.find(({ band, solution }) => band !== 'known' || solution)
   if (both.receipt !== null && first?.starter) firstOf.set(both.receipt, first.id)
   return both
@@ -364,7 +371,8 @@ function withBuiltInGuides(starter: Load, input: GuideInput, shared: GuideAnswer
 /** Adds the built-in fixes to the candidates of an explanation. */
 function explained(starter: Load, input: ResolveInput, shared: Explanation): Explanation {
   const hasKnown = shared.candidates.some(
-    ({ band, doubt, held, kind }) => band === 'known' && held === null && !doubt && /^(?:fix|pitfall)$/.test(kind),
+    ({ band, doubt, held, kind, level }) =>
+      band === 'known' && level !== 'lexical' && held === null && !doubt && /^(?:fix|pitfall)$/.test(kind),
   )
   const own = starter()?.explain(problemOf(input), hasKnown ? 'a shared fix is known' : null, input) ?? []
   return { ...shared, candidates: [...shared.candidates, ...own].toSorted((a, b) => b.confidence - a.confidence) }
@@ -498,6 +506,16 @@ function joined(shared: Answer, own: Answer, limit: number): Answer {
     receipt: shown.every(({ starter }) => starter) ? null : shared.receipt,
     more: shared.more + Math.max(0, fixes.length - limit),
   }
+}
+
+/** Confidence from which a possible match is shown beside a known fix. */
+const BESIDE_MIN = 0.1
+
+/** Returns whether a colleague's possible match may add something to a known built-in fix. */
+function mayAdd(fix: Fix): boolean {
+  const { adapted, band, confidence, solution } = fix
+  if (band !== 'similar' || adapted || !solution || hasWarning(fix)) return true
+  return confidence >= BESIDE_MIN && !mentionsOtherName(fix, instructionText(solution))
 }
 
 /** A colleague's possible match counts as this many times as likely as a built-in one: it knows the project. */

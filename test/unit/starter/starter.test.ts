@@ -339,6 +339,26 @@ test('a known note is followed by the known built-in fix, and by no possible one
   assert.deepEqual(await titles(READ_ONLY), ['ours'])
 })
 
+test('a fix that is known only by its words is followed by the known built-in fix', async () => {
+  const { fixes } = await asks(sharedFor(TEXT, { match: 'lexical' }))('resolve', { text: TEXT })
+  assert.deepEqual(
+    fixes.map(({ title }) => title),
+    ['ours', firstOf(TEXT)?.title],
+  )
+})
+
+test('a weak match, or one about another name, is left out beside a known built-in fix', async () => {
+  const text = 'release.sh: line 2: API_TOKEN: unbound variable'
+  const isShown = async (confidence: number, action: string): Promise<boolean> => {
+    const differs = ['name API_TOKEN instead of DEPLOY_ENV']
+    const shared = sharedFor(text, { band: 'similar', confidence, differs, solution: { action } })
+    return (await asks(shared)('resolve', { text })).fixes.some(({ title }) => title === 'ours')
+  }
+  assert.equal(await isShown(0.4, 'Run direnv allow'), true)
+  assert.equal(await isShown(0.06, 'Run direnv allow'), false)
+  assert.equal(await isShown(0.4, 'export DEPLOY_ENV=staging'), false)
+})
+
 test('a note does not take the only place from a built-in fix', async () => {
   const note = sharedFor(TEXT, { band: 'known', solution: undefined, text: 'Seen on staging too' })
   const { fixes, more, receipt } = await asks({ ...note, receipt: 'r_5' })('resolve', { text: TEXT, limit: 1 })
