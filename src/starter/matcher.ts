@@ -22,6 +22,7 @@ import {
 import { type Find, finderOf } from './fixed-index.ts'
 import { generalFingerprints } from './general-fixes.ts'
 import { idOf, type Pack } from './pack.ts'
+import { forPhrase } from './phrases.ts'
 import { hasKeywords, isBroad, isQuestion, preference, shareInTitle } from './questions.ts'
 import { FIX_BY_CAUSE, onlySharesReason, statedReason } from './reasons.ts'
 import { fittingRefusal } from './refusals.ts'
@@ -92,7 +93,7 @@ export class Matcher {
 
   /** Returns the matching fixes, best first; each once, by the closest of its errors. */
   matches(problem: Problem): readonly Match[] {
-    const found = this.#withCause(problem, this.#matches(problem))
+    const found = this.#withCause(problem, forPhrase(problem, this.#matches(problem), this.#items))
     if (found.length > 0 || problem.detail.program.name === '' || !hasKeywords(problem)) return found
     // Agents also send the command with a typed question. It may be output, so a title must have its words.
     const typed = { ...problem, detail: { ...problem.detail, program: { name: '', isStandalone: false } } }

@@ -1,0 +1,56 @@
+import { distinctTerms, type ItemId } from '../common/index.ts'
+import type { Item } from '../knowledge/index.ts'
+import { type Match, PLAIN_CONFIDENCE, type Problem, shareInText } from '../resolve/index.ts'
+import { idOf } from './pack.ts'
+import { isQuestion } from './questions.ts'
+
+/* Any program may print "Error: Forbidden", which is also the whole message of one error of Spring. */
+
+/** Such messages, and the general fix for each, if there is one. */
+const PHRASES: readonly (readonly [says: RegExp, fix?: string])[] = [
+  [/^(?:no such file or directory|file not found)$/i, 'bash-no-such-file'],
+  [/^(?:permission denied|operation not permitted)$/i, 'file-permission'],
+  [/^forbidden$/i, 'http-403'],
+  [/^(?:access (?:is )?denied|bad request|invalid token|stack overflow|division by zero|aborted|error|failed)$/i],
+]
+const GENERAL: Omit<Match, 'item'> = {
+  row: 0,
+  level: 'near',
+  confidence: 0.45,
+  band: 'similar',
+  why: ['same reason'],
+  differs: [],
+}
+/** Share of the other words of the text, by weight, that a fix needs if its tool is not named. */
+const CONTEXT_SHARE_MIN = 0.4
+
+/**
+ * Returns the matches for such a message from an unknown program: the fixes that the rest of the text speaks for, then
+ * the general one. A typed question also gets the others, as weak matches. Other errors keep their matches.
+ */
+export function forPhrase(
+  problem: Problem,
+  matches: readonly Match[],
+  items: ReadonlyMap<ItemId, Item>,
+): readonly Match[] {
+  const { context, primary, program } = problem.detail
+  const isBare = primary?.tool === '' && primary.type === undefined && primary.code === undefined
+  const phrase = isBare && PHRASES.find(([says]) => says.test(primary.template))
+  if (!phrase) return matches
+  const own = distinctTerms(`error ${primary.template}`)
+  const around = distinctTerms(context).filter((word) => !own.includes(word))
+  const isIndicated = ({ item }: Match): boolean => {
+    const { error: { sample, tool = '' } = {}, title } = items.get(item) ?? {}
+    const isNamed = tool !== '' && [program.name, ...around].includes(tool)
+    return isNamed || shareInText(around, `${title}\n${sample}`) >= CONTEXT_SHARE_MIN
+  }
+  const id = phrase[1] && idOf(phrase[1])
+  const indicated = matches.filter(isIndicated)
+  const general = id && items.has(id) && !indicated.some(({ item }) => item === id) ? [{ ...GENERAL, item: id }] : []
+  const others = isQuestion(problem) ? matches.filter((one) => one.item !== id && !indicated.includes(one)) : []
+  return [
+    ...indicated,
+    ...general,
+    ...others.map((one): Match => ({ ...one, band: 'similar', confidence: PLAIN_CONFIDENCE })),
+  ]
+}

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { understand } from '../../../src/resolve/index.ts'
+import { starter } from '../../support/built-in.ts'
+
+const shown = (text: string, command?: string): readonly string[] =>
+  starter.answer(understand({ text, command }), 3).fixes.map(({ band, title }) => `${band}: ${title}`)
+
+test('a message that any program may print gets the general fix, and not that of one tool', () => {
+  assert.deepEqual(shown('Uploading the bundle\nError: Forbidden'), ['similar: HTTP 403: the request is forbidden'])
+  assert.deepEqual(shown('Reading the ledger\nerror: No such file or directory'), [
+    'similar: Shell: No such file or directory',
+  ])
+  for (const text of ['Syncing\nError: access denied', 'Syncing\nError: Bad Request', 'ERROR'])
+    assert.deepEqual(shown(text), [], text)
+})
+
+test('the fix of one tool for such a message needs a sign of that tool', () => {
+  assert.match(shown('invalid_grant: Bad Request')[0] ?? '', /^known: .*invalid_grant/)
+  assert.match(shown('Access Denied', 'aws s3 cp a.zip s3://shop')[0] ?? '', /^known: AWS/)
+  assert.match(shown('access denied')[0] ?? '', /^similar: AWS/)
+})
