@@ -8,7 +8,7 @@ import { serviceAt, unreachedService } from './match/numbers.ts'
 import { replacedWords, similarity, templateWords } from './match/words.ts'
 import { hasWhole, holdsForAny, isListed, isPinnedIn, PREFIXED, PREFIXES, replaceWhole } from './mentions.ts'
 import type { Occurrence, Param } from './occurrence.ts'
-import { DELETES, INSTALL, signsOfGenerated } from './search/bound.ts'
+import { INSTALL } from './search/bound.ts'
 import { packageOf, rewritten, withoutVersion } from './slots.ts'
 import { parse } from './parse.ts'
 import { isSettings } from './parse/place.ts'
@@ -50,7 +50,7 @@ const REPLACEABLE: ReadonlySet<Param['kind']> = new Set(['name', 'package', 'fun
 const PREFIX = new RegExp(String.raw`^${PREFIXES}(?=\w)`)
 
 /** Registries where anyone can publish: a misspelt module name may be a malicious package. */
-const PUBLISHED = /\b(?:modules?|packages?|crates?|gems?|librar(?:y|ies)|import)\b/i
+const PUBLISHED = /\b(?:modules?|packages?|crates?|gems?|librar(?:y|ies)|import|command)\b/i
 const MISSING = /not found|cannot find|can't resolve|no module|missing|not installed/i
 const NO_FILE = /no such file|cannot find the (?:file|path)/i
 /** The packages that a command installs. */
@@ -79,7 +79,7 @@ export function adapted({ error, solution }: Item, asked: Occurrence | null): Ad
     const differing = differences(known, asked)
     if (differing.length === 0) continue
     const found = substituted(solution, differing)
-    if (!found || isForGenerated(found) || (NO_FILE.test(asked.message) && isOtherKind(found))) return undefined
+    if (!found || !fitsFile(found, asked)) return undefined
     const isAlone = differing.every(({ from, to }) => nameOf(from) === found.from && nameOf(to) === found.to)
     const installs = [found.solution.action, ...runsOf(found.solution)].some(
       (text) => text.includes(found.to) && FETCHES.test(text),
@@ -112,18 +112,27 @@ const isMoved = (known: Occurrence, asked: Occurrence): boolean =>
       kind === 'port' || kind === 'path' || !REPLACEABLE.has(kind) || asked.params[at]?.value === value,
   )
 
+/** An instruction to stop a program by its name, which need not be the one that has another port. */
+const STOPS_NAMED =
+  /\b(?:[Ss]top(?:ped)? (?:the )?[A-Z][a-z]|(?:(?:systemctl|docker|compose|services) stop|pkill|killall) (?:-\S+ )*[a-z])/
+
 /**
- * Returns whether a fix works for any port or path. A port must not be that of another service, such as SSH. For a path,
- * the fix must not delete, overwrite or install anything, or still name the old file.
+ * Returns whether a fix works for any port, or for its folder or file in any place. For a path, the fix must not delete,
+ * overwrite or install anything, or still name the old file.
  */
 function fitsPlace({ from, solution, to }: Substituted, installs: boolean): boolean {
-  if (shapeOf(to) === 'number') return ['web', serviceAt(from)].includes(serviceAt(to) ?? 'web')
-  const overwrites = new RegExp(String.raw`(?:>|\b(?:tee|(?:cp|mv) [^;&|]+)) ?['"]?${RegExp.escape(to)}`)
-  if (commandsOf(solution).some((run) => overwrites.test(run))) return false
+  if (shapeOf(to) === 'number') return isAlikePort(from, to) && !STOPS_NAMED.test(textOf(solution))
+  const isOtherFile = EXTENSION.test(fileName(to)) && fileName(from) !== fileName(to)
   const deletes =
     destructiveIn(solution.action).length > 0 || runsOf(solution).some((run) => riskOf(run) === 'destructive')
   const name = from.slice(from.lastIndexOf('/') + 1)
-  return !deletes && !installs && !textOf(solution).replaceAll(to, '').includes(name)
+  return (
+    !isOtherFile &&
+    !writesTo(solution, to) &&
+    !deletes &&
+    !installs &&
+    !textOf(solution).replaceAll(to, '').includes(name)
+  )
 }
 
 /**
@@ -251,36 +260,56 @@ const SYSTEM_INSTALL = /\b(?:apt|apt-get|dnf|yum|apk|brew|pacman) +(?:-\S+ +)*(?
 
 /**
  * Returns whether an adapted command has something that belongs to the old value: `app.example.json` for `app.json`,
- * `packages/ui` for `@shop/ui`, or a package of the system that a gem needs.
+ * `packages/ui` for `@shop/ui`, the address of a remote, or a package of the system that a gem needs.
  */
 function goesWith(run: string, { from, to }: Substitution): boolean {
   const [old, next] = [from, to].map((path) => fileName(path).replace(EXTENSION, ''))
   const isNamesake = (word: string): boolean => /[./]/.test(word) && fileName(word).split('.', 1)[0] === old
   const isSibling = from !== old && old !== next && run.split(/[\s'"]/).some(isNamesake)
-  return isSibling || (SYSTEM_INSTALL.test(run) && !/^\d+$|\//.test(to) && !run.includes(nameOf(to)))
+  const hasSource =
+    shapeOf(to) !== 'number' && run.split(/\s/).some((word) => ADDRESS.test(word) && !word.includes(to))
+  return isSibling || hasSource || (SYSTEM_INSTALL.test(run) && !/^\d+$|\//.test(to) && !run.includes(nameOf(to)))
 }
+const ADDRESS = /^(?:https?:\/\/|git@)/
 const EXTENSION = /(?<=.)\.[a-z]\w*$/i
+
+/** Returns false if a fix would create a missing file of another kind, or overwrite an existing one of another name. */
+const fitsFile = (found: Substituted, { message }: Occurrence): boolean =>
+  NO_FILE.test(message)
+    ? !isOtherKind(found)
+    : fileName(found.from) === fileName(found.to) || !writesTo(found.solution, found.to)
 
 /** Returns whether two paths are files of different kinds: what creates one does not create the other. */
 const isOtherKind = ({ from, to }: Pick<Substitution, 'from' | 'to'>): boolean =>
   shapeOf(from) === 'file' && differ(EXTENSION.exec(fileName(from))?.[0], EXTENSION.exec(fileName(to))?.[0])
 
-/** Returns whether only the old file is a generated one, which a fix may throw away: a lockfile, but not `cart.js`. */
-const isForGenerated = ({ from, solution, to }: Substituted): boolean =>
-  DELETES.test(textOf(solution).toLowerCase()) && signsOfGenerated([from]).length > signsOfGenerated([to]).length
+/** Returns whether a fix replaces the content of a file. */
+function writesTo(solution: Adapted['solution'], file: string): boolean {
+  const writes = new RegExp(
+    String.raw`(?:>|--(?:ours|theirs)|\b(?:tee|(?:cp|mv) [^;&|]+)) ?['"]?${RegExp.escape(file)}`,
+  )
+  return [solution.action, ...runsOf(solution)].some((text) => writes.test(text))
+}
 
 /** A number with a unit, which only happens to equal a port: "wait 3000 ms". */
 const AMOUNT = /(?<!\w)(\d+) ?(?:m?s|(?:milli)?seconds?|[KMG]i?B|bytes|times)\b/g
 
 /**
  * Returns whether a replacement would turn a fix against something that its author did not judge: production, a
- * shared branch, or another file that it deletes. The sentence beside such a command often says that it is harmless.
+ * shared branch, or anything else that it destroys. The sentence beside such a command often says that it is harmless.
  */
 function endangers(solution: Adapted['solution'], { from, to }: Substitution): boolean {
-  const risks = commandsOf(solution).flatMap((run) => (hasWhole(run, from) ? [riskOf(run.replaceAll('`', ''))] : []))
+  const commands = [...commandsOf(solution), ...destructiveIn(solution.action)]
+  const risks = commands.flatMap((run) => (hasWhole(run, from) ? [riskOf(run.replaceAll('`', ''))] : []))
   if (isSharedName(to) && !isSharedName(from)) return risks.some((risk) => risk !== 'none')
-  return risks.includes('destructive') && /^[~.]{0,2}\//.test(to) && fileName(from) !== fileName(to)
+  return (
+    risks.includes('destructive') &&
+    !(shapeOf(to) === 'number' ? isAlikePort(from, to) : fileName(from) === fileName(to))
+  )
 }
+
+/** Returns whether a port is not that of another service, such as SSH. */
+const isAlikePort = (from: string, to: string): boolean => ['web', serviceAt(from)].includes(serviceAt(to) ?? 'web')
 
 const nameOf = (value: string): string => value.replace(PREFIX, '')
 

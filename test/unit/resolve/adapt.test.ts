@@ -143,11 +143,12 @@ test('a command for a branch is adapted to a branch with a slash, as a possible 
   assert.deepEqual([other?.solution.action, other?.isSame], ['git push -u origin feat/cart', false])
 })
 
-test('a fix that overwrites another file, or acts on the port of another service, is not as good', () => {
+test('a fix that overwrites another file, or stops another service, is not offered as known', () => {
   const header = (path: string): string => `error: cannot parse ${path}: bad header checksum`
   const regenerate = ['Generate it', './generate > fixtures/sample.db']
-  assert.equal(asked(header('fixtures/sample.db'), regenerate, header('/srv/shop/orders.db'))?.[0], false)
-  assert.equal(asked(PORT(3000), ['Free the port', 'fuser -k 3000/tcp'], PORT(22))?.[0], false)
+  assert.equal(asked(header('fixtures/sample.db'), regenerate, header('/srv/shop/orders.db')), undefined)
+  assert.equal(asked(PORT(3000), ['Free the port', 'fuser -k 3000/tcp'], PORT(22)), undefined)
+  assert.equal(asked(PORT(8080), ['Free port 8080', 'sudo systemctl stop jenkins'], PORT(3000))?.[0], false)
 })
 
 test('a fix is not turned against production, a shared branch or another file, nor is a time taken for a port', () => {
@@ -160,6 +161,33 @@ test('a fix is not turned against production, a shared branch or another file, n
   const drift = (stage: string): string => `ERROR: drift found in envs/${stage}/main.tf`
   assert.equal(asked(drift('staging'), ['Apply it', './apply envs/staging/main.tf'], drift('production')), undefined)
   assert.equal(asked(PORT(3000), ['Free port 3000 and wait 3000 ms'], PORT(8080)), undefined)
+})
+
+test('a command that destroys something is not turned to another name', () => {
+  const exists =
+    (kind: string) =>
+    (name: string): string =>
+      `ERROR:  ${kind} "${name}" already exists`
+  const folder = (name: string): string => `mkdir: cannot create directory '${name}': File exists`
+  for (const [errorOf, own, other, ...said] of [
+    [exists('database'), 'shop_test', 'billing', 'dropdb shop_test && make test'],
+    [exists('relation'), 'tmp_import', 'orders', 'Drop the leftover', 'psql -c "DROP TABLE tmp_import"'],
+    [folder, 'build', 'src', 'Remove it first', 'rm -rf build'],
+  ] as const)
+    assert.equal(asked(errorOf(own), said, errorOf(other)), undefined, own)
+})
+
+test('a missing command is not known to be a package, and a remote does not get the address of another', () => {
+  const missing = (name: string): string => `bash: ${name}: command not found`
+  assert.deepEqual(asked(missing('pnpm'), ['npm install -g pnpm'], missing('docker')), [
+    false,
+    'npm install -g docker',
+  ])
+  const remote = (name: string): string => `fatal: '${name}' does not appear to be a git repository`
+  assert.equal(
+    asked(remote('upstream'), ['git remote add upstream https://example.com/shop.git'], remote('heroku')),
+    undefined,
+  )
 })
 
 test('does not adapt a fix for another type of error or another service', () => {
