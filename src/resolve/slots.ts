@@ -167,8 +167,10 @@ export function filledIn(item: Item, asked: Occurrence | null): Item | undefined
       const { here, own } = (values ??= { own: ownValues(item), here: asked ? valuesOf(asked) : new Map() })
       if (!ALWAYS.has(word) && !own.has(word)) return slot
       if (escape !== '') return slot.slice(1)
-      const value = here.get(`${word}${nth ?? ''}`)
       const [before, after] = [text.slice(0, at), text.slice(at + slot.length)]
+      const found = here.get(`${word}${nth ?? ''}`)
+      // The types of `@babel/core` are in `@types/babel__core`.
+      const value = before.endsWith('@types/') ? found?.replace(/^@([^/]+)\//, '$1__') : found
       const isInBackticks = before.split('`').length % 2 === 0
       const isCode = isShell || isInBackticks || before.endsWith('`') || after.startsWith('`')
       const filled = value !== undefined && isCode ? asWord(value, before, after) : value

@@ -514,7 +514,9 @@ const BESIDE_MIN = 0.1
 /** Returns whether a colleague's possible match may add something to a known built-in fix. */
 function mayAdd(fix: Fix): boolean {
   const { adapted, band, confidence, solution } = fix
-  if (band !== 'similar' || adapted || !solution || hasWarning(fix)) return true
+  if (band !== 'similar' || !solution || hasWarning(fix)) return true
+  // The built-in fix knows the package of a module, which `pip install sklearn` only guesses.
+  if (adapted) return !/\b(?:install|add)\b/.test(instructionText(solution))
   return confidence >= BESIDE_MIN && !mentionsOtherName(fix, instructionText(solution))
 }
 

@@ -92,3 +92,14 @@ test('the fix for a taken port does not suggest that port', () => {
   const commands = commandsFor('linux', 'Error: listen EADDRINUSE: address already in use :::3001')
   assert.deepEqual(commands, ['lsof -i :3001', 'PORT=3002 COMMAND'])
 })
+
+test('the types of a scoped package have their own name, and a file of the project has none', () => {
+  const runsFor = (name: string, file: string): readonly string[] | undefined => {
+    const text = `a.ts(1,1): error TS7016: Could not find a declaration file for module '${name}'. '${file}' implicitly has an 'any' type.`
+    return starter.answer(understand({ text }), 1).fixes[0]?.solution?.commands?.map(({ run }) => run)
+  }
+  assert.deepEqual(runsFor('@babel/core', '/srv/node_modules/@babel/core/lib/index.js'), [
+    'npm install --save-dev @types/babel__core',
+  ])
+  assert.deepEqual(runsFor('./legacy/chart', '/srv/legacy/chart.js'), [])
+})

@@ -20,3 +20,9 @@ test('the fix of one tool for such a message needs a sign of that tool', () => {
   assert.match(shown('Access Denied', 'aws s3 cp a.zip s3://shop')[0] ?? '', /^known: AWS/)
   assert.match(shown('access denied')[0] ?? '', /^similar: AWS/)
 })
+
+test('a division by zero outside a database does not get the fix for PostgreSQL as known', () => {
+  const isKnown = (text: string): boolean => shown(text).includes('known: PostgreSQL: division by zero')
+  assert.ok(isKnown('ERROR:  division by zero'))
+  assert.ok(!isKnown('RangeError: Division by zero\n    at total (/srv/shop/cart.js:5:3)'))
+})
