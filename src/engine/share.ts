@@ -248,7 +248,7 @@ function vagueNote({ detail: { context, primary } }: Problem, id: ItemId): strin
   const isVague =
     !context.trim().includes('\n') && (primary === null || isStockPhrase(primary) || isClosingLine(primary))
   const next = `give the whole message: mcp-swarm knowledge edit ${id} --error-file FILE`
-  return isVague ? `many errors have these words, so this is only a possible match for them; ${next}` : undefined
+  return isVague ? `many errors have these words, so this is at most a possible match for them; ${next}` : undefined
 }
 
 interface Similar {

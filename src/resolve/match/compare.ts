@@ -7,6 +7,7 @@ import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
 import { type Cause, haveSameCause } from './causes.ts'
+import { fragmentTest } from './fragment.ts'
 import { isClosingLine, isGeneric } from './generic.ts'
 import { differ, haveSameReason, leavesCauseOpen, lookAlikeTest, renamedTest } from './look-alike.ts'
 import {
@@ -78,6 +79,8 @@ export interface Comparison {
   readonly isAboutOtherLine: boolean
   /** The item was shared with only the closing line of a tool, and the text has an error that says more. */
   readonly isForClosingLine: boolean
+  /** The item was shared with a part of the asked error that identifies it: see `fragment.ts`. */
+  readonly isFragment: boolean
   /** The item is for another error, and shares only the paths, frames or runner of a project. */
   readonly sharesOnlyContext: boolean
   /** The item is a long note that shares only words with the text: neither a fingerprint nor its title or a quote. */
@@ -151,6 +154,7 @@ function questionOf(detail: Detail) {
     isInformative: lazily(() => primary !== null && isInformative(primary)),
     looksAlike: lookAlikeTest(detail),
     isRenamedFrom: renamedTest(detail),
+    hasFragment: fragmentTest(detail),
     repeats: quoteTest(detail),
   }
 }
@@ -216,6 +220,7 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     isAboutOtherLine: item.isAround && item.levels.size === 0 && (question.isClear || isByShortTitle),
     isForClosingLine:
       match.isSample && meta.shown?.isClosingLine === true && question.statesCause && match.alike < CLOSE_MIN,
+    isFragment: match.isSample && !item.hasFailed && question.hasFragment(meta.shown?.fragment),
     sharesOnlyContext: match.isSample && sharesOnlyContext(question, item, match),
     isLongNote: isLong && item.isByWords && match.alike < SIMILAR_TITLE_MIN,
     standsOut: item.standsOut,

@@ -95,15 +95,15 @@ function judge(comparison: Comparison): Pick<ScoredCandidate, 'confidence' | 'we
   const confidence = Math.max((1 / (1 + Math.exp(-sum))) * (isLookAlike ? LOOK_ALIKE_FACTOR : 1), least)
   const mayBeKnown = isSample ? !isAboutOtherLine : features.template + features.exact + features.code > 0
   const limited = mayBeKnown ? confidence : Math.min(confidence, LEXICAL_MAX)
-  return { weights, confidence: withCause(limited * (comparison.isForClosingLine ? CLOSING_FACTOR : 1), comparison) }
+  return { weights, confidence: raised(limited * (comparison.isForClosingLine ? CLOSING_FACTOR : 1), comparison) }
 }
 
 /** Least confidence of a fix for the same common cause. */
 const CAUSE_MIN = 0.4
 
-/** Raises the confidence of a fix for the same cause. Several of them keep their order. */
-function withCause(confidence: number, { byCause }: Comparison): number {
-  if (byCause === undefined) return confidence
-  const [least, most] = byCause === 'known' ? [KNOWN_MIN, 1] : [CAUSE_MIN, LEXICAL_MAX]
+/** Raises the confidence of a fix for the same cause, or for a fragment of the error. Several of them keep their order. */
+function raised(confidence: number, { byCause, isFragment }: Comparison): number {
+  if (byCause === undefined && !isFragment) return confidence
+  const [least, most] = byCause === 'known' || isFragment ? [KNOWN_MIN, 1] : [CAUSE_MIN, LEXICAL_MAX]
   return Math.max(confidence, least + (most - least) * confidence)
 }

@@ -163,7 +163,7 @@ const SYMPTOM = anyOf(
     /^Failed tests:$|errors have been logged|tests did not pass|\d chart\(s\) failed|^\d+ compilation errors?/,
     /tests unsuccessful|failures=\d+|\d (?:failure is|failures are) detected|Status: FAILURE/,
     // References to other output
-    /^This error originates from|see (?:root cause|the log) above.*/,
+    /^This error originates from|(?<=^\()Background on this error at: .*|see (?:root cause|the log) above.*/,
     /(?:full|complete) log (?:file|of this run)(?:: \S+)?|^assumes that this means/,
     // Servers, their supervisors and their clients
     /waiting for file changes|(?:too many|no more|out of) retries|retrying in/,

@@ -31,6 +31,9 @@ const PACKAGE_FOLDER = /(?<=node_modules[/\\])(?:@[\w.-]{1,80}[/\\])?\w[\w.-]{2,
 /** A name in code: `aws_db_instance`, and `Order.items` of `com.shop.Order.items`. */
 const IDENTIFIER = /\b(?!node_modules)[a-z]{2,20}(?:_[a-z\d]{2,20}){1,6}\b/g
 const MEMBER = /(?<=\.)[A-Z]\w{1,80}\.\w{1,80}$/
+const FILE_IN_FOLDER = /(?<![\w./-])[\w./-]{1,200}\/[\w-]{1,80}\.\w{1,8}\b/g
+/** The last part of a URL's path, such as a package in a registry. */
+const RESOURCE = /^\w+:\/\/[^/]+.*(?:\/|%2f)([a-z][\w-]{3,80})$/i
 const MIGRATIONS = new RegExp(String.raw`\b${MIGRATION}`, 'g')
 const GIT_HOST = /(?<=\bgit@)[a-z]\w{2,40}/g
 /** Messages that say that something is missing, but leave its name to the lines around them. */
@@ -113,6 +116,10 @@ function namedParts({ context, primary }: Detail, fixText: string): readonly str
     ...valuesOf(params, 'path').flatMap((path) => STEM.exec(path)?.[1] ?? []),
     ...[PACKAGE_FOLDER, GIT_HOST, IDENTIFIER, MIGRATIONS].flatMap((pattern) => context.match(pattern) ?? []),
     ...(MISSING.test(message) ? (message.match(VARIABLE) ?? []) : []),
+    ...valuesOf(params, 'url').flatMap((url) => RESOURCE.exec(url)?.[1] ?? []),
+    // Docker prints the name of a container as `/web`.
+    ...valuesOf(params, 'path').flatMap((path) => /^\/([\w.-]+)$/.exec(path)?.[1] ?? []),
+    ...(context.match(FILE_IN_FOLDER) ?? []).filter((path) => fixText.includes(path.toLowerCase())).map(basename),
     ...valuesOf(params, 'name').flatMap((name) => MEMBER.exec(name) ?? []),
     ...(params.length === 0 && UNNAMED.test(message) ? (context.match(QUOTED_NAME) ?? []) : []),
   ].map((name) => name.toLowerCase())
@@ -196,7 +203,7 @@ function targetsOfCommand({ context, excerpt }: Detail, run: string): readonly s
 }
 
 /** Words that throw a file away, unlike "remove the comma" or the choice to "stash or discard". */
-export const DELETES =
+const DELETES =
   /^(?!.*\b(?:stash\b[^.;]{0,40} or|or (?:git )?stash)\b).*\b(?:(?:delete|discard|regenerate)d?|rm|checkout --(?:ours|theirs)|removed? (?:it|them|the (?:file|folder|directory)))\b/s
 /** Folders of installed packages, whatever hidden folders lie above or below them. */
 const INSTALLED = /\b(node_modules|site-packages)\b/
@@ -204,7 +211,7 @@ const INSTALLED = /\b(node_modules|site-packages)\b/
 const GENERATED = /^.*(?:[.-](lock)\b|(?:^|[/\\])(go\.sum|\.(?!github|jenkins|worktrees)\w[\w-]{1,40})(?=$|[/\\:]))/
 
 /** Returns the signs that files are generated. A fix that deletes such a file would lose work in another. */
-export const signsOfGenerated = (paths: readonly string[]): readonly string[] =>
+const signsOfGenerated = (paths: readonly string[]): readonly string[] =>
   paths
     .flatMap((path) => (INSTALLED.exec(path) ?? GENERATED.exec(path.toLowerCase()))?.slice(1).find(Boolean) ?? [])
     .slice(0, TARGETS_MAX)

@@ -6,6 +6,7 @@ import { COLUMN_TERMS_MAX, TEXT_CHARS_MAX } from '../limits.ts'
 import { mask } from '../mask.ts'
 import { causeTerms, withRemedy } from '../match/causes.ts'
 import { namesSystem } from '../match/fit.ts'
+import { fragmentOf } from '../match/fragment.ts'
 import { isClosingLine } from '../match/generic.ts'
 import { isAboutAnyPlace } from '../match/look-alike.ts'
 import { fileName, MISSING, namesChecksum } from '../match/names.ts'
@@ -246,6 +247,7 @@ function shownOf(item: Item, detail: Detail): Shown {
     service: reportingService(detail),
     hasCause: detail.hasCause || undefined,
     isClosingLine: (isClosingLine(detail.primary) && !detail.context.trim().includes('\n')) || undefined,
+    fragment: isClosingLine(detail.primary) || item.provenance.node === BUILT_IN ? undefined : fragmentOf(detail),
     number: errorNumber(detail),
     fix,
     line: fix && detail.primary?.line,

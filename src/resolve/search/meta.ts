@@ -72,6 +72,8 @@ export interface Shown {
   readonly hasCause?: true | undefined
   /** The sample is one line, and says only that something failed: see `isClosingLine`. */
   readonly isClosingLine?: true | undefined
+  /** The sample if it is one short line: see `fragment.ts`. */
+  readonly fragment?: string | undefined
   /** The error number in the message: `0x80070005`. */
   readonly number?: string | undefined
 }

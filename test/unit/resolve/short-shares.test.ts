@@ -31,6 +31,46 @@ test('some words of a message with its name are known for that name only', () =>
   assert.notEqual(bandOf(shared, violates('orders_pkey')), 'known')
 })
 
+test('a part of a message is known if it has a name of the project, and says what is wrong with it', () => {
+  const lookup = (key: string): string =>
+    `Traceback (most recent call last):\n  File "/srv/shop/auth.py", line 3, in check\n    claims['${key}']\nKeyError: '${key}'`
+  const isKnown = (error: string, asked: string): boolean =>
+    bandOf({ error, action: 'Run the setup' }, asked) === 'known'
+  for (const [error, asked] of [
+    ['no such table coupon_codes', 'sqlite3.OperationalError: no such table: coupon_codes'],
+    ['cannot load acme_ledger', "a.rb:1:in `require': cannot load such file -- acme_ledger (LoadError)"],
+    [
+      "NOGROUP No such key 'billing:events' or consumer gr",
+      "(error) NOGROUP No such key 'billing:events' or consumer group 'mail'",
+    ],
+    ["KeyError: 'tenant_id'", lookup('tenant_id')],
+  ] as const)
+    assert.ok(isKnown(error, asked), error)
+  for (const [error, asked] of [
+    ['no such table coupon_codes', 'sqlite3.OperationalError: no such table: coupon_codes_old'],
+    ['cannot load app_config', "Error: cannot load 'app_config': permission denied"],
+    ["KeyError: 'price'", lookup('price')],
+  ] as const)
+    assert.ok(!isKnown(error, asked), error)
+})
+
+test('a fix is not known for another container, file or package than the one in its command', () => {
+  const conflict = (name: string): string =>
+    `docker: Error response from daemon: Conflict. The container name "/${name}" is already in use by container "0a1b2c3d4e5f".`
+  const changed = (file: string): string =>
+    `error: Your local changes to the following files would be overwritten by merge:\n\tsrc/${file}.ts\nAborting`
+  const absent = (name: string): string =>
+    `npm error code E404\nnpm error 404 Not Found - GET https://packages.example.com/${name} - Not found`
+  for (const [errorOf, run] of [
+    [conflict, 'docker rm shop'],
+    [changed, 'git stash push src/shop.ts'],
+    [absent, 'npm install shop --registry https://npm.example.com'],
+  ] as const) {
+    const shared = { error: errorOf('shop'), action: 'Run this', commands: [{ run }] }
+    assert.deepEqual([bandOf(shared, errorOf('shop')), bandOf(shared, errorOf('worker'))], ['known', 'similar'], run)
+  }
+})
+
 test('a fix for only the closing line of a tool is a weak match for an error that says more', () => {
   for (const [cause, closing] of [
     [
