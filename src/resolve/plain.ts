@@ -1,5 +1,5 @@
 import { distinctTerms, type Spellings, stem, terms, withBigrams, withoutBigrams } from '../common/index.ts'
-import { GOAL, isComplaint } from './concepts/index.ts'
+import { GOAL, isComplaint, synonymsOf } from './concepts/index.ts'
 import { hashesOf, hashOf, weightOf } from './match/words.ts'
 import { INTRODUCTION } from './text/pasted.ts'
 
@@ -142,58 +142,6 @@ const TYPED_WORDS_MAX = 16
 /** A label, a quoted name, a bracket or a path shows that a program printed the text. */
 const LIKE_OUTPUT = /\n|\w: +\S| ['"`]\S+['"`]|[[{]|(?:^| )[/\\]\w/
 
-/** Each line has short forms and what they stand for; each may be typed for any other. */
-const ABBREVIATIONS = `
-arg, argument
-async, asynchronous
-auth, authentication, authenticate
-cert, certificate
-config, conf, cfg, configuration
-conn, connection, connect
-creds, credentials
-db, database
-dep, dependency, dependencies
-dev, development
-dir, directory, folder
-env, environment
-gha, github actions
-img, image
-js, javascript
-k8s, kube, kubernetes, kubectl
-lib, library
-mac, macos, osx
-max, maximum
-mem, memory
-mongo, mongodb
-msg, message
-npe, null pointer
-param, parameter
-perm, permission
-pg, postgres, postgresql, psql
-pkg, package
-pr, pull request
-prod, production
-pw, pwd, password
-py, python
-repo, repository
-rn, react native
-ssl, tls
-svc, service
-tf, terraform
-timeout, timed out
-ts, typescript
-tx, txn, transaction
-var, variable
-venv, virtualenv, virtual environment
-ws, websocket
-`
-const SYNONYMS = new Map(
-  ABBREVIATIONS.trim()
-    .split('\n')
-    .map((line) => line.split(', '))
-    .flatMap((all) => all.map((one) => [one, all.filter((other) => other !== one)] as const)),
-)
-
 /** People leave these out of a code: npm's E401, TS2307. */
 const CODE_PREFIXES = ['e', 'ts', 'cs']
 
@@ -207,11 +155,10 @@ export function typedWords(text: string): readonly TypedWord[] {
   for (const [at, token] of tokens.entries()) {
     const [word, ...parts] = terms(token)
     if (word === undefined || FILLERS.has(word) || PADDING.has(word)) continue
-    const synonyms = SYNONYMS.get(word) ?? SYNONYMS.get(word.replace(/s$/, '')) ?? []
     // "ts 2307" and "lock file" may be one word.
     const joined = [tokens[at - 1]?.concat(token), tokens[at + 1] && token + tokens[at + 1]]
     const codes = /^\d{3,5}$/.test(word) ? CODE_PREFIXES.map((prefix) => prefix + word) : []
-    const others = [...synonyms, ...codes, asPrinted(word), parts.join(' '), ...joined]
+    const others = [...synonymsOf(word), ...codes, asPrinted(word), parts.join(' '), ...joined]
     const phrases = others.flatMap((one) => (one && one !== word ? [terms(one.toLowerCase())] : []))
     words.set(word, { word, others: phrases.filter((phrase) => phrase.length > 0) })
   }

@@ -2,7 +2,7 @@ import { projectHere } from '../../common/files/index.ts'
 import { ASK_AGENT, asSwarmError, distinctTerms, MEMORY_SAME, stem } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
 import { answerForTerminal, goalForTerminal, guideForTerminal, isTeamNote } from '../../render/index.ts'
-import { GOAL, isComplaint, stop } from '../../resolve/concepts/index.ts'
+import { GOAL, isComplaint, stop, synonymsOf } from '../../resolve/concepts/index.ts'
 import { call, type LocalNode, type Reply, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { fitGuide, fittedGuide } from '../guide-check.ts'
@@ -130,11 +130,11 @@ async function recall(node: LocalNode, text: string, project: string | undefined
   }
 }
 
-/** Returns whether a remembered question has all words of a shorter one: "wifi name". */
+/** Returns whether a remembered question has all words of a shorter one, perhaps abbreviated: "wifi name". */
 function hasAllWords(question: string, asked: string): boolean {
   const stems = new Set(distinctTerms(question).map(stem))
   const words = distinctTerms(asked).filter((word) => !stop.has(word))
-  return words.length > 0 && words.every((word) => stems.has(stem(word)))
+  return words.length > 0 && words.every((word) => [word, ...synonymsOf(word)].some((one) => stems.has(stem(one))))
 }
 
 const isSame = ({ score = 0 }: Memory): boolean => score >= MEMORY_SAME

@@ -226,3 +226,59 @@ export const GOAL = new RegExp(
 
 /** Returns whether a text says that something does not work: a guide on its subject need not help. */
 export const isComplaint = (text: string): boolean => COMPLAINT.test(text) || (PROBLEM.test(text) && !GOAL.test(text))
+
+/** Each line has short forms and what they stand for; each may be typed for any other. */
+const ABBREVIATIONS = `
+arg, argument
+async, asynchronous
+auth, authentication, authenticate
+cert, certificate
+config, conf, cfg, configuration
+conn, connection, connect
+creds, credentials
+db, database
+dep, dependency, dependencies
+dev, development
+dir, directory, folder
+env, environment
+gha, github actions
+img, image
+js, javascript
+k8s, kube, kubernetes, kubectl
+lib, library
+mac, macos, osx
+max, maximum
+mem, memory
+mongo, mongodb
+msg, message
+npe, null pointer
+param, parameter
+perm, permission
+pg, postgres, postgresql, psql
+pkg, package
+pr, pull request
+prod, production
+pw, pwd, password
+py, python
+repo, repository
+rn, react native
+ssl, tls
+svc, service
+tf, terraform
+timeout, timed out
+ts, typescript
+tx, txn, transaction
+var, variable
+venv, virtualenv, virtual environment
+ws, websocket
+`
+const SYNONYMS = new Map(
+  ABBREVIATIONS.trim()
+    .split('\n')
+    .map((line) => line.split(', '))
+    .flatMap((all) => all.map((one) => [one, all.filter((other) => other !== one)] as const)),
+)
+
+/** Returns the abbreviations of a word, and what it may stand for. */
+export const synonymsOf = (word: string): readonly string[] =>
+  SYNONYMS.get(word) ?? SYNONYMS.get(word.replace(/s$/, '')) ?? []
