@@ -77,7 +77,7 @@ export interface Comparison {
    * may give it, so this holds only for an item that matches by a short title: "npm install".
    */
   readonly isAboutOtherLine: boolean
-  /** The item was shared with only the closing line of a tool, and the text has an error that says more. */
+  /** The item was shared with only the closing line of a tool, and has few words of the error that says more. */
   readonly isForClosingLine: boolean
   /** The item was shared with a part of the asked error that identifies it: see `fragment.ts`. */
   readonly isFragment: boolean
@@ -218,9 +218,12 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     isQuoted: match.isSample && question.repeats(variant.template),
     isAround: item.isAround,
     isAboutOtherLine: item.isAround && item.levels.size === 0 && (question.isClear || isByShortTitle),
-    isForClosingLine:
-      match.isSample && meta.shown?.isClosingLine === true && question.statesCause && match.alike < CLOSE_MIN,
-    isFragment: match.isSample && !item.hasFailed && question.hasFragment(meta.shown?.fragment),
+    isForClosingLine: match.isSample && meta.shown?.isClosingLine === true && question.statesCause && item.isAround,
+    isFragment:
+      match.isSample &&
+      !match.isSameTemplate &&
+      !item.hasFailed &&
+      question.hasFragment(meta.shown?.fragment, match.isLookAlike),
     sharesOnlyContext: match.isSample && sharesOnlyContext(question, item, match),
     isLongNote: isLong && item.isByWords && match.alike < SIMILAR_TITLE_MIN,
     standsOut: item.standsOut,

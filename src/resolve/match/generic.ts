@@ -67,6 +67,11 @@ export function isStockPhrase(error: Pick<Occurrence, 'code' | 'params' | 'templ
   return STOCK.test(template) || (!words.some(isRare) && weightOf(words) < DISTINCTIVE_WEIGHT_MIN)
 }
 
-/** Returns whether an error is the line with which a tool ends after any failure: "failed to push some refs". */
+/**
+ * Returns whether an error is the line with which a tool ends after any failure: "failed to push some refs". One that
+ * names a package which cannot be installed says enough.
+ */
 export const isClosingLine = (error: Occurrence | null): boolean =>
-  error !== null && (error.weight <= WEIGHT.wrapper || isSymptom(error))
+  error !== null &&
+  (error.weight <= WEIGHT.wrapper || isSymptom(error)) &&
+  !/\binstalling \S|\bwheels? for \S/.test(error.message)

@@ -354,15 +354,6 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     isStockPhrase(variant) &&
     !areSameTemplate(variant.template, template)
 
-  const lastClause = template.includes(': ') ? templateWords(template.slice(template.lastIndexOf(': '))) : []
-  /** A fix that was shared with one line ends before the reason: "cannot load x" for "cannot load x: permission denied". */
-  const endsBeforeReason = ({ isConfirmed, own, shown, variant, words }: Compared): boolean =>
-    variant === own &&
-    !isConfirmed &&
-    shown.fragment !== undefined &&
-    lastClause.length > 1 &&
-    !lastClause.some((word) => words.has(word))
-
   return (compared) => {
     const theirs = templateWords(compared.variant.template)
     return (
@@ -382,7 +373,6 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherReason(compared) ||
       isNextError(compared) ||
       isForPhrase(compared) ||
-      endsBeforeReason(compared) ||
       (!hasSameCode(compared.variant) && clausesDiffer(template, compared.variant.template)) ||
       differInNegation(template, compared.variant.template) ||
       (differInReason(asked, theirs) && !theirs.every((word) => messageWords.has(word))) ||

@@ -50,7 +50,7 @@ export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { d
     [features.code > 0 && !features.strongCode, `same failure ${code} of the call ${variant.operation}`],
     [Boolean(type) && variant.type === type, `same error type ${type}`],
     [secondaryLevels.size > 0, 'another error of this text is known'],
-    [best.isFragment && !isSame, 'part of this message'],
+    [best.isFragment, 'part of this message'],
     [!isSame && (isQuoted || features.alike >= SIMILAR_MESSAGE_MIN), 'similar message'],
     [tool !== '' && variant.tool === tool, `same tool ${tool}`],
   ]

@@ -31,7 +31,8 @@ const PACKAGE_FOLDER = /(?<=node_modules[/\\])(?:@[\w.-]{1,80}[/\\])?\w[\w.-]{2,
 /** A name in code: `aws_db_instance`, and `Order.items` of `com.shop.Order.items`. */
 const IDENTIFIER = /\b(?!node_modules)[a-z]{2,20}(?:_[a-z\d]{2,20}){1,6}\b/g
 const MEMBER = /(?<=\.)[A-Z]\w{1,80}\.\w{1,80}$/
-const FILE_IN_FOLDER = /(?<![\w./-])[\w./-]{1,200}\/[\w-]{1,80}\.\w{1,8}\b/g
+/** A file that an error is about, unlike its location: `src/cart.ts:12`. */
+const FILE_IN_FOLDER = /(?<![\w./-])[\w./-]{1,200}\/[\w-]{1,80}\.\w{1,8}\b(?![:(]\d|", line)/g
 /** The last part of a URL's path, such as a package in a registry. */
 const RESOURCE = /^\w+:\/\/[^/]+.*(?:\/|%2f)([a-z][\w-]{3,80})$/i
 const MIGRATIONS = new RegExp(String.raw`\b${MIGRATION}`, 'g')
@@ -116,7 +117,7 @@ function namedParts({ context, primary }: Detail, fixText: string): readonly str
     ...valuesOf(params, 'path').flatMap((path) => STEM.exec(path)?.[1] ?? []),
     ...[PACKAGE_FOLDER, GIT_HOST, IDENTIFIER, MIGRATIONS].flatMap((pattern) => context.match(pattern) ?? []),
     ...(MISSING.test(message) ? (message.match(VARIABLE) ?? []) : []),
-    ...valuesOf(params, 'url').flatMap((url) => RESOURCE.exec(url)?.[1] ?? []),
+    ...(INSTALLS.test(fixText) ? valuesOf(params, 'url').flatMap((url) => RESOURCE.exec(url)?.[1] ?? []) : []),
     // Docker prints the name of a container as `/web`.
     ...valuesOf(params, 'path').flatMap((path) => /^\/([\w.-]+)$/.exec(path)?.[1] ?? []),
     ...(context.match(FILE_IN_FOLDER) ?? []).filter((path) => fixText.includes(path.toLowerCase())).map(basename),

@@ -31,7 +31,7 @@ test('some words of a message with its name are known for that name only', () =>
   assert.notEqual(bandOf(shared, violates('orders_pkey')), 'known')
 })
 
-test('a part of a message is known if it has a name of the project, and says what is wrong with it', () => {
+test('a part of a message is known if it has a long name, and says what is wrong with it', () => {
   const lookup = (key: string): string =>
     `Traceback (most recent call last):\n  File "/srv/shop/auth.py", line 3, in check\n    claims['${key}']\nKeyError: '${key}'`
   const isKnown = (error: string, asked: string): boolean =>
@@ -43,13 +43,15 @@ test('a part of a message is known if it has a name of the project, and says wha
       "NOGROUP No such key 'billing:events' or consumer gr",
       "(error) NOGROUP No such key 'billing:events' or consumer group 'mail'",
     ],
-    ["KeyError: 'tenant_id'", lookup('tenant_id')],
   ] as const)
     assert.ok(isKnown(error, asked), error)
   for (const [error, asked] of [
     ['no such table coupon_codes', 'sqlite3.OperationalError: no such table: coupon_codes_old'],
-    ['cannot load app_config', "Error: cannot load 'app_config': permission denied"],
-    ["KeyError: 'price'", lookup('price')],
+    ["KeyError: 'access_token'", lookup('access_token')],
+    [
+      "AttributeError: 'OrderItem' object has no attribute 'price'",
+      "AttributeError: 'OrderItem' object has no attribute 'price_cents'",
+    ],
   ] as const)
     assert.ok(!isKnown(error, asked), error)
 })
@@ -85,6 +87,14 @@ test('a fix for only the closing line of a tool is a weak match for an error tha
     assert.ok(confidence > 0 && confidence < 0.1, `${closing}: ${confidence}`)
     assert.ok((matchOf(shared, closing)?.confidence ?? 0) > 0.5, closing)
   }
+})
+
+test('a closing line stays known if it names a package, or its fix has words of the error above it', () => {
+  const wheel = 'ERROR: Failed building wheel for psycopg2'
+  const header = 'psycopg/psycopg.h:36:10: fatal error: libpq-fe.h: No such file or directory'
+  assert.equal(bandOf({ error: wheel, action: 'apt install libpq-dev' }, `${header}\n${wheel}`), 'known')
+  const shared = { error: 'make: *** [Makefile:12: protos] Error 127', title: 'buf missing', action: 'Install buf' }
+  assert.equal(bandOf(shared, `make: buf: No such file or directory\n${shared.error}`), 'known')
 })
 
 test('a closing line with an unrecognised reason above it is found by that reason', () => {
