@@ -22,7 +22,7 @@ import {
 import { type Find, finderOf } from './fixed-index.ts'
 import { generalFingerprints } from './general-fixes.ts'
 import { idOf, type Pack } from './pack.ts'
-import { forPhrase } from './phrases.ts'
+import { forPhrase, lacksSigns } from './phrases.ts'
 import { hasKeywords, isBroad, isQuestion, preference, shareInTitle } from './questions.ts'
 import { FIX_BY_CAUSE, onlySharesReason, statedReason } from './reasons.ts'
 import { fittingRefusal } from './refusals.ts'
@@ -69,6 +69,10 @@ const FIRST = 10
 const BUILDS_OTHERS =
   /^(?:pip|uv|poetry|conda|npm|pnpm|yarn|node-gyp|gem|bundler|cargo|go|flutter|composer|mix|gradle|maven)$/
 
+/** Exceptions that a program or its runtime throws, and no client of a database. */
+const OWN_EXCEPTION =
+  /^(?:(?:Value|Key|Range|Type|Argument|DivisionByZero|ZeroDivision)Error|(?:Arithmetic|Illegal\w+)Exception)$/
+
 /** Finds the built-in fixes for an error. */
 export class Matcher {
   readonly #items: ReadonlyMap<ItemId, Item>
@@ -77,6 +81,7 @@ export class Matcher {
   readonly #forAnyNames: ReadonlySet<ItemId>
   readonly #specialFor: ReturnType<typeof specialFinder>
   readonly #phrases: ReadonlyMap<ItemId, string>
+  readonly #signs: ReadonlyMap<ItemId, string>
   readonly #rarities: ReadonlyMap<ItemId, number>
   readonly verified: ReadonlySet<ItemId>
 
@@ -87,6 +92,7 @@ export class Matcher {
     this.#forAnyNames = new Set(pack.general.flatMap(([, ids]) => ids))
     this.#specialFor = specialFinder(pack.special)
     this.#phrases = new Map(pack.phrases)
+    this.#signs = new Map(pack.signs)
     this.#rarities = new Map(pack.items.map(([id], at) => [id, pack.rarities[at] ?? 0]))
     this.verified = new Set(pack.verified)
   }
@@ -163,7 +169,10 @@ export class Matcher {
       const isByChance = match.level === 'lexical' && !match.isQuoted && !match.isStated
       const isCapped = isForeign || isByChance || (special.length > 0 && !special.includes(match.item))
       const fix = this.#items.get(match.item)
-      const isLookAlike = onlySharesReason(problem, fix?.error?.sample) || editsDependency(problem, fix)
+      const isLookAlike =
+        onlySharesReason(problem, fix?.error?.sample) ||
+        editsDependency(problem, fix) ||
+        lacksSigns(problem, this.#signs.get(match.item))
       const cap = isWeak(match) || isLookAlike ? SAME_MIN : isCapped ? POSSIBLE_MAX : 1
       return [{ ...match, confidence: Math.min(match.confidence, cap) }]
     })
@@ -265,7 +274,7 @@ export class Matcher {
       (isTyped || levelOf(print) !== 'message') && (!isOfKnownProgram || isSpecific || this.#isFor(id, tool ?? ''))
     // Any client passes on the messages of a database, also short ones.
     const isOfDatabase = (id: ItemId): boolean =>
-      !hasCase && languageOfTool(this.#items.get(id)?.error?.tool ?? '') === 'sql'
+      !hasCase && !OWN_EXCEPTION.test(type ?? '') && languageOfTool(this.#items.get(id)?.error?.tool ?? '') === 'sql'
     const byCode = fingerprints.filter(
       (print) => !hasCase && levelOf(print) === 'code' && detail.prints.get(print)?.at === 0,
     )

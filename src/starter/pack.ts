@@ -26,11 +26,10 @@ export const Entry = z.strictObject({
   names: z.array(z.string().min(1)).min(1).optional(),
   /** The fix applies to any name or path, also if its text mentions the one in its error. */
   anyName: z.literal(true).optional(),
-  /**
-   * Limits the fix to errors with one of these words nearby, if other programs print the same message:
-   * `"ollama|11434"`.
-   */
+  /** Limits the fix to errors with one of these words nearby, if the message has other causes too: `"ollama|11434"`. */
   near: z.string().min(2).optional(),
+  /** Words that show the tool, if other programs print the same message: `"helm|templates/"`. See `lacksSigns`. */
+  signs: z.string().min(2).optional(),
   /** The words that identify a message with names that are not quoted: `"Nest can't resolve dependencies"`. */
   phrase: z.string().min(16).optional(),
   cause: z.string().min(8).max(600).optional(),
@@ -73,6 +72,7 @@ export interface Pack {
   readonly general: readonly (readonly [fingerprint: string, items: readonly ItemId[]])[]
   readonly special: readonly (readonly [id: ItemId, SpecialCase])[]
   readonly phrases: readonly (readonly [id: ItemId, phrase: string])[]
+  readonly signs: readonly (readonly [id: ItemId, words: string])[]
 }
 
 const PROVENANCE: Item['provenance'] = { node: BUILT_IN, source: 'import', at: 0 }
@@ -138,6 +138,7 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
     verified: fixes.filter(({ verified }) => verified).map(({ id }) => id),
     general: generalFixes(fixes.filter((fix) => !isSpecial(fix))),
     special: fixes.filter(isSpecial).map((fix) => [fix.id, specialCaseOf(fix)]),
+    signs: fixes.flatMap(({ id, signs }) => (signs ? [[id, signs] as const] : [])),
     phrases: fixes.flatMap(({ id, phrase }) => (phrase ? [[id, phrase]] : [])),
   }
 }

@@ -11,7 +11,7 @@ const PHRASES: readonly (readonly [says: RegExp, fix?: string])[] = [
   [/^(?:no such file or directory|file not found)$/i, 'bash-no-such-file'],
   [/^(?:permission denied|operation not permitted)$/i, 'file-permission'],
   [/^forbidden$/i, 'http-403'],
-  [/^(?:access (?:is )?denied|bad request|invalid token|stack overflow|division by zero|aborted|error|failed)$/i],
+  [/^(?:access denied|bad request|invalid token|stack overflow|division by zero|aborted|error|failed)$/i],
 ]
 const GENERAL: Omit<Match, 'item'> = {
   row: 0,
@@ -53,4 +53,11 @@ export function forPhrase(
     ...general,
     ...others.map((one): Match => ({ ...one, band: 'similar', confidence: PLAIN_CONFIDENCE })),
   ]
+}
+
+/** Returns whether an output and its command have none of a tool's `signs`. A bare line may be copied from that tool. */
+export function lacksSigns({ detail: { excerpt, primary, program } }: Problem, signs: string | undefined): boolean {
+  if (signs === undefined || (program.name === '' && !primary?.type && !excerpt.trim().includes('\n'))) return false
+  const text = `${program.name} ${excerpt}`.toLowerCase()
+  return !signs.split('|').some((word) => text.includes(word))
 }

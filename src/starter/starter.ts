@@ -320,8 +320,7 @@ const isKnown = ({ band, doubt }: Pick<Fix, 'band' | 'doubt'>): boolean =>
 function withOtherManagers(shared: Answer, caller: Caller): Answer {
   if (caller.folder === undefined) return shared
   const fixes = shared.fixes.map((fix) => {
-    const { action, commands = [] } = fix.solution ?? {}
-    const difference = otherManager([action, ...commands.map(({ run }) => run)].join('\n'), caller)
+    const difference = fix.solution && otherManager(instructionText(fix.solution), caller)
     return difference ? { ...fix, differs: [...fix.differs, difference] } : fix
   })
   return { ...shared, fixes }

@@ -23,6 +23,15 @@ test('the fix of one tool for such a message needs a sign of that tool', () => {
 
 test('a division by zero outside a database does not get the fix for PostgreSQL as known', () => {
   const isKnown = (text: string): boolean => shown(text).includes('known: PostgreSQL: division by zero')
-  assert.ok(isKnown('ERROR:  division by zero'))
+  for (const text of ['ERROR:  division by zero', 'django.db.utils.DataError: division by zero'])
+    assert.ok(isKnown(text), text)
   assert.ok(!isKnown('RangeError: Division by zero\n    at total (/srv/shop/cart.js:5:3)'))
+})
+
+test('a message that other programs print too is known only with a sign of its tool, or as a bare line', () => {
+  const text = 'error: no such command: `stagin`'
+  const bands = [shown(text, 'cargo stagin'), shown(text), shown(text, './deploy.sh stagin')].map(
+    ([first]) => first?.split(':')[0],
+  )
+  assert.deepEqual(bands, ['known', 'known', 'similar'])
 })
