@@ -218,7 +218,7 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     isQuoted: match.isSample && question.repeats(variant.template),
     isAround: item.isAround,
     isAboutOtherLine: item.isAround && item.levels.size === 0 && (question.isClear || isByShortTitle),
-    isForClosingLine: match.isSample && meta.shown?.isClosingLine === true && question.statesCause && item.isAround,
+    isForClosingLine: match.isForClosingLine && item.isAround,
     isFragment:
       match.isSample &&
       !match.isSameTemplate &&
@@ -256,8 +256,10 @@ function compareMessage(question: Question, { around, hasFailed, levels, stored 
   const isExact = levels.has('exact') || isReworded
   const isConfirmed = isSameTemplate && workedFor(question, variant)
   const isRenamed = isSample && question.isRenamedFrom(variant, shown)
+  const isForClosingLine = isSample && shown.isClosingLine === true && question.statesCause && !isConfirmed
   const isLookAlike =
     hasFailed ||
+    isForClosingLine ||
     (shown
       ? question.looksAlike({ variant, own, shown, words, around, isExact, isConfirmed, isRenamed })
       : variant === own && isSameTemplate && isOtherSubject(question, variant))
@@ -270,7 +272,7 @@ function compareMessage(question: Question, { around, hasFailed, levels, stored 
   const stated = isSame ? 1 : shareIn(message, question.detail.vocabulary)
   const alike = similarity(question.templateWords, templateWords(variant.template))
   const tests = { isSample, isSameTemplate, isReworded, isExact, isRepeated, isConfirmed, isRenamed, isLookAlike }
-  return { ...tests, hasSameValues, isSame, stated, alike }
+  return { ...tests, isForClosingLine, hasSameValues, isSame, stated, alike }
 }
 
 /**

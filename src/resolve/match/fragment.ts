@@ -5,13 +5,15 @@ import { hasWord } from './words.ts'
 
 /*
  * People share a fix with a part of its message: typed from memory, or cut off by the selection. Such a part has no
- * template of its own, but a long name in it identifies the problem: "no such table coupon_codes".
+ * template of its own, but the name in it identifies the problem: "no such table coupon_codes".
  */
 
 /** Longest fragment, in characters. */
 const CHARS_MAX = 200
 /** A name of several words, unlike `id` or `map`, which unrelated errors have too. */
 const COMPOUND = /[a-z\d][_.:/-]{1,2}[a-z]|[a-z][A-Z]|[A-Z]_[A-Z]/
+const NAME_CHARS_MIN = 4
+const FILLER = /^(?:an?|the|is|on|in|for|of)$/
 /** Letters beside the name that say what is wrong with it: "cannot load", but not "table". */
 const OTHER_LETTERS_MIN = 8
 
@@ -31,8 +33,8 @@ function cutsWord(fragment: string, text: string): boolean {
 }
 
 /**
- * Returns a test for whether an error has all words of a fragment, among them a long name and a word of its last clause.
- * A fragment that is cut within a word may seem to be a look-alike: "consumer gr" differs from "consumer group".
+ * Returns a test for whether an error has all words of a fragment, among them one of its names and a word of its last clause.
+ * One with a long name that is cut within a later word may seem to be a look-alike: "consumer gr" differs from "consumer group".
  */
 export function fragmentTest({
   assertion,
@@ -40,25 +42,25 @@ export function fragmentTest({
   primary,
   typed,
 }: Detail): (fragment: string | undefined, isLookAlike: boolean) => boolean {
-  const { message = '', params = [], type = '' } = primary ?? {}
-  const names = params
-    .flatMap(({ kind, value }) => (kind === 'path' ? fileName(value) : NAMING.has(kind) ? value : []))
-    .filter((name) => COMPOUND.test(name))
-    .map((name) => name.toLowerCase())
+  const { language, message = '', params = [], tool, type = '' } = primary ?? {}
+  const names = params.flatMap(({ kind, value }) =>
+    kind === 'path' ? fileName(value) : NAMING.has(kind) ? value.replaceAll(/^:|\(\)$/g, '') : [],
+  )
   if (assertion || typed.length > 0 || names.length === 0) return () => false
-  const printed = lazily(() => new Set(['error', ...wordsOf(ownLines)]))
+  // People add the name of the language or the tool.
+  const printed = lazily(() => new Set(wordsOf(`error ${language} ${tool} ${ownLines}`)))
   // Further lines of a message give its place.
   const statement = wordsOf(`${type} ${message.split('\n', 1)[0]}`)
   // After "cannot load app_config", the reason decides.
   const reason = wordsOf(message.split(': ').at(-1) ?? '')
   return (fragment = '', isLookAlike) => {
-    const name = names.find((one) => hasWord(fragment, one))
+    const name = names.find((one) => one.length >= NAME_CHARS_MIN && hasWord(fragment, one.toLowerCase()))
     if (name === undefined) return false
     const words = wordsOf(fragment)
-    const said = wordsOf(fragment.replaceAll(name, ' ')).filter(
-      (word) => word !== 'error' && statement.includes(word),
-    )
+    const others = wordsOf(fragment.replaceAll(name.toLowerCase(), ' '))
+    const said = others.filter((word) => word !== 'error' && statement.includes(word))
     if (said.join('').length < OTHER_LETTERS_MIN || !words.some((word) => reason.includes(word))) return false
-    return cutsWord(fragment, ownLines.toLowerCase()) || (!isLookAlike && words.every((word) => printed().has(word)))
+    if (COMPOUND.test(name) && cutsWord(fragment, ownLines.toLowerCase())) return true
+    return !isLookAlike && words.every((word) => printed().has(word) || FILLER.test(word))
   }
 }

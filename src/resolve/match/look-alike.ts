@@ -1,5 +1,6 @@
 import { clausesDiffer, lazily } from '../../common/index.ts'
 import type { Param } from '../occurrence.ts'
+import { related } from '../parse/all.ts'
 import { KEYWORD } from '../parse/generic.ts'
 import { isExit } from '../parse/noise.ts'
 import type { Shown, Variant } from '../search/meta.ts'
@@ -335,13 +336,21 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   /** A message with the same code may be a translation. */
   const hasSameCode = ({ code }: Variant): boolean => code !== undefined && code === primary?.code
 
-  /** A program prints one message for one fault, so other words in the same place or of the same type are another error. */
+  /** A program prints one message for one fault, so other words in the same place, of the same type or about the same name are another error. */
   const isNextError = ({ around, shown, variant }: Compared): boolean => {
     const isInSameFile = thrower?.line !== undefined && thrower.file === shown.thrower?.file && !hasSameCode(variant)
     const isInSamePlace = (around >= SAME_PLACE_MIN || isInSameFile) && tool !== '' && tool === variant.tool
     const hasSameType = type !== undefined && type === variant.type && !hasSameCode(variant)
     const theirs = templateWords(variant.template)
-    if (!isInSamePlace && !(hasSameType && theirs.some((word) => !vocabulary.has(word)))) return false
+    const hasSameSubject =
+      hasNames(params) &&
+      hasNames(variant.params) &&
+      sharesName(params, variant.params) &&
+      tool !== '' &&
+      related(tool ?? '', variant.tool) &&
+      !hasSameCode(variant)
+    if (!isInSamePlace && !((hasSameType || hasSameSubject) && theirs.some((word) => !vocabulary.has(word))))
+      return false
     const isContained = asked.every((word) => theirs.includes(word)) || theirs.every((word) => asked.includes(word))
     return !isContained && similarity(asked, theirs) < REWORDED_MIN
   }

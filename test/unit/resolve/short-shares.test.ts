@@ -31,13 +31,17 @@ test('some words of a message with its name are known for that name only', () =>
   assert.notEqual(bandOf(shared, violates('orders_pkey')), 'known')
 })
 
-test('a part of a message is known if it has a long name, and says what is wrong with it', () => {
+test('a part of a message is known if it has its name, and says what is wrong with it', () => {
   const lookup = (key: string): string =>
     `Traceback (most recent call last):\n  File "/srv/shop/auth.py", line 3, in check\n    claims['${key}']\nKeyError: '${key}'`
   const isKnown = (error: string, asked: string): boolean =>
     bandOf({ error, action: 'Run the setup' }, asked) === 'known'
   for (const [error, asked] of [
     ['no such table coupon_codes', 'sqlite3.OperationalError: no such table: coupon_codes'],
+    [
+      'php undefined function bcadd',
+      'PHP Fatal error:  Uncaught Error: Call to undefined function bcadd() in /srv/a.php:3',
+    ],
     ['cannot load acme_ledger', "a.rb:1:in `require': cannot load such file -- acme_ledger (LoadError)"],
     [
       "NOGROUP No such key 'billing:events' or consumer gr",
@@ -89,12 +93,13 @@ test('a fix for only the closing line of a tool is a weak match for an error tha
   }
 })
 
-test('a closing line stays known if it names a package, or its fix has words of the error above it', () => {
+test('a closing line is known if it names a package, and likely if its fix has words of the error above it', () => {
   const wheel = 'ERROR: Failed building wheel for psycopg2'
   const header = 'psycopg/psycopg.h:36:10: fatal error: libpq-fe.h: No such file or directory'
   assert.equal(bandOf({ error: wheel, action: 'apt install libpq-dev' }, `${header}\n${wheel}`), 'known')
   const shared = { error: 'make: *** [Makefile:12: protos] Error 127', title: 'buf missing', action: 'Install buf' }
-  assert.equal(bandOf(shared, `make: buf: No such file or directory\n${shared.error}`), 'known')
+  const { band, confidence = 0 } = matchOf(shared, `make: buf: No such file or directory\n${shared.error}`) ?? {}
+  assert.ok(band === 'similar' && confidence > 0.5)
 })
 
 test('a closing line with an unrecognised reason above it is found by that reason', () => {
@@ -117,6 +122,12 @@ test('the fix for one failed script, or one missing file, is not known for anoth
     const bands = [error, other].map((asked) => bandOf({ error, title, action: 'Run the setup' }, asked))
     assert.deepEqual(bands, ['known', 'similar'], title)
   }
+})
+
+test('another failure about the same name is a possible match, even if the title has that name', () => {
+  const error = "error: pathspec 'release/peak-season' did not match any file(s) known to git"
+  const shared = { error, title: 'Peak branch', action: 'Fetch it from the ops remote' }
+  assert.equal(bandOf(shared, "fatal: a branch named 'release/peak-season' already exists"), 'similar')
 })
 
 test('adapting invents no folder, task or value, and discards no source file', () => {
