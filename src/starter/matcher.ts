@@ -69,10 +69,6 @@ const FIRST = 10
 const BUILDS_OTHERS =
   /^(?:pip|uv|poetry|conda|npm|pnpm|yarn|node-gyp|gem|bundler|cargo|go|flutter|composer|mix|gradle|maven)$/
 
-/** Exceptions that a program or its runtime throws, and no client of a database. */
-const OWN_EXCEPTION =
-  /^(?:(?:Value|Key|Range|Type|Argument|DivisionByZero|ZeroDivision)Error|(?:Arithmetic|Illegal\w+)Exception)$/
-
 /** Finds the built-in fixes for an error. */
 export class Matcher {
   readonly #items: ReadonlyMap<ItemId, Item>
@@ -99,7 +95,7 @@ export class Matcher {
 
   /** Returns the matching fixes, best first; each once, by the closest of its errors. */
   matches(problem: Problem): readonly Match[] {
-    const found = this.#withCause(problem, forPhrase(problem, this.#matches(problem), this.#items))
+    const found = this.#withCause(problem, forPhrase(problem, this.#matches(problem), this.#items, this.#signs))
     if (found.length > 0 || problem.detail.program.name === '' || !hasKeywords(problem)) return found
     // Agents also send the command with a typed question. It may be output, so a title must have its words.
     const typed = { ...problem, detail: { ...problem.detail, program: { name: '', isStandalone: false } } }
@@ -274,7 +270,7 @@ export class Matcher {
       (isTyped || levelOf(print) !== 'message') && (!isOfKnownProgram || isSpecific || this.#isFor(id, tool ?? ''))
     // Any client passes on the messages of a database, also short ones.
     const isOfDatabase = (id: ItemId): boolean =>
-      !hasCase && !OWN_EXCEPTION.test(type ?? '') && languageOfTool(this.#items.get(id)?.error?.tool ?? '') === 'sql'
+      !hasCase && languageOfTool(this.#items.get(id)?.error?.tool ?? '') === 'sql'
     const byCode = fingerprints.filter(
       (print) => !hasCase && levelOf(print) === 'code' && detail.prints.get(print)?.at === 0,
     )

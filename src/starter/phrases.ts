@@ -32,6 +32,7 @@ export function forPhrase(
   problem: Problem,
   matches: readonly Match[],
   items: ReadonlyMap<ItemId, Item>,
+  signs: ReadonlyMap<ItemId, string>,
 ): readonly Match[] {
   const { context, primary, program } = problem.detail
   const isBare = primary?.tool === '' && primary.type === undefined && primary.code === undefined
@@ -42,7 +43,9 @@ export function forPhrase(
   const isIndicated = ({ item }: Match): boolean => {
     const { error: { sample, tool = '' } = {}, title } = items.get(item) ?? {}
     const isNamed = tool !== '' && [program.name, ...around].includes(tool)
-    return isNamed || shareInText(around, `${title}\n${sample}`) >= CONTEXT_SHARE_MIN
+    return (
+      isNamed || hasSign(problem, signs.get(item)) || shareInText(around, `${title}\n${sample}`) >= CONTEXT_SHARE_MIN
+    )
   }
   const id = phrase[1] && idOf(phrase[1])
   const indicated = matches.filter(isIndicated)
@@ -55,9 +58,15 @@ export function forPhrase(
   ]
 }
 
-/** Returns whether an output and its command have none of a tool's `signs`. A bare line may be copied from that tool. */
-export function lacksSigns({ detail: { excerpt, primary, program } }: Problem, signs: string | undefined): boolean {
-  if (signs === undefined || (program.name === '' && !primary?.type && !excerpt.trim().includes('\n'))) return false
+/** Returns whether the lines around an error, or the name of the failed program, have one of a tool's `signs`. */
+function hasSign({ detail: { excerpt, program } }: Problem, signs: string | undefined): boolean {
   const text = `${program.name} ${excerpt}`.toLowerCase()
-  return !signs.split('|').some((word) => text.includes(word))
+  return signs?.split('|').some((word) => text.includes(word)) === true
+}
+
+/** Returns whether a fix needs a sign of its tool and has none. A bare line needs none: it may be copied from that tool. */
+export function lacksSigns(problem: Problem, signs: string | undefined): boolean {
+  const { excerpt, primary, program } = problem.detail
+  const isBareLine = program.name === '' && !primary?.type && !excerpt.trim().includes('\n')
+  return signs !== undefined && !isBareLine && !hasSign(problem, signs)
 }

@@ -33,8 +33,8 @@ function cutsWord(fragment: string, text: string): boolean {
 }
 
 /**
- * Returns a test for whether an error has all words of a fragment, among them one of its names and a word of its last clause.
- * One with a long name that is cut within a later word may seem to be a look-alike: "consumer gr" differs from "consumer group".
+ * Returns a test for whether an error has all words of a fragment, among them its first name and a word of its last clause.
+ * A fragment with a long name that ends within a word skips the look-alike check, to which "gr" differs from "group".
  */
 export function fragmentTest({
   assertion,
@@ -42,20 +42,19 @@ export function fragmentTest({
   primary,
   typed,
 }: Detail): (fragment: string | undefined, isLookAlike: boolean) => boolean {
-  const { language, message = '', params = [], tool, type = '' } = primary ?? {}
-  const names = params.flatMap(({ kind, value }) =>
+  const { language, message = '', params = [], tool } = primary ?? {}
+  const [name = ''] = params.flatMap(({ kind, value }) =>
     kind === 'path' ? fileName(value) : NAMING.has(kind) ? value.replaceAll(/^:|\(\)$/g, '') : [],
   )
-  if (assertion || typed.length > 0 || names.length === 0) return () => false
+  if (assertion || typed.length > 0 || name.length < NAME_CHARS_MIN) return () => false
   // People add the name of the language or the tool.
   const printed = lazily(() => new Set(wordsOf(`error ${language} ${tool} ${ownLines}`)))
   // Further lines of a message give its place.
-  const statement = wordsOf(`${type} ${message.split('\n', 1)[0]}`)
+  const statement = wordsOf(message.split('\n', 1)[0] ?? '')
   // After "cannot load app_config", the reason decides.
   const reason = wordsOf(message.split(': ').at(-1) ?? '')
   return (fragment = '', isLookAlike) => {
-    const name = names.find((one) => one.length >= NAME_CHARS_MIN && hasWord(fragment, one.toLowerCase()))
-    if (name === undefined) return false
+    if (!hasWord(fragment, name.toLowerCase())) return false
     const words = wordsOf(fragment)
     const others = wordsOf(fragment.replaceAll(name.toLowerCase(), ' '))
     const said = others.filter((word) => word !== 'error' && statement.includes(word))

@@ -51,6 +51,7 @@ test('a part of a message is known if it has its name, and says what is wrong wi
     assert.ok(isKnown(error, asked), error)
   for (const [error, asked] of [
     ['no such table coupon_codes', 'sqlite3.OperationalError: no such table: coupon_codes_old'],
+    ['relation "order_items" does not ex', 'ERROR:  column "sku" of relation "order_items" does not exist'],
     ["KeyError: 'access_token'", lookup('access_token')],
     [
       "AttributeError: 'OrderItem' object has no attribute 'price'",

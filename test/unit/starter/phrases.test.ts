@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { understand } from '../../../src/resolve/index.ts'
-import { starter } from '../../support/built-in.ts'
+import { lacksSigns } from '../../../src/starter/phrases.ts'
+import { entries, starter } from '../../support/built-in.ts'
 
 const shown = (text: string, command?: string): readonly string[] =>
   starter.answer(understand({ text, command }), 3).fixes.map(({ band, title }) => `${band}: ${title}`)
@@ -23,15 +24,30 @@ test('the fix of one tool for such a message needs a sign of that tool', () => {
 
 test('a division by zero outside a database does not get the fix for PostgreSQL as known', () => {
   const isKnown = (text: string): boolean => shown(text).includes('known: PostgreSQL: division by zero')
-  for (const text of ['ERROR:  division by zero', 'django.db.utils.DataError: division by zero'])
+  for (const text of [
+    'ERROR:  division by zero',
+    'ERROR: division by zero (SQLSTATE 22012)',
+    'django.db.utils.DataError: division by zero',
+  ])
     assert.ok(isKnown(text), text)
   assert.ok(!isKnown('RangeError: Division by zero\n    at total (/srv/shop/cart.js:5:3)'))
 })
 
 test('a message that other programs print too is known only with a sign of its tool, or as a bare line', () => {
-  const text = 'error: no such command: `stagin`'
-  const bands = [shown(text, 'cargo stagin'), shown(text), shown(text, './deploy.sh stagin')].map(
-    ([first]) => first?.split(':')[0],
+  const text = "error: unknown target 'prod'"
+  const answers = [shown(`ninja: ${text}`, 'make prod'), shown(text), shown(text, './deploy.sh prod')]
+  assert.deepEqual(
+    answers.map(([first]) => first?.split(':')[0]),
+    ['known', 'known', 'similar'],
   )
-  assert.deepEqual(bands, ['known', 'known', 'similar'])
+})
+
+test('each error of a fix with signs has one of them', () => {
+  const lacking = entries.filter(({ errors, signs }) =>
+    errors.some((text) => lacksSigns(understand({ text, command: 'make' }), signs)),
+  )
+  assert.deepEqual(
+    lacking.map(({ id }) => id),
+    [],
+  )
 })
