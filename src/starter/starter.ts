@@ -326,7 +326,10 @@ function withOtherManagers(shared: Answer, caller: Caller): Answer {
   return { ...shared, fixes }
 }
 
-/** Adds the built-in fixes to an answer, unless a shared fix is known by its message. A note, a guest's fix, or one that is known only by its words hides only possible ones. */
+/**
+ * Adds the built-in fixes to an answer, unless a shared fix is known by its message. A note, a guest's fix, or one that
+ * is known by its words hides only possible ones.
+ */
 function withBuiltInFixes(starter: Load, input: ResolveInput, shared: Answer): Answer {
   const { limit = LIMIT, strict = false } = input
   if (shared.fixes.some((fix) => isKnownFix(fix) && fix.match !== 'lexical')) return shared
