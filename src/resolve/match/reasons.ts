@@ -38,7 +38,7 @@ const DIFFERENCES_MAX = 6
 
 /** Returns why a variant matches, strongest reason first, and where it differs. */
 export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { detail }: Problem): Reasons {
-  const { asked, secondaryLevels, variant, hasFailed, isConfirmed, isQuoted, levels, features } = best
+  const { asked, secondaryLevels, variant, hasFailed, isConfirmed, levels, features } = best
   const { code, params = [], tool, type } = asked ?? {}
   const [isExact, isSame] = [levels.has('exact'), features.template > 0]
   const values = isSame ? differences(params, variant.params) : []
@@ -50,8 +50,7 @@ export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { d
     [features.code > 0 && !features.strongCode, `same failure ${code} of the call ${variant.operation}`],
     [Boolean(type) && variant.type === type, `same error type ${type}`],
     [secondaryLevels.size > 0, 'another error of this text is known'],
-    [best.isFragment, 'part of this message'],
-    [!isSame && (isQuoted || features.alike >= SIMILAR_MESSAGE_MIN), 'similar message'],
+    wordingReason(best),
     [tool !== '' && variant.tool === tool, `same tool ${tool}`],
   ]
   const why = reasons.filter(([applies]) => applies).map(([, reason]) => reason)
@@ -70,6 +69,11 @@ export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { d
     differs: (hasFailed ? [FAILED_BEFORE, ...differs] : differs).slice(0, DIFFERENCES_MAX),
   }
 }
+
+const wordingReason = ({ features, isFragment, isQuoted }: Comparison): readonly [applies: boolean, reason: string] =>
+  isFragment
+    ? [true, 'part of this message']
+    : [features.template === 0 && (isQuoted || features.alike >= SIMILAR_MESSAGE_MIN), 'similar message']
 
 const causeReason = ({ byCause, cause, features }: Comparison): readonly [applies: boolean, reason: string] => [
   byCause !== undefined && features.template === 0,
