@@ -13,6 +13,7 @@ const CHARS_MAX = 200
 /** A name of several words, unlike `id` or `map`, which unrelated errors have too. */
 const COMPOUND = /[a-z\d][_.:/-]{1,2}[a-z]|[a-z][A-Z]|[A-Z]_[A-Z]/
 const NAME_CHARS_MIN = 4
+/** Words that people add when they type a message from memory. */
 const FILLER = /^(?:an?|the|is|on|in|for|of)$/
 /** Letters beside the name that say what is wrong with it: "cannot load", but not "table". */
 const OTHER_LETTERS_MIN = 8

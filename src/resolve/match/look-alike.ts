@@ -336,7 +336,10 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   /** A message with the same code may be a translation. */
   const hasSameCode = ({ code }: Variant): boolean => code !== undefined && code === primary?.code
 
-  /** A program prints one message for one fault, so other words in the same place, of the same type or about the same name are another error. */
+  /**
+   * A program prints one message for one fault. So other words in the same place, of the same type or about the same
+   * name are another error.
+   */
   const isNextError = ({ around, shown, variant }: Compared): boolean => {
     const isInSameFile = thrower?.line !== undefined && thrower.file === shown.thrower?.file && !hasSameCode(variant)
     const isInSamePlace = (around >= SAME_PLACE_MIN || isInSameFile) && tool !== '' && tool === variant.tool
@@ -405,7 +408,10 @@ const refusedAction = (template: string): string | undefined => /(?<=to perform:
 export const differ = <Value>(a: Value | undefined, b: Value | undefined): boolean =>
   a !== undefined && b !== undefined && a !== b
 
-/** Returns the host of the first address, or the name of the first file. The system's files below `/usr` count as one. */
+/**
+ * Returns the host of the first address, or the name of the first file. The system's files below `/usr` count as one,
+ * and a file of an installed package differs from one of the project with its name.
+ */
 function targetOf(params: readonly Param[]): string | undefined {
   const { kind, value } = params.find((one) => one.kind === 'path' || one.kind === 'url') ?? {}
   const parts = value?.split(/[/\\]/).filter(Boolean)

@@ -68,12 +68,13 @@ const isInCheckout = (path: string): boolean => ABSOLUTE.test(path) && !OUTSIDE_
 const CHECKOUTS = /worktrees?$|^workspaces?$/
 export const isPackageFolder = (name: string): boolean =>
   /^(?:node_modules|(?:site|dist)-packages|vendor)$/.test(name)
-/** The way up from an importing file. */
+/** The `./` or `../` before a path that has a folder. */
 const UPWARDS = /^(?:\.\.?\/)+(?=[^./][^/]*\/)/
 
 /**
  * Returns whether two paths name one file in two checkouts: they end in the same folder and name, or in the same file
  * of settings. Those of two packages may too, but have a parent in common: `packages/cart` and `packages/stock`.
+ * Relative paths are the same if only their start differs: `./generated/client` and `../generated/client`.
  */
 function isSameFile(a: string, b: string): boolean {
   if (!isInCheckout(a) || !isInCheckout(b)) return a.replace(UPWARDS, '') === b.replace(UPWARDS, '')
