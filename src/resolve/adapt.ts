@@ -260,17 +260,20 @@ const SYSTEM_INSTALL = /\b(?:apt|apt-get|dnf|yum|apk|brew|pacman) +(?:-\S+ +)*(?
 
 /**
  * Returns whether an adapted command has something that belongs to the old value: `app.example.json` for `app.json`,
- * `packages/ui` for `@shop/ui`, the address of a remote, or a package of the system that a gem needs.
+ * `packages/ui` for `@shop/ui`, a source of its content, or a package of the system that a gem needs.
  */
 function goesWith(run: string, { from, to }: Substitution): boolean {
   const [old, next] = [from, to].map((path) => fileName(path).replace(EXTENSION, ''))
   const isNamesake = (word: string): boolean => /[./]/.test(word) && fileName(word).split('.', 1)[0] === old
   const isSibling = from !== old && old !== next && run.split(/[\s'"]/).some(isNamesake)
-  const hasSource =
-    shapeOf(to) !== 'number' && run.split(/\s/).some((word) => ADDRESS.test(word) && !word.includes(to))
+  const words = run.split(/\s/)
+  const isSource = (word: string): boolean => ADDRESS.test(word) || (hasWhole(run, to) && CONTENT.test(word))
+  const hasSource = shapeOf(to) !== 'number' && words.some((word) => isSource(word) && !word.includes(to))
   return isSibling || hasSource || (SYSTEM_INSTALL.test(run) && !/^\d+$|\//.test(to) && !run.includes(nameOf(to)))
 }
 const ADDRESS = /^(?:https?:\/\/|git@)/
+/** A file of data or keys, or the option that selects parts of a crate. */
+const CONTENT = /\.(?:bak|crt|csv|dump|gz|key|pem|sql|tar|zip)$|^--features\b/
 const EXTENSION = /(?<=.)\.[a-z]\w*$/i
 
 /** Returns false if a fix would create a missing file of another kind, or overwrite an existing one of another name. */

@@ -190,6 +190,13 @@ test('a missing command is not known to be a package, and a remote does not get 
   )
 })
 
+test('does not load the content of one database or secret into another', () => {
+  const missing = (name: string): string => `FATAL:  database "${name}" does not exist`
+  const [known, other] = [missing('shop_dev'), missing('keycloak')]
+  assert.equal(asked(known, ['createdb shop_dev'], other)?.[1], 'createdb keycloak')
+  assert.equal(asked(known, ['createdb shop_dev', 'pg_restore -d shop_dev shop.dump'], other), undefined)
+})
+
 test('does not adapt a fix for another type of error or another service', () => {
   const refused = (port: number): string => `Error: connect ECONNREFUSED 127.0.0.1:${port}`
   assert.equal(asked(refused(5432), ['Open port 5432', 'ufw allow 5432'], refused(6379)), undefined)
