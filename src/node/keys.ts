@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { idOf, type KeptSessions, Keyring, mintId, mintKey, Sessions } from '../gateway/access/index.ts'
+import { idOf, Keyring, mintId, mintKey, Sessions } from '../gateway/access/index.ts'
 import { type Clock, SwarmError } from '../common/index.ts'
 import type { NodeContext } from './context.ts'
 import { createSecret, type NodePaths, readSecret, replaceSecret, restore, tryRemove } from '../common/files/index.ts'
@@ -15,21 +15,19 @@ export function openKeyring({ apiKey, keys }: NodePaths, clock: Clock): Keyring 
     clock,
     bytes: randomBytes,
     file: keys,
-    load: () => textOf(readSecret(keys, WHAT, KEYS_BYTES_MAX)),
-    save: (text) => replaceSecret(keys, Buffer.from(text), WHAT),
+    load: () => readSecret(keys, WHAT, KEYS_BYTES_MAX)?.toString(),
+    save: (text) => replaceSecret(keys, text, WHAT),
     local: loadLocal(apiKey),
-    saveLocal: (key) => replaceSecret(apiKey, Buffer.from(`${key}\n`), WHAT_LOCAL),
+    saveLocal: (key) => replaceSecret(apiKey, `${key}\n`, WHAT_LOCAL),
   })
 }
 
-const textOf = (bytes: Uint8Array | undefined): string | undefined => bytes && Buffer.from(bytes).toString('utf8')
-
 /** Created at the first start, readable by this user only. */
 function loadLocal(file: string): string {
-  const read = (): string | undefined => textOf(readSecret(file, WHAT_LOCAL))?.trim()
+  const read = (): string | undefined => readSecret(file, WHAT_LOCAL)?.toString().trim()
   let key = read()
   if (key === undefined) {
-    createSecret(file, Buffer.from(`${mintKey(mintId(randomBytes), randomBytes)}\n`), WHAT_LOCAL)
+    createSecret(file, `${mintKey(mintId(randomBytes), randomBytes)}\n`, WHAT_LOCAL)
     key = read() ?? ''
   }
   // An empty key would admit anyone who sends an empty one.
@@ -59,16 +57,13 @@ export function openSessions(
       return undefined
     }
   }
-  const kept = trying(() => {
-    const bytes = readSecret(file, SESSIONS, BYTES_MAX)
-    return bytes && (JSON.parse(Buffer.from(bytes).toString('utf8')) as KeptSessions)
-  })
+  const kept = trying((): unknown => JSON.parse(readSecret(file, SESSIONS, BYTES_MAX)?.toString() ?? '[]'))
   return new Sessions(clock, randomBytes, isValid, {
-    kept: kept ?? [],
+    kept,
     keep(all) {
       // Removed first, which needs no space: after a failed write the old file would revive an ended session.
       tryRemove(file)
-      trying(() => replaceSecret(file, Buffer.from(JSON.stringify(all)), SESSIONS))
+      trying(() => replaceSecret(file, JSON.stringify(all), SESSIONS))
     },
   })
 }

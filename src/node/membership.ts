@@ -151,7 +151,7 @@ export function authorityOf(
 
 /** Saves the admission state for the next start. */
 export const keepMembership = (paths: NodePaths, kept: StoredAdmission): void =>
-  replaceSecret(paths.membership, Buffer.from(JSON.stringify(kept)), 'the membership')
+  replaceSecret(paths.membership, JSON.stringify(kept), 'the membership')
 
 /**
  * Moves this user to another swarm. Files of the old one are kept under its tag. The file that names the swarm
@@ -167,7 +167,7 @@ export function enterSwarm({ paths, state }: MembershipPaths, membership: Member
   if (aside) replaceSecret(`${state.swarm}.${aside}`, readFileSync(state.swarm), 'the old swarm file')
   const formerGroups = groupsOf(before ? [before] : setAside(state))
   const file: SwarmFile = { v: 1, swarm, group, founded, ways: ways.slice(0, 8), formerGroups }
-  replaceSecret(state.swarm, Buffer.from(JSON.stringify(file)), 'the swarm file')
+  replaceSecret(state.swarm, JSON.stringify(file), 'the swarm file')
   if (aside && existsSync(state.swarmKey)) renameSync(state.swarmKey, `${state.swarmKey}.${aside}`)
 }
 
@@ -230,14 +230,13 @@ export const currentSwarm = (state: StatePaths): NodeId | undefined => swarmFile
 
 /** Returns the swarm whose four words were shown before this start, or null. */
 export function readAsked({ asked }: NodePaths): NodeId | null {
-  const bytes = readSecret(asked, 'the swarm that was asked')
-  const text = bytes === undefined ? '' : Buffer.from(bytes).toString('utf8').trim()
+  const text = readSecret(asked, 'the swarm that was asked')?.toString().trim() ?? ''
   return isNodeId(text) ? text : null
 }
 
 export function keepAsked({ asked }: NodePaths, swarm: NodeId | null): void {
   if (swarm === null) rmSync(asked, { force: true })
-  else replaceSecret(asked, Buffer.from(`${swarm}\n`), 'the swarm that was asked')
+  else replaceSecret(asked, `${swarm}\n`, 'the swarm that was asked')
 }
 
 const nextKeyOf = (state: StatePaths): string => `${state.swarmKey}.next`
@@ -287,7 +286,7 @@ function foundSwarm(state: StatePaths, clock: Clock): SwarmFile {
   const group = encodeGroupKey(groupKeyOf(key.seed))
   const formerGroups = groupsOf(setAside(state)).filter((one) => one !== group)
   const made: SwarmFile = { v: 1, swarm: key.self, group, founded: clock.now(), ways: [], formerGroups }
-  createSecret(state.swarm, Buffer.from(JSON.stringify(made)), 'the swarm file')
+  createSecret(state.swarm, JSON.stringify(made), 'the swarm file')
   return swarmFile(state) ?? made
 }
 
@@ -320,7 +319,7 @@ function readParsed<Value>(
 ): Value | undefined {
   const bytes = readSecret(file, what, bytesMax)
   if (bytes === undefined) return undefined
-  const parsed = schema.safeParse(readJson(Buffer.from(bytes).toString('utf8')))
+  const parsed = schema.safeParse(readJson(bytes.toString()))
   if (!parsed.success) throw damaged(file)
   return parsed.data
 }

@@ -37,7 +37,7 @@ export {
   userId,
 } from './paths.ts'
 export { cloneHere, gitFolderOf, PROJECT_SETTING, projectHere } from './project.ts'
-export { namesIn, readText } from './read.ts'
+export { namesIn, readText, textIfThere } from './read.ts'
 export { OutboxFile } from './outbox-file.ts'
 export { fileReason, readReason, stateError, unfinished } from './state-error.ts'
 export { newestLines, Tail } from './tail.ts'

@@ -34,7 +34,7 @@ export async function openJournal({ file, linesMax, migrate, onTrouble }: Journa
     const stored = await readFile(path, 'utf8').catch(() => '')
     const text = migrate ? stored.replaceAll(/[^\n]+/g, migrate) : stored
     try {
-      if (text !== stored) replaceSecret(await realpath(path), Buffer.from(text), 'the file')
+      if (text !== stored) replaceSecret(await realpath(path), text, 'the file')
     } catch (error) {
       onTrouble(messageOf(error))
     }

@@ -225,7 +225,7 @@ function removeStale(file: string): void {
 function create(file: string, command: string | undefined): boolean {
   const place = { namespace: pidNamespace(), host: hostname(), boot: bootId(), path: file }
   const holder = { pid: process.pid, started: startOf(process.pid), ...place, command }
-  return createSecret(file, Buffer.from(JSON.stringify({ ...holder, since: startOnMac(process.pid) })), 'the lock')
+  return createSecret(file, JSON.stringify({ ...holder, since: startOnMac(process.pid) }), 'the lock')
 }
 
 /** The flag of Windows that deletes a file when it is closed. */

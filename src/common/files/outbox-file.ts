@@ -1,8 +1,9 @@
-import { open, readFile, rename } from 'node:fs/promises'
+import { open, rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { readJson, SwarmError } from '../index.ts'
 import { tryRemove } from './try-remove.ts'
 import { stateError } from './state-error.ts'
+import { textIfThere } from './read.ts'
 
 export interface OutboxOptions<Entry> {
   readonly file: string
@@ -30,11 +31,7 @@ export class OutboxFile<Entry> {
   }
 
   static async open<Entry>(options: OutboxOptions<Entry>): Promise<OutboxFile<Entry>> {
-    const text = await readFile(options.file, 'utf8').catch((error: NodeJS.ErrnoException) => {
-      if (error.code === 'ENOENT') return ''
-      throw stateError(options.file, error)
-    })
-    return new OutboxFile(options, text)
+    return new OutboxFile(options, await textIfThere(options.file))
   }
 
   get size(): number {
@@ -106,11 +103,7 @@ async function synced(file: string, flag: 'a' | 'w', text: string): Promise<void
 }
 
 async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder, 'r')
-  try {
-    // Some systems cannot sync a folder, and need not.
-    await handle.sync().catch(() => undefined)
-  } finally {
-    await handle.close()
-  }
+  await using handle = await open(folder, 'r')
+  // Some systems cannot sync a folder, and need not.
+  await handle.sync().catch(() => undefined)
 }

@@ -5,6 +5,9 @@ import { makeDirectory } from './make-directory.ts'
 import { stateError } from './state-error.ts'
 import { tryRemove } from './try-remove.ts'
 
+/** A text is written as UTF-8. */
+type Content = string | Uint8Array
+
 /** A secret has a few lines; a larger file is something else. Bytes. */
 const SECRET_BYTES_MAX = 4096
 const NO_PERMISSIONS =
@@ -15,7 +18,7 @@ const draftOf = (file: string): string =>
   `${file}.${process.getBuiltinModule('node:crypto').randomBytes(6).toString('hex')}.new`
 
 /** Reads a secret; undefined without the file. Throws SWARM_STATE_DIR when others can read it, or this user cannot. */
-export function readSecret(file: string, what: string, bytesMax = SECRET_BYTES_MAX): Uint8Array | undefined {
+export function readSecret(file: string, what: string, bytesMax = SECRET_BYTES_MAX): Buffer | undefined {
   try {
     const found = statSync(file)
     if (!found.isFile()) throw new SwarmError('SWARM_STATE_DIR', `${what} ${file} is not a file`, restore(file))
@@ -52,22 +55,22 @@ export const restore = (file: string): string => `Restore ${file} from a backup,
  * Creates the file for this user only, synced to disk. Returns false when it exists: of two processes that start at
  * the same moment one creates it, and the other never sees half of it. Throws SWARM_STATE_DIR, SWARM_DISK_FULL.
  */
-export const createSecret = (file: string, bytes: Uint8Array, what: string): boolean =>
-  withDraft(file, bytes, what, (draft) => publish(draft, file, bytes))
+export const createSecret = (file: string, content: Content, what: string): boolean =>
+  withDraft(file, content, what, (draft) => publish(draft, file, content))
 
 /** Replaces the content, for this user only: whole or not at all, synced. Throws SWARM_STATE_DIR, SWARM_DISK_FULL. */
-export const replaceSecret = (file: string, bytes: Uint8Array, what: string): void =>
-  withDraft(file, bytes, what, (draft) => {
+export const replaceSecret = (file: string, content: Content, what: string): void =>
+  withDraft(file, content, what, (draft) => {
     renameSync(draft, file)
     syncDirectory(dirname(file))
   })
 
 /** Writes a temporary file next to `file`, calls `use` with it, and removes it. */
-function withDraft<Value>(file: string, bytes: Uint8Array, what: string, use: (draft: string) => Value): Value {
+function withDraft<Value>(file: string, content: Content, what: string, use: (draft: string) => Value): Value {
   const draft = draftOf(file)
   try {
     makeDirectory(dirname(file))
-    writeSynced(draft, bytes)
+    writeSynced(draft, content)
     return use(draft)
   } catch (thrown) {
     throw stateError(`${what} ${file}`, thrown)
@@ -77,7 +80,7 @@ function withDraft<Value>(file: string, bytes: Uint8Array, what: string, use: (d
 }
 
 /** A hard link appears completely or not at all, and never replaces an existing file. */
-function publish(draft: string, file: string, bytes: Uint8Array): boolean {
+function publish(draft: string, file: string, content: Content): boolean {
   try {
     linkSync(draft, file)
     syncDirectory(dirname(file))
@@ -87,7 +90,7 @@ function publish(draft: string, file: string, bytes: Uint8Array): boolean {
   }
   // On file systems without hard links an exclusive create is the best alternative.
   try {
-    writeSynced(file, bytes)
+    writeSynced(file, content)
     return true
   } catch (thrown) {
     if (codeOf(thrown) === 'EEXIST') return false
@@ -95,8 +98,8 @@ function publish(draft: string, file: string, bytes: Uint8Array): boolean {
   }
 }
 
-const writeSynced = (file: string, bytes: Uint8Array): void =>
-  writeFileSync(file, bytes, { flag: 'wx', mode: 0o600, flush: true })
+const writeSynced = (file: string, content: Content): void =>
+  writeFileSync(file, content, { flag: 'wx', mode: 0o600, flush: true })
 
 /** Makes created and renamed entries of a directory durable. Not needed on Windows. */
 export function syncDirectory(directory: string): void {

@@ -10,7 +10,7 @@ export class Tail {
   #at: number
   #rest = ''
 
-  constructor(file: string, bytesMax: number = TAIL_BYTES_MAX) {
+  constructor(file: string, bytesMax: number) {
     this.#file = file
     this.#handle = openSync(file, 'r')
     this.#at = Math.max(0, fstatSync(this.#handle).size - bytesMax)

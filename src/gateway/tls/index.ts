@@ -50,8 +50,8 @@ export function userCertificate(certFile: string | undefined, keyFile: string | 
       'Set both, or neither to use a certificate made by the node.',
     )
   const cert = readPem(certFile, 'api.tlsCert')
-  const key = Buffer.from(readSecret(keyFile, WHAT, PEM_BYTES_MAX) ?? []).toString('utf8')
-  if (key === '') throw notUsable(keyFile, 'api.tlsKey', 'there is no such file')
+  const key = readSecret(keyFile, WHAT, PEM_BYTES_MAX)?.toString()
+  if (!key) throw notUsable(keyFile, 'api.tlsKey', 'there is no such file')
   const x509 = parse(() => new X509Certificate(cert), certFile, 'api.tlsCert')
   const privateKey = parse(() => createPrivateKey(key), keyFile, 'api.tlsKey')
   if (!x509.checkPrivateKey(privateKey)) throw notUsable(keyFile, 'api.tlsKey', `it is not the key of ${certFile}`)
@@ -90,8 +90,8 @@ async function own(options: CertificateOptions): Promise<Certificate> {
   const { selfSigned } = await import('./self-signed.ts')
   const made = selfSigned({ subject, hosts: [...new Set([...hosts, ...alsoHosts])] }, clock.now())
   // The key is written first: a certificate without its key is replaced at the next start.
-  replaceSecret(ownKey, Buffer.from(made.key), WHAT)
-  replaceSecret(ownCert, Buffer.from(made.cert), 'the certificate')
+  replaceSecret(ownKey, made.key, WHAT)
+  replaceSecret(ownCert, made.cert, 'the certificate')
   const { fingerprint256 } = new X509Certificate(made.cert)
   const remark =
     why === null
@@ -103,7 +103,7 @@ async function own(options: CertificateOptions): Promise<Certificate> {
 function readOwn(certFile: string, keyFile: string) {
   const [cert, key] = [certFile, keyFile].map((file) => readSecret(file, WHAT, PEM_BYTES_MAX))
   if (!cert || !key) return undefined
-  const pair = { cert: Buffer.from(cert).toString('utf8'), key: Buffer.from(key).toString('utf8') }
+  const pair = { cert: cert.toString(), key: key.toString() }
   try {
     const x509 = new X509Certificate(pair.cert)
     return x509.checkPrivateKey(createPrivateKey(pair.key)) ? { pair, x509 } : undefined

@@ -1,4 +1,4 @@
-import { type FileHandle, open, readFile, rename } from 'node:fs/promises'
+import { appendFile, type FileHandle, open, readFile, rename } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
 import {
   type AuditAction,
@@ -8,11 +8,12 @@ import {
   type AuditPage,
   type Clock,
   Coalescer,
+  codeOf,
   isObject,
   readJson,
   sha256,
 } from '../../common/index.ts'
-import { fileReason, stateError } from '../../common/files/index.ts'
+import { fileReason, stateError, textIfThere } from '../../common/files/index.ts'
 
 /*
  * The hash chain of the audit log. Each line contains its number, the hash of the line before, and its own hash over
@@ -112,7 +113,7 @@ export async function readAudit(
   const files = filesOf(file)
   for (const one of files) {
     // Text after the last line feed is being written, or was cut by a power failure.
-    for (const [at, line] of (await textOf(one)).split('\n').slice(0, -1).entries()) {
+    for (const [at, line] of (await textIfThere(one)).split('\n').slice(0, -1).entries()) {
       const place = `${basename(one)} line ${at + 1}`
       const linked = parseLine(line)
       if (!linked) {
@@ -140,15 +141,6 @@ export async function readAudit(
   return { entries: entries.slice(-limit), chain }
 }
 
-async function textOf(file: string): Promise<string> {
-  try {
-    return await readFile(file, 'utf8')
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return ''
-    throw stateError(file, error)
-  }
-}
-
 /** Size at which the file is rotated: about 2,000 entries. All files together take 4 MiB. */
 const FILE_BYTES_MAX = 512 * 1024
 /** Maximum number of lines buffered while the disk fails. Users cause only a few an hour. */
@@ -167,8 +159,7 @@ interface AuditOptions {
 /** Throws SWARM_STATE_DIR when the file cannot be opened. */
 export async function openAuditLog(options: AuditOptions): Promise<AuditLog> {
   try {
-    const file = await open(options.file, 'a', 0o600)
-    await file.close()
+    await appendFile(options.file, '', { mode: 0o600 })
     const handle = await open(options.file, 'r+')
     await handle.chmod(0o600)
     const { head, size } = await endOf(options.file)
@@ -298,7 +289,7 @@ export class AuditLog {
 }
 
 function ignoreMissing(error: unknown): void {
-  if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
+  if (codeOf(error) !== 'ENOENT') throw error
 }
 
 /** Audit entries searched for duplicates; a starting node replays fewer Raft entries than this. */

@@ -8,7 +8,7 @@ import { scratch } from '../../../support/storage.ts'
 test('a file that was emptied is read from its start', (t) => {
   const file = join(scratch(t), 'log')
   writeFileSync(file, 'a long line\n')
-  const tail = new Tail(file)
+  const tail = new Tail(file, 1024)
   t.after(() => tail.close())
   tail.read()
   writeFileSync(file, 'new\n')
