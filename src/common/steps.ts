@@ -72,3 +72,9 @@ export class SharedWork<Value> {
     }
   }
 }
+
+/** Makes a promise of a call that takes a callback, for code outside the engine's input queue. */
+export const toPromise = <Value>(call: (done: Done<Value>) => void): Promise<Value> =>
+  new Promise((resolve, reject) => {
+    call((result) => (result.ok ? resolve(result.value) : reject(result.error)))
+  })

@@ -12,6 +12,7 @@ import {
   type Result,
   type Steps,
   SwarmError,
+  toPromise,
   unreachable,
   waitFor,
 } from '../common/index.ts'
@@ -309,12 +310,7 @@ export class Engine {
     kind: Kind,
     input: RequestMap[Kind]['input'],
   ): Promise<RequestMap[Kind]['reply']> {
-    return new Promise((resolve, reject) => {
-      this.request({ kind, input } as Request, (result) => {
-        if (result.ok) resolve(result.value as RequestMap[Kind]['reply'])
-        else reject(result.error)
-      })
-    })
+    return toPromise((done) => this.request({ kind, input } as Request, done as Done<unknown>))
   }
 
   request(request: Request, done: Done<unknown>): void {

@@ -24,8 +24,7 @@ const PAGE = 100
 /** Lines processed at once: the store writes these together, and other nodes fetch them as one page. */
 const AT_ONCE = 256
 /** Retries while the node is overloaded, about 20 s in total. */
-const RETRIES_MAX = 100
-const RETRY_MS = 200
+const RETRIES = { max: 100, pauseMs: 200 }
 /** The hint in the error when nothing can be imported. */
 const NEXT =
   'Use JSON lines, as `mcp-swarm export` writes them (docs/api.md has the fields). Convert a page to Markdown, and import it by its name: `mcp-swarm import PAGE.md`.'
@@ -89,7 +88,7 @@ async function imported(
     const item = { ...body, content, source: 'import' as const, imported: { ...exportedOf(value), restore } }
     // The item of a section is found through the index. If that is still behind, the section may become a second item.
     if (item.imported.find) await (indexed ??= ask('list', { limit: 1, complete: true }).catch(() => {}))
-    const { duplicate, id, kept = false, updated = false } = await retryOnOverload(() => ask('share', item))
+    const { duplicate, id, kept = false, updated = false } = await retryOnOverload(RETRIES, () => ask('share', item))
     if (item.imported.section) sections.set(item.imported.section, id)
     return kept ? 'kept' : duplicate ? 'known' : updated ? 'updated' : 'added'
   })
@@ -113,13 +112,16 @@ function readLine(line: Fields): { readonly given: Fields } & Pick<NewItem, 'con
 const withoutBlankText = (item: Fields): Fields =>
   typeof item['text'] === 'string' && item['text'].trim() === '' ? { ...item, text: undefined } : item
 
-/** Retries while the node is overloaded. */
-async function retryOnOverload<Reply>(work: () => Promise<Reply>): Promise<Reply> {
-  for (let left = RETRIES_MAX; ; left--)
+/** Repeats a request while the node is overloaded, up to `max` times. */
+export async function retryOnOverload<Reply>(
+  { max, pauseMs }: typeof RETRIES,
+  work: () => Promise<Reply>,
+): Promise<Reply> {
+  for (let left = max; ; left--)
     try {
       return await work()
     } catch (error) {
       if (left === 0 || asSwarmError(error).code !== 'SWARM_OVERLOADED') throw error
-      await sleep(RETRY_MS)
+      await sleep(pauseMs)
     }
 }

@@ -1,3 +1,4 @@
+export { retryOnOverload } from './bulk.ts'
 export { Comparison } from './comparison.ts'
 export type { ProblemDocument, ReplyOf } from './contract/all.ts'
 export { countingErrors, ERROR_LINES_MAX, ErrorCounts } from './error-counts.ts'

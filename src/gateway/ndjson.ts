@@ -97,14 +97,12 @@ async function* chunksOf(body: Readable, idleMs: number): AsyncGenerator<Buffer>
 
 async function within<Value>(ms: number, coming: Promise<Value>): Promise<Value> {
   const { promise: late, reject } = Promise.withResolvers<never>()
-  const timer = setTimeout(() => reject(cutOff(`no data arrived for ${ms / 1000} s`)), ms)
+  using _timer = setTimeout(() => reject(cutOff(`no data arrived for ${ms / 1000} s`)), ms)
   try {
     return await Promise.race([coming, late])
   } catch (error) {
     // A sender that aborts, for example with Ctrl-C, is not an internal error.
     throw codeOf(error) === 'ECONNRESET' ? cutOff('the sender closed the connection') : error
-  } finally {
-    clearTimeout(timer)
   }
 }
 

@@ -1,17 +1,25 @@
 import { existsSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join, sep } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, HOUR_MS, iso, isPrivateOrigin, type NodeId, shellWord, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { allIds, formerKeyFile } from './membership.ts'
 import type { Engine } from '../engine/index.ts'
 import { makeDirectory, namesIn, type NodePaths, stateError, unfinished } from '../common/files/index.ts'
-import type { BackupFacts, BackupPort, BackupView, RestoreOptions, RestoreView } from '../gateway/index.ts'
+import {
+  type BackupFacts,
+  type BackupPort,
+  type BackupView,
+  type RestoreOptions,
+  type RestoreView,
+  retryOnOverload,
+} from '../gateway/index.ts'
 import { type CopySource, isDraft, type MadeBackup, makeBackup, type Manifest, readBackup } from '../storage/index.ts'
 
 /** Revisions restored per batch: a few milliseconds of signature checks, after which other work can run. */
 const BATCH = 64
+/** Retries of a batch while the node is overloaded, about 5 s in total. */
+const RETRIES = { max: 19, pauseMs: 250 }
 /** Interval for checking whether a backup is due; shorter while there is nothing to back up yet. Milliseconds. */
 const CHECK_MS = 60_000
 const FIRST_CHECK_MS = 1_000
@@ -195,7 +203,7 @@ async function restoreFile(
       const page = await backup.page(row, BATCH)
       if (page.end) break
       row = page.row
-      const { added, known, refused } = await retryOnOverload(() =>
+      const { added, known, refused } = await retryOnOverload(RETRIES, () =>
         engine.ask('restore', { revisions: page.revisions, first, isOwn }),
       )
       first = false
@@ -218,22 +226,6 @@ export function isOwnBackup({ at, node }: Manifest, paths: NodePaths): boolean {
   // A former identity counts only until `new-identity` replaced it: the machine that this one was copied from still uses it.
   const givenUpAt = statSync(formerKeyFile(paths, node.id), { throwIfNoEntry: false })?.mtimeMs ?? Infinity
   return allIds(paths).includes(node.id) && at <= givenUpAt
-}
-
-/** Attempts per batch while the node is overloaded. */
-const TRIES = 20
-const PAUSE_MS = 250
-
-/** Retries while the node is overloaded. */
-async function retryOnOverload<T>(ask: () => Promise<T>): Promise<T> {
-  for (let tried = 1; ; tried++) {
-    try {
-      return await ask()
-    } catch (thrown) {
-      if (asSwarmError(thrown).code !== 'SWARM_OVERLOADED' || tried === TRIES) throw thrown
-      await sleep(PAUSE_MS)
-    }
-  }
 }
 
 export const ofAnotherSwarm = (file: string, theirs: string, ours: string): SwarmError =>

@@ -38,9 +38,8 @@ export function cleanupOf(parts: AsyncDisposableStack): Cleanup {
 
 async function closeWithin(close: () => unknown, msMax: number): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>()
-  const timer = setTimeout(resolve, msMax)
-  await Promise.race([promise, Promise.resolve(close())])
-  clearTimeout(timer)
+  using _timer = setTimeout(resolve, msMax)
+  await Promise.race([promise, close()])
 }
 
 /** Performs a non-essential write; a failure is only logged. */

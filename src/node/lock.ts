@@ -21,14 +21,9 @@ export async function lockNode(
       'Stop it first, or give each container its own state directory.',
     )
   }
-  try {
-    const release = takeLock(paths.lock, name, command)
-    return () => {
-      release()
-      unlock()
-    }
-  } catch (error) {
-    unlock()
-    throw error
-  }
+  using held = new DisposableStack()
+  held.defer(unlock)
+  held.defer(takeLock(paths.lock, name, command))
+  const locks = held.move()
+  return () => locks.dispose()
 }

@@ -15,6 +15,7 @@ import {
   projectName,
   type Result,
   SwarmError,
+  toPromise,
 } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
@@ -39,7 +40,7 @@ import {
   questionKey,
   type Recalled,
 } from '../memory/index.ts'
-import type { Embedder } from '../resolve/index.ts'
+import type { Embedded, Embedder } from '../resolve/index.ts'
 
 /** Memories that may wait on disk while the store cannot be reached: a day of a busy machine. */
 const WAITING_MAX = 20_000
@@ -313,14 +314,10 @@ function readDraft(value: unknown): Draft | undefined {
 }
 
 const promised = (embedder: Embedder): MemoryEmbedder => ({
-  embed: (texts, urgency) =>
-    new Promise((resolve, reject) => {
-      embedder.embed(texts, urgency, (result) => {
-        if (!result.ok) return reject(result.error)
-        const { space, vectors } = result.value
-        resolve(vectors.map((values) => ({ space, values: Float32Array.from(values) })))
-      })
-    }),
+  async embed(texts, urgency) {
+    const { space, vectors } = await toPromise<Embedded>((done) => embedder.embed(texts, urgency, done))
+    return vectors.map((values) => ({ space, values: Float32Array.from(values) }))
+  },
 })
 
 interface Trust extends Pick<Engine, 'guestSince' | 'isExcluded'> {

@@ -4,10 +4,10 @@ import { open, stat } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { draftPath, fileToWrite, readReason, syncDirectory, unfinished } from '../common/files/index.ts'
-import { codeOf, type Done, SwarmError } from '../common/index.ts'
+import { codeOf, type Done, SwarmError, toPromise } from '../common/index.ts'
 import type { CopyState } from './knowledge-service.ts'
 import { explain, removeDatabase } from './database-file.ts'
-import { type Call, methodCaller, toPromise, WorkerClient, workerEntry } from './worker.ts'
+import { type Call, methodCaller, WorkerClient, workerEntry } from './worker.ts'
 
 /** Metadata stored in a backup. */
 export interface Manifest {

@@ -7,6 +7,7 @@ import {
   type OriginId,
   readJson,
   SetSum,
+  toPromise,
 } from '../common/index.ts'
 import {
   type Claim,
@@ -27,7 +28,6 @@ import {
   type MethodCaller,
   methodCaller,
   portOf,
-  toPromise,
   WorkerClient,
   workerEntry,
 } from './worker.ts'

@@ -7,6 +7,7 @@ import {
   messageOf,
   type Result,
   SwarmError,
+  toPromise,
 } from '../common/index.ts'
 import { explain } from './database-file.ts'
 import { parentPort, receiveMessageOnPort, type ResourceLimits, Worker } from 'node:worker_threads'
@@ -202,12 +203,6 @@ export class WorkerClient<Options, Request> {
     while (this.#settle(failed(error)));
   }
 }
-
-/** Makes a promise of a call that takes a callback. */
-export const toPromise = <T>(call: (done: Done<T>) => void): Promise<T> =>
-  new Promise((resolve, reject) => {
-    call((answer) => (answer.ok ? resolve(answer.value) : reject(answer.error)))
-  })
 
 /** Returns a caller of the methods that a worker serves. */
 export const methodCaller =

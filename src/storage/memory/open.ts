@@ -1,10 +1,10 @@
 import { renameSync } from 'node:fs'
-import { SwarmError } from '../../common/index.ts'
+import { SwarmError, toPromise } from '../../common/index.ts'
 import type { MemoryStore } from '../../memory/index.ts'
 import { type MemoryCall, storeOf } from './calls.ts'
 import { sizeOf } from '../database-file.ts'
 import { callMethod } from '../database-service.ts'
-import { bytesOf, type FileOptions, toPromise, WorkerClient, workerEntry } from '../worker.ts'
+import { bytesOf, type FileOptions, WorkerClient, workerEntry } from '../worker.ts'
 import { openPgStore } from './pg-store.ts'
 
 /** Longest duration of a call, whatever the disk or the server does. Milliseconds. */
@@ -18,12 +18,8 @@ const withDeadline = (store: MemoryStore): MemoryStore =>
   storeOf(
     async (call) => {
       const { promise, reject } = Promise.withResolvers<never>()
-      const timer = setTimeout(() => reject(late()), CALL_MS_MAX)
-      try {
-        return await Promise.race([callMethod(store, call), promise])
-      } finally {
-        clearTimeout(timer)
-      }
+      using _timer = setTimeout(() => reject(late()), CALL_MS_MAX)
+      return await Promise.race([callMethod(store, call), promise])
     },
     () => store.close(),
   )
