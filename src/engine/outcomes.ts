@@ -8,6 +8,7 @@ import {
   SwarmError,
 } from '../common/index.ts'
 import {
+  MetRecord,
   type Outcome,
   type OutcomeResult,
   readRecord,
@@ -25,7 +26,6 @@ import { type ItemView, judgedView, readItem } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import { missingItem } from './versions.ts'
 import { visibilityOf } from './scopes.ts'
-import { readTriedError } from './receipts.ts'
 
 /* Records about items and authors: outcomes, and decisions about guests and their items. */
 
@@ -55,7 +55,8 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
   const { trust } = node
   const { isPossible, item, met, question, solution } = triedItem(node, input)
   // An error that does not fit a record is left out; the outcome counts without it.
-  const error = input.error === undefined || (yield* isSwarmWide(node, item)) ? readTriedError(met) : undefined
+  const error =
+    input.error === undefined || (yield* isSwarmWide(node, item)) ? MetRecord.safeParse(met).data : undefined
   // The record goes to the whole swarm, unless the item is private (`Replica.record`).
   const { agent, env, note } = redactDeep({ agent: input.agent, env: input.env, note: input.note }).value
   const { anonymous = false, result, verified } = input

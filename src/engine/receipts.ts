@@ -1,39 +1,41 @@
-import { BoundedMap, type ItemId, shortHash } from '../common/index.ts'
+import { z } from 'zod'
+import { BoundedMap, type ItemId, readJson, shortHash } from '../common/index.ts'
 import { MetRecord } from '../knowledge/index.ts'
 import type { ConfirmedSample } from '../resolve/index.ts'
-import type { TriedError } from '../knowledge/trust/index.ts'
+import { type DeepReadonly, itemId } from './answers/index.ts'
+
+/** An optional field that another release may have written differently; the record counts without it. */
+const ifValid = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined)
 
 /** The record of an answer. An outcome uses it to find its item, and a purge to find who saw an item. */
-export interface AnswerRecord {
-  /** `r_` and 16 characters: the handle in the answer. */
-  readonly receipt: string
-  readonly at: number
+const AnswerRecord = z.object({
+  /** The handle in the answer. */
+  receipt: z.string().regex(/^r_[a-z2-7]{16}$/),
+  at: z.number(),
   /** Interface: `cli`, `api`, `mcp`, `run`. */
-  readonly via: string
+  via: z.string(),
   /** Name that the caller gave. */
-  readonly agent?: string | undefined
-  readonly items: readonly ItemId[]
+  agent: ifValid(z.string()),
+  items: z.array(itemId),
   /** The ids of their solutions, with an empty one for a first solution. Omitted if all are empty. */
-  readonly solutions?: readonly string[]
+  solutions: ifValid(z.array(z.string())),
   /** The items that were only possible matches. Omitted if there are none. */
-  readonly possible?: readonly ItemId[]
+  possible: ifValid(z.array(itemId)),
   /** The question's error, if all shown items are swarm-wide; it is reported with an outcome. */
-  readonly met?: ConfirmedSample
+  met: ifValid<z.ZodType<ConfirmedSample>>(MetRecord),
   /** The checksum of the question; it is reported with the outcome of a possible match. */
-  readonly question?: string
-}
+  question: ifValid(z.string()),
+})
+export type AnswerRecord = DeepReadonly<z.output<typeof AnswerRecord>>
+
+/** Parses a line of the receipt journal; undefined if it is truncated or from another release. */
+export const shownIn = (line: string): AnswerRecord | undefined => AnswerRecord.safeParse(readJson(line)).data
 
 /** Returns 15 bits that tell the questions for one item apart, and are too few to reveal a question. */
 export const questionChecksum = (words: readonly unknown[]): string => shortHash(JSON.stringify(words), 3)
 
-/** Returns a recorded error; undefined if it is malformed. */
-export const readTriedError = (value: unknown): TriedError | undefined => MetRecord.safeParse(value).data
-
 /** Maximum number of receipts: a few weeks on a busy machine, about two megabytes. */
 export const SHOWN_MAX = 10_000
-
-const RECEIPT = /^r_[a-z2-7]{16}$/
-export const isReceipt = (text: string): boolean => RECEIPT.test(text)
 
 /** The newest answers by receipt. `before` was read from the disk. */
 export class Receipts {

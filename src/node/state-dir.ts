@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
-import { codeOf, isItemId, type NodeId, type OriginId, originId, readJson, SwarmError } from '../common/index.ts'
+import { codeOf, type NodeId, type OriginId, originId, SwarmError } from '../common/index.ts'
 import {
   makeDirectory,
   type NodePaths,
@@ -22,7 +22,6 @@ import {
   tryRemove,
 } from '../common/files/index.ts'
 import { systemTimers } from '../network/index.ts'
-import { isReceipt, readTriedError, type AnswerRecord } from '../engine/index.ts'
 
 /**
  * Creates the folders, for this user only. Throws SWARM_STATE_DIR or SWARM_DISK_FULL with the folder's name and the
@@ -104,28 +103,6 @@ export function saveSleepTime(file: string, at: number): void {
     writeFileSync(file, new Date(at).toISOString(), { mode: 0o600 })
   } catch (error) {
     throw stateError(file, error)
-  }
-}
-
-/** Parses a line of the receipt journal; undefined if it is truncated or from another release. */
-export function shownIn(line: string): AnswerRecord | undefined {
-  const { agent, at, items, met, possible, question, receipt, solutions, via } = (readJson(line) ?? {}) as Partial<
-    Record<keyof AnswerRecord, unknown>
-  >
-  if (typeof receipt !== 'string' || !isReceipt(receipt) || typeof at !== 'number' || typeof via !== 'string')
-    return undefined
-  if (!Array.isArray(items) || !items.every((one) => typeof one === 'string' && isItemId(one))) return undefined
-  const error = readTriedError(met)
-  return {
-    receipt,
-    at,
-    via,
-    items,
-    ...(typeof agent === 'string' ? { agent } : {}),
-    ...(Array.isArray(solutions) ? { solutions: solutions.map(String) } : {}),
-    ...(Array.isArray(possible) ? { possible: items.filter((item) => possible.includes(item)) } : {}),
-    ...(error ? { met: error } : {}),
-    ...(typeof question === 'string' ? { question } : {}),
   }
 }
 

@@ -1,4 +1,4 @@
-import { shownIn } from '../../../../src/node/state-dir.ts'
+import { shownIn } from '../../../../src/engine/index.ts'
 import assert from 'node:assert/strict'
 import { mkdirSync, readFileSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -58,6 +58,7 @@ test('the list of shown items is read without damaged lines', () => {
     question: 'abc',
   }
   assert.deepEqual(shownIn(JSON.stringify(one)), one)
+  assert.deepEqual(shownIn(JSON.stringify({ ...one, met: 7 })), { ...one, met: undefined })
   for (const strange of [
     '{"receipt":"r_a',
     'null',
