@@ -95,8 +95,7 @@ export function clausesDiffer(a: string, b: string): boolean {
 }
 
 /** Like `terms` with bigrams, without duplicates, in order of first appearance. */
-export const distinctTerms = (text: string, max = Infinity): string[] =>
-  [...new Set(terms(withBigrams(text)))].slice(0, max)
+export const distinctTerms = (text: string): string[] => [...new Set(terms(withBigrams(text)))]
 
 /**
  * Returns the terms that any text containing this one must have. Omits compounds, which may be joined differently.

@@ -114,7 +114,7 @@ export function* setGuest(
   const proposed = guest ? [] : trust.proposals().map((id) => ({ id, before: trust.standing(id) }))
   yield* decideGuest(node, { about: member.node, guest })
   const applied = proposed.flatMap(({ before, id }) => {
-    const present = trust.judge.standingClaim(id, trust.now)
+    const present = trust.present(id)
     return present && present.origin !== before?.origin ? [{ id, deleted: present.deleted }] : []
   })
   return { node: member.node, name: member.name, standing: guest ? 'guest' : 'member', applied }

@@ -55,7 +55,7 @@ export function offeredOf(
   { others }: Audience,
 ): readonly Candidate[] {
   const isPrivate = (item: ItemId): boolean => {
-    const claim = trust.judge.standingClaim(item, trust.now)
+    const claim = trust.present(item)
     return claim !== undefined && isPrivateOrigin(claim.origin)
   }
   return candidates.filter(({ item }) => trust.verdict(item).state === 'offered' && !(others && isPrivate(item)))

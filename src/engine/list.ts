@@ -168,7 +168,7 @@ function* browseDeleted(node: RequestContext, after: string | undefined, since =
   const hits = found.flatMap(({ item, origin, place, seq }) => {
     if (!isItemId(item)) return []
     // An item may have been deleted several times.
-    const claim = node.trust.judge.standingClaim(item, node.trust.now)
+    const claim = node.trust.present(item)
     return claim?.origin === origin && claim.seq === seq ? [{ item, place }] : []
   })
   return { hits, next: found[HITS - 1]?.place ?? null }

@@ -7,6 +7,7 @@ import { type GroupMember, nodeOfMember } from '../cluster/leadership/index.ts'
 import type { MemberId } from '../raft/index.ts'
 import { BEAT_MS } from './ticker.ts'
 import type { CoordinatorView } from './request-context.ts'
+import type { TaskView } from '../router/tasks/index.ts'
 
 export type NodeStage =
   | 'initializing'
@@ -29,15 +30,13 @@ export type NodeEvent =
   | { readonly type: 'learned'; readonly items: number; readonly from: readonly string[] }
   /** A fix arrived for an error that this node could not answer. */
   | { readonly type: 'fixed'; readonly item: ItemId; readonly from: string; readonly error: string }
-  /**
-   * A durable task changed state. `node` is working on it or has answered; `answer` is set for `partial` and `done`.
-   */
+  /** A durable task changed state. `node` is working on it or has answered; `answer` is set for `done`. */
   | {
       readonly type: 'request'
       readonly id: string
       /** Id of the key that asked; `owner` without one. */
       readonly by: string
-      readonly state: 'accepted' | 'working' | 'partial' | 'done' | 'cancelled' | 'failed'
+      readonly state: TaskView['state']
       readonly node?: string
       readonly answer?: unknown
       /** Milliseconds since 1970. */

@@ -62,7 +62,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
   const { anonymous = false, result, verified } = input
   // A possible match is a fix for another error, and may still be right for that one.
   const isForOther = isPossible && result === 'failed'
-  const claim = trust.judge.standingClaim(item, trust.now)
+  const claim = trust.present(item)
   if (!claim || claim.deleted) throw yield* missingItem(node, item)
   const id = yield* writeRecord(node, {
     v: 1,
@@ -157,7 +157,7 @@ export function* decideReview(
   node: RequestContext,
   { accept, item }: { readonly item: ItemId; readonly accept: boolean },
 ): Steps<{ readonly id: ItemId; readonly trust: ItemTrust }> {
-  const current = node.trust.judge.standingClaim(item, node.trust.now)
+  const current = node.trust.present(item)
   if (!current) throw new SwarmError('SWARM_NOT_FOUND', 'there is no such item', 'See `mcp-swarm knowledge review`.')
   const decide = accept ? 'accept' : 'reject'
   yield* writeRecord(node, { v: 1, kind: 'decision', decide, about: item, claim: claimId(current) })

@@ -112,8 +112,7 @@ function failureNoteOf({ trust }: RequestContext, { band, evidence, id }: Fix): 
  * once, but the item that stays is found by the error only later.
  */
 function* waitForFolds(node: RequestContext, matches: readonly Finding[]): Steps<boolean> {
-  const { judge, now } = node.trust
-  const deleted = matches.flatMap(({ item }) => (judge.standingClaim(item, now)?.deleted ? item : []))
+  const deleted = matches.flatMap(({ item }) => (node.trust.present(item)?.deleted ? item : []))
   if (deleted.length === 0) return false
   const rows = (yield* node.heads(deleted)).flatMap(({ revision, row }) =>
     foldedInto(revision, node.trust) ? row : [],

@@ -236,7 +236,7 @@ export class TrustService {
   get revived(): number {
     const isDeleted = (claim?: { readonly deleted: boolean }): number => Number(claim?.deleted ?? false)
     const gain = (item: ItemId): number =>
-      isDeleted(newestOf(this.ledger.claims(item))) - isDeleted(this.judge.standingClaim(item, this.now))
+      isDeleted(newestOf(this.ledger.claims(item))) - isDeleted(this.present(item))
     const contested = this.ledger.contestedBy((claim) => this.#isDistrusted(this.authors.of(claim)))
     return contested.reduce((sum, item) => sum + gain(item), 0)
   }
@@ -258,9 +258,14 @@ export class TrustService {
     return this.#hidden.count
   }
 
+  /** Returns the present version of an item, as the ledger knows it; undefined for an unknown item. */
+  present(item: ItemId): ReturnType<Judge['standingClaim']> {
+    return this.judge.standingClaim(item, this.now)
+  }
+
   /** Position of the present version, when several nodes wrote the item. */
   standing(item: ItemId): Claim | undefined {
-    return this.isContested(item) ? this.judge.standingClaim(item, this.now) : undefined
+    return this.isContested(item) ? this.present(item) : undefined
   }
 
   /**
@@ -297,7 +302,7 @@ export class TrustService {
     const isByGuest = (claim: Pick<Claim, 'origin'>): boolean =>
       this.authors.isGuest(this.authors.of(claim), this.now)
     const isProposal = (item: ItemId): boolean => {
-      const present = this.judge.standingClaim(item, this.now)
+      const present = this.present(item)
       return this.ledger.claims(item).some((claim) => isNewer(claim, present ?? claim) && isByGuest(claim))
     }
     return this.ledger.contestedBy(isByGuest).filter(isProposal).sort()
@@ -356,7 +361,7 @@ export class TrustService {
 
   /** Returns the id of an item's present solution; undefined for its first one. */
   solutionOf(item: ItemId): string | undefined {
-    return this.judge.standingClaim(item, this.now)?.solution
+    return this.present(item)?.solution
   }
 
   /** Returns the items to reindex because an author started or stopped counting since the last call. */
