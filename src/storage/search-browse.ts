@@ -1,7 +1,7 @@
 import type { Database } from 'better-sqlite3'
 import { facetName, type ItemId, RecentMap } from '../common/index.ts'
 import type { BrowseHit, BrowsePage, BrowseQuery } from '../resolve/index.ts'
-import { facetToken, type SearchWriter, tokensOf } from './search-write.ts'
+import { allOf, facetToken, type SearchWriter, tokensOf } from './search-write.ts'
 
 /** Limits of the port. */
 const LIMIT_MAX = 1000
@@ -109,7 +109,6 @@ export function searchBrowser(db: Database, writer: SearchWriter): (query: Brows
 }
 
 function matchOf({ facets, words }: BrowseQuery): string {
-  const groups = facets.map((group) => `(${group.map((one) => `"${facetToken(one)}"`).join(' OR ')})`)
   const terms = words.slice(0, WORDS_MAX).flatMap(tokensOf)
-  return [...groups, ...terms.map((term) => `"${term}"`)].join(' AND ')
+  return allOf([...facets.map((group) => group.map(facetToken)), ...terms.map((term) => [term])])
 }

@@ -2,7 +2,7 @@ import type { Database } from 'better-sqlite3'
 import { facet, fused, spellingsOf, termsIn } from '../common/index.ts'
 import type { Candidate, SearchQuery } from '../resolve/index.ts'
 import { ChecksumError } from './database-file.ts'
-import { facetToken, type SearchWriter, tokensOf } from './search-write.ts'
+import { allOf, facetToken, type SearchWriter, tokensOf } from './search-write.ts'
 import type { SearchVectors } from './search-vectors.ts'
 
 /** Limits of the port for a query. */
@@ -209,10 +209,6 @@ function firstOf(matches: readonly Match[], limit: number): readonly Match[] {
   const kept = new Set([...new Set([...best, ...matches])].slice(0, limit))
   return matches.filter((match) => kept.has(match))
 }
-
-/** Returns the query for documents that have a token of each group. */
-const allOf = (groups: Groups): string =>
-  groups.map((group) => `(${group.map((token) => `"${token}"`).join(' OR ')})`).join(' AND ')
 
 function hasFacets([, , , facets]: Doc, wanted: Groups): boolean {
   const own = JSON.parse(facets) as string[]

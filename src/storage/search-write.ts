@@ -29,6 +29,10 @@ export const tokensOf = (text: string): string[] =>
 /** Returns a facet as one token; no term starts like it, so a search for words never matches one. */
 export const facetToken = (facet: string): string => `__${encode(facet)}`
 
+/** Returns the full-text query for documents that have a token of each group. */
+export const allOf = (groups: readonly (readonly string[])[]): string =>
+  groups.map((group) => `(${group.map((token) => `"${token}"`).join(' OR ')})`).join(' AND ')
+
 interface IndexedItem {
   readonly id: number
   readonly sum: string

@@ -1,6 +1,6 @@
 import type { Database } from 'better-sqlite3'
 import { sql } from 'kysely'
-import { tokensOf } from '../search-write.ts'
+import { allOf, tokensOf } from '../search-write.ts'
 import { NearIndex, type SignRow, type VectorSource } from './near-index.ts'
 import {
   insertion,
@@ -16,11 +16,6 @@ import {
 const SIGNS_PAGE = 5000
 
 const tokens = (terms: readonly string[]): string[] => tokensOf(terms.join(' '))
-
-const anyOf = (terms: readonly string[]): string =>
-  `(${tokens(terms)
-    .map((token) => `"${token}"`)
-    .join(' OR ')})`
 
 /** The parts that differ for SQLite. The caller holds the transaction, and calls `abandon` when it failed. */
 export function sqliteDialect(lite: Database, db: MemoryDb): Dialect & { abandon(): void } {
@@ -46,7 +41,7 @@ export function sqliteDialect(lite: Database, db: MemoryDb): Dialect & { abandon
       await sql`DELETE FROM memory_words WHERE rowid IN (${sql.join(ids)})`.execute(within)
     },
     async words(within, { asked, limit, required, seen }) {
-      const match = [...required, asked].map(anyOf).join(' AND ')
+      const match = allOf([...required, asked].map(tokens))
       const { rows } = await sql<WordHit>`
         SELECT id, text, count(*) OVER () AS ranked FROM (
           SELECT v.id, -bm25(memory_words) AS text FROM memory_words JOIN memory_versions v ON v.id = memory_words.rowid
@@ -54,7 +49,7 @@ export function sqliteDialect(lite: Database, db: MemoryDb): Dialect & { abandon
         ORDER BY text DESC, id DESC LIMIT ${limit}`.execute(within)
       return rows
     },
-    having: (term) => sql`SELECT 1 FROM memory_words WHERE memory_words MATCH ${anyOf([term])}`,
+    having: (term) => sql`SELECT 1 FROM memory_words WHERE memory_words MATCH ${allOf([tokensOf(term)])}`,
     near: (vector, limit, visible) => near.near(vector, limit, visible),
     keptVectors: () => Promise.resolve(),
     droppedSpace: async () => near.forget(),
