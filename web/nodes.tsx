@@ -157,7 +157,7 @@ function NodeDetail({
             <Action
               kind="danger"
               run={change('POST', `/v1/nodes/${node.id}/revoke`, {})}
-              confirm={`Revoke ${node.name}? This cannot be undone: it is excluded from the swarm, and all items that it has shared are hidden on every node. To keep some, export them first.`}
+              confirm={`Revoke ${node.name}? This cannot be undone: it is excluded from the swarm, and all items that it has shared are hidden on every node. To keep them, run mcp-swarm nodes remove NAME --revoke --keep-items instead.`}
             >
               Revoke
             </Action>

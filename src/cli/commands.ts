@@ -177,6 +177,7 @@ export const COMMANDS = [
     '<node>': 'name or id of the node',
     '--revoke': 'exclude it for good: its certificate becomes invalid, and all nodes disconnect it',
     '--with-admitted': 'with --revoke: also the nodes that it admitted',
+    '--keep-items': 'with --revoke: keep its items, edits, outcomes and memories, as for a colleague who leaves',
   }),
   sub('nodes pending', 'list machines that ask to join', 'nodes.pending'),
   sub('nodes approve', 'let machines join, after comparing the four words', 'nodes.approve', {

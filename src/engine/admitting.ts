@@ -21,7 +21,8 @@ import {
 } from '../common/index.ts'
 import type { Role } from '../cluster/membership/index.ts'
 import type { Authors } from '../knowledge/trust/index.ts'
-import { decideGuest } from './outcomes.ts'
+import { catchUp } from './catch-up.ts'
+import { checkGoverning, decideGuest, keepWork } from './outcomes.ts'
 import type { RequestContext } from './request-context.ts'
 import { findMember } from './swarm-requests.ts'
 
@@ -120,25 +121,38 @@ export function* setGuest(
   return { node: member.node, name: member.name, standing: guest ? 'guest' : 'member', applied }
 }
 
-export function revoke(
-  node: RequestContext,
-  { actor, node: called, withAdmitted }: ByActor & { readonly node: string; readonly withAdmitted: boolean },
-) {
+interface Revocation extends ByActor {
+  readonly node: string
+  readonly withAdmitted: boolean
+  /** What the node has written so far still counts. */
+  readonly keepItems?: boolean
+}
+
+export function* revoke(node: RequestContext, { actor, keepItems, node: called, withAdmitted }: Revocation) {
   const { name, node: id } = knownMember(node, called)
   const { trust } = node
+  if (keepItems) {
+    checkGoverning(node)
+    yield* catchUp(node)
+  }
   const contested = trust.ledger.contestedBy(() => true).map((item) => ({ item, before: trust.standing(item) }))
   const { spared } = decide(node, (admission) => admission.revoke(id, withAdmitted, actor))
   trust.authors.refresh()
+  if (keepItems) yield* keepWork(node, id)
   const failure = unsaved(node, `${name} is revoked`)
   if (failure) throw failure
   const undone = contested.flatMap(({ before, item }) => {
     const present = trust.standing(item)
-    return before && present && present.origin !== before.origin && !present.deleted
+    return before &&
+      present &&
+      present.origin !== before.origin &&
+      !present.deleted &&
+      trust.authors.isIgnored(before, trust.now)
       ? [{ id: item, deleted: before.deleted }]
       : []
   })
   /** `admitted`: names of the nodes that the revoked node had admitted and that remain members. */
-  return { node: id, name, admitted: spared, undone }
+  return { node: id, name, admitted: spared, undone, kept: trust.authors.kept(id, trust.now) !== undefined }
 }
 
 interface Rekey extends ByActor {

@@ -2,6 +2,7 @@ import {
   isItemId,
   isPrivateOrigin,
   type ItemId,
+  type NodeId,
   nodeOf,
   type RecordId,
   type Steps,
@@ -164,12 +165,10 @@ export function* decideReview(
   return { id: item, trust: trustOf(node.trust.verdict(item)) }
 }
 
-/**
- * Records whether a node is a guest. Refused on guests, workers and gateways, whose records other nodes would ignore.
- */
+/** Records whether a node is a guest. */
 export function* decideGuest(node: RequestContext, { about, guest, since, token }: GuestDecision): Steps<void> {
   const { authors, now } = node.trust
-  if (!authors.mayGovern(node.self, now)) throw MAY_NOT_DECIDE
+  checkGoverning(node)
   // Nodes that join with a guest's token are guests.
   const isGuest = guest || (token !== undefined && authors.guestSince(token.by, now) !== undefined)
   yield* writeRecord(node, {
@@ -180,6 +179,19 @@ export function* decideGuest(node: RequestContext, { about, guest, since, token 
     ticket: token?.id,
     since,
   })
+}
+
+/** Records that what a revoked node has written so far still counts. */
+export function* keepWork(node: RequestContext, about: NodeId): Steps<void> {
+  const written = Object.fromEntries(node.trust.ledger.written(about).map(({ origin, seq }) => [origin, seq]))
+  yield* writeRecord(node, { v: 1, kind: 'decision', decide: 'keep', about, written })
+}
+
+/** Records that the members of a lost swarm count as members here, although their certificates do not. */
+export function* adopt(node: RequestContext, members: readonly string[]): Steps<readonly RecordId[]> {
+  const ids: RecordId[] = []
+  for (const about of members) ids.push(yield* writeRecord(node, { v: 1, kind: 'decision', decide: 'adopt', about }))
+  return ids
 }
 
 /** Publishes this node's certificate after its first contribution, so that every node can judge its items. */
@@ -199,8 +211,12 @@ export function* writeRecord(node: RequestContext, record: SwarmRecord): Steps<R
   return id
 }
 
-const MAY_NOT_DECIDE = new SwarmError(
-  'SWARM_FORBIDDEN',
-  'this node may not decide who is a guest: it is a guest itself, or a worker or gateway',
-  'Run it on a full member with the role auto, leader or backup: `mcp-swarm nodes`.',
-)
+/** Throws on a node whose decisions about other nodes would be ignored. */
+export function checkGoverning({ self, trust }: RequestContext): void {
+  if (trust.authors.mayGovern(self, trust.now)) return
+  throw new SwarmError(
+    'SWARM_FORBIDDEN',
+    'this node may not decide who is trusted: it is a guest itself, or a worker or gateway',
+    'Run it on a full member with the role auto, leader or backup: `mcp-swarm nodes`.',
+  )
+}

@@ -1,4 +1,4 @@
-import { isItemId, type ItemId, type NodeId, nodeOf, type RecordId, type Steps, SwarmError } from '../common/index.ts'
+import { isItemId, isNodeId, type ItemId, nodeOf, type RecordId, type Steps, SwarmError } from '../common/index.ts'
 import { millisOf, readRecord, type Revision } from '../knowledge/index.ts'
 import type { Author } from './answers/index.ts'
 import { authorsCalled, reachOf, type Withdrawal } from '../knowledge/trust/index.ts'
@@ -21,7 +21,7 @@ interface PurgedItem {
 }
 
 /** A purge; `id` is undefined for a dry run. */
-type Purge = Omit<Withdrawal, 'id'> & { readonly id: RecordId | undefined }
+type Purge = Omit<Withdrawal, 'id' | 'origin' | 'seq'> & { readonly id: RecordId | undefined }
 /** `note` says where a purge or its undoing has no effect. */
 export type PurgeView = ReturnType<typeof purgeView> & { readonly note?: string }
 
@@ -76,7 +76,9 @@ export function* blockAuthor(
   { author: nameOrId, on }: { readonly author: string; readonly on: boolean },
 ): Steps<Author & { readonly blocked: boolean }> {
   const { authors, ledger, now } = node.trust
-  const author = !on && authors.blocked(now).has(nameOrId) ? nameOrId : findAuthor(node, nameOrId)
+  const isCalled = (one: string): boolean => one === nameOrId || authorView(node, one).name === nameOrId
+  const [blocked, another] = on ? [] : [...authors.blocked(now)].filter(isCalled)
+  const author = blocked !== undefined && another === undefined ? blocked : findAuthor(node, nameOrId)
   const isOwn =
     author === node.self ||
     author === authors.owner(now) ||
@@ -185,7 +187,11 @@ function purgeOf(node: RequestContext, id: RecordId): Withdrawal {
 function findAuthor({ members, name, self, trust }: RequestContext, nameOrId: string): string {
   const { authors, ledger, now } = trust
   const own = nameOrId === name ? [self] : []
-  const found = [...new Set([...own, ...authorsCalled(ledger, authors, nameOrId, now)])]
+  // A machine with a new identity may not have written anything yet.
+  const present = members().filter((one) => one.health !== 'left' && [one.name, one.id].includes(nameOrId))
+  const found = [
+    ...new Set([...own, ...present.map(({ id }) => id), ...authorsCalled(ledger, authors, nameOrId, now)]),
+  ]
   const [author, ...others] = found
   if (author === undefined)
     throw new SwarmError(
@@ -200,8 +206,6 @@ function findAuthor({ members, name, self, trust }: RequestContext, nameOrId: st
 }
 
 function authorView({ name, self, trust }: RequestContext, author: string): Author {
-  const { authors, ledger, now } = trust
   if (author === self) return { author, name }
-  const node: NodeId | undefined = [...ledger.authors].find((one) => one === author)
-  return { author, name: (node && authors.nameOf(node, now)) ?? null }
+  return { author, name: (isNodeId(author) ? trust.authors.nameOf(author, trust.now) : undefined) ?? null }
 }

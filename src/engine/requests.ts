@@ -18,7 +18,7 @@ import { cancelTask, getTask, listTasks, postTask } from './task-requests.ts'
 import { explain, resolve } from './resolve.ts'
 import { guide } from './guide.ts'
 import { listItems } from './list.ts'
-import { decideReview, listReview, reportOutcome } from './outcomes.ts'
+import { adopt, decideReview, listReview, reportOutcome } from './outcomes.ts'
 import type { Restored, RestoreInput } from './effects.ts'
 import type { RequestContext } from './request-context.ts'
 import { publish, share } from './share.ts'
@@ -87,6 +87,8 @@ const handlers = {
   rekey,
 
   'ask-module': ({ askModule }: RequestContext, question: ModuleQuestion): Steps<object> => askModule(question),
+  'trusted-authors': ({ trust }: RequestContext) => ({ members: trust.members() }),
+  adopt,
   restore: (node: RequestContext, input: RestoreInput): Steps<Restored> => node.restore(input),
 
   'post-request': postTask,

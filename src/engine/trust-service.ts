@@ -187,8 +187,8 @@ export class TrustService {
   #hidden = { of: '', count: 0 }
   #answers = 0
   #records = 0
-  /** The authors at the last call of `shifted`: true for a guest or an excluded one. */
-  readonly #wasDistrusted = new Map<NodeId, boolean>()
+  /** How each author counted at the last call of `shifted`. */
+  readonly #counted = new Map<NodeId, string>()
   #shiftedIn: object | undefined
 
   constructor({ clock, self, state, trust }: TrustServiceParts) {
@@ -201,7 +201,9 @@ export class TrustService {
     this.#clock = clock
     this.#self = self
     this.#card = trust.card
-    this.#changedAuthors()
+    // The index may be from before an exclusion, for example if this node has a new identity.
+    for (const node of this.#changedAuthors()) if (this.authors.isExcluded(node, this.now)) this.#counted.delete(node)
+    this.#shiftedIn = undefined
   }
 
   get now(): number {
@@ -297,6 +299,14 @@ export class TrustService {
     return this.ledger.claims(item).length > 1
   }
 
+  /** Returns the authors of which all revisions count as those of a full member. */
+  members(): readonly NodeId[] {
+    const { authors, ledger, now } = this
+    const isWhole = (node: NodeId): boolean =>
+      !authors.kept(node, now) || ledger.written(node).every((last) => !authors.isAfterKept(last, now))
+    return [...ledger.authors].filter((node) => !this.#isDistrusted(node) && isWhole(node))
+  }
+
   /** Items whose newest version is a guest's proposal, by id. */
   proposals(): readonly ItemId[] {
     const isByGuest = (claim: Pick<Claim, 'origin'>): boolean =>
@@ -376,22 +386,22 @@ export class TrustService {
 
   /** A new author counts as changed: its revisions may have been indexed before its certificate arrived. */
   #changedAuthors(): ReadonlySet<NodeId> {
-    const { now } = this
+    const { authors, now } = this
     const changed = new Set<NodeId>()
-    const generation = this.authors.generation(now)
+    const generation = authors.generation(now)
     if (generation === this.#shiftedIn) return changed
     this.#shiftedIn = generation
     for (const node of this.ledger.authors) {
-      const isDistrusted = this.#isDistrusted(node, now)
-      if (this.#wasDistrusted.get(node) === isDistrusted) continue
-      this.#wasDistrusted.set(node, isDistrusted)
+      const counted = [authors.isExcluded(node, now), authors.isGuest(node, now), authors.kept(node, now)?.id].join()
+      if (this.#counted.get(node) === counted) continue
+      this.#counted.set(node, counted)
       changed.add(node)
     }
     return changed
   }
 
-  #isDistrusted(node: NodeId, now = this.now): boolean {
-    return this.authors.isExcluded(node, now) || this.authors.isGuest(node, now)
+  #isDistrusted(node: NodeId): boolean {
+    return this.authors.isExcluded(node, this.now) || this.authors.isGuest(node, this.now)
   }
 
   /** Records an answer and returns its receipt. */

@@ -367,6 +367,7 @@ export const TokenBody = z.strictObject({
 export const GuestBody = z.strictObject({ on: z.boolean().describe('true: a guest; false: a full member.') })
 export const RevokeBody = z.strictObject({
   with_admitted: z.boolean().default(false).describe('Also revoke the nodes that it admitted.'),
+  keep_items: z.boolean().default(false).describe('What it has written so far still counts.'),
 })
 export const RekeyBody = z.strictObject({
   grace_ms: int(0, 365 * DAY_MS)

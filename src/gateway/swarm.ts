@@ -69,8 +69,10 @@ export function mountSwarm(mount: Mount, { ask, checkLeader, swarmKeys }: Gatewa
       ask('set-guest', { node, guest }),
     ),
   )
-  mount('POST /v1/nodes/:node/revoke', ({ body: { with_admitted: withAdmitted }, params: { node }, request }) =>
-    ask('revoke', { node, withAdmitted, actor: request.caller.actor }),
+  mount(
+    'POST /v1/nodes/:node/revoke',
+    ({ body: { keep_items: keepItems, with_admitted: withAdmitted }, params: { node }, request }) =>
+      ask('revoke', { node, withAdmitted, keepItems, actor: request.caller.actor }),
   )
   mount('GET /v1/recover', () => ask('recover', { look: true }))
   mount('POST /v1/recover', ({ audited }) =>

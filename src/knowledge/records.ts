@@ -98,14 +98,15 @@ const WithdrawalRecord = z.looseObject({
 })
 
 /**
- * `block`, `unblock`, `accept` and `reject` apply to the nodes of their owner only. `trust` and `guest` apply to
- * every node, if a member that may admit wrote them. Released versions ignore unknown values.
+ * `block`, `unblock`, `accept` and `reject` apply to the nodes of their owner only. The others apply to every node, if
+ * a member that may admit wrote them: `trust` and `guest`, `keep` for the work of a revoked node, and `adopt` for that
+ * of a lost swarm's member. Released versions ignore unknown values.
  */
 const DecisionRecord = z.looseObject({
   v: z.literal(1),
   kind: z.literal('decision'),
-  decide: z.enum(['block', 'unblock', 'accept', 'reject', 'trust', 'guest']),
-  /** An author to block, an item to accept or reject, a node to trust or make a guest, or the id of a guests' token. */
+  decide: z.enum(['block', 'unblock', 'accept', 'reject', 'trust', 'guest', 'keep', 'adopt']),
+  /** An author to block, an item to accept or reject, the id of a guests' token, or else a node. */
   about: line(OWNER_MAX),
   /**
    * Id of the token with which the node joined; a token for guests makes it a guest. Not named `token`, because a
@@ -116,6 +117,8 @@ const DecisionRecord = z.looseObject({
   since: z.int().nonnegative().optional(),
   /** The version of an item that was reviewed: see `claimId`. */
   claim: line(40).optional(),
+  /** The work that is kept: the last number of each origin. A date would not do, because the author chooses it. */
+  written: z.record(z.string(), z.int()).optional(),
 })
 
 export const SwarmRecord = z.discriminatedUnion('kind', [OutcomeRecord, CardRecord, WithdrawalRecord, DecisionRecord])

@@ -72,7 +72,9 @@ export function createBackups(parts: BackupsParts): Backups {
       throw stateError(paths.backups, thrown)
     }
     const { name, self: id, source, swarm, version } = parts
-    return viewOf(await makeBackup(source, file, { at: clock.now(), version, node: { id, name }, swarm }, force))
+    const { members } = await engine.ask('trusted-authors', null)
+    const about = { at: clock.now(), version, node: { id, name }, swarm, members }
+    return viewOf(await makeBackup(source, file, about, force))
   }
 
   const restore = async (options: RestoreOptions): Promise<RestoreView> => {
@@ -194,7 +196,10 @@ async function restoreFile(
   try {
     const { manifest } = backup
     if (manifest.swarm !== swarm && !anySwarm && !isFresh()) throw ofAnotherSwarm(file, manifest.swarm, swarm)
-    const { at, node } = manifest
+    const { at, members = [], node } = manifest
+    // As guests, the authors would not count for each other's items, and these would have their first text again.
+    const adopted = manifest.swarm !== swarm && members.length > 0 && isFresh()
+    if (adopted) await engine.ask('adopt', members)
     const isOwn = withPrivate || isOwnBackup(manifest, paths)
     const sum = { added: 0, known: 0, refused: 0, refused_private: 0 }
     let first = true
@@ -212,7 +217,7 @@ async function restoreFile(
       sum.refused += refused + page.damaged
       if (!isOwn) sum.refused_private += page.revisions.filter(({ origin }) => isPrivateOrigin(origin)).length
     }
-    return { file, at: iso(at), node, swarm: manifest.swarm, ...sum, items: engine.status().items }
+    return { file, at: iso(at), node, swarm: manifest.swarm, adopted, ...sum, items: engine.status().items }
   } finally {
     await backup.close()
   }

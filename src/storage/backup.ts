@@ -18,6 +18,8 @@ export interface Manifest {
   readonly node: { readonly id: string; readonly name: string }
   /** The swarm's fingerprint. */
   readonly swarm: string
+  /** The authors that counted as full members. Releases up to 0.2.0 wrote none. */
+  readonly members?: readonly string[]
   readonly revisions: number
   readonly items: number
   /** For each origin: the first and last number, and how many there are. */
@@ -26,7 +28,7 @@ export interface Manifest {
   readonly digest: string
 }
 
-export type About = Pick<Manifest, 'at' | 'version' | 'node' | 'swarm'>
+export type About = Pick<Manifest, 'at' | 'version' | 'node' | 'swarm' | 'members'>
 
 /** With `seal` a copy becomes a backup; without it a backup is verified and opened for reading. */
 export interface BackupOptions {

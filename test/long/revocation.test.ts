@@ -40,7 +40,7 @@ test('a revoked member is disconnected by all, also by an offline node, and cann
   network.cable(2, 'out')
   const done = await anna.cli(['nodes', 'remove', 'mallory', '--revoke'])
   assert.match(done.stdout, /mallory is revoked: no node of the swarm accepts it any more/)
-  assert.match(done.stderr, /its items are hidden.*--status quarantined/)
+  assert.match(done.stderr, /its items and memories are hidden.*--status quarantined/)
   await until('anna and bert are two', async () => (await nodes(anna)) <= 2 && (await nodes(bert)) <= 2, 60_000)
   await until(
     'it is no member of the log',
@@ -115,4 +115,58 @@ test('members report a revoked founder that returns with its key; its own advice
     await until(`${command} has it`, async () =>
       /swarm\.key of the revoked node anna/.test((await bert.cli([command])).stdout),
     )
+})
+
+const fix = (error: string, action: string): readonly string[] => ['share', '--error', error, '--action', action]
+const LINKER = 'Error: viper build hangs at linking the shaders'
+const answers = (home: Home, error: string, action: RegExp): Promise<void> =>
+  until(`the answer is ${action}`, async () => action.test((await home.cli(['resolve', '--strict', error])).stdout))
+
+test('--keep-items keeps the items and edits of a colleague who leaves, also after a restart', async (t) => {
+  const [anna, bert] = await annaWith(t, 'bert')
+  const { id } = await anna.json<{ id: string }>(fix(LINKER, 'Use gold'))
+  await answers(bert, LINKER, /Use gold/)
+  await bert.json(['knowledge', 'edit', id, '--action', 'Use mold'])
+  await answers(anna, LINKER, /Use mold/)
+
+  await anna.json(['nodes', 'remove', 'bert', '--revoke'])
+  await answers(anna, LINKER, /Use gold/)
+  const { stderr } = await anna.cli(['nodes', 'remove', 'bert', '--revoke', '--keep-items'])
+  assert.match(stderr, /its items, edits, outcomes and memories stay/)
+  assert.doesNotMatch(stderr, /undone/)
+  await answers(anna, LINKER, /Use mold/)
+  await anna.json(['restart'])
+  await answers(anna, LINKER, /Use mold/)
+})
+
+test("a backup that starts a new swarm keeps a colleague's correction", async (t) => {
+  const [anna, bert] = await annaWith(t, 'bert')
+  const { id } = await anna.json<{ id: string }>(fix(LINKER, 'Use gold'))
+  await answers(bert, LINKER, /Use gold/)
+  await bert.json(['knowledge', 'edit', id, '--action', 'Use mold'])
+  await answers(anna, LINKER, /Use mold/)
+  const { file } = await anna.json<{ file: string }>(['backup'])
+
+  const fresh = new Home(t)
+  await fresh.json(['restore', file, '--name', 'carl'])
+  await fresh.start('carl', ...QUIET)
+  await answers(fresh, LINKER, /Use mold/)
+})
+
+test('a revoked node that returns finds the items that it had deleted, and its name means the new identity too', async (t) => {
+  const [anna, bert] = await annaWith(t, 'bert')
+  const { id } = await anna.json<{ id: string }>(fix(LINKER, 'Use gold'))
+  await answers(bert, LINKER, /Use gold/)
+  await bert.json(['knowledge', 'delete', id, '--yes'])
+  await until('it is deleted', async () => (await itemsOf(anna, 'anna')) === 0)
+  await anna.json(['nodes', 'remove', 'bert', '--revoke'])
+
+  await bert.json(['stop'])
+  await bert.json(['nodes', 'new-identity'])
+  await bert.start('bert', ...QUIET)
+  await until('it is approved', async () => (await anna.cli(['nodes', 'approve', 'bert'])).code === 0, 60_000)
+  await answers(bert, LINKER, /Use gold/)
+  await until('the name is ambiguous', async () =>
+    (await anna.cli(['purge', '--author', 'bert', '--dry-run'])).stderr.includes('several nodes have this name'),
+  )
 })

@@ -69,6 +69,13 @@ export class Office {
     return this.say(by, { v: 1, kind: 'decision', decide, about, ...(ticket ? { ticket } : {}) }, at)
   }
 
+  /** Keeps what a node has written so far. */
+  keep(by: string, about: string, at = NOW - DAY_MS): RecordId {
+    const last = this.judged().ledger.written(nodeId(about))
+    const written = Object.fromEntries(last.map(({ origin, seq }) => [origin, seq]))
+    return this.say(by, { v: 1, kind: 'decision', decide: 'keep', about, written }, at)
+  }
+
   item(
     name: string,
     by: string,

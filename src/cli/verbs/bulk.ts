@@ -267,6 +267,9 @@ export async function backup(file: string | undefined, flags: Flags<'backup'>): 
 const privateRefused = (name: string): string =>
   `refused: the private items of ${plain(name)}, whose identity differs from this node's; if they are yours, run it again with --private`
 
+const AUTHORS_ARE_GUESTS =
+  "its authors are guests here: their fixes are unconfirmed, and their purges, edits and deletions of others' items do not apply"
+
 export async function restore(file: string, flags: Flags<'restore'>): Promise<number> {
   const node = pickNode(flags)
   const anySwarm = flags.fromAnotherSwarm ?? false
@@ -287,7 +290,8 @@ export async function restore(file: string, flags: Flags<'restore'>): Promise<nu
       existsSync(state.swarm) || existsSync(state.swarmKey)
         ? []
         : [
-            "  outside the backup's swarm its project items are not offered, and its fixes are unconfirmed",
+            "  outside the backup's swarm its project items are not offered",
+            !backup.members && `  ${AUTHORS_ARE_GUESTS}`,
             `  to return there, start with a token of a member, or first put the saved key files into ${plain(state.root)}`,
           ],
     )
@@ -310,7 +314,7 @@ export async function restore(file: string, flags: Flags<'restore'>): Promise<nu
         '  refused: damaged rows, invalid signatures, or private items of another node',
       reply.refused_private > 0 && `  ${privateRefused(reply.node.name)}`,
       reply.swarm !== swarm.fingerprint &&
-        "  the backup is of another swarm: its project items are not offered here. Its authors are guests, so their fixes are unconfirmed, and their purges and their deletions of others' items do not apply; see mcp-swarm purge",
+        `  the backup is of another swarm: its project items are not offered here${reply.adopted ? '' : `; ${AUTHORS_ARE_GUESTS}`}`,
     ],
   )
 }

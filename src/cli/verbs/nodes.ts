@@ -172,13 +172,13 @@ function changeLines(
 }
 
 export async function nodesRemove(node: string, flags: Flags<'nodes remove'>): Promise<number> {
-  const { revoke, withAdmitted = false } = flags
+  const { keepItems, revoke, withAdmitted = false } = flags
   if (withAdmitted && !revoke) warn('--with-admitted is ignored without --revoke')
   const params = { node }
   if (!revoke)
     return show(flags, await call(flags, 'DELETE /v1/nodes/:node', { params }), () => `removed ${plain(node)}`)
   await sayUnheard(flags)
-  const body = { with_admitted: withAdmitted }
+  const body = { with_admitted: withAdmitted, keep_items: keepItems }
   const reply = await call(flags, 'POST /v1/nodes/:node/revoke', { params, body })
   const others = plain(reply.admitted.join(', '))
   const more = withAdmitted
@@ -190,8 +190,13 @@ export async function nodesRemove(node: string, flags: Flags<'nodes remove'>): P
     !swarm.has_key &&
       'if its machine has swarm.key, as the founder does, it can return without approval; to prevent that: mcp-swarm nodes rekey --grace 1m',
     withAdmitted && 'nodes that it admitted with swarm.key stay members; to see who is left: mcp-swarm nodes',
-    'its items are hidden on all nodes; to list them: mcp-swarm knowledge list --status quarantined',
-    'to share a good one as your own: mcp-swarm knowledge get ID | mcp-swarm share',
+    ...(reply.kept
+      ? [`its items, edits, outcomes and memories stay; to withdraw them: mcp-swarm purge --author ${reply.node}`]
+      : [
+          'its items and memories are hidden on all nodes; to list the items: mcp-swarm knowledge list --status quarantined',
+          'to share a good one as your own: mcp-swarm knowledge get ID | mcp-swarm share',
+          `if you trust all that it has written: mcp-swarm nodes remove ${reply.node} --revoke --keep-items`,
+        ]),
     ...changeLines(
       'its work on the items of others is undone, so a wrong fix may be offered again',
       reply.undone ?? [],

@@ -100,6 +100,7 @@ export const accessContracts = {
       undone: changes
         .optional()
         .describe('Items of others that the node had changed or deleted, and whose earlier version applies again.'),
+      kept: z.boolean().optional().describe('true if its items still count.'),
     },
     { errors: ['SWARM_CONFLICT'] },
   ),

@@ -267,6 +267,7 @@ export const serverContracts = {
       at: time,
       node: z.object({ id: text, name: text }),
       swarm: text,
+      adopted: z.boolean().describe('true if the members of that other swarm count as members here.'),
       added: count,
       known: count,
       refused: count,

@@ -1,6 +1,6 @@
-import { isPrivateOrigin, type ItemId, type NodeId, nodeOf, type OriginId } from '../../common/index.ts'
+import { isNodeId, isPrivateOrigin, type ItemId, type NodeId, nodeOf, type OriginId } from '../../common/index.ts'
 import { millisOf } from '../index.ts'
-import type { DecisionRecord, Ledger, Report, Withdrawal } from './ledger.ts'
+import type { DecisionRecord, Ledger, Position, Report, Withdrawal } from './ledger.ts'
 import { ADMITTED_SLACK_MS, AHEAD_MS_MAX, type AuthorFact, type AuthorFacts, type Standing } from './policy.ts'
 
 export interface AuthorsParts {
@@ -21,6 +21,7 @@ interface Cache {
   readonly standings: Map<NodeId, Standing>
   /** The newest decision on each node, and on each token. */
   admitted?: ReadonlyMap<string, DecisionRecord>
+  kept?: ReadonlyMap<NodeId, DecisionRecord>
   blocked?: ReadonlySet<string>
   withdrawals?: ReadonlyMap<string, readonly Withdrawal[]>
 }
@@ -32,6 +33,7 @@ interface Cache {
  *    decision a node is a guest if a guest admitted it, or if its certificate is not known; otherwise it is trusted.
  * 2. Blocks apply to the nodes of their owner, and no other owner withdraws what this owner wrote.
  * 3. Withdrawals of other owners count when they come from members that are not guests, or from the author.
+ * 4. The work of a revoked node, or of one from a lost swarm, counts if a member has decided to keep it.
  */
 export class Authors {
   readonly #parts: AuthorsParts
@@ -99,7 +101,8 @@ export class Authors {
 
   /** True when a node is a guest, or unknown. The same result on every node, also about itself. */
   isGuest(node: NodeId, now: number): boolean {
-    return this.fact(node, now).standing === 'stranger' || this.guestSince(node, now) !== undefined
+    const isUnknown = this.fact(node, now).standing === 'stranger' && !this.kept(node, now)
+    return isUnknown || this.guestSince(node, now) !== undefined
   }
 
   /** Returns since when a node is a guest by decisions, or undefined if it is not. Milliseconds since 1970. */
@@ -118,18 +121,35 @@ export class Authors {
     return mayAdmit && standing !== 'revoked' && !this.isGuest(node, now)
   }
 
-  /** True when a node is revoked, blocked or withdrawn, so that its items and reports are ignored. */
+  /** True when a node is blocked, withdrawn, or revoked and not kept, so that its items and reports are ignored. */
   isExcluded(node: NodeId, now: number): boolean {
-    const standing = this.fact(node, now).standing
-    return standing === 'revoked' || this.#isBlocked(node, now) || this.withdrawal(node, now) !== undefined
+    return this.#isQuarantined(node, now) || this.#isBlocked(node, now) || this.withdrawal(node, now) !== undefined
+  }
+
+  /** True when a revision is ignored: its author is excluded, or it is not among the work that was kept. */
+  isIgnored(revision: Position, now: number): boolean {
+    return this.isExcluded(this.of(revision), now) || this.isAfterKept(revision, now)
+  }
+
+  /** True when a revoked node's work was kept before this revision had arrived. */
+  isAfterKept(revision: Position, now: number): boolean {
+    const kept = this.kept(this.of(revision), now)
+    return kept !== undefined && !covers(kept, revision)
+  }
+
+  /** Returns the decision by which the work of a revoked or unknown node counts. */
+  kept(node: NodeId, now: number): DecisionRecord | undefined {
+    return (this.#cached(now).kept ??= this.#validKeeps(now)).get(node)
   }
 
   /** Returns the reports on an item that count: dated after their author's admission, and not in the future. */
   reportsOn(item: ItemId, now: number): readonly Report[] {
     return [...this.#parts.ledger.outcomes.of(item)].flatMap(([node, reports]) => {
       if (this.isExcluded(node, now)) return []
-      const since = this.fact(node, now).admitted - ADMITTED_SLACK_MS
-      return reports.filter(({ at }) => at >= since && at <= now + AHEAD_MS_MAX)
+      // The date of an adopted node's admission is not known.
+      const isAdopted = this.kept(node, now)?.decide === 'adopt'
+      const since = isAdopted ? 0 : this.fact(node, now).admitted - ADMITTED_SLACK_MS
+      return reports.filter((one) => one.at >= since && one.at <= now + AHEAD_MS_MAX && !this.isAfterKept(one, now))
     })
   }
 
@@ -155,9 +175,26 @@ export class Authors {
     const { standing } = this.fact(node, now)
     if (this.#isBlocked(node, now)) return 'blocked'
     if (this.withdrawal(node, now)) return 'withdrawn'
-    if (standing === 'revoked') return 'quarantined'
+    if (this.#isQuarantined(node, now)) return 'quarantined'
     if (standing === 'local' || standing === 'same-owner') return standing
     return this.isGuest(node, now) ? 'new' : 'member'
+  }
+
+  #isQuarantined(node: NodeId, now: number): boolean {
+    return this.fact(node, now).standing === 'revoked' && !this.kept(node, now)
+  }
+
+  /** Reads the newest decisions first: those of a revoked member count only if a later one has kept them. */
+  #validKeeps(now: number): ReadonlyMap<NodeId, DecisionRecord> {
+    const kept = new Map<NodeId, DecisionRecord>()
+    for (const one of this.#parts.ledger.keeps) {
+      const { about, by, decide } = one
+      if (!this.#mayHaveDecided(one, now) || this.guestSince(by, now) !== undefined) continue
+      if (this.fact(by, now).standing === 'revoked' && !covers(kept.get(by), one)) continue
+      if (!isNodeId(about) || kept.has(about)) continue
+      if (this.fact(about, now).standing === (decide === 'keep' ? 'revoked' : 'stranger')) kept.set(about, one)
+    }
+    return kept
   }
 
   /** Replays the decisions in order; each counts if its author was not a guest at that time. */
@@ -217,11 +254,12 @@ export class Authors {
     const stands = (one: Withdrawal): boolean => !this.#isUndone(one, all, now)
     const own = candidates.filter(({ by }) => this.isOwn(by, now)).filter(stands)
     const withdrawnHere = new Set(own.map(({ author }) => author))
-    const others = candidates.filter(({ author, by }) => {
-      if (this.isOwn(by, now)) return false
-      const { owner, standing } = this.fact(by, now)
+    const others = candidates.filter((one) => {
+      const { author, by } = one
+      if (this.isOwn(by, now) || this.#isQuarantined(by, now) || this.isAfterKept(one, now)) return false
+      const { owner } = this.fact(by, now)
       // An author that this node's owner withdrew cannot withdraw others in return.
-      if (withdrawnHere.has(by) || withdrawnHere.has(owner) || standing === 'revoked') return false
+      if (withdrawnHere.has(by) || withdrawnHere.has(owner)) return false
       return author === by || author === owner || !this.isGuest(by, now)
     })
     return Map.groupBy([...own, ...others.filter(stands)], ({ author }) => author)
@@ -242,3 +280,7 @@ export class Authors {
     return this.#cache
   }
 }
+
+/** Returns whether a decision keeps a revision. An adoption keeps all: a newer backup may be restored later. */
+const covers = (kept: DecisionRecord | undefined, { origin, seq }: Position): boolean =>
+  kept?.decide === 'adopt' || seq <= (kept?.written?.[origin] ?? 0)

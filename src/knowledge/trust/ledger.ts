@@ -2,6 +2,7 @@ import {
   HOUR_MS,
   interning,
   isItemId,
+  isPrivateOrigin,
   type ItemId,
   type NodeId,
   nodeOf,
@@ -22,8 +23,11 @@ import {
 } from '../index.ts'
 import { Claims, type AuthorClaim, type WriterTest } from './claims.ts'
 
+/** The position of a revision among those of its author. */
+export type Position = Pick<Revision, 'origin' | 'seq'>
+
 /** One counted report. */
-export interface Report {
+export interface Report extends Position {
   readonly id: RecordId
   readonly node: NodeId
   readonly hlc: number
@@ -102,7 +106,7 @@ export const compare = (a: Pick<Report, 'hlc' | 'id'>, b: Pick<Report, 'hlc' | '
   a.hlc - b.hlc || (a.id < b.id ? -1 : Number(a.id > b.id))
 
 /** A request by node `by` to remove everything by `author`. */
-export interface Withdrawal {
+export interface Withdrawal extends Position {
   readonly id: RecordId
   readonly by: NodeId
   readonly author: string
@@ -111,7 +115,7 @@ export interface Withdrawal {
   readonly reason?: string | undefined
 }
 
-export interface DecisionRecord {
+export interface DecisionRecord extends Position {
   readonly by: NodeId
   readonly hlc: number
   readonly id: RecordId
@@ -119,11 +123,12 @@ export interface DecisionRecord {
   readonly about: string
   readonly ticket?: string | undefined
   readonly claim?: string | undefined
+  readonly written?: Decision['written']
   /** Time from which the decision applies. Milliseconds since 1970. */
   readonly since: number
 }
 
-/** Withdrawals, blocks, joins and decisions on guests that are kept per node, of each kind; the newest stay. */
+/** Withdrawals, blocks, joins, and decisions on guests and former members that are kept per node, of each kind; the newest stay. */
 const STATEMENTS_MAX = 4_096
 /** Items of one node in one hour that are counted: enough to see a burst. */
 export const HOUR_WRITES_MAX = 61
@@ -147,6 +152,9 @@ export class Ledger {
   readonly #admissions = new Statements<DecisionRecord>()
   /** Joins with a token for members are kept apart, because containers cause thousands. */
   readonly #joins = new Statements<DecisionRecord>()
+  readonly #keeps = new Statements<DecisionRecord>()
+  /** The highest sequence number of each origin. */
+  readonly #last = new Map<OriginId, number>()
   readonly #oldest = new Map<NodeId, number>()
   readonly #names = new Map<NodeId, { readonly hlc: number; readonly name: string }>()
   readonly #writes = new Map<NodeId, Map<number, Set<ItemId>>>()
@@ -235,6 +243,13 @@ export class Ledger {
     return this.#oldest.get(node)
   }
 
+  /** Returns the last revision of each origin of a node, without private ones. */
+  written(node: NodeId): readonly Position[] {
+    return [...this.#last].flatMap(([origin, seq]) =>
+      nodeOf(origin) === node && !isPrivateOrigin(origin) ? { origin, seq } : [],
+    )
+  }
+
   get withdrawals(): Iterable<Withdrawal> {
     return this.#withdrawals.all
   }
@@ -248,6 +263,11 @@ export class Ledger {
     return all.sort((a, b) => a.since - b.since || a.hlc - b.hlc || (a.id < b.id ? -1 : 1))
   }
 
+  /** Decisions to keep or adopt the work of a node, the newest first. */
+  get keeps(): readonly DecisionRecord[] {
+    return this.#keeps.all.toSorted((a, b) => compare(b, a))
+  }
+
   /** Decisions about one item: the newest of each node. */
   decisionsOn(item: ItemId): readonly DecisionRecord[] {
     return this.#reviews.withKey(item)
@@ -259,14 +279,15 @@ export class Ledger {
   }
 
   #record(revision: Revision): void {
-    const { body, deleted, hlc, item: id } = revision
+    const { body, deleted, hlc, item: id, seq } = revision
     if (isItemId(id) || deleted) return
     const node = this.#seen(revision)
+    const stamp = { id, hlc, origin: this.#intern(revision.origin), seq }
     const record = readRecord(id, body)
     if (record?.kind !== 'outcome') this.#authorsVersion += 1
     switch (record?.kind) {
       case 'outcome':
-        return this.#outcome(id, node, hlc, record)
+        return this.#outcome(stamp, node, record)
       case 'card': {
         const known = this.#cards.get(node)
         if (!known || hlc > known.hlc) this.#cards.set(node, { hlc, certificate: record.certificate })
@@ -274,26 +295,33 @@ export class Ledger {
       }
       case 'withdrawal': {
         const { author, reason, undoes } = record
-        return this.#withdrawals.add(id, { id, by: node, author, hlc, undoes, reason })
+        return this.#withdrawals.add(id, { ...stamp, by: node, author, undoes, reason })
       }
       case 'decision': {
-        const { about, claim, decide, since = millisOf(hlc), ticket } = record
-        const decided = { id, by: node, hlc, decide, about, ticket, since, claim }
+        const { about, claim, decide, since = millisOf(hlc), ticket, written } = record
+        const decided = { ...stamp, by: node, decide, about, ticket, since, claim, written }
         if (decide === 'trust' && ticket !== undefined) return this.#joins.add(id, decided)
         if (decide === 'trust' || decide === 'guest') return this.#admissions.add(id, decided)
         if (decide === 'block' || decide === 'unblock') return this.#blocks.add(about, decided)
+        if (decide === 'keep' || decide === 'adopt') return this.#keeps.add(`${decide} ${about}`, decided)
         return this.#reviews.add(about, decided)
       }
       case undefined:
     }
   }
 
-  #outcome(id: RecordId, node: NodeId, hlc: number, outcome: Outcome): void {
+  #outcome(
+    { hlc, id, origin, seq }: Pick<Report, 'hlc' | 'id' | 'origin' | 'seq'>,
+    node: NodeId,
+    outcome: Outcome,
+  ): void {
     const { folded, folded_version: foldedVersion, item, met, note, question, result, solution, verified } = outcome
     const anonymous = outcome.principal === 'anonymous'
     const os = outcome.env?.['os']
     this.outcomes.add(item, {
       id,
+      origin,
+      seq,
       node,
       hlc,
       at: millisOf(hlc),
@@ -310,8 +338,9 @@ export class Ledger {
     })
   }
 
-  #seen({ hlc, origin }: Pick<Revision, 'hlc' | 'origin'>): NodeId {
+  #seen({ hlc, origin, seq }: Pick<Revision, 'hlc' | 'origin' | 'seq'>): NodeId {
     this.#version += 1
+    if (seq > (this.#last.get(origin) ?? 0)) this.#last.set(origin, seq)
     const node = this.#intern(nodeOf(origin))
     if (millisOf(hlc) < (this.#oldest.get(node) ?? Infinity)) {
       this.#oldest.set(node, millisOf(hlc))

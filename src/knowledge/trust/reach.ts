@@ -25,7 +25,7 @@ export function reachOf(ledger: Ledger, authors: Authors, author: string, now: n
   const children = new Map<ItemId, ItemId[]>()
   for (const item of ledger.writtenOrDerived(isTheirs)) {
     const claims = ledger.claims(item)
-    const others = claims.filter((claim) => !isTheirs(claim) && !authors.isExcluded(authors.of(claim), now))
+    const others = claims.filter((claim) => !isTheirs(claim) && !authors.isIgnored(claim, now))
     if (others.length < claims.length && others.every(({ deleted }) => deleted)) {
       if (claims.some((claim) => isTheirs(claim) && !claim.deleted)) written.add(item)
       continue

@@ -113,6 +113,8 @@ test('later outcomes do not displace a fold', () => {
     const report = { node: nodeId('a'), hlc: hour, at: hour * HOUR_MS, verified: false, anonymous: false }
     book.add(item, {
       ...report,
+      origin: originId(report.node, '00000001'),
+      seq: hour + 1,
       id: newRecordId('outcome', [hour]),
       result: 'worked',
       ...(hour ? {} : { folded: [] }),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { DAY_MS, HOUR_MS, nodeId, recordId } from '../../../../src/common/index.ts'
+import { DAY_MS, HOUR_MS, nodeId, originId, recordId } from '../../../../src/common/index.ts'
 import { OutcomeBook, type Report } from '../../../../src/knowledge/trust/ledger.ts'
 import { CONFIRMED_MIN, evidenceText, peopleHelped, SHOWN_MIN } from '../../../../src/knowledge/trust/index.ts'
 import { ITEM, NOW, Office, type Reported } from '../../../support/trust.ts'
@@ -305,6 +305,8 @@ test('stored reports per node and item are limited to the newest', () => {
   const book = new OutcomeBook()
   const report = (hour: number, number: number): Report => ({
     id: recordId(`o_${hour} ${number}`),
+    origin: originId(nodeId('ana'), '00000001'),
+    seq: 1,
     node: nodeId('ana'),
     hlc: (hour * 60 + number) * 60_000 * 1024,
     at: (hour * 60 + number) * 60_000,
