@@ -128,6 +128,8 @@ export const asText = (bytes: Buffer): string => checked(bytes, decodeConsole(by
 /** Decodes a file that people write; refuses an unknown encoding. Throws like `asText`. */
 function asDocument(bytes: Buffer, name: string): string {
   const decoded = decodeText(bytes)
+  if (decoded.ok && decoded.text.trim() === '')
+    throw new SwarmError('SWARM_EMPTY_INPUT', `${name} is empty`, 'Save the text in it and try again.')
   const text = checked(bytes, decoded.ok ? decoded.text : decodeConsole(bytes))
   if (decoded.ok) return text
   throw new SwarmError(

@@ -133,6 +133,15 @@ const DOCUMENT_BYTES_MAX = 64 * 1024 * 1024
 const FIRST_LINE_BYTES_MAX = 1024 * 1024
 /** First bytes of gzip and zip. */
 const COMPRESSED = /^(?:1f8b|504b0304)/
+const SQLITE = 'SQLite format 3'
+
+/** Throws if a file begins like an archive or a backup. */
+function refuseBinary(start: Buffer): void {
+  if (COMPRESSED.test(start.toString('hex')))
+    throw new SwarmError('SWARM_BAD_INPUT', 'the file is compressed', 'Unpack it first, with gunzip or unzip.')
+  if (start.toString() === SQLITE)
+    throw new SwarmError('SWARM_BAD_INPUT', 'the file is a database', 'If it is a backup: mcp-swarm restore FILE')
+}
 
 /**
  * Yields an object per line from any encoding, from an array, or from indented objects. Throws SWARM_TOO_LARGE,
@@ -145,8 +154,7 @@ export async function* jsonLines(chunks: AsyncIterable<Uint8Array>): AsyncGenera
   let bytes = 0
   // Not `for await`, which would end the stream after reading its beginning.
   for (let next = await stream.next(); next.done !== true; next = await stream.next()) {
-    if (bytes === 0 && COMPRESSED.test(Buffer.from(next.value.subarray(0, 4)).toString('hex')))
-      throw new SwarmError('SWARM_BAD_INPUT', 'the file is compressed', 'Unpack it first, with gunzip or unzip.')
+    if (bytes === 0) refuseBinary(Buffer.from(next.value.subarray(0, SQLITE.length)))
     head.push(next.value)
     bytes += next.value.length
     isDocument ??= bytes > FIRST_LINE_BYTES_MAX ? false : looksIndented(head)

@@ -163,7 +163,10 @@ function* writeOtherText(
   }
   const replaces = imported?.restore || isOwn(node, head)
   const next = after(present, item, replaces ? replacing(head, given) : draft)
-  if (!replaces && !imported?.section) return yield* record(node, next, item, report)
+  if (!replaces && !imported?.section) {
+    const note = `another author has a text under this name, and yours is shown instead; to compare them: mcp-swarm knowledge merge ${draft.item}`
+    return yield* record(node, next, item, { ...report, note })
+  }
   const dropped = imported ? '' : droppedParts(present, item).join(', ')
   const note = `only the earlier version has ${dropped}: mcp-swarm knowledge history ${draft.item}`
   return yield* record(node, next, item, { ...report, updated: true, ...(dropped && { note }) })

@@ -31,6 +31,8 @@ const MEMBER_CHECK_EVERY = 5
 /** Matches a member's refusal because this node's certificate was revoked. */
 const REVOKED = /^it refused this node: (it was revoked|the node that admitted it was revoked)/
 
+const NEW_IDENTITY = 'it has a new identity, which a member must approve'
+
 /** The state of the running node that admission depends on. */
 interface EntryNode {
   /** Returns true while it holds no items. */
@@ -171,7 +173,8 @@ export class SwarmEntry {
     const own = admission.authority.judge(key.self, admission.certificate)
     const { standing } = this.client
     standing.role = admission.certificate.roles[0] ?? 'auto'
-    const why = own.ok ? await this.#refusedBy(admission, node) : own.error.why
+    const isRenewed = admission.certificate.node !== key.self
+    const why = own.ok ? await this.#refusedBy(admission, node) : isRenewed ? NEW_IDENTITY : own.error.why
     standing.memberOf = why === undefined ? swarm : null
     standing.isExcluded = why !== undefined
     this.#exclusion = why && `this node is excluded from its swarm: ${why}`

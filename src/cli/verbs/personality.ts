@@ -160,7 +160,7 @@ async function write(
 ): Promise<number> {
   const send = async (text: string): Promise<number> =>
     show(flags, await put(text), (saved) => `saved ${saved.name}, version ${saved.version}, on every node`)
-  if (flags.from !== undefined) return send((await readInput(flags.from)).text)
+  if (flags.from !== undefined) return send((await readInput(flags.from, 'document')).text)
   requireTerminal('', 'Give a file with --from.')
   const shown = stringify(before)
   return editText({

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { type Clock, DAY_MS, iso, issueText, readJson, sha256, SwarmError } from '../../common/index.ts'
+import { asSwarmError, type Clock, DAY_MS, iso, issueText, readJson, sha256, SwarmError } from '../../common/index.ts'
 
 /** Scopes of a key. Each of the first three includes the ones before it; `metrics` is for metrics collectors. */
 export const SCOPES = ['read', 'contribute', 'admin', 'metrics'] as const
@@ -259,7 +259,12 @@ export class Keyring {
         `Replace its secret instead: mcp-swarm keys rotate ${id} --grace 0s`,
       )
     const revoked = { ...record, revoked: record.revoked ?? now, old: null }
-    this.#save(this.#keys.map((one) => (one.id === id ? revoked : one)))
+    try {
+      this.#save(this.#keys.map((one) => (one.id === id ? revoked : one)))
+    } catch (error) {
+      const { code, next, why } = asSwarmError(error)
+      throw new SwarmError(code, `${id} is not revoked, and still works: ${why}`, next)
+    }
     return viewOf(revoked, now)
   }
 

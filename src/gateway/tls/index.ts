@@ -85,7 +85,8 @@ async function own(options: CertificateOptions): Promise<Certificate> {
   const { alsoHosts, clock, hosts, ownCert, ownKey, subject } = options
   const kept = readOwn(ownCert, ownKey)
   const why = kept === undefined ? null : staleness(kept.x509, hosts, clock)
-  if (kept && why === null) return { ...kept.pair, fingerprint: kept.x509.fingerprint256, remark: null }
+  if (kept && why === null)
+    return { ...kept.pair, fingerprint: kept.x509.fingerprint256, remark: movedRemark(kept.x509, alsoHosts) }
   // Most starts need no new certificate, and its library takes memory.
   const { selfSigned } = await import('./self-signed.ts')
   const made = selfSigned({ subject, hosts: [...new Set([...hosts, ...alsoHosts])] }, clock.now())
@@ -98,6 +99,14 @@ async function own(options: CertificateOptions): Promise<Certificate> {
       ? 'created a certificate for the API'
       : `created a new certificate for the API: ${why}; give ${ownCert} to its clients`
   return { ...made, fingerprint: fingerprint256, remark }
+}
+
+/** Returns a warning if the machine has none of the IPv4 addresses in its certificate. Those of IPv6 change daily. */
+function movedRemark(x509: X509Certificate, alsoHosts: readonly string[]): string | null {
+  const addresses = alsoHosts.filter((host) => isIP(host) === 4)
+  return addresses.length === 0 || addresses.some((address) => x509.checkIP(address))
+    ? null
+    : `the certificate of the API does not cover ${addresses.join(', ')}; if clients use that address, add it to api.hosts and restart`
 }
 
 function readOwn(certFile: string, keyFile: string) {

@@ -133,7 +133,9 @@ test('the self-signed certificate is kept, and replaced when necessary', async (
   const fourth = await load(dir, clock, { hosts: [...HOSTS, 'other.example'] })
   assert.match(fourth.remark ?? '', /did not cover other\.example/)
   // Other names of the machine may change. People compare the fingerprint.
-  assert.equal((await load(dir, clock, { alsoHosts: ['192.0.2.99'] })).fingerprint, fourth.fingerprint)
+  const moved = await load(dir, clock, { alsoHosts: ['192.0.2.99'] })
+  assert.equal(moved.fingerprint, fourth.fingerprint)
+  assert.match(moved.remark ?? '', /does not cover 192\.0\.2\.99.*api\.hosts/)
   rmSync(join(dir, 'tls.key'))
   assert.notEqual((await load(dir, clock)).fingerprint, fourth.fingerprint)
   writeFileSync(join(dir, 'tls.crt'), 'garbage')
