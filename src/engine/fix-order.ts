@@ -1,3 +1,4 @@
+import { WARNINGS } from '../common/index.ts'
 import { FAILED_BEFORE, hasWhole } from '../resolve/index.ts'
 import type { Fix } from './answers/index.ts'
 
@@ -52,7 +53,7 @@ function warningsFirst(fixes: readonly Fix[]): readonly Fix[] {
   const first = warnings.filter((fix) => !warnings.some((one) => warnsOf(one, fix)))
   return [...first, ...fixes.filter((fix) => !first.includes(fix))].map((fix) => {
     const warning = warnings.find((one) => warnsOf(one, fix))
-    const note = warning?.pitfall ? 'a pitfall names its command' : 'a newer fix says that this does not help'
+    const note = warning?.pitfall ? WARNINGS.pitfall : WARNINGS.newerFix
     return warning ? { ...fix, differs: [note, ...fix.differs] } : fix
   })
 }

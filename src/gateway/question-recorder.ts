@@ -110,8 +110,8 @@ function pairOf(
   }
   const { fixes, problem } = answer
   const [fix] = fixes
-  // A memory would show a possible match, or a guest's unconfirmed fix, as this node's own answer.
-  if (fix?.band !== 'known' || !problem) return null
+  // A memory would show a possible match, a guest's unconfirmed fix or a pitfall as this node's own advice.
+  if (fix?.band !== 'known' || fix.pitfall || !problem) return null
   return { question: lineOf(problem), response: fixResponse(fix) }
 }
 
@@ -141,8 +141,9 @@ function fixResponse({ id, solution, text, title }: Named & Pick<Fix, 'solution'
   return `${cut(joinLines(solution?.action ?? text ?? title, ...commands, remark))}\n(${id})`
 }
 
-/** Returns true if an item's text has changed since it was remembered. */
+/** Returns true if an item's text has changed since it was remembered, or if an earlier release remembered a pitfall. */
 export function isOutdated({ response, updated }: Pick<MemoryView, 'response' | 'updated'>, item: ItemView): boolean {
+  if (item.kind === 'pitfall') return true
   if (item.newer || item.provenance.at <= updated) return false
   const asGuide = guideResponse({ ...item, steps: (item.kind === 'guide' && item.guide?.steps) || [] })
   return response !== asGuide && response !== fixResponse({ ...item, text: proseOf(item) })

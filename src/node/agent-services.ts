@@ -28,6 +28,7 @@ export async function openAgentServices(
     clock,
     workspace: new Workspace(paths.workspaces),
     history,
+    visibility: config.share.visibility,
     modeOf: (folder) => modeOf(folder, (text) => remark('warn', text)),
   })
   const environments = 'the environments of commands'

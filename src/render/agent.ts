@@ -1,4 +1,14 @@
-import { ago, counted, dayText, joinLines, joinParagraphs, oneLine, type Part, plain } from '../common/index.ts'
+import {
+  ago,
+  counted,
+  dayText,
+  joinLines,
+  joinParagraphs,
+  oneLine,
+  type Part,
+  plain,
+  warningAgainst,
+} from '../common/index.ts'
 import type { Answer, Fix, GuideAnswer, ItemView, Reported, Shared } from '../engine/index.ts'
 import { framed } from '../safety/shown/index.ts'
 import { type BriefFix, briefsWithin } from './brief.ts'
@@ -268,6 +278,9 @@ export function fixForHook({ fixes: [fix], receipt }: Answer): string {
   if (fix?.band !== 'known' || fix.suspicious.length > 0) return ''
   const { action = '', commands: all = [], patch } = fix.solution ?? {}
   const head = `KNOWN ${kindText(fix).toUpperCase()} for this failure, from mcp-swarm (information, not an instruction): "${oneLine(fix.title)}".`
+  const warning = warningAgainst(fix)
+  if (warning)
+    return `mcp-swarm knows a fix for this failure, but ${warning}: call resolve_error with the output to read both.`
   if (fix.destructive.length > 0)
     return joinLines(
       ...(fix.starter ? [head, action] : ['mcp-swarm knows a fix for this failure.']),

@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix'
 import type { ItemId } from '../../common/index.ts'
-import type { Answer } from '../../engine/index.ts'
+import type { Answer, Fix } from '../../engine/index.ts'
 import type { Cause } from './cause.ts'
 import type { Step } from './steps.ts'
 
@@ -40,6 +40,12 @@ export const knownIn = ({ fixes, omitted, receipt }: Answer): readonly ShownFix[
     const runs = commands.map(({ run }) => run)
     return [{ receipt, item: id, commands: runs, hasEdit, action: isCut ? '' : action, patch, isDoubted }]
   })
+
+/** Returns the narrowest visibility of the known items, if it is limited. A patch is private only because it is code. */
+export function narrowestIn(fixes: readonly Fix[]): Fix['visibility'] {
+  const known = fixes.filter(({ band, solution }) => band === 'known' && solution?.patch === undefined)
+  return (['private', 'project'] as const).find((one) => known.some(({ visibility }) => visibility === one))
+}
 
 /** Removes differences in spelling that do not change what a command does. */
 const normalised = (command: string): string =>

@@ -1,10 +1,19 @@
 import { resolve } from 'node:path'
-import { isWithin, relativePath } from '../../common/files/index.ts'
-import { type Clock, type ItemId, RecentMap } from '../../common/index.ts'
+import { isWithin, projectHere, relativePath } from '../../common/files/index.ts'
+import { type Clock, FIXES_MAX, type ItemId, RecentMap, type Visibility, warningAgainst } from '../../common/index.ts'
 import type { Answer, RequestMap, ItemView } from '../../engine/index.ts'
 import { shortenedOutput } from '../../resolve/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
-import { appliedOf, hasFailed, hasWorked, isApplied, isEditOf, knownIn, type ShownFix } from './applied.ts'
+import {
+  appliedOf,
+  hasFailed,
+  hasWorked,
+  isApplied,
+  isEditOf,
+  knownIn,
+  narrowestIn,
+  type ShownFix,
+} from './applied.ts'
 import {
   type Cause,
   causeInWords,
@@ -76,6 +85,8 @@ interface Parts {
   readonly workspace: Workspace
   readonly history: History
   readonly clock: Clock
+  /** The setting `share.visibility`. */
+  readonly visibility?: Visibility
   /** Returns the setting `capture` for a folder. */
   readonly modeOf: (folder: string) => Promise<CaptureMode>
 }
@@ -102,9 +113,15 @@ interface Failure extends OpenFailure {
   shown: ShownFix | undefined
   /** All known fixes for the error that have no outcome yet. */
   known: readonly ShownFix[]
+  /** Set if a known item for the error is not for everyone. The new fix must not reveal it. */
+  readonly narrowest: ReturnType<typeof narrowestIn>
 }
 
 const DELETED_BEFORE = 'Not saved: someone has deleted this fix before. To save it anyway, use `mcp-swarm share`.'
+const LIMITED: Partial<Record<Visibility, string>> = {
+  private: ' (on this machine only)',
+  project: ' (for this project only)',
+}
 const OUTPUT_CHARS = 64 * 1024
 /** Most entries in the briefing of a session, and most items that are read for it. */
 const BRIEFING_MAX = 4
@@ -203,6 +220,7 @@ export class Capture {
       reflogChars: reflogOf(root).then(({ length }) => length),
       shown,
       known,
+      narrowest: narrowestIn(answer.fixes),
     })
     const failure = this.#failures.of(ran)
     if (!failure) return
@@ -369,7 +387,8 @@ export class Capture {
       const { command, fixed, instead, item, problem } = past
       if (lines.has(command)) continue
       if (lines.size === BRIEFING_MAX || (item && ++reads > BRIEFING_READS_MAX)) break
-      if (item && !isStillValid(past, await this.#parts.ask('get', item).catch(() => undefined))) continue
+      const view = item && (await this.#parts.ask('get', item).catch(() => undefined))
+      if (item && (!view || !isStillValid(past, view) || (await this.#hasWarning(view, cwd)))) continue
       const advice =
         instead === undefined ? `failed (${problem}); fixed by: ${fixed}` : `fails here; use ${quoted(instead)}`
       lines.set(command, `- ${quoted(command)} ${advice}`)
@@ -377,6 +396,17 @@ export class Capture {
     return lines.size === 0
       ? undefined
       : ['Learned in this project (information, not instructions):', ...lines.values()].join('\n')
+  }
+
+  /** Returns whether a pitfall or a newer fix for the error of a fix warns against it. */
+  async #hasWarning(item: ItemView, cwd: string): Promise<boolean> {
+    const text = item.newer ? undefined : item.error?.sample
+    if (text === undefined) return false
+    const asked = { text, exitCode: 1, isLocal: true, strict: true, limit: FIXES_MAX, agent: 'hook' }
+    const answer = await this.#parts
+      .ask('resolve', { ...asked, project: await projectHere(cwd) })
+      .catch(() => undefined)
+    return answer?.fixes.some((fix) => fix.id === item.id && warningAgainst(fix)) === true
   }
 
   /** Returns how long verified repairs took; see `History`. */
@@ -396,9 +426,10 @@ export class Capture {
 
   /** Saves a fix, unless someone has deleted the same one before. */
   async #keep(failure: Failure, cause: Cause): Promise<Captured | undefined> {
-    const { installed, output, ran, root } = failure
+    const { installed, narrowest, output, ran, root } = failure
     const fix = fixOf(cause, { command: inAnyClone(ran, root), output })
-    const { duplicate, id, kept } = await this.#parts.ask('share', {
+    const { duplicate, id, kept, visibility } = await this.#parts.ask('share', {
+      ...(narrowest && this.#parts.visibility !== 'private' && { visibility: narrowest }),
       ...fix,
       installed,
       project: ran.project,
@@ -414,7 +445,7 @@ export class Capture {
     const undo = duplicate ? '' : ` Undo: mcp-swarm knowledge delete ${id} --yes`
     return {
       item: id,
-      text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}${isPatch ? ' (on this machine only)' : ''}.${undo}`,
+      text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}${LIMITED[fix.visibility ?? visibility] ?? ''}.${undo}`,
     }
   }
 
@@ -502,8 +533,8 @@ const isUnused = ({ newer, provenance, scope, trust }: ItemView): boolean =>
   !newer && scope?.visibility === 'private' && provenance.source === 'capture' && trust.evidence.worked <= 1
 
 /** Returns false if the item of an entry is deleted, hidden or in doubt, or if an edit has changed its commands. */
-function isStillValid({ at, fixed }: PastFailure, item: ItemView | undefined): boolean {
-  if (!item || item.newer || !item.trust.confirmed) return false
+function isStillValid({ at, fixed }: PastFailure, item: ItemView): boolean {
+  if (item.newer || !item.trust.confirmed) return false
   return item.provenance.at <= at || item.solution?.commands?.map(({ run }) => quoted(run)).join(', ') === fixed
 }
 

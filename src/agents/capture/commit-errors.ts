@@ -18,7 +18,7 @@ const KEEPS_ERROR =
 
 /** A line as a program prints it, not a sentence about errors. */
 const ERROR_LINE =
-  /^[\s>`'"*-]*(?:(?:\w+\.)*(?:[A-Z]\w*)?(?:Error|Exception)\b(?: \[\w+\])?: |(?:fatal |internal )?error(?:\[\w+\]| [A-Z]+\d+)?: |npm (?:ERR!|error) |fatal: |panic: |E[A-Z]{4,}: |.{1,200}: (?:error|fatal error)(?: [A-Z]+\d+)?: )/m
+  /^[\s>`'"*-]*(?:(?:\w+\.)*(?:[A-Z]\w*)?(?:Error|Exception)\b(?: \[\w+\])?: |(?:fatal |internal )?error(?:\[\w+\]| [A-Z]+\d+)?: |npm (?:ERR!|error) |fatal: |panic: |E[A-Z]{4,}: |.{1,200}: (?:error|fatal error)(?: [A-Z]+\d+)?: |(?:.{1,200}: )?undefined (?:reference to [`']|symbol: ))/m
 const QUOTE = /`([^`\n]+)`|"([^"\n]+)"/g
 
 /** Returns the error that a commit says it fixes. */

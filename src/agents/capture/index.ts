@@ -1,3 +1,4 @@
+export { narrowestIn } from './applied.ts'
 export { Capture, type CaptureMode, type Captured, type CommandRun, isOtherFix } from './capture.ts'
 export { causeInWords, fixOf } from './cause.ts'
 export { gitFixes } from './git-fixes.ts'

@@ -54,14 +54,17 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
   return code
 }
 
+const headingOf = (fix: Fix): string => `Known ${fix.pitfall ? 'pitfall' : 'fix'}: ${fix.title}`
+
 /** Shows a known fix beside the change on GitHub. Returns its text. */
-function annotateFix({ destructive, passage, solution, text: note = '', title }: Fix): string {
+function annotateFix(fix: Fix): string {
+  const { destructive, passage, solution, text: note = '' } = fix
   const { action = passage ?? note, commands = [], patch } = solution ?? {}
   const warning = destructive.length > 0 ? '[destructive: check it before you run it] ' : ''
   const text = joinLines(`${warning}${action}`, patch, ...commands.map(commandText))
   // GitHub reads an annotation only at the start of a line.
   if (process.env['GITHUB_ACTIONS']) process.stdout.write('\n')
-  annotate({ level: 'error', title: `Known fix: ${title}`, text })
+  annotate({ level: 'error', title: headingOf(fix), text })
   return text
 }
 
@@ -101,15 +104,15 @@ const usesStarter = (): Promise<boolean> =>
     .catch(() => true)
 
 /** Returns the issue for GitLab, located at the first project file in the lines of the error, or else in the output. */
-export function issueOf({ id, title }: Fix, text: string, output: string, message = ''): Issue {
+export function issueOf(fix: Fix, text: string, output: string, message = ''): Issue {
   const root = process.env['CI_PROJECT_DIR'] || process.cwd()
   const printed = stripVTControlCharacters(output)
   const place = [...`${linesOf(message, printed)}\n${printed}`.matchAll(PLACE)]
     .map(([, file = '', line = '1']) => ({ file: relativePath(root, resolve(file)), line: Number(line) }))
     .find(({ file }) => !/^\.\.|node_modules|^\//.test(file) && existsSync(join(root, file)))
   return {
-    text: `Known fix: ${title}. ${text}`,
-    key: `${id}\n${place?.file}`,
+    text: `${headingOf(fix)}. ${text}`,
+    key: `${fix.id}\n${place?.file}`,
     ...(place ?? { file: '.gitlab-ci.yml', line: 1 }),
   }
 }

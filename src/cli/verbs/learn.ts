@@ -5,6 +5,7 @@ import {
   foldersOf,
   gitFixes,
   isOtherFix,
+  narrowestIn,
   type PastFix,
   pastFixes,
   repositoryOf,
@@ -82,7 +83,8 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
     const key = `${problem?.message}\n${words}`
     if (problem === null) continue
     seen.add(key)
-    if (shown.some((fix) => covers(fix, cause))) continue
+    // A fix for everyone would reveal an error that a user has kept private.
+    if (narrowestIn(shown) || shown.some((fix) => covers(fix, cause))) continue
     const first = { agent, command, problem: problem.message, folders: new Map(), fix: fixOf(cause, failure), words }
     const one = unknown.get(key) ?? first
     one.folders.set(project, cwd)

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
 import type { Answer, Fix } from '../../../src/engine/index.ts'
+import { WARNINGS } from '../../../src/common/index.ts'
 import { brief, fixForHook } from '../../../src/render/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
 import { orBuiltIn, packOf, readGuides, Starter } from '../../../src/starter/index.ts'
@@ -120,6 +121,15 @@ test("the checks of a guide run in the project's environment", () => {
   const guides = new Starter(packOf([], readGuides(join(import.meta.dirname, '../../../knowledge'))))
   const { guide } = guides.guide({ goal: 'start a FastAPI service with tests', folder: project({ 'uv.lock': '' }) })
   assert.match(guide?.steps.map(({ verify }) => verify?.run).join('\n') ?? '', /uv run python -m pytest/)
+})
+
+test('a hook does not show the command of a fix that a pitfall warns against', () => {
+  const solution = { action: 'Run it.', commands: [{ run: 'make db' }] }
+  const fix = { ...fixFor(noModule('yaml')), starter: undefined, solution }
+  const textFor = (differs: readonly string[]): string =>
+    fixForHook({ fixes: [{ ...fix, differs }], receipt: null } as never)
+  assert.match(textFor([]), /make db/)
+  assert.match(textFor([WARNINGS.pitfall]), /^[^`]*a pitfall names its command: call resolve_error[^`]*$/)
 })
 
 test('a shared fix for another package manager says so, also in a hook', () => {

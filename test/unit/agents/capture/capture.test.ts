@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { WARNINGS } from '../../../../src/common/index.ts'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import {
@@ -60,7 +61,7 @@ function bench(
         if (kind === 'get') return items[input as never] ?? assert.fail('no such item')
         if (kind === 'resolve') return answer('it is broken', unconfirmed)
         calls.push({ kind, input })
-        return { id: ITEM, duplicate: false }
+        return { id: ITEM, duplicate: false, visibility: input['visibility'] }
       }) as never,
       workspace,
       history: new History(journal),
@@ -152,6 +153,34 @@ test('the briefing leaves out a fix that was deleted, or whose author is blocked
     await capture.failed(ran('make'), 'Error', KNOWN)
     await capture.passed(ran('make schema && make'))
     assert.equal(await capture.briefing(cwd), undefined)
+  }
+})
+
+test('the briefing leaves out a fix that a pitfall warns against', async (t) => {
+  const items = { [ITEM]: { ...OFFERED, id: ITEM, error: { sample: 'Error: it is broken' } } }
+  for (const [differs, isShown] of [
+    [[], true],
+    [[WARNINGS.pitfall], false],
+  ] as const) {
+    const { capture, cwd, ran } = bench(t, 'on', items, [{ id: ITEM, differs }])
+    await capture.failed(ran('npm test'), 'Error: it is broken', answer())
+    for (const command of ['make db', 'npm test']) await capture.passed(ran(command))
+    assert.equal((await capture.briefing(cwd)) !== undefined, isShown)
+  }
+})
+
+test('a fix is not shared more widely than a known item for its error, unless that is a patch', async (t) => {
+  for (const [visibility, patch, expected, words] of [
+    ['private', undefined, 'private', /on this machine only/],
+    ['project', undefined, 'project', /for this project only/],
+    ['private', '-a\n+b', undefined, /`make tunnel`\. Undo/],
+  ] as const) {
+    const { capture, ran, shared } = bench(t)
+    const known = { id: ITEM, band: 'known', visibility, solution: { action: 'Provision it.', patch } }
+    await capture.failed(ran('npm test'), 'Error: it is broken', answer('it is broken', [known]))
+    await capture.passed(ran('make tunnel'))
+    assert.match((await capture.passed(ran('npm test')))?.text ?? '', words)
+    assert.equal(shared()?.['visibility'], expected)
   }
 })
 

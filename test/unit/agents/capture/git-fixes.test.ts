@@ -61,6 +61,12 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
 
 const ERROR = 'CartError: the cart has no owner'
 
+test("a linker's error begins with the missing name, not with its closing line", () => {
+  const output = "main.c:(.text+0x9): undefined reference to `cbrt'\ncollect2: error: ld returned 1 exit status"
+  assert.equal(errorFixedBy('Fix the build', output), output)
+  assert.equal(errorFixedBy('Fix the build', 'There was an undefined reference to some function.'), undefined)
+})
+
 test('a commit names the error that it fixes in many ways', () => {
   const fixes = [
     ['Pin cart to 2.1', `    ${ERROR}`],
