@@ -410,9 +410,9 @@ function isClearError(error: string, { code, text }: Block, before: string): boo
 }
 
 function errorInHeading(heading: string, isProblem: boolean): string | undefined {
-  const message = quotedIn(heading) ?? HEADING_MESSAGE.exec(heading)?.[1]
-  if (message !== undefined) return message
   const [, label, code = ''] = CODE_HEADING.exec(heading) ?? []
+  const message = quotedIn(heading) ?? HEADING_MESSAGE.exec(code || heading)?.[1]
+  if (message !== undefined) return message
   // With the label, a message needs no word such as "failed".
   const isPrinted = (isMessage(code) && !SIGNATURE.test(code)) || (isProblem && PRINTED.test(code))
   if (DETAILED.test(code) && (label || isPrinted)) return code

@@ -77,7 +77,11 @@ export function judgedView(head: StoredRevision, trust: TrustService): ItemView 
   const view = viewOf(head) ?? newerView(head.revision)
   if (!view) return undefined
   const notes = trust.notes(view.id)
-  const judged = { ...trustOf(trust.verdict(view.id)), ...(notes.length > 0 ? { notes } : {}) }
+  const judged = {
+    ...trustOf(trust.verdict(view.id)),
+    ...(notes.length > 0 ? { notes } : {}),
+    ...(trust.hasFolds(view.id) && { folded: true as const }),
+  }
   return { ...view, version: revisionId(head.revision), trust: judged }
 }
 

@@ -2,7 +2,9 @@ import {
   facet,
   isItemId,
   isObject,
+  itemId,
   type ItemId,
+  shortHash,
   type Steps,
   SwarmError,
   type Visibility,
@@ -112,6 +114,11 @@ function* write(node: RequestContext, read: Contribution): Steps<WriteResult<Sha
   if (head.deleted) return yield* writeAfterDeletion(node, given, head)
   if (isExcluded) return yield* writeNew(node, given)
   if (!present) return duplicateOf(present, given)
+  // The item with this id was moved to another project, where it must stay as it is.
+  if (!imported && isOfOtherProject(present, item)) {
+    const id = itemId(`k_${shortHash(`after ${given.draft.item}`, 16)}`)
+    return yield* write(node, { ...withId(given, id), id })
+  }
   // The item with this id was edited, and is about another error. This fix needs a new id.
   if (!imported && !isAboutSameError(present, item)) {
     const id = newItemId(item, given.draft.item)
@@ -127,6 +134,9 @@ function* write(node: RequestContext, read: Contribution): Steps<WriteResult<Sha
  */
 const isInferred = (item: Item): boolean =>
   item.provenance.source === 'import' || (item.provenance.source === 'capture' && visibilityOf(item) !== 'private')
+
+const isOfOtherProject = (a: Item, b: Item): boolean =>
+  visibilityOf(a) === 'project' && visibilityOf(b) === 'project' && !hasSameScope(a, b)
 
 function isAboutSameError(a: Item, b: Item): boolean {
   if (a.kind !== 'fix' || !a.error?.sample || !b.error?.sample || a.error.sample === b.error.sample) return true
@@ -162,7 +172,8 @@ function* writeOtherText(
     return yield* write(node, withId(given, id))
   }
   const replaces = imported?.restore || isOwn(node, head)
-  const next = after(present, item, replaces ? replacing(head, given) : draft)
+  const text = imported?.section ? withAddedByHand(item, present) : item
+  const next = after(present, text, replaces ? replacing(head, given) : draft)
   if (!replaces && !imported?.section) {
     const note = `another author has a text under this name, and yours is shown instead; to compare them: mcp-swarm knowledge merge ${draft.item}`
     return yield* record(node, next, item, { ...report, note })
@@ -170,6 +181,13 @@ function* writeOtherText(
   const dropped = imported ? '' : droppedParts(present, item).join(', ')
   const note = `only the earlier version has ${dropped}: mcp-swarm knowledge history ${draft.item}`
   return yield* record(node, next, item, { ...report, updated: true, ...(dropped && { note }) })
+}
+
+/** Returns the new text of a page's section with the fields that no page has, and that a user has added to its item. */
+function withAddedByHand(section: Item, { solution: old }: Item): Item {
+  if (!section.solution || !old) return section
+  const { avoid = old.avoid, cause = old.cause, verify = old.verify } = section.solution
+  return { ...section, solution: { ...section.solution, avoid, cause, verify } }
 }
 
 /**

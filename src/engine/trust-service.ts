@@ -351,6 +351,11 @@ export class TrustService {
     return errorsTried(this.authors, item, this.now, this.solutionOf(item))
   }
 
+  /** Returns true if another item was folded into this one. */
+  hasFolds(item: ItemId): boolean {
+    return this.authors.reportsOn(item, this.now).some(({ folded }) => folded)
+  }
+
   /** Marks the possible matches that did not help against the question with this checksum. */
   withFailures(matches: readonly Finding[], question: string): readonly Finding[] {
     return matches.map((match) => {

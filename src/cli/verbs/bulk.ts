@@ -128,7 +128,7 @@ async function importPages(
   return code
 }
 
-/** Deletes the items of removed sections and pages, unless they have worked or came another way. Returns their ids. */
+/** Deletes the items of removed sections and pages, unless they are in use or came another way. Returns their ids. */
 async function prune(
   folder: string,
   source: string | null,
@@ -147,7 +147,9 @@ async function prune(
         one.state !== 'past' &&
         (one.by.standing !== 'local' || one.source !== 'import' || one.change === 'published'),
     )
-    const why = other ? `it was ${aboutText(other)}` : item.trust.evidence.worked > 0 && 'it has worked'
+    const { evidence, folded } = item.trust
+    const use = evidence.worked > 0 ? 'it has worked' : folded && 'another item was folded into it'
+    const why = other ? `it was ${aboutText(other)}` : use
     if (why)
       say(`  ${title} has left the pages, but stays because ${why}; to delete it: mcp-swarm knowledge delete ${id}`)
     else unused.set(id, { title, version: item.version })

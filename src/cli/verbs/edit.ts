@@ -3,7 +3,7 @@ import type { Common, Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { givenError, readInput } from '../input.ts'
 import { change, firstGiven, getItem, objectIn, patchBetween, readObject, showChanged, versionIn } from '../items.ts'
-import { cannotCombine, plain, show, wrongUsage } from '../print.ts'
+import { cannotCombine, plain, say, show, wrongUsage } from '../print.ts'
 import { answerTo, editText, isAtTerminal, requireTerminal } from '../text-editor.ts'
 
 const EXAMPLE = 'Use the format of `mcp-swarm knowledge get`, or the fields to change: {"title": "…"}.'
@@ -14,7 +14,7 @@ export async function knowledgeEdit(id: string, flags: Flags<'knowledge edit'>):
   if (from !== undefined && given !== undefined) throw cannotCombine('--from', given)
   const send = async (body: Fields, expected = flags.expected): Promise<number> =>
     showChanged('updated', await change(flags, 'PATCH /v1/items/:id', id, { body, expected }), flags)
-  if (given !== undefined) return send(await patchOf(flags))
+  if (given !== undefined) return send(await patchOf(id, flags))
   if (from !== undefined) {
     const json = await readObject(from, EXAMPLE)
     // A complete item replaces the current one; anything else is a set of changes.
@@ -46,10 +46,11 @@ export async function knowledgeEdit(id: string, flags: Flags<'knowledge edit'>):
 }
 
 /** Returns the patch that the flags describe. An empty value removes the field. */
-async function patchOf(flags: Flags<'knowledge edit'>): Promise<Fields> {
+async function patchOf(id: string, flags: Flags<'knowledge edit'>): Promise<Fields> {
   const { action, avoid, cause, doneWhen, errorFile, goal, question, response, run, step, tag, text, title, verify } =
     flags
   const error = errorFile === undefined ? await givenError(flags) : (await readInput(errorFile)).text
+  const steps = step && (await withStepDetails(id, step, flags))
   return (
     withoutUndefined({
       title: cleared(title),
@@ -66,11 +67,22 @@ async function patchOf(flags: Flags<'knowledge edit'>): Promise<Fields> {
       guide: withoutUndefined({
         goal: cleared(goal),
         done_when: list(doneWhen, (one) => one),
-        steps: list(step, (one) => ({ do: one })),
+        steps,
       }),
       qa: withoutUndefined({ question: cleared(question), response: cleared(response) }),
     }) ?? {}
   )
+}
+
+/** Returns new steps of a guide. One whose text is unchanged keeps its check, files and pitfalls. */
+async function withStepDetails(id: string, texts: readonly string[], flags: Common) {
+  const item = await getItem(id, flags)
+  const old = (!item.newer && item.kind === 'guide' && item.guide?.steps) || []
+  for (const [at, { do: text, id: _id, ...details }] of old.entries())
+    if (!texts.includes(text) && Object.keys(details).length > 0)
+      say(`step ${at + 1} loses its ${Object.keys(details).join(', ')}; to keep them, edit without flags`)
+  const byText = Map.groupBy(old, (one) => one.do)
+  return list(texts, (text) => byText.get(text)?.shift() ?? { do: text })
 }
 
 const cleared = (text: string | undefined): string | null | undefined => (text === '' ? null : text)

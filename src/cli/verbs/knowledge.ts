@@ -281,6 +281,12 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
       `${id} has no error output that could be added to another item`,
       'Copy its text with mcp-swarm knowledge edit, then delete it.',
     )
+  if ((item.kind === 'pitfall') !== (into.kind === 'pitfall'))
+    throw new SwarmError(
+      'SWARM_BAD_INPUT',
+      'only one of the items is a pitfall: its warning, or the advice of the other, would be lost',
+      'Keep both, or delete the wrong one.',
+    )
   if (visibilityOf(item) !== 'swarm')
     throw new SwarmError(
       'SWARM_BAD_INPUT',
@@ -315,6 +321,7 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
       note !== null && `  ${plain(note)}`,
       item.trust.evidence.tried > 0 && `  its outcomes do not count for ${stays}: ${item.trust.evidence.text}`,
       `  bring it back: mcp-swarm knowledge restore ${id} ${follows[0]}`,
+      `  and take its error from the other: mcp-swarm outcome ${stays} inapplicable --error-file FILE`,
     ],
   )
 }

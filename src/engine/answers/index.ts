@@ -76,6 +76,7 @@ export const ItemTrust = z.object({
   belief: z.number(),
   confirmed: z.boolean(),
   failed: z.literal(true).optional().describe('It is reported to fail: in an answer, its `doubt` is `failed`.'),
+  folded: z.literal(true).optional().describe('Another item was folded into it.'),
   evidence: Evidence,
   notes: list({ by: z.string().nullable(), result: z.string(), note: z.string(), at: millis })
     .optional()

@@ -12,3 +12,35 @@ test('a fix for an error that says too little is kept with a warning', () => {
   for (const error of ['TypeError: fetchUser is not a function', 'uploading the ledger\npermission denied'])
     assert.equal(share(error).note, undefined, error)
 })
+
+test('sharing in a project does not change an item that was moved to another', () => {
+  const world = simulate({ seed: 1, nodes: 1 }).run(200)
+  const [shop, blog] = ['https://example.com/shop.git', 'https://example.com/blog.git']
+  const share = (step: string) =>
+    world.run(20).wait('a', 'share', {
+      source: 'cli',
+      kind: 'guide',
+      title: 'Cut a hotfix',
+      guide: { steps: [{ do: step }] },
+      visibility: 'project',
+      project: shop,
+    })
+  const stepIn = (project: string) =>
+    world.run(20).wait('a', 'guide', { goal: 'cut a hotfix', project }).guide?.steps[0]?.do
+  const { id } = share('hugo deploy')
+  world.wait('a', 'widen', { id, visibility: 'project', project: blog })
+  const second = share('make deploy')
+  assert.notEqual(second.id, id)
+  assert.equal(share('make release').id, second.id)
+  assert.deepEqual([stepIn(shop), stepIn(blog)], ['make release', 'hugo deploy'])
+})
+
+test("a guide that displaces another author's text says so", () => {
+  const world = simulate({ seed: 1, nodes: 2 }).run(200)
+  const share = (node: string, step: string) =>
+    world
+      .run(50)
+      .wait(node, 'share', { source: 'cli', kind: 'guide', title: 'Deploy', guide: { steps: [{ do: step }] } })
+  assert.equal(share('a', 'rsync').note, undefined)
+  assert.match(share('b', 'helm upgrade').note ?? '', /another author has a text.*knowledge merge k_/)
+})
