@@ -5,7 +5,7 @@ export const auditActions = {
   'member-approved': 'a user approved a machine',
   'member-admitted': 'a machine joined the swarm',
   'member-refused': 'a machine that asked to join was rejected',
-  'member-trusted': 'a member was made a guest, or a guest a full member',
+  'member-trusted': 'a member was made a guest, a guest a full member, or the items of a revoked node were kept',
   'member-revoked': 'a member was revoked',
   'member-removed': 'a member was removed',
   'member-drained': 'a member was taken out of service, or returned',

@@ -147,12 +147,12 @@ export function* revoke(node: RequestContext, { actor, keepItems, node: called, 
       present &&
       present.origin !== before.origin &&
       !present.deleted &&
-      trust.authors.isIgnored(before, trust.now)
+      trust.authors.isExcluded(trust.authors.of(before), trust.now)
       ? [{ id: item, deleted: before.deleted }]
       : []
   })
   /** `admitted`: names of the nodes that the revoked node had admitted and that remain members. */
-  return { node: id, name, admitted: spared, undone, kept: trust.authors.kept(id, trust.now) !== undefined }
+  return { node: id, name, admitted: spared, undone, kept: !trust.authors.isExcluded(id, trust.now) }
 }
 
 interface Rekey extends ByActor {

@@ -261,7 +261,7 @@ function* write(
   const { authors, now } = node.trust
   // The verdict on a deleted item says nothing about its author.
   const last = present.deleted && history.revisions.find((one) => !one.deleted)
-  const wasOfGuest = (last ? authors.standing(authors.of(last), now) : node.trust.verdict(id).standing) === 'new'
+  const wasOfGuest = (last ? authors.standingOf(last, now) : node.trust.verdict(id).standing) === 'new'
   const { revision, row } = yield* node.record(draft)
   const written = revisionId(revision)
   const proposal = proposalNote(node, id, revision)

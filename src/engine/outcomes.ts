@@ -20,7 +20,7 @@ import {
 import type { ItemTrust, Reported } from './answers/index.ts'
 import { trustOf } from './trust-service.ts'
 import type { GuestDecision } from '../cluster/admission/index.ts'
-import { claimId, inReview } from '../knowledge/trust/index.ts'
+import { claimId, inReview, type Written } from '../knowledge/trust/index.ts'
 import { type ConfirmedSample, sampleOf, understand } from '../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
 import { type ItemView, judgedView, readItem } from './item-view.ts'
@@ -183,15 +183,15 @@ export function* decideGuest(node: RequestContext, { about, guest, since, token 
 
 /** Records that what a revoked node has written so far still counts. */
 export function* keepWork(node: RequestContext, about: NodeId): Steps<void> {
-  const written = Object.fromEntries(node.trust.ledger.written(about).map(({ origin, seq }) => [origin, seq]))
+  const written = node.trust.ledger.written(about)
   yield* writeRecord(node, { v: 1, kind: 'decision', decide: 'keep', about, written })
 }
 
-/** Records that the members of a lost swarm count as members here, although their certificates do not. */
-export function* adopt(node: RequestContext, members: readonly string[]): Steps<readonly RecordId[]> {
-  const ids: RecordId[] = []
-  for (const about of members) ids.push(yield* writeRecord(node, { v: 1, kind: 'decision', decide: 'adopt', about }))
-  return ids
+/** Records how far the authors of a lost swarm counted there, because their certificates are not valid here. */
+export function* adopt(node: RequestContext, authors: Readonly<Record<string, Written | null>>): Steps<object> {
+  for (const [about, written] of Object.entries(authors))
+    yield* writeRecord(node, { v: 1, kind: 'decision', decide: 'adopt', about, written: written ?? undefined })
+  return {}
 }
 
 /** Publishes this node's certificate after its first contribution, so that every node can judge its items. */

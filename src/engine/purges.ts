@@ -77,8 +77,9 @@ export function* blockAuthor(
 ): Steps<Author & { readonly blocked: boolean }> {
   const { authors, ledger, now } = node.trust
   const isCalled = (one: string): boolean => one === nameOrId || authorView(node, one).name === nameOrId
-  const [blocked, another] = on ? [] : [...authors.blocked(now)].filter(isCalled)
-  const author = blocked !== undefined && another === undefined ? blocked : findAuthor(node, nameOrId)
+  // Of several authors with one name, unblocking means the blocked one.
+  const blocked = on ? [] : [...authors.blocked(now)].filter(isCalled)
+  const author = (blocked.length === 1 && blocked[0]) || findAuthor(node, nameOrId)
   const isOwn =
     author === node.self ||
     author === authors.owner(now) ||

@@ -87,7 +87,7 @@ const handlers = {
   rekey,
 
   'ask-module': ({ askModule }: RequestContext, question: ModuleQuestion): Steps<object> => askModule(question),
-  'trusted-authors': ({ trust }: RequestContext) => ({ members: trust.members() }),
+  'trusted-work': ({ trust }: RequestContext) => trust.trustedWork(),
   adopt,
   restore: (node: RequestContext, input: RestoreInput): Steps<Restored> => node.restore(input),
 

@@ -45,6 +45,7 @@ import {
   type ItemState,
   peopleHelped,
   type Verdict,
+  type Written,
 } from '../knowledge/trust/index.ts'
 import type { Evidence, Fix, ItemTrust } from './answers/index.ts'
 import { type AnswerRecord, Receipts } from './receipts.ts'
@@ -187,8 +188,8 @@ export class TrustService {
   #hidden = { of: '', count: 0 }
   #answers = 0
   #records = 0
-  /** How each author counted at the last call of `shifted`. */
-  readonly #counted = new Map<NodeId, string>()
+  /** The `#standingKey` of each author at the last call of `shifted`. */
+  readonly #standings = new Map<NodeId, string>()
   #shiftedIn: object | undefined
 
   constructor({ clock, self, state, trust }: TrustServiceParts) {
@@ -201,9 +202,9 @@ export class TrustService {
     this.#clock = clock
     this.#self = self
     this.#card = trust.card
-    // The index may be from before an exclusion, for example if this node has a new identity.
-    for (const node of this.#changedAuthors()) if (this.authors.isExcluded(node, this.now)) this.#counted.delete(node)
-    this.#shiftedIn = undefined
+    // The items of excluded authors are indexed again after each start: the exclusion may have arrived just before it.
+    for (const node of this.ledger.authors)
+      if (!this.authors.isExcluded(node, this.now)) this.#standings.set(node, this.#standingKey(node))
   }
 
   get now(): number {
@@ -239,7 +240,10 @@ export class TrustService {
     const isDeleted = (claim?: { readonly deleted: boolean }): number => Number(claim?.deleted ?? false)
     const gain = (item: ItemId): number =>
       isDeleted(newestOf(this.ledger.claims(item))) - isDeleted(this.present(item))
-    const contested = this.ledger.contestedBy((claim) => this.#isDistrusted(this.authors.of(claim)))
+    const { authors, ledger, now } = this
+    const contested = ledger.contestedBy(
+      (one) => authors.isExcluded(authors.of(one), now) || authors.isByGuest(ledger.lastOf(one.origin), now),
+    )
     return contested.reduce((sum, item) => sum + gain(item), 0)
   }
 
@@ -299,23 +303,28 @@ export class TrustService {
     return this.ledger.claims(item).length > 1
   }
 
-  /** Returns the authors of which all revisions count as those of a full member. */
-  members(): readonly NodeId[] {
+  /** Returns the work of each author that counts as a member's; null for a revoked author. Guests are left out. */
+  trustedWork(): Readonly<Record<string, Written | null>> {
     const { authors, ledger, now } = this
-    const isWhole = (node: NodeId): boolean =>
-      !authors.kept(node, now) || ledger.written(node).every((last) => !authors.isAfterKept(last, now))
-    return [...ledger.authors].filter((node) => !this.#isDistrusted(node) && isWhole(node))
+    const workOf = (node: NodeId): Written | null =>
+      authors.isQuarantined(node, now) ? null : (authors.kept(node, now) ?? ledger.written(node))
+    const known = [...ledger.authors].filter(
+      (node) => authors.isQuarantined(node, now) || !authors.isGuest(node, now),
+    )
+    return Object.fromEntries(known.map((node) => [node, workOf(node)]))
   }
 
   /** Items whose newest version is a guest's proposal, by id. */
   proposals(): readonly ItemId[] {
-    const isByGuest = (claim: Pick<Claim, 'origin'>): boolean =>
-      this.authors.isGuest(this.authors.of(claim), this.now)
+    const { authors, ledger, now } = this
     const isProposal = (item: ItemId): boolean => {
       const present = this.present(item)
-      return this.ledger.claims(item).some((claim) => isNewer(claim, present ?? claim) && isByGuest(claim))
+      return ledger.claims(item).some((claim) => isNewer(claim, present ?? claim) && authors.isByGuest(claim, now))
     }
-    return this.ledger.contestedBy(isByGuest).filter(isProposal).sort()
+    return ledger
+      .contestedBy(({ origin }) => authors.isByGuest(ledger.lastOf(origin), now))
+      .filter(isProposal)
+      .sort()
   }
 
   /** Judges the items of matches, each once. */
@@ -397,16 +406,18 @@ export class TrustService {
     if (generation === this.#shiftedIn) return changed
     this.#shiftedIn = generation
     for (const node of this.ledger.authors) {
-      const counted = [authors.isExcluded(node, now), authors.isGuest(node, now), authors.kept(node, now)?.id].join()
-      if (this.#counted.get(node) === counted) continue
-      this.#counted.set(node, counted)
+      const key = this.#standingKey(node)
+      if (this.#standings.get(node) === key) continue
+      this.#standings.set(node, key)
       changed.add(node)
     }
     return changed
   }
 
-  #isDistrusted(node: NodeId): boolean {
-    return this.authors.isExcluded(node, this.now) || this.authors.isGuest(node, this.now)
+  /** Returns a text that changes when the revisions of an author count differently. */
+  #standingKey(node: NodeId): string {
+    const { authors, now } = this
+    return JSON.stringify([authors.isExcluded(node, now), authors.isGuest(node, now), authors.kept(node, now)])
   }
 
   /** Records an answer and returns its receipt. */

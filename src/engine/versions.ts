@@ -123,7 +123,7 @@ export function lastText(deletion: Revision, all: readonly Revision[], trust: Tr
   const { authors, now } = trust
   const byId = new Map(all.map((one) => [revisionId(one), one]))
   let last: Revision | undefined = deletion
-  while (last && (last.deleted || authors.isIgnored(last, now))) last = byId.get(last.follows?.[0] ?? '')
+  while (last && (last.deleted || authors.isExcluded(authors.of(last), now))) last = byId.get(last.follows?.[0] ?? '')
   return last
 }
 
@@ -191,7 +191,7 @@ function* judgedHistory(node: RequestContext, item: ItemId): Steps<History> {
   // The store returns only the newest versions, and all of them may be by authors who do not count here.
   if (standing && revisions.every((one) => isNewer(one, standing)))
     revisions.push(...(yield* node.heads([item])).map(({ revision }) => revision))
-  return historyOf(revisions, standing, (one) => trust.authors.isIgnored(one, trust.now))
+  return historyOf(revisions, standing, (one) => trust.authors.isExcluded(trust.authors.of(one), trust.now))
 }
 
 /** Returns the note for a version that did not take effect, which happens only when a guest changes another node's item. */
@@ -257,7 +257,7 @@ function versionHead(revision: Revision, history: History, trust: TrustService):
   return {
     version: revisionId(revision),
     at: millisOf(revision.hlc),
-    by: { node, name: shownField(authors.nameOf(node, now)), standing: authors.standing(node, now) },
+    by: { node, name: shownField(authors.nameOf(node, now)), standing: authors.standingOf(revision, now) },
     source,
     agent,
     title,

@@ -71,8 +71,13 @@ export function mountSwarm(mount: Mount, { ask, checkLeader, swarmKeys }: Gatewa
   )
   mount(
     'POST /v1/nodes/:node/revoke',
-    ({ body: { keep_items: keepItems, with_admitted: withAdmitted }, params: { node }, request }) =>
-      ask('revoke', { node, withAdmitted, keepItems, actor: request.caller.actor }),
+    ({ audited, body: { keep_items: keepItems, with_admitted: withAdmitted }, params: { node }, request }) => {
+      const revoke = () => ask('revoke', { node, withAdmitted, keepItems, actor: request.caller.actor })
+      // The engine records the revocation itself.
+      return keepItems
+        ? audited({ action: 'member-trusted', subject: node, detail: 'its items are kept' }, revoke)
+        : revoke()
+    },
   )
   mount('GET /v1/recover', () => ask('recover', { look: true }))
   mount('POST /v1/recover', ({ audited }) =>

@@ -117,7 +117,10 @@ const DecisionRecord = z.looseObject({
   since: z.int().nonnegative().optional(),
   /** The version of an item that was reviewed: see `claimId`. */
   claim: line(40).optional(),
-  /** The work that is kept: the last number of each origin. A date would not do, because the author chooses it. */
+  /**
+   * The work that is kept: the last number of each origin. A date would not do, because the author chooses it. `adopt`
+   * has none for a node that the lost swarm had revoked.
+   */
   written: z.record(z.string(), z.int()).optional(),
 })
 

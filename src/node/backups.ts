@@ -36,6 +36,8 @@ interface BackupsParts extends NodeContext {
   readonly swarm: string
   /** True when the node is alone in its swarm and has no knowledge, so that a backup of any swarm can be restored. */
   readonly isFresh: () => boolean
+  /** True when the node has the swarm's key. One that has just joined is alone too, until it meets the others. */
+  readonly isFounder: () => boolean
   /** Records the node's own actions. */
   readonly record: (action: 'backup-made' | 'backup-restored', subject: string, detail: string) => void
 }
@@ -72,8 +74,8 @@ export function createBackups(parts: BackupsParts): Backups {
       throw stateError(paths.backups, thrown)
     }
     const { name, self: id, source, swarm, version } = parts
-    const { members } = await engine.ask('trusted-authors', null)
-    const about = { at: clock.now(), version, node: { id, name }, swarm, members }
+    const authors = await engine.ask('trusted-work', null)
+    const about = { at: clock.now(), version, node: { id, name }, swarm, authors }
     return viewOf(await makeBackup(source, file, about, force))
   }
 
@@ -190,16 +192,16 @@ async function restoreFile(
   parts: BackupsParts,
   { anySwarm, file, withPrivate }: RestoreOptions,
 ): Promise<RestoreView> {
-  const { engine, isFresh, paths, swarm } = parts
+  const { engine, isFounder, isFresh, paths, swarm } = parts
   engine.expectRestored(revisionsIn(file))
   const backup = await readBackup(file)
   try {
     const { manifest } = backup
     if (manifest.swarm !== swarm && !anySwarm && !isFresh()) throw ofAnotherSwarm(file, manifest.swarm, swarm)
-    const { at, members = [], node } = manifest
-    // As guests, the authors would not count for each other's items, and these would have their first text again.
-    const adopted = manifest.swarm !== swarm && members.length > 0 && isFresh()
-    if (adopted) await engine.ask('adopt', members)
+    const { at, authors, node } = manifest
+    // Otherwise all authors are guests here, and their edits of each other's items are ignored.
+    const adopted = manifest.swarm !== swarm && authors !== undefined && isFresh() && isFounder()
+    if (adopted) await engine.ask('adopt', authors)
     const isOwn = withPrivate || isOwnBackup(manifest, paths)
     const sum = { added: 0, known: 0, refused: 0, refused_private: 0 }
     let first = true

@@ -128,6 +128,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     role,
     swarm: tag,
     isFresh: () => engine.status().items === 0 && admission.isAlone,
+    isFounder: () => admission.hasKey,
     record: (action, subject, detail) => void audit.record({ action, actor: `node ${self}`, subject, detail }),
   })
   onStop(backups.start())

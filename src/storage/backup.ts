@@ -18,8 +18,11 @@ export interface Manifest {
   readonly node: { readonly id: string; readonly name: string }
   /** The swarm's fingerprint. */
   readonly swarm: string
-  /** The authors that counted as full members. Releases up to 0.2.0 wrote none. */
-  readonly members?: readonly string[]
+  /**
+   * For each author but guests: the last number of each origin that counted, or null if it was revoked. Releases up to
+   * 0.2.0 wrote none.
+   */
+  readonly authors?: Readonly<Record<string, Readonly<Record<string, number>> | null>>
   readonly revisions: number
   readonly items: number
   /** For each origin: the first and last number, and how many there are. */
@@ -28,7 +31,7 @@ export interface Manifest {
   readonly digest: string
 }
 
-export type About = Pick<Manifest, 'at' | 'version' | 'node' | 'swarm' | 'members'>
+export type About = Pick<Manifest, 'at' | 'version' | 'node' | 'swarm' | 'authors'>
 
 /** With `seal` a copy becomes a backup; without it a backup is verified and opened for reading. */
 export interface BackupOptions {

@@ -70,10 +70,9 @@ export class Office {
   }
 
   /** Keeps what a node has written so far. */
-  keep(by: string, about: string, at = NOW - DAY_MS): RecordId {
-    const last = this.judged().ledger.written(nodeId(about))
-    const written = Object.fromEntries(last.map(({ origin, seq }) => [origin, seq]))
-    return this.say(by, { v: 1, kind: 'decision', decide: 'keep', about, written }, at)
+  keep(by: string, about: string, at = NOW - DAY_MS, decide: 'adopt' | 'keep' = 'keep'): RecordId {
+    const written = this.judged().ledger.written(nodeId(about))
+    return this.say(by, { v: 1, kind: 'decision', decide, about, written }, at)
   }
 
   item(

@@ -293,7 +293,7 @@ export async function restore(file: string, flags: Flags<'restore'>): Promise<nu
         ? []
         : [
             "  outside the backup's swarm its project items are not offered",
-            !backup.members && `  ${AUTHORS_ARE_GUESTS}`,
+            !backup.authors && `  ${AUTHORS_ARE_GUESTS}`,
             `  to return there, start with a token of a member, or first put the saved key files into ${plain(state.root)}`,
           ],
     )

@@ -174,6 +174,7 @@ function changeLines(
 export async function nodesRemove(node: string, flags: Flags<'nodes remove'>): Promise<number> {
   const { keepItems, revoke, withAdmitted = false } = flags
   if (withAdmitted && !revoke) warn('--with-admitted is ignored without --revoke')
+  if (keepItems && !revoke) warn('without --revoke the node can join again; its items stay either way')
   const params = { node }
   if (!revoke)
     return show(flags, await call(flags, 'DELETE /v1/nodes/:node', { params }), () => `removed ${plain(node)}`)

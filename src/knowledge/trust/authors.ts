@@ -1,6 +1,6 @@
 import { isNodeId, isPrivateOrigin, type ItemId, type NodeId, nodeOf, type OriginId } from '../../common/index.ts'
 import { millisOf } from '../index.ts'
-import type { DecisionRecord, Ledger, Position, Report, Withdrawal } from './ledger.ts'
+import type { DecisionRecord, Ledger, Position, Report, Withdrawal, Written } from './ledger.ts'
 import { ADMITTED_SLACK_MS, AHEAD_MS_MAX, type AuthorFact, type AuthorFacts, type Standing } from './policy.ts'
 
 export interface AuthorsParts {
@@ -14,6 +14,9 @@ const HOSTS_MAX = 8
 /** Results are recomputed after this time, because a revocation writes no record. Milliseconds. */
 const CACHE_MS = 5_000
 
+/** The kept work of each node; null for a node that a lost swarm had revoked. */
+type KeptWork = ReadonlyMap<NodeId, Written | null>
+
 interface Cache {
   readonly version: number
   readonly at: number
@@ -21,7 +24,7 @@ interface Cache {
   readonly standings: Map<NodeId, Standing>
   /** The newest decision on each node, and on each token. */
   admitted?: ReadonlyMap<string, DecisionRecord>
-  kept?: ReadonlyMap<NodeId, DecisionRecord>
+  kept?: KeptWork
   blocked?: ReadonlySet<string>
   withdrawals?: ReadonlyMap<string, readonly Withdrawal[]>
 }
@@ -33,7 +36,7 @@ interface Cache {
  *    decision a node is a guest if a guest admitted it, or if its certificate is not known; otherwise it is trusted.
  * 2. Blocks apply to the nodes of their owner, and no other owner withdraws what this owner wrote.
  * 3. Withdrawals of other owners count when they come from members that are not guests, or from the author.
- * 4. The work of a revoked node, or of one from a lost swarm, counts if a member has decided to keep it.
+ * 4. The work of a revoked node, or of one from a lost swarm, counts as far as a member has decided to keep it.
  */
 export class Authors {
   readonly #parts: AuthorsParts
@@ -123,23 +126,29 @@ export class Authors {
 
   /** True when a node is blocked, withdrawn, or revoked and not kept, so that its items and reports are ignored. */
   isExcluded(node: NodeId, now: number): boolean {
-    return this.#isQuarantined(node, now) || this.#isBlocked(node, now) || this.withdrawal(node, now) !== undefined
+    return this.isQuarantined(node, now) || this.#isBlocked(node, now) || this.withdrawal(node, now) !== undefined
   }
 
-  /** True when a revision is ignored: its author is excluded, or it is not among the work that was kept. */
-  isIgnored(revision: Position, now: number): boolean {
-    return this.isExcluded(this.of(revision), now) || this.isAfterKept(revision, now)
+  /** True when a node is revoked and its work was not kept, here or in the swarm of an adopted backup. */
+  isQuarantined(node: NodeId, now: number): boolean {
+    const kept = this.#keeps(now).get(node)
+    return kept === null || (kept === undefined && this.fact(node, now).standing === 'revoked')
   }
 
-  /** True when a revoked node's work was kept before this revision had arrived. */
-  isAfterKept(revision: Position, now: number): boolean {
-    const kept = this.kept(this.of(revision), now)
-    return kept !== undefined && !covers(kept, revision)
+  /** Returns the standing of a revision: that of its author, or a guest's if it is beyond the work that was kept. */
+  standingOf(revision: Position, now: number): Standing {
+    const standing = this.standing(this.of(revision), now)
+    return standing === 'member' && this.#isBeyondKept(revision, now) ? 'new' : standing
   }
 
-  /** Returns the decision by which the work of a revoked or unknown node counts. */
-  kept(node: NodeId, now: number): DecisionRecord | undefined {
-    return (this.#cached(now).kept ??= this.#validKeeps(now)).get(node)
+  /** True when a revision counts as a guest's. The same result on every node. */
+  isByGuest(revision: Position, now: number): boolean {
+    return this.isGuest(this.of(revision), now) || this.#isBeyondKept(revision, now)
+  }
+
+  /** Returns the work of a revoked or unknown node that counts as a member's; undefined if none was kept. */
+  kept(node: NodeId, now: number): Written | undefined {
+    return this.#keeps(now).get(node) ?? undefined
   }
 
   /** Returns the reports on an item that count: dated after their author's admission, and not in the future. */
@@ -147,9 +156,9 @@ export class Authors {
     return [...this.#parts.ledger.outcomes.of(item)].flatMap(([node, reports]) => {
       if (this.isExcluded(node, now)) return []
       // The date of an adopted node's admission is not known.
-      const isAdopted = this.kept(node, now)?.decide === 'adopt'
+      const isAdopted = this.fact(node, now).standing === 'stranger' && this.kept(node, now) !== undefined
       const since = isAdopted ? 0 : this.fact(node, now).admitted - ADMITTED_SLACK_MS
-      return reports.filter((one) => one.at >= since && one.at <= now + AHEAD_MS_MAX && !this.isAfterKept(one, now))
+      return reports.filter((one) => one.at >= since && one.at <= now + AHEAD_MS_MAX && !this.#isBeyondKept(one, now))
     })
   }
 
@@ -175,26 +184,32 @@ export class Authors {
     const { standing } = this.fact(node, now)
     if (this.#isBlocked(node, now)) return 'blocked'
     if (this.withdrawal(node, now)) return 'withdrawn'
-    if (this.#isQuarantined(node, now)) return 'quarantined'
+    if (this.isQuarantined(node, now)) return 'quarantined'
     if (standing === 'local' || standing === 'same-owner') return standing
     return this.isGuest(node, now) ? 'new' : 'member'
   }
 
-  #isQuarantined(node: NodeId, now: number): boolean {
-    return this.fact(node, now).standing === 'revoked' && !this.kept(node, now)
+  #isBeyondKept(revision: Position, now: number): boolean {
+    const kept = this.kept(this.of(revision), now)
+    return kept !== undefined && !covers(kept, revision)
   }
 
   /** Reads the newest decisions first: those of a revoked member count only if a later one has kept them. */
-  #validKeeps(now: number): ReadonlyMap<NodeId, DecisionRecord> {
-    const kept = new Map<NodeId, DecisionRecord>()
+  #keeps(now: number): KeptWork {
+    const cache = this.#cached(now)
+    if (cache.kept) return cache.kept
+    const kept = new Map<NodeId, Written | null>()
     for (const one of this.#parts.ledger.keeps) {
-      const { about, by, decide } = one
-      if (!this.#mayHaveDecided(one, now) || this.guestSince(by, now) !== undefined) continue
-      if (this.fact(by, now).standing === 'revoked' && !covers(kept.get(by), one)) continue
-      if (!isNodeId(about) || kept.has(about)) continue
-      if (this.fact(about, now).standing === (decide === 'keep' ? 'revoked' : 'stranger')) kept.set(about, one)
+      const { about, by, decide, written } = one
+      const { mayAdmit, standing } = this.fact(by, now)
+      if (!mayAdmit || this.guestSince(by, now) !== undefined || !isNodeId(about)) continue
+      if (standing === 'revoked' && !covers(kept.get(by) ?? {}, one)) continue
+      // An adoption ends when its node joins another swarm. A keep must outlast a second approval of its node.
+      if (decide === 'adopt' && !this.#mayHaveDecided(one, now)) continue
+      if (this.fact(about, now).standing !== (decide === 'keep' ? 'revoked' : 'stranger')) continue
+      kept.set(about, written ? union(written, kept.get(about) ?? {}) : null)
     }
-    return kept
+    return (cache.kept = kept)
   }
 
   /** Replays the decisions in order; each counts if its author was not a guest at that time. */
@@ -256,7 +271,7 @@ export class Authors {
     const withdrawnHere = new Set(own.map(({ author }) => author))
     const others = candidates.filter((one) => {
       const { author, by } = one
-      if (this.isOwn(by, now) || this.#isQuarantined(by, now) || this.isAfterKept(one, now)) return false
+      if (this.isOwn(by, now) || this.isQuarantined(by, now) || this.#isBeyondKept(one, now)) return false
       const { owner } = this.fact(by, now)
       // An author that this node's owner withdrew cannot withdraw others in return.
       if (withdrawnHere.has(by) || withdrawnHere.has(owner)) return false
@@ -281,6 +296,9 @@ export class Authors {
   }
 }
 
-/** Returns whether a decision keeps a revision. An adoption keeps all: a newer backup may be restored later. */
-const covers = (kept: DecisionRecord | undefined, { origin, seq }: Position): boolean =>
-  kept?.decide === 'adopt' || seq <= (kept?.written?.[origin] ?? 0)
+const covers = (written: Written, { origin, seq }: Position): boolean => seq <= (written[origin] ?? 0)
+
+const union = (a: Written, b: Written): Written => ({
+  ...b,
+  ...Object.fromEntries(Object.entries(a).filter(([origin, seq]) => seq > (b[origin] ?? 0))),
+})

@@ -165,8 +165,8 @@ export class Judge {
   standingClaim(item: ItemId, now: number): AuthorClaim | undefined {
     const all = this.ledger.claims(item)
     if (all.length < 2) return all[0]
-    const allowed = all.filter((one) => !this.authors.isIgnored(one, now))
-    const members = allowed.filter((one) => !this.authors.isGuest(this.authors.of(one), now))
+    const allowed = all.filter((one) => !this.authors.isExcluded(this.authors.of(one), now))
+    const members = allowed.filter((one) => !this.authors.isByGuest(one, now))
     if (members.length > 0) return newestOf(members)
     const [first] = allowed.toSorted((a, b) => a.first - b.first || (a.origin < b.origin ? -1 : 1))
     return newestOf(first ? allowed.filter((one) => this.authors.of(one) === this.authors.of(first)) : all)
@@ -224,13 +224,12 @@ export class Judge {
   /** The result for one claim, without its sources. */
   #held(claim: AuthorClaim, now: number): Lineage {
     const node = this.authors.of(claim)
-    const standing = this.authors.standing(node, now)
+    const standing = this.authors.standingOf(claim, now)
     const lineage = (state: ItemState, why: string): Lineage => ({ standing, held: { state, why } })
     if (standing === 'blocked') return lineage(standing, 'its author is blocked here')
     if (standing === 'withdrawn')
       return lineage(standing, `everything by its author was withdrawn (${this.authors.withdrawal(node, now)?.id})`)
-    if (standing === 'quarantined' || this.authors.isAfterKept(claim, now))
-      return lineage('quarantined', 'its author was removed from the swarm')
+    if (standing === 'quarantined') return lineage(standing, 'its author was removed from the swarm')
     const decided = this.#decided(claim.item, now)
     if (decided?.decide === 'reject') return lineage('rejected', 'it was reviewed and rejected')
     // A person who accepts an item vouches for it, but not for a guest's later edits.
@@ -252,7 +251,7 @@ export class Judge {
   #collidesWith(item: ItemId, now: number): ItemId | undefined {
     const other = this.#collisions.get(item)
     const claim = other && this.standingClaim(other, now)
-    if (!claim || claim.deleted || this.authors.isIgnored(claim, now)) return undefined
+    if (!claim || claim.deleted || this.authors.isExcluded(this.authors.of(claim), now)) return undefined
     return this.#decided(other, now)?.decide === 'reject' ? undefined : other
   }
 

@@ -26,6 +26,9 @@ import { Claims, type AuthorClaim, type WriterTest } from './claims.ts'
 /** The position of a revision among those of its author. */
 export type Position = Pick<Revision, 'origin' | 'seq'>
 
+/** The work of a node: the last sequence number of each of its origins. */
+export type Written = Readonly<Record<string, number>>
+
 /** One counted report. */
 export interface Report extends Position {
   readonly id: RecordId
@@ -123,7 +126,7 @@ export interface DecisionRecord extends Position {
   readonly about: string
   readonly ticket?: string | undefined
   readonly claim?: string | undefined
-  readonly written?: Decision['written']
+  readonly written?: Written | undefined
   /** Time from which the decision applies. Milliseconds since 1970. */
   readonly since: number
 }
@@ -243,10 +246,14 @@ export class Ledger {
     return this.#oldest.get(node)
   }
 
-  /** Returns the last revision of each origin of a node, without private ones. */
-  written(node: NodeId): readonly Position[] {
-    return [...this.#last].flatMap(([origin, seq]) =>
-      nodeOf(origin) === node && !isPrivateOrigin(origin) ? { origin, seq } : [],
+  /** Returns the position of an origin's last revision. If any revision is beyond the kept work, this one is. */
+  lastOf(origin: OriginId): Position {
+    return { origin, seq: this.#last.get(origin) ?? 0 }
+  }
+  /** Returns the work of a node, without private revisions. */
+  written(node: NodeId): Written {
+    return Object.fromEntries(
+      [...this.#last].filter(([origin]) => nodeOf(origin) === node && !isPrivateOrigin(origin)),
     )
   }
 

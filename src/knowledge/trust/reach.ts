@@ -25,7 +25,7 @@ export function reachOf(ledger: Ledger, authors: Authors, author: string, now: n
   const children = new Map<ItemId, ItemId[]>()
   for (const item of ledger.writtenOrDerived(isTheirs)) {
     const claims = ledger.claims(item)
-    const others = claims.filter((claim) => !isTheirs(claim) && !authors.isIgnored(claim, now))
+    const others = claims.filter((claim) => !isTheirs(claim) && !authors.isExcluded(authors.of(claim), now))
     if (others.length < claims.length && others.every(({ deleted }) => deleted)) {
       if (claims.some((claim) => isTheirs(claim) && !claim.deleted)) written.add(item)
       continue
@@ -47,7 +47,7 @@ export function reachOf(ledger: Ledger, authors: Authors, author: string, now: n
 
 /** Returns the items that may have a guest's standing. Only these need a verdict to find all that have it. */
 export const itemsOfGuests = ({ authors, ledger }: Judge, now: number): Iterable<ItemId> =>
-  ledger.writtenOrDerived((claim) => authors.standing(authors.of(claim), now) === 'new')
+  ledger.writtenOrDerived(({ origin }) => authors.standingOf(ledger.lastOf(origin), now) === 'new')
 
 /** Returns items held for review, at most `max`, ordered by id. */
 export function inReview(judge: Judge, now: number, max: number): readonly ItemId[] {

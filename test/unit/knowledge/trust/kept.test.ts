@@ -30,7 +30,7 @@ test('the items, edits, deletions, outcomes and purges of a revoked node count i
   assert.equal(office.judged().authors.mayGovern(nodeId('rob'), NOW), false)
 })
 
-test('what a revoked node writes after that does not count, whatever date it gives', () => {
+test("what a revoked node writes after that counts as a guest's, whatever date it gives", () => {
   const office = new Office().let('ana').let('rob', revoked(2))
   const [kept, ofAna] = [office.item('kept', 'rob'), office.item('of ana', 'ana')]
   office.keep('me', 'rob')
@@ -39,7 +39,7 @@ test('what a revoked node writes after that does not count, whatever date it giv
   office.report('rob', { at: daysAgo(9) }).withdraw('rob', 'ana')
   assert.deepEqual(
     [kept, late, ofAna].map((item) => shown(office, item)),
-    ['offered rob', 'quarantined rob', 'offered ana'],
+    ['offered rob', 'unconfirmed rob', 'offered ana'],
   )
   assert.equal(office.verdict().tally.count.tried, 0)
 })
@@ -47,7 +47,7 @@ test('what a revoked node writes after that does not count, whatever date it giv
 test('only a full member keeps work, and a kept guest stays a guest', () => {
   const office = new Office().guest('gus').let('worker', { mayAdmit: false }).let('rob', revoked(2))
   const item = office.item('own', 'rob')
-  for (const by of ['gus', 'worker', 'rob', 'unknown']) office.keep(by, 'rob', daysAgo(3))
+  for (const by of ['gus', 'worker', 'rob', 'unknown']) office.keep(by, 'rob', daysAgo(99.5))
   assert.equal(shown(office, item), 'quarantined rob')
 
   const ofGuest = office.guest('eve', revoked(2)).item('of eve', 'eve')
@@ -71,15 +71,34 @@ test('the corrections and outcomes of adopted nodes count, unlike those of other
   office.item('fix', 'gus', { at: daysAgo(8) })
   office.report('bo').report('gus')
   assert.equal(shown(office, item), 'unconfirmed ana')
-  for (const name of ['ana', 'bo']) office.decide('me', 'adopt', name)
+  for (const name of ['ana', 'bo']) office.keep('me', name, daysAgo(1), 'adopt')
   assert.equal(shown(office, item), 'offered bo')
   assert.equal(office.verdict().tally.count.tried, 1)
+  assert.equal(shown(office, office.item('of a later backup', 'bo')), 'unconfirmed bo')
+  // The node joins another swarm.
+  office.let('me', { standing: 'local', days: 0 })
+  assert.equal(shown(office, item), 'unconfirmed ana')
+})
+
+test('a node that the lost swarm had revoked stays hidden', () => {
+  const office = new Office()
+  const item = office.item('stolen', 'rob')
+  office.decide('me', 'adopt', 'rob')
+  assert.equal(shown(office, item), 'quarantined rob')
+})
+
+test('a later decision of a node that knows less takes nothing back, nor does a second approval', () => {
+  const office = new Office().let('ana', { days: 0 }).let('rob', revoked(9))
+  const item = office.item('own', 'rob')
+  office.keep('ana', 'rob', daysAgo(8))
+  office.say('me', { v: 1, kind: 'decision', decide: 'keep', about: 'rob', written: {} })
+  assert.equal(shown(office, item), 'offered rob')
 })
 
 test('an adoption does not apply to a node that is revoked or a guest', () => {
   const office = new Office().let('rob', revoked(2)).guest('gus')
   const items = ['rob', 'gus'].map((name) => office.item(name, name))
-  for (const name of ['rob', 'gus']) office.decide('me', 'adopt', name)
+  for (const name of ['rob', 'gus']) office.keep('me', name, daysAgo(1), 'adopt')
   assert.deepEqual(
     items.map((item) => shown(office, item)),
     ['quarantined rob', 'unconfirmed gus'],
