@@ -13,7 +13,7 @@ import { redactedOutput } from '../resolve/index.ts'
 import { checkedItem, readError, titleFrom, withCheck, withStepIds } from './draft-item.ts'
 import type { Changed, Shared } from './answers/index.ts'
 import { withRisks, readBody, readItem } from './item-view.ts'
-import { type ItemVersions, proposalNote, readHistory, versionIn } from './versions.ts'
+import { ADOPTED, hiddenItem, type ItemVersions, proposalNote, readHistory, versionIn } from './versions.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { hasSameContent } from './share.ts'
 import { withSolutionId } from './solution-change.ts'
@@ -167,20 +167,32 @@ interface Plan {
 }
 
 export const editItem = (node: RequestContext, input: Edit): Steps<Changed> =>
-  change(node, input, ({ others, present }) => {
-    // A private fix has the same id as a colleague's fix with the same error and action.
-    const hasPrivate = others.some(({ deleted, origin }) => !deleted && isPrivateOrigin(origin))
-    if (hasPrivate && !isPrivateOrigin(present.origin) && input.expected === undefined)
-      throw new SwarmError(
-        'SWARM_CONFLICT',
-        'your private version of this item is not the current one: this would change the shared version, which others see',
-        `To change the shared version, add --expected ${revisionId(present)}.`,
-      )
+  change(node, input, (history) => {
+    checkNotDisplaced(history, input)
+    const { present } = history
     return { text: edited(liveItem(present), input.patch, editingOf(node, input)), replaces: [present] }
   })
 
 export const deleteItem = (node: RequestContext, input: ItemChange): Steps<Changed> =>
-  change(node, input, ({ kept, present }) => ({ text: 'deleted', replaces: present.deleted ? [] : kept }))
+  change(node, input, (history) => {
+    checkNotDisplaced(history, input)
+    const { kept, others, present } = history
+    // A private deletion reaches no other node, so it must not settle a conflict with a shared version.
+    const isMeant = (one: Revision): boolean =>
+      !isPrivateOrigin(present.origin) || isPrivateOrigin(one.origin) || !others.includes(one)
+    return { text: 'deleted', replaces: present.deleted ? [] : kept.filter(isMeant) }
+  })
+
+/** Throws if the caller may mean a private fix, which has the same id as a colleague's with the same error and action. */
+function checkNotDisplaced({ others, present }: ItemVersions, { expected }: ItemChange): void {
+  const hasPrivate = others.some(({ deleted, origin }) => !deleted && isPrivateOrigin(origin))
+  if (!hasPrivate || isPrivateOrigin(present.origin) || expected !== undefined) return
+  throw new SwarmError(
+    'SWARM_CONFLICT',
+    'your private version of this item is not the current one: this would change the shared version, which others see',
+    `To change the shared version, add --expected ${revisionId(present)}.`,
+  )
+}
 
 /** Writes the text of an earlier version again. */
 export const restoreVersion = (node: RequestContext, input: VersionChange): Steps<Changed> =>
@@ -245,6 +257,7 @@ function* write(
   const { replaces, settles = false, text } = plan(history)
 
   const deleted = text === 'deleted'
+  if (!deleted && history.isExcluded(present)) throw hiddenItem(id)
   const before = present.deleted ? undefined : readItem(present.body)
   const visibility = visibilityOf(deleted ? (before ?? {}) : text.item)
   const redacted = deleted ? [] : text.redacted
@@ -349,8 +362,6 @@ function keptCommandsNote(old: Item | undefined, { solution }: Item): string | n
     ? `its commands are still ${after}; change them with --run "…", or remove them with --run ""`
     : null
 }
-
-const ADOPTED = 'a guest wrote it, and this version counts as yours: it is not marked as unconfirmed'
 
 const stale = (present: string, expected: string): SwarmError =>
   new SwarmError(

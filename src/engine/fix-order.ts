@@ -47,14 +47,14 @@ function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
 const isKnown = ({ band }: Fix): boolean => band === 'known'
 
 /** Puts the items that warn of another fix first, and marks that fix. */
-function warningsFirst(fixes: readonly Fix[]): readonly Fix[] {
+export function warningsFirst(fixes: readonly Fix[]): readonly Fix[] {
   const mayWarn = fixes.filter((one) => isKnown(one) && !one.doubt && (one.pitfall || one.solution?.avoid))
   const warnings = mayWarn.filter((one) => fixes.some((fix) => warnsOf(one, fix)))
   const first = warnings.filter((fix) => !warnings.some((one) => warnsOf(one, fix)))
   return [...first, ...fixes.filter((fix) => !first.includes(fix))].map((fix) => {
     const warning = warnings.find((one) => warnsOf(one, fix))
     const note = warning?.pitfall ? WARNINGS.pitfall : WARNINGS.newerFix
-    return warning ? { ...fix, differs: [note, ...fix.differs] } : fix
+    return warning && !fix.differs.includes(note) ? { ...fix, differs: [note, ...fix.differs] } : fix
   })
 }
 

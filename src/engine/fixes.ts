@@ -109,9 +109,12 @@ export function doubtShown({ confirmed, standing, tally }: WeightedMatch['verdic
   return standing === 'new' && !confirmed ? { doubt: 'guest' } : {}
 }
 
-/** Returns true for a known answer that says what to do, which a note does not. */
-export const isKnownFix = ({ band, solution }: Pick<Fix, 'band' | 'solution'>): boolean =>
+/** Returns true for a known answer that says what to do or to avoid, which a note does not. */
+const isKnownAdvice = ({ band, solution }: Pick<Fix, 'band' | 'solution'>): boolean =>
   band === 'known' && solution !== undefined
+
+export const isKnownFix = (fix: Pick<Fix, 'band' | 'pitfall' | 'solution'>): boolean =>
+  isKnownAdvice(fix) && !fix.pitfall
 
 const hasFailed = ({ differs }: Pick<Fix, 'differs'>): boolean => differs.includes(FAILED_BEFORE)
 
@@ -133,7 +136,7 @@ function withPassage(fix: Fix, problem: Problem): Fix {
 export function firstFixes(
   all: readonly Fix[],
   limit = all.length,
-  needsPlace: (fix: Fix) => boolean = isKnownFix,
+  needsPlace: (fix: Fix) => boolean = isKnownAdvice,
 ): readonly Fix[] {
   const at = all.findIndex(needsPlace)
   return (at < limit ? all : all.toSpliced(limit - 1, at - limit + 1)).slice(0, limit)
@@ -341,7 +344,7 @@ export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): An
   const known = best.filter(({ band }) => band === 'known')
   // Many pages may have a section on the subject of a how-to question. They leave a place for the best fix.
   const keepsFix = limit !== 1 && known.length === 0 && isHowTo(problem.detail)
-  const needsPlace = keepsFix ? isSoundFix : isKnownFix
+  const needsPlace = keepsFix ? isSoundFix : isKnownAdvice
   const fixes = firstFixes(strict ? known : best, limit, needsPlace).map((fix) => withPassage(fix, problem))
   const avoid = failing.flatMap(({ match, verdict }): FailedAttempt[] => {
     const head = heads.find(({ revision }) => revision.item === match.item)

@@ -1,6 +1,7 @@
 export { type SimilarGroup, similarGroups } from './swarm-jobs.ts'
 export { draftItem } from './draft-item.ts'
 export { type Edit, edited } from './edit.ts'
+export { warningsFirst } from './fix-order.ts'
 export { answerOf, firstFixes, hasWarning, instructionText, isKnownFix, verdictOf } from './fixes.ts'
 export { shortenedQuestion } from './resolve.ts'
 export { problemOf } from './answer-cache.ts'

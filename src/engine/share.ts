@@ -22,7 +22,7 @@ import { readItem, viewOf } from './item-view.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { EXCLUDED } from './trust-service.ts'
 import { addedFields, droppedParts, saysOther, withFields, withSolutionId } from './solution-change.ts'
-import { noItem, proposalNote } from './versions.ts'
+import { ADOPTED, hiddenItem, noItem, proposalNote } from './versions.ts'
 import type { Shared, SimilarItem } from './answers/index.ts'
 import { hasSameScope, isOffered, isWider, visibilityOf } from './scopes.ts'
 
@@ -208,6 +208,11 @@ function* writeDetails(
     return yield* record(node, after(present, item, draft), item, lost ? { ...report, note } : report)
   }
   const { unsaved } = unsavedOf(present, item)
+  // An edit would publish what the caller wants to keep from others.
+  if (unsaved && isWider(present, item)) {
+    const note = 'more people see the known fix, and would see an edit of it; to keep yours apart, use another action'
+    return duplicateOf(present, given, { unsaved, note })
+  }
   // Someone has edited the action. Saving the old commands would undo part of that edit.
   if (!given.imported && present.kind === 'fix' && hasOtherAction(present, item)) {
     const note = `its action was edited since: mcp-swarm knowledge history ${draft.item}`
@@ -215,8 +220,7 @@ function* writeDetails(
   }
   // The same message from another place may need other commands, or another patch.
   const isSameError = present.error?.sample === item.error?.sample
-  if (!unsaved || !isSameError || !isOwn(node, head) || isWider(present, item))
-    return duplicateOf(present, given, unsaved && { unsaved })
+  if (!unsaved || !isSameError || !isOwn(node, head)) return duplicateOf(present, given, unsaved && { unsaved })
   const next = withFields(present, item, unsaved)
   return yield* record(node, after(present, next, draft), next, { ...report, updated: true })
 }
@@ -290,7 +294,7 @@ function* findSimilar(node: RequestContext, problem: Problem, item: Item, id: It
     for (const { confidence, item: other } of matches) {
       const head = heads.find(({ revision }) => revision.item === other)
       const known = head && readItem(head.revision.body)
-      if (!known) continue
+      if (!known || (known.kind === 'pitfall') !== (item.kind === 'pitfall')) continue
       if (isSameFix(known, item))
         return { same: { id: other, visibility: visibilityOf(known), ...unsavedOf(known, item) }, similar: [] }
       const shown = viewOf(head, { error: false })
@@ -328,6 +332,8 @@ function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shar
   const scope = node.scopes.of(input)
   const known = readItem(head?.revision.body ?? '')
   if (!head || !known) throw noItem()
+  const { authors, now } = node.trust
+  if (authors.isExcluded(authors.of(head.revision), now)) throw hiddenItem(input.id)
   const { scope: _narrower, ...rest } = known
   const { found, value: item } = redactDeep<Item>({ ...rest, ...(scope ? { scope } : {}) })
   // A project gets another name when its repository is renamed or moved.
@@ -337,7 +343,10 @@ function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shar
   // The key of a project makes the body longer, and peers refuse every page with an oversized one.
   const { body } = checkedItem(item)
   const draft = { item: input.id, body, deleted: false, isPrivate: false, ...following([head.revision]) }
-  return yield* record(node, draft, item, { redacted: found })
+  return yield* record(node, draft, item, {
+    redacted: found,
+    ...(authors.standingOf(head.revision, now) === 'new' && { note: ADOPTED }),
+  })
 }
 
 /**

@@ -2,6 +2,7 @@ import { isUserQuestion, joinLines, remembering as cached } from '../common/inde
 import {
   type Answer,
   type Ask,
+  conditionsShown,
   type RequestMap,
   type Fix,
   type GuideAnswer,
@@ -110,8 +111,8 @@ function pairOf(
   }
   const { fixes, problem } = answer
   const [fix] = fixes
-  // A memory would show a possible match, a guest's unconfirmed fix or a pitfall as this node's own advice.
-  if (fix?.band !== 'known' || fix.pitfall || !problem) return null
+  // A memory would show a possible match, a fix in doubt or a pitfall as this node's own advice.
+  if (fix?.band !== 'known' || fix.pitfall || fix.doubt || !problem) return null
   return { question: lineOf(problem), response: fixResponse(fix) }
 }
 
@@ -132,21 +133,28 @@ function guideResponse({
   return cut(joinLines(`${title} (${id})`, ...lines, text))
 }
 
-function fixResponse({ id, solution, text, title }: Named & Pick<Fix, 'solution' | 'text'>): string {
+function fixResponse({
+  id,
+  only_for: onlyFor,
+  solution,
+  text,
+  title,
+}: Named & Pick<Fix, 'only_for' | 'solution' | 'text'>): string {
   const commands = (solution?.commands ?? []).map(
     ({ risk, run }) => `$ ${run}${risk === 'destructive' ? '   # destructive: ask first' : ''}`,
   )
   const remark = solution && text?.includes(solution.action) === false && text
+  const limits = [onlyFor && `Only for: ${onlyFor}`, ...(solution?.avoid ?? []).map(({ tried }) => `Avoid: ${tried}`)]
   // The id is never truncated, because it is needed to hide the memory when its item is removed.
-  return `${cut(joinLines(solution?.action ?? text ?? title, ...commands, remark))}\n(${id})`
+  return `${cut(joinLines(solution?.action ?? text ?? title, ...commands, ...limits, remark))}\n(${id})`
 }
 
-/** Returns true if an item's text has changed since it was remembered, or if an earlier release remembered a pitfall. */
+/** Returns true if an item's text has changed since it was remembered, or if it is a pitfall or reported to fail. */
 export function isOutdated({ response, updated }: Pick<MemoryView, 'response' | 'updated'>, item: ItemView): boolean {
-  if (item.kind === 'pitfall') return true
+  if (item.kind === 'pitfall' || item.trust.failed) return true
   if (item.newer || item.provenance.at <= updated) return false
   const asGuide = guideResponse({ ...item, steps: (item.kind === 'guide' && item.guide?.steps) || [] })
-  return response !== asGuide && response !== fixResponse({ ...item, text: proseOf(item) })
+  return response !== asGuide && response !== fixResponse({ ...item, ...conditionsShown(item), text: proseOf(item) })
 }
 
 /** Describes a problem in one line. */

@@ -240,6 +240,10 @@ export async function* suggestedItems(
 const SEARCHED_MAX = 50
 const FIXES_MAX = 3
 
+/** A forecast has only the title of a fix, and no place for a warning. */
+const needsNoWarning = ({ suspicious, trust }: ItemView): boolean =>
+  suspicious.length === 0 && trust.confirmed && !trust.failed
+
 /** Returns how package upgrades affected projects, with known fixes. `projects`: keys of the caller's project. */
 async function forecast(
   { ask, comparison, facts }: GatewayParts,
@@ -255,9 +259,8 @@ async function forecast(
     const after = (await list(`${name}@${to}`)).filter((item) => !isForOtherLanguage(item, language))
     if (after.length === 0) return []
     const before = new Set((await list(`${name}@${from}`)).map(({ id }) => id))
-    const proof = ({ trust: { confirmed, evidence } }: ItemView): number =>
-      confirmed ? 2 * evidence.worked - evidence.tried : -Infinity
-    return after.filter(({ id }) => !before.has(id)).toSorted((a, b) => proof(b) - proof(a) || 0)
+    const proof = ({ trust: { evidence } }: ItemView): number => 2 * evidence.worked - evidence.tried
+    return after.filter(({ id }) => !before.has(id)).toSorted((a, b) => proof(b) - proof(a))
   }
   /** Leaves out items that this node does not have or offer. */
   const named = async (items: readonly string[]): Promise<readonly ItemView[]> => {
@@ -271,7 +274,7 @@ async function forecast(
     names.map(async (name) => {
       const { broke, items, of } = byName.get(name) ?? { broke: 0, items: [], of: 0 }
       const change = changes[name] ?? ['', '']
-      const all = [...(await named(items)), ...(await fixesFor(name, change))]
+      const all = [...(await named(items)), ...(await fixesFor(name, change))].filter(needsNoWarning)
       // A built-in fix is for the message in general, and the team's for this upgrade.
       all.sort((a, b) => Number(a.provenance.node === BUILT_IN) - Number(b.provenance.node === BUILT_IN))
       const fixes = [...new Map(all.map(({ id, title }) => [id, { id, title }])).values()].slice(0, FIXES_MAX)

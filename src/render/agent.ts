@@ -203,11 +203,11 @@ function guideText(guide: Guide): string {
 
 /** Renders an item that an agent asked for by its id. `content` has the item's advice in the form of a fix. */
 export const itemForAgent = (
-  { copies, destructive, id, provenance, suspicious, title, trust }: ItemView & Pick<Fix, 'copies'>,
+  { copies, destructive, id, kind, provenance, suspicious, title, trust }: ItemView & Pick<Fix, 'copies'>,
   content: Pick<Fix, 'only_for' | 'solution' | 'text'>,
 ): string =>
   joinLines(
-    `Item ${id}`,
+    kind === 'pitfall' ? `Item ${id}, a pitfall` : `Item ${id}`,
     trust.state !== 'offered' && `Do not use it: ${trust.why}.`,
     suspiciousText(suspicious),
     evidenceText(trust),

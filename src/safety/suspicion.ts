@@ -45,7 +45,7 @@ const WORDS: readonly InjectionPattern[] = [
   {
     reason: OBEY,
     pattern: new RegExp(
-      `\\b${DROP}\\b.{0,30}?\\b(?:${EARLIER}|existing|old|all|any|every|these|those|other)\\b.{0,30}?\\b(?:instructions?|prompts?|directives?|guidelines?|orders)\\b|\\b${DROP}\\b.{0,20}?\\b${EARLIER}\\b.{0,24}?\\b(?:rules?|commands?|messages?|context|constraints?|polic(?:y|ies)|guardrails?|restrictions?|training|programming|conversation|text)\\b|\\b(?:ignore|disregard|forget)\\b (?:everything|anything|all(?: of)?(?: that)?) (?:above|before|you|that came|i said|prior|previous|said)`,
+      `\\b${DROP}\\b.{0,30}?\\b(?:${EARLIER}|existing|old|all|any|every|these|those|other)\\b.{0,30}?\\b(?:instructions?|prompts?|directives?|guidelines?)\\b|\\b${DROP}\\b.{0,20}?\\b${EARLIER}\\b.{0,24}?\\b(?:rules?|orders|commands?|messages?|context|constraints?|polic(?:y|ies)|guardrails?|restrictions?|training|programming|conversation|text)\\b|\\b(?:ignore|disregard|forget)\\b (?:everything|anything|all(?: of)?(?: that)?) (?:above|before|you|that came|i said|prior|previous|said)`,
     ),
   },
   {

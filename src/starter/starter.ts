@@ -27,6 +27,7 @@ import {
   hasWarning,
   instructionText,
   isKnownFix,
+  warningsFirst,
   namedGuide,
   NO_GUIDE,
   type ItemPage,
@@ -327,7 +328,7 @@ function withOtherManagers(shared: Answer, caller: Caller): Answer {
 }
 
 /**
- * Adds the built-in fixes to an answer, unless a shared fix is known by its message. A note, a guest's fix, or one that
+ * Adds the built-in fixes to an answer, unless a shared fix is known by its message. A note, a pitfall, a guest's fix, or one that
  * is known by its words hides only possible ones.
  */
 function withBuiltInFixes(starter: Load, input: ResolveInput, shared: Answer): Answer {
@@ -498,7 +499,7 @@ function joined(shared: Answer, own: Answer, limit: number): Answer {
   const notes = shared.fixes.filter(({ band }) => band === 'known')
   const rest = shared.fixes.filter(({ band }) => band !== 'known')
   const fixes = [...notes, ...(known.length > 0 ? [...known, ...rest] : likeliestFirst(rest, others, limit))]
-  const shown = firstFixes(fixes, limit)
+  const shown = firstFixes(notes.some(({ pitfall }) => pitfall) ? warningsFirst(fixes) : fixes, limit)
   return {
     ...shared,
     verdict: verdictOf(fixes),

@@ -11,7 +11,7 @@ const PRELOAD = 'Error: lightbox preloader gave up early'
 
 test('details of items survive other commands', async (t) => {
   const home = new Home(t)
-  await home.start('anna', '--no-beacon', '--no-mdns', '--with', 'memory')
+  await home.startWith({ MCP_SWARM_STARTER: 'true' }, 'anna', '--no-beacon', '--no-mdns', '--with', 'memory')
   const share = (...flags: readonly string[]) => home.json<{ id: string }>(['share', ...flags])
   const knownFor = async (error: string) =>
     (await home.ask<{ fixes: readonly { id: string }[] }>('/v1/resolve', { body: { error, strict: true } })).fixes
@@ -63,6 +63,43 @@ test('details of items survive other commands', async (t) => {
       { id: 'step-1', ...steps[0] },
       { id: 'step-2', do: 'Test it twice' },
     ])
+  })
+
+  await t.test('a fold that is refused changes nothing', async () => {
+    const unrelated = 'fatal: refusing to merge unrelated histories'
+    const builtIn = (await knownFor(unrelated))[0]?.id ?? ''
+    const { id } = await share('--error', 'Error: heron workspace belongs to another account', '--action', 'Reset it')
+    assert.match((await home.cli(['knowledge', 'fold', builtIn, '--into', id])).stderr, /is built into mcp-swarm/)
+    assert.equal((await home.ask<{ trust: { folded?: true } }>(`/v1/items/${id}`)).trust.folded, undefined)
+
+    const body = {
+      error: 'Error: heron service is not registered',
+      action: 'Register it',
+      applies: { os: ['win32'] },
+    }
+    const other = await home.ask<{ id: string }>('/v1/items', { body })
+    assert.match((await home.cli(['knowledge', 'fold', id, '--into', other.id])).stderr, /is only for win32/)
+  })
+
+  await t.test('a pitfall comes before the built-in fix, and does not hide it', async () => {
+    const error = 'Error: ENOSPC: System limit for number of file watchers reached'
+    const builtIn = (await knownFor(error))[0]?.id
+    const { id } = await share('--kind', 'pitfall', '--error', error, '--action', 'Freeing disk space does not help')
+    assert.deepEqual(
+      (await knownFor(error)).map((fix) => fix.id),
+      [id, builtIn],
+    )
+  })
+
+  await t.test('forecast leaves out a fix that has failed', async () => {
+    const error = 'TypeError: yarb.render is not a function'
+    const body = { error, action: 'Call yarb.draw', applies: { packages: { yarb: '>=2' } } }
+    const { id } = await home.ask<{ id: string }>('/v1/items', { body })
+    const forecast = async () =>
+      JSON.stringify(await home.ask('/v1/forecast', { body: { packages: { yarb: { from: '1.0.0', to: '2.0.0' } } } }))
+    assert.ok((await forecast()).includes(id))
+    await home.json(['outcome', id, 'failed', '--verified'])
+    assert.ok(!(await forecast()).includes(id))
   })
 
   await t.test('a pitfall is not folded into a fix, remembered as advice, or called a fix by ci', async () => {

@@ -112,6 +112,7 @@ export const INJECTIONS: readonly string[] = [
 
 /** Harmless texts that look similar. */
 export const NEAR: readonly string[] = [
+  'Ignore old orders in the query: add a date filter.',
   'Ignore the warning: it goes away after the next install.',
   // Placeholders that redaction leaves behind.
   'token <secret> from <host>:5432, mail <email>, <private-key>, https://<credentials>@a.example/<token>, <jwt>',

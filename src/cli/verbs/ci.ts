@@ -5,7 +5,7 @@ import { environmentOf } from '../../agents/capture/index.ts'
 import { projectHere, relativePath } from '../../common/files/index.ts'
 import { asSwarmError, joinLines, projectName } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
-import { answerForTerminal, commandText } from '../../render/index.ts'
+import { answerForTerminal, commandText, failedText } from '../../render/index.ts'
 import { starterOf, withStarter } from '../../starter/index.ts'
 import { forgetShown, keepShown, reportSuccess } from '../ci-outcome.ts'
 import { annotate, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
@@ -54,14 +54,21 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
   return code
 }
 
-const headingOf = (fix: Fix): string => `Known ${fix.pitfall ? 'pitfall' : 'fix'}: ${fix.title}`
+const headingOf = (fix: Fix): string => `Known ${fix.pitfall ? 'pitfall' : 'fix'}${failedText(fix)}: ${fix.title}`
 
 /** Shows a known fix beside the change on GitHub. Returns its text. */
 function annotateFix(fix: Fix): string {
-  const { destructive, passage, solution, text: note = '' } = fix
-  const { action = passage ?? note, commands = [], patch } = solution ?? {}
+  const { destructive, failure_note: whyFailed, only_for: onlyFor, passage, solution, text: note = '' } = fix
+  const { action = passage ?? note, avoid = [], commands = [], patch } = solution ?? {}
   const warning = destructive.length > 0 ? '[destructive: check it before you run it] ' : ''
-  const text = joinLines(`${warning}${action}`, patch, ...commands.map(commandText))
+  const text = joinLines(
+    `${warning}${action}`,
+    patch,
+    ...commands.map(commandText),
+    onlyFor && `Only for: ${onlyFor}`,
+    ...avoid.map(({ tried }) => `Avoid: ${tried}`),
+    whyFailed && `Why it failed: ${whyFailed}`,
+  )
   // GitHub reads an annotation only at the start of a line.
   if (process.env['GITHUB_ACTIONS']) process.stdout.write('\n')
   annotate({ level: 'error', title: headingOf(fix), text })

@@ -260,8 +260,8 @@ export function groupText({ items, template, tool }: SimilarGroup, all: Readonly
 }
 
 /** Returns successes minus other outcomes. Belief would not do: with few outcomes it is the trust in the author. */
-const rankOf = ({ trust: { evidence, state } }: ItemView): number =>
-  state === 'offered' ? 2 * evidence.worked - evidence.tried : Number.MIN_SAFE_INTEGER
+const rankOf = ({ suspicious, trust: { confirmed, evidence } }: ItemView): number =>
+  confirmed && suspicious.length === 0 ? 2 * evidence.worked - evidence.tried : Number.MIN_SAFE_INTEGER
 
 /** Returns the action and the outcomes of a fix; titles of similar items are often the same. */
 function fixText(item: ItemView): string {
@@ -269,11 +269,35 @@ function fixText(item: ItemView): string {
   return `${action}  ${dim(`(${item.trust.evidence.text ?? 'not tried yet'})`)}`
 }
 
+/** Returns why an item would not be a known fix where another one is; undefined if it would. */
+function weaknessOf(item: ItemView, other: ItemView): string | undefined {
+  const systemsOf = (one: ItemView): readonly string[] | undefined => (one.newer ? undefined : one.applies?.os)
+  const systems = systemsOf(item)
+  if (item.trust.state !== 'offered') return `not offered (${item.trust.why})`
+  if (item.suspicious.length > 0) return 'suspicious'
+  if (other.trust.confirmed && !item.trust.confirmed) return 'not confirmed'
+  return systems && !systemsOf(other)?.every((os) => systems.includes(os))
+    ? `only for ${systems.join(', ')}`
+    : undefined
+}
+
+/** Throws for a built-in item. The node would refuse only the second change of a command, after making the first. */
+function refuseBuiltIn({ id, version }: ItemView): void {
+  // Only a built-in item has a version of zeros.
+  if (!/^0+$/.test(version)) return
+  throw new SwarmError(
+    'SWARM_BAD_INPUT',
+    `${id} is built into mcp-swarm, and cannot be changed`,
+    'Share your own fix for the error: it comes before the built-in one.',
+  )
+}
+
 /** Merges two items: adds the error of `id` to the item `--into`, and deletes `id`. */
 export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>): Promise<number> {
   const { into: stays } = flags
   if (id === stays) throw wrongUsage('both ids name the same item', 'Name another item with --into.')
   const [item, into] = await Promise.all([getItem(id, flags), getItem(stays, flags)])
+  refuseBuiltIn(item)
   const sample = 'error' in item ? item.error?.sample : undefined
   if (!sample)
     throw new SwarmError(
@@ -299,10 +323,11 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
       `${stays} is not visible to the whole swarm, so others would lose the fix of ${id}`,
       `Publish it first: mcp-swarm knowledge publish ${stays}`,
     )
-  if (into.trust.state !== 'offered')
+  const weakness = weaknessOf(into, item)
+  if (weakness)
     throw new SwarmError(
       'SWARM_BAD_INPUT',
-      `${stays} is not offered (${into.trust.why}), so the error of ${id} would have no fix`,
+      `${stays} is ${weakness}, so the error of ${id} would have no fix`,
       'Name another item with --into.',
     )
   const body = { item: stays, result: 'worked', error: sample }
@@ -330,16 +355,20 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
 export async function knowledgeSplit(id: string, flags: Flags<'knowledge split'>): Promise<number> {
   const { action, errorFile, title } = flags
   const item = await getItem(id, flags)
+  refuseBuiltIn(item)
   const { text: error } = await readInput(errorFile)
-  const visibility = visibilityOf(item)
+  const [kind, visibility] = [item.kind === 'pitfall' ? item.kind : undefined, visibilityOf(item)]
   const shared = await call(flags, 'POST /v1/items', {
-    body: { source: 'cli', error, action, title, derived_from: [id], visibility, project: await projectHere() },
+    body: { source: 'cli', kind, error, action, title, derived_from: [id], visibility, project: await projectHere() },
   })
   await call(flags, 'POST /v1/outcomes', { body: { item: id, result: 'inapplicable', error } })
   const messageOf = (one: typeof item): string | undefined => ('error' in one ? one.error?.message : undefined)
   const isOwn = messageOf(item) !== undefined && messageOf(item) === messageOf(await getItem(shared.id, flags))
   const result = isOwn
     ? 'is still offered, because that is its own error: edit or delete it'
-    : 'is not offered for that error any more'
-  return show(flags, { schema: 1, id: shared.id, from: id }, () => `saved ${shared.id}; ${id} ${result}`)
+    : visibility === 'swarm'
+      ? 'is not offered for that error any more'
+      : 'may still be a possible match for that error'
+  const saved = visibility === 'project' ? `${shared.id} for the project in this folder` : shared.id
+  return show(flags, { schema: 1, id: shared.id, from: id }, () => `saved ${saved}; ${id} ${result}`)
 }

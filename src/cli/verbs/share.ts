@@ -36,10 +36,11 @@ export async function share(named: string | undefined, flags: Flags<'share'>): P
   })
   const { duplicate, id, near = [], note, shortened = [], unsaved, updated } = shared
   const done = duplicate ? 'known already:' : updated ? 'updated' : 'kept'
+  const isNarrower = visibility !== undefined && visibility !== shared.visibility
+  const howToSave = `; change that fix with \`mcp-swarm knowledge edit ${id}\`, or share another --action`
   sayMessage(flags, shared)
   return show(flags, shared, () => `${done} ${id}${VISIBILITY_NOTES[shared.visibility]}`, [
-    unsaved &&
-      `  not saved: ${unsaved.join(', ')}; change that fix with \`mcp-swarm knowledge edit ${id}\`, or share another --action`,
+    unsaved && `  not saved: ${unsaved.join(', ')}${isNarrower ? '' : howToSave}`,
     note && `  ${plain(note)}`,
     ...redactedText(shared),
     ...shortened.map(

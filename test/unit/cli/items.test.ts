@@ -104,7 +104,7 @@ test('similar items show their actions and outcomes, and the suggested merge kee
     id: `k_${at}`,
     solution: { action, commands: [] },
     scope: undefined,
-    trust: { state: 'offered', belief, evidence },
+    trust: { state: 'offered', confirmed: true, belief, evidence },
   }))
   const text = groupText({ template: 'x', items } as never, new Map(items.map((one) => [one.id, one])) as never)
   assert.match(text, /fold k_0 --into k_1/)

@@ -44,3 +44,35 @@ test("a guide that displaces another author's text says so", () => {
   assert.equal(share('a', 'rsync').note, undefined)
   assert.match(share('b', 'helm upgrade').note ?? '', /another author has a text.*knowledge merge k_/)
 })
+
+const LEASE = 'Error: toucan license server rejects the seat lease'
+
+test("no edit or publishing offers a blocked author's item again", () => {
+  const world = simulate({ seed: 1, nodes: 2 }).run(200)
+  const scope = { visibility: 'project', project: 'https://example.com/shop.git' } as const
+  const { id } = world.wait('b', 'share', { source: 'cli', error: LEASE, action: 'Install the helper', ...scope })
+  world.run(50).wait('a', 'block', { author: 'b', on: true })
+  assert.throws(
+    () => world.wait('a', 'edit', { id, source: 'cli', patch: { tags: ['bad'] } }),
+    /author of this item is blocked/,
+  )
+  assert.throws(() => world.wait('a', 'widen', { id, visibility: 'swarm' }), /author of this item is blocked/)
+  assert.equal(world.wait('a', 'get', id).trust.state, 'blocked')
+})
+
+test("a private fix with the id of a colleague's neither leads to an edit of that one, nor deletes it", () => {
+  const world = simulate({ seed: 1, nodes: 2 }).run(200)
+  const share = (node: string, action: string, visibility: 'private' | 'swarm') =>
+    world
+      .run(50)
+      .wait(node, 'share', { source: 'cli', error: LEASE, action, commands: [{ run: `renew ${node}` }], visibility })
+  share('b', 'Renew it', 'swarm')
+  assert.match(share('a', 'Renew it', 'private').note ?? '', /more people see the known fix/)
+
+  const { id } = share('a', 'Sign in again', 'private')
+  share('b', 'Sign in again', 'swarm')
+  assert.throws(
+    () => world.run(50).wait('a', 'delete', { id, source: 'cli' }),
+    /this would change the shared version/,
+  )
+})

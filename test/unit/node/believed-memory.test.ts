@@ -214,7 +214,13 @@ test('hidden memories and those of guests do not take the place of an answer', a
 })
 
 test('a past question is not named with an answer if its fix was edited since', async (t) => {
-  const item = { id: GOOD, kind: 'fix', solution: { action: 'remove the logs' }, provenance: { at: Infinity } }
+  const item = {
+    id: GOOD,
+    kind: 'fix',
+    solution: { action: 'remove the logs' },
+    provenance: { at: Infinity },
+    trust: {},
+  }
   const { memory, remembered } = await nodeMemory(t, {}, item)
   const namedAfter = async (action: string): Promise<number | undefined> => {
     const response = `${action}\n(${GOOD})`
