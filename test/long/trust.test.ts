@@ -116,7 +116,7 @@ test("a guest's changes are proposals, until a member makes it a full member", a
   assert.deepEqual([await action(ours), await action(theirs)], [ACTION, ACTION])
   const refused = await theirs.cli(['nodes', 'trust', 'gus'])
   assert.equal(refused.code, 5)
-  assert.match(refused.stderr, /this node may not decide who is a guest/)
+  assert.match(refused.stderr, /this node may not decide who is trusted/)
   assert.equal((await ours.cli(['nodes', 'guest', 'alpha'])).code, 6)
 
   assert.match((await ours.cli(['nodes', 'trust', 'gus'])).stdout, /^gus is a full member/)
