@@ -14,6 +14,7 @@ import {
   readText,
   stateDirsElsewhere,
   statePaths,
+  withoutOwnSecrets,
 } from '../common/files/index.ts'
 import { ready, spawnDetached, startService } from './background.ts'
 import {
@@ -222,13 +223,19 @@ export class Bridge {
         ...environmentHeader(),
         ...projectHeader(project),
       },
-      body,
+      body: message.method === 'tools/call' ? withoutSecrets(body) : body,
       silenceMsMax: CALL_MS_MAX,
       hangs: headers['mcp-method'] === LISTEN.method ? undefined : () => hangs(node),
       agent: this.#agent,
       signal,
     })
   }
+}
+
+/** Returns a call without the secrets of the agent's variables and folder. */
+function withoutSecrets(call: string): string {
+  const { value, variables } = withoutOwnSecrets(parsed(call))
+  return variables.length > 0 ? JSON.stringify(value) : call
 }
 
 /** Returns whether a node that ran has left its lock behind, and its flags are known: `stop` discards them. */

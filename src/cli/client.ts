@@ -22,6 +22,7 @@ import {
   stateDirFlag,
   type StatePaths,
   statePaths,
+  withoutOwnSecrets,
 } from '../common/files/index.ts'
 import { wrongUsage } from './print.ts'
 import { systemFolder, type Unit, unitAt, unitCommand, unitFor } from './units.ts'
@@ -327,8 +328,12 @@ export async function send(node: LocalNode, route: string, asked: CallOptions): 
     }
 }
 
+/** Routes whose body may have a command or its output. An edit is sent as it is, so that a user can put a value back. */
+const WITH_OUTPUT = /^POST \/(?:v1\/(?:compare|explain|guide|hooks|items|outcomes|resolve)|store_response)$/
+
 async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Promise<IncomingMessage> {
-  const { body, expected, headers, lines, timeoutMs = TIMEOUT_MS } = asked
+  const { expected, headers, lines, timeoutMs = TIMEOUT_MS } = asked
+  const body = WITH_OUTPUT.test(route) ? withoutOwnSecrets(asked.body).value : asked.body
   const [method = '', pattern = ''] = route.split(' ')
   // The node closes a silent connection, and the program before the pipe may be asking for a password.
   if (lines) await once(lines, 'readable')
@@ -364,6 +369,9 @@ function pathOf(pattern: string, { params = {}, query = {} }: CallOptions): stri
   for (const [name, value] of Object.entries(query))
     for (const one of [value].flat())
       if (one !== undefined && one !== false) given.append(name, one === true ? '1' : String(one))
+  // The path would be that of the whole list.
+  if (Object.values(params).includes(''))
+    throw wrongUsage('an id or a name is empty', 'If it comes from a variable of the shell, check that this is set.')
   const path = pattern.replaceAll(/:(\w+)/g, (_, name: string) => encodeURIComponent(params[name] ?? ''))
   return given.size === 0 ? path : `${path}?${given.toString()}`
 }

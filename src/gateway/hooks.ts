@@ -29,7 +29,7 @@ import {
 } from '../agents/capture/index.ts'
 import { type Answer, type Fix, isGeneric, problemOf } from '../engine/index.ts'
 import { type CommandPlace, shellOf } from '../agents/runs/index.ts'
-import { projectHere } from '../common/files/index.ts'
+import { projectHere, withoutOwnSecrets } from '../common/files/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
 import { OWNER, placeOf, readBody } from './http.ts'
 import type { GatewayParts } from './parts.ts'
@@ -363,15 +363,18 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
   }
 
   /** Handles an event of a request. */
-  const handle = async (event: Event, { request, ...shared }: HookRequest): Promise<HookOutput> => {
+  const handle = async (given: Event, { request, ...shared }: HookRequest): Promise<HookOutput> => {
     const isOwner = request.caller === OWNER
-    const command = commandOf(event)
+    const folder = isOwner ? given.cwd : undefined
+    const typed = commandOf(given)
     // A long output of `git log` or `curl` is content, in which an error message means nothing.
-    const mayShowFailure = command === undefined ? event.tool_name === undefined : !isTrivial(command)
-    if (isOwner && AFTER.test(event.hook_event_name))
-      Object.assign(event, endInSession(event), mayShowFailure && (await savedOutput(event)))
-    const place = placeOf(request, command, event.cwd)
-    return handleEvent({ event, command, folder: isOwner ? event.cwd : undefined, isOwner, place, ...shared })
+    const mayShowFailure = typed === undefined ? given.tool_name === undefined : !isTrivial(typed)
+    if (isOwner && AFTER.test(given.hook_event_name))
+      Object.assign(given, endInSession(given), mayShowFailure && (await savedOutput(given)))
+    // Most hooks post with curl, which removes nothing.
+    const event = folder === undefined ? given : withoutOwnSecrets(given, folder).value
+    const command = commandOf(event)
+    return handleEvent({ event, command, folder, isOwner, place: placeOf(request, command, event.cwd), ...shared })
   }
 
   mount('POST /v1/hooks', async ({ query: { client }, reply, request }) => {

@@ -105,7 +105,7 @@ export const SECRETS: readonly Secret[] = [
     hints: ['://', String.raw`:\/\/`],
     // The user may be an e-mail address. PHP escapes the slashes in JSON.
     pattern:
-      /(?<scheme>\b[a-zA-Z][a-zA-Z0-9+.-]{1,20}:\\?\/\\?\/)(?<user>[^\s:/@'"<>]{0,200}(?:@[\w.-]{1,200}(?=:[^\s/'"<>]{1,2000}@))?)(?::(?<pass>[^\s/'"<>]{0,2000}))?@/g,
+      /(?<scheme>\b[a-zA-Z][a-zA-Z0-9+.-]{1,20}:\\?\/\\?\/)(?<user>[^\s:/@'"<>]{0,200}(?:@[\w.-]{1,200}(?=:[^\s/'"<>]{1,2000}@))?)(?::(?<pass><secret>|[^\s/'"<>]{0,2000}))?@/g,
     replace: (hit, { scheme = '', user = '', pass }) => (isPublicLogin(user, pass) ? hit : `${scheme}<credentials>@`),
   },
   {
@@ -137,7 +137,7 @@ export const SECRETS: readonly Secret[] = [
   {
     kind: 'bot-token',
     hints: [':AA'],
-    pattern: new RegExp(String.raw`${BOUNDARY}\d{8,10}:AA[\w-]{30,40}\b`, 'g'),
+    pattern: new RegExp(String.raw`(?:${BOUNDARY}|(?<=/bot))\d{8,10}:AA[\w-]{30,40}\b`, 'g'),
     replace: put('<token>'),
   },
   {

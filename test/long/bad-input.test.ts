@@ -34,6 +34,7 @@ test('invalid input is refused with a next step, and the node continues', async 
     [['resolve', '-f', folder], '', 'SWARM_BAD_INPUT', /is a folder/],
     [['resolve', '-f', '/proc/self/mem'], '', 'SWARM_BAD_INPUT', /\/proc\/self\/mem cannot be read \(EIO\)/],
     [['resolve', 'words', '-f', locked], '', 'SWARM_USAGE', /as text and as a file/],
+    [['knowledge', 'get', ''], '', 'SWARM_USAGE', /an id or a name is empty/],
     [['share'], '', 'SWARM_EMPTY_INPUT', /no text was given/],
     [['share'], '{"error":', 'SWARM_BAD_JSON', /not valid JSON/],
     [['share'], HERE, 'SWARM_BAD_JSON', /add --action/],

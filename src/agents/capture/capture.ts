@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { isWithin, projectHere, relativePath } from '../../common/files/index.ts'
+import { isWithin, projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
 import { type Clock, FIXES_MAX, type ItemId, RecentMap, type Visibility, warningAgainst } from '../../common/index.ts'
 import type { Answer, RequestMap, ItemView } from '../../engine/index.ts'
 import { shortenedOutput } from '../../resolve/index.ts'
@@ -430,7 +430,7 @@ export class Capture {
     const fix = fixOf(cause, { command: inAnyClone(ran, root), output })
     const { duplicate, id, kept, visibility } = await this.#parts.ask('share', {
       ...(narrowest && this.#parts.visibility !== 'private' && { visibility: narrowest }),
-      ...fix,
+      ...withoutOwnSecrets(fix, ran.cwd).value,
       installed,
       project: ran.project,
       source: 'capture',

@@ -370,6 +370,7 @@ const variablesOf = (line: string): readonly RegExpExecArray[] =>
 /** Returns whether a line may have a secret that redaction does not know: in a variable, a login, or a text for a file. */
 const mayHoldSecret = (line: string): boolean =>
   variablesOf(line).some(([, name = '', value = '']) => !isPublic(name, value)) ||
+  line.includes('<secret>') ||
   STORES_LOGIN.test(line) ||
   writesText(line) ||
   (ABOUT_LOGIN.test(line) && RANDOM_WORD.test(line) && !INSTALLS.test(line))

@@ -47,7 +47,7 @@ const RUNTIMES: readonly (readonly [program: string, files: RegExp | undefined, 
 /** Files that decide how a command behaves. Those that often hold secrets are left out. */
 const CONFIGURATION =
   /^(?:tsconfig.*\.json|jsconfig\.json|.*\.config\.(?:[cm]?[jt]s|json)|\.(?:babel|eslint|mocha|swc|prettier)rc(?:\..+)?|\.(?:nvmrc|node-version|python-version|ruby-version|tool-versions)|rust-toolchain(?:\.toml)?|pyproject\.toml|pytest\.ini|setup\.cfg|tox\.ini|conftest\.py|Makefile|Dockerfile|(?:docker-)?compose\.ya?ml|go\.work|Cargo\.toml|pom\.xml|build\.gradle(?:\.kts)?|phpunit\.xml(?:\.dist)?)$/
-/** Files whose variables many programs load. Only the names are read. */
+/** Files whose variables many programs load. Only the names are recorded. */
 const ENV_FILE = /^\.env(?:\.[\w-]+)?$/
 /** Variables of terminals, sessions and editors, which differ everywhere and change nothing. */
 const SESSION =

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { environmentOf } from '../../agents/capture/index.ts'
-import { projectHere, relativePath } from '../../common/files/index.ts'
+import { projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
 import { asSwarmError, joinLines, projectName } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
 import { answerForTerminal, commandText, failedText } from '../../render/index.ts'
@@ -19,7 +19,8 @@ const NOTHING: Answer = { verdict: 'nothing', match: 'none', problem: null, fixe
 /** Runs a build command, and annotates its failure with the known fix. It never starts a node. */
 export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<number> {
   const { code, isStopped, printed } = await runBare(words, { pty: false })
-  const command = words.join(' ')
+  // A build server masks its secrets in its log, but not in the output that this process reads.
+  const [command, output] = withoutOwnSecrets([words.join(' '), code === 0 ? '' : printed()] as const).value
   const issues: Issue[] = []
   try {
     if (isStopped) return code
@@ -28,7 +29,6 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
       await reportSuccess(command, post)
       return code
     }
-    const output = printed()
     if (output.trim() === '') return code
     const answer = await resolved(output, command, code, post)
     if (!answer) return code

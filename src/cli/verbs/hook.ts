@@ -1,7 +1,8 @@
 import { existsSync, rmSync, statSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { NodePaths } from '../../common/files/index.ts'
+import { type NodePaths, withoutOwnSecrets } from '../../common/files/index.ts'
+import { readJson } from '../../common/index.ts'
 import { environmentHeader, httpCall, pickNode, type Problem, textOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { out, plain, say } from '../print.ts'
@@ -21,7 +22,9 @@ const AFTER_COMMAND = /"(?:PostToolUse|AfterTool)/i
 export async function hook({ client, ...flags }: Flags<'hook'>): Promise<number> {
   try {
     const { paths } = pickNode(flags)
-    const body = await text(process.stdin)
+    const given = await text(process.stdin)
+    const { value: event, variables } = withoutOwnSecrets(readJson(given))
+    const body = variables.length > 0 ? JSON.stringify(event) : given
     // With an environment the node records the run. If curl takes over, it would never learn that a failure has ended.
     const environment = existsSync(paths.starting) ? {} : environmentHeader()
     const timeoutMs = AFTER_COMMAND.test(body) && (await waitForStart(paths)) ? FIRST_TIMEOUT_MS : TIMEOUT_MS

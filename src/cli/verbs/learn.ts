@@ -12,7 +12,7 @@ import {
   subfoldersOf,
   transcripts,
 } from '../../agents/capture/index.ts'
-import { projectHere, unfinished } from '../../common/files/index.ts'
+import { projectHere, unfinished, withoutOwnSecrets } from '../../common/files/index.ts'
 import { asSwarmError, FIXES_MAX, LEARN_AGENT, messageOf, oneLine } from '../../common/index.ts'
 import type { Fix } from '../../engine/index.ts'
 import { modeOf } from '../../node/index.ts'
@@ -77,7 +77,9 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
     const project = await projectOf(cwd)
     const asked = { strict: true, max_fixes: FIXES_MAX, agent: LEARN_AGENT, project }
     const body = { error: output, command: command.slice(0, 4_000) || undefined, ...asked }
-    const { fixes: shown, problem } = await call(node, 'POST /v1/resolve', { body })
+    const { fixes: shown, problem } = await call(node, 'POST /v1/resolve', {
+      body: withoutOwnSecrets(body, cwd).value,
+    })
     const words = causeInWords(cause)
     // A failure that occurs in several sessions is listed once.
     const key = `${problem?.message}\n${words}`
@@ -100,7 +102,7 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
   // With `share.visibility: project` each project gets an item. Otherwise the node answers with the same id.
   for (const { agent, fix, folders } of wanted)
     for (const [project, cwd] of folders) {
-      const body = { ...fix, source: 'import', agent, project }
+      const body = { ...withoutOwnSecrets(fix, cwd).value, source: 'import', agent, project }
       try {
         const { duplicate, id, kept: staysDeleted } = await call(node, 'POST /v1/items', { body })
         if (staysDeleted) skipped.add(`${id}: it was deleted; see \`mcp-swarm knowledge history ${id}\``)

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { projectHere } from '../../common/files/index.ts'
+import { projectHere, withoutOwnSecrets } from '../../common/files/index.ts'
 import { asShared, shellWord, SwarmError } from '../../common/index.ts'
 import { firstLine } from '../../render/index.ts'
 import { answeringNode, call } from '../client.ts'
@@ -30,7 +30,7 @@ export async function share(named: string | undefined, flags: Flags<'share'>): P
       'Add --action "what helped", or put everything into a JSON file.',
     )
   const visibility = visibilityIn(flags)
-  const body = hasContent ? await fromFlags(flags) : await fromJson(file)
+  const { value: body, variables } = withoutOwnSecrets(hasContent ? await fromFlags(flags) : await fromJson(file))
   const shared = await call(await answeringNode(flags), 'POST /v1/items', {
     body: { source: 'cli', project: await projectHere(), ...body, ...(visibility ? { visibility } : {}) },
   })
@@ -42,6 +42,7 @@ export async function share(named: string | undefined, flags: Flags<'share'>): P
   return show(flags, shared, () => `${done} ${id}${VISIBILITY_NOTES[shared.visibility]}`, [
     unsaved && `  not saved: ${unsaved.join(', ')}${isNarrower ? '' : howToSave}`,
     note && `  ${plain(note)}`,
+    ...variables.map((name) => `  redacted: the value of ${plain(name)}`),
     ...redactedText(shared),
     ...shortened.map(
       ({ field, kept, of }) => `  shortened ${field}: kept ${kept} of ${of} characters, around the error`,

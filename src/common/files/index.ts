@@ -36,6 +36,7 @@ export {
   upFrom,
   userId,
 } from './paths.ts'
+export { withoutOwnSecrets } from './own-secrets.ts'
 export { cloneHere, gitFolderOf, PROJECT_SETTING, projectHere } from './project.ts'
 export { namesIn, readText, textIfThere } from './read.ts'
 export { OutboxFile } from './outbox-file.ts'

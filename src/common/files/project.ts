@@ -22,7 +22,7 @@ export interface Clone {
 export const projectHere = async (cwd?: string): Promise<string | undefined> => (await cloneHere(cwd))?.project
 
 /** Returns undefined if the current folder was deleted. */
-function currentFolder(): string | undefined {
+export function currentFolder(): string | undefined {
   try {
     return process.cwd()
   } catch {

@@ -114,6 +114,7 @@ export const areSameTemplate = (a: string, b: string): boolean => a !== '' && (a
 const folded = byTemplate((template) =>
   template
     .replaceAll('<version>', '<n>')
+    .replaceAll(/<(?:jwt|token)>/g, '<secret>')
     .replaceAll(/(?<=\S)[,:;] /g, ' ')
     .replace(/(?<=\w)\?$/, '')
     .toLowerCase(),

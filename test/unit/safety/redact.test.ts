@@ -69,6 +69,8 @@ const pairs: readonly (readonly [string, string])[] = [
   ['http://wiki.intra/page', 'http://<host>/page'],
   [String.raw`"refused:\neyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiIxIn0.c2ln\nend"`, String.raw`"refused:\n<jwt>\nend"`],
   [String.raw`"refused:\npul-${'0123456789abcdef0a1b'.repeat(2)}\nend"`, String.raw`"refused:\n<token>\nend"`],
+  [`GET /bot123456789:AA${'x1'.repeat(16)}/getMe`, 'GET /bot<token>/getMe'],
+  ['postgres://app:<secret>@db/shop', 'postgres://<credentials>@db/shop'],
   [String.raw`"refused:\t123456789:AA${'x1'.repeat(16)}"`, String.raw`"refused:\t<token>"`],
   [String.raw`"refused:\r\nBasic Ym9iOmh1bnRlcjI="`, String.raw`"refused:\r\nBasic <secret>"`],
   [String.raw`password="abc\" token="hunter2x"`, 'password="<secret>" token="<secret>"'],
