@@ -242,7 +242,11 @@ export class Engine {
       clock,
       modules: parts.modules ?? [],
       questions: parts.questions ?? 'redacted',
-      hasPrivateItems: () => this.#replica.items > this.#replica.itemsVisible,
+      // The digest leaves out private items.
+      findsTheSame: (result) =>
+        this.#replica.items === this.#replica.itemsVisible &&
+        this.#replica.isSame(result.node) &&
+        this.#trust.judgesAlike(result),
       // A question that cannot be encoded fails only its request.
       send: (to, message) => this.#do({ do: 'send', to, message }),
       warn: (text) => this.#note('warn', text),

@@ -28,7 +28,7 @@ import {
 import { type Admission, type Certificate, mayAdmit } from '../cluster/admission/index.ts'
 import { type ConfirmedSample, FAILED_BEFORE, KNOWN_MIN } from '../resolve/index.ts'
 import { inbound } from '../safety/index.ts'
-import type { Finding } from '../router/index.ts'
+import type { Finding, NodeResult } from '../router/index.ts'
 import {
   type AuthorFacts,
   Authors,
@@ -353,6 +353,19 @@ export class TrustService {
     const factor = isSame ? 1 + (OUTCOMES_SHARE * (2 * good - all)) / (all + 1) : 1
     const weight = roundedScore(match.confidence * verdict.belief * factor)
     return { match, verdict, weight, band: match.band === 'known' && !verdict.confirmed ? 'unconfirmed' : match.band }
+  }
+
+  /**
+   * Returns whether a peer's search went by the same trust as this node's. A peer leaves out the authors that it has
+   * blocked, and an item that only the peer trusts, such as a guest's own, lowers the confidence of the others.
+   */
+  judgesAlike({ found, node }: NodeResult): boolean {
+    const { authors, ledger, now } = this
+    const { owner } = authors.fact(node, now)
+    const decisions = [...ledger.blocks].filter(({ by }) => authors.fact(by, now).owner === owner)
+    const newest = new Map(decisions.sort((a, b) => a.hlc - b.hlc).map(({ about, decide }) => [about, decide]))
+    const hasBlocks = !authors.isOwn(node, now) && [...newest.values()].includes('block')
+    return !hasBlocks && found.every(({ item }) => this.verdict(item).confirmed)
   }
 
   /** Returns the errors that an item was tried against. */

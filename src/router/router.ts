@@ -112,8 +112,8 @@ export interface RouterParts {
   readonly modules: readonly string[]
   /** With `local`, errors and goals are never sent to other nodes. */
   readonly questions: 'redacted' | 'local'
-  /** Returns whether this node has private items, which no other node can find. */
-  readonly hasPrivateItems: () => boolean
+  /** Returns whether this node would have found the same as the peer, and so needs no search of its own. */
+  readonly findsTheSame: (result: NodeResult) => boolean
   readonly send: (to: NodeId, message: RouterMessage) => void
   readonly warn: (text: string) => void
   /** Searches this node's copy on behalf of a peer. */
@@ -297,9 +297,8 @@ export class Router {
     const mayAsk = question.input !== null && this.#parts.questions === 'redacted'
     const isAskedFirst = mayAsk && this.#parts.role === 'gateway'
     const parts: NodeResult[] = isAskedFirst ? yield* this.#askOne(question) : []
-    if (parts.some(isSure) && !this.#parts.hasPrivateItems()) return parts
+    if (parts.some(isSure) && parts.every(this.#parts.findsTheSame)) return parts
     try {
-      // Runs even after a peer has answered, because only this node has its private items.
       this.#counts.here += 1
       const since = this.#now
       const found = yield* search()

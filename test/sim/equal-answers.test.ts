@@ -86,6 +86,39 @@ test('an error with a home directory gets the same answer directly, through a ga
   }
 })
 
+const FIX = { error: ERROR, action: 'Reset the rates', commands: [{ run: 'rates reset --all' }] }
+const PITFALL = { error: ERROR, kind: 'pitfall', action: 'Never run `rates reset --all` on staging' } as const
+const hasPitfall = ({ fixes }: Answer): boolean => fixes.some(({ pitfall }) => pitfall)
+
+test('a gateway shows an item that the asked node does not have yet', () => {
+  const world = swarmWith(FIX)
+  world.mute('b', 'a').share('b', PITFALL)
+  world.heal()
+  assert.ok(hasPitfall(world.resolve('b', ERROR)))
+})
+
+test('a block on the asked node does not hide an item from a gateway', () => {
+  const world = swarmWith(FIX)
+  world.share('b', PITFALL)
+  settle(world).wait('a', 'block', { author: 'b', on: true })
+  assert.ok(hasPitfall(settle(world).resolve('b', ERROR)))
+  world.wait('a', 'block', { author: 'b', on: false })
+  const searched = settle(world).resolve('b', ERROR).nodes
+  assert.deepEqual(
+    searched?.map(({ name }) => name),
+    ['a'],
+  )
+})
+
+test('an item that only the asked node trusts does not take a known fix from a gateway', () => {
+  const longer = `${ERROR} for the region`
+  const world = swarmWith({ error: longer, action: 'Turn the tax service off' })
+  const { id } = world.share('b', FIX)
+  settle(world).wait('b', 'block', { author: 'a', on: true })
+  const [fix] = settle(world).resolve('b', longer).fixes
+  assert.deepEqual([fix?.id, fix?.band], [id, 'known'])
+})
+
 test('a durable request knows the system that only the home directory shows', () => {
   for (const [folder, action, band] of [
     ['C:\\Users\\mia\\', 'brew install rates', 'similar'],

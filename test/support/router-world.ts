@@ -43,7 +43,7 @@ export class RouterWorld {
       clock: { now: () => this.now },
       modules: given.modules ?? [],
       questions: 'redacted',
-      hasPrivateItems: () => false,
+      findsTheSame: () => true,
       search: (_question, done) => done(ok([])),
       serve: undefined,
       warn: (text) => this.warnings.push(text),
