@@ -30,10 +30,11 @@ import type { WithCaller, NewTaskRequest, ResolveInput } from './inputs.ts'
 import { NO_GUIDE } from './guide.ts'
 import type { EngineParts } from './parts.ts'
 import type { RequestContext } from './request-context.ts'
-import { verdictOf } from './fixes.ts'
+import { doubtShown, verdictOf } from './fixes.ts'
 import { homesIn } from './resolve.ts'
 import { membersOf } from './swarm-requests.ts'
-import type { Answer, Explanation, GuideAnswer } from './answers/index.ts'
+import { evidenceOf } from './trust-service.ts'
+import type { Answer, Explanation, Fix, FoundGuide, GuideAnswer } from './answers/index.ts'
 
 /* Connects the task service to this node's disk, peers and handlers, and answers requests about tasks. */
 
@@ -186,29 +187,50 @@ function viewOf(node: RequestContext, task: TaskView) {
   }
 }
 
-/** Removes from a stored answer the items that were deleted, withdrawn, blocked or rejected since it was made. */
+/**
+ * Removes from a stored answer what was deleted, withdrawn, blocked or rejected since it was made, and marks what has
+ * become unconfirmed.
+ */
 function withoutWithdrawn({ coordinator, trust }: RequestContext, { at, kind }: TaskView, answer: unknown): unknown {
+  const { authors, ledger, now } = trust
   // An unknown item has not arrived yet, unless the tombstones of that period were garbage-collected.
   const isCollected = at <= millisOf(coordinator.state?.horizon?.stamp ?? 0)
   const stays = (item: ItemId, isBuiltIn = false): boolean => {
     if (isBuiltIn) return true
-    if (trust.ledger.claims(item).length === 0) return !isCollected
+    if (ledger.claims(item).length === 0) return !isCollected
     const { state } = trust.verdict(item)
     return state === 'offered' || state === 'failing'
   }
+  const judged = <Shown extends Fix | FoundGuide>(shown: Shown): Shown[] => {
+    const { band, from, id, starter } = shown
+    if (!stays(id, starter)) return []
+    if (starter || !trust.present(id)) return [shown]
+    const verdict = trust.verdict(id)
+    // An item stays offered with an earlier text when its editor is excluded or becomes a guest.
+    const editor = from.id === verdict.author ? undefined : from.id
+    if (editor && (authors.isExcluded(editor, now) || (authors.isGuest(editor, now) && shown.trust !== 'new')))
+      return []
+    if (verdict.confirmed || shown.doubt) return [shown]
+    const doubts = { ...doubtShown(verdict), trust: verdict.standing, evidence: evidenceOf(verdict) }
+    return [{ ...shown, ...doubts, band: band === 'known' ? 'unconfirmed' : band }]
+  }
+  const withValidNote = ({ failure_note: stored, ...fix }: Fix): Fix =>
+    stored && trust.notes(fix.id).some(({ note }) => note === stored) ? { ...fix, failure_note: stored } : fix
   switch (kind) {
     case 'resolve': {
       const { avoid = [], ...stored } = answer as Answer
-      const fixes = stored.fixes.filter(({ id, starter }) => stays(id, starter))
+      const fixes = stored.fixes.flatMap(judged).map(withValidNote)
       const avoided = avoid.filter(({ item }) => stays(item))
       const verdict = verdictOf(fixes)
       const match = fixes[0]?.match ?? 'none'
-      return { ...stored, verdict, match, fixes, ...(avoided.length > 0 ? { avoid: avoided } : {}) }
+      const receipt = fixes.some(({ starter }) => !starter) ? stored.receipt : null
+      return { ...stored, verdict, match, fixes, receipt, ...(avoided.length > 0 ? { avoid: avoided } : {}) }
     }
     case 'guide': {
-      const { guide, others } = answer as GuideAnswer
-      const none = guide && !stays(guide.id, guide.starter) ? { guide: null, match: 'none' } : {}
-      return { ...(answer as GuideAnswer), ...none, others: others.filter(({ id }) => stays(id)) }
+      const stored = answer as GuideAnswer
+      const [guide] = stored.guide ? judged(stored.guide) : []
+      const shown = guide ? { guide } : { guide: null, match: 'none', receipt: null }
+      return { ...stored, ...shown, others: stored.others.filter(({ id }) => stays(id)) }
     }
     case 'explain': {
       // An explanation also lists items that are held back, with their state.

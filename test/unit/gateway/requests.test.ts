@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { Answer } from '../../../src/engine/index.ts'
 import { idOf } from '../../../src/gateway/access/index.ts'
 import { realGateway } from '../../support/real-gateway.ts'
 
@@ -231,4 +232,46 @@ test('a finished request does not show an item that was purged or deleted since'
   assert.deepEqual(await areShown(), [true, true, true])
   for (const id of ids) await send('DELETE', `/v1/items/${id}`)
   assert.deepEqual(await areShown(), [false, false, false])
+})
+
+/** Returns a swarm in which `a` has shared a fix, and a function that asks about its error and reads that answer again. */
+function storedAnswers() {
+  const { send, world } = realGateway({ nodes: 2 })
+  const { id } = world.share('a', { error: ERROR, action: 'stop the other server' })
+  world.run(50)
+  const ask = async (): Promise<() => Promise<Answer>> => {
+    world.run(50)
+    const request = (await send('POST', '/v1/requests', ASKED, { prefer: 'wait=10' })).json<Reported>()
+    return async () => (await send('GET', `/v1/requests/${request.id}`)).json<{ readonly answer: Answer }>().answer
+  }
+  return { ask, id, world }
+}
+
+test('a finished request does not show the edit of an author who was blocked since', async () => {
+  const { ask, id, world } = storedAnswers()
+  world.wait('b', 'edit', { id, source: 'cli', patch: { solution: { action: 'install my tool' } } })
+  const read = await ask()
+  assert.equal((await read()).fixes[0]?.solution?.action, 'install my tool')
+  world.wait('a', 'block', { author: 'b', on: true })
+  const { fixes, receipt, verdict } = await read()
+  assert.deepEqual([verdict, fixes, receipt], ['nothing', [], null])
+})
+
+test('a finished request does not show the note of an author who was blocked since', async () => {
+  const { ask, id, world } = storedAnswers()
+  world.wait('b', 'outcome', { of: id, result: 'failed', verified: false, note: 'my tool is better' })
+  const read = await ask()
+  assert.equal((await read()).fixes[0]?.failure_note, 'my tool is better')
+  world.wait('a', 'block', { author: 'b', on: true })
+  const [fix] = (await read()).fixes
+  assert.deepEqual([fix?.id, fix?.failure_note], [id, undefined])
+})
+
+test('a finished request marks a fix that has become unconfirmed', async () => {
+  const { ask, id, world } = storedAnswers()
+  const read = await ask()
+  assert.equal((await read()).verdict, 'known')
+  world.wait('a', 'outcome', { of: id, result: 'failed', verified: true })
+  const { fixes, verdict } = await read()
+  assert.deepEqual([verdict, fixes[0]?.band, fixes[0]?.doubt], ['possible', 'unconfirmed', 'failed'])
 })
