@@ -76,7 +76,8 @@ export class AwaitedFixes {
         continue
       }
       const { fixes, problem } = await ask('resolve', input)
-      const fix = fixes.find(isKnownFix)
+      // A fix of this node has not arrived, and other members read in the log which item did.
+      const fix = fixes.find((one) => isKnownFix(one) && one.trust !== 'local' && one.visibility !== 'private')
       if (!fix || !problem) continue
       this.#questions.delete(form)
       tell({ type: 'fixed', item: fix.id, from: fix.from.node, error: problem.message.slice(0, ERROR_CHARS) })

@@ -28,6 +28,13 @@ test('a fix that arrives for an open error is reported, but no note', async () =
   fixes = []
   await awaited.learned()
   assert.deepEqual(told, [])
+  const own = { id: 'k_own', band: 'known', solution, from: { node: 'alpha' } }
+  fixes = [
+    { ...own, trust: 'local' },
+    { ...own, trust: 'member', visibility: 'private' },
+  ]
+  await awaited.learned()
+  assert.deepEqual(told, [], 'own and private fixes are no news')
   fixes = [note, { id: 'k_shared', band: 'known', solution, from: { node: 'beta' } }]
   await awaited.learned()
   assert.deepEqual(told, [{ type: 'fixed', item: 'k_shared', from: 'beta', error: 'it broke' }])
