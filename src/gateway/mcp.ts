@@ -52,7 +52,7 @@ import { badInput, folderOf, headerIn, projectIn, SESSION_HEADER } from './http.
 import { outcomeInput, shareItem } from './items.ts'
 import type { Cost, Limits } from './limits.ts'
 import {
-  INSTRUCTIONS,
+  instructionsFor,
   ITEM_RESOURCE,
   LIST_TTL_MS,
   MEMORY_TOOLS,
@@ -203,6 +203,8 @@ function meterOf(limits: Limits, allowance: string | null): (cost: Cost) => void
   }
 }
 
+const mayWrite = ({ caller }: FastifyRequest): boolean => covers(caller.scopes, toolScopes.report_outcome)
+
 type ToolInput<Name extends ToolName> = z.output<(typeof INPUTS)[Name]>
 interface ToolReply {
   readonly structuredContent: object
@@ -227,8 +229,13 @@ function createServer(
   const server = new McpServer(
     { name: SERVER_NAME, version },
     // Another key may have other tools.
-    { instructions: INSTRUCTIONS, cacheHints: { 'tools/list': { ttlMs: LIST_TTL_MS, cacheScope: 'private' } } },
+    {
+      instructions: instructionsFor(mayWrite(request)),
+      cacheHints: { 'tools/list': { ttlMs: LIST_TTL_MS, cacheScope: 'private' } },
+    },
   )
+  // With a receipt, the text of an answer says to call report_outcome.
+  const receipt = mayWrite(request) ? {} : { receipt: null }
   /** Adds a tool if the caller may use it. A failure is answered with its code and what to do. */
   const offer = <Name extends ToolName>(
     name: Name,
@@ -281,9 +288,9 @@ function createServer(
     for (const place of places) seen.set(place, true)
     const tokensMax = given.max_tokens ?? (isAgain ? AGAIN_TOKENS : ANSWER_TOKENS)
     const tokens = personalities.budget(tokensMax)
-    const written = (one: Answer): string => answerForAgent(one, tokens)
+    const written = (one: Answer): string => answerForAgent({ ...one, ...receipt }, tokens)
     const text = isAgain
-      ? repeatForAgent({ ...answer, fixes })
+      ? repeatForAgent({ ...answer, ...receipt, fixes })
       : written(withinBudget(answer, tokens, (one) => tokenBound(written(one))))
     const needsMore = answer.verdict === 'possible' && given.max_tokens === undefined
     return {
@@ -300,7 +307,7 @@ function createServer(
       // JSON takes more tokens than text. Cut to the same default, it would lose the pitfalls.
       structuredContent: budgetedGuide(given.max_tokens === undefined ? shown : answer, given.max_tokens),
       text: await personalities.prefixed(
-        guideForAgent(shown),
+        guideForAgent({ ...shown, ...receipt }),
         { agent, ...asked },
         occasionOf(answer.guide),
         tokensMax,
@@ -451,7 +458,7 @@ function offerContext(
   })
 
   server.registerPrompt('fix_error', { ...PROMPTS.fix_error, argsSchema: errorArguments }, ({ error }) =>
-    message(PROMPTS.fix_error.text(error)),
+    message(PROMPTS.fix_error.text(error, mayWrite(request))),
   )
   const goal = completable(z.string().min(1).describe(PROMPTS.plan_feature.argument.description), guides)
   server.registerPrompt('plan_feature', { ...PROMPTS.plan_feature, argsSchema: z.object({ goal }) }, (given) =>

@@ -4,6 +4,7 @@ import { covers, type Scope, SCOPES } from '../../../src/gateway/access/index.ts
 import { auditActions } from '../../../src/common/index.ts'
 import { routeOf, routes, takesLines, toolScopes } from '../../../src/gateway/routes.ts'
 import { gatewayBench, keyId } from '../../support/gateway.ts'
+import { realGateway } from '../../support/real-gateway.ts'
 
 const host = 'localhost'
 const JSON_TYPE = { 'content-type': 'application/json' }
@@ -219,4 +220,28 @@ test('keys over REST: shown once, listed without secrets, rotated, revoked, and 
     { name: 'x', scopes: ['read'], ttl_ms: 1 },
   ])
     assert.equal((await send('POST', '/v1/keys', body)).status, 400)
+})
+
+test('a key that may only read is not told to call tools that it lacks', async () => {
+  const { key, send, world } = realGateway()
+  const [error, goal] = ['Error: the florb cache is corrupt', 'Add a florb']
+  world.share('a', { error, action: 'clear the cache' })
+  world.share('a', { title: goal, guide: { steps: [{ do: 'create florb.ts' }] } })
+  const resolve = ['tools/call', { name: 'resolve_error', arguments: { error } }] as const
+  const calls = [
+    ['initialize', { protocolVersion: '2025-06-18', capabilities: {}, clientInfo: { name: 'test', version: '1' } }],
+    ['prompts/get', { name: 'fix_error', arguments: { error } }],
+    ['tools/call', { name: 'guide_feature', arguments: { goal } }],
+    resolve,
+    // The second answer of a session is shortened.
+    resolve,
+  ] as const
+  for (const scope of ['read', 'contribute'] as const) {
+    const headers = { 'x-api-key': key(scope), 'mcp-swarm-session': `session-${scope}` }
+    for (const [method, params] of calls) {
+      const { payload } = await send('POST', '/mcp', { jsonrpc: '2.0', id: 1, method, params }, headers)
+      assert.match(payload, /"result":/)
+      assert.equal(payload.includes('report_outcome'), scope === 'contribute', payload)
+    }
+  }
 })
