@@ -22,7 +22,7 @@ import { shownFields } from './fixes.ts'
 import { MISFIT_WEIGHT, nodesOf } from './resolve.ts'
 import { findCandidates, offeredOf, scoredApart } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
-import { countCopies } from './versions.ts'
+import { countCopies, missingItem } from './versions.ts'
 import type { FoundGuide, GuideAnswer } from './answers/index.ts'
 import { type Audience, isOffered } from './scopes.ts'
 import { questionChecksum } from './receipts.ts'
@@ -98,7 +98,7 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
   if (input.id !== undefined) {
     const { guides, heads } = yield* readGuides(node, [{ item: input.id }], audience)
     const named = withDoubts(node, trust.weigh(guides.map(({ id }) => namedGuide(id))))
-    if (named.length === 0) throw noGuide()
+    if (named.length === 0) throw yield* noGuide(node, input.id, audience)
     return withLag(yield* withCopies(node, unwrap(guideAnswer(named, heads, input.step, receipt))), node)
   }
 
@@ -186,9 +186,15 @@ function* readGuides(node: RequestContext, found: readonly Pick<Finding, 'item'>
   return { heads: byItem(heads), guides }
 }
 
-const noGuide = (): SwarmError =>
-  new SwarmError(
+/** Returns the error for a guide that was requested by its id and is not offered. */
+function* noGuide(node: RequestContext, id: ItemId, { others }: Audience): Steps<SwarmError> {
+  if (node.trust.present(id)?.deleted) return yield* missingItem(node, id)
+  const { state, why } = node.trust.verdict(id)
+  if (state !== 'gone' && why !== null)
+    return new SwarmError('SWARM_NOT_FOUND', `${id} is not offered: ${why}`, `See \`mcp-swarm knowledge get ${id}\`.`)
+  return new SwarmError(
     'SWARM_NOT_FOUND',
-    'there is no guide with this id, or it belongs to another project',
+    `there is no guide with this id, or it belongs to another project${others ? ' or is private' : ''}`,
     'List guides with `mcp-swarm knowledge list --kind guide`.',
   )
+}

@@ -172,6 +172,18 @@ test('a guide that is requested without its project is refused with a hint', () 
   assert.equal(world.wait('a', 'guide', { id, project }).guide?.id, id)
 })
 
+test('a guide that is requested by its id is refused with the reason: blocked, deleted or private', () => {
+  const world = simulate({ seed: 6, nodes: 2 }).run(30)
+  const guide = { steps: [{ do: 'buy wood' }] }
+  const { id } = world.share('b', { title: 'build a barn', guide })
+  world.run(50).wait('a', 'block', { author: 'b', on: true })
+  assert.throws(() => world.wait('a', 'guide', { id }), /is not offered: its author is blocked here/)
+  world.wait('b', 'delete', { id, source: 'cli' })
+  assert.throws(() => world.wait('b', 'guide', { id }), /the item was deleted/)
+  const own = world.share('a', { title: 'build a shed', guide, visibility: 'private' })
+  assert.throws(() => world.wait('a', 'guide', { id: own.id, forOthers: true }), /or is private/)
+})
+
 test('an outcome of an answer with several items needs the item too; an empty answer has no receipt', () => {
   const world = simulate({ seed: 6, nodes: 1 })
   const first = share(world, 'a', GOOD, 'rotate the logs')
