@@ -3,9 +3,11 @@ import type { LocalisedPersonality } from './voice.ts'
 /** The kind of an answer; a personality has a phrase for each. */
 export type Occasion = keyof LocalisedPersonality['phrases']
 
-/** Classifies an answer by its best result: nothing found, a possible match, or a known fix. */
-export const occasionOf = (best: { readonly band: string } | null | undefined): Occasion =>
-  !best ? 'miss' : best.band === 'known' ? 'hit' : 'unsure'
+type Result = { readonly band: string; readonly doubt?: unknown; readonly pitfall?: unknown }
+
+/** Classifies an answer by its best result. The phrase for a hit says that something helped, which a pitfall did not. */
+export const occasionOf = (best: Result | null | undefined): Occasion =>
+  !best ? 'miss' : best.band === 'known' && !best.doubt && !best.pitfall ? 'hit' : 'unsure'
 
 /** Tokens reserved for the phrase. Equal for all personalities, so that the choice never changes which facts fit. */
 export const MESSAGE_TOKENS = 48

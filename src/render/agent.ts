@@ -68,8 +68,9 @@ export function answerForAgent(answer: Answer, tokensMax = Infinity): string {
     omitted?.includes('patch') && `For the patch call resolve_error with ${fixes[0]?.id}.`,
     late,
     nodes && `(Looked up on ${nodes.map(({ name }) => name).join(', ')}.)`,
-    // Built-in fixes collect no outcomes.
+    // Built-in fixes collect no outcomes, and a pitfall is nothing to try.
     receipt !== null &&
+      fixes.some(({ pitfall, starter }) => !pitfall && !starter) &&
       `When you have tried ${which}, call report_outcome with ${receipt}${fixes.length > 1 ? ' and the item' : ''}.`,
   ]
   return layOutAnswer(answer, WORDING, {
@@ -143,7 +144,7 @@ export const repeatForAgent = ({ fixes, receipt }: Answer): string =>
     }),
     // Built-in fixes collect no outcomes.
     receipt !== null &&
-      fixes.some(({ starter }) => !starter) &&
+      fixes.some(({ pitfall, starter }) => !pitfall && !starter) &&
       `Tried it? Call report_outcome with ${receipt}${fixes.length > 1 ? ' and the item' : ''}.`,
   )
 

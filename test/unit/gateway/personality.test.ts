@@ -338,3 +338,11 @@ test('a personality that looks like an attack is served as marked data', async (
   for (const { name } of SHIPPED)
     assert.match(String((await json(bench, 'GET', `/get_personality?name=${name}`))['prompt']), /^Speak as /)
 })
+
+test('a pitfall is not introduced as what helped', async () => {
+  const bench = realGateway({ behind: { personality: speaking } })
+  await bench.send('PUT', '/v1/voices', { name: 'terse' })
+  await bench.send('POST', '/v1/items', { kind: 'pitfall', error: ERROR, action: 'Do not reboot' })
+  const { message, verdict } = await json(bench, 'POST', '/v1/resolve', { error: ERROR })
+  assert.deepEqual([verdict, message], ['known', 'Maybe.'])
+})
