@@ -11,6 +11,7 @@ export interface EventData {
   readonly reason?: string | null
   readonly term?: number
   readonly items?: number
+  readonly added?: number
   readonly from?: readonly string[] | string
   readonly error?: string
   readonly count?: number
@@ -100,7 +101,7 @@ export function auditSentence(actor: string, action: string, subject: string): s
 
 /** Returns an event of the node as a sentence. */
 export function sentence(event: EventData): string {
-  const { from, items, job, leader, node, own, reason, stage, state, term, text, type } = event
+  const { added = 1, from, items, job, leader, node, own, reason, stage, state, term, text, type } = event
   const name = (typeof node === 'object' ? node?.name : node) ?? 'a node'
   const task = JOBS[job ?? ''] ?? `job ${job}`
   const because = reason ? `: ${reason}` : ''
@@ -118,7 +119,8 @@ export function sentence(event: EventData): string {
     case 'fixed':
       return `fix by ${[from].flat().join()} for: ${event.error}`
     case 'conflicts':
-      return 'an item was changed on two nodes at once'
+      if (added === 0) return 'a conflict was resolved'
+      return `${added === 1 ? 'an item was' : `${added} items were`} changed on two nodes at once`
     case 'audit':
       return auditSentence(event.actor ?? '', event.action ?? '', event.subject ?? '')
     case 'job':

@@ -727,7 +727,7 @@ export class Engine {
     if (!result.ok) return
     this.#run(writeCard(this.#context, stored))
     reportPurges(this.#context, stored)
-    reportConflicts(before, this.#replica.conflicts, this.#parts.onEvent)
+    this.#run(reportConflicts(this.#context, stored, { before, now: this.#replica.conflicts }, this.#parts.onEvent))
     this.#learned.add(result.value.stored, this.#parts.onEvent)
   }
 

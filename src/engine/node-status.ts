@@ -1,12 +1,13 @@
 import type { LeaderView, Named } from './answers/index.ts'
 import type { JobEvent } from './swarm-jobs.ts'
-import { type AuditEvent, isItemId, type ItemId, type NodeId, nodeOf } from '../common/index.ts'
+import { type AuditEvent, counted, isItemId, type ItemId, type NodeId, nodeOf, type Steps } from '../common/index.ts'
 import type { Member } from '../cluster/membership/index.ts'
-import { millisOf, type Replica, type StoredRevision } from '../knowledge/index.ts'
+import { millisOf, type Replica, type Revision, type StoredRevision } from '../knowledge/index.ts'
 import { type GroupMember, nodeOfMember } from '../cluster/leadership/index.ts'
 import type { MemberId } from '../raft/index.ts'
 import { BEAT_MS } from './ticker.ts'
-import type { CoordinatorView } from './request-context.ts'
+import type { CoordinatorView, RequestContext } from './request-context.ts'
+import { conflictsAmong } from './versions.ts'
 import type { TaskView } from '../router/tasks/index.ts'
 
 export type NodeStage =
@@ -26,7 +27,8 @@ export type NodeEvent =
   | { readonly type: 'stage'; readonly stage: NodeStage }
   | LeaderEvent
   /** Number of items with conflicting versions. */
-  | { readonly type: 'conflicts'; readonly items: number }
+  /** `items`: all that the store has in conflict. `added`: new ones for a user to resolve; 0 if one was resolved. */
+  | { readonly type: 'conflicts'; readonly items: number; readonly added?: number }
   | { readonly type: 'learned'; readonly items: number; readonly from: readonly string[] }
   /** A fix arrived for an error that this node could not answer. */
   | { readonly type: 'fixed'; readonly item: ItemId; readonly from: string; readonly error: string }
@@ -320,10 +322,27 @@ export class LearnedReporter {
   }
 }
 
-/** Reports a change in the number of items with conflicting versions. */
-export function reportConflicts(before: number, now: number, emit: (event: NodeEvent) => void): void {
-  if (now === before) return
-  emit({ type: 'conflicts', items: now })
-  const text = `items changed on two nodes at once: ${now}; see \`mcp-swarm knowledge conflicts\``
-  if (now > before) emit({ type: 'note', level: 'warn', text })
+/**
+ * Reports that a commit changed the store's number of items in conflict. That number includes the versions of blocked,
+ * withdrawn and revoked authors, so the stored items are judged before a warning.
+ */
+export function* reportConflicts(
+  node: RequestContext,
+  stored: readonly Revision[],
+  { before, now }: { readonly before: number; readonly now: number },
+  emit: (event: NodeEvent) => void,
+): Steps<void> {
+  if (now < before) emit({ type: 'conflicts', items: now, added: 0 })
+  if (now <= before) return
+  const items = new Set(
+    stored
+      .map(({ item }) => item)
+      .filter(isItemId)
+      .filter((item) => node.trust.isContested(item)),
+  )
+  const added = (yield* conflictsAmong(node, items)).length
+  if (added === 0) return
+  emit({ type: 'conflicts', items: now, added })
+  const text = `${counted(added, 'item')} changed on two nodes at once; see \`mcp-swarm knowledge conflicts\``
+  emit({ type: 'note', level: 'warn', text })
 }

@@ -3,6 +3,7 @@ import { clusters, understand } from '../resolve/index.ts'
 import type { ItemView } from './item-view.ts'
 import { type ListInput, listItems } from './list.ts'
 import type { JobsReport, RequestContext } from './request-context.ts'
+import { listConflicts } from './versions.ts'
 import { settingOf, type SwarmState } from '../cluster/leadership/index.ts'
 import { GcWatermarkJob, type KnowledgeMessage, type Replica } from '../knowledge/index.ts'
 
@@ -293,7 +294,9 @@ export class SwarmJobs {
   *#makeResults(scan: Scan): Steps<void> {
     const { now, onEvent, replica } = this.#parts
     const version = this.#parts.version()
-    const digest = yield* makeDigest(this.#node, { conflicts: replica.conflicts, now: now() }, scan)
+    // The store also counts the versions of authors who are blocked, withdrawn or revoked.
+    const listed = replica.conflicts > 0 ? (yield* listConflicts(this.#node, { limit: ITEMS_MAX })).conflicts : []
+    const digest = yield* makeDigest(this.#node, { conflicts: listed.length, now: now() }, scan)
     const groups = yield* findSimilarErrors(this.#node, scan)
     const made = { digest: { text: digestText(digest), digest }, fold: { text: similarText(groups), groups } }
     this.#results = { ...made, version }

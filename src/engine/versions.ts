@@ -151,12 +151,18 @@ export function* listConflicts(
   // A guest's proposal may descend from the present version, so the store does not see it as a conflict.
   const proposals = node.trust.proposals().filter((item) => item > after)
   const items = [...new Set([...stored, ...proposals])].sort().slice(0, limit)
+  const conflicts = yield* conflictsAmong(node, items)
+  return { conflicts, next: items.length < limit ? null : (items.at(-1) ?? null) }
+}
+
+/** Returns the conflicts of these items that a user can resolve. */
+export function* conflictsAmong(node: RequestContext, items: Iterable<ItemId>) {
   const conflicts: NonNullable<ReturnType<typeof conflictView>>[] = []
   for (const item of items) {
     const view = conflictView(item, yield* judgedHistory(node, item), node.trust)
     if (view) conflicts.push(view)
   }
-  return { conflicts, next: items.length < limit ? null : (items.at(-1) ?? null) }
+  return conflicts
 }
 
 /** countCopies returns each item's number of conflicting versions. Only items with several authors can have any. */

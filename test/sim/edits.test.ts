@@ -264,6 +264,26 @@ test('a restore over the edit of a blocked member is no dismissed proposal', () 
   assert.deepEqual([newest?.change, newest?.dismissed], ['restored', undefined])
 })
 
+test('the log counts only the conflicts that are listed', () => {
+  const world = office(10, 3)
+  const ids = ['rotate the logs', 'buy a disk'].map((text) => share(world, 'a', text))
+  settle(world)
+  world.wait('a', 'block', { author: 'b', on: true })
+  const warnings = (): readonly string[] =>
+    world.transcript.flatMap((line) => / a logs: (.*) on two nodes at once/.exec(line)?.[1] ?? [])
+  const editApart = (other: string, id: ItemId): void => {
+    settle(world).cut([other])
+    for (const name of [other, 'a']) edit(world.run(10), name, id, `as ${name} does it`)
+    settle(world.heal()).run(10)
+  }
+  editApart('b', ids[0]!)
+  assert.deepEqual(warnings(), [])
+  editApart('c', ids[1]!)
+  assert.deepEqual(warnings(), ['1 item changed'])
+  assert.equal(world.wait('a', 'conflicts', { limit: 10 }).conflicts.length, 1)
+  assert.match(world.run(700).wait('a', 'jobs', null).digest?.text ?? '', /conflicts 1$/)
+})
+
 test("a guest's change of another node's item is a proposal, until a member accepts it or trusts the guest", () => {
   const world = office(10, 3)
   const id = share(world, 'a')
