@@ -81,8 +81,8 @@ export function mountItems(mount: Mount, parts: GatewayParts, personalities: Per
   /** The audit log must not name someone as the author of a change that had no effect. */
   const effectOf =
     (detail?: string) =>
-    (reply: { readonly changed: boolean }): string | undefined =>
-      reply.changed ? detail : 'nothing changed'
+    (reply: { readonly changed: boolean; readonly counts: boolean }): string | undefined =>
+      reply.changed ? (reply.counts ? detail : 'only proposed: this node is a guest') : 'nothing changed'
   mount('PATCH /v1/items/:id', async (call) => {
     const input = { ...(await writing(call)), patch: call.body }
     return call.audited(changed(input.id, 'edited'), () => ask('edit', input), effectOf('edited'))

@@ -23,4 +23,4 @@ export {
   type Terminal,
   warnings,
 } from './terminal.ts'
-export { commandText, failedText, lagText } from './words.ts'
+export { commandText, DOUBTS, failedText, lagText } from './words.ts'

@@ -20,12 +20,17 @@ export async function compare(words: readonly string[], flags: Common): Promise<
   const command = words.length === 1 ? words.join('') : words.map(shellWord).join(' ')
   const reply = await call(flags, 'POST /v1/compare', { body: { command }, headers: environmentHeader() })
   const { candidates = [], differences, fails, missing, passes, recorded } = reply
+  const isLocal = (await call(flags, 'GET /v1/status')).questions === 'local'
+  const off = recorded && fails + passes === 0 && (await (await import('../../node/index.ts')).whyOff(process.cwd()))
   const title = paint('bold', plain(command))
   const hint = (how: string): string => `${how}: ${plain(runText(command))}`
+  const where = isLocal ? 'this machine' : `any machine${missing.length > 0 ? ' that answered' : ''}`
   const text = (): string => {
     if (!recorded) return `${title} cannot be compared: commands such as ls, git and curl are not recorded`
     if (fails + passes === 0)
-      return `${title} has not run in this project on any machine${missing.length > 0 ? ' that answered' : ''}\n${hint("Change to the project's folder, or run it through mcp-swarm")}`
+      return off
+        ? `${title} has no recorded run in this project on ${where}`
+        : `${title} has not run in this project on ${where}\n${hint("Change to the project's folder, or run it through mcp-swarm")}`
     const lines = [
       `${title} fails on ${counted(fails, 'machine')} and passes on ${passes}`,
       ...differences.map((one) => `  ${plain(one.text)}`),
@@ -40,6 +45,11 @@ export async function compare(words: readonly string[], flags: Common): Promise<
     else if (differences.length === 0) lines.push('  no difference between them explains it')
     return lines.join('\n')
   }
-  show(flags, reply, text, await unansweredText(flags, missing))
+  show(flags, reply, text, [
+    off && `runs in this folder are not recorded: ${plain(off.why)}`,
+    ...(isLocal
+      ? ['other machines were not asked, because the setting questions is local']
+      : await unansweredText(flags, missing)),
+  ])
   return differences.length > 0 ? 0 : EXIT_NOTHING_KNOWN
 }

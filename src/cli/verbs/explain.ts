@@ -1,6 +1,7 @@
 import { projectHere } from '../../common/files/index.ts'
 import { oneLine } from '../../common/index.ts'
 import type { Explanation } from '../../engine/index.ts'
+import { DOUBTS } from '../../render/index.ts'
 import { call } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readError } from '../input.ts'
@@ -81,10 +82,10 @@ function primaryText({ fingerprints, operation, params, template }: Occurrence):
 }
 
 function candidateRow(candidate: Candidate): readonly string[] {
-  const { band, believed, confidence, fingerprints, held, item, level, title: about } = candidate
+  const { band, believed, confidence, doubt, fingerprints, held, item, level, title: about } = candidate
   return [
     confidence.toFixed(3),
-    held === null ? (band ?? 'below the limit') : 'not offered',
+    held === null ? (band === 'known' && doubt ? 'unconfirmed' : (band ?? 'below the limit')) : 'not offered',
     believed.toFixed(3),
     fingerprints.length > 0 ? fingerprints.join(' ') : level,
     item,
@@ -92,7 +93,8 @@ function candidateRow(candidate: Candidate): readonly string[] {
   ]
 }
 
-function weightsText({ capped, confidence, differs, held, item, score, starter, weights, why }: Candidate): string {
+function weightsText(candidate: Candidate): string {
+  const { capped, confidence, differs, doubt, held, item, score, starter, weights, why } = candidate
   return joinLines(
     `${item}  ${partsText(weights)}`,
     dim(`  why: ${why.join(', ')}; BM25 ${score.toFixed(2)}`),
@@ -101,6 +103,7 @@ function weightsText({ capped, confidence, differs, held, item, score, starter, 
     capped &&
       dim(`  lowered to ${confidence.toFixed(2)}: the text shows signs of another cause, such as other values`),
     differs.length > 0 && dim(`  different here: ${plain(differs.join(', '))}`),
+    doubt && dim(`  not confirmed: ${DOUBTS[doubt]}`),
     held !== null && dim(`  not offered: ${plain(held)}`),
   )
 }

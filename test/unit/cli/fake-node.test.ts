@@ -27,6 +27,27 @@ async function homeWith(t: TestContext, answer: RequestListener, lock: object = 
 const NODE = ['--state-dir', 'state', '--name', 'atlas']
 const BEHIND = '{"swarm":{},"knowledge":{"missing":500}}'
 
+test('compare says why it has no runs: capture is off, or other machines are not asked', async (t) => {
+  const nothing = { fails: 0, passes: 0, recorded: true, differences: [], missing: [] }
+  const home = await homeWith(t, ({ url }, reply) =>
+    reply.end(JSON.stringify(url === '/v1/status' ? { questions: 'local' } : nothing)),
+  )
+  writeFileSync(join(home.dir, '.mcp-swarm.yaml'), 'capture: off\n')
+  const { stderr, stdout } = await home.cli(['compare', ...NODE, '--', 'make'])
+  assert.equal(stdout, 'make has no recorded run in this project on this machine\n')
+  assert.match(stderr, /capture is turned off by .*\.mcp-swarm\.yaml\nother machines were not asked/)
+})
+
+test('bugreport asks for a name if several nodes run', async (t) => {
+  const home = await homeWith(t, (_request, reply) => reply.end())
+  const other = nodePaths(statePaths({}, join(home.dir, 'state')), 'borealis')
+  makeDirectory(other.dir)
+  writeFileSync(other.lock, JSON.stringify({ pid: process.pid }))
+  const { stderr } = await home.cli(['bugreport', 'report.txt', '--state-dir', 'state'])
+  assert.match(stderr, /several nodes run on this machine: atlas, borealis/)
+  assert.ok(!existsSync(join(home.dir, 'report.txt')))
+})
+
 /** Runs `learn --yes` in a repository with one fix, beside a node that refuses to save it. */
 async function learnt(t: TestContext, settings: string, folder = '.') {
   const home = await homeWith(t, ({ url }, reply) => {
