@@ -2,6 +2,7 @@ import type { JSX } from 'preact'
 import { apiCertificateWarning, membershipWarning } from '../src/common/expiry.ts'
 import { ago, CLOCK_SKEW_MS_MAX, DAY_MS } from '../src/common/moment.ts'
 import { api } from './api.ts'
+import { Marks } from './item-text.tsx'
 import { events, nodes } from './live.ts'
 import { sentence } from './events.ts'
 import { Action, Badge, Empty, number, Problem, Time, useApi } from './parts.tsx'
@@ -211,13 +212,13 @@ export function Home(): JSX.Element {
             </Empty>
           )}
           <ul class="plain">
-            {newest?.items.map(({ id, provenance, scope, title }) => (
-              <li key={id}>
+            {newest?.items.map((item) => (
+              <li key={item.id}>
                 <span>
-                  <a href={`#/knowledge/${id}`}>{title}</a> {scope && <Badge kind="">{scope.visibility}</Badge>}
+                  <a href={`#/knowledge/${item.id}`}>{item.title}</a> <Marks item={item} />
                 </span>
                 <small>
-                  {provenance.node}, <Time at={provenance.at} />
+                  {item.provenance.node}, <Time at={item.provenance.at} />
                 </small>
               </li>
             ))}

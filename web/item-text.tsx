@@ -53,11 +53,30 @@ export const OtherVersions = ({ copies = 0 }: Pick<Item, 'copies'>): JSX.Element
     </p>
   )
 
-/** Says who made a version, and when. The API calls a guest `new`. */
-export const VersionOrigin = ({ at, by, change }: Version): JSX.Element => (
+/** Shows the marks of an item in a list, as `knowledge list` does. */
+export const Marks = ({ item: { destructive, scope, suspicious, trust } }: { readonly item: Item }): JSX.Element => (
   <>
-    {change} by {by.name ?? by.node.slice(-6)}, <Time at={at} />{' '}
-    {by.standing === 'new' && <Badge kind="warn">{say.DOUBTS.guest}</Badge>}
+    {scope && <Badge kind="">{scope.visibility}</Badge>}{' '}
+    {trust?.failed && <Badge kind="warn">{say.DOUBTS.failed}</Badge>}{' '}
+    {suspicious.length > 0 && <Badge kind="warn">suspicious</Badge>}{' '}
+    {destructive.length > 0 && <Badge kind="destructive">destructive</Badge>}
+  </>
+)
+
+/** Warnings about the author of a version, by the standing that the API gives. */
+const AUTHOR_WARNINGS: Partial<Record<Version['by']['standing'], string>> = {
+  new: say.DOUBTS.guest,
+  quarantined: 'author revoked',
+  blocked: 'author blocked',
+  withdrawn: 'author withdrawn',
+}
+
+/** Says who made a version, and when. */
+export const VersionOrigin = ({ at, by, change, folded_into: into, private: isPrivate }: Version): JSX.Element => (
+  <>
+    {into ? 'folded' : change} by {by.name ?? by.node.slice(-6)}, <Time at={at} />{' '}
+    {AUTHOR_WARNINGS[by.standing] && <Badge kind="warn">{AUTHOR_WARNINGS[by.standing]}</Badge>}{' '}
+    {isPrivate && <Badge kind="">private</Badge>}
   </>
 )
 

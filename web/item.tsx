@@ -1,17 +1,26 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import type { Lines } from '../src/render/words.ts'
 import { api, hasStatus } from './api.ts'
 import { isBuiltIn, ItemText, OtherVersions, VersionOrigin } from './item-text.tsx'
-import { Action, Badge, focusOnMount, Problem, submitTo, Time, useApi, useTask } from './parts.tsx'
-import type { Item, Reply, Version } from './types.ts'
+import { Action, Badge, focusOnMount, Paragraphs, Problem, submitTo, Time, useApi, useTask } from './parts.tsx'
+import type { Changed, Item, Reply, Version } from './types.ts'
 
 const isPrivate = ({ scope }: Item): boolean => scope?.visibility === 'private'
 
+/** Returns what the page cannot show of a change: that it is only a proposal, adopts a guest's item, or lost a secret. */
+const notesOf = ({ counts, note, redacted }: Changed, item: Item | undefined): Lines => [
+  // Other notes name flags of the command line.
+  (!counts || item?.trust?.author === 'new') && note,
+  ...redacted.map(({ count, kind }) => `redacted: ${count} × ${kind}`),
+]
+
 /** Restores a version of an item. Throws if `present` is outdated, or if the result is only a guest's proposal. */
-async function restore(id: string, version: string, present: string): Promise<void> {
+async function restore(id: string, version: string, present: string): Promise<Changed> {
   const request = { body: { version }, headers: { 'if-match': `"${present}"` } }
-  const { counts, note } = await api<Reply<'POST /v1/items/:id/restore'>>('POST', `/v1/items/${id}/restore`, request)
-  if (!counts) throw new Error(`Not restored yet: ${note}`)
+  const changed = await api<Changed>('POST', `/v1/items/${id}/restore`, request)
+  if (!changed.counts) throw new Error(`Not restored yet: ${changed.note}`)
+  return changed
 }
 
 /** Undoes the deletion of an item, unless that would replace an edit. */
@@ -37,23 +46,32 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
   } = useApi<Reply<'GET /v1/items/:id/versions'>>((item ? !isBuiltIn(item) : error) ? `${path}/versions` : null)
   /** The item as it was when the form was opened. */
   const [edited, setEdited] = useState<Item>()
+  const [notes, setNotes] = useState<Lines>([])
+  const showNotes = (changed: Changed): void => setNotes(notesOf(changed, item))
   const reload = (): void => {
     reloadItem()
     reloadHistory()
   }
   // The page stays open, so that the deletion can be undone at once.
   const remove = (): Promise<unknown> =>
-    api('DELETE', path, { headers: { 'if-match': `"${item?.version}"` } }).finally(reload)
-  const isDeleted =
-    !item && history?.versions.some(({ change, state }) => state === 'present' && change === 'deleted')
+    api<Changed>('DELETE', path, { headers: { 'if-match': `"${item?.version}"` } })
+      .then(showNotes)
+      .finally(reload)
+  const deletion = !item && history?.versions.find(({ change, state }) => state === 'present' && change === 'deleted')
   return (
     <>
       <p>
         <a href="#/knowledge">All items</a>
       </p>
-      {isDeleted ? (
+      {deletion ? (
         <p class="notice info" role="status">
-          This item is deleted. To bring it back, restore an earlier version.
+          This item is deleted
+          {deletion.folded_into && (
+            <>
+              : it was folded into <a href={`#/knowledge/${deletion.folded_into}`}>another item</a>
+            </>
+          )}
+          . To bring it back, restore an earlier version.
         </p>
       ) : (
         <Problem error={error ?? historyError} />
@@ -109,7 +127,18 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
           )}
         </article>
       )}
-      {edited && <Edit item={edited} latest={item?.version} reload={reload} onClose={() => setEdited(undefined)} />}
+      <div aria-live="polite">
+        <Paragraphs kind="notice warn" lines={notes} />
+      </div>
+      {edited && (
+        <Edit
+          item={edited}
+          latest={item?.version}
+          reload={reload}
+          onSaved={showNotes}
+          onClose={() => setEdited(undefined)}
+        />
+      )}
       {history && <h2>Versions</h2>}
       <ul class="plain">
         {history?.versions.map((version) => (
@@ -117,7 +146,7 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
             key={version.version}
             id={id}
             version={version}
-            onRestore={() => restore(id, version.version, history.present).finally(reload)}
+            onRestore={() => restore(id, version.version, history.present).then(showNotes).finally(reload)}
           />
         ))}
       </ul>
@@ -175,12 +204,14 @@ function Edit({
   item,
   latest,
   onClose,
+  onSaved,
   reload,
 }: {
   readonly item: Item
   /** Version that the page shows. */
   readonly latest: string | undefined
   readonly reload: () => void
+  readonly onSaved: (changed: Changed) => void
   readonly onClose: () => void
 }): JSX.Element {
   const task = useTask()
@@ -195,7 +226,11 @@ function Edit({
       return text === before.trim() ? {} : { [name]: text || null }
     }
     const isCommandChanged = commands.some(({ run }, at) => fields[`run${at}`]?.trim() !== run.trim())
-    const kept = commands.map(({ why }, at) => ({ run: fields[`run${at}`]?.trim(), why })).filter(({ run }) => run)
+    // An unchanged command keeps its risk, which its author may have rated higher than the node does.
+    const kept = commands.flatMap((command, at) => {
+      const run = fields[`run${at}`]?.trim()
+      return run === command.run.trim() ? command : run ? { run, why: command.why } : []
+    })
     const solution = {
       ...changed('action', item.solution?.action),
       ...changed('cause', item.solution?.cause),
@@ -210,7 +245,7 @@ function Edit({
     }
     const version = (hadConflict ? latest : undefined) ?? item.version
     try {
-      await api('PATCH', `/v1/items/${item.id}`, { body, headers: { 'if-match': `"${version}"` } })
+      onSaved(await api<Changed>('PATCH', `/v1/items/${item.id}`, { body, headers: { 'if-match': `"${version}"` } }))
       onClose()
     } catch (error) {
       if (hasStatus(error, 409)) setHadConflict(true)

@@ -2,10 +2,10 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { api, send } from './api.ts'
 import { ItemPage, undelete } from './item.tsx'
-import { ItemText, VersionOrigin } from './item-text.tsx'
-import { Action, Badge, Empty, fieldsOf, Problem, Table, Tabs, Time, useApi, useTask } from './parts.tsx'
+import { ItemText, Marks, VersionOrigin } from './item-text.tsx'
+import { Action, Badge, Empty, fieldsOf, Paragraphs, Problem, Table, Tabs, Time, useApi, useTask } from './parts.tsx'
 import { go, route } from './route.ts'
-import type { Item, Page, Reply, Version } from './types.ts'
+import type { Changed, Item, Page, Reply, Version } from './types.ts'
 
 const KINDS = ['fix', 'guide', 'pitfall', 'note', 'qa']
 
@@ -126,22 +126,28 @@ function Search({ isDeleted }: { readonly isDeleted: boolean }): JSX.Element {
           label="Items"
           columns={['Title', 'Kind', isDeleted ? 'Deleted by' : 'From', isDeleted ? 'Action' : 'Outcomes']}
         >
-          {data.items.map(({ id, kind, provenance, scope, title, trust }) => (
-            <tr key={id}>
+          {data.items.map((item) => (
+            <tr key={item.id}>
               <td class="wide">
-                <a href={`#/knowledge/${id}`}>{title}</a> {scope && <Badge kind="">{scope.visibility}</Badge>}
+                <a href={`#/knowledge/${item.id}`}>{item.title}</a> <Marks item={item} />
               </td>
-              <td>{kind}</td>
+              <td>{item.kind}</td>
               <td>
                 {query.get('starter') === 'true' ? (
                   'built in'
                 ) : (
                   <>
-                    {provenance.node}, <Time at={provenance.at} />
+                    {item.provenance.node}, <Time at={item.provenance.at} />
                   </>
                 )}
               </td>
-              <td>{isDeleted ? <Action run={restore(id, title)}>Restore</Action> : (trust?.evidence.text ?? '–')}</td>
+              <td>
+                {isDeleted ? (
+                  <Action run={restore(item.id, item.title)}>Restore</Action>
+                ) : (
+                  (item.trust?.evidence.text ?? '–')
+                )}
+              </td>
             </tr>
           ))}
         </Table>
@@ -159,17 +165,21 @@ function Conflicts({ onResolved }: { readonly onResolved: () => void }): JSX.Ele
   const { data, error, reload } = useApi<Reply<'GET /v1/conflicts'>>(
     `/v1/conflicts?${new URLSearchParams(cursor === null ? {} : { cursor })}`,
   )
+  // A guest's choice replaces its earlier proposal, and with it the button that could show an error.
+  const [proposal, setProposal] = useState<string>()
   // Names the versions on the page, the current one first, so that one that arrived later is not discarded unseen.
   const keep = (id: string, take: string, shown: readonly Version[]) => async (): Promise<void> => {
     const versions = shown.map(({ version }) => version)
     const headers = { 'if-match': `"${versions[0]}"` }
-    await api('POST', `/v1/items/${id}/merge`, { body: { take, versions }, headers })
+    const merged = await api<Changed>('POST', `/v1/items/${id}/merge`, { body: { take, versions }, headers })
+    setProposal(merged.counts ? undefined : `Not resolved yet: ${merged.note}`)
     reload()
     onResolved()
   }
   return (
     <>
       <Problem error={error} />
+      <Paragraphs kind="notice warn" lines={[proposal]} />
       {data?.conflicts.length === 0 && (
         <Empty>No conflicts{cursor === null && !data.next ? '' : ' on this page'}.</Empty>
       )}
@@ -301,7 +311,7 @@ function Transfer(): JSX.Element {
         {task.isBusy && 'Importing …'}
         {result && (
           <>
-            {result.added} added, {result.updated ? `${result.updated} updated, ` : ''}
+            {result.added - (result.updated ?? 0)} added, {result.updated ? `${result.updated} updated, ` : ''}
             {result.kept ? `${result.kept} skipped (newer or deleted here), ` : ''}
             {result.known} already known, {result.failed} refused
             {result.errors.slice(0, 5).map(({ detail, line }) => ` · line ${line}: ${detail}`)}

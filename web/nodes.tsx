@@ -4,7 +4,7 @@ import { lagText } from '../src/render/words.ts'
 import { api } from './api.ts'
 import { Action, Badge, Copy, elapsed, Empty, focusOnMount, number, Problem, Table, useApi } from './parts.tsx'
 import { route } from './route.ts'
-import type { NodeView, Reply } from './types.ts'
+import type { NodeView, Reply, Status } from './types.ts'
 
 const includes = (list: readonly { readonly id: string }[], id: string): boolean => list.some((one) => one.id === id)
 
@@ -16,6 +16,7 @@ export function Nodes(): JSX.Element {
     reload: reloadLeader,
   } = useApi<Reply<'GET /v1/leader'>>('/v1/leader', 2_000)
   const [chosen] = route.value.rest
+  const [effects, setEffects] = useState<JSX.Element>()
   if (!data || !coordination) return <Problem error={error ?? leaderError} />
   const node = data.nodes.find(({ id }) => id === chosen)
   const raftRoleOf = (id: string): string =>
@@ -80,10 +81,11 @@ export function Nodes(): JSX.Element {
           node={node}
           isLeader={node.id === coordination.leader?.id}
           isDraining={includes(coordination.draining, node.id)}
-          onDone={() => (reload(), reloadLeader())}
+          onDone={(shown) => (setEffects(shown), reload(), reloadLeader())}
         />
       )}
-      {chosen !== undefined && !node && (
+      <div aria-live="polite">{effects}</div>
+      {chosen !== undefined && !node && !effects && (
         <Empty>The node of this link has left the swarm, or cannot be reached.</Empty>
       )}
       {data.unreached.length > 0 && (
@@ -104,6 +106,58 @@ export function Nodes(): JSX.Element {
   )
 }
 
+type Revoked = Reply<'POST /v1/nodes/:node/revoke'>
+
+/** Links the items that a decision about a node has changed. */
+const ChangedItems = ({
+  heading,
+  items = [],
+}: {
+  readonly heading: string
+  readonly items: Readonly<Revoked['undone']>
+}): JSX.Element | null =>
+  items.length === 0 ? null : (
+    <div class="notice warn">
+      {heading}
+      <ul>
+        {items.map(({ deleted, id }) => (
+          <li key={id}>
+            {deleted ? 'deletion' : 'change'} of <a href={`#/knowledge/${id}`}>{id}</a>
+          </li>
+        ))}
+      </ul>
+    </div>
+  )
+
+/** Says what is left to do after a revocation. `hasKey`: this machine has the key of the swarm. */
+const Revocation = ({
+  admitted,
+  hasKey,
+  name,
+  node,
+  undone,
+}: Revoked & { readonly hasKey: boolean }): JSX.Element => (
+  <>
+    <p class="notice good">{name} is revoked.</p>
+    {!hasKey && (
+      <p class="notice warn">
+        If its machine has swarm.key, as the founder does, it can return without approval. To prevent that:{' '}
+        <code>mcp-swarm nodes rekey --grace 1m</code>
+      </p>
+    )}
+    {admitted.length > 0 && (
+      <p class="notice warn">
+        It had admitted {admitted.join(', ')}; they stay members. To revoke them too:{' '}
+        <code>mcp-swarm nodes remove {node} --revoke --with-admitted</code>
+      </p>
+    )}
+    <ChangedItems
+      heading="Its work on the items of others is undone, so a wrong fix may be offered again:"
+      items={undone}
+    />
+  </>
+)
+
 function NodeDetail({
   isDraining,
   isLeader,
@@ -113,11 +167,26 @@ function NodeDetail({
   readonly node: NodeView
   readonly isLeader: boolean
   readonly isDraining: boolean
-  readonly onDone: () => void
+  /** `effects`: what else the action has changed. */
+  readonly onDone: (effects?: JSX.Element) => void
 }): JSX.Element {
   const change = (method: string, path: string, body?: object) => async (): Promise<void> => {
     await api(method, path, { body })
     onDone()
+  }
+  const toggleGuest = async (): Promise<void> => {
+    const body = { on: node.standing === 'member' }
+    const { applied } = await api<Reply<'PUT /v1/nodes/:node/guest'>>('PUT', `/v1/nodes/${node.id}/guest`, { body })
+    onDone(
+      applied?.length ? (
+        <ChangedItems heading={`What ${node.name} had proposed is applied:`} items={applied} />
+      ) : undefined,
+    )
+  }
+  const revoke = async (): Promise<void> => {
+    const { swarm } = await api<Status>('GET', '/v1/status')
+    const revoked = await api<Revoked>('POST', `/v1/nodes/${node.id}/revoke`, { body: {} })
+    onDone(<Revocation {...revoked} hasKey={swarm.has_key} />)
   }
   return (
     <section class="card" aria-label={node.name} tabIndex={-1} ref={focusOnMount}>
@@ -143,7 +212,7 @@ function NodeDetail({
         </Action>
         {!node.self && (
           <>
-            <Action run={change('PUT', `/v1/nodes/${node.id}/guest`, { on: node.standing === 'member' })}>
+            <Action run={toggleGuest}>
               {node.standing === 'member' ? 'Make it a guest' : 'Trust it as a member'}
             </Action>
             {node.health !== 'healthy' && (
@@ -156,7 +225,7 @@ function NodeDetail({
             )}
             <Action
               kind="danger"
-              run={change('POST', `/v1/nodes/${node.id}/revoke`, {})}
+              run={revoke}
               confirm={`Revoke ${node.name}? This cannot be undone: it is excluded from the swarm, and all items that it has shared are hidden on every node. To keep them, run mcp-swarm nodes remove NAME --revoke --keep-items instead.`}
             >
               Revoke

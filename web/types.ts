@@ -41,6 +41,8 @@ export interface Item {
   readonly trust?: ItemTrust
 }
 
+export type Changed = Reply<'PATCH /v1/items/:id'>
+
 export type Version = Reply<'GET /v1/items/:id/versions'>['versions'][number]
 
 export interface Page<Entry> {
