@@ -26,7 +26,6 @@ export type NodeEvent =
   | { readonly type: 'left'; readonly member: Member; readonly why: string }
   | { readonly type: 'stage'; readonly stage: NodeStage }
   | LeaderEvent
-  /** Number of items with conflicting versions. */
   /** `items`: all that the store has in conflict. `added`: new ones for a user to resolve; 0 if one was resolved. */
   | { readonly type: 'conflicts'; readonly items: number; readonly added?: number }
   | { readonly type: 'learned'; readonly items: number; readonly from: readonly string[] }
