@@ -102,6 +102,30 @@ test('details of items survive other commands', async (t) => {
     assert.ok(!(await forecast()).includes(id))
   })
 
+  await t.test('a part that is split from a pitfall is a pitfall', async () => {
+    const { id } = await share('--kind', 'pitfall', '--error', 'Error: the ledger is locked', '--action', 'Wait')
+    const flags = ['--error-file', '-', '--action', 'Do not delete the lock']
+    const part = await home.json<{ id: string }>(['knowledge', 'split', id, ...flags], {
+      input: 'Error: the journal of invoices has a stale lock',
+    })
+    assert.equal((await home.ask<{ kind: string }>(`/v1/items/${part.id}`)).kind, 'pitfall')
+  })
+
+  await t.test('ci says what to avoid', async () => {
+    const error = 'Error: thumbnail worker lost its scratch folder'
+    await share('--error', error, '--action', 'Create the folder', '--avoid', 'a restart')
+    const { stdout } = await home.cli(['ci', '--', 'sh', '-c', `echo '${error}'; exit 1`], {
+      env: { GITHUB_ACTIONS: 'true' },
+    })
+    assert.match(stdout, /^::error title=Known fix.*Avoid: a restart/m)
+  })
+
+  await t.test('import names the command for a backup', async () => {
+    const backup = join(home.dir, 'backup.db')
+    await home.json(['backup', backup])
+    assert.match((await home.cli(['import', backup])).stderr, /mcp-swarm restore FILE/)
+  })
+
   await t.test('a pitfall is not folded into a fix, remembered as advice, or called a fix by ci', async () => {
     const error = 'Error: coupon cache warmer hit a stale manifest'
     const fix = await share('--error', error, '--action', 'Flush it', '--run', 'make flush-all')
