@@ -69,6 +69,12 @@ test('the secrets of variables and .env reach no file of the node', async (t) =>
     await isStored('mailer')
   })
 
+  await t.test('ask searches the memory without them', async () => {
+    const question = `Who renews ${IN_FILE}?`
+    await home.cli(['memory', 'store', '--question', question, '--response', 'The team of the ledger'], { cwd })
+    assert.match((await home.cli(['ask', question], { cwd })).stdout, /✓ remembered answer/)
+  })
+
   await t.test('ci sends none to a node on another machine', async (inner) => {
     const received = Promise.withResolvers<string>()
     const server = createServer(

@@ -1,4 +1,4 @@
-import { projectHere } from '../../common/files/index.ts'
+import { projectHere, withoutOwnSecrets } from '../../common/files/index.ts'
 import { ASK_AGENT, asSwarmError, distinctTerms, MEMORY_SAME, stem } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
 import { answerForTerminal, goalForTerminal, guideForTerminal, isTeamNote } from '../../render/index.ts'
@@ -105,7 +105,7 @@ async function answersTo(node: LocalNode, error: string, limit: number | undefin
           body: { goal: text, stack: stack.length > 0 ? stack : undefined, ...about },
         })
       : null,
-    isQuestion ? recall(node, text, project) : [],
+    isQuestion ? recall(node, withoutOwnSecrets(text).value, project) : [],
   ])
   // A remembered answer names its item, and is skipped if that item is already shown.
   const shown = [...resolve.fixes, ...(guide?.guide ? [guide.guide] : [])].map(({ id }) => `(${id})`)
