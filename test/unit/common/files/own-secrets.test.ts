@@ -15,13 +15,18 @@ function folderWith(t: TestContext, files: Readonly<Record<string, string | Buff
   return root
 }
 
+const envFile = (variables: Readonly<Record<string, string>>): string =>
+  Object.entries(variables)
+    .map((pair) => pair.join('='))
+    .join('\n')
+
 test('a secret is removed wherever it stands, also with escapes', (t) => {
   const folder = folderWith(t, {
     '.env': `export DB_PASSWORD='tall"giraffe&(9)'\nMAPS_KEY=4f9c2e7a1b8d\nDATABASE_URL=mysql://app:blue%20heron%21@db/shop`,
   })
   const printed = ['xtall"giraffe&(9)y', String.raw`tall\"giraffe\&\(9\)`, 'tall%22giraffe%26(9)', 'blue+heron!']
   assert.deepEqual(withoutOwnSecrets({ printed, fix: { run: 'maps 4f9c2e7a1b8d' }, code: 1 }, folder), {
-    value: { printed: ['x<secret>y', '<secret>', '<secret>', '<secret>'], fix: { run: 'maps <secret>' }, code: 1 },
+    value: { printed: ['x<secret>', '<secret>', '<secret>', '<secret>'], fix: { run: 'maps <secret>' }, code: 1 },
     variables: ['DB_PASSWORD', 'DATABASE_URL', 'MAPS_KEY'],
   })
 })
@@ -50,13 +55,64 @@ test('values that an error needs stay', (t) => {
     PIN_PASSWORD: '4711',
   }
   const folder = folderWith(t, {
-    '.env': Object.entries(variables)
-      .map((pair) => pair.join('='))
-      .join('\n'),
+    '.env': envFile(variables),
     '.env.example': 'JWT_SECRET=dev-only-1234',
   })
   const values = Object.values(variables)
   assert.deepEqual(withoutOwnSecrets(values, folder), { value: values, variables: [] })
+})
+
+test('names, ids and addresses in the variables of builds and projects stay', (t) => {
+  const variables = {
+    GITHUB_REPOSITORY: 'acme/OpenAPIGeneratorTools',
+    CI_COMMIT_BRANCH: 'fix/parseHTMLAttributes',
+    CONDA_DEFAULT_ENV: 'py310torch21cu118',
+    JPA_DIALECT: 'org.hibernate.dialect.PostgreSQLDialect',
+    SYSTEM_JOBID: '12f1170f-54f2-53f3-20dd-22fc7dff55f9',
+    GIT_COMMIT: '1ecfd275763eff1d6b4844ea3168962458c9f27a',
+    DEPLOYED: '1ecfd275763eff1d6b4844ea3168962458c9f27a',
+    CACHE_KEY: 'Linux-python311-4f9c2e7a1b8d',
+    ORIGINAL_PWD: '/Users/ana/Projects',
+    GOOGLE_CREDENTIALS: String.raw`C:\gcloud\Key`,
+    DEPLOY_PRIVATE_KEY: 'keys/id_ed25519',
+    SIGNING_SECRET: '$HOME/Signing',
+    REGISTRY: 'http://localhost:4873/repository/@acme/',
+    PROXY_PASS: 'http://backend:8080',
+    OPENAI_API_KEY: 'op://dev/openai/credential',
+    DATABASE_URL: 'postgres://shop_dev1:shop_dev1@db/shop',
+    GIT_CREDENTIALS: 'github-deploy',
+    ACCESS_TOKEN: 'access_token',
+    MAIL_PASSWORD: 'EMAIL_HOST_PASSWORD',
+    MYSQL_AUTH: 'caching_sha2_password',
+    KAFKA_AUTH: 'SCRAM-SHA-256',
+    POSTGRES_PASSWORD: '12345678',
+  }
+  const folder = folderWith(t, { '.env': envFile(variables), '.envrc': 'export GH_TOKEN=`gh auth token`' })
+  const values = [...Object.values(variables), 'gh auth token']
+  assert.deepEqual(withoutOwnSecrets(values, folder), { value: values, variables: [] })
+})
+
+test('fields that identify a project, a session or a call stay', (t) => {
+  const name = 'web-shop'
+  const folder = folderWith(t, { '.env': `DB_PASSWORD=${name}` })
+  const fields = { id: name, project: `github.com/acme/${name}`, cwd: `/${name}`, transcript_path: `/${name}/1` }
+  assert.deepEqual(withoutOwnSecrets({ ...fields, error: name }, folder).value, { ...fields, error: '<secret>' })
+})
+
+test('the rest of a longer password is removed too, because patterns stop at the mark', (t) => {
+  const folder = folderWith(t, { '.env': 'DATABASE_URL=postgres://app:Summer2024@db/shop?owner=ana@acme' })
+  assert.deepEqual(
+    withoutOwnSecrets(['password=Summer2024!Prod9 is wrong', 's3://Summer2024:other@host', '(Summer2024).'], folder)
+      .value,
+    ['password=<secret> is wrong', 's3://<secret>@host', '(<secret>).'],
+  )
+})
+
+test('a secret of many symbols and a word of megabytes do not overflow the stack', (t) => {
+  const secret = '密码'.repeat(1_990)
+  const word = 'a1'.repeat(4_000_000)
+  const folder = folderWith(t, { '.env': `DB_PASSWORD=${secret}` })
+  assert.ok(withoutOwnSecrets(`${secret} ${word}`, folder).value === `<secret> ${word}`)
 })
 
 test('files are read up to the root of the repository and one folder down, in any encoding', (t) => {
