@@ -178,7 +178,7 @@ longTest('restore says that the purges of another swarm do not apply', async (t)
   const home = await homeWith(t, ({ url }, reply) =>
     reply.end(JSON.stringify(url === '/v1/restore' ? restored : { swarm: { fingerprint: 'new' } })),
   )
-  assert.match((await home.cli(['restore', 'a.backup', ...NODE])).stderr, /another swarm.* purges .*do not apply/)
+  assert.match((await home.cli(['restore', 'a.backup', ...NODE])).stderr, /another swarm.* purges, .*do not apply/)
 })
 
 test('bench does not ask about the error of a private item', async (t) => {
@@ -433,6 +433,7 @@ longTest('an item is not folded into one that is not offered, and the fold of a 
   const item = {
     title: 'Zork',
     error: { sample: 'zork' },
+    suspicious: [],
     trust: { state: 'withdrawn', why: 'purged', evidence: {} },
   }
   const deletion = { counts: false, note: 'this node is a guest', follows: ['abcd'] }
