@@ -24,7 +24,7 @@ import {
   statePaths,
   withoutOwnSecrets,
 } from '../common/files/index.ts'
-import { wrongUsage } from './print.ts'
+import { UNSET_VARIABLE, wrongUsage } from './print.ts'
 import { systemFolder, type Unit, unitAt, unitCommand, unitFor } from './units.ts'
 import type { ItemPage, ItemView } from '../engine/index.ts'
 import type { ProblemDocument, ReplyOf } from '../gateway/index.ts'
@@ -370,8 +370,7 @@ function pathOf(pattern: string, { params = {}, query = {} }: CallOptions): stri
     for (const one of [value].flat())
       if (one !== undefined && one !== false) given.append(name, one === true ? '1' : String(one))
   // The path would be that of the whole list.
-  if (Object.values(params).includes(''))
-    throw wrongUsage('an id or a name is empty', 'If it comes from a variable of the shell, check that this is set.')
+  if (Object.values(params).includes('')) throw wrongUsage('an id or a name is empty', UNSET_VARIABLE)
   const path = pattern.replaceAll(/:(\w+)/g, (_, name: string) => encodeURIComponent(params[name] ?? ''))
   return given.size === 0 ? path : `${path}?${given.toString()}`
 }

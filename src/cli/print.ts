@@ -144,3 +144,6 @@ export function printError(thrown: unknown, verbose = false): number {
   if (verbose) say(error.cause instanceof Error ? (error.cause.stack ?? '') : (error.stack ?? ''))
   return error.exit
 }
+
+/** Advice for an argument that is empty or missing. */
+export const UNSET_VARIABLE = 'If it comes from a variable of the shell, check that this is set.'

@@ -3,7 +3,7 @@ import { COMMANDS, type CommandRow } from './commands.ts'
 import { dispatch, type VerbName } from './dispatch.ts'
 import { COMMON_OPTIONS, inFlagTerms } from './flags.ts'
 import { manualOf } from './manual.ts'
-import { wrongUsage } from './print.ts'
+import { UNSET_VARIABLE, wrongUsage } from './print.ts'
 import { meantCommand, meantFlag } from './synonyms.ts'
 import { VERSION } from './version.ts'
 import { nearest, type SwarmError } from '../common/index.ts'
@@ -55,10 +55,17 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow<
     if (made instanceof Option) command.addOption(made)
     else command.addArgument(made)
   }
+  command.hook('preSubcommand', passFlagsOn)
   if ('<command...>' in parts) command.passThroughOptions()
+  else refuseFlagAsValue(command)
   if (takesText(command)) acceptLeadingHyphen(command)
   if (verb)
     command.action(async (...given: readonly unknown[]) => {
+      // An empty path would stand for the current folder.
+      if (
+        command.registeredArguments.some((one, at) => /^(?:file|path)$/.test(one.name()) && command.args[at] === '')
+      )
+        throw wrongUsage('the path is empty', UNSET_VARIABLE)
       process.exitCode = await dispatch(verb, given).catch((error: unknown) => {
         throw inFlagTerms(error, command)
       })
@@ -68,6 +75,33 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow<
     const text = details === '' ? '' : `\n${command.createHelp().boxWrap(details, TEXT_WIDTH)}\n`
     return `${text}\nExample:\n${example.replaceAll(/^/gm, '  ')}`
   })
+}
+
+/** Gives a subcommand the flags that stand before it, as in `token --guest new`. Commander would drop them. */
+function passFlagsOn(parent: Command, subcommand: Command): void {
+  for (const option of parent.options) {
+    const key = option.attributeName()
+    if (parent.getOptionValueSource(key) !== 'cli') continue
+    if (!subcommand.options.some(({ long }) => long === option.long))
+      subcommand.error(`unknown option '${option.long}'`)
+    subcommand.setOptionValueWithSource(key, parent.getOptionValue(key), 'cli')
+  }
+}
+
+/** Refuses `--tag $TAG --private` with an empty variable. Commander would take `--private` as the tag. */
+function refuseFlagAsValue(command: Command): void {
+  const parse = command.parseOptions.bind(command)
+  const optionOf = (arg?: string): Option | undefined => command.options.find(({ long }) => long === arg)
+  command.parseOptions = (args) => {
+    const end = args.includes('--') ? args.indexOf('--') : args.length
+    const at = args.slice(0, end).findIndex((arg, index) => optionOf(arg)?.required && optionOf(args[index + 1]))
+    if (at < 0) return parse(args)
+    const [flag, next] = args.slice(at)
+    throw wrongUsage(
+      `${flag} needs a value, but is followed by the flag ${next}`,
+      `${UNSET_VARIABLE} If ${next} is the value, write ${flag}=${next}`,
+    )
+  }
 }
 
 const takesText = (command: Command | undefined): boolean =>
@@ -99,6 +133,8 @@ export function usageError({ message }: CommanderError, program: Command, args: 
   const verbs = program.commands.map((command) => command.name())
   const verb = first.startsWith(`unknown command '${args[0]}'`) ? undefined : args.find((arg) => verbs.includes(arg))
   const command = program.commands.find((one) => one.name() === verb)
+  const after = commandAfterFlag(first, command, args)
+  if (after) return wrongUsage('a flag stands before its command', `Put flags after \`mcp-swarm ${after}\`.`)
   const word = args.slice(args.indexOf(verb ?? '') + 1).find((arg) => !arg.startsWith('-'))
   const subcommands = command?.commands.map((one) => one.name()) ?? []
   const isUnknown = word !== undefined && subcommands.length > 0 && !subcommands.includes(word)
@@ -120,11 +156,28 @@ export function usageError({ message }: CommanderError, program: Command, args: 
     nearestChoice(first)
   const named = subcommand ? `${verb} ${word}` : verb
   const help = named === undefined ? '`mcp-swarm --help` lists the commands.' : `See \`mcp-swarm ${named} --help\`.`
-  const quoting =
-    first.startsWith('unknown option') && takesText(command)
-      ? 'If it is part of the text, put the text in quotes. '
-      : ''
-  return wrongUsage(first, `${meant === undefined ? '' : `Did you mean ${meant}? `}${quoting}${help}`)
+  return wrongUsage(first, `${meant === undefined ? '' : `Did you mean ${meant}? `}${quoting(first, command)}${help}`)
+}
+
+const quoting = (message: string, command: Command | undefined): string =>
+  message.startsWith('unknown option') && takesText(command)
+    ? 'If it is part of the text, put the text in quotes, or after --. '
+    : ''
+
+/** Returns the command of a line that was refused because a flag stands before that command. */
+function commandAfterFlag(
+  message: string,
+  command: Command | undefined,
+  args: readonly string[],
+): string | undefined {
+  if (!command) return undefined
+  const subcommand = args.find((arg) => command.commands.some((one) => one.name() === arg))
+  const name = subcommand === undefined ? command.name() : `${command.name()} ${subcommand}`
+  const [flag = ''] = args[0]?.split('=') ?? []
+  if (COMMON_OPTIONS.has(flag) && message.startsWith(`unknown option '${flag}`)) return name
+  // `knowledge` passes flags on to `list`, which then takes the subcommand for an argument.
+  const isArgument = command.name() === 'knowledge' && message.startsWith("too many arguments for 'list'")
+  return isArgument && subcommand !== undefined && args[1]?.startsWith('-') ? name : undefined
 }
 
 /** Commander suggests commands and flags, but not values of a flag. */

@@ -66,3 +66,8 @@ test('everyday mistakes name a next step in the words of the command line', asyn
   ]
   for (const [line, says] of cases) assert.match((await home.cli(line.split(' '))).stderr, says)
 })
+
+test('service install --print prints JSON with --json', async (t) => {
+  const { text } = await new Home(t).json<{ text: string }>(['service', 'install', '--print'])
+  assert.match(text, /mcp-swarm/)
+})

@@ -243,6 +243,7 @@ const refusedText = (errors: readonly LineError[]): readonly string[] => [
 const BACKUP_MS_MAX = 6 * 3_600_000
 
 export async function backup(file: string | undefined, flags: Flags<'backup'>): Promise<number> {
+  if (file === '-') throw wrongUsage('a backup cannot be written to standard output', 'Name a file, or leave it out.')
   const target = file === undefined ? undefined : fileToWrite(file)
   // Asked first, because the copy is of the state at its beginning.
   await sayLag(flags)

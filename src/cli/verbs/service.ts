@@ -8,7 +8,7 @@ import type { Flags } from '../commands.ts'
 import { FINAL_EXITS, LAUNCHD_VARIABLE } from '../exit.ts'
 import { cacheWarning, launcherHere, settingsVariable } from '../launcher.ts'
 import { writeAtomically } from '../line-files.ts'
-import { type Detail, details, out, paint, show, warn, wrongUsage } from '../print.ts'
+import { type Detail, details, paint, show, warn, wrongUsage } from '../print.ts'
 import {
   inScope,
   installedText,
@@ -287,10 +287,7 @@ export async function serviceInstall(flags: Flags<'service install'>): Promise<n
   if (cached) warn(cached)
   if (isMac()) return installOnMac(unit, flags)
   const text = unitText(planned(unit, flags))
-  if (flags.print) {
-    out(text.trimEnd())
-    return 0
-  }
+  if (flags.print) return showUnit(text, flags)
   requireSystemd(unit)
   requireRoot(unit, 'install')
   refuseForeign(unit)
@@ -342,10 +339,7 @@ async function installOnMac(unit: UnitFile, flags: Flags<'service install'>): Pr
   requireUserOnMac(unit)
   const service = planned(unit, flags)
   const log = join(stateOf(flags).root, `${unit.name}.log`)
-  if (flags.print) {
-    out(plistText(service, log).trimEnd())
-    return 0
-  }
+  if (flags.print) return showUnit(plistText(service, log), flags)
   refuseRunning(unit, flags)
   makeDirectory(dirname(log))
   const logged = readText(log).length
@@ -487,3 +481,6 @@ export function serviceStatus(flags: Flags<'service status'>): number {
   show(flags, state, ({ active }) => `${head}  ${active} (${value('SubState')})\n${details(rows)}`)
   return isActive ? 0 : STOPPED
 }
+
+const showUnit = (text: string, flags: Flags<'service install'>): number =>
+  show(flags, { schema: 1, text }, () => text.trimEnd())

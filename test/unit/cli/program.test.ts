@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { CommanderError } from 'commander'
 import { createProgram, usageError } from '../../../src/cli/program.ts'
+import { SwarmError } from '../../../src/common/index.ts'
 
 /** Returns the text and the value of --name that a command would get, or its advice for wrong usage. */
 function parsed(verb: string, ...args: string[]): unknown {
@@ -22,7 +23,10 @@ test('a quoted error that begins with a hyphen is text', () => {
 })
 
 test('an unknown flag among the words of a question is refused, with the advice to quote', () => {
-  assert.match(String(parsed('ask', 'what', 'does', '--force-with-lease', 'do')), /put the text in quotes/)
+  assert.match(
+    String(parsed('ask', 'what', 'does', '--force-with-lease', 'do')),
+    /put the text in quotes, or after --/,
+  )
   assert.match(String(parsed('resolve', '--nme=my node')), /--help/)
   assert.doesNotMatch(String(parsed('status', '--- FAIL: x')), /quotes/)
 })
@@ -56,4 +60,47 @@ test('a word from another tool gets the command or flag with its meaning, and a 
     'token list': undefined,
   }
   assert.deepEqual(Object.fromEntries(Object.keys(expected).map((typed) => [typed, meant(typed)])), expected)
+})
+
+/** Returns the flags that a command would get, or the advice for its wrong usage. */
+function flagsOf(typed: string): unknown {
+  const [program, args] = [createProgram(), typed.split(' ')]
+  let flags: unknown
+  for (const command of program.commands.flatMap((one) => [one, ...one.commands]))
+    if (command.name() !== 'knowledge') command.action(() => void (flags = command.opts()))
+  try {
+    program.parse(args, { from: 'user' })
+  } catch (error) {
+    return (error instanceof SwarmError ? error : usageError(error as CommanderError, program, args)).next
+  }
+  return flags
+}
+
+test('flags before a subcommand apply to it', () => {
+  assert.deepEqual(flagsOf('token --role worker --guest new --uses 2'), { role: 'worker', guest: true, uses: 2 })
+  assert.deepEqual(flagsOf('nodes --name beta --json drain gamma'), { name: 'beta', json: true })
+  assert.deepEqual(flagsOf('config --swarm set voters.max 3'), { swarm: true })
+  assert.match(String(flagsOf('config --swarm rollback')), /config rollback --help/)
+  assert.match(String(flagsOf('service --user install --system')), /--help/)
+})
+
+test('a flag that stands too early gets the advice to move it', () => {
+  assert.equal(flagsOf('--json status'), 'Put flags after `mcp-swarm status`.')
+  assert.equal(flagsOf('--name=beta nodes pending'), 'Put flags after `mcp-swarm nodes pending`.')
+  assert.equal(flagsOf('knowledge --name beta get k_1'), 'Put flags after `mcp-swarm knowledge get`.')
+  assert.match(String(flagsOf('keys --json list all')), /keys list --help/)
+})
+
+test('a flag of the command is not taken as the value of another', () => {
+  assert.match(String(flagsOf('share --text a --tag --private')), /variable of the shell.* --tag=--private$/)
+  assert.deepEqual(flagsOf('share --tag=--private --action --force'), { tag: ['--private'], action: '--force' })
+  assert.deepEqual(flagsOf('run tool --name --json'), { pty: true })
+  assert.deepEqual(flagsOf('ask -- --name --json'), {})
+})
+
+test('an empty path does not stand for the current folder, nor does - name a backup', async () => {
+  const run = (...args: string[]) => createProgram().parseAsync([...args, '--name', 'none'], { from: 'user' })
+  await assert.rejects(run('folders', 'add', ''), /the path is empty/)
+  await assert.rejects(run('export', ''), /the path is empty/)
+  await assert.rejects(run('backup', '-'), /cannot be written to standard output/)
 })
