@@ -210,7 +210,12 @@ const OFTEN = 2
 interface StepFailures {
   readonly count: number
   readonly evidence: string
+  /** The command that failed; an edit of the guide may change it, or move it to another step. Missing in old files. */
+  readonly check?: string | undefined
 }
+
+const isAbout = ({ check }: StepFailures, run: string | undefined): boolean =>
+  check === undefined ? run !== undefined : check === run
 
 type Failures = Readonly<Record<string, Readonly<Record<string, StepFailures>>>>
 
@@ -223,10 +228,10 @@ export function keepFailures(nodeFolder: string, guide: string, steps: readonly 
   const failed = steps.filter(({ state }) => state === 'failed')
   if (failed.length === 0) return
   const { [guide]: before = {}, ...others } = read(nodeFolder)
-  const counted = failed.map(({ evidence, n }) => [
-    n,
-    { count: (before[n]?.count ?? 0) + 1, evidence: evidence.split('\n', 1)[0] },
-  ])
+  const counted = failed.map(({ check, evidence, n }) => {
+    const earlier = before[n] && isAbout(before[n], check) ? before[n].count : 0
+    return [n, { count: earlier + 1, evidence: evidence.split('\n', 1)[0], check }]
+  })
   const kept = [
     ...Object.entries(others).slice(1 - GUIDES_MAX),
     [guide, { ...before, ...Object.fromEntries(counted) }],
@@ -238,10 +243,19 @@ export function keepFailures(nodeFolder: string, guide: string, steps: readonly 
   }
 }
 
-/** Returns the steps of a guide that often fail, by number. */
-export function oftenFailed(nodeFolder: string, guide: string): ReadonlyMap<number, StepFailures> {
-  const steps = Object.entries(read(nodeFolder)[guide] ?? {})
-  return new Map(steps.flatMap(([n, one]) => (one.count >= OFTEN ? [[Number(n), one] as const] : [])))
+/** Returns the steps of a guide whose present checks often fail, by number. */
+export function oftenFailed(
+  nodeFolder: string,
+  guide: string,
+  steps: readonly Pick<Step, 'n' | 'verify'>[],
+): ReadonlyMap<number, StepFailures> {
+  const kept = read(nodeFolder)[guide] ?? {}
+  return new Map(
+    steps.flatMap(({ n, verify }) => {
+      const one = kept[n]
+      return one && one.count >= OFTEN && isAbout(one, verify?.run) ? [[n, one] as const] : []
+    }),
+  )
 }
 
 /** Returns a pitfall for a step that often fails. */
@@ -265,7 +279,7 @@ const FIT_MS_MAX = 2_000
  */
 export async function fitGuide({ id, starter, steps }: FoundGuide, node: LocalNode): Promise<readonly FittedStep[]> {
   const folder = await projectFolder()
-  const often = oftenFailed(node.paths.dir, id)
+  const often = oftenFailed(node.paths.dir, id, steps)
   const [place, checked] = await Promise.all([
     filesHere(folder),
     starter ? checkSteps(steps, { allowed: 'none', folder, msMax: FIT_MS_MAX }) : [],

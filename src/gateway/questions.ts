@@ -167,9 +167,15 @@ function textIn(text: string, hasReport: boolean): string {
   return text
 }
 
+/** Returns the id that a goal consists of. One that was copied from a sentence may have quotes or a full stop. */
+function idIn(goal = ''): GuideInput['id'] {
+  const [, id = ''] = /^\W*(\w+)\W*$/.exec(goal.toLowerCase()) ?? []
+  return isItemId(id) ? id : undefined
+}
+
 export const guideInput = (body: z.output<typeof GuideBody>, via: 'api' | 'mcp'): GuideInput => ({
   goal: body.goal,
-  id: body.guide,
+  id: body.guide ?? idIn(body.goal),
   stack: body.stack,
   env: body.env,
   step: body.step,

@@ -115,7 +115,12 @@ test('a guide written on one node is found on another in other words, step by st
     assert.equal(allowed.code, 0, allowed.stdout)
 
     const loose = await home.cli(on('beta', 'guide', 'cannot lint the frontend', '--check'))
-    assert.match(loose.stderr, /the guide "Lint [^"]+" may have another goal/)
+    assert.match(loose.stderr, /the guide "Lint [^"]+" may have another goal.*\n.*add --allow none/)
+    const pasted = await home.json<GuideAnswer>(on('beta', 'guide', `\`${id.toUpperCase()}\`.`))
+    assert.equal(pasted.guide?.id, id)
+    const prose = await home.json<{ id: string }>(on('beta', 'share', '--kind', 'guide', '--text', 'Ask Anna'))
+    const stepless = await home.cli(on('beta', 'guide', prose.id, '--check'))
+    assert.deepEqual([stepless.code, stepless.stdout], [1, 'Ask Anna: it is free text, and has no steps to check\n'])
 
     const beyond = await home.cli(on('beta', 'guide', there?.guide?.id ?? '', '--step', '3'))
     assert.deepEqual([beyond.code, beyond.stdout], [2, ''])

@@ -57,7 +57,7 @@ async function checkGuide(
       guide.suspicious.length > 0
         ? `the guide "${plain(guide.title)}" is suspicious, so none of its commands runs`
         : `the guide "${plain(guide.title)}" ${guide.band === 'similar' ? 'may have another goal' : 'is unconfirmed'}`,
-      `Read its commands first: mcp-swarm guide ${guide.id}`,
+      `${guide.suspicious.length > 0 ? 'Read its commands first' : 'To run its checks, add --allow none, but read them first'}: mcp-swarm guide ${guide.id}`,
     )
   const steps = await checkSteps(guide.steps, {
     allowed: allow ?? 'none',
@@ -67,7 +67,7 @@ async function checkGuide(
   keepFailures(node.paths.dir, guide.id, steps)
   const { id, of, title } = guide
   show({ json }, { schema: 1, guide: id, title, of, steps }, () => renderChecks(guide, steps))
-  return steps.every(({ state }) => state === 'done') ? 0 : EXIT_NOT_DONE
+  return steps.length > 0 && steps.every(({ state }) => state === 'done') ? 0 : EXIT_NOT_DONE
 }
 
 const STATES = {
@@ -80,6 +80,7 @@ const STATES = {
 /** Renders the steps of a guide with the results of their checks. */
 function renderChecks(guide: FoundGuide, steps: readonly CheckedStep[]): string {
   const done = steps.filter(({ state }) => state === 'done').length
+  if (steps.length === 0) return `${paint('bold', plain(guide.title))}: it is free text, and has no steps to check`
   const next = steps.find(({ state }) => state === 'open' || state === 'failed')
   return joinLines(
     `${paint('bold', plain(guide.title))}: ${done} of ${steps.length} steps done`,
