@@ -104,7 +104,7 @@ $ mcp-swarm knowledge search left-pad --kind fix`,
 $ mcp-swarm knowledge get k_yvw2vwkqqwz2kkru`,
   'knowledge publish': `This cannot be undone.
 $ mcp-swarm knowledge publish k_yvw2vwkqqwz2kkru`,
-  'knowledge edit': `Each flag changes its field and leaves the others; an empty text removes a field, and a repeatable flag replaces the whole list; a step with the same text keeps its details. Without flags the item opens in $VISUAL or $EDITOR. If the node refuses the text, it stays in a file that the error names. Editing a built-in item shares a copy of it.
+  'knowledge edit': `Each flag changes its field and leaves the others; an empty text removes a field, and a repeatable flag replaces the whole list; a step with the same text keeps its details. For a guide, --verify sets the check of the last step, and a goal that repeats the title changes with it. Without flags the item opens in $VISUAL or $EDITOR. If the node refuses the text, it stays in a file that the error names. Editing a built-in item shares a copy of it.
 
 Earlier outcomes stop counting when you change the commands or the patch of an item, or, if it has neither, most of its advice or a value in it, such as a version. Your version counts as yours, also if a guest wrote the item.
 

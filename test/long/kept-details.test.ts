@@ -65,6 +65,44 @@ test('details of items survive other commands', async (t) => {
     ])
   })
 
+  await t.test('edit changes a guide with the flags that shared it', async () => {
+    const { id } = await share('--title', 'Add a tenant', '--step', 'Create it', '--step', 'Test it')
+    const edited = async (...flags: readonly string[]) => {
+      const { code, stderr } = await home.cli(['knowledge', 'edit', id, ...flags])
+      assert.equal(code, 0, stderr)
+      return home.ask<{ guide: { goal: string; steps: { verify?: { run: string } }[] }; solution?: object }>(
+        `/v1/items/${id}`,
+      )
+    }
+    const checked = await edited('--verify', 'npm test')
+    assert.deepEqual(
+      checked.guide.steps.map(({ verify }) => verify?.run),
+      [undefined, 'npm test'],
+    )
+    assert.equal(checked.solution, undefined)
+    await edited('--cause', 'tenants share a database')
+    const renamed = await edited('--title', 'Add a customer', '--verify', '')
+    assert.equal(renamed.guide.goal, 'Add a customer')
+    assert.deepEqual(renamed.solution, { action: 'Add a customer', cause: 'tenants share a database' })
+    assert.equal(renamed.guide.steps[1]?.verify, undefined)
+  })
+
+  await t.test('share names input that it saves unasked, and flags that it does not save', async () => {
+    const looped = await home.cli(['share', '--title', 'Set up alpha', '--step', 'Do it'], { input: 'beta\ngamma\n' })
+    assert.match(looped.stderr, /^standard input is taken as the error.*< \/dev\/null/m)
+    const { stderr } = await home.cli([
+      'share',
+      '--text',
+      'Rotate it',
+      '--done-when',
+      'it is new',
+      '--response',
+      'yes',
+    ])
+    assert.match(stderr, /^not saved: .*--done-when.*\nnot saved: --response/)
+    assert.match((await home.cli(['share', '--step', 'Do it'])).stderr, /next: Add --title/)
+  })
+
   await t.test('a fold that is refused changes nothing', async () => {
     const unrelated = 'fatal: refusing to merge unrelated histories'
     const builtIn = (await knownFor(unrelated))[0]?.id ?? ''

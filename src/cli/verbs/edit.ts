@@ -50,7 +50,9 @@ async function patchOf(id: string, flags: Flags<'knowledge edit'>): Promise<Fiel
   const { action, avoid, cause, doneWhen, errorFile, goal, question, response, run, step, tag, text, title, verify } =
     flags
   const error = errorFile === undefined ? await givenError(flags) : (await readInput(errorFile)).text
-  const steps = step && (await withStepDetails(id, step, flags))
+  const needsItem = [step, verify, avoid, cause, run, title].some((one) => one !== undefined)
+  const item = needsItem ? await getItem(id, flags) : undefined
+  const implied = item && !item.newer && item.kind === 'guide' ? impliedByGuide(item, flags) : {}
   return (
     withoutUndefined({
       title: cleared(title),
@@ -58,26 +60,61 @@ async function patchOf(id: string, flags: Flags<'knowledge edit'>): Promise<Fiel
       error: cleared(error),
       tags: list(tag, (one) => one),
       solution: withoutUndefined({
-        action: cleared(action),
+        action: cleared(action ?? implied.action),
         cause: cleared(cause),
-        verify: cleared(verify),
+        verify: implied.hasCheck ? undefined : cleared(verify),
         commands: list(run, (one) => ({ run: one })),
         avoid: list(avoid, (tried) => ({ tried })),
       }),
       guide: withoutUndefined({
-        goal: cleared(goal),
+        goal: cleared(goal ?? implied.goal),
         done_when: list(doneWhen, (one) => one),
-        steps,
+        steps: 'steps' in implied ? implied.steps : list(step, (one) => ({ do: one })),
       }),
       qa: withoutUndefined({ question: cleared(question), response: cleared(response) }),
     }) ?? {}
   )
 }
 
+interface Implied {
+  readonly action?: string | undefined
+  readonly goal?: string | undefined
+  /** True if --verify went into `steps`. */
+  readonly hasCheck?: boolean
+  readonly steps?: readonly Fields[] | null | undefined
+}
+
+type Guide = Extract<Reply<'GET /v1/items/:id'>, { readonly kind: 'guide' }>
+
+/**
+ * Returns the changes that make flags mean for a guide what they mean in `share`: the title stands for a missing goal
+ * and action, and --verify is the check of the last step.
+ */
+function impliedByGuide(
+  { guide, solution, title: oldTitle }: Guide,
+  { action, avoid = [], cause, run = [], step, title, verify }: Flags<'knowledge edit'>,
+): Implied {
+  const steps = step && withStepDetails(guide?.steps ?? [], step)
+  if (!guide) return { steps }
+  const hasAction = action !== undefined || (solution !== undefined && solution.action !== oldTitle)
+  const hasCheck = verify !== undefined && !hasAction && solution?.verify === undefined && steps !== null
+  const all: readonly Fields[] = steps ?? guide.steps
+  const needsAction = solution ? title : [cause, ...avoid, ...run].some(Boolean)
+  return {
+    action: !hasAction && needsAction ? title || oldTitle : undefined,
+    goal: title && guide.goal === oldTitle ? title : undefined,
+    hasCheck,
+    steps: hasCheck
+      ? all.with(all.length - 1, { ...all.at(-1), verify: verify ? { run: verify } : undefined })
+      : steps,
+  }
+}
+
 /** Returns new steps of a guide. One whose text is unchanged keeps its check, files and pitfalls. */
-async function withStepDetails(id: string, texts: readonly string[], flags: Common) {
-  const item = await getItem(id, flags)
-  const old = (!item.newer && item.kind === 'guide' && item.guide?.steps) || []
+function withStepDetails(
+  old: NonNullable<Guide['guide']>['steps'],
+  texts: readonly string[],
+): readonly Fields[] | null | undefined {
   for (const [at, { do: text, id: _id, ...details }] of old.entries())
     if (!texts.includes(text) && Object.keys(details).length > 0)
       say(`step ${at + 1} loses its ${Object.keys(details).join(', ')}; to keep them, edit without flags`)

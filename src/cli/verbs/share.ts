@@ -7,7 +7,7 @@ import type { Flags } from '../commands.ts'
 import { visibilityIn } from '../flags.ts'
 import { givenError, readInput } from '../input.ts'
 import { firstGiven, readObject } from '../items.ts'
-import { plain, redactedText, sayMessage, show, wrongUsage } from '../print.ts'
+import { plain, redactedText, say, sayMessage, show, wrongUsage } from '../print.ts'
 
 /** Flags that each supply enough content for an item. */
 const CONTENT_FLAGS = ['action', 'text', 'step', 'question'] as const
@@ -68,8 +68,15 @@ async function fromFlags(flags: Flags<'share'>): Promise<object> {
       'the error that this action fixes is missing',
       'Add --error "…" or --title "…", or pipe the output in: npm test 2>&1 | mcp-swarm share --action "…"',
     )
+  if (step && ![title, flags.goal, error, action, question, text].some((one) => one?.trim()))
+    throw wrongUsage('the guide has no title', 'Add --title "…", with what its steps achieve.')
   if ([error, action].some((one) => /^(?:…|\.{3})$/.test(one?.trim() ?? '')))
     throw wrongUsage('"…" is only a placeholder', 'Put the message of the error, and what helped, in its place.')
+  // In a loop or a Git hook, standard input holds lines that are meant for the script.
+  if (error && errorFile === undefined && flags.error === undefined && action === undefined)
+    say('standard input is taken as the error that this solves; in a script without one, add < /dev/null')
+  if (!step && (flags.goal ?? flags.doneWhen)) say('not saved: --goal and --done-when need --step')
+  if (question === undefined && response) say('not saved: --response needs --question')
   const steps = step?.map((words) => ({ do: words }))
   return {
     error,
