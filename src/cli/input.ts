@@ -110,7 +110,7 @@ export async function readInput(named: string | undefined, kind: 'console' | 'do
     clearTimeout(hint)
   }
   const { bytes, droppedBytes } = kept.end()
-  return { text: kind === 'console' ? asText(bytes) : asDocument(bytes, file ?? 'the input'), droppedBytes }
+  return { text: kind === 'console' ? asText(bytes) : asDocument(bytes, file), droppedBytes }
 }
 
 export const unreadable = (what: string, error: unknown): SwarmError => {
@@ -126,15 +126,15 @@ export const unreadable = (what: string, error: unknown): SwarmError => {
 export const asText = (bytes: Buffer): string => checked(bytes, decodeConsole(bytes))
 
 /** Decodes a file that people write; refuses an unknown encoding. Throws like `asText`. */
-function asDocument(bytes: Buffer, name: string): string {
+function asDocument(bytes: Buffer, file: string | undefined): string {
   const decoded = decodeText(bytes)
-  if (decoded.ok && decoded.text.trim() === '')
-    throw new SwarmError('SWARM_EMPTY_INPUT', `${name} is empty`, 'Save the text in it and try again.')
+  if (file !== undefined && decoded.ok && decoded.text.trim() === '')
+    throw new SwarmError('SWARM_EMPTY_INPUT', `${file} is empty`, 'Save the text in it and try again.')
   const text = checked(bytes, decoded.ok ? decoded.text : decodeConsole(bytes))
   if (decoded.ok) return text
   throw new SwarmError(
     'SWARM_BAD_INPUT',
-    `${name} is not UTF-8 (line ${decoded.line})`,
+    `${file ?? 'the input'} is not UTF-8 (line ${decoded.line})`,
     'Save the file as UTF-8 and try again.',
   )
 }
