@@ -3,7 +3,7 @@ import { COMMANDS, type CommandRow } from './commands.ts'
 import { dispatch, type VerbName } from './dispatch.ts'
 import { COMMON_OPTIONS, inFlagTerms } from './flags.ts'
 import { manualOf } from './manual.ts'
-import { UNSET_VARIABLE, wrongUsage } from './print.ts'
+import { UNSET_VARIABLE, warn, wrongUsage } from './print.ts'
 import { meantCommand, meantFlag } from './synonyms.ts'
 import { VERSION } from './version.ts'
 import { nearest, type SwarmError } from '../common/index.ts'
@@ -82,9 +82,9 @@ function passFlagsOn(parent: Command, subcommand: Command): void {
   for (const option of parent.options) {
     const key = option.attributeName()
     if (parent.getOptionValueSource(key) !== 'cli') continue
-    if (!subcommand.options.some(({ long }) => long === option.long))
-      subcommand.error(`unknown option '${option.long}'`)
-    subcommand.setOptionValueWithSource(key, parent.getOptionValue(key), 'cli')
+    if (subcommand.options.some(({ long }) => long === option.long))
+      subcommand.setOptionValueWithSource(key, parent.getOptionValue(key), 'cli')
+    else warn(`${option.long} is ignored: \`${parent.name()} ${subcommand.name()}\` has no such flag`)
   }
 }
 

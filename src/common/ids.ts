@@ -19,6 +19,12 @@ const NODE_ID = /^[A-Za-z0-9]{1,80}$/
 
 export const isNodeId = (text: string): text is NodeId => NODE_ID.test(text)
 export const isItemId = (text: string): text is ItemId => ITEM_ID.test(text)
+
+/** Returns the id of an item that a text consists of. One that was copied from a sentence may have quotes or a full stop. */
+export function pastedId(text = ''): ItemId | undefined {
+  const [, id = ''] = /^\W*(\w+)\W*$/.exec(text.toLowerCase()) ?? []
+  return isItemId(id) ? id : undefined
+}
 export const isRecordId = (text: string): text is RecordId => RECORD_ID.test(text)
 export const isOriginId = (text: string): text is OriginId => ORIGIN_ID.test(text)
 

@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { bareCommand, environmentOf } from '../agents/capture/index.ts'
 import type { Changes, CommandPlace, Forecast } from '../agents/runs/index.ts'
-import { isItemId, SwarmError, tokenBound } from '../common/index.ts'
+import { isItemId, pastedId, SwarmError, tokenBound } from '../common/index.ts'
 import {
   type Answer,
   BUILT_IN,
@@ -167,15 +167,10 @@ function textIn(text: string, hasReport: boolean): string {
   return text
 }
 
-/** Returns the id that a goal consists of. One that was copied from a sentence may have quotes or a full stop. */
-function idIn(goal = ''): GuideInput['id'] {
-  const [, id = ''] = /^\W*(\w+)\W*$/.exec(goal.toLowerCase()) ?? []
-  return isItemId(id) ? id : undefined
-}
-
 export const guideInput = (body: z.output<typeof GuideBody>, via: 'api' | 'mcp'): GuideInput => ({
   goal: body.goal,
-  id: body.guide ?? idIn(body.goal),
+  // Agents pass an id as the goal, as they do with the error of `resolve_error`.
+  id: body.guide ?? (via === 'mcp' ? pastedId(body.goal) : undefined),
   stack: body.stack,
   env: body.env,
   step: body.step,

@@ -1,4 +1,4 @@
-import { isItemId, SwarmError } from '../../common/index.ts'
+import { pastedId, SwarmError } from '../../common/index.ts'
 import type { FoundGuide } from '../../engine/index.ts'
 import { answeringNode, call, type LocalNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
@@ -22,11 +22,12 @@ export async function guide(words: readonly string[], flags: Flags<'guide'>): Pr
       'no goal is given',
       'Describe what you want to build: mcp-swarm guide "add dark mode to the settings page"',
     )
+  const id = pastedId(goal)
   const stack = flags.stack ?? (await stackHere())
   const node = await answeringNode(flags)
   const answer = await call(node, 'POST /v1/guide', {
     body: {
-      ...(isItemId(goal) ? { guide: goal } : { goal }),
+      ...(id ? { guide: id } : { goal }),
       stack: stack.length > 0 ? stack : undefined,
       step: flags.step,
       // Steps that were left out would not be checked.

@@ -80,7 +80,7 @@ test('flags before a subcommand apply to it', () => {
   assert.deepEqual(flagsOf('token --role worker --guest new --uses 2'), { role: 'worker', guest: true, uses: 2 })
   assert.deepEqual(flagsOf('nodes --name beta --json drain gamma'), { name: 'beta', json: true })
   assert.deepEqual(flagsOf('config --swarm set voters.max 3'), { swarm: true })
-  assert.match(String(flagsOf('config --swarm rollback')), /config rollback --help/)
+  assert.deepEqual(flagsOf('config --swarm rollback 1'), {})
   assert.match(String(flagsOf('service --user install --system')), /--help/)
 })
 
