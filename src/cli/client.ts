@@ -5,7 +5,15 @@ import { hostname } from 'node:os'
 import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
-import { codeOf, type ErrorCode, errorTable, NODE_NAME, NODE_NAME_RULE, SwarmError } from '../common/index.ts'
+import {
+  codeOf,
+  type ErrorCode,
+  errorTable,
+  NODE_NAME,
+  NODE_NAME_RULE,
+  SwarmError,
+  VISIBILITIES,
+} from '../common/index.ts'
 import {
   hasHiddenHolder,
   type Holder,
@@ -346,6 +354,7 @@ async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Pro
     body: lines ?? JSON.stringify(body),
     headers: {
       ...folderHeader(),
+      ...visibilityHeader(),
       ...headers,
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...(expected === undefined ? {} : { 'if-match': `"${expected}"` }),
@@ -362,6 +371,12 @@ function folderHeader(): Readonly<Record<string, string>> {
   } catch {
     return {}
   }
+}
+
+/** Passes MCP_SWARM_SHARE_VISIBILITY on, because the node may have been started without it. */
+export function visibilityHeader(): Readonly<Record<string, string>> {
+  const visibility = VISIBILITIES.find((one) => one === process.env['MCP_SWARM_SHARE_VISIBILITY'])
+  return visibility ? { 'mcp-swarm-visibility': visibility } : {}
 }
 
 function pathOf(pattern: string, { params = {}, query = {} }: CallOptions): string {

@@ -10,12 +10,13 @@ import {
   ITEM_DEPTH_MAX,
   type ItemId,
   SwarmError,
+  type Visibility,
 } from '../common/index.ts'
 import { Item, type ListInput, type NewItem, unknownFields } from '../engine/index.ts'
 import { covers } from './access/index.ts'
 import { type ImportCounts, type Line, sendLines, takeLines } from './ndjson.ts'
 import type { GatewayParts } from './parts.ts'
-import { readBody, WrongFields } from './http.ts'
+import { defaultVisibility, readBody, WrongFields } from './http.ts'
 import { checkStatus, withMoments } from './items.ts'
 import type { Mount } from './routes.ts'
 import { exportedOf, type ImportQuery, ShareBody } from './schema.ts'
@@ -41,10 +42,10 @@ export function mountBulk(mount: Mount, parts: GatewayParts): void {
       )
     return sendLines(reply, exported(parts, withMoments(query, parts.clock), withPrivate))
   })
-  mount('POST /v1/knowledge', ({ audited, lines, query }) =>
+  mount('POST /v1/knowledge', ({ audited, lines, query, request }) =>
     audited(
       { action: 'knowledge-imported', subject: 'this node' },
-      () => imported(parts, lines(), query),
+      () => imported(parts, lines(), query, defaultVisibility(request, parts.memory.visibility)),
       ({ added, lines: all }) => `${counted(added, 'new item')} from ${counted(all, 'line')}`,
     ),
   )
@@ -71,6 +72,7 @@ async function imported(
   { ask }: GatewayParts,
   lines: AsyncGenerator<Line>,
   { project, restore, visibility }: z.output<typeof ImportQuery>,
+  byDefault: Visibility,
 ): Promise<ImportCounts> {
   // A line would otherwise replace a newer version, or undo a deletion, that has yet to arrive.
   await ask('catch-up', null)
@@ -85,7 +87,13 @@ async function imported(
     // Assigning a file to a project must not send its private items to other nodes.
     const isKept = visibility === 'project' && isObject(given) && given['visibility'] === 'private'
     const body = readBody(ShareBody, isObject(given) && !isKept ? { ...given, ...overrides } : given, ITEM_DEPTH_MAX)
-    const item = { ...body, content, source: 'import' as const, imported: { ...exportedOf(value), restore } }
+    const item = {
+      ...body,
+      visibility: body.visibility ?? byDefault,
+      content,
+      source: 'import' as const,
+      imported: { ...exportedOf(value), restore },
+    }
     // The item of a section is found through the index. If that is still behind, the section may become a second item.
     if (item.imported.find) await (indexed ??= ask('list', { limit: 1, complete: true }).catch(() => {}))
     const { duplicate, id, kept = false, updated = false } = await retryOnOverload(RETRIES, () => ask('share', item))

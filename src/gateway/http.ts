@@ -1,5 +1,16 @@
 import type { z } from 'zod'
-import { FIELDS_HINT, isDeeper, isItemId, issueText, type ItemId, shortHash, SwarmError } from '../common/index.ts'
+import {
+  FIELDS_HINT,
+  isDeeper,
+  isItemId,
+  issueText,
+  type ItemId,
+  reach,
+  shortHash,
+  SwarmError,
+  VISIBILITIES,
+  type Visibility,
+} from '../common/index.ts'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { IncomingHttpHeaders } from 'node:http'
 import type { CommandPlace } from '../agents/runs/index.ts'
@@ -255,6 +266,10 @@ export async function expectedOf(
 /** Returns the Git remote of the agent's project; undefined when invalid. */
 export const projectIn = (headers: IncomingHttpHeaders): string | undefined =>
   headerIn(headers, 'mcp-swarm-project', /^[\w.~%:/@+-]{1,500}$/)
+
+/** Returns the default visibility for a caller: its own if that is narrower than the node's, else the node's. */
+export const defaultVisibility = ({ headers }: Pick<FastifyRequest, 'headers'>, ofNode: Visibility): Visibility =>
+  VISIBILITIES.find((one) => one === headers['mcp-swarm-visibility'] && reach(one) < reach(ofNode)) ?? ofNode
 
 /** `00-TRACE-PARENT-FLAGS` of W3C Trace Context. */
 const TRACEPARENT = /^[\da-f]{2}-(?!0{32})([\da-f]{32})-[\da-f]{16}-[\da-f]{2}/

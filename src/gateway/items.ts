@@ -17,6 +17,7 @@ import { covers } from './access/index.ts'
 import {
   badInput,
   type Caller,
+  defaultVisibility,
   expectedOf,
   folderOf,
   nextOf,
@@ -151,9 +152,18 @@ export const withMoments = <Query extends Partial<Record<'since' | 'until', stri
 ) => ({ ...query, since: momentOf(since, clock.now()), until: momentOf(until, clock.now()) })
 
 /** Saves an item, for REST and MCP. The packages in the caller's folder say which versions it applies to. */
-export async function shareItem({ ask }: GatewayParts, request: FastifyRequest, item: NewItem): Promise<Shared> {
+export async function shareItem(
+  { ask, memory }: GatewayParts,
+  request: FastifyRequest,
+  item: NewItem,
+): Promise<Shared> {
   const folder = folderOf(request)
-  return ask('share', { ...item, installed: folder === undefined ? undefined : await installedIn(folder) })
+  const { visibility = defaultVisibility(request, memory.visibility) } = item
+  return ask('share', {
+    ...item,
+    visibility,
+    installed: folder === undefined ? undefined : await installedIn(folder),
+  })
 }
 
 const headView = <Head extends VersionHead>(head: Head): Omit<Head, 'at'> & { readonly at: string } => ({

@@ -349,7 +349,7 @@ function createServer(
       return { structuredContent: { memories }, text: memoriesText(hits, SHORT_CHARS) }
     })
     offer('remember', async (given) => {
-      const kept = await givenOf(memory, { ...given, project: given.project ?? project }, 'mcp')
+      const kept = await givenOf(memory, request, { ...given, project: given.project ?? project }, 'mcp')
       const stored = await memory.ask({ op: 'store', memory: kept })
       const how =
         stored.is === 'same' ? 'Known already as' : stored.is === 'queued' ? 'Waits to be kept as' : 'Kept as'

@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
+import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { iso, isObject, reach, SwarmError } from '../common/index.ts'
 import {
@@ -13,7 +14,7 @@ import {
 import { inbound } from '../safety/index.ts'
 import { type ImportCounts, type Line, sendLines, takeLines } from './ndjson.ts'
 import type { GatewayParts, MemoryPort } from './parts.ts'
-import { badInput, nextOf, openCursor, readBody } from './http.ts'
+import { badInput, defaultVisibility, nextOf, openCursor, readBody } from './http.ts'
 import { UnknownQuestion } from './problem.ts'
 import type { Call, Mount } from './routes.ts'
 import { isQuestionId, type MemoryImportQuery, MemoryLine, type StoreBody } from './schema.ts'
@@ -26,8 +27,12 @@ const AT_ONCE = 64
 
 /** Mounts the memory routes: `/store_response`, `/get_knowledge` and `/v1/memories`. */
 export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): void {
-  const store = async ({ body, reply }: Pick<Call<'POST /v1/memories'>, 'body' | 'reply'>): Promise<object> => {
-    const stored = await memory.ask({ op: 'store', memory: await givenOf(memory, body, 'api') })
+  const store = async ({
+    body,
+    reply,
+    request,
+  }: Pick<Call<'POST /v1/memories'>, 'body' | 'reply' | 'request'>): Promise<object> => {
+    const stored = await memory.ask({ op: 'store', memory: await givenOf(memory, request, body, 'api') })
     void reply.header('location', `/v1/memories/${encodeURIComponent(stored.question_id)}`)
     void reply.code(stored.is === 'created' || stored.is === 'revised' ? 201 : stored.is === 'queued' ? 202 : 200)
     return stored
@@ -110,10 +115,10 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
     if (query.all) return sendLines(reply, exportedWhole(memory, (await facts()).swarm.fingerprint))
     return sendLines(reply, exported(memory, projects))
   })
-  mount('POST /v1/memory/import', ({ audited, lines, query }) =>
+  mount('POST /v1/memory/import', ({ audited, lines, query, request }) =>
     audited(
       { action: 'memories-imported', subject: 'the memory' },
-      async () => imported(memory, (await facts()).swarm.fingerprint, query, lines()),
+      async () => imported(memory, request, (await facts()).swarm.fingerprint, query, lines()),
       ({ added, lines: all }) => `${added} new of ${all} lines`,
     ),
   )
@@ -130,13 +135,15 @@ function idIn({ question_id: id }: { readonly question_id: string }): string {
 /** Converts a caller's input to a memory; the tool `remember` uses it too. */
 export async function givenOf(
   memory: MemoryPort,
+  request: FastifyRequest,
   { project, question_id: questionId, visibility, ...fields }: z.output<typeof StoreBody>,
   source: GivenMemory['source'],
   projects = memory.projects(project),
 ): Promise<GivenMemory> {
   const visible = visibility ?? (await visibilityNow(memory, questionId ?? questionIdOf(fields.question), projects))
+  const byDefault = defaultVisibility(request, memory.visibility)
   // If the default is `project` but the caller has no project, the memory stays private.
-  const usual = memory.visibility === 'project' && projects.length === 0 ? 'private' : memory.visibility
+  const usual = byDefault === 'project' && projects.length === 0 ? 'private' : byDefault
   return {
     ...fields,
     ...(questionId === undefined ? {} : { questionId }),
@@ -248,6 +255,7 @@ async function* pagesOf(
 /** Stores several lines concurrently, so that they share a sync. Lines for the same question keep their order. */
 function imported(
   memory: MemoryPort,
+  request: FastifyRequest,
   swarm: string,
   { project, restore }: z.output<typeof MemoryImportQuery>,
   lines: AsyncGenerator<Line>,
@@ -268,7 +276,13 @@ function imported(
     const id = line.question_id ?? questionIdOf(line.question)
     const store = async (): Promise<MemoryReplies['store']['is']> => {
       // An answer that a node remembered automatically stays one, so that it hides no answer of a user.
-      const given = await givenOf(memory, line, source === 'request' && !restore ? source : 'import', projects)
+      const given = await givenOf(
+        memory,
+        request,
+        line,
+        source === 'request' && !restore ? source : 'import',
+        projects,
+      )
       if (given.visibility === 'private' && !(await (hasOwnMemory ??= memory.status().then(Boolean))))
         throw badInput('it is private, and this node has no memory of its own: start it with --with memory')
       const answered = updated === undefined ? null : Date.parse(updated)

@@ -72,7 +72,7 @@ export interface MemoryPort {
   projects(url: string | undefined): string[]
   /** Returns the names of the projects that callers have named; empty on a node without the module. */
   projectNames(): readonly string[]
-  /** Default visibility of stored memories. */
+  /** Default visibility of memories and items: the setting `share.visibility`. */
   readonly visibility: 'private' | 'project' | 'swarm'
   /** True when a node with the module can be reached. */
   readonly isThere: () => boolean

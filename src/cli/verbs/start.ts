@@ -285,7 +285,18 @@ async function detach(node: LocalNode, flags: Flags<'start'>): Promise<number> {
   if (!isHidden && !holderOf(node.paths.lock)) return startBackground(node, args, flags)
   const status = await (isHidden ? call(node, 'GET /v1/status') : ready(node, () => true))
   await refuseOtherSettings(node, flags, args)
+  await warnOfUnusedVariables(node, flags)
   return showRunning(node, status, true, flags)
+}
+
+/** Warns of variables in this shell whose value the running node does not have. */
+async function warnOfUnusedVariables(node: LocalNode, flags: Flags<'start'>): Promise<void> {
+  // A token is needed only once.
+  const wanted = shownSettings(await configHere(settingsOf(flags))).filter(
+    ({ from, key }) => from.startsWith('MCP_SWARM_') && !key.startsWith('token'),
+  )
+  for (const { from } of await differing(node, wanted))
+    warn(`"${node.name}" runs without this value of ${from}; to apply it, stop the node, and start it in this shell`)
 }
 
 const commandLine = (args: readonly string[]): string => ['mcp-swarm', ...args].map(shellWord).join(' ')
@@ -341,14 +352,18 @@ export function givenSettings(flags: Flags<'start'>): readonly ShownSetting[] {
   )
 }
 
-/** Throws if the flags differ from the running node's settings, which would otherwise be ignored silently. */
-async function refuseOtherSettings(node: LocalNode, flags: Flags<'start'>, args: readonly string[]): Promise<void> {
-  const wanted = givenSettings(flags).map(withAbsoluteFile)
+/** Returns the settings for which the running node has another value. */
+async function differing(node: LocalNode, wanted: readonly ShownSetting[]): Promise<readonly ShownSetting[]> {
   const running = wanted.length > 0 ? await runningSettings(node) : undefined
-  const others = wanted.filter(({ key, value }) => {
+  return wanted.map(withAbsoluteFile).filter(({ key, value }) => {
     const now = running?.find((one) => one.key === key)
     return now !== undefined && JSON.stringify(withAbsoluteFile(now).value) !== JSON.stringify(value)
   })
+}
+
+/** Throws if the flags differ from the running node's settings, which would otherwise be ignored silently. */
+async function refuseOtherSettings(node: LocalNode, flags: Flags<'start'>, args: readonly string[]): Promise<void> {
+  const others = await differing(node, givenSettings(flags))
   if (others.length === 0) return
   throw new SwarmError(
     'SWARM_ALREADY_RUNNING',
