@@ -1,10 +1,18 @@
-import { type Fields, isDeeper, isObject, ITEM_DEPTH_MAX, SwarmError } from '../common/index.ts'
+import {
+  type Fields,
+  isDeeper,
+  isObject,
+  ITEM_DEPTH_MAX,
+  reach,
+  SwarmError,
+  visibilityInScope,
+} from '../common/index.ts'
 import { copiesText } from '../render/index.ts'
 import { type CallOptions, call, type Common, type Reply } from './client.ts'
 import type { Flags } from './commands.ts'
 import { flagText } from './flags.ts'
 import { readInput } from './input.ts'
-import { plain, redactedText, show, wrongUsage } from './print.ts'
+import { plain, redactedText, show, warn, wrongUsage } from './print.ts'
 
 /* Shared by the commands that write items: the flags that describe one, JSON input, and changes. */
 
@@ -70,6 +78,22 @@ export function patchBetween(before: Fields, after: Fields): Fields {
       return [[key, isObject(old) && isObject(value) ? patchBetween(old, value) : value]]
     }),
   ])
+}
+
+/**
+ * Checks the `scope` in the JSON of an edit, which cannot change it. Throws for a narrower one, because the new text
+ * would reach readers that the user wants to exclude.
+ */
+export function checkScope(id: string, json: Fields, item: unknown): void {
+  const now = (isObject(item) && visibilityInScope(item)) || 'swarm'
+  const wanted = visibilityInScope(json) ?? now
+  if (reach(wanted) > reach(now)) warn(`the visibility stays ${now}; to widen it: mcp-swarm knowledge publish ${id}`)
+  else if (wanted !== now)
+    throw new SwarmError(
+      'SWARM_BAD_INPUT',
+      `${id} has the visibility ${now}, which an edit cannot narrow`,
+      'Remove `scope` from the JSON, or save the text as another item with `mcp-swarm share`.',
+    )
 }
 
 export const getItem = (id: string, flags: Common): Promise<Reply<'GET /v1/items/:id'>> =>

@@ -1,3 +1,5 @@
+import { reach, VISIBILITIES } from './visibility.ts'
+
 export type Fields = Readonly<Record<string, unknown>>
 
 /** Fields that a node computes, rather than the author. */
@@ -34,7 +36,8 @@ export function asShared(json: Fields): Fields {
   const isNested = isObject(json['solution']) || isObject(json['error']) || isObject(json['provenance'])
   if (!isNested) return json
   const { error, guide, solution, ...rest } = authored(json)
-  const { scope } = json
+  const scoped = visibilityInScope(json)
+  const { visibility = scoped } = json
   return {
     ...rest,
     ...(isObject(error) ? { error: error['sample'] ?? error['message'] } : error === undefined ? {} : { error }),
@@ -45,9 +48,15 @@ export function asShared(json: Fields): Fields {
         }
       : {}),
     ...(isObject(guide) ? { guide: withoutStepRisks(guide) } : {}),
-    // A private item stays private when it goes through a file.
-    ...(isObject(scope) && scope['visibility'] !== undefined ? { visibility: scope['visibility'] } : {}),
+    // A private item stays private when it goes through a file. Of two visibilities the narrower one applies.
+    ...(scoped !== undefined && { visibility: reach(String(visibility)) < reach(scoped) ? visibility : scoped }),
   }
+}
+
+/** Returns the visibility in the `scope` of an item's JSON, unvalidated. A user may have written it as a plain word. */
+export function visibilityInScope({ scope }: Fields): string | undefined {
+  if (isObject(scope)) return scope['visibility'] as string | undefined
+  return VISIBILITIES.find((one) => one === scope)
 }
 
 /** Strips the computed `risk` from a guide's steps; each node rates commands itself. */

@@ -32,7 +32,7 @@ import {
 import { change, getItem } from '../items.ts'
 import { sayLag } from '../lag.ts'
 import { countLines, itemsIn, linesIn, markdownFiles, pageItems, SILENCE_MS, writeLines } from '../line-files.ts'
-import { counted, joinLines, PartialFailure, plain, say, show, wrongUsage } from '../print.ts'
+import { cannotCombine, counted, joinLines, PartialFailure, plain, say, show, wrongUsage } from '../print.ts'
 import { progress, whileWaiting } from '../progress.ts'
 import { aboutText, allConflicts, getHistory } from './versions.ts'
 
@@ -60,6 +60,7 @@ export async function exportItems(named: string | undefined, flags: Flags<'expor
  * Imports what `export` wrote, here or elsewhere. Exit code 2 when some lines could not be imported; the others were.
  */
 export async function importItems(file: string | undefined, flags: Flags<'import'>): Promise<number> {
+  if (flags.project && flags.visibility === 'swarm') throw cannotCombine('--project', '--visibility swarm')
   const { visibility = flags.project ? 'project' : undefined } = flags
   const project = flags.project ? await requireProject() : visibility === 'project' ? await projectHere() : undefined
   const query = { visibility, project, restore: flags.restore }

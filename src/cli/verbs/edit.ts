@@ -2,7 +2,17 @@ import { authored, type Fields, isWhole, SwarmError } from '../../common/index.t
 import type { Common, Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { givenError, readInput } from '../input.ts'
-import { change, firstGiven, getItem, objectIn, patchBetween, readObject, showChanged, versionIn } from '../items.ts'
+import {
+  change,
+  checkScope,
+  firstGiven,
+  getItem,
+  objectIn,
+  patchBetween,
+  readObject,
+  showChanged,
+  versionIn,
+} from '../items.ts'
 import { cannotCombine, plain, say, show, wrongUsage } from '../print.ts'
 import { answerTo, editText, isAtTerminal, requireTerminal } from '../text-editor.ts'
 
@@ -17,6 +27,7 @@ export async function knowledgeEdit(id: string, flags: Flags<'knowledge edit'>):
   if (given !== undefined) return send(await patchOf(id, flags))
   if (from !== undefined) {
     const json = await readObject(from, EXAMPLE)
+    if ('scope' in json) checkScope(id, json, await getItem(id, flags))
     // A complete item replaces the current one; anything else is a set of changes.
     if (!isWhole(json)) return send(authored(json))
     const { version } = json
@@ -38,7 +49,9 @@ export async function knowledgeEdit(id: string, flags: Flags<'knowledge edit'>):
     again: (file) => `mcp-swarm knowledge edit ${id} --from ${file}`,
     expected: item.version,
     send: async (text) => {
-      const patch = patchBetween(before, authored(objectIn(text, EXAMPLE)))
+      const json = objectIn(text, EXAMPLE)
+      checkScope(id, json, item)
+      const patch = patchBetween(before, authored(json))
       if (Object.keys(patch).length > 0) return send(patch, item.version)
       return show(flags, { schema: 1, id, changed: false }, () => 'nothing was changed')
     },

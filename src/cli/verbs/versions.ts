@@ -11,7 +11,7 @@ import {
 } from '../../common/index.ts'
 import { call, type Common, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { change, objectIn, patchBetween, readObject, showChanged, versionIn } from '../items.ts'
+import { change, checkScope, objectIn, patchBetween, readObject, showChanged, versionIn } from '../items.ts'
 import { sayLag } from '../lag.ts'
 import { type DiffLine, diffLines } from '../line-diff.ts'
 import { ageText, cannotCombine, columns, dim, paint, plain, say, show, wrongUsage } from '../print.ts'
@@ -300,6 +300,7 @@ export async function knowledgeMerge(id: string, flags: Flags<'knowledge merge'>
   if (!base) throw new SwarmError('SWARM_CONFLICT', 'all versions are deletions', 'Choose one: --take <version>')
   const before = contentIn(base.item)
   const send = (json: Fields): Promise<number> => {
+    checkScope(id, json, base.item)
     const { [OTHERS_KEY]: _aside, ...edited } = authored(json)
     const patch = isWhole(json) ? patchBetween(before, edited) : edited
     // A merge replaces the current version, so it must fail if that is newer than what the user has seen.

@@ -857,3 +857,24 @@ longTest('commands that open an editor say in JSON whether the text was changed'
   for (const command of ['config edit', 'personality edit calm', `knowledge edit ${id}`, `knowledge merge ${id}`])
     assert.equal(await isChanged(command, 'true'), false, command)
 })
+
+test('an edit with a narrower scope is not sent, and one with a wider scope gets a warning', async (t) => {
+  const methods: unknown[] = []
+  const home = await homeWith(t, ({ method }, reply) => {
+    methods.push(method)
+    reply.end(JSON.stringify({ scope: { visibility: 'project' }, note: null, others: [], redacted: [] }))
+  })
+  const edit = (visibility: string) =>
+    home.cli(['knowledge', 'edit', 'k_aaaaaaaaaaaaaaaa', '--from', '-', ...NODE], {
+      input: JSON.stringify({ text: 'internal', scope: { visibility } }),
+    })
+  assert.match((await edit('private')).stderr, /has the visibility project, which an edit cannot narrow/)
+  assert.ok(!methods.includes('PATCH'))
+  assert.match((await edit('swarm')).stderr, /the visibility stays project/)
+  assert.ok(methods.includes('PATCH'))
+})
+
+test('import refuses --project with --visibility swarm', async (t) => {
+  const { stderr } = await new Home(t).cli(['import', '--project', '--visibility', 'swarm'])
+  assert.match(stderr, /--project and --visibility swarm cannot be combined/)
+})

@@ -127,3 +127,11 @@ test('a malformed --expected is a usage error', () => {
   assert.equal(versionIn('0123456789abcdef.abcdefgh'), '0123456789abcdef')
   for (const given of ['zork', '0123', '']) assert.throws(() => versionIn(given), { exit: 2 })
 })
+
+test('the narrower visibility applies if the JSON of an item has one in `scope` and one beside it', () => {
+  const visibilityOf = (scope: unknown, visibility?: string) => asShared({ ...item, scope, visibility })['visibility']
+  assert.equal(visibilityOf({ visibility: 'project', project: 'p_1' }, 'private'), 'private')
+  assert.equal(visibilityOf({ visibility: 'private' }, 'swarm'), 'private')
+  assert.equal(visibilityOf('private'), 'private')
+  assert.equal(visibilityOf('global'), undefined)
+})
