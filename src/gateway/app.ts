@@ -8,7 +8,7 @@ import fastify, {
   type FastifyRequest,
   type FastifyServerFactory,
 } from 'fastify'
-import { decodeConsole, sha256, SwarmError } from '../common/index.ts'
+import { decodeConsole, sha256, isObject, SwarmError } from '../common/index.ts'
 import { guard, type ListenerKind } from './auth-hooks.ts'
 import { fromFastify, logFault, refuseGarbage, sendProblem, trackRequests } from './problem.ts'
 import { badInput, requestIdIn, MERGE_PATCH } from './http.ts'
@@ -113,7 +113,7 @@ export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: Fast
   app.after(() => {
     trackRequests(app, parts)
     guard(app, kind, parts)
-    app.addHook('preValidation', (request, _reply, done) => done(strayParameter(request)))
+    app.addHook('preValidation', (request, _reply, done) => done(strayParameter(request) ?? strayField(request)))
     mountLive(app, parts)
   })
   mountAll(app, parts)
@@ -196,6 +196,16 @@ function strayParameter({ method, query, routeOptions: { url = '' } }: FastifyRe
   const [name] = Object.keys(query as object)
   if (name === undefined || !url.startsWith('/v1/') || routeOf(method, url).query) return undefined
   return badInput(`unknown parameter \`${name.slice(0, 80)}\``, 'See docs/api.md for the parameters of this address.')
+}
+
+/** Fields that other routes take, and that limit or strengthen what a request does. */
+const DECISIVE_FIELDS = ['dry_run', 'expected', 'revoke']
+
+/** Returns an error for such a field on a route without a body: `dry_run` would be ignored, and the item deleted. */
+function strayField({ body, method, routeOptions: { url = '' } }: FastifyRequest): SwarmError | undefined {
+  const name = isObject(body) ? DECISIVE_FIELDS.find((one) => body[one]) : undefined
+  if (name === undefined || !url.startsWith('/v1/') || routeOf(method, url).body) return undefined
+  return badInput(`unknown field \`${name}\``, 'This request takes no body; see docs/api.md for its parameters.')
 }
 
 /** Methods of a path; empty when the path does not exist. */

@@ -40,7 +40,8 @@ export function mountBulk(mount: Mount, parts: GatewayParts): void {
         'private items need the scope admin',
         'Omit `private`, or use another key.',
       )
-    return sendLines(reply, exported(parts, withMoments(query, parts.clock), withPrivate))
+    const isOnlyPrivate = query.visibility === 'private' && covers(request.caller.scopes, 'admin')
+    return sendLines(reply, exported(parts, withMoments(query, parts.clock), withPrivate || isOnlyPrivate))
   })
   mount('POST /v1/knowledge', ({ audited, lines, query, request }) =>
     audited(

@@ -8,6 +8,7 @@ import {
   type Fields,
   iso,
   isRecordId,
+  type ItemId,
   momentOf,
   type RecordId,
   SwarmError,
@@ -55,8 +56,9 @@ export function mountItems(mount: Mount, parts: GatewayParts, personalities: Per
     const item = await ask('get', readItemId(call.params.id))
     return tagged(call, tagOf(item.version, item), item)
   })
-  mount('POST /v1/items/:id/publish', ({ audited, body, params }) => {
+  mount('POST /v1/items/:id/publish', async ({ audited, body, params, request }) => {
     const id = readItemId(params.id)
+    await checkSeen(ask, request, id)
     return audited(
       { action: 'item-published', subject: id },
       () => ask('widen', { id, ...body }),
@@ -139,6 +141,17 @@ export function mountItems(mount: Mount, parts: GatewayParts, personalities: Per
   })
 }
 
+/** Throws SWARM_CONFLICT if `If-Match` names other versions than the current one. */
+async function checkSeen(ask: GatewayParts['ask'], { headers }: FastifyRequest, id: ItemId): Promise<void> {
+  const seen = versionsIn(headers).map(versionInTag)
+  if (seen.length > 0 && !seen.includes((await ask('get', id)).version))
+    throw new SwarmError(
+      'SWARM_CONFLICT',
+      'the item was changed meanwhile',
+      'Read its current text, and decide again.',
+    )
+}
+
 /** Refuses to list deleted items without the scope admin: an item may have been deleted because it has a secret. */
 export function checkStatus({ status }: Pick<ListInput, 'status'>, { caller }: FastifyRequest): void {
   if (status?.join() === 'gone' && !covers(caller.scopes, 'admin'))
@@ -215,15 +228,9 @@ export function mountEvidence(mount: Mount, { ask }: GatewayParts, personalities
   mount('GET /v1/review', () => ask('review', null))
   mount('POST /v1/review/:id', ({ audited, body: { accept }, params, request }) => {
     const item = readItemId(params.id)
-    const seen = versionsIn(request.headers).map(versionInTag)
     const auditEvent = { action: 'item-reviewed', subject: item, detail: accept ? 'accepted' : 'rejected' } as const
     return audited(auditEvent, async () => {
-      if (seen.length > 0 && !seen.includes((await ask('get', item)).version))
-        throw new SwarmError(
-          'SWARM_CONFLICT',
-          'the item was changed meanwhile',
-          'Read its current text, and decide again.',
-        )
+      await checkSeen(ask, request, item)
       return ask('decide', { item, accept })
     })
   })

@@ -354,7 +354,9 @@ function createServer(
       const how =
         stored.is === 'same' ? 'Known already as' : stored.is === 'queued' ? 'Waits to be kept as' : 'Kept as'
       const stays = stored.stays ? ` It stays shared with the ${stored.stays} until it is forgotten.` : ''
-      return { structuredContent: stored, text: `${how} ${stored.question_id}.${stays}` }
+      const isWider = given.project !== undefined && given.visibility === undefined && kept.visibility === 'swarm'
+      const wider = isWider ? ' The whole swarm sees it; visibility "project" limits a memory to its project.' : ''
+      return { structuredContent: stored, text: `${how} ${stored.question_id}.${stays || wider}` }
     })
     offer('forget', async ({ question_id: questionId, ...given }) => {
       const projects = memory.projects(given.project ?? project)

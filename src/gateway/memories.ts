@@ -32,6 +32,12 @@ export function mountMemories(mount: Mount, { facts, memory }: GatewayParts): vo
     reply,
     request,
   }: Pick<Call<'POST /v1/memories'>, 'body' | 'reply' | 'request'>): Promise<object> => {
+    // `/store_response` ignores other parameters, but ignoring these would share the answer.
+    if (
+      !body.visibility &&
+      Object.keys(request.query as object).some((name) => /^(?:visibility|private)$/i.test(name))
+    )
+      throw badInput('the visibility is not a query parameter', 'Put it into the body: "visibility": "private".')
     const stored = await memory.ask({ op: 'store', memory: await givenOf(memory, request, body, 'api') })
     void reply.header('location', `/v1/memories/${encodeURIComponent(stored.question_id)}`)
     void reply.code(stored.is === 'created' || stored.is === 'revised' ? 201 : stored.is === 'queued' ? 202 : 200)
@@ -265,6 +271,8 @@ function imported(
   return takeLines(lines, AT_ONCE, async (value) => {
     // An export contains null for unknown values.
     const fields = readBody(MemoryLine, isObject(value) ? present(value) : value)
+    // Unknown fields of a line are ignored, but a line that is marked as private must not be shared.
+    if (isObject(value) && String(value['private']) === 'true') fields.visibility = 'private'
     const { pinned, project_key: key, project_name: name, source, swarm: from, updated, ...line } = fields
     const unnamed = name === undefined && key !== undefined
     if (unnamed && from !== swarm && line.visibility === 'project')

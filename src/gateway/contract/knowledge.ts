@@ -115,6 +115,7 @@ export const knowledgeContracts = {
   'POST /v1/items/:id/merge': { ...change, summary: 'Resolve a conflict between versions.' },
   'POST /v1/items/:id/dismiss': { ...change, summary: 'Drop one conflicting version.' },
   'POST /v1/items/:id/publish': returns('Make an item visible to more nodes.', Shared, {
+    takes: ['If-Match'],
     errors: ['SWARM_CONFLICT'],
   }),
   'GET /v1/items/:id/versions': returns('List the versions of an item, newest first.', {

@@ -141,3 +141,12 @@ test('a memory that redaction made longer than its limit can be exported and imp
   const answer = await app.app.inject({ method: 'POST', url: '/v1/memory/import', headers, payload })
   assert.partialDeepStrictEqual(answer.json(), { added: 1, failed: 1, errors: [{ line: 2 }] })
 })
+
+test('a memory that is marked as private in the query, or by `private` in a line, is not shared', async (t) => {
+  const { send } = realGateway({ behind: { memory: await realMemory(t) } })
+  const memory = { question_id: 'key', question: 'Where is the key?', response: 'under the mat' }
+  assert.equal((await send('POST', '/store_response?visibility=private', memory)).statusCode, 400)
+  await send('POST', '/v1/memory/import', { ...memory, private: true }, { 'content-type': 'application/x-ndjson' })
+  assert.equal((await send('GET', '/v1/memories/key')).json<{ visibility: string }>().visibility, 'private')
+  assert.equal((await send('POST', '/store_response?client=x', { ...memory, response: 'gone' })).statusCode, 201)
+})

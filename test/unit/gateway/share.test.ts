@@ -47,3 +47,28 @@ test('a body in Latin-1 or UTF-16 is the same fix as in UTF-8', async () => {
   assert.equal((await share(Buffer.from(json, 'latin1'))).id, id)
   assert.equal((await share(Buffer.from(`\ufeff${json}`, 'utf16le'))).id, id)
 })
+
+test('a deletion with a condition in its body is refused, because the body is not read', async () => {
+  const { send } = realGateway()
+  const { id } = (await send('POST', '/v1/items', { text: 'stays' })).json<Shared>()
+  const remove = async (body: object) => (await send('DELETE', `/v1/items/${id}`, body)).statusCode
+  assert.equal(await remove({ dry_run: true }), 400)
+  assert.equal(await remove({ expected: '0000000000000001' }), 400)
+  assert.equal(await remove({ dry_run: false, reason: 'outdated' }), 200)
+})
+
+test('an item is not published if If-Match names another version', async () => {
+  const { send } = realGateway()
+  const { id } = (await send('POST', '/v1/items', { text: 'mine', visibility: 'private' })).json<Shared>()
+  const { etag } = (await send('GET', `/v1/items/${id}`)).headers
+  const publish = async (tag: unknown) =>
+    (await send('POST', `/v1/items/${id}/publish`, {}, { 'if-match': tag })).statusCode
+  assert.deepEqual([await publish('"0000000000000001"'), await publish(etag)], [409, 200])
+})
+
+test('an export with visibility=private has the private items', async () => {
+  const { send, world } = realGateway()
+  await send('POST', '/v1/items', { text: 'mine', visibility: 'private' })
+  world.run(200)
+  assert.match((await send('GET', '/v1/knowledge?visibility=private')).body, /"text":"mine"/)
+})

@@ -340,6 +340,8 @@ test('an agent remembers, recalls and forgets, within its project', async (t) =>
   const id = { question_id: 'schema' }
   const memory = { ...id, question: 'Who writes the schema?', response: `${WORDS.repeat(9)}stops` }
   assert.equal(await call('remember', { ...memory, visibility: 'project' }), 'Kept as schema.')
+  const named = { question: 'Who owns billing?', response: 'Finance.', project: 'https://git.example/team/app' }
+  assert.match(await call('remember', named), /The whole swarm sees it/)
   assert.match(await call('recall', { query: memory.question }), /^schema \(more of it.*\n⟦data from a memory/)
   assert.match(await call('recall', id), /stops\n⟦end of data⟧$/)
   assert.equal(await call('recall', id, 'blog'), 'Nothing is remembered about that.')
