@@ -1,3 +1,4 @@
+import type { EventEmitter } from 'node:events'
 import { type Argument, Command, type CommanderError, Help, Option } from 'commander'
 import { COMMANDS, type CommandRow } from './commands.ts'
 import { dispatch, type VerbName } from './dispatch.ts'
@@ -56,6 +57,7 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow<
     else command.addArgument(made)
   }
   command.hook('preSubcommand', passFlagsOn)
+  warnOfRepeats(command)
   if ('<command...>' in parts) command.passThroughOptions()
   else refuseFlagAsValue(command)
   if (takesText(command)) acceptLeadingHyphen(command)
@@ -86,6 +88,19 @@ function passFlagsOn(parent: Command, subcommand: Command): void {
       subcommand.setOptionValueWithSource(key, parent.getOptionValue(key), 'cli')
     else warn(`${option.long} is ignored: \`${parent.name()} ${subcommand.name()}\` has no such flag`)
   }
+}
+
+/** Warns of `--author a --author b`, where Commander keeps only the last value. Repeatable flags have lists. */
+function warnOfRepeats(command: Command): void {
+  // Commander's types omit that a command is an EventEmitter.
+  const events = command as unknown as EventEmitter
+  for (const option of command.options.filter(({ required }) => required))
+    events.prependListener(`option:${option.name()}`, (text: string) => {
+      const key = option.attributeName()
+      const before: unknown = command.getOptionValue(key)
+      if (command.getOptionValueSource(key) === 'cli' && !Array.isArray(before) && String(before) !== text)
+        warn(`${option.long} is given more than once, and only the last value is used`)
+    })
 }
 
 /** Refuses `--tag $TAG --private` with an empty variable. Commander would take `--private` as the tag. */

@@ -81,7 +81,7 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
   const place = placeHere()
   const found = CLIENTS.filter((client) => isInstalled(client, place))
   if (names.length === 0 && !flags.all) return listFound(found, place, flags)
-  const clients = flags.all ? found : clientsNamed(names)
+  const clients = [...new Set([...clientsNamed(names), ...(flags.all ? found : [])])]
   if (clients.length === 0)
     throw new SwarmError('SWARM_NOT_FOUND', 'no agent was found on this machine', 'Name one: mcp-swarm connect codex')
   const server = serverHere(flags)

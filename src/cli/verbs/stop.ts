@@ -29,6 +29,7 @@ const LEAVE_MS_MAX = 10_000
 const isRunning = ({ holder }: LocalNode): boolean => holder !== undefined && !holder.command
 
 export async function stop(flags: Flags<'stop'>): Promise<number> {
+  if (flags.all && flags.name !== undefined) warn('--name is ignored: --all stops every node on this machine')
   // An open agent session would start a killed node again.
   for (const node of flags.all ? knownNodes(stateOf(flags)) : [pickNode(flags)])
     if (!isRunning(node) && !runsElsewhere(node) && !(await runsHidden(node)) && forgetStart(node))

@@ -878,3 +878,10 @@ test('import refuses --project with --visibility swarm', async (t) => {
   const { stderr } = await new Home(t).cli(['import', '--project', '--visibility', 'swarm'])
   assert.match(stderr, /--project and --visibility swarm cannot be combined/)
 })
+
+test('a name beside --all is not dropped without a word', async (t) => {
+  const home = new Home(t)
+  const env = { HOME: home.dir }
+  assert.match((await home.cli(['connect', '--all', 'qwen', '--dry-run'], { env })).stdout, /\.qwen/)
+  assert.match((await home.cli(['stop', '--all', '--name', 'atlas'])).stderr, /--name is ignored/)
+})

@@ -104,3 +104,16 @@ test('an empty path does not stand for the current folder, nor does - name a bac
   await assert.rejects(run('export', ''), /the path is empty/)
   await assert.rejects(run('backup', '-'), /cannot be written to standard output/)
 })
+
+test('a flag that takes one value gets a warning if it is given several', (t) => {
+  const written = t.mock.method(process.stderr, 'write', () => true)
+  const warningsOf = (typed: string): string => {
+    written.mock.resetCalls()
+    flagsOf(typed)
+    return written.mock.calls.map(({ arguments: [text] }) => String(text)).join('')
+  }
+  assert.match(warningsOf('purge --author a --author b'), /--author is given more than once/)
+  assert.match(warningsOf('token --role worker new --role auto'), /--role is given more than once/)
+  assert.equal(warningsOf('export --tag a --tag b --name x --name x'), '')
+  assert.equal(warningsOf('connect --scope project'), '')
+})
