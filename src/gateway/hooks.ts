@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
-import { joinLines, RecentMap, sha256, TEST_AGENT } from '../common/index.ts'
+import { joinLines, RecentMap, sha256, TEST_AGENT, type Visibility } from '../common/index.ts'
 import {
   type BareCommand,
   bareCommand,
@@ -31,7 +31,7 @@ import { type Answer, type Fix, isGeneric, problemOf } from '../engine/index.ts'
 import { type CommandPlace, shellOf } from '../agents/runs/index.ts'
 import { projectHere, withoutOwnSecrets } from '../common/files/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
-import { OWNER, placeOf, readBody } from './http.ts'
+import { defaultVisibility, OWNER, placeOf, readBody } from './http.ts'
 import type { GatewayParts } from './parts.ts'
 import { aboutUnknown } from './questions.ts'
 import type { Mount } from './routes.ts'
@@ -123,6 +123,7 @@ interface HookCall extends Omit<HookRequest, 'request'> {
   /** The event's folder; undefined unless the node's owner sent it. */
   readonly folder: string | undefined
   readonly place: CommandPlace | undefined
+  readonly visibility: Visibility
 }
 
 /** The event before a command. */
@@ -374,7 +375,8 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     // Most hooks post with curl, which removes nothing.
     const event = folder === undefined ? given : withoutOwnSecrets(given, folder).value
     const command = commandOf(event)
-    return handleEvent({ event, command, folder, isOwner, place: placeOf(request, command, event.cwd), ...shared })
+    const [place, visibility] = [placeOf(request, command, event.cwd), defaultVisibility(request, 'swarm')]
+    return handleEvent({ event, command, folder, isOwner, place, visibility, ...shared })
   }
 
   mount('POST /v1/hooks', async ({ query: { client }, reply, request }) => {
@@ -423,7 +425,7 @@ function bareOf({ command, event }: HookCall, start?: Start): BareCommand | unde
 
 /** Returns a command as capture needs it; false unless it is the owner's and its fix may be captured. */
 function watchedOf(
-  { command, event, folder, place }: HookCall,
+  { command, event, folder, place, visibility }: HookCall,
   bare?: BareCommand,
   startedAt?: number,
 ): CommandRun | false {
@@ -432,6 +434,7 @@ function watchedOf(
     command: bare?.command ?? command,
     cwd: bare?.cwd ?? folder,
     startedAt,
+    visibility,
     shell: place && shellOf(place),
     agent: event.hook_event_name === RUN ? 'mcp-swarm run' : 'hook',
     // Subagents have the session id of their parent.

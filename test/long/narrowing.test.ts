@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home } from '../support/cli.ts'
 
@@ -24,6 +27,14 @@ test('the variable for the default visibility applies although the node was star
     memories.map(({ visibility }) => visibility),
     ['private', 'private'],
   )
+  const cwd = join(home.dir, 'shop')
+  mkdirSync(cwd)
+  execFileSync('git', ['init', '--quiet'], { cwd })
+  writeFileSync(join(cwd, 'Makefile'), 'ready:\n\ttouch ready\n')
+  const check = ['run', '--', 'sh', '-c', 'test -e ready || { echo "Error: the ledger is not seeded"; exit 1; }']
+  await home.cli(check, { cwd, env })
+  await home.cli(['run', '--', 'make', 'ready'], { cwd, env })
+  assert.match((await home.cli(check, { cwd, env })).stderr, /kept what fixed .*on this machine only/)
   const named = await home.json<Saved>(['share', '--text', 'for all', '--visibility', 'swarm'], { env })
   assert.equal(named.visibility, 'swarm')
 

@@ -61,6 +61,8 @@ export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished' | 'isUp
   readonly session?: string | undefined
   readonly agent: string
   readonly project?: string | undefined
+  /** The default visibility that the command's own variables set. */
+  readonly visibility?: Visibility
   /** Names of its variables, and `PATH=…`. Hooks of agents do not send them. */
   readonly shell?: ReadonlySet<string> | undefined
   /** Path of the agent's record of the session. */
@@ -428,8 +430,9 @@ export class Capture {
   async #keep(failure: Failure, cause: Cause): Promise<Captured | undefined> {
     const { installed, narrowest, output, ran, root } = failure
     const fix = fixOf(cause, { command: inAnyClone(ran, root), output })
+    const limits = [narrowest, ran.visibility, this.#parts.visibility]
     const { duplicate, id, kept, visibility } = await this.#parts.ask('share', {
-      ...(narrowest && this.#parts.visibility !== 'private' && { visibility: narrowest }),
+      visibility: (['private', 'project'] as const).find((one) => limits.includes(one)),
       ...withoutOwnSecrets(fix, ran.cwd).value,
       installed,
       project: ran.project,

@@ -178,7 +178,7 @@ export const Config = z.strictObject({
     visibility: choice(
       VISIBILITIES,
       'swarm',
-      'Who can see shared items by default: only this node, questions from the same project, or everyone. A narrower value in the variable of `share`, `import`, `learn`, `memory` or `mcp` applies to what that command saves, without a restart.',
+      'Who can see shared items by default: only this node, questions from the same project, or everyone. A narrower value in the variable of `share`, `run`, `import`, `learn`, `memory` or `mcp` applies to what that command saves, without a restart.',
     ),
   }),
   backup: group({
