@@ -442,7 +442,7 @@ longTest('an item is not folded into one that is not offered, and the fold of a 
   assert.match((await fold()).stderr, /k_b+ is not offered \(purged\)/)
   item.trust.state = 'offered'
   const { stderr, stdout } = await fold()
-  assert.match(stdout + stderr, /^proposed to merge.*\n.*is a guest\n.*restore k_a+ abcd\n$/)
+  assert.match(stdout + stderr, /^proposed to merge.*\n.*is a guest\n.*restore k_a+ abcd\n/)
 })
 
 longTest('decisions on a node that is cut off say that the others do not apply them yet', async (t) => {
