@@ -44,8 +44,12 @@ export const knownIn = ({ fixes, omitted, receipt }: Answer): readonly ShownFix[
 /** Returns the narrowest visibility of the known items, if it is limited. A patch is private only because it is code. */
 export function narrowestIn(fixes: readonly Fix[]): Fix['visibility'] {
   const known = fixes.filter(({ band, solution }) => band === 'known' && solution?.patch === undefined)
-  return (['private', 'project'] as const).find((one) => known.some(({ visibility }) => visibility === one))
+  return narrowestOf(known.map(({ visibility }) => visibility))
 }
+
+/** Returns the narrowest visibility; undefined if none is narrower than the swarm. */
+export const narrowestOf = (all: readonly (string | undefined)[]): Fix['visibility'] =>
+  (['private', 'project'] as const).find((one) => all.includes(one))
 
 /** Removes differences in spelling that do not change what a command does. */
 const normalised = (command: string): string =>

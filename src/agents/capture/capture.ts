@@ -12,6 +12,7 @@ import {
   isEditOf,
   knownIn,
   narrowestIn,
+  narrowestOf,
   type ShownFix,
 } from './applied.ts'
 import {
@@ -430,9 +431,8 @@ export class Capture {
   async #keep(failure: Failure, cause: Cause): Promise<Captured | undefined> {
     const { installed, narrowest, output, ran, root } = failure
     const fix = fixOf(cause, { command: inAnyClone(ran, root), output })
-    const limits = [narrowest, ran.visibility, this.#parts.visibility]
     const { duplicate, id, kept, visibility } = await this.#parts.ask('share', {
-      visibility: (['private', 'project'] as const).find((one) => limits.includes(one)),
+      visibility: narrowestOf([narrowest, ran.visibility, this.#parts.visibility]),
       ...withoutOwnSecrets(fix, ran.cwd).value,
       installed,
       project: ran.project,
