@@ -1,19 +1,24 @@
 import { readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { parseEnv } from 'node:util'
-import { decodeConsole } from '../index.ts'
+import { anyOf, decodeConsole } from '../index.ts'
 import { upFrom } from './paths.ts'
 import { currentFolder, gitFolderOf } from './project.ts'
 import { namesIn } from './read.ts'
-import { type SecretValues, secretValues, type Variable } from './secret-values.ts'
+import { type SecretValues, secretValues, settingsIn, type Variable } from './secret-values.ts'
 
 /*
  * Removes secrets by their value. Patterns miss a password that a program prints without a name, but it often came
- * from a variable or a `.env` file, which this machine can read.
+ * from a variable, a `.env` file or the project's settings, which this machine can read.
  */
 
 const ENV_FILE = /^\.env(?:rc|[.-][\w.-]+)?$|\.env$|^\.dev\.vars$|^\.npmrc$/
+const SETTINGS_FILE = anyOf([
+  /^(?:app(?:lication|settings)?|bootstrap|(?:docker-)?compose|config|credentials|database|local|secrets?|settings|values)\b.*\.(?:cfg|conf|json|toml|ya?ml)$/,
+  /^(?:default|dev|development|prod|production|staging|test)\.(?:json|toml|ya?ml)$/,
+  /^(?!messages).*\.(?:ini|properties|tfvars)$/,
+])
 /** Such files are committed, so their values are no secrets. */
 const TEMPLATE = /example|sample|template|\.dist$/
 const FILE_BYTES_MAX = 256 * 1024
@@ -54,6 +59,7 @@ function variablesIn(file: string): readonly Variable[] {
     const stats = statSync(file)
     if (!stats.isFile() || stats.size > FILE_BYTES_MAX) return []
     const text = decodeConsole(readFileSync(file))
+    if (!ENV_FILE.test(basename(file))) return settingsIn(text)
     // In a shell script, backticks enclose a command.
     return Object.entries(parseEnv(file.endsWith('.envrc') ? text.replaceAll('=`', '=$(') : text)) as Variable[]
   } catch {
@@ -61,15 +67,18 @@ function variablesIn(file: string): readonly Variable[] {
   }
 }
 
-/** Returns the secrets of this process and of the `.env` files around a folder. */
+/** Returns the files of a folder that may hold secrets, and those among the resources of a Java project. */
+const filesIn = (folder: string): readonly string[] =>
+  namesIn(folder).flatMap((name) => {
+    if (/^(?:pom\.xml|build\.gradle(?:\.kts)?)$/.test(name)) return filesIn(join(folder, 'src/main/resources'))
+    return ENV_FILE.test(name) || SETTINGS_FILE.test(name) ? join(folder, name) : []
+  })
+
+/** Returns the secrets of this process and of the files around a folder. */
 function ownSecrets(folder: string | undefined): SecretValues {
-  const files = (folder === undefined ? [] : foldersAround(folder)).flatMap((one) =>
-    namesIn(one).flatMap((name) =>
-      ENV_FILE.test(name) ? [{ file: join(one, name), isTemplate: TEMPLATE.test(name) }] : [],
-    ),
-  )
+  const files = (folder === undefined ? [] : foldersAround(folder)).flatMap(filesIn)
   const read = (isTemplate: boolean): readonly Variable[] =>
-    files.flatMap((one) => (one.isTemplate === isTemplate ? variablesIn(one.file) : []))
+    files.flatMap((file) => (TEMPLATE.test(basename(file)) === isTemplate ? variablesIn(file) : []))
   return secretValues([...(Object.entries(process.env) as Variable[]), ...read(false)], read(true), folder)
 }
 

@@ -18,6 +18,13 @@ const COMMIT_NAME = /(?:commit|sha|version)$/i
 const ACCOUNT_NAME = /(?:user|name|db|database|host)$/i
 /** Skips a port and a path, as in `http://localhost:4873/npm/@acme`. The password may have an `@` too. */
 const URL_PASSWORD = /:\/\/[^\s:/@]*:(?!\d+\/)(\S+?)@(?![^\s/]*@)/
+/** A secret in a connection string of ADO.NET, JDBC or libpq. */
+const CONNECTION_PASSWORD = /(?<=[;?& ](?:password|pwd|accountkey|sharedaccesskey)=)[^;&\s]+/i
+/** A name and its value in YAML, JSON, TOML, INI or Java's properties. */
+const SETTING =
+  /(?<![\w.-]|\$\{)([\w.-]+)["']?[ \t]*[:=][ \t]*(?:"([^"\n]*)"|'([^'\n]*)'|([^\s"'{[]\S*?)["']?(?!\S))/g
+/** Settings often name the place of a secret: `existingSecret: shop-db-login`, `token: env:CI_TOKEN`. */
+const REFERENCE = /^[a-z\d]{1,15}(?:[-_./][a-z\d]{1,15})+$|^\$[a-z]|^[a-z]+:/
 
 /** A shorter value may be in a text by chance. */
 const CHARS_MIN = 8
@@ -53,15 +60,31 @@ function isRandom(value: string): boolean {
   return UUID.test(value) || runs.some((run) => isMixed(run) || run.length <= wordsIn(run) * RANDOM_WORD_CHARS_MAX)
 }
 
+const passwordIn = (value: string): string | undefined =>
+  URL_PASSWORD.exec(value)?.[1] ?? CONNECTION_PASSWORD.exec(value)?.[0]
+
 /** Returns the values in a variable that may be secrets. */
 function candidatesOf([name, value]: Variable): readonly string[] {
   if (value.length < CHARS_MIN || value.length > CHARS_MAX) return []
-  const password = URL_PASSWORD.exec(value)?.[1]
+  const password = passwordIn(value)
   // A password that is twice in its URL is also the name of the user or database.
   if (password !== undefined) return value.split(password).length > 2 ? [] : [password, unescape(password)]
   if (TWO_WORDS.test(value) && !/pass|pw/i.test(name)) return []
   const isKey = GENERATED.test(value) && (POSSIBLE_NAME.test(name) || (isRandom(value) && !/id$/i.test(name)))
   return (isKey || SECRET_NAME.test(name)) && !PUBLIC_NAME.test(name) ? [value.trim()] : []
+}
+
+/** Returns the variables in a file of settings. Such files have many public ids, so a random value is not enough. */
+export function settingsIn(text: string): readonly Variable[] {
+  return [...text.matchAll(SETTING)].flatMap(([, key = '', ...values]) => {
+    const value = values.join('')
+    if (value.length < CHARS_MIN || value.length > CHARS_MAX) return []
+    const name = key.replaceAll(/[.-]|(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase()
+    // A value with spaces or other letters is the label of a form, or a template.
+    const isNamed = (SECRET_NAME.test(name) || POSSIBLE_NAME.test(name)) && /^[!-~]+$/.test(value)
+    const isSecret = isNamed && (/PASS|PW/.test(name) || !REFERENCE.test(value))
+    return isSecret || ACCOUNT_NAME.test(name) || passwordIn(value) ? [[name, value] as const] : []
+  })
 }
 
 export interface SecretValues {

@@ -52,6 +52,43 @@ test('secrets of npm, of Vault and of the packages of a monorepo are removed', (
   )
 })
 
+test("secrets in a project's settings are removed", (t) => {
+  const secrets = ['Otter&River7', 'green-tall-fence', 'Plum42Garden', 'k7Hq2mZp9xWd', 'Moss 9 Stone', 'Wren_81_nest']
+  const folder = folderWith(t, {
+    '.git/HEAD': '',
+    'config/database.yml': `development:\r\n  password: ${secrets[0]} # local\r\n`,
+    'compose.override.yaml': `services:\n  db:\n    environment:\n      - "MYSQL_PASSWORD=${secrets[1]}"\n`,
+    'api/pom.xml': '',
+    'api/src/main/resources/application-dev.properties': `spring.mail.password = ${secrets[2]}`,
+    'config/local.json': `{"maps":{"apiKey":"${secrets[3]}","zoom":3}}`,
+    'alembic.ini': `sqlalchemy.url = postgresql://app:${encodeURI(secrets[4] ?? '')}@db/shop`,
+    'appsettings.Development.json': `{ "Shop": "Server=db;User Id=sa;Password=${secrets[5]};Encrypt=false" }`,
+  })
+  assert.deepEqual(
+    withoutOwnSecrets(secrets, folder).value,
+    secrets.map(() => '<secret>'),
+  )
+})
+
+test('ids, labels and names of secrets in settings stay', (t) => {
+  const settings = {
+    tenant: '7c1d90be-22aa-4f31-9b0c-5e8a61d4c377',
+    existingSecret: 'shop-db-login',
+    credentials: 'env:REGISTRY_LOGIN',
+    username: 'shop_dev1',
+    password: 'shop_dev1',
+    'login.password': 'Enter your password',
+  }
+  const lines = Object.entries(settings).map(([name, value]) => `${name}: "${value}"`)
+  const folder = folderWith(t, {
+    'values.yaml': [...lines, 'token: Example42Token', 'command: --auth ${CACHE_PASSWORD:-shop_cache}'].join('\n'),
+    'values.example.yaml': 'token: Example42Token',
+    'fixtures.json': '{ "password": "Plum42Garden" }',
+  })
+  const values = [...Object.values(settings), 'Example42Token', '-shop_cache}', 'Plum42Garden']
+  assert.deepEqual(withoutOwnSecrets(values, folder), { value: values, variables: [] })
+})
+
 test('values that an error needs stay', (t) => {
   const variables = {
     POSTGRES_PASSWORD: 'postgres',
