@@ -84,6 +84,11 @@ export const ShareBody = z.strictObject({
       os: lines(MAX.systemMax, MAX.systemEntriesMax),
       arch: lines(MAX.systemMax, MAX.systemEntriesMax),
     })
+    // Other unknown fields are kept, but ignoring these would publish the item.
+    .refine(
+      (applies) => !applies['private'] && (applies['visibility'] ?? 'swarm') === 'swarm',
+      'it does not limit who can see the item; put `visibility` beside it',
+    )
     .optional()
     .describe('Where it applies: package versions as semver ranges, runtimes, systems.'),
   visibility: z

@@ -52,6 +52,13 @@ test('a printed item can be shared again, with the same visibility', () => {
   assert.equal(asShared(flat), flat, 'what has the fields of share is left alone')
 })
 
+test('a visibility inside applies is refused, because the item would be published', () => {
+  const refusal = (applies: object) => ShareBody.safeParse({ text: 'x', applies }).error?.issues[0]?.message
+  assert.match(refusal({ visibility: 'private' }) ?? '', /put `visibility` beside it/)
+  assert.ok(refusal({ private: true }))
+  assert.equal(refusal({ os: ['linux'], region: 'eu' }), undefined)
+})
+
 test('a whole item is distinguished from fields to change', () => {
   assert.ok(isWhole(item))
   assert.ok(!isWhole({ title: 'x' }))
