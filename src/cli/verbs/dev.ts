@@ -21,7 +21,7 @@ export async function dev(flags: Flags<'dev'>): Promise<number> {
   const width = Math.max(...NAMES.slice(0, nodes).map((name) => name.length))
   out(
     dim(
-      `files are in ${root}; in another terminal: export MCP_SWARM_STATE_DIR=${shellWord(root)}; then mcp-swarm nodes --name ${NAMES[0]}`,
+      `files are in ${root}; in another terminal: export MCP_SWARM_STATE_DIR=${shellWord(root)} MCP_SWARM_NAME=${NAMES[0]}; then mcp-swarm nodes`,
     ),
   )
   const children = NAMES.slice(0, nodes).map((name, index) => {
