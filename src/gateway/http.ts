@@ -1,4 +1,4 @@
-import type { z } from 'zod'
+import { z } from 'zod'
 import {
   FIELDS_HINT,
   isDeeper,
@@ -83,7 +83,14 @@ function checked<Schema extends z.ZodType>(
       ? issue.keys.map((key) => ({ ...placeOf([...issue.path, key]), detail: 'unknown field' }))
       : [{ ...placeOf(issue.path), detail: issueText(issue, '') }],
   )
-  throw new WrongFields(issueText(parsed.error.issues[0]), fields.slice(0, FIELDS_MAX))
+  const [first] = parsed.error.issues
+  const isMisnamed = first?.code === 'unrecognized_keys' && first.path.length === 0 && schema instanceof z.ZodObject
+  const known = isMisnamed ? Object.keys(schema.shape).join(', ') : ''
+  throw new WrongFields(
+    issueText(first),
+    fields.slice(0, FIELDS_MAX),
+    known ? `Use these fields: ${known}.` : undefined,
+  )
 }
 
 /** RFC 6901, as a URL fragment. */

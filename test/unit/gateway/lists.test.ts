@@ -77,6 +77,13 @@ test('every invalid field is named with its place', async () => {
   assert.equal((await send('POST', '/v1/items', many)).json<Problem>().errors?.length, 20)
 })
 
+test('the refusal of an unknown field names the known ones', async () => {
+  const { send } = realGateway()
+  const nextOf = async (body: object) => (await send('POST', '/v1/resolve', body)).json<{ next: string }>().next
+  assert.match(await nextOf({ eror: 'x' }), /^Use these fields: error, report, command, /)
+  assert.equal(await nextOf({ error: 'x', env: { system: 'linux' } }), 'See docs/api.md for the fields.')
+})
+
 test('an ETag changes with the version and the trust; the version alone is enough for writing', async () => {
   const { send } = realGateway()
   const { id } = (
