@@ -9,8 +9,10 @@ export const FOR_OWN_CODE = `
   node-undefined-property node-set-undefined node-not-a-function node-not-defined node-not-iterable js-not-a-constructor
   js-object-of-null py-attribute-none py-type-none py-unpack-none py-no-attribute py-wrong-type-attribute
   py-key-error py-list-index py-name-error py-unbound-local py-unexpected-keyword py-missing-argument py-positional-count
+  py-format-none py-not-integer py-date-datetime
   rb-undefined-nil rb-undefined-method rb-undefined-name rb-arguments ruby-uninitialized-constant
-  php-null-member php-undefined-method rust-unwrap-none rust-index`
+  rb-comparison rb-hash-iteration php-null-member php-undefined-method php-object-as-array php-operand-types
+  php-uninitialized php-non-static php-readonly rust-unwrap-none rust-index`
   .trim()
   .split(/\s+/)
 const IDS: ReadonlySet<ItemId> = new Set(FOR_OWN_CODE.map(idOf))

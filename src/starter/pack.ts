@@ -27,9 +27,9 @@ export const Entry = z.strictObject({
   /** The fix applies to any name or path, also if its text mentions the one in its error. */
   anyName: z.literal(true).optional(),
   /** Limits the fix to errors with one of these words nearby, if the message has other causes too: `"ollama|11434"`. */
-  near: z.string().min(2).optional(),
+  near: z.string().min(2).lowercase().optional(),
   /** Words that show the tool, if other programs print the same message: `"helm|templates/"`. See `lacksSigns`. */
-  signs: z.string().min(2).optional(),
+  signs: z.string().min(2).lowercase().optional(),
   /** The words that identify a message with names that are not quoted: `"Nest can't resolve dependencies"`. */
   phrase: z.string().min(16).optional(),
   cause: z.string().min(8).max(600).optional(),

@@ -16,7 +16,7 @@ const firstOf = (text: string): Fix | undefined => starter.answer(understand({ t
 test('the built-in fixes have unique names, and the file stays small', () => {
   assert.equal(new Set(entries.map(({ id }) => id)).size, entries.length)
   assert.equal(starter.size, entries.length)
-  assert.ok(JSON.stringify(pack).length < 6_100_000)
+  assert.ok(JSON.stringify(pack).length < 6_400_000)
 })
 
 test('a port in use gets the command for that port, whichever server reports it', () => {
