@@ -112,7 +112,7 @@ Exit code 6: the item was changed meanwhile.
 $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base image" --tag debian`,
   'knowledge delete': `Nodes that are offline delete it when they return. "knowledge restore" brings it back, so its text stays in "knowledge history": for a day ("deletes.keep") if only one node wrote and deleted it, otherwise for good. A guest's deletion of another node's item is a proposal.
 $ mcp-swarm knowledge delete k_hgiypcu65rixvxuc --yes`,
-  'knowledge fold': `For a duplicate, and for an outdated fix that another one replaces. The first item is deleted. Its error is added, with those that were folded into it or that it is reported to solve; an item is found by up to 12 such errors. A pitfall is folded only into a pitfall. Both must be visible to the whole swarm, and the second must be a known fix wherever the first is.
+  'knowledge fold': `For a duplicate, and for an outdated fix that another one replaces. The first item is deleted. Its error is added, with those that were folded into it or that it is reported to solve; an item is found by up to 12 such errors. A pitfall is folded only into a pitfall. Both must be visible to the whole swarm, and the second must be a known fix wherever the first is. If separated nodes fold two items into each other, the earlier fold is undone when they meet; for a guest's item, the log asks you to restore it.
 $ mcp-swarm knowledge fold k_rnhpqzeyvlcrnb7x --into k_hgiypcu65rixvxuc`,
   'knowledge split': `The original item stops being offered for that error, unless it is the item's own.
 $ mcp-swarm knowledge split k_hgiypcu65rixvxuc --error-file error.log --action "apt-get update"`,

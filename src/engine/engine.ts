@@ -38,6 +38,7 @@ import { PeerRateLimiter } from './peer-rate-limiter.ts'
 import { Backlog } from './catch-up.ts'
 import { Collisions } from './collisions.ts'
 import type { Effect, Restored, RestoreInput } from './effects.ts'
+import { undoFoldCycles } from './fold-cycles.ts'
 import { guideForPeer } from './guide.ts'
 import { decideGuest, writeCard } from './outcomes.ts'
 import { answer, type RequestMap, isAboutTasks, type Request } from './requests.ts'
@@ -145,6 +146,8 @@ export class Engine {
   /** `#storedRow` at the last tick. Trust changes with stored records, and otherwise rarely. */
   #checkedRow = -1
   #revived = 0
+  /** True if a deletion was stored since the last search for items that were folded into each other. */
+  #hasNewDeletion = true
   readonly #leaderReporter = new LeaderReporter()
   readonly #stage: Stage
   #storeFailure: string | null = null
@@ -523,6 +526,10 @@ export class Engine {
     this.#checkedRow = this.#storedRow
     if (this.#collisions.tick(this.#storedRow, this.#indexer.isComplete))
       this.#run(this.#collisions.recheck(this.#context))
+    if (isRecount && this.#hasNewDeletion && this.#context.isCaughtUp()) {
+      this.#hasNewDeletion = false
+      this.#run(undoFoldCycles(this.#context))
+    }
     if (this.#ticks >= this.#testWriteTick) this.#testWrite()
     this.#indexer.tick()
     this.#embeddings.tick()
@@ -720,6 +727,7 @@ export class Engine {
     this.#version += 1
     if (result.ok) for (const { row } of result.value.stored) this.#storedRow = Math.max(this.#storedRow, row)
     this.#trust.learn(stored)
+    this.#hasNewDeletion ||= stored.some(({ deleted }) => deleted)
     const before = this.#replica.conflicts
     this.#perform(this.#replica.committed(token, result))
     this.#commits.get(token)?.(result)

@@ -112,3 +112,34 @@ longTest('the error of a folded item has a known fix at every moment, on every n
     assert.deepEqual(new Set(verdicts), new Set(['known']), `seed ${seed}`)
   }
 })
+
+for (const isAway of [false, true])
+  test(`of two items that separated nodes fold into each other one stays${isAway ? ', also if the first node is away' : ''}`, () => {
+    const world = simulate({ seed: 4, nodes: 3 }).run(20)
+    const [space, quota] = [failed(SPACE, 'a.js'), failed(QUOTA, 'b.js')]
+    const first = share(world, 'a', 'rotate the logs')
+    const second = world.share('b', { error: quota, action: 'remove old logs' }).id
+    const fold = (name: string, id: ItemId, into: ItemId, error: string): void => {
+      world.wait(name, 'outcome', { of: into, result: 'worked', verified: false, error, folded: id })
+      world.wait(name, 'delete', { source: 'cli', id })
+      world.run(20)
+    }
+    settle(world).cut(['b'])
+    fold('a', first, second, space)
+    fold('b', second, first, quota)
+    if (isAway) world.crash('a')
+    world.heal().run(200)
+    assert.deepEqual(shown(world, 'c', quota), [`near ${first}`])
+    if (isAway) world.restart('a')
+    settle(world.run(200))
+    for (const name of world.names) {
+      assert.deepEqual(shown(world, name, space), [`exact ${first}`], name)
+      assert.deepEqual(shown(world, name, quota), [`near ${first}`], name)
+    }
+    const changes = world.wait('c', 'versions', first).versions.map(({ change }) => change)
+    assert.deepEqual(changes, ['restored', 'deleted', 'created'])
+
+    world.wait('a', 'delete', { source: 'cli', id: first })
+    settle(world.run(200))
+    assert.equal(world.status('c').items, 0, 'a deletion by a user stays')
+  })
