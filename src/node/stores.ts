@@ -17,7 +17,12 @@ export async function openData(context: StartContext, tag: string) {
   if (tasks.repaired) remark('warn', tasks.repaired)
   if (indexed.rebuilt && stored.row > 0) remark('info', indexed.rebuilt)
 
-  const raft = opened(openRaftStore({ directory: join(paths.raft, tag), swarm: tag, clock }))
+  const onLoss = (why: string): void =>
+    remark(
+      'warn',
+      `${why}, so changes to the swarm's settings and personalities may be lost unless another node has them. Check them with \`mcp-swarm config list --swarm\` and \`mcp-swarm personality\`, and repeat the missing ones.`,
+    )
+  const raft = opened(openRaftStore({ directory: join(paths.raft, tag), swarm: tag, clock, onLoss }))
   // An unreadable log is left unchanged, and this node has no vote; everything else works.
   const found = await raft.open().catch((error: unknown) => {
     const { message, next } = asSwarmError(error)

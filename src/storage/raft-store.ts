@@ -41,6 +41,8 @@ export interface RaftHandle {
 export const systemFs: RaftFs = promises
 const LOG = 'raft.wal'
 const DRAFT = `${LOG}.new`
+/** Names the member and a committed entry that the log has. Without it, a truncated log looks like a torn write. */
+const MARK = 'committed'
 
 /** An open file, and how much of it is synced. */
 interface SyncedFile {
@@ -88,6 +90,22 @@ class RaftDirectory {
       if (codeOf(thrown) === 'ENOENT') return undefined
       throw thrown
     }
+  }
+
+  /** Not synced, and failures are ignored: an old or missing mark only costs a warning. */
+  async writeMark(self: string, index: number): Promise<void> {
+    const handle = await this.#fs.open(this.#pathOf(MARK), 'w', 0o600).catch(() => undefined)
+    if (!handle) return
+    await writeAll(handle, Buffer.from(`${self} ${index}`), 0).catch(() => {})
+    await handle.close().catch(() => {})
+  }
+
+  /** Returns true if the log ends before the marked entry, and then removes the mark. */
+  async isTruncated(state: RaftState): Promise<boolean> {
+    const [self, index] = String(await this.#fs.readFile(this.#pathOf(MARK)).catch(() => '')).split(' ')
+    const isShort = self === state.self && Number(index) > lastIndex(state)
+    if (isShort) await this.#fs.unlink(this.#pathOf(MARK)).catch(() => {})
+    return isShort
   }
 
   /** Writes and syncs a draft of the log; `publish` or `discard` must follow. */
@@ -159,6 +177,8 @@ class RaftDirectory {
   }
 }
 
+const lastIndex = ({ entries, snapshot }: RaftState): number => snapshot.index + entries.length
+
 /** Retries short writes: a nearly full disk accepts some bytes, and reports the error on the next write. */
 async function writeAll(handle: RaftHandle, bytes: Uint8Array, position: number): Promise<void> {
   for (let done = 0; done < bytes.length;) {
@@ -205,12 +225,14 @@ async function append(log: OpenLog, writes: readonly Write[]): Promise<void> {
 const compactAt = ({ size }: SyncedFile): number => Math.max(COMPACT_BYTES_MIN, size * COMPACT_GROWTH)
 
 export interface RaftStoreOptions {
-  /** Created when missing. Contains `raft.wal`, and for a week files that were set aside. */
+  /** Created when missing. Contains `raft.wal`, its mark, and for a week files that were set aside. */
   readonly directory: string
   /** Public tag of the swarm that the state belongs to. */
   readonly swarm: string
   readonly clock: Clock
   readonly fs?: RaftFs
+  /** Called when opening finds that confirmed writes are lost. A torn last write was never confirmed. */
+  readonly onLoss?: (why: string) => void
 }
 
 interface Write {
@@ -240,6 +262,7 @@ class DiskStore implements RaftStore {
   readonly #clock: Clock
   readonly #swarm: string
   readonly #folder: RaftDirectory
+  readonly #onLoss: RaftStoreOptions['onLoss']
   readonly #jobs: Job[] = []
   #isRunning = false
   #isOpen = false
@@ -248,7 +271,8 @@ class DiskStore implements RaftStore {
   #failure = stopping()
   #group = 'unknown'
 
-  constructor({ clock, directory, fs = systemFs, swarm }: RaftStoreOptions) {
+  constructor({ clock, directory, fs = systemFs, onLoss, swarm }: RaftStoreOptions) {
+    this.#onLoss = onLoss
     this.#clock = clock
     this.#swarm = swarm
     this.#folder = new RaftDirectory(directory, fs)
@@ -316,7 +340,14 @@ class DiskStore implements RaftStore {
     if (log) for (const { batch } of group) follow(log.image, batch)
     const result = log ? await this.#attempt(() => append(log, group)) : failed(this.#failure)
     for (const { done } of group) done(result)
-    if (log && result.ok) await this.#attempt(() => this.#compact(log))
+    if (!log || !result.ok) return
+    const committed = group.findLast(({ batch }) => batch.checkpoint)?.batch.checkpoint?.index
+    if (committed !== undefined) {
+      const { state } = log.image
+      // An observer's checkpoint is ahead of its entries.
+      await this.#folder.writeMark(state.self, Math.min(committed, lastIndex(state)))
+    }
+    await this.#attempt(() => this.#compact(log))
   }
 
   /** Rewrites the file when most of it is outdated. */
@@ -351,6 +382,9 @@ class DiskStore implements RaftStore {
     if (found.kind === 'newer' || found.kind === 'foreign') throw refusal(found, folder.log)
     const now = this.#clock.now()
     await folder.sweep(now)
+    if (found.kind === 'damaged') this.#onLoss?.(`${folder.log} cannot be used`)
+    if (found.kind === 'state' && (await folder.isTruncated(found.state)))
+      this.#onLoss?.(`${folder.log} was truncated`)
     // Rewrites the file, which drops a torn tail and syncs the rest: after a failed sync, data that was just read may
     // exist only in the page cache.
     if (found.kind === 'state') await this.#replace(imageOf(found.state))
@@ -365,6 +399,8 @@ class DiskStore implements RaftStore {
   async #recover(): Promise<Recovered> {
     const bytes = await this.#folder.read()
     if (!bytes) return { kind: 'nothing' }
+    // A log is created atomically with its first records.
+    if (bytes.length === 0) this.#onLoss?.(`${this.#folder.log} is empty`)
     const steps = recovering(bytes, this.#swarm)
     for (let record = 1; ; record++) {
       const step = steps.next()

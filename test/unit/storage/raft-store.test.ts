@@ -25,15 +25,19 @@ interface Place {
   readonly file: string
   store(clock?: Clock): RaftStore
   names(): readonly string[]
+  readonly losses: readonly string[]
 }
 
 function placeOf(t: TestContext, fs?: RaftFs): Place {
   const directory = join(scratch(t), 'raft')
+  const losses: string[] = []
+  const onLoss = (why: string): void => void losses.push(why)
   return {
+    losses,
     directory,
     file: join(directory, 'raft.wal'),
     store: (clock = fixedClock) => {
-      const store = openRaftStore({ directory, swarm: SWARM, clock, ...(fs ? { fs } : {}) })
+      const store = openRaftStore({ directory, swarm: SWARM, clock, onLoss, ...(fs ? { fs } : {}) })
       t.after(() => store.close())
       return store
     },
@@ -75,6 +79,30 @@ suite('the folder of the Raft state', () => {
     assert.deepEqual(place.names(), [`corrupt-${now}.wal`, ...old])
     await place.store({ now: () => now + 7 * DAY_MS + 2 }).open()
     assert.deepEqual(place.names(), [])
+  })
+
+  test('reports a truncated, empty or damaged log once, and no torn write', async (t) => {
+    const place = placeOf(t)
+    const store = await opened(place)
+    await create(store, born)
+    const index = born.snapshot.index + 1
+    const before = readFileSync(place.file)
+    await write(store, { entries: [dataEntry(index, 1)] })
+    await write(store, { checkpoint: { ...born.snapshot, index } })
+    await write(store, { entries: [dataEntry(index + 1, 1)] })
+    await store.close()
+    const whole = readFileSync(place.file)
+    const lossesWith = async (log: Uint8Array): Promise<readonly string[]> => {
+      const known = place.losses.length
+      writeFileSync(place.file, log)
+      await (await opened(place)).close()
+      return place.losses.slice(known)
+    }
+    assert.deepEqual(await lossesWith(whole.subarray(0, -3)), [])
+    assert.deepEqual(await lossesWith(before), [`${place.file} was truncated`])
+    assert.deepEqual(await lossesWith(before), [])
+    assert.deepEqual(await lossesWith(new Uint8Array()), [`${place.file} is empty`])
+    assert.deepEqual(await lossesWith(before.subarray(0, 50)), [`${place.file} cannot be used`])
   })
 
   test('is not changed if a newer version wrote in it', async (t) => {
