@@ -235,6 +235,7 @@ export class Engine {
       rights: {
         mayGovern: (node) => this.#trust.authors.mayGovern(node, this.#trust.now),
         isGuest: (node) => this.guestSince(node) !== undefined,
+        revokedAt: (node) => parts.admission?.authority.revokedAt(node),
       },
     })
     parts.admission?.heedGuests((node) => this.guestSince(node))

@@ -611,7 +611,7 @@ export class Coordinator {
   }
 
   #legacyFrom(from: NodeId, legacy: Legacy): Legacy {
-    return legacyFrom(from, this.#roleOf(from), legacy, this.#parts.rights)
+    return legacyFrom(from, this.#roleOf(from), legacy, this.#parts.rights, this.#member?.state.settings)
   }
 
   #roleOf(peer: NodeId): Presence['role'] | undefined {

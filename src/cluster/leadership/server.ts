@@ -1,6 +1,6 @@
 import type { AuditEvent, NodeId } from '../../common/index.ts'
 import type { Role } from '../membership/index.ts'
-import { type Command, isDocumentKey, isReadable, type Legacy } from './commands.ts'
+import { type Command, isDocumentKey, isReadable, type Legacy, type Setting } from './commands.ts'
 import { nodeOfMember, serialOf } from './cluster-history.ts'
 import type { AskBody, CoordinationMessage, Reply } from './messages.ts'
 import { type Outcome, type SwarmState, versionOf } from './state.ts'
@@ -13,6 +13,8 @@ export interface Rights {
   /** True when the node may change settings, personalities and the list of members. */
   readonly mayGovern: (node: NodeId) => boolean
   readonly isGuest: (node: NodeId) => boolean
+  /** Returns when the node was revoked, in milliseconds since 1970. */
+  readonly revokedAt?: (node: NodeId) => number | undefined
 }
 
 /** Length of the node id suffix in a request key. For a drain, the log has no other record of the requester. */
@@ -48,11 +50,27 @@ export function mayAsk(from: NodeId, key: string, body: AskBody, state: SwarmSta
 export const mayBring = (from: NodeId, role: Role | undefined, rights: Rights): boolean =>
   rights.mayGovern(from) || (role === 'gateway' && !rights.isGuest(from))
 
-/** Filters the data that a node brings from another history. */
-export function legacyFrom(from: NodeId, role: Role | undefined, legacy: Legacy, rights: Rights): Legacy {
-  if (mayBring(from, role, rights)) return legacy
+/**
+ * Filters the data that a node brings from another history. A setting that a node wrote after its revocation loses, on
+ * either side. The leader changes the entry and not how it is applied, so that older releases get the same state.
+ */
+export function legacyFrom(
+  from: NodeId,
+  role: Role | undefined,
+  legacy: Legacy,
+  rights: Rights,
+  own: SwarmState['settings'] = {},
+): Legacy {
   const { gen, index, lineage } = legacy
-  return { lineage, index, gen, settings: {}, bans: [] }
+  if (!mayBring(from, role, rights)) return { lineage, index, gen, settings: {}, bans: [] }
+  const isRevoked = ({ at, by }: Setting): boolean => at >= (rights.revokedAt?.(by) ?? Infinity)
+  const settings = Object.fromEntries(Object.entries(legacy.settings).filter(([, theirs]) => !isRevoked(theirs)))
+  for (const [key, ours] of Object.entries(own)) {
+    if (!isRevoked(ours)) continue
+    const theirs = settings[key] ?? { value: null, at: 0, lineage, version: 0, by: from }
+    settings[key] = { ...theirs, at: Math.max(theirs.at, ours.at + 1) }
+  }
+  return { ...legacy, settings }
 }
 
 /** Returns who requested a change, and its audit event; null for commands that the leader itself initiated. */
