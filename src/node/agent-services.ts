@@ -2,7 +2,7 @@ import { Capture, History, HISTORY_MAX, redactedHistoryLine, Workspace } from '.
 import { Folders } from '../agents/folders/index.ts'
 import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../agents/runs/index.ts'
 import { newestLines } from '../common/files/index.ts'
-import type { NodeId } from '../common/index.ts'
+import { type NodeId, nodeId } from '../common/index.ts'
 import type { Engine } from '../engine/index.ts'
 import { Comparison, Reports } from '../gateway/index.ts'
 import { isRecorded, modeOf, whyOff } from './capture.ts'
@@ -44,6 +44,7 @@ export async function openAgentServices(
     remark,
     peers: {
       list: reportPeers(engine).list,
+      isRemoved: (id) => engine.isRemoved(nodeId(id)) || engine.isRemoved(self),
       ask: async (id, box) => (await reports.one(id, 'folders', { box }, FOLDER_MS_MAX))?.box,
     },
   })

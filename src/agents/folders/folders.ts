@@ -94,6 +94,8 @@ type SharedFolder = ReturnType<typeof sharedFolder>
 
 export interface FolderPeers {
   list(): readonly { readonly id: string; readonly name: string }[]
+  /** Returns true if that machine or this one was revoked or removed from the swarm. */
+  isRemoved(id: string): boolean
   /** Returns null from a machine without the key. */
   ask(id: string, box: string): Promise<string | null | undefined>
 }
@@ -332,6 +334,8 @@ export class Folders {
     const peers = this.#parts.peers.list()
     // A peer that returns is asked at once: it could not report its changes while it was away.
     for (const id of this.#peers.keys()) if (!peers.some((peer) => peer.id === id)) this.#peers.delete(id)
+    for (const { machines } of this.#folders.values())
+      for (const id of machines.keys()) if (this.#parts.peers.isRemoved(id)) machines.delete(id)
     for (const peer of peers) {
       const known = this.#peers.get(peer.id)
       if (known?.hasKey !== false) for (const { name } of changed) await this.#ask(peer.id, { ask: 'changed', name })

@@ -35,8 +35,8 @@ interface Machine {
   restart(): Promise<void>
 }
 
-/** `isCut`: peers do not answer. `isDown`: they are known to be away. */
-const network = { isCut: false, isDown: false }
+/** `isCut`: peers do not answer. `isDown`: they are known to be away. `isRemoved`: they are no members. */
+const network = { isCut: false, isDown: false, isRemoved: false }
 
 /** Connected machines, each with a folder `memory`. */
 function machines(t: TestContext, names: readonly string[]): readonly Machine[] {
@@ -62,6 +62,7 @@ function machines(t: TestContext, names: readonly string[]): readonly Machine[] 
             [...all.keys()]
               .filter((other) => other !== name && !network.isDown)
               .map((other) => ({ id: other, name: other })),
+          isRemoved: () => network.isRemoved,
           ask: async (other, box) => (network.isCut ? undefined : all.get(other)?.answer(name, box)),
         },
       })
@@ -472,6 +473,18 @@ longTest(
     assert.deepEqual([ana.folders.list()[0]?.files, readdirSync(ana.file('../replaced')).length], [0, 251])
   },
 )
+
+test('a machine that is away stays listed, and one that was revoked does not', async (t) => {
+  const [ana] = await sharing(t)
+  t.after(() => Object.assign(network, { isDown: false, isRemoved: false }))
+  await ana.look()
+  network.isDown = true
+  await ana.look()
+  assert.deepEqual(ana.folders.list()[0]?.machines, ['desktop'])
+  network.isRemoved = true
+  await ana.look()
+  assert.deepEqual(ana.folders.list()[0]?.machines, [])
+})
 
 test('a file replaces a renamed subfolder, no file arrives executable, and swap files stay here', async (t) => {
   const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
