@@ -55,7 +55,7 @@ import { SwarmJobs } from './swarm-jobs.ts'
 import { RequestRunner } from './request-runner.ts'
 import { EmbeddingIndexer } from './embedding-indexer.ts'
 import { Scopes, SWARM_WIDE } from './scopes.ts'
-import { reportPurges } from './purges.ts'
+import { purgedNote, reportPurges } from './purges.ts'
 
 /*
  * The event loop. It takes one input from the inbox, hands it to the cores, and performs the effects that they return,
@@ -386,6 +386,11 @@ export class Engine {
   /** Counts the items that are hidden because of their authors. Not part of `status`, which the node calls often. */
   hiddenItems(): number {
     return this.#trust.hidden
+  }
+
+  /** Says who withdrew this node's items, and how to undo that; undefined if no one did. */
+  purgedNote(): string | undefined {
+    return purgedNote(this.#context, 'what this node shares')
   }
 
   /** True for a node that was revoked, or removed from the swarm while it was gone and has not joined again. */

@@ -65,11 +65,11 @@ export function* undoPurge(node: RequestContext, id: RecordId): Steps<PurgeView>
 export const getPurge = (node: RequestContext, id: RecordId): Steps<PurgeView> => showPurge(node, purgeOf(node, id))
 
 /** Warns that a purge also hides what this node shares from now on; undefined if there is none. */
-export function purgedNote(node: RequestContext): string | undefined {
+export function purgedNote(node: RequestContext, what = 'it'): string | undefined {
   const [first] = node.trust.authors.withdrawalsOf(node.self, node.trust.now)
   if (!first) return undefined
   const by = shownField(authorView(node, first.by).name) ?? first.by
-  return `other users do not see it, because ${by} withdrew everything by this node; to undo that, run there: mcp-swarm purge --undo ${first.id}`
+  return `other users do not see ${what}, because ${by} withdrew everything by this node; to undo that, run there: mcp-swarm purge --undo ${first.id}`
 }
 
 export function listPurges(node: RequestContext) {

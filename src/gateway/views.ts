@@ -34,6 +34,7 @@ export interface StatusFacts extends NodeStatus {
   /** Other people whom this owner's items helped in the last seven days. */
   readonly peopleHelped: () => { readonly people: number; readonly item: string } | undefined
   readonly hiddenItems: () => number
+  readonly purged?: string | undefined
   /** Status of the module; null when it is disabled. */
   readonly memory: MemoryStatus | null
   readonly memoryBytes: number
@@ -86,6 +87,7 @@ export function statusView(facts: StatusFacts): object {
     knowledge: {
       items: facts.items,
       hidden: Math.min(facts.hiddenItems(), facts.items),
+      purged: facts.purged,
       missing: facts.missing,
       indexing: facts.indexLag,
       digest: facts.digest,

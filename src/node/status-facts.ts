@@ -71,6 +71,7 @@ export function statusFacts(
     certificateOf: (id) => admission.certificateOf(nodeId(id)),
     peopleHelped: () => engine.peopleHelped(),
     hiddenItems: () => engine.hiddenItems(),
+    purged: engine.purgedNote(),
     memory: modules.memory?.status() ?? null,
     memoryBytes: process.memoryUsage.rss(),
     api: {

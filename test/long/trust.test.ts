@@ -73,6 +73,12 @@ test('outcome, purge and block with two nodes of one owner and a guest', async (
   await until('each says so in its log', async () =>
     /withdrew everything by mallory/.test((await ours.cli(['logs', '--name', 'beta'])).stdout),
   )
+  const isWarned = async (command: string): Promise<boolean> =>
+    /purged +other users do not see what this node shares, because alpha .* --undo w_/.test(
+      (await guest.cli([command, '--name', 'mallory'])).stdout,
+    )
+  await until('the status of the author says so', () => isWarned('status'))
+  assert.ok(await isWarned('doctor'))
   const audit = await ours.cli(['audit', '--name', 'alpha'])
   assert.match(audit.stdout, /author-blocked[\s\S]*mallory[\s\S]*item-purged[\s\S]*mallory/)
 
@@ -82,6 +88,7 @@ test('outcome, purge and block with two nodes of one owner and a guest', async (
   assert.ok(after.counts && after.shown.some((one) => one.receipt === receipt), 'over a restart')
   assert.match((await ours.cli(['purge', '--name', 'alpha', '--undo', id ?? ''])).stdout, /^undone: /)
   await until('it is back on beta', async () => (await of('beta')) !== undefined)
+  await until('the warning is gone', async () => !(await isWarned('status')))
 })
 
 interface Nodes {

@@ -398,6 +398,7 @@ function describe(status: Status, nodes: Members): readonly Check[] {
     ...swarmKey(status),
     leader(status, peers.result !== 'ok' && knowsPeers),
     (knowledge.missing === 0 ? ok : warning)('knowledge', items),
+    ...(knowledge.purged ? [warning('purged', plain(knowledge.purged))] : []),
     (vectors.trouble === null ? ok : warning)('vectors', aboutVectors),
   ]
 }

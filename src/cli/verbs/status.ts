@@ -194,6 +194,7 @@ export async function status(flags: Common): Promise<number> {
     ],
     ['elections', electionsText(coordination)],
     ['knowledge', knowledgeText(knowledge)],
+    ['purged', knowledge.purged && paint('yellow', plain(knowledge.purged))],
     ...syncRows(knowledge, conflicts.length),
     ['thanks', thanks && paint('green', thanks)],
     ['vectors', vectors.trouble && aboutVectors ? paint('yellow', aboutVectors) : aboutVectors],

@@ -66,6 +66,7 @@ const Status = replyShape({
   knowledge: z.object({
     items: count,
     hidden: count.optional().describe('Those of `items` whose author is revoked, blocked or withdrawn.'),
+    purged: z.string().optional().describe("Who withdrew this node's items, and how to undo it; absent otherwise."),
     missing: count,
     indexing: z.boolean().optional().describe('True while the newest items cannot be found yet.'),
     digest: text,
