@@ -48,6 +48,7 @@ import { Indexer, withoutGaps } from './indexer.ts'
 import { createTasks } from './task-requests.ts'
 import type { TaskService } from '../router/tasks/index.ts'
 import { mayReplicate, rewrite, writeAgain } from './rewrites.ts'
+import { countExcludedConflicts } from './versions.ts'
 import { type Beat, BEAT_MS } from './ticker.ts'
 import type { EngineParts } from './parts.ts'
 import { type ElementPage, Reconciler, saltFrom, type StoreAnswer } from '../knowledge/reconcile/index.ts'
@@ -146,6 +147,7 @@ export class Engine {
   /** `#storedRow` at the last tick. Trust changes with stored records, and otherwise rarely. */
   #checkedRow = -1
   #revived = 0
+  #excludedConflicts = { count: 0, isOutdated: true }
   /** True if a deletion was stored since the last search for items that were folded into each other. */
   #hasNewDeletion = true
   readonly #leaderReporter = new LeaderReporter()
@@ -288,7 +290,11 @@ export class Engine {
       items: this.#replica.items + this.#trust.revived,
       missing: this.#backlog.reported(this.#replica.missing),
       digest: this.#replica.digest,
-      sync: syncStatus(this.#replica, this.#reconciler.with ?? null, this.#equalAt, this.#jobs.forgettingHeldUp),
+      sync: {
+        ...syncStatus(this.#replica, this.#reconciler.with ?? null, this.#equalAt, this.#jobs.forgettingHeldUp),
+        /** Items with conflicting versions that a user can resolve. */
+        conflicts: Math.max(0, this.#replica.conflicts - this.#excludedConflicts.count),
+      },
       indexLag: this.#indexer.isBusy,
       vectors: this.#embeddings.status(this.#replica.items),
       members: this.#knownMembers,
@@ -528,8 +534,19 @@ export class Engine {
     this.#perform(this.#reconciler.tick())
     this.#tasks.tick()
     this.#taskRunner.tick()
-    if (isRecount || this.#checkedRow !== this.#storedRow) this.#indexer.renew(this.#trust.shifted())
+    const isStored = this.#checkedRow !== this.#storedRow
+    if (isRecount || isStored) {
+      const shifted = this.#trust.shifted()
+      this.#indexer.renew(shifted)
+      this.#excludedConflicts.isOutdated ||= isStored || shifted.length > 0
+    }
     this.#checkedRow = this.#storedRow
+    if (isRecount && this.#excludedConflicts.isOutdated) {
+      this.#excludedConflicts.isOutdated = false
+      this.#run(countExcludedConflicts(this.#context), (counted) => {
+        if (counted.ok) this.#excludedConflicts.count = counted.value
+      })
+    }
     if (this.#collisions.tick(this.#storedRow, this.#indexer.isComplete))
       this.#run(this.#collisions.recheck(this.#context))
     if (isRecount && this.#hasNewDeletion && this.#context.isCaughtUp()) {
@@ -942,6 +959,7 @@ export class Engine {
 
   readonly #collected = this.#queued<Collected>((result) => {
     this.#perform(this.#replica.collected(result))
+    this.#excludedConflicts.isOutdated = true
     if (result.ok) this.#indexer.renew(this.#trust.ledger.collected(result.value.removed))
   })
   readonly #warnOnFailure = this.#queued<void>((result) => {

@@ -58,7 +58,7 @@ export function syncStatus(
   equalAt: number | null,
   heldUp: string | null,
 ) {
-  const { collectedUpTo, conflicts, contradictions, deferred, isCaughtUp, lag } = replica
+  const { collectedUpTo, contradictions, deferred, isCaughtUp, lag } = replica
   return {
     /** True if this node has everything that its connected peers have. */
     caughtUp: isCaughtUp,
@@ -68,8 +68,6 @@ export function syncStatus(
     comparingWith,
     /** Revisions by which this node and each connected peer differ. */
     lag,
-    /** Items with unresolved conflicting versions. */
-    conflicts,
     /** Revisions with a future timestamp, which are deferred until then, and the next ones due. */
     parked: {
       count: deferred.length,

@@ -79,7 +79,7 @@ export class CopyCounts {
     this.#counts.set(item, counted)
   }
 
-  /** Forgets the counts of items that were stored. */
+  /** Forgets the counts of items that were stored, or whose authors count differently. */
   learn(revisions: readonly Pick<Revision, 'item'>[]): void {
     for (const { item } of revisions) if (isItemId(item)) this.#counts.delete(item)
   }
@@ -405,9 +405,11 @@ export class TrustService {
   shifted(): readonly ItemId[] {
     const changed = this.#changedAuthors()
     if (changed.size === 0) return []
+    const contested = this.ledger.contestedBy(({ origin }) => changed.has(nodeOf(origin)))
+    this.copies.learn(contested.map((item) => ({ item })))
     return [
       ...this.ledger.outcomes.itemsWith(({ met, node }) => met !== undefined && changed.has(node)),
-      ...this.ledger.contestedBy(({ origin }) => changed.has(nodeOf(origin))),
+      ...contested,
     ]
   }
 

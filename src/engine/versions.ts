@@ -180,6 +180,17 @@ export function* countCopies(node: RequestContext, items: readonly ItemId[]): St
   return counts
 }
 
+/** Conflicts that are judged for the status. `CopyCounts` keeps the results of that many. */
+const JUDGED_MAX = 500
+
+/** Counts the store's conflicts that no user has to resolve, because only excluded authors disagree. */
+export function* countExcludedConflicts(node: RequestContext): Steps<number> {
+  const { authors, ledger, now } = node.trust
+  if (![...ledger.authors].some((author) => authors.isExcluded(author, now))) return 0
+  const counts = yield* countCopies(node, yield* node.conflicts('', JUDGED_MAX))
+  return [...counts.values()].filter((count) => count === 0).length
+}
+
 export type ItemVersions = History & { readonly present: Revision }
 
 /** readHistory returns the versions of an item as this node judges them. Throws when there is none. */
