@@ -24,10 +24,6 @@ export interface CleanedText {
   readonly levels: Severity[]
   /** Zero-based input line at which each cleaned line begins. */
   readonly origins: readonly number[]
-  /** The layers that were removed, outermost first, e.g. `['compose', 'json']`. */
-  readonly layers: readonly string[]
-  /** True when a part in the middle was left out. */
-  readonly cut: boolean
 }
 
 // ANSI escape sequences. Matching is linear: each alternative stops at a fixed set of characters or has an optional
@@ -59,23 +55,20 @@ export function clean(text: string): CleanedText {
   const embedded = embeddedOutput(text)
   const input = withLineFeeds(embedded ?? text)
   const gap = gapToCut(input)
-  const cut = gap !== undefined
-  let marked: LinesWithLevels = renderLines(cut ? `${input.slice(0, gap.from)}\n${input.slice(gap.to)}` : input)
+  let marked: LinesWithLevels = renderLines(gap ? `${input.slice(0, gap.from)}\n${input.slice(gap.to)}` : input)
   if (embedded !== undefined) marked = { ...marked, origins: marked.origins.map(() => 0) }
-  else if (cut) {
+  else if (gap) {
     const head = countNewlines(input, 0, gap.from)
     const missing = countNewlines(input, gap.from, gap.to) - 1
     marked = { ...marked, origins: marked.origins.map((at) => (at > head ? at + missing : at)) }
   }
   marked = withoutViewer(marked)
-  const layers: string[] = []
   for (let round = 0; round < LAYERS_MAX; round++) {
     // Quoted text is indented as a whole, prefixes included.
     marked = withBodiesJoined(dedent(marked))
     const records = (round === 0 ? unwrapExport(marked) : undefined) ?? unwrapRecords(marked)
     const peeled = records ?? peel(marked)
     if (peeled === undefined) break
-    layers.push(peeled.layer)
     // Escape sequences inside a record only appear once it is unpacked.
     marked = records ? renderRecords(records) : peeled
   }
@@ -90,7 +83,7 @@ export function clean(text: string): CleanedText {
     withoutLongStatements,
   ])
     marked = step(marked)
-  return { ...markQuietLines(marked), layers, cut }
+  return markQuietLines(marked)
 }
 
 /** Returns the text as a terminal of any width showed it; the text itself if nothing was escaped, marked or wrapped. */
@@ -137,7 +130,7 @@ function renderRecords({ lines, ...rest }: LinesWithLevels): LinesWithLevels {
 }
 
 /** Marks quiet lines, truncates long ones and blanks out fences. Clears the levels if all lines have the same one. */
-function markQuietLines({ lines, levels, origins }: LinesWithLevels): Omit<CleanedText, 'layers' | 'cut'> {
+function markQuietLines({ lines, levels, origins }: LinesWithLevels): CleanedText {
   const distinctLevels = new Set<Severity>()
   for (const [at, line] of lines.entries()) if (line.trim() !== '') distinctLevels.add(levels[at] ?? '')
   return {

@@ -16,12 +16,8 @@ const PROBE_LINES = 400
 
 const likelyShapes = prefilter(SHAPES, ({ pattern }) => pattern)
 
-export interface Peeled extends LinesWithLevels {
-  readonly layer: string
-}
-
 /** Removes the outermost prefix; undefined when none covers enough lines. */
-export function peel(text: LinesWithLevels): Peeled | undefined {
+export function peel(text: LinesWithLevels): LinesWithLevels | undefined {
   const nonBlank = text.lines.filter((line) => line.trim() !== '' && !line.startsWith('Attaching to '))
   if (nonBlank.length === 0) return undefined
   const task = turboTask(nonBlank)
@@ -66,7 +62,7 @@ function matchPrefix(
   return hit === null || (not?.test(line) ?? false) ? undefined : hit
 }
 
-function stripPrefix(shape: Shape, { lines, levels, origins }: LinesWithLevels): Peeled {
+function stripPrefix(shape: Shape, { lines, levels, origins }: LinesWithLevels): LinesWithLevels {
   const out: string[] = []
   const outLevels: Severity[] = []
   const sources: string[] = []
@@ -77,7 +73,7 @@ function stripPrefix(shape: Shape, { lines, levels, origins }: LinesWithLevels):
     // A line without the prefix belongs to the same source as the line above.
     sources.push(hit?.groups?.['source'] ?? sources.at(-1) ?? '')
   }
-  return { layer: shape.layer, ...groupBySource({ lines: out, levels: outLevels, origins }, sources) }
+  return groupBySource({ lines: out, levels: outLevels, origins }, sources)
 }
 
 /** A short message without a name, a host or a port. */

@@ -2,7 +2,6 @@ import { type Fields, isObject } from '../../common/index.ts'
 import { JSON_LINE_CHARS_MAX } from '../limits.ts'
 import { closingQuote, unescaped } from './escaped.ts'
 import { type Severity, severityOf, type LinesWithLevels, numericSeverity } from './log-level.ts'
-import type { Peeled } from './prefix.ts'
 import { bodyIn, isVague, saysLittle } from './response-body.ts'
 
 const SHARE_MIN = 0.8
@@ -24,7 +23,7 @@ const EXPORTED = /^\s+"(?:text|message|msg|log|line)": "(.*)",?$/
 const EXPORTED_MIN = 3
 
 /** Unpacks a pretty-printed JSON array of log records, as logging services export it. */
-export function unwrapExport(text: LinesWithLevels): Peeled | undefined {
+export function unwrapExport(text: LinesWithLevels): LinesWithLevels | undefined {
   const { lines, origins } = text
   if (lines[0] !== '[' || lines.findLast((line) => line !== '') !== ']') return undefined
   const entries = lines.flatMap((line, at) => {
@@ -37,7 +36,6 @@ export function unwrapExport(text: LinesWithLevels): Peeled | undefined {
   })
   if (entries.length < EXPORTED_MIN) return undefined
   return {
-    layer: 'export',
     lines: entries.map(([line]) => line),
     levels: entries.map(() => ''),
     origins: entries.map(([, at]) => at),
@@ -49,7 +47,7 @@ export function unwrapExport(text: LinesWithLevels): Peeled | undefined {
  * text that the program would have printed. JSON without a level or timestamp counts as a record only when most lines
  * look like records.
  */
-export function unwrapRecords({ lines, levels, origins }: LinesWithLevels): Peeled | undefined {
+export function unwrapRecords({ lines, levels, origins }: LinesWithLevels): LinesWithLevels | undefined {
   let nonBlank = 0
   let likely = 0
   for (const line of lines) {
@@ -81,7 +79,7 @@ export function unwrapRecords({ lines, levels, origins }: LinesWithLevels): Peel
     }
   }
   if (!hasError) for (const at of quietFailures) outLevels[at] = 'error'
-  return unpacked === 0 ? undefined : { layer: 'json', lines: out, levels: outLevels, origins: outOrigins }
+  return unpacked === 0 ? undefined : { lines: out, levels: outLevels, origins: outOrigins }
 }
 
 const looksLikeRecord = (line: string): boolean =>

@@ -25,11 +25,9 @@ test('accepts line ends of all systems', () => {
   assert.equal(shown('a\rb'), 'a\nb')
 })
 
-test('removes and names two layers of prefixes', () => {
+test('removes two layers of prefixes', () => {
   const lines = ['Error: x', '    at y (z.js:1:2)'].map((line) => `web-1  | 2026-01-02T03:04:05.1234567Z ${line}`)
-  const { lines: out, layers } = clean(lines.join('\n'))
-  assert.deepEqual(out, ['Error: x', '    at y (z.js:1:2)'])
-  assert.deepEqual(layers, ['compose', 'actions'])
+  assert.deepEqual(clean(lines.join('\n')).lines, ['Error: x', '    at y (z.js:1:2)'])
 })
 
 test('keeps log levels that differ between lines', () => {
@@ -46,26 +44,25 @@ test('unpacks JSON logs', () => {
 })
 
 test('keeps single lines that look like a prefix', () => {
-  assert.deepEqual(clean('[ERROR] a\n[ERROR] b').layers, [])
-  assert.deepEqual(clean('error: x\n  |\nLL |  let y\n  |  ^').layers, [])
+  for (const text of ['[ERROR] a\n[ERROR] b', 'error: x\n  |\nLL |  let y\n  |  ^']) assert.equal(shown(text), text)
 })
 
 test('reads head and tail of a very long text', () => {
-  const { lines, cut } = clean(
+  const { lines } = clean(
     `first\n${'x'
       .repeat(80)
       .concat('\n')
       .repeat(INPUT_BYTES_MAX / 80)}last`,
   )
-  assert.ok(cut)
+  assert.ok(lines.length < INPUT_BYTES_MAX / 80)
   assert.equal(lines[0], 'first')
   assert.equal(lines.at(-1), 'last')
 })
 
 longTest('reads head and tail of very many lines, with their line numbers', () => {
   const count = 300_000
-  const { cut, lines, origins } = clean(Array.from({ length: count }, (_, at) => `l${at}`).join('\n'))
-  assert.ok(cut && lines.length < count / 2)
+  const { lines, origins } = clean(Array.from({ length: count }, (_, at) => `l${at}`).join('\n'))
+  assert.ok(lines.length < count / 2)
   for (const at of [0, 1, lines.length - 1]) assert.equal(lines[at], `l${origins[at]}`)
   assert.equal(lines.at(-1), `l${count - 1}`)
 })
@@ -203,8 +200,9 @@ test('removes the job and the step from lines of `gh run view` that have no time
 })
 
 test('the limit of lines also holds if they end in carriage returns', () => {
-  const { cut, lines } = clean(`first${'\r'.repeat(130_000)}last`)
-  assert.deepEqual([cut, lines[0], lines.at(-1)], [true, 'first', 'last'])
+  const { lines } = clean(`first${'\r'.repeat(130_000)}last`)
+  assert.ok(lines.length < 130_000)
+  assert.deepEqual([lines[0], lines.at(-1)], ['first', 'last'])
 })
 
 test('joins a word that the terminal split before its colon, if it wrapped other rows too', () => {
