@@ -1,5 +1,5 @@
 import { withoutEntities } from './escaped.ts'
-import type { LinesWithLevels } from './log-level.ts'
+import { flatMapLines, type LinesWithLevels } from './log-level.ts'
 
 const PAGE_START = /^(?:<!doctype html|<html\b|<Error>$)/i
 const PAGE_END = /<\/(?:html|Error)>/i
@@ -16,7 +16,7 @@ const TAG = /<[!/]?[a-z][^<>\n]{0,400}>/gi
 
 /** Replaces the first page in a text by what a browser shows, if it is the error page of a server. */
 export function withPageAsText(text: LinesWithLevels): LinesWithLevels {
-  const { levels, lines, origins } = text
+  const { lines } = text
   const start = lines.findIndex((line) => PAGE_START.test(line))
   if (start < 0) return text
   const rows = lines.slice(start, start + PAGE_LINES_MAX)
@@ -29,20 +29,16 @@ export function withPageAsText(text: LinesWithLevels): LinesWithLevels {
     .replaceAll(HIDDEN, (hidden) => hidden.replaceAll(/.+/g, ''))
     .replace(/<Message>(\s*)/, '$1Error: ')
     .split('\n')
-    .flatMap((row, at) =>
-      row
-        .trim()
-        .split(LINE_BREAK)
-        .map((part) => ({
-          line: withoutEntities(part.replaceAll(TAG, '')).trimEnd(),
-          origin: origins[start + at] ?? 0,
-        })),
-    )
-    // The title "Error" would be read as the head of the stack below it.
-    .filter(({ line }) => line !== '' && line !== 'Error')
-  return {
-    lines: lines.toSpliced(start, count, ...shown.map(({ line }) => line)),
-    levels: levels.toSpliced(start, count, ...shown.map(() => levels[start] ?? '')),
-    origins: origins.toSpliced(start, count, ...shown.map(({ origin }) => origin)),
-  }
+    .map(linesOfRow)
+  // Only the first row of a logged page has the level.
+  const levels = [...text.levels].fill(text.levels[start] ?? '', start, start + count)
+  return flatMapLines({ ...text, levels }, (line, at) => shown[at - start] ?? [line])
 }
+
+const linesOfRow = (row: string): readonly string[] =>
+  row
+    .trim()
+    .split(LINE_BREAK)
+    .map((part) => withoutEntities(part.replaceAll(TAG, '')).trimEnd())
+    // The title "Error" would be read as the head of the stack below it.
+    .filter((line) => line !== '' && line !== 'Error')

@@ -1,6 +1,6 @@
 import { anyOf } from '../../common/index.ts'
 import { LINE_CHARS_MAX } from '../limits.ts'
-import type { LinesWithLevels } from './log-level.ts'
+import { flatMapLines, type LinesWithLevels } from './log-level.ts'
 
 /* Restores line breaks that became spaces, as in Markdown without a fence, or in a field of one line. */
 
@@ -53,10 +53,5 @@ function linesOf(line: string): readonly string[] {
 /** Lines of the longest text that may have lost line breaks. */
 const LINES_MAX = 8
 
-export function withLineBreaks(text: LinesWithLevels): LinesWithLevels {
-  if (text.lines.length > LINES_MAX) return text
-  const parts = text.lines.map(linesOf)
-  const repeated = <Value>(values: readonly Value[]): Value[] =>
-    values.flatMap((value, at) => parts[at]?.map(() => value) ?? [])
-  return { lines: parts.flat(), levels: repeated(text.levels), origins: repeated(text.origins) }
-}
+export const withLineBreaks = (text: LinesWithLevels): LinesWithLevels =>
+  text.lines.length > LINES_MAX ? text : flatMapLines(text, linesOf)

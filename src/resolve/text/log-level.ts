@@ -19,6 +19,16 @@ export const picked = ({ levels, lines, origins }: LinesWithLevels, order: reado
   origins: order.map((at) => origins[at] ?? 0),
 })
 
+/** Replaces each line by any number of lines, which keep its level and its place in the input. */
+export function flatMapLines(
+  text: LinesWithLevels,
+  replace: (line: string, at: number) => readonly string[],
+): LinesWithLevels {
+  const parts = text.lines.map(replace)
+  const order = parts.flatMap((some, at) => some.map(() => at))
+  return { ...picked(text, order), lines: parts.flat() }
+}
+
 const QUIET =
   /^(?:trace|trac|trc|debug|debu|debg|dbug|dbg|info|inf|information|notice|verbose|silly|http|log|config|fine|finer|finest|success|[tdivn]|[-.*])$/i
 const WARN = /^(?:warn|warning|wrn|w)$/i

@@ -1,7 +1,7 @@
 import { type Fields, isObject } from '../../common/index.ts'
 import { JSON_LINE_CHARS_MAX } from '../limits.ts'
 import { closingQuote, unescaped } from './escaped.ts'
-import { type Severity, severityOf, type LinesWithLevels, numericSeverity } from './log-level.ts'
+import { flatMapLines, type LinesWithLevels, numericSeverity, type Severity, severityOf } from './log-level.ts'
 import { bodyIn, isVague, saysLittle } from './response-body.ts'
 
 const SHARE_MIN = 0.8
@@ -24,22 +24,13 @@ const EXPORTED_MIN = 3
 
 /** Unpacks a pretty-printed JSON array of log records, as logging services export it. */
 export function unwrapExport(text: LinesWithLevels): LinesWithLevels | undefined {
-  const { lines, origins } = text
+  const { lines } = text
   if (lines[0] !== '[' || lines.findLast((line) => line !== '') !== ']') return undefined
-  const entries = lines.flatMap((line, at) => {
+  const entries = flatMapLines(text, (line) => {
     const value = EXPORTED.exec(line)?.[1]
-    return value === undefined
-      ? []
-      : unescaped(value)
-          .split('\n')
-          .map((part) => [part, origins[at] ?? 0] as const)
+    return value === undefined ? [] : unescaped(value).split('\n')
   })
-  if (entries.length < EXPORTED_MIN) return undefined
-  return {
-    lines: entries.map(([line]) => line),
-    levels: entries.map(() => ''),
-    origins: entries.map(([, at]) => at),
-  }
+  return entries.lines.length < EXPORTED_MIN ? undefined : entries
 }
 
 /**
