@@ -1,4 +1,4 @@
-import { distinctTerms, lazily, remembering } from '../common/index.ts'
+import { distinctTerms, joinLines, lazily, remembering } from '../common/index.ts'
 import { redactOutput } from '../safety/index.ts'
 import { describedError } from './described.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
@@ -147,11 +147,8 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
   const context = redactOutput(searched.join('\n').slice(0, TEXT_CHARS_MAX)).text
   const shown = occurrences.slice(0, SUMMARIES_MAX).map((one) => ({ one, prints: fingerprints(one) }))
   const prints = lookups(shown)
-  const errorText =
-    primary === null ? '' : [primary.code, primary.type, primary.template, primary.message].filter(Boolean).join('\n')
-  const message = distinctTerms(
-    primary === null ? context : [primary.message, primary.type, primary.code].filter(Boolean).join('\n'),
-  )
+  const errorText = primary === null ? '' : joinLines(primary.code, primary.type, primary.template, primary.message)
+  const message = distinctTerms(primary === null ? context : joinLines(primary.message, primary.type, primary.code))
   const expanded = asPrinted(context)
   const contextTerms = distinctTerms(expanded === context ? context : `${context}\n${expanded}`)
   const all = [...new Set([...distinctTerms(errorText), ...contextTerms])]
@@ -259,7 +256,7 @@ function read({ text = '', report, exitCode }: ProblemInput): {
   hasCause?: boolean
 } {
   const { cleaned, environment, occurrences, outer, hasCause } = report
-    ? parse([report.stack, text].filter(Boolean).join('\n'))
+    ? parse(joinLines(report.stack, text))
     : parse(text, exitCode)
   if (!report || (report.message.trim() === '' && report.type === undefined && report.code === undefined))
     return { occurrences, lines: cleaned.lines, origins: cleaned.origins, environment, outer, hasCause }

@@ -115,61 +115,55 @@ docker | lxc
 production | staging
 `
 
+const wordSet = (words: string): ReadonlySet<string> => new Set(words.split(' '))
+
 /** A guide for one of these is of little use without it. Other tools are installed by their guide. */
-const FRAMEWORKS = 'react vue svelte angular express fastify django flask fastapi spring rail laravel'.split(' ')
+export const frameworks = wordSet('react vue svelte angular express fastify django flask fastapi spring rail laravel')
 
 /** Spellings of one technology. */
-const SPELT: Readonly<Record<string, string>> = {
-  nodejs: 'node',
-  ts: 'typescript',
-  js: 'javascript',
-  ecmascript: 'javascript',
-  reactjs: 'react',
-  vuejs: 'vue',
-  golang: 'go',
-  postgres: 'postgresql',
-  psql: 'postgresql',
-  pg: 'postgresql',
-  py: 'python',
-  python3: 'python',
-  expressjs: 'express',
-  nestjs: 'nest',
-  nextjs: 'next',
-  rails: 'rail',
-  windows: 'mswindows',
-  mac: 'macos',
-  osx: 'macos',
-  mongo: 'mongodb',
-  mariadb: 'mysql',
-  sveltekit: 'svelte',
-  springboot: 'spring',
-}
+export const aliases: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    nodejs: 'node',
+    ts: 'typescript',
+    js: 'javascript',
+    ecmascript: 'javascript',
+    reactjs: 'react',
+    vuejs: 'vue',
+    golang: 'go',
+    postgres: 'postgresql',
+    psql: 'postgresql',
+    pg: 'postgresql',
+    py: 'python',
+    python3: 'python',
+    expressjs: 'express',
+    nestjs: 'nest',
+    nextjs: 'next',
+    rails: 'rail',
+    windows: 'mswindows',
+    mac: 'macos',
+    osx: 'macos',
+    mongo: 'mongodb',
+    mariadb: 'mysql',
+    sveltekit: 'svelte',
+    springboot: 'spring',
+  }),
+)
 
 /** Stop words: common English words that are ignored in a goal. */
-const STOP =
-  'a an and are as at be been being but by can could do does doing done for from has have having how i if in into is it its let like me my need of off on once one only onto or our out over per please should show so some somebody someone something such than that the their them then there these they thing this those to too up use used user using via want wants was we when where which while who will with within without would you your yourself people everybody everyone each every any all no not new own same just also now whenever way possible may many between behind beside before after first last later often soon doesn don isn aren won didn couldn ll ve re get gets getting have help make makes made making write put turn set setup give own whether instead what here'.split(
-    ' ',
-  )
+export const stop = wordSet(
+  'a an and are as at be been being but by can could do does doing done for from has have having how i if in into is it its let like me my need of off on once one only onto or our out over per please should show so some somebody someone something such than that the their them then there these they thing this those to too up use used user using via want wants was we when where which while who will with within without would you your yourself people everybody everyone each every any all no not new own same just also now whenever way possible may many between behind beside before after first last later often soon doesn don isn aren won didn couldn ll ve re get gets getting have help make makes made making write put turn set setup give own whether instead what here',
+)
 /** Verbs, which say little about a goal. */
-const ACTION_WORDS =
-  'add build create implement introduce install configure enable support integrate develop provide start begin run generate publish expose call handle manage keep track work move switch convert change split serve send automatically automatic own'.split(
-    ' ',
-  )
+export const actionWords = wordSet(
+  'add build create implement introduce install configure enable support integrate develop provide start begin run generate publish expose call handle manage keep track work move switch convert change split serve send automatically automatic own',
+)
 /** Words that apply to every project. */
-const COMMON =
-  'app application project program tool code file page website web frontend backend feature function system module component button screen data value item list table row column client request name platform repository team company product version simple basic big large small several multiple many few different custom good best public private external internal time live production development local'.split(
-    ' ',
-  )
+export const common = wordSet(
+  'app application project program tool code file page website web frontend backend feature function system module component button screen data value item list table row column client request name platform repository team company product version simple basic big large small several multiple many few different custom good best public private external internal time live production development local',
+)
 
 /** Verbs that remove something. */
-const AGAINST = 'remove delete drop disable uninstall deactivate stop revert rid undo'.split(' ')
-
-export const frameworks: ReadonlySet<string> = new Set(FRAMEWORKS)
-export const stop: ReadonlySet<string> = new Set(STOP)
-export const actionWords: ReadonlySet<string> = new Set(ACTION_WORDS)
-export const common: ReadonlySet<string> = new Set(COMMON)
-export const against: ReadonlySet<string> = new Set(AGAINST)
-export const aliases: ReadonlyMap<string, string> = new Map(Object.entries(SPELT))
+export const against = wordSet('remove delete drop disable uninstall deactivate stop revert rid undo')
 
 const TECHNOLOGIES = new Set([...RIVALS.split(/[\s|]+/), ...aliases.keys()])
 /** Returns true for the name of a language, framework or tool that decides between guides: `react`, `pg`. */

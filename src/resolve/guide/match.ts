@@ -3,6 +3,7 @@ import {
   clausesDiffer,
   correctionOf,
   facet,
+  interleaved,
   isReversed,
   type ItemId,
   roundedScore,
@@ -91,9 +92,7 @@ function packageWords(name: string): readonly Word[] {
 export function goalQuery({ words }: ReadGoal): SearchQuery {
   const important = words.toSorted((a, b) => b.weight - a.weight)
   // Round robin: first each word as written, then its synonyms, so that no word uses up the limit of terms.
-  const variants = important.map((word) => spellings(word).flatMap((way) => terms(way)))
-  const most = Math.max(0, ...variants.map((one) => one.length))
-  const all = Array.from({ length: most }, (_, at) => variants.flatMap((one) => one.slice(at, at + 1))).flat()
+  const all = interleaved(important.map((word) => spellings(word).flatMap((way) => terms(way))))
   return {
     fingerprints: [],
     terms: [...new Set(all.flatMap((term) => [term, ...forms(term)]))].slice(0, TERMS_MAX),

@@ -1,4 +1,4 @@
-import { stem, withBigrams } from '../../common/index.ts'
+import { remembering, stem, withBigrams } from '../../common/index.ts'
 import { against, common, actionWords, phrases, rivals, aliases, stop } from '../concepts/index.ts'
 
 /** A word or phrase with its canonical name. */
@@ -50,18 +50,7 @@ for (const phrase of KNOWN.keys()) {
   const words = phrase.split(' ')
   LONGEST.set(words[0] ?? '', Math.max(words.length, LONGEST.get(words[0] ?? '') ?? 0))
 }
-/** Cache of stems. */
-const stemCache = new Map<string, string>()
-const STEM_CACHE_MAX = 20_000
-
-function stemmed(word: string): string {
-  const known = stemCache.get(word)
-  if (known !== undefined) return known
-  if (stemCache.size >= STEM_CACHE_MAX) stemCache.clear()
-  const fresh = stem(word)
-  stemCache.set(word, fresh)
-  return fresh
-}
+const stemmed = remembering(stem, { charsMax: 100, entriesMax: 10_000, totalMax: 200_000 })
 
 const RIVALS = rivals()
 const LANGUAGES = RIVALS.get('python')?.[0]?.group

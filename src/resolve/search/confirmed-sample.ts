@@ -1,3 +1,4 @@
+import { joinLines } from '../../common/index.ts'
 import { withoutClient } from '../clients.ts'
 import { normalCode } from '../codes.ts'
 import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
@@ -82,8 +83,7 @@ export const sampleHash = ({ names = '', template }: Pick<ConfirmedSample, 'name
 export const currentFingerprints = (sample: ConfirmedSample): readonly string[] =>
   sample.fingerprints.filter((one) => levelOf(one) !== undefined)
 
-export const textOf = ({ code, template, type }: ConfirmedSample): string =>
-  [code, type, template].filter(Boolean).join('\n')
+export const textOf = ({ code, template, type }: ConfirmedSample): string => joinLines(code, type, template)
 
 export const variantOf = ({ code, operation, template, tool, type }: ConfirmedSample): Variant => ({
   template,

@@ -1,4 +1,4 @@
-import { type Fields, isObject } from '../../common/index.ts'
+import { type Fields, isObject, joinLines, readJson } from '../../common/index.ts'
 import { JSON_LINE_CHARS_MAX } from '../limits.ts'
 import { closingQuote, unescaped } from './escaped.ts'
 import { flatMapLines, type LinesWithLevels, numericSeverity, type Severity, severityOf } from './log-level.ts'
@@ -85,19 +85,14 @@ function fieldsOf(line: string, isMostlyRecords: boolean): Fields | undefined {
 }
 
 function jsonFields(line: string, isMostlyRecords: boolean): Fields | undefined {
-  if (line.length > JSON_LINE_CHARS_MAX) return undefined
-  try {
-    const value: unknown = JSON.parse(line)
-    if (!isObject(value)) return undefined
-    const printed = printedText(value)
-    if (printed !== undefined) return { message: printed }
-    const fields = fromMongodb(withoutEnvelope(value))
-    const has = (keys: readonly string[]): boolean => keys.some((key) => key in fields)
-    const isRecord = (has(MESSAGES) || has(ERRORS)) && (isMostlyRecords || has(LEVELS) || has(STAMPS))
-    return isRecord && !isResponse(fields, line) ? fields : undefined
-  } catch {
-    return undefined
-  }
+  const value = line.length > JSON_LINE_CHARS_MAX ? undefined : readJson(line)
+  if (!isObject(value)) return undefined
+  const printed = printedText(value)
+  if (printed !== undefined) return { message: printed }
+  const fields = fromMongodb(withoutEnvelope(value))
+  const has = (keys: readonly string[]): boolean => keys.some((key) => key in fields)
+  const isRecord = (has(MESSAGES) || has(ERRORS)) && (isMostlyRecords || has(LEVELS) || has(STAMPS))
+  return isRecord && !isResponse(fields, line) ? fields : undefined
 }
 
 /** Returns a record with the fields of its envelope, if it lacks a message or a level without them. */
@@ -242,14 +237,11 @@ function teamcityFields(line: string): Readonly<Record<string, string>> | undefi
   const kind = /^##teamcity\[(\w{1,40})/.exec(line)?.[1]
   if (kind === undefined) return undefined
   const values: Record<string, string> = {}
-  let count = 0
-  for (const [, name, value] of line.matchAll(ATTRIBUTE)) {
-    if (count++ >= ATTRIBUTES_MAX) break
-    values[name ?? ''] = unescapeTeamcity(value ?? '')
-  }
+  for (const [, name = '', value = ''] of line.matchAll(ATTRIBUTE).take(ATTRIBUTES_MAX))
+    values[name] = unescapeTeamcity(value)
   const parts = [values['text'], values['message'], values['errorDetails'], values['details'], values['description']]
   const hasMessage = kind === 'testFailed' || kind === 'buildProblem' || kind === 'message'
-  const text = hasMessage ? parts.filter((part) => part !== undefined && part !== '').join('\n') : ''
+  const text = hasMessage ? joinLines(...parts) : ''
   const { status = kind === 'message' ? 'NORMAL' : 'error' } = values
   return { msg: text, level: text && status.replace('NORMAL', 'info') }
 }
