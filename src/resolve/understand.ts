@@ -135,24 +135,14 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
   // The name of a test is searched for and stored, even if it stands far above its assertion.
   const heading = primary && assertion && fromHeading(lines, primary)[0]
   const around = heading && !near.includes(heading) ? [heading, ...near] : near
-  // The stack of a script that ran the failed program adds nothing to a specific error. For a generic one, such as
-  // "Killed", only that stack names the program.
-  const exits = occurrences.filter((one) => one.role !== 'primary' && one.type !== undefined && isExit(one))
-  const isSpecific = exits.length > 0 && primary !== null && !isGeneric({ type: undefined, ...primary })
-  const ofCaller = new Set(isSpecific ? exits.flatMap(({ start, end }) => lines.slice(start, end)) : [])
-  const relevant = around.filter((line) => !isStack(line) && !ofCaller.has(line) && (vague || !isNoise(line)))
-  // If every line is noise, all of them are searched.
-  const searched = relevant.some((line) => line.trim() !== '') ? relevant : around
-  // Stored errors and questions to other nodes are redacted, so the words of a home directory must not count here.
-  const context = redactOutput(searched.join('\n').slice(0, TEXT_CHARS_MAX)).text
-  const shown = occurrences.slice(0, SUMMARIES_MAX).map((one) => ({ one, prints: fingerprints(one) }))
-  const prints = lookups(shown)
+  const context = contextOf(around, lines, occurrences)
+  const prints = lookups(occurrences)
   const errorText = primary === null ? '' : joinLines(primary.code, primary.type, primary.template, primary.message)
   const message = distinctTerms(primary === null ? context : joinLines(primary.message, primary.type, primary.code))
   const expanded = asPrinted(context)
   const contextTerms = distinctTerms(expanded === context ? context : `${context}\n${expanded}`)
   const all = [...new Set([...distinctTerms(errorText), ...contextTerms])]
-  const summaries = shown.map((one) => summary(one, origins))
+  const summaries = occurrences.slice(0, SUMMARIES_MAX).map((one) => summary(one, origins))
   const excerpt = around.join('\n').slice(0, TEXT_CHARS_MAX)
   // Only a search needs the guesses; indexing an item does not.
   const guesses = lazily(() =>
@@ -211,6 +201,22 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
       typed,
     },
   }
+}
+
+/** Returns the lines around an error that are searched for: without frames and noise, and redacted. */
+function contextOf(around: readonly string[], lines: readonly string[], occurrences: readonly Occurrence[]): string {
+  const [primary, ...others] = occurrences
+  const vague = primary === undefined || isVague(primary)
+  // The stack of a script that ran the failed program adds nothing to a specific error. For a generic one, such as
+  // "Killed", only that stack names the program.
+  const exits = others.filter((one) => one.type !== undefined && isExit(one))
+  const isSpecific = exits.length > 0 && primary !== undefined && !isGeneric(primary)
+  const ofCaller = new Set(isSpecific ? exits.flatMap(({ start, end }) => lines.slice(start, end)) : [])
+  const relevant = around.filter((line) => !isStack(line) && !ofCaller.has(line) && (vague || !isNoise(line)))
+  // If every line is noise, all of them are searched.
+  const searched = relevant.some((line) => line.trim() !== '') ? relevant : around
+  // Stored errors and questions to other nodes are redacted, so the words of a home directory must not count here.
+  return redactOutput(searched.join('\n').slice(0, TEXT_CHARS_MAX)).text
 }
 
 const isTyped = ({ exitCode, report, text = '' }: ProblemInput): boolean =>
@@ -302,16 +308,11 @@ function linesAround(
   return [...lines.slice(from, start + 2 * CONTEXT_LINES), ...lines.slice(end - CONTEXT_LINES, to)]
 }
 
-interface Fingerprinted {
-  readonly one: Occurrence
-  readonly prints: ReadonlyMap<Level, string>
-}
-
-function lookups(occurrences: readonly Fingerprinted[]): Map<string, { at: number; level: Level }> {
+function lookups(occurrences: readonly Occurrence[]): Map<string, { at: number; level: Level }> {
   const out = new Map<string, { at: number; level: Level }>()
-  for (const [at, { one, prints }] of occurrences.slice(0, 1 + SECONDARY_MAX).entries()) {
+  for (const [at, one] of occurrences.slice(0, 1 + SECONDARY_MAX).entries()) {
     if (at > 0 && (one.role === 'wrapper' || isVague(one) || one.weight < WEIGHT.keyword)) continue
-    for (const [level, print] of prints) {
+    for (const [level, print] of fingerprints(one)) {
       if (at > 0 && !SECONDARY_LEVELS.includes(level)) continue
       if (out.size < QUERY_FINGERPRINTS_MAX && !out.has(print)) out.set(print, { at, level })
     }
@@ -329,7 +330,7 @@ function spanOf({ end, start }: Occurrence, origins: readonly number[]): readonl
   return [first + 1, (last >= first && isOwn ? last : first) + 1]
 }
 
-function summary({ one, prints }: Fingerprinted, origins: readonly number[]): OccurrenceSummary {
+function summary(one: Occurrence, origins: readonly number[]): OccurrenceSummary {
   const { by: _by, end: _end, start: _start, strong: _strong, weight: _weight, ...shown } = one
-  return { ...shown, span: spanOf(one, origins), fingerprints: [...prints.values()] }
+  return { ...shown, span: spanOf(one, origins), fingerprints: [...fingerprints(one).values()] }
 }

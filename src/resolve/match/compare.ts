@@ -160,10 +160,11 @@ function questionOf(detail: Detail) {
 }
 
 /** Returns whether a message says what is wrong without its type. */
-const isInformative = ({ message, params, template, tool, type }: Occurrence): boolean =>
-  !UNCOMPARABLE.test(message) &&
-  (isDistinctive(template) || (hasNames(params) && !REASON.test(template) && templateWords(template).length > 1)) &&
-  !isGeneric({ message, tool, type })
+function isInformative(error: Occurrence): boolean {
+  const { message, params, template } = error
+  const isNamed = hasNames(params) && !REASON.test(template) && templateWords(template).length > 1
+  return !UNCOMPARABLE.test(message) && (isDistinctive(template) || isNamed) && !isGeneric(error)
+}
 
 /** Returns whether an error without a label is more than a warning, and has words of its own. */
 const isStatement = (error: Occurrence | null): boolean =>
@@ -392,7 +393,7 @@ export function comparedWithOuter({ detail: { outer, peer } }: Problem, candidat
   if (unpacked(candidate.meta).meta.shown?.hasCause) return []
   const [[own] = []] = compared({ ...outer, detail: { ...outer.detail, peer } }, [candidate])
   if (!own?.isSample || !own.isSameTemplate) return []
-  return [{ ...own, isLookAlike: own.isLookAlike || isGeneric({ type: undefined, ...error }) }]
+  return [{ ...own, isLookAlike: own.isLookAlike || isGeneric(error) }]
 }
 
 /** Unpacks an item's meta. Cached, because items that resemble many errors are candidates again and again. */

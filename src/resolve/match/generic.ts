@@ -42,7 +42,7 @@ export const FAULT = anyOf([
 interface ErrorFields {
   readonly message: string
   readonly tool: string | null | undefined
-  readonly type: string | null | undefined
+  readonly type?: string | null | undefined
 }
 
 /** Returns whether a message has many unrelated causes, so that two projects with it rarely have the same problem. */
