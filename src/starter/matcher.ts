@@ -237,7 +237,7 @@ export class Matcher {
     const isOfAnyProgram = isDistinctive(template) || (tool === '' && type === undefined)
     return candidates.flatMap(({ item, meta, row }): readonly Match[] => {
       const [theirs] = unpackMeta(meta).faces
-      if (!theirs || !this.#forAnyNames.has(item)) return []
+      if (!this.#forAnyNames.has(item)) return []
       const isOwn =
         related(theirs.tool, 'shell') || related(tool, theirs.tool) || (type !== undefined && type === theirs.type)
       const similarity = isOfAnyProgram || isOwn ? wordOrderSimilarity(template, theirs.template) : 0

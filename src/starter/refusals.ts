@@ -26,6 +26,6 @@ export function fittingRefusal(problem: Problem, candidates: readonly Candidate[
   return candidates.filter(({ fingerprints, meta }) => {
     if (fingerprints.some((print) => !isNameOnly || levelOf(print) === 'exact')) return true
     const [theirs] = unpackMeta(meta).faces
-    return theirs !== undefined && reasonOf(theirs.template) === reason && fits(theirs.tool)
+    return reasonOf(theirs.template) === reason && fits(theirs.tool)
   })
 }

@@ -119,13 +119,13 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
  */
 function causeMatches({ detail, template }: Question, candidates: readonly Candidate[]): Comparison['byCause'][] {
   const same = candidates.map(({ meta }) => unpacked(meta).meta).map((one) => haveSameCause(detail, one.shown) && one)
-  const hasOwn = same.some((one) => one && areSameTemplate(one.faces[0]?.template ?? '', template))
+  const hasOwn = same.some((one) => one && areSameTemplate(one.faces[0].template, template))
   return same.map((one) => (one ? (one.shown?.cause?.isInstalledByFix && !hasOwn ? 'known' : 'possible') : undefined))
 }
 
 /** Returns the similarity of the asked message to that of a fix; 0 for an item without a sample. */
 const similarityToSample = (question: Question, { meta: { faces, shown } }: ReturnType<typeof unpacked>): number =>
-  shown && faces[0] ? similarity(question.templateWords, templateWords(faces[0].template)) : 0
+  shown ? similarity(question.templateWords, templateWords(faces[0].template)) : 0
 
 type Question = ReturnType<typeof questionOf>
 type ItemMatch = ReturnType<typeof compareItem> & Pick<Comparison, 'byCause'>
@@ -205,7 +205,7 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     asked: primary,
     variant,
     isSample: match.isSample,
-    explains: meta.shown ? undefined : meta.faces[0]?.code,
+    explains: meta.shown ? undefined : meta.faces[0].code,
     isUntitled: meta.shown?.isUntitled === true,
     isSameTemplate: match.isSameTemplate,
     isUnlike: match.alike === 0 && differ(primary?.type, variant.type) && variant.tool === primary?.tool,
@@ -244,7 +244,7 @@ const sharesOnlyContext = (
   [detail.thrower, meta.shown?.thrower].every((thrower) => thrower?.line !== undefined) &&
   alike === 0 &&
   !isSameTemplate &&
-  !params.some(({ kind, value }) => NAMING.has(kind) && meta.faces[0]?.params.some((one) => one.value === value)) &&
+  !params.some(({ kind, value }) => NAMING.has(kind) && meta.faces[0].params.some((one) => one.value === value)) &&
   Math.max(stated, shareIn(asked, words)) < STATED_MIN
 
 /** Decides whether a variant is the asked error (`isSame`), even with the same values (`isExact`), or a look-alike. */
@@ -405,11 +405,11 @@ const unpacked = remembering(
     return {
       meta,
       /** Equal for items that were shared with the same message and the same names in it. */
-      error: shown && own?.template ? `${own.template} ${namesChecksum(own.params)}` : undefined,
+      error: shown && own.template ? `${own.template} ${namesChecksum(own.params)}` : undefined,
       message: shown ? unpackWords(shown.message) : [],
       title: shown ? unpackWords(shown.title) : [],
       words,
-      isLong: !shown && own?.code === undefined && own?.tool === '' && words.size >= LONG_NOTE_WORDS,
+      isLong: !shown && own.code === undefined && own.tool === '' && words.size >= LONG_NOTE_WORDS,
     }
   },
   { charsMax: 16_000, totalMax: 600_000 },

@@ -58,7 +58,7 @@ import {
 export interface Compared {
   readonly variant: Variant
   /** The item's own error; differs from `variant` when that was reported by someone else. */
-  readonly own: Variant | undefined
+  readonly own: Variant
   readonly shown: Shown
   /** All words of the item, and the share of the question's words among them. */
   readonly words: ReadonlySet<number>
@@ -275,9 +275,9 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     (showsClient(peer) && peer === shown.peer) || (reporter !== undefined && reporter === shown.service)
 
   /** The port of a failed connection shows another service. */
-  const hasOtherPort = ({ isConfirmed, own, shown, variant }: Compared): boolean =>
-    (service !== undefined && differ(service, unreachedService(own ?? variant))) ||
-    (!isConfirmed && !hasSameClient(shown) && hasUnrelatedPort({ params, template }, own ?? variant))
+  const hasOtherPort = ({ isConfirmed, own, shown }: Compared): boolean =>
+    (service !== undefined && differ(service, unreachedService(own))) ||
+    (!isConfirmed && !hasSameClient(shown) && hasUnrelatedPort({ params, template }, own))
 
   /** The title is about the message in general. Words of a missing file, or of the source that threw a fault, do not count. */
   const isAboutMessage = ({ isUntitled, thrower: theirs, title, titled }: Shown): boolean => {
@@ -298,8 +298,8 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
       hasOtherLocation(shown))
 
   /** A fix that names JWT_SECRET is wrong for SENTRY_DSN, even if someone changed the name and reported success. */
-  const isForOtherWord = (own: Variant | undefined, { bound }: Shown): boolean => {
-    const theirs = replacedWords(template, own?.template)?.[1].toLowerCase()
+  const isForOtherWord = (own: Variant, { bound }: Shown): boolean => {
+    const theirs = replacedWords(template, own.template)?.[1].toLowerCase()
     return theirs !== undefined && bound.includes(theirs) && !hasWord(text, theirs)
   }
 
@@ -308,7 +308,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
     const isSame = areSameTemplate(variant.template, template)
     // Errors that others reported are stored without names, so the names of the item's own error are compared.
     if (variant !== own)
-      return isSame && ((!isConfirmed && !sharesName(deciding, own?.params)) || isForOtherWord(own, shown))
+      return isSame && ((!isConfirmed && !sharesName(deciding, own.params)) || isForOtherWord(own, shown))
     return (
       shown.bound.some((value) => !hasWord(text, value)) ||
       (isSame && comparison !== undefined && differ(comparison, comparisonOf(variant))) ||

@@ -130,7 +130,7 @@ export function symbolsDiffer(
 }
 
 /** Returns whether two messages have a name in common, or one has none. */
-export function sharesName(ours: readonly Param[], theirs: readonly Param[] = []): boolean {
+export function sharesName(ours: readonly Param[], theirs: readonly Param[]): boolean {
   const [asked, known] = [namesOf(ours), new Set(namesOf(theirs))]
   return asked.length === 0 || known.size === 0 || asked.some((name) => known.has(name))
 }

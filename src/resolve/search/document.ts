@@ -154,8 +154,8 @@ function withOutcomes(own: Variant, solved: readonly ConfirmedSample[], failed: 
   const reported = [...byTemplate]
     .flatMap(([template, [first]]) => (first && template !== own.template ? [first] : []))
     .slice(0, VARIANTS_MAX)
-  const variants = [own, ...reported.map(variantOf)]
-  return { reported, variants: variants.map((one) => withNames(one, byTemplate.get(one.template) ?? [], failed)) }
+  const named = (one: Variant): Variant => withNames(one, byTemplate.get(one.template) ?? [], failed)
+  return { reported, variants: [named(own), ...reported.map(variantOf).map(named)] as const }
 }
 
 /** Completes a long traceback that release 0.1.0 stored without its end. */

@@ -24,8 +24,8 @@ export interface Variant {
 /** Data of an item for ranking, stored in the index. Texts are packed words, see `match/words.ts`. */
 export interface Meta {
   readonly v: 3
-  /** The variants: the item's own error first, then as others reported it. At least one. */
-  readonly faces: readonly Variant[]
+  /** The variants: the item's own error first, then as others reported it. */
+  readonly faces: readonly [own: Variant, ...others: Variant[]]
   /** All words of the item. */
   readonly words: string
   /** The roots of the words in each section of a note. The heading of the first is the note's title. */
@@ -86,7 +86,7 @@ const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], wor
 /** Returns JSON of at most META_BYTES_MAX bytes; the sections are dropped first, then the last variants. */
 export function packMeta(meta: Meta): string {
   for (let count = meta.faces.length; count > 0; count--) {
-    const packed = JSON.stringify({ ...meta, faces: meta.faces.slice(0, count) } satisfies Meta)
+    const packed = JSON.stringify({ ...meta, faces: meta.faces.slice(0, count) })
     // Three bytes of UTF-8 per unit at most.
     if (packed.length * 3 <= META_BYTES_MAX || Buffer.byteLength(packed) <= META_BYTES_MAX) return packed
     if (meta.sections) return packMeta({ ...meta, sections: undefined })
