@@ -2,6 +2,7 @@ import { prefilter } from '../../common/index.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { fileName } from './names.ts'
 import { unreachedPort } from './numbers.ts'
+import { differ } from './words.ts'
 
 /*
  * Programs may have no word in common for one cause: "spawn flatc ENOENT" and "flatc: command not found". This list has
@@ -253,11 +254,9 @@ interface Stated {
   readonly peer?: string | undefined
 }
 
-const agree = (a?: string, b?: string): boolean => a === undefined || b === undefined || a === b
-
 /** Returns whether two errors have one cause, and neither another subject nor another client. */
 export const haveSameCause = ({ cause, peer }: Stated, theirs: Stated = {}): boolean =>
   cause !== undefined &&
   cause.id === theirs.cause?.id &&
-  agree(cause.subject, theirs.cause.subject) &&
-  agree(peer, theirs.peer)
+  !differ(cause.subject, theirs.cause.subject) &&
+  !differ(peer, theirs.peer)

@@ -8,8 +8,8 @@ import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
 import { type Cause, haveSameCause } from './causes.ts'
 import { fragmentTest } from './fragment.ts'
-import { isClosingLine, isGeneric } from './generic.ts'
-import { differ, haveSameReason, leavesCauseOpen, lookAlikeTest, renamedTest } from './look-alike.ts'
+import { isClosingLine, isGeneric, leavesCauseOpen } from './generic.ts'
+import { lookAlikeTest } from './look-alike.ts'
 import {
   decidingParams,
   hasNames,
@@ -21,9 +21,11 @@ import {
   symbolsDiffer,
 } from './names.ts'
 import { asksOtherNumber, unreachedService } from './numbers.ts'
+import { haveSameReason, renamedTest } from './same-problem.ts'
 import {
   areSameTemplate,
   byTemplate,
+  differ,
   hashesOf,
   isDistinctive,
   REASON,

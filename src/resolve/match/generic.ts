@@ -4,7 +4,7 @@ import { type Occurrence, WEIGHT } from '../occurrence.ts'
 import { isSymptom } from '../parse/noise.ts'
 import { namesChecksum } from './names.ts'
 import { unreachedService } from './numbers.ts'
-import { DISTINCTIVE_WEIGHT_MIN, isDistinctive, isRare, REASON, templateWords, weightOf } from './words.ts'
+import { DISTINCTIVE_WEIGHT_MIN, isDistinctive, isRare, REASON, templateWords, UNREACHED, weightOf } from './words.ts'
 
 /** Messages that say only that something failed: the cause is in the text around them. */
 export const VERDICT =
@@ -38,6 +38,17 @@ export const FAULT = anyOf([
   /Maximum call stack|stack level too deep|already (?:mutably )?borrowed|goroutines are asleep/,
   /Allowed memory size of|Maximum execution time of|timeout in gen_\w+:call$/,
 ])
+
+/** Reasons of the operating system or of a web server, before the file or address that they are about. */
+export const REFUSAL =
+  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:| @ \w+ -) <path>|<path>: (?:cannot execute: required file )?not found|<path>, missing and no known rule|(?:can't locate|cannot load such file --|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
+
+/** Returns whether a message only says that something failed, or is a heading: the cause is in the lines around it. */
+export const leavesCauseOpen = (template: string): boolean => VERDICT.test(template) || /:[^\w:]*$/.test(template)
+
+/** Returns whether a message is about the same problem with any port or path in it. */
+export const isAboutAnyPlace = (template: string): boolean =>
+  isDistinctive(template) && ![REFUSAL, UNREACHED, VERDICT].some((pattern) => pattern.test(template))
 
 interface ErrorFields {
   readonly message: string

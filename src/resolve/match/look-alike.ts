@@ -1,20 +1,17 @@
 import { clausesDiffer, lazily } from '../../common/index.ts'
 import type { Param } from '../occurrence.ts'
 import { related } from '../parse/all.ts'
-import { KEYWORD } from '../parse/generic.ts'
 import { isExit } from '../parse/noise.ts'
 import type { Shown, Variant } from '../search/meta.ts'
 import { FOREIGN, FOREIGN_MISSING } from '../text/translated.ts'
 import type { Detail } from '../understand.ts'
 import { hidesTest, isCommonAssertion, isSameAssertion, showsTest } from './assertion.ts'
-import { FAULT, isGeneric, isStockPhrase, lacksReason, VERDICT } from './generic.ts'
+import { FAULT, isGeneric, isStockPhrase, lacksReason, REFUSAL, VERDICT } from './generic.ts'
 import {
-  areInterchangeable,
   decidingParams,
   ENV_VARIABLE,
   fileName,
   hasNames,
-  isAboutItsNames,
   isPackageFolder,
   namesChecksum,
   namesDiffer,
@@ -23,6 +20,7 @@ import {
   stageOf,
   symbolsDiffer,
 } from './names.ts'
+import { notesComparer } from './notes.ts'
 import {
   amountOf,
   comparisonOf,
@@ -33,25 +31,26 @@ import {
   unreachedService,
 } from './numbers.ts'
 import { isLocalLookup, showsClient } from './peer.ts'
+import { SHARED_REASON_WEIGHT_MIN } from './same-problem.ts'
 import { statementsDiffer } from './statements.ts'
 import {
   areSameTemplate,
+  differ,
+  differInNegation,
+  differInOneWord,
+  differInReason,
   DISTINCTIVE_WEIGHT_MIN,
   hashesOf,
   hasWord,
   isDistinctive,
   REASON,
-  weightOf,
-  differInNegation,
-  differInReason,
-  differInOneWord,
   replacedWords,
   shareIn,
   similarity,
   stableWords,
   templateWords,
   unpackWords,
-  UNREACHED,
+  weightOf,
 } from './words.ts'
 
 /** One variant of an item, with the facts that the look-alike test needs. */
@@ -71,9 +70,6 @@ export interface Compared {
   readonly isRenamed: boolean
 }
 
-/** Reasons of the operating system or of a web server, before the file or address that they are about. */
-const REFUSAL =
-  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:| @ \w+ -) <path>|<path>: (?:cannot execute: required file )?not found|<path>, missing and no known rule|(?:can't locate|cannot load such file --|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
 /** A message whose first file is missing. */
 const MISSING_FILE =
   /^[^<]{0,200}(?:(?:not|n't|unable to) (?:find|resolve)(?: (?!in |at |from )[a-z]{1,12}){0,2}:? <path>|<path>:? (?:file |was )?(?:not found|does not exist|no such file))/i
@@ -98,90 +94,6 @@ const TITLED_MIN = 0.4
 const MAVEN_SUMMARY = /^(?:some enforcer rules have failed|there \w+ test failures)/i
 /** Share of detail words that both errors must have. */
 const NOTES_MIN = 0.4
-
-/** Minimum weight of a reason that identifies a problem whatever the program was doing: about four rare words. */
-const SHARED_REASON_WEIGHT_MIN = 20
-/** Such a reason is longer than this, which allows a quick first test. */
-const SHARED_END_CHARS = 16
-
-/**
- * Returns whether two messages give the same reason: one contains the other, or both end in it. A contained message
- * may be short if the other begins with it and both have names, which the caller compares.
- */
-export function haveSameReason(ours: string, theirs: string, areNamed: boolean): boolean {
-  const inner = contained(ours, theirs) ?? contained(theirs, ours)
-  const reason = inner ?? sharedEnd(ours, theirs)
-  if (reason === '') return false
-  const weight = weightOf(templateWords(reason))
-  const isStart = inner?.includes('<q>') && ours.startsWith(inner) && theirs.startsWith(inner)
-  if (areNamed && isStart && !REASON.test(reason) && !VERDICT.test(reason)) return weight >= TOOL_WEIGHT_MIN
-  return weight >= SHARED_REASON_WEIGHT_MIN && isAboutAnyPlace(reason)
-}
-
-/** Punctuation or a place before a message. After a word it would be part of another sentence: `No MESSAGE`. */
-const BEFORE_MESSAGE = /(?:^|[:.!\])] | - |[([]|<(?:url|path|time)> )$/
-/** The end of a message with its closing brackets and its place, or advice. Any other sentence may give a reason. */
-const AFTER_MESSAGE =
-  /^(?:\W{0,8}(?:(?:at |in )?<(?:url|path)>\W{0,8})?$|[.!]? (?-i:If) |; (?:please|try) |[.!] (?:please|try|see|check|make sure|ensure|verify|use|run|consider|contact|visit|refer|for more|you (?:can|may|should))\b)/i
-
-/** Returns a message if another has all of it, and no further reason: `(provider: MESSAGE)`, `MESSAGE. Try again`. */
-function contained(inner: string, outer: string): string | undefined {
-  const at = outer.toLowerCase().indexOf(inner.toLowerCase())
-  if (at < 0 || !BEFORE_MESSAGE.test(outer.slice(0, at))) return undefined
-  const rest = outer.slice(at + inner.length)
-  return AFTER_MESSAGE.test(rest) && !KEYWORD.test(rest) ? inner : undefined
-}
-
-/** Returns the last parts that two messages share: `open db: REASON` and `migrate: connect: REASON`. */
-function sharedEnd(ours: string, theirs: string): string {
-  if (ours.slice(-SHARED_END_CHARS) !== theirs.slice(-SHARED_END_CHARS)) return ''
-  const [a, b] = [ours.split(': ').reverse(), theirs.split(': ').reverse()]
-  const differs = a.findIndex((part, at) => part !== b[at])
-  return a
-    .slice(0, differs < 0 ? a.length : differs)
-    .reverse()
-    .join(': ')
-}
-
-/** Returns whether a message only says that something failed, or is a heading: the cause is in the lines around it. */
-export const leavesCauseOpen = (template: string): boolean => VERDICT.test(template) || /:[^\w:]*$/.test(template)
-
-/** Returns whether a message is about the same problem with any port or path in it. */
-export const isAboutAnyPlace = (template: string): boolean =>
-  isDistinctive(template) && ![REFUSAL, UNREACHED, VERDICT].some((pattern) => pattern.test(template))
-
-/** Minimum weight of a message that identifies its problem together with its tool or its names: one rare word. */
-const TOOL_WEIGHT_MIN = 5
-
-/**
- * Returns a test for whether an error is that of an item with other names or files, which only say where it happened.
- * The message must say what is wrong without them, and the item's title must not name them.
- */
-export function renamedTest({ notes, primary, vocabulary }: Detail): (own: Variant, shown: Shown) => boolean {
-  if (primary === null) return () => false
-  const { message, params, template, tool, type } = primary
-  const valuesDecide =
-    isAboutItsNames(template) ||
-    [REASON, REFUSAL, UNREACHED, VERDICT].some((pattern) => pattern.test(template)) ||
-    isExit(primary) ||
-    FAULT.test(`${type}: ${message}`)
-  const weight = weightOf(templateWords(template))
-  const withNotes = new Set([...vocabulary, ...hashesOf(notes)])
-  return (own, shown) => {
-    // A patch or a captured command may hold only for its own place.
-    if (valuesDecide || shown.fix !== undefined || !areSameTemplate(own.template, template)) return false
-    if (weight < (tool !== '' && tool === own.tool ? TOOL_WEIGHT_MIN : DISTINCTIVE_WEIGHT_MIN)) return false
-    if (shown.notes !== '' && shareIn(unpackWords(shown.notes), withNotes) < AROUND_MIN) return false
-    const titled = shown.isUntitled ? [] : unpackWords(shown.title).filter((word) => !vocabulary.has(word))
-    const isTitled = ({ value }: Param): boolean => templateWords(value).some((word) => titled.includes(word))
-    const changes = params.flatMap((ours, at) => {
-      const theirs = own.params[at]
-      if (theirs?.value === ours.value) return []
-      return theirs !== undefined && areInterchangeable(primary, ours, theirs) && !isTitled(theirs)
-    })
-    return changes.length > 0 && changes.every(Boolean)
-  }
-}
 
 /** Returns a test for items whose error resembles that of the question, but whose fix may be for another problem. */
 export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
@@ -208,8 +120,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
   // A quoted expression, `left == right`, is no name.
   const isNameless = namesChecksum(params.filter(({ value }) => !value.includes(' '))) === undefined
   const notesDecide = tool === 'tsc' || message.endsWith(':') || lacksReason(template) || !hasNames(params)
-  // The entries of a list look like progress, which the vocabulary leaves out.
-  const withNotes = new Set([...vocabulary, ...hashesOf(notes)])
+  const shareOfNotes = notesComparer(notes, vocabulary)
   const [mark, action, number] = [markOf(template), refusedAction(template), errorNumber(detail)]
   const [comparison, stage] = [comparisonOf({ params, template }), stageOf(params)]
   const isMavenSummary = MAVEN_SUMMARY.test(template)
@@ -319,10 +230,7 @@ export function lookAlikeTest(detail: Detail): (compared: Compared) => boolean {
         ((!isRenamed && !isExact && namesDiffer(deciding, variant.params)) ||
           phrasesDiffer(deciding, variant.params) ||
           symbolsDiffer(primary, deciding, variant.params))) ||
-      (notesDecide &&
-        notes.length > 0 &&
-        shown.notes !== '' &&
-        shareIn(unpackWords(shown.notes), withNotes) < NOTES_MIN)
+      (notesDecide && notes.length > 0 && shareOfNotes(shown.notes) < NOTES_MIN)
     )
   }
 
@@ -403,10 +311,6 @@ const markOf = (template: string): string | undefined => MARK.exec(template)?.[0
 
 /** Returns the action that AWS has refused: `s3:PutObject`. */
 const refusedAction = (template: string): string | undefined => /(?<=to perform: )[\w-]{1,40}:\w+/.exec(template)?.[0]
-
-/** Returns whether two values are both known, and not equal. */
-export const differ = <Value>(a: Value | undefined, b: Value | undefined): boolean =>
-  a !== undefined && b !== undefined && a !== b
 
 /**
  * Returns the host of the first address, or the name of the first file. The system's files below `/usr` count as one,

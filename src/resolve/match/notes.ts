@@ -8,7 +8,7 @@ import { indent, isFrame, isStack } from '../parse/tool.ts'
 import { CARETS } from '../text/clean.ts'
 import { lacksReason } from './generic.ts'
 import { outerType, subjectOf } from './names.ts'
-import { isDistinctive } from './words.ts'
+import { hashesOf, isDistinctive, shareIn, unpackWords } from './words.ts'
 
 /* The lines below an error are no part of its message, but they may show that a fix is for another fault. */
 
@@ -55,6 +55,13 @@ export function notesOf(lines: readonly string[], primary: Occurrence): readonly
   // The same sentence about another name shares no word.
   const name = subjectOf(reason.slice(0, MESSAGE_CHARS_MAX))
   return wordsBeside(primary, [reason]).map((word) => name + word)
+}
+
+/** Returns a function that gives the share of an item's packed notes that a text has; 1 if the item has none. */
+export function notesComparer(notes: readonly string[], vocabulary: ReadonlySet<number>): (packed: string) => number {
+  // The entries of a list look like progress, which the vocabulary leaves out.
+  const words = new Set([...vocabulary, ...hashesOf(notes)])
+  return (packed) => (packed === '' ? 1 : shareIn(unpackWords(packed), words))
 }
 
 /** Returns the first name and the beginning of a sentence of TypeScript as one word, so that both must be the same. */

@@ -1,8 +1,8 @@
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
 import { compared, comparedWithOuter, type Comparison, type Feature } from './compare.ts'
-import { differ } from './look-alike.ts'
 import { DESCRIBED, LOOK_ALIKE_FACTOR, SHOWN, UNTITLED, type Weights } from './weights.ts'
+import { differ } from './words.ts'
 
 /** Confidence threshold for a known fix. */
 export const KNOWN_MIN = 0.85

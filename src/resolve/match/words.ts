@@ -225,3 +225,7 @@ export function hasWord(text: string, value: string): boolean {
     if (!isWord(at - 1) && !isWord(at + value.length)) return true
   return false
 }
+
+/** Returns whether two values are both known, and not equal. */
+export const differ = <Value>(a: Value | undefined, b: Value | undefined): boolean =>
+  a !== undefined && b !== undefined && a !== b
