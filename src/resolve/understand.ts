@@ -13,6 +13,7 @@ import { hashesOf } from './match/words.ts'
 import { CONTEXT_LINES, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, TEXT_CHARS_MAX } from './limits.ts'
 import { type Draft, type Occurrence, WEIGHT } from './occurrence.ts'
 import { occurrenceOf, parse } from './parse.ts'
+import { isStack } from './parse/frames.ts'
 import { isExit, isNoise } from './parse/noise.ts'
 import { type Thrower, throwerOf } from './parse/place.ts'
 import { asPrinted, mayBeTyped, type TypedWord, typedWords } from './plain.ts'
@@ -22,7 +23,6 @@ import type { SearchQuery } from './search/search.ts'
 import { otherSystemsOf } from './text/other-systems.ts'
 import { unwrappedGuesses } from './text/clean.ts'
 import { isPassed } from './text/document-like.ts'
-import { isStack } from './parse/tool.ts'
 
 export interface ProblemInput {
   /** Terminal text as it was printed, of any size. */

@@ -2,9 +2,9 @@ import { redactOutput } from '../../safety/index.ts'
 import { CONTEXT_LINES } from '../limits.ts'
 import { mask } from '../mask.ts'
 import type { Occurrence } from '../occurrence.ts'
+import { isFrame } from '../parse/frames.ts'
 import { ADVICE, EXCERPT, KEYWORD } from '../parse/generic.ts'
 import { isExit, isNoise } from '../parse/noise.ts'
-import { isFrame } from '../parse/tool.ts'
 import { templateWords, weightOf } from './words.ts'
 
 /*

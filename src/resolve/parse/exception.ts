@@ -1,25 +1,9 @@
 import { firstIssue } from '../clients.ts'
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
+import { frameOf, STACK } from './frames.ts'
 import { BUN_PROPERTY, endOf, indent, shortType, typeAndCode } from './tool.ts'
 
-/** Stack frames by runtime. */
-const FRAMES: readonly (readonly [tool: string, language: string, frame: RegExp])[] = [
-  [
-    'node',
-    'javascript',
-    /^\s*at .{0,400}(?::\d{1,7}:\d{1,7}\)?|\(\d{1,7}:\d{1,7}\)|<anonymous>\)?|native\))(?: \{)?$/,
-  ],
-  [
-    'java',
-    'java',
-    /^\s*(?:at (?:[\w.@-]{1,80}\/)?[\w.$<>]{1,300} ?\((?:[^()\s:]{1,120}(?::\d+)?|Native Method|Unknown Source)\)|\.{3} \d+ (?:more|common frames))/,
-  ],
-  ['dotnet', 'csharp', /^\s+at \S{1,300}\.[^\s(]{1,200}\(.{0,400}\)(?: in .{1,300}:line \d{1,7})?\s*$/],
-  ['vitest', 'javascript', /^\s*❯ \S/],
-]
-/** A line in the stack of such an exception. */
-export const STACK = /^\s*(?:at |❯ |\.{3} \d|Suppressed: |--- End of )/
 const TYPE = String.raw`(?:[\w$]+\.)*[\w$]*(?:Error|Exception|Rejection|Warning)|(?:[a-z_]\w*\.)+[A-Z][\w$]*`
 /** Prefixes before the type: `Uncaught `, `Exception in thread "main" `, `Caused by: `. */
 const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled [Ee]xception[.:] |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |\[cause \d\]: |[Cc]aused by: |---> ){0,3})`
@@ -50,9 +34,6 @@ const MAVEN_LINE = /^\[(?:INFO|WARNING|ERROR)\]/
 /** Maximum number of message lines before the stack. */
 const MESSAGE_LINES_MAX = 40
 const CAUSES_MAX = 8
-
-const frameOf = (line: string | undefined): (typeof FRAMES)[number] | undefined =>
-  STACK.test(line ?? '') ? FRAMES.find(([, , frame]) => frame.test(line ?? '')) : undefined
 
 /** Reads an error with a stack or a cause, as JavaScript, the JVM and .NET print it. */
 export function exception(lines: readonly string[], at: number, depth = 0): Draft | undefined {

@@ -5,6 +5,7 @@ import { stringAfter, unescaped } from '../text/escaped.ts'
 import { PERSONAL } from '../text/pasted.ts'
 import { bodyIn, isVague } from '../text/response-body.ts'
 import { STEP } from './exception.ts'
+import { NAMED_FRAME } from './frames.ts'
 import { isNoise } from './noise.ts'
 import { endOf, shortType, typeAndCode } from './tool.ts'
 
@@ -243,7 +244,7 @@ function readLabelled([, text = '']: RegExpExecArray, { above, line, next }: Con
 function readByKeyword({ above, line }: Context): Reading {
   if ((!KEYWORD.test(line) && !SENTENCE.test(line)) || line.startsWith('Hint: ')) return false
   // The name of a function may have such a word: `at <unknown> (cart.ts:3:9)`.
-  if (/^\s+at \S{1,200} \(.{1,300}:\d{1,7}\)$/.test(line)) return false
+  if (NAMED_FRAME.test(line)) return false
   // Some compilers speak in the first person too, so such a line is the error if there is no other.
   if (PERSONAL.test(line)) return wholeLine(line, WEIGHT.routine)
   if (FILE_REFUSED.test(line)) return wholeLine(line, WEIGHT.vague)

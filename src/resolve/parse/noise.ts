@@ -1,7 +1,7 @@
 import { anyOf } from '../../common/index.ts'
 import type { Draft } from '../occurrence.ts'
 import { INTRODUCTION } from '../text/pasted.ts'
-import { CONSOLE_FRAME } from './tool.ts'
+import { CONSOLE_FRAME } from './frames.ts'
 
 /* Lists of lines and messages that look like errors, but do not say why a run failed. */
 

@@ -1,6 +1,6 @@
 import { CONTEXT_LINES } from '../limits.ts'
 import type { Draft } from '../occurrence.ts'
-import { STACK } from './exception.ts'
+import { STACK } from './frames.ts'
 
 /** Files of runtimes, standard libraries and test runners, which appear in the stacks of unrelated errors. */
 const RUNTIME =

@@ -1,8 +1,9 @@
 import type { Draft } from '../occurrence.ts'
 import { bodyIn, bodyInProperties, isVague } from '../text/response-body.ts'
+import { isFrame } from './frames.ts'
 import { ADVICE, CAUSED_BY, EXCERPT, excerptEnd, isHeading, KEYWORD, SOURCE } from './generic.ts'
 import { isNoise } from './noise.ts'
-import { endOf, isFrame } from './tool.ts'
+import { endOf } from './tool.ts'
 
 /** Completes a message that is the same for many faults with the reason that is printed near it. */
 export const withReason = (draft: Draft, lines: readonly string[]): Draft =>

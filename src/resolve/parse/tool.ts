@@ -88,18 +88,6 @@ export const nameOf = ({ names }: Tool): string => names.split(' ', 1)[0] ?? ''
 const interpolate = (text: string, groups: Readonly<Record<string, string | undefined>>): string =>
   text.replaceAll(/\$<(\w+)>/g, (_, name: string) => groups[name] ?? '')
 
-/** Returns whether a line begins like a stack frame of JavaScript, the JVM, .NET, Python or Ruby. */
-export const isFrame = (line = ''): boolean =>
-  /^\s*(?:at (?!least |most )|File "[^"]*", |from \S+:\d+:in )/.test(line)
-
-/** A stack frame as Chrome's console lists it below a message, or the mark of an asynchronous call among them. */
-export const CONSOLE_FRAME =
-  /^(?:\S{1,200}|await in \S{1,200})\s@\s\S{1,300}:\d{1,7}$|^(?:await in \S{1,200}|Promise\.\w{4,7})$/
-
-/** Returns whether a line is an indented stack frame, one of Chrome, or the last line of every Node.js crash. */
-export const isStack = (line = ''): boolean =>
-  (indent(line) > 0 && isFrame(line)) || CONSOLE_FRAME.test(line) || /^Node\.js v[\d.]+$/.test(line)
-
 /** Returns the width of a line's indentation. */
 export const indent = (line: string): number => line.length - line.trimStart().length
 

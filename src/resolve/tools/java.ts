@@ -1,6 +1,7 @@
 import { WEIGHT } from '../occurrence.ts'
 import { STEP } from '../parse/exception.ts'
-import { endOf, findAbove, findBelow, isFrame, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
+import { isFrame } from '../parse/frames.ts'
+import { endOf, findAbove, findBelow, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
 
 const java = { family: 'java', language: 'java' } as const
 

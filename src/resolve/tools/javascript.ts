@@ -1,6 +1,7 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { WEIGHT } from '../occurrence.ts'
-import { BUN_PROPERTY, endOf, findAbove, findBelow, isFrame, type ContextReader, type Tool } from '../parse/tool.ts'
+import { isFrame } from '../parse/frames.ts'
+import { BUN_PROPERTY, endOf, findAbove, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
 
 const js = { family: 'javascript', language: 'javascript' } as const
 const compiler = { ...js, isCompiler: true } as const
