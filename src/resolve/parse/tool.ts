@@ -120,6 +120,29 @@ export function findBelow(
 export const findAbove: typeof findBelow = (lines, at, pattern, max) =>
   findBelow(lines, Math.max(0, at - max), pattern, Math.min(at, max))
 
+/** Returns the index of the first line that matches `pattern` in the `max` lines starting at `from`. */
+export function indexBelow(lines: readonly string[], from: number, pattern: RegExp, max: number): number | undefined {
+  const row = lines.slice(from, from + max).findIndex((line) => pattern.test(line))
+  return row < 0 ? undefined : from + row
+}
+
+/** Returns the file and the line in the first two groups of a match. */
+export const placeIn = (hit: RegExpExecArray | null | undefined): Pick<Draft, 'file' | 'line'> =>
+  hit ? { file: hit[1], line: Number(hit[2]) } : {}
+
+/** Accepts an error only if the next line matches `pattern`. */
+export const onlyAbove =
+  (pattern: RegExp): ContextReader =>
+  (draft, lines, at) =>
+    pattern.test(lines[at + 1] ?? '') ? draft : undefined
+
+/** Takes the next line as the message. */
+export const messageBelow: ContextReader = (draft, lines, at) => ({
+  ...draft,
+  message: lines[at + 1] ?? '',
+  end: at + 2,
+})
+
 /** Appends the following lines to an unfinished message: one that ends in `:`, `[` or "imports". */
 export const continued: ContextReader = (draft, lines, at) => {
   let { message } = draft

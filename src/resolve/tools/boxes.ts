@@ -1,5 +1,5 @@
 import { type Draft, WEIGHT } from '../occurrence.ts'
-import { endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+import { type ContextReader, endOf, findBelow, placeIn, type Tool } from '../parse/tool.ts'
 import { PERSONAL } from '../text/pasted.ts'
 
 /** Reads a chain of `  × error`, `  ├─▶ cause`, `  ╰─▶ root cause`, and reports the last link. */
@@ -23,7 +23,7 @@ const readArrowChain: ContextReader = (draft, lines, at) => {
     tool: isOxlint(draft, lines) ? 'oxlint' : toolOfChain(links.join(' '), code, place?.[1]),
     code,
     message: links.at(-1) ?? '',
-    ...(place ? { file: place[1], line: Number(place[2]) } : {}),
+    ...placeIn(place),
     // Turborepo prints the reason for a warning in the same form.
     weight: above.includes('Turborepo will still function') ? WEIGHT.warning : draft.weight,
     end: stop < 0 || place ? end : at + 1 + stop,

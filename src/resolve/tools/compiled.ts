@@ -1,6 +1,6 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { OS_ERROR } from '../parse/generic.ts'
-import { continued, endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+import { type ContextReader, continued, endOf, findBelow, indexBelow, placeIn, type Tool } from '../parse/tool.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { EXITED } from '../parse/noise.ts'
 
@@ -35,7 +35,7 @@ const readDiagnostic: ContextReader = (draft, lines, at) => {
     ...draft,
     tool,
     code: draft.code ?? lint,
-    ...(place ? { file: place[1], line: Number(place[2]) } : {}),
+    ...placeIn(place),
     weight: draft.weight < WEIGHT.keyword ? (lint ? WEIGHT.weak : WEIGHT.fallback) : WEIGHT.stack - 1,
     end,
     cause,
@@ -44,8 +44,8 @@ const readDiagnostic: ContextReader = (draft, lines, at) => {
 
 /** Appends the reason why Cargo cannot use any version of a crate, which stands below the list of versions. */
 const readVersionConflict: ContextReader = (draft, lines, at) => {
-  const row = lines.slice(at, at + 16).findIndex((line) => VERSION_CONFLICT.test(line))
-  return row < 0 ? draft : { ...draft, message: `${draft.message}: ${lines[at + row]}`, end: at + row + 1 }
+  const row = indexBelow(lines, at, VERSION_CONFLICT, 16)
+  return row === undefined ? draft : { ...draft, message: `${draft.message}: ${lines[row]}`, end: row + 1 }
 }
 const VERSION_CONFLICT = /^(?:(?:the )?package `\S{1,100}` (?:depends on|links to) |all possible versions conflict)/
 
@@ -77,7 +77,7 @@ const readCauseChain: ContextReader = (draft, lines, at) => {
     message === undefined
       ? undefined
       : findBelow(lines, at + 1, /^\s*thread '.*panicked at (\S.*?):(\d+):\d+:?$/, end - at - 1)
-  const place = panic ? { tool: 'rust', type: 'panic', file: panic[1], line: Number(panic[2]) } : {}
+  const place = panic ? { tool: 'rust', type: 'panic', ...placeIn(panic) } : {}
   return message === undefined
     ? CARGO_MESSAGE.test(draft.message) && !lines[at]?.startsWith('Error')
       ? draft
@@ -85,10 +85,8 @@ const readCauseChain: ContextReader = (draft, lines, at) => {
     : { ...draft, end, cause: { ...draft, ...place, message, weight: WEIGHT.tool, start, end } }
 }
 /** Returns the line where the output of a build script begins: `--- stdout` or `--- stderr`. */
-function scriptOutputAt(lines: readonly string[], at: number): number | undefined {
-  const row = lines.slice(at, at + 8).findIndex((line) => /^\s*--- std(?:out|err)$/.test(line))
-  return row < 0 ? undefined : at + row
-}
+const scriptOutputAt = (lines: readonly string[], at: number): number | undefined =>
+  indexBelow(lines, at, /^\s*--- std(?:out|err)$/, 8)
 /** Words of a build script, unlike instructions for Cargo, advice, and the closing line of Tauri. */
 const SCRIPT_MESSAGE = /^\s*(?!cargo:|--- |note: |Please |(?:Error )?failed to build app)[^=\s]+ [^=\s]/
 /** Returns the last message of a build script. */
@@ -150,11 +148,11 @@ const GO_LOG_WEIGHT = WEIGHT.weak - 2
 
 /** Reads a line that a Go test printed. Testify leaves it empty, and prints a table below. */
 const readGoTestLine: ContextReader = (draft, lines, at) => {
-  const row = lines.slice(at, at + 12).findIndex((line) => TESTIFY_ERROR.test(line))
-  const isTable = draft.message === '' && row > 0
+  const row = indexBelow(lines, at + 1, TESTIFY_ERROR, 11)
+  const isTable = draft.message === '' && row !== undefined
   if (draft.message === '' && !isTable) return undefined
-  const cell = { ...draft, message: (lines[at + row] ?? '').replace(TESTIFY_ERROR, '') }
-  const read = (isTable && continued(cell, lines, at + row)) || draft
+  const read =
+    (isTable && continued({ ...draft, message: (lines[row] ?? '').replace(TESTIFY_ERROR, '') }, lines, row)) || draft
   const end = endOf(lines, at + 1, /^\s+(?!\S+_test\.go:\d|--- )\S/, 12)
   const isLast = /^\s*--- FAIL/.test(lines[end] ?? '')
   const weight = isTable || GO_FAILURE.test(read.message) ? GO_WEIGHT : isLast ? WEIGHT.typed + 1 : GO_LOG_WEIGHT

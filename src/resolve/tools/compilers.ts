@@ -1,7 +1,7 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { WEIGHT } from '../occurrence.ts'
 import { languageOf } from '../parse/place.ts'
-import { endOf, findBelow, indent, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
+import { type ContextReader, endOf, findBelow, indent, messageBelow, type Tool, type Wording } from '../parse/tool.ts'
 import { withSymbol } from './java.ts'
 
 /** The compilers that print `file:line: error: message`, by language. Other languages have rules of their own. */
@@ -231,10 +231,7 @@ export const compilers: readonly Tool[] = [
       // Bundler and Poetry explain conflicts in the same words, but have no SDK.
       /^(?<message>Because .{1,600} from sdk\b.{0,600})/,
       [/^(?:\d\d:\d\d )?\+\d{1,6}(?: ~\d{1,6})? -\d{1,6}: .{1,600} \[E\]\s*$/, readDartTest],
-      [
-        /^The following (?<type>\w{1,80}) was thrown .{1,300}:$/,
-        (draft, lines, at) => ({ ...draft, message: lines[at + 1] ?? '', end: at + 2 }),
-      ],
+      [/^The following (?<type>\w{1,80}) was thrown .{1,300}:$/, messageBelow],
     ],
     // Only the project itself is named without a version.
     wording: [[/^Because \w{1,80} (depends on \w{1,80}) (any )?/, 'Because the project $1 ']],

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import { continued, findAbove, type Tool } from '../parse/tool.ts'
+import { continued, findAbove, placeIn, type Tool } from '../parse/tool.ts'
 import { saysLittle } from '../text/response-body.ts'
 
 /** States of a failed container. */
@@ -43,11 +43,8 @@ export const containers: readonly Tool[] = [
       /^(?:[\w./ -]{0,80}: |.{0,40} )?Error response from daemon: (?<message>.{3,800})/,
       [
         /^(?:#\d{1,4} )?(?:ERROR: |error: )?(?:failed to build: )?(?<message>failed to solve.{3,800})/,
-        (draft, lines, at) => {
-          // BuildKit prints the location (`Dockerfile:12`) above its final error line.
-          const place = findAbove(lines, at, /^(\S{1,200}):(\d{1,6})$/, 30)
-          return place ? { ...draft, file: place[1], line: Number(place[2]) } : draft
-        },
+        // BuildKit prints the location (`Dockerfile:12`) above its final error line.
+        (draft, lines, at) => ({ ...draft, ...placeIn(findAbove(lines, at, /^(\S{1,200}):(\d{1,6})$/, 30)) }),
       ],
       /^(?:ERROR: |failed to solve: )?(?<message>(?:Error: )?(?:[Dd]ockerfile parse error|(?:COPY|ADD) failed|unable to prepare context|failed to read dockerfile|failed to build: ).{1,400})/,
 

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import { type ContextReader, continued, findAbove, type Tool } from '../parse/tool.ts'
+import { type ContextReader, continued, findAbove, indexBelow, type Tool } from '../parse/tool.ts'
 
 /** Messages that identify git after `error: `, a label that other programs use too. */
 const GIT_MESSAGES =
@@ -36,8 +36,8 @@ export const git: readonly Tool[] = [
       [
         /^(?:\*\*\* Please tell me who you are\.|(?:Author|Committer) identity unknown)$/,
         (draft, lines, at) => {
-          const fatal = lines.slice(at, at + 16).findIndex((line) => line.startsWith('fatal: '))
-          return { ...draft, message: 'Please tell me who you are', end: Math.max(at, at + fatal) + 1 }
+          const last = indexBelow(lines, at, /^fatal: /, 16) ?? at
+          return { ...draft, message: 'Please tell me who you are', end: last + 1 }
         },
       ],
       [/^git: '(?<name>[^']{1,100})' is not a git command/, "is not a git command: '$<name>'"],

@@ -1,5 +1,5 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
-import { endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+import { type ContextReader, endOf, findBelow, messageBelow, type Tool } from '../parse/tool.ts'
 
 /** Reads a Julia exception, if its stack follows. */
 const readJuliaException: ContextReader = (draft, lines, at) => {
@@ -43,7 +43,7 @@ export const interpreters: readonly Tool[] = [
     errors: [
       [
         /^── Failure \('?(?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6}'?\): /,
-        (draft, lines, at) => ({ ...draft, type: 'assertion', message: lines[at + 1] ?? '', end: at + 2 }),
+        (draft, lines, at) => messageBelow({ ...draft, type: 'assertion' }, lines, at),
       ],
     ],
   },
@@ -63,7 +63,7 @@ export const interpreters: readonly Tool[] = [
     errors: [
       [
         /^(?:Execution|Syntax|Unexpected) error (?:\((?<type>\w{1,80})\) )?(?:\S{1,200} ){1,5}\((?<file>[^\s:]{1,300}):(?<line>\d{1,7})(?::\d{1,6})?\)\.$/,
-        (draft, lines, at) => ({ ...draft, message: lines[at + 1] ?? '', end: at + 2 }),
+        messageBelow,
       ],
     ],
   },

@@ -1,7 +1,16 @@
 import { WEIGHT } from '../occurrence.ts'
 import { STEP } from '../parse/exception.ts'
 import { isFrame } from '../parse/frames.ts'
-import { endOf, findAbove, findBelow, type ContextReader, type Tool, type Wording } from '../parse/tool.ts'
+import {
+  type ContextReader,
+  endOf,
+  findAbove,
+  findBelow,
+  indexBelow,
+  placeIn,
+  type Tool,
+  type Wording,
+} from '../parse/tool.ts'
 
 const java = { family: 'java', language: 'java' } as const
 
@@ -18,7 +27,7 @@ const readWhatWentWrong: ContextReader = (draft, lines, at) => {
   })
   const rootCause = reasons.findLast((reason) => !STEP.test(reason))
   const place = findAbove(lines, at, /^\w[\w ]{1,30} file '(.{1,300})' line: (\d{1,7})$/, 4)
-  const found = { ...draft, ...(place ? { file: place[1], line: Number(place[2]) } : {}), end }
+  const found = { ...draft, ...placeIn(place), end }
   return rootCause === undefined
     ? { ...found, message: reasons.at(-1) ?? '', weight: WEIGHT.fallback, wrapper: true }
     : {
@@ -145,12 +154,11 @@ export const jvm: readonly Tool[] = [
       [
         /^APPLICATION FAILED TO START$/,
         (draft, lines, at) => {
-          const from = lines.findIndex((line, next) => next > at && next < at + 8 && line === 'Description:') + 1
-          const end = endOf(lines, from, /^(?!Action:)/, 12)
-          const rows = lines.slice(from, end).filter((line) => line !== '')
-          return from === 0
-            ? undefined
-            : { ...draft, tool: 'spring', message: rows.slice(0, 3).join(' '), weight: WEIGHT.stack + 1, end }
+          const heading = indexBelow(lines, at + 1, /^Description:$/, 7)
+          if (heading === undefined) return undefined
+          const end = endOf(lines, heading + 1, /^(?!Action:)/, 12)
+          const rows = lines.slice(heading + 1, end).filter((line) => line !== '')
+          return { ...draft, tool: 'spring', message: rows.slice(0, 3).join(' '), weight: WEIGHT.stack + 1, end }
         },
       ],
     ],

@@ -1,7 +1,16 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { WEIGHT } from '../occurrence.ts'
 import { isFrame } from '../parse/frames.ts'
-import { BUN_PROPERTY, endOf, findAbove, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+import {
+  BUN_PROPERTY,
+  type ContextReader,
+  endOf,
+  findAbove,
+  findBelow,
+  indexBelow,
+  onlyAbove,
+  type Tool,
+} from '../parse/tool.ts'
 
 const js = { family: 'javascript', language: 'javascript' } as const
 const compiler = { ...js, isCompiler: true } as const
@@ -84,13 +93,13 @@ const readJestFailure: ContextReader = (draft, lines, at) => {
   // Other programs, such as Nuxt, list their steps with this bullet, directly below each other.
   const mayBeStep = /^● (?!Test suite |.* › )/.test(lines[at] ?? '')
   if (mayBeStep && /^● .*\n● /m.test(lines.slice(Math.max(0, at - 20), at + 20).join('\n'))) return undefined
-  const next = lines.findIndex((line, row) => row > at && row < at + 9 && line.trim() !== '' && !/^\s*● /.test(line))
+  const next = indexBelow(lines, at + 1, /^\s*(?!● )\S/, 8)
+  if (next === undefined) return undefined
   // A sentence may go on in the next lines.
   const goesOn = /^ +(?!at )[a-z]+ [a-z]+ [a-z]/.test(lines[next + 1] ?? '')
   const rows = lines.slice(next, goesOn ? endOf(lines, next, /\S/, 4) : next + 1).map((row) => row.trim())
   const message = rows.join('\n').replace(/ \/\/ [\w. ]{1,60}$/, '')
-  if (next < 0 || /^[\w$.]*(?:Error|Exception)(?: \[\w+\])?: | error TS\d|^The error below /.test(message))
-    return undefined
+  if (/^[\w$.]*(?:Error|Exception)(?: \[\w+\])?: | error TS\d|^The error below /.test(message)) return undefined
   // Node.js prints the place and the source line above the exception.
   if (/^\S{1,300}:\d{1,7}$/.test(message)) return undefined
   const type = /● ([A-Z][\w ]{1,60}):$/.exec(lines.slice(at, next).findLast((line) => line.trim() !== '') ?? '')?.[1]
@@ -348,10 +357,7 @@ export const javascript: readonly Tool[] = [
     names: 'deno',
     errors: [
       /^error: Uncaught (?:\(in promise\) )?(?<type>[A-Z]\w{2,80}): (?<message>.*)$/,
-      [
-        /^error\[(?<code>[a-z]+(?:-[a-z]+)+)\]: (?<message>.*)$/,
-        (draft, lines, at) => (/^\s*--> .*\.[cm]?[jt]sx?:/.test(lines[at + 1] ?? '') ? draft : undefined),
-      ],
+      [/^error\[(?<code>[a-z]+(?:-[a-z]+)+)\]: (?<message>.*)$/, onlyAbove(/^\s*--> .*\.[cm]?[jt]sx?:/)],
     ],
   },
   {

@@ -1,5 +1,14 @@
 import { type Draft, WEIGHT } from '../occurrence.ts'
-import { continued, endOf, findBelow, type ContextReader, shortType, type Tool } from '../parse/tool.ts'
+import {
+  type ContextReader,
+  continued,
+  endOf,
+  findBelow,
+  onlyAbove,
+  placeIn,
+  shortType,
+  type Tool,
+} from '../parse/tool.ts'
 import { causedBy, isInternal, LINK, LINKS_MAX } from '../parse/traceback.ts'
 
 const py = { family: 'python', language: 'python' } as const
@@ -45,7 +54,7 @@ function readPytestError(draft: Draft, lines: readonly string[], at: number, dep
     ...draft,
     type: type === undefined ? (/^assert\b/.test(head) ? 'AssertionError' : undefined) : shortType(type),
     message: message.endsWith(':') && head === texts[0] ? `${message} ${texts[1] ?? ''}`.trim() : message,
-    ...(source ? { file: source[1], line: Number(source[2]) } : {}),
+    ...placeIn(source),
     // `tail` has cut off the message, and left a part of its explanation.
     ...(/^[-+?]|^\d+ \|/.test(head) ? { weight: WEIGHT.aside } : {}),
     end,
@@ -187,10 +196,7 @@ export const python: readonly Tool[] = [
     errors: [
       /^unformatted: (?<message>File would be reformatted)$/,
       new RegExp(`${PLACE}\\d{1,5}: (?<code>[A-Z]{1,4}\\d{3,4}):? (?:\\[\\*\\] )?(?<message>.{3,600})`),
-      [
-        /^(?<code>[A-Z]{1,4}\d{3,4}):? (?:\[\*\] )?(?<message>.{3,600})/,
-        (draft, lines, at) => (/^\s{0,40}--> \S/.test(lines[at + 1] ?? '') ? draft : undefined),
-      ],
+      [/^(?<code>[A-Z]{1,4}\d{3,4}):? (?:\[\*\] )?(?<message>.{3,600})/, onlyAbove(/^\s{0,40}--> \S/)],
     ],
   },
   {
@@ -199,7 +205,7 @@ export const python: readonly Tool[] = [
     errors: [
       [
         /^error\[(?<code>[a-z]{2,20}(?:-[a-z]{2,20}){1,6})\]: (?<message>.{3,600})/,
-        (draft, lines, at) => (/^\s{0,40}--> \S{1,300}\.pyi?:/.test(lines[at + 1] ?? '') ? draft : undefined),
+        onlyAbove(/^\s{0,40}--> \S{1,300}\.pyi?:/),
       ],
     ],
   },

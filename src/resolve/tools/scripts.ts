@@ -1,6 +1,15 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
-import { continued, endOf, findBelow, type ContextReader, shortType, type Tool } from '../parse/tool.ts'
+import {
+  type ContextReader,
+  continued,
+  endOf,
+  findBelow,
+  indexBelow,
+  onlyAbove,
+  shortType,
+  type Tool,
+} from '../parse/tool.ts'
 
 const TYPED =
   /^\s*(?<type>(?:[A-Z]\w*(?:::|\\))*\w*(?:Error|Exception|NotFound|Invalid|Missing|NotEstablished)|(?:[A-Z]\w*::){1,6}[A-Z]\w*): ?(?<message>.*)$/
@@ -56,17 +65,14 @@ const aboveRubyFrame: ContextReader = (draft, lines, at) =>
     : undefined
 
 /** Reads the type and message from the lines below a heading. */
-const readMessageBelow: ContextReader = (draft, lines, at) => {
+const readTypedBelow: ContextReader = (draft, lines, at) => {
   // RSpec prints a multi-line source excerpt below the label, up to the next empty line.
   const from = (lines[at] ?? '').endsWith('/Error:') ? lines.indexOf('', at) : at
   if (from < 0) return undefined
-  const next = lines.findIndex(
-    (line, row) =>
-      row > from && row < from + 14 && line.trim() !== '' && !/^T#|^\s*\^|^\s*# |^\w+#\w+.*:$/.test(line),
-  )
+  const next = indexBelow(lines, from + 1, /^(?!T#|\s*\^|\s*# |\w+#\w+.*:$)\s*\S/, 13)
+  if (next === undefined) return undefined
   const text = (lines[next] ?? '').trim()
   const { message = text, type } = TYPED.exec(text)?.groups ?? {}
-  if (next < 0) return undefined
   // RSpec has the type on a line of its own. So has Rake if the message begins with an empty line.
   if (type !== undefined && ['', `(${type})`].includes(message.trim())) {
     const row = next + (lines[next + 1] === '' ? 2 : 1)
@@ -210,7 +216,7 @@ export const scripts: readonly Tool[] = [
         ),
         { weight: WEIGHT.stack - 1 },
       ],
-      [/^\d{1,6}\) [\w\\]{1,200}::\w{1,200}/, readMessageBelow],
+      [/^\d{1,6}\) [\w\\]{1,200}::\w{1,200}/, readTypedBelow],
       // With --testdox, the message is in a box below the name of the test.
       [
         /^ ✘ \S/,
@@ -275,18 +281,13 @@ export const scripts: readonly Tool[] = [
   {
     ...ruby,
     names: 'rspec',
-    errors: [[/^\s*Failure\/Error:(?: |$)/, readMessageBelow]],
+    errors: [[/^\s*Failure\/Error:(?: |$)/, readTypedBelow]],
   },
   {
     ...ruby,
     names: 'rake',
-    wrappers: [
-      [
-        /^(?<message>(?:rake|rails|bin\/rails|cap) aborted!)$/,
-        (draft, lines, at) => (lines[at + 1]?.startsWith('Command failed with status') ? draft : undefined),
-      ],
-    ],
-    errors: [[/^(?:rake|rails|bin\/rails|cap) aborted!$/, readMessageBelow]],
+    wrappers: [[/^(?<message>(?:rake|rails|bin\/rails|cap) aborted!)$/, onlyAbove(/^Command failed with status/)]],
+    errors: [[/^(?:rake|rails|bin\/rails|cap) aborted!$/, readTypedBelow]],
   },
   {
     ...ruby,
@@ -322,7 +323,7 @@ export const scripts: readonly Tool[] = [
             ? readRubyException(draft, lines, at)
             : undefined,
       ],
-      [/^ {1,4}\d{1,6}\) (?:Failure|Error):$/, readMessageBelow],
+      [/^ {1,4}\d{1,6}\) (?:Failure|Error):$/, readTypedBelow],
       [
         /^(?<type>(?:[A-Z]\w*::)*[A-Z]\w*(?:Error|Exception|NotFound|Invalid|Missing|NotUnique|NotSaved|Mismatch|Timeout)|(?:[A-Z]\w*::){1,6}[A-Z]\w*) \((?<message>.*?)(?:\):?)?$/,
         // The parenthesis may close below a suggestion or an excerpt of the source.
