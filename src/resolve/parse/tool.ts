@@ -37,6 +37,9 @@ export interface Tool {
 }
 export type Wording = readonly [pattern: RegExp, replacement: string]
 
+/** The message for a missing program. All shells and launchers get it, so that they share their fixes. */
+export const NO_COMMAND = "command not found: '$<name>'"
+
 const RULE_WEIGHTS = { errors: WEIGHT.tool, weak: WEIGHT.weak, warnings: WEIGHT.warning, wrappers: WEIGHT.wrapper }
 
 export interface Reader {

@@ -1,5 +1,5 @@
 import { type Draft, WEIGHT } from '../occurrence.ts'
-import { type ContextReader, endOf, findBelow, placeIn, type Tool } from '../parse/tool.ts'
+import { type ContextReader, endOf, findBelow, NO_COMMAND, placeIn, type Tool } from '../parse/tool.ts'
 import { PERSONAL } from '../text/pasted.ts'
 
 /** Reads a chain of `  × error`, `  ├─▶ cause`, `  ╰─▶ root cause`, and reports the last link. */
@@ -145,7 +145,7 @@ const QUOTED: readonly (readonly [tool: string, pattern: RegExp])[] = [
   ['bash', /^sh: (?:\d+: |line \d+: |(?=\S{1,200} (?:command )?not found$))(.{3,300})$/],
   ['powershell', /^(The (?:token|term|string) .{3,400})$/],
 ]
-const NOT_FOUND = /^([\w.+/@-]{1,200}): (?:command )?not found$/
+const NOT_FOUND = /^(?<name>[\w.+/@-]{1,200}): (?:command )?not found$/
 
 /** Reads a block of `npm error` or `npm ERR!` lines as one error. */
 const readNpmBlock: ContextReader = (draft, lines, at) => {
@@ -174,7 +174,7 @@ const readNpmBlock: ContextReader = (draft, lines, at) => {
     const [quoted] = QUOTED.flatMap(([tool, pattern]) =>
       details
         .flatMap((line) => pattern.exec(line)?.[1] ?? [])
-        .map((text) => (tool === 'bash' ? text.replace(NOT_FOUND, "command not found: '$1'") : text))
+        .map((text) => (tool === 'bash' ? text.replace(NOT_FOUND, NO_COMMAND) : text))
         .map((text) => ({ ...draft, tool, message: text, weight: WEIGHT.tool - 2, end })),
     )
     return {

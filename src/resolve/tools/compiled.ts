@@ -1,6 +1,15 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { OS_ERROR } from '../parse/generic.ts'
-import { type ContextReader, continued, endOf, findBelow, indexBelow, placeIn, type Tool } from '../parse/tool.ts'
+import {
+  type ContextReader,
+  continued,
+  endOf,
+  findBelow,
+  indexBelow,
+  NO_COMMAND,
+  placeIn,
+  type Tool,
+} from '../parse/tool.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { EXITED } from '../parse/noise.ts'
 
@@ -216,7 +225,7 @@ export const compiled: readonly Tool[] = [
       ],
     ],
     wording: [
-      [/^could not execute process `([^\s`]{1,300}).* \(never executed\): No such file.*/, "command not found: '$1'"],
+      [/^could not execute process `(?<name>[^\s`]{1,300}).* \(never executed\): No such file.*/, NO_COMMAND],
     ],
   },
   {

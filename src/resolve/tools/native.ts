@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import { continued, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+import { type ContextReader, continued, findBelow, NO_COMMAND, type Tool } from '../parse/tool.ts'
 
 /** Reads the indented message below `CMake Error at CMakeLists.txt:3 (find_package):`. */
 const readCmakeMessage: ContextReader = (draft, lines, at) => {
@@ -73,10 +73,7 @@ export const native: readonly Tool[] = [
     errors: [
       /^(?<file>[^\s:]{1,200}):(?<line>\d{1,7}): \*\*\* (?<message>.{0,600}?\S)\.? {0,4}Stop\.$/,
       /^(?:g|mingw32-)?make(?:\[\d+\])?: \*\*\* (?!\[)(?<message>.{0,600}?\S)\.?(?: {0,4}Stop\.)?$/,
-      [
-        /^g?make(?:\[\d+\])?: (?<name>[^\s:]{1,200}): (?:No such file or directory|Command not found)$/,
-        "command not found: '$<name>'",
-      ],
+      [/^g?make(?:\[\d+\])?: (?<name>[^\s:]{1,200}): (?:No such file or directory|Command not found)$/, NO_COMMAND],
     ],
     wrappers: [
       // No other line reports the signal if make ran the program without a shell.

@@ -1,6 +1,6 @@
 import { WEIGHT } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
-import { findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+import { type ContextReader, findBelow, NO_COMMAND, type Tool } from '../parse/tool.ts'
 import { FOREIGN_FAILURE } from '../text/translated.ts'
 
 /** Messages that a shell prints when a signal ends a program. */
@@ -120,24 +120,21 @@ export const shells: readonly Tool[] = [
     errors: [
       [
         /^\s*(?!node: \S*\.env|(?:[Ee]rror|ERROR|\d+): (?:\S{1,200}: )?not found)(?:[\w./@~-]+: (?:(?:line )?\d+:\s+)?){0,2}(?:eval: )?(?<name>\[{0,2}[\w.+/@~-]{1,200})(?:: (?:command )?| command )not found$/,
-        "command not found: '$<name>'",
+        NO_COMMAND,
       ],
       [
         /^(?:(?:[\w./~-]{1,120}|\(eval\)):(?:\d+:)? ?)?(?:command not found:|Unknown command:?) '?(?<name>[^\s']{1,200}?)'?$/,
-        "command not found: '$<name>'",
+        NO_COMMAND,
       ],
-      [
-        /^Command '(?<name>[^\s']{1,200})' not found(?:, did you mean:|, but can be installed with:)?$/,
-        "command not found: '$<name>'",
-      ],
+      [/^Command '(?<name>[^\s']{1,200})' not found(?:, did you mean:|, but can be installed with:)?$/, NO_COMMAND],
       // After a label, only a well-known program counts: `Error: user: not found` is about data.
       [
         /^(?:[Ee]rror|ERROR): (?<name>[jy]q|curl|wget|git|bash|c?make|gcc|np[mx]|pnpm|yarn|pip3?|python3?|docker|kubectl|unzip|rsync|psql): not found$/,
-        "command not found: '$<name>'",
+        NO_COMMAND,
       ],
       // A plugin that protoc cannot start.
-      [/^(?<name>[\w./-]{1,200}): program not found or is not executable$/, "command not found: '$<name>'"],
-      [NOT_STARTED, "command not found: '$<name>'"],
+      [/^(?<name>[\w./-]{1,200}): program not found or is not executable$/, NO_COMMAND],
+      [NOT_STARTED, NO_COMMAND],
       [
         /^(?<file>[^\s:]{1,200}):(?: line (?<line>\d+):| \d+:|\d+:)? (?<name>\w{1,80}): (?:parameter not set|unbound variable)$/,
         '$<name>: unbound variable',
@@ -183,7 +180,7 @@ export const shells: readonly Tool[] = [
     errors: [
       [
         /^(?:Der Befehl )?['"](?<name>.{1,200})['"] (?:is not recognized as an internal or external command|ist entweder falsch geschrieben)/,
-        "command not found: '$<name>'",
+        NO_COMMAND,
       ],
     ],
   },
