@@ -14,6 +14,7 @@ import { type Draft, WEIGHT } from '../occurrence.ts'
 import { EXITED } from '../parse/noise.ts'
 
 const LINT = /#!?\[(?:warn|deny|allow|forbid|expect)\((clippy::[\w:]+)\)\]|-[DWF] (clippy::[\w-]+)/
+const LINKER_ERROR = /(undefined (?:symbol: \S+|reference to .*)|cannot find -l\S+|unable to find library \S+)/
 const rust = { family: 'rust', language: 'rust', isCompiler: true } as const
 
 /** Reads the location and the lint name from the lines below a diagnostic. */
@@ -29,14 +30,7 @@ const readDiagnostic: ContextReader = (draft, lines, at) => {
   const lint = (hit?.[1] ?? hit?.[2])?.replaceAll('-', '_')
   const tool = lint === undefined && !draft.code?.startsWith('clippy') ? 'rustc' : 'clippy'
   // The linker's own error is in a note.
-  const linkerError = draft.message.startsWith('linking with ')
-    ? findBelow(
-        lines,
-        at + 1,
-        /(undefined (?:symbol: \S+|reference to .*)|cannot find -l\S+|unable to find library \S+)/,
-        end - at,
-      )
-    : null
+  const linkerError = draft.message.startsWith('linking with ') && findBelow(lines, at + 1, LINKER_ERROR, end - at)
   const cause: Draft | undefined = linkerError
     ? { ...draft, tool: 'ld', language: 'c', message: linkerError[1] ?? '', weight: WEIGHT.stack - 1 }
     : undefined
@@ -45,7 +39,7 @@ const readDiagnostic: ContextReader = (draft, lines, at) => {
     tool,
     code: draft.code ?? lint,
     ...placeIn(place),
-    weight: draft.weight < WEIGHT.keyword ? (lint ? WEIGHT.weak : WEIGHT.fallback) : WEIGHT.stack - 1,
+    weight: WEIGHT.stack - 1,
     end,
     cause,
   }
@@ -58,13 +52,15 @@ const readVersionConflict: ContextReader = (draft, lines, at) => {
 }
 const VERSION_CONFLICT = /^(?:(?:the )?package `\S{1,100}` (?:depends on|links to) |all possible versions conflict)/
 
+/** A reason below an error of Cargo, and its line. */
+type Reason = Pick<Draft, 'message' | 'start'>
+
 /** Reads a chain of `Caused by:`, whose last reason is the root cause. */
 const readCauseChain: ContextReader = (draft, lines, at) => {
-  let end = at + 1
-  let [message, start]: [string | undefined, number] = [undefined, at]
+  let root: Reason | undefined
   for (let next = at + 1; next < at + 60 && !/^(?:error|warning)\b/.test(lines[next] ?? ''); next++) {
     // The anyhow crate numbers several causes, indented by four spaces. The frames of a backtrace have only three.
-    const isNumbered = start > at && /^ {4}[1-9]: /.test(lines[next + 1] ?? '')
+    const isNumbered = root !== undefined && /^ {4}[1-9]: /.test(lines[next + 1] ?? '')
     const isReason = isNumbered || /^\s*(?:Caused by:$|thread '.*panicked at (?!'\S))/.test(lines[next] ?? '')
     // Long panic messages begin with an empty line.
     const firstLine = lines.slice(next + 1, next + 4).find((line) => line.trim() !== '')
@@ -73,25 +69,17 @@ const readCauseChain: ContextReader = (draft, lines, at) => {
     // A build script that panics over the exit of another program has printed that program's error above.
     const from = EXITED.test(reason) ? scriptOutputAt(lines, at) : undefined
     if (from !== undefined) {
-      end = endOf(lines, next + 2, /^\s*note: /, 1)
+      const end = endOf(lines, next + 2, /^\s*note: /, 1)
       return { ...draft, wrapper: true, weight: WEIGHT.wrapper, end, output: { from, to: next, indent: '  ' } }
     }
-    message = OS_ERROR.test(reason) ? `${message ?? draft.message}: ${reason}` : reason
-    start = next + 1
-    end = next + 2
+    root = { message: OS_ERROR.test(reason) ? `${(root ?? draft).message}: ${reason}` : reason, start: next + 1 }
   }
-  if (message === undefined && draft.message.startsWith('failed to run custom build command'))
-    [message, start, end] = lastBuildScriptLine(lines, at)
-  const panic =
-    message === undefined
-      ? undefined
-      : findBelow(lines, at + 1, /^\s*thread '.*panicked at (\S.*?):(\d+):\d+:?$/, end - at - 1)
+  if (draft.message.startsWith('failed to run custom build command')) root ??= lastBuildScriptLine(lines, at)
+  if (!root) return CARGO_MESSAGE.test(draft.message) && !lines[at]?.startsWith('Error') ? draft : undefined
+  const end = root.start + 1
+  const panic = findBelow(lines, at + 1, /^\s*thread '.*panicked at (\S.*?):(\d+):\d+:?$/, end - at - 1)
   const place = panic ? { tool: 'rust', type: 'panic', ...placeIn(panic) } : {}
-  return message === undefined
-    ? CARGO_MESSAGE.test(draft.message) && !lines[at]?.startsWith('Error')
-      ? draft
-      : undefined
-    : { ...draft, end, cause: { ...draft, ...place, message, weight: WEIGHT.tool, start, end } }
+  return { ...draft, end, cause: { ...draft, ...place, ...root, end } }
 }
 /** Returns the line where the output of a build script begins: `--- stdout` or `--- stderr`. */
 const scriptOutputAt = (lines: readonly string[], at: number): number | undefined =>
@@ -99,12 +87,9 @@ const scriptOutputAt = (lines: readonly string[], at: number): number | undefine
 /** Words of a build script, unlike instructions for Cargo, advice, and the closing line of Tauri. */
 const SCRIPT_MESSAGE = /^\s*(?!cargo:|--- |note: |Please |(?:Error )?failed to build app)[^=\s]+ [^=\s]/
 /** Returns the last message of a build script. */
-function lastBuildScriptLine(
-  lines: readonly string[],
-  at: number,
-): [message: string | undefined, start: number, end: number] {
+function lastBuildScriptLine(lines: readonly string[], at: number): Reason | undefined {
   const from = scriptOutputAt(lines, at)
-  if (from === undefined) return [undefined, at, at + 1]
+  if (from === undefined) return undefined
   const end = endOf(lines, from, /^(?!(?:warning|error): )/, 400)
   const block = lines.slice(from, end)
   // openssl-sys and pkg-config follow their complaint with pages of advice.
@@ -115,8 +100,8 @@ function lastBuildScriptLine(
   )
   const last = complaint >= 0 ? complaint : block.findLastIndex((line) => SCRIPT_MESSAGE.test(line))
   // Before Rust 1.73 the message was on the same line as "panicked at".
-  const text = lines[from + last]?.trim().replace(/^thread '.{1,80}' panicked at '/, '')
-  return last < 0 ? [undefined, at, at + 1] : [text, from + last, from + last + 1]
+  const message = block[last]?.trim().replace(/^thread '.{1,80}' panicked at '/, '')
+  return message === undefined ? undefined : { message, start: from + last }
 }
 /** Messages that are recognizable as cargo's or rustup's even without a `Caused by:` chain. */
 const CARGO_MESSAGE =

@@ -61,9 +61,9 @@ const readNxReason: ContextReader = (draft, lines, at) =>
     : draft
 /** Reads a thrown value that is not an `Error`. */
 const readThrownValue: ContextReader = (draft, lines, at) => {
-  const caret = lines.slice(Math.max(0, at - 24), at).findLastIndex((line) => /^\s{0,40}\^+$/.test(line))
-  const text = lines
-    .slice(Math.max(0, at - 24), at)
+  const above = lines.slice(Math.max(0, at - 24), at)
+  const caret = above.findLastIndex((line) => /^\s{0,40}\^+$/.test(line))
+  const text = above
     .slice(caret + 1)
     .filter((line) => line !== '')
     .join(' ')

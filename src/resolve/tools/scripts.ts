@@ -18,15 +18,14 @@ const errnoOf = (type = ''): string | undefined => /^Errno::(E[A-Z0-9]+)$/.exec(
 
 /** Reads a Ruby exception with its stack and cause. */
 const readRubyException: ContextReader = (draft, lines, at) => {
-  const indentedEnd = endOf(lines, at + 1, /^\s|^$/, 10)
-  const end = endOf(lines, at + 1, /^\s+(?:\d+: )?from |^\s*$|^\s+\S/, SPAN_LINES_MAX)
+  const end = endOf(lines, at + 1, /^\s|^$/, SPAN_LINES_MAX)
   const next = endOf(lines, at + 1, /^\s+(?:\d+: )?from /, SPAN_LINES_MAX)
   const cause = next > at + 1 ? RUBY_EXCEPTION.exec(lines[next] ?? '')?.groups : undefined
   const type =
     draft.type ??
     /\(([A-Z]\w*(?:::\w+)*)\)$/.exec(lines[at + 1] ?? '')?.[1] ??
     (/syntax error|unexpected /.test(draft.message) ? 'SyntaxError' : undefined)
-  if (type === undefined && indentedEnd === at + 1) return undefined
+  if (type === undefined && end === at + 1) return undefined
   const found = {
     ...draft,
     // Since Ruby 3.4, the reason follows the source excerpt.
@@ -36,23 +35,12 @@ const readRubyException: ContextReader = (draft, lines, at) => {
     type: type && shortType(type),
     code: errnoOf(type),
     weight: WEIGHT.stack - 1,
-    end: Math.max(end, at + 1),
+    end,
   }
-  return cause
-    ? {
-        ...found,
-        end: next + 1,
-        cause: {
-          ...found,
-          ...cause,
-          type: shortType(cause['type'] ?? ''),
-          code: errnoOf(cause['type']),
-          message: cause['message'] ?? '',
-          line: Number(cause['line']),
-          start: next,
-        },
-      }
-    : found
+  if (!cause) return found
+  const { file, line, message = '', type: causeType = '' } = cause
+  const fields = { file, line: Number(line), message, type: shortType(causeType), code: errnoOf(causeType) }
+  return { ...found, end: next + 1, cause: { ...found, ...fields, start: next } }
 }
 /** First line of a Ruby exception: `app.rb:3:in 'run': message (ArgumentError)`. */
 const RUBY_EXCEPTION =

@@ -240,10 +240,7 @@ export const shells: readonly Tool[] = [
           message: `Out of memory: Killed process${name && `: '${name}'`}`,
         }),
       ],
-      [
-        /(?:^|\] |: )(?<name>[^\s[\]:]{1,40})\[\d+\](?::)? (?<message>segfault at|general protection fault)/,
-        { type: 'SIGSEGV' },
-      ],
+      [/(?:^|\] |: )[^\s[\]:]{1,40}\[\d+\]:? (?<message>segfault at|general protection fault)/, { type: 'SIGSEGV' }],
     ],
   },
 ]
