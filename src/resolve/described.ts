@@ -3,6 +3,7 @@ import { hasNames } from './match/names.ts'
 import { isDistinctive } from './match/words.ts'
 import { WEIGHT } from './occurrence.ts'
 import { parse } from './parse.ts'
+import { isOneLine } from './plain.ts'
 
 /*
  * Finds the error in one line that a person or an agent wrote about it: `The build fails with "X" after the upgrade`.
@@ -64,8 +65,8 @@ const VAGUE = /^(?:\S+ ){0,2}(?:error|exception|failed|failure|occurred|problem)
 
 /** Returns the words of the program in a description; undefined for any other text. */
 export function describedError(text: string): string | undefined {
-  const given = text.length > CHARS_MAX ? '' : text.trim()
-  if (given.includes('\n')) return undefined
+  if (text.length > CHARS_MAX || !isOneLine(text)) return undefined
+  const given = text.trim()
   const line = given.replace(TAG, '')
   const error = quotedIn(line) ?? withoutTrailer(withoutLeadIn(withoutChinese(line)))
   return error === given || error === '' ? undefined : error

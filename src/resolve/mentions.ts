@@ -1,7 +1,13 @@
+import type { Item } from '../knowledge/index.ts'
+
 /*
  * Finds the mentions of a value in a fix, and tells which of them can take another value. "Install gd" holds for any
  * extension. "node-sass is deprecated" and "rename force_text to force_str" become false with another name.
  */
+
+/** Returns the action and the commands of a solution as one text. */
+export const instructionsOf = (solution: Item['solution']): string =>
+  [solution?.action, ...(solution?.commands ?? []).map(({ run }) => run)].join('\n')
 
 /** Prefixes that package managers put before a name: `ext-gd`, `php-gd`. */
 export const PREFIXES = String.raw`(?:ext|php\d?(?:\.\d)?|python3?|ruby|node)-`

@@ -65,13 +65,19 @@ const PRINTED = new Map(
 export const asPrinted = (text: string): string =>
   text.length > CHARS_MAX ? text : text.replaceAll(/\w+/g, (word) => PRINTED.get(word.toLowerCase()) ?? word)
 
+/** Returns whether a text is one line of at most `charsMax`, apart from the space around it. */
+export function isOneLine(text: string, charsMax = Infinity): boolean {
+  const line = text.trim()
+  return line.length <= charsMax && !line.includes('\n')
+}
+
 /** A JSON record that was cut off before its message: it has only the logger's words. */
 const RECORD_START = /^\{"(?!.*(?:\w \w|\}$))/
 
 /** Returns the search words of a short question: none if they are too common, undefined for program output. */
 export function plainWords(excerpt: string): readonly string[] | undefined {
   const text = excerpt.replace(INTRODUCTION, '').trim() || excerpt.trim()
-  if (text.length > CHARS_MAX || text.includes('\n') || RECORD_START.test(text)) return undefined
+  if (!isOneLine(text, CHARS_MAX) || RECORD_START.test(text)) return undefined
   const words = distinctTerms(text).filter((word) => !STOP_WORDS.has(word))
   if (words.length > WORDS_MAX) return undefined
   return weightOf(hashesOf(words)) >= WEIGHT_MIN ? words : []
@@ -87,7 +93,7 @@ const HOW_TO_CHARS_MAX = 300
 /** Returns whether a text is one typed line that asks for a fact or a way, or states a goal. */
 export function isHowTo({ excerpt, hasExitCode, vague }: Asked): boolean {
   const text = excerpt.trim()
-  const isTyped = vague && !hasExitCode && text.length <= HOW_TO_CHARS_MAX && !text.includes('\n')
+  const isTyped = vague && !hasExitCode && isOneLine(text, HOW_TO_CHARS_MAX)
   return isTyped && (HOW_TO.test(text) || GOAL.test(text)) && !isComplaint(text)
 }
 

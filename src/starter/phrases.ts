@@ -1,6 +1,6 @@
 import { distinctTerms, type ItemId } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
-import { type Match, PLAIN_CONFIDENCE, type Problem, shareInText } from '../resolve/index.ts'
+import { isOneLine, type Match, PLAIN_CONFIDENCE, type Problem, shareInText } from '../resolve/index.ts'
 import { idOf } from './pack.ts'
 import { isQuestion } from './questions.ts'
 
@@ -67,6 +67,6 @@ function hasSign({ detail: { excerpt, program } }: Problem, signs: string | unde
 /** Returns whether a fix needs a sign of its tool and has none. A bare line needs none: it may be copied from that tool. */
 export function lacksSigns(problem: Problem, signs: string | undefined): boolean {
   const { excerpt, primary, program } = problem.detail
-  const isBareLine = program.name === '' && !primary?.type && !excerpt.trim().includes('\n')
+  const isBareLine = program.name === '' && !primary?.type && isOneLine(excerpt)
   return signs !== undefined && !isBareLine && !hasSign(problem, signs)
 }

@@ -1,3 +1,4 @@
+import { instructionsOf } from '../mentions.ts'
 import { coerce, satisfies } from 'semver'
 import type { Item } from '../../knowledge/index.ts'
 
@@ -67,7 +68,7 @@ const WORKSPACE = /(?<![\w.-])(?:packages|apps|services)\/[a-z][\w-]{0,60}(?![\w
 /** Returns why a fix that changes the package of its own error does not fit an error in another package. */
 function otherWorkspace(solution: Item['solution'], sample: string, text: string): string | undefined {
   const foldersIn = (part: string): readonly string[] => part.replaceAll('\\', '/').match(WORKSPACE) ?? []
-  const named = foldersIn(textOf(solution))
+  const named = foldersIn(instructionsOf(solution))
   const own = named.find((folder) => foldersIn(sample).includes(folder))
   const here = own === undefined ? [] : foldersIn(endsOf(text))
   const isOther = here.length > 0 && !here.some((folder) => named.includes(folder))
@@ -198,8 +199,6 @@ const END_CHARS = 8_000
 
 const endsOf = (text: string): string =>
   text.length > 2 * END_CHARS ? `${text.slice(0, END_CHARS)}\n${text.slice(-END_CHARS)}` : text
-const textOf = (solution: Item['solution']): string =>
-  [solution?.action, ...(solution?.commands ?? []).map(({ run }) => run)].join('\n')
 
 /** A Windows drive as WSL mounts it. By default it stores neither owners nor Unix permissions. */
 const WINDOWS_DRIVE = /(?<![\w.-])\/mnt\/[c-z]\//
@@ -208,7 +207,7 @@ const LINUX_PATH = /(?<![\w.-])(?:~|\$HOME|\/(?:home|root|etc|var|run|dev|opt|sr
 
 /** Returns why a fix that sets permissions does not work, if the error is on a Windows drive and its `sample` was not. */
 function ignoredPermissions(solution: Item['solution'], sample: string, text: string): string | undefined {
-  const fixText = textOf(solution)
+  const fixText = instructionsOf(solution)
   const [command] = /(?<![\w-])ch(?:mod|own|grp)\b/.exec(fixText) ?? []
   if (command === undefined || /\bWSL/i.test(fixText) || WINDOWS_DRIVE.test(`${fixText}\n${sample}`)) return undefined
   const ends = endsOf(text)
@@ -230,7 +229,7 @@ const SYSTEM_PARTS =
 
 /** Returns whether a fix may hold for only one system. */
 export function namesSystem({ solution, title }: Pick<Item, 'solution' | 'title'>): boolean {
-  const text = [title, solution?.cause, textOf(solution)].join('\n')
+  const text = [title, solution?.cause, instructionsOf(solution)].join('\n')
   return SYSTEM_PARTS.test(text) || systemsNeeded(text).length > 0
 }
 
@@ -258,7 +257,7 @@ export const isFromWindows = (text: string): boolean =>
  * may run there. `platform`: of the machine that asks, as Node.js names it.
  */
 function otherSystem(solution: Item['solution'], text: string, platform?: string): string | undefined {
-  const fixText = textOf(solution)
+  const fixText = instructionsOf(solution)
   const needed = systemsNeeded(fixText)
   if (needed.length === 0) return undefined
   const ends = endsOf(text)

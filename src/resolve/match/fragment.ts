@@ -1,4 +1,5 @@
 import { lazily } from '../../common/index.ts'
+import { isOneLine } from '../plain.ts'
 import type { Detail } from '../understand.ts'
 import { fileName, NAMING } from './names.ts'
 import { hasWord } from './words.ts'
@@ -21,10 +22,8 @@ const OTHER_LETTERS_MIN = 8
 const wordsOf = (text: string): readonly string[] => text.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? []
 
 /** Returns a sample in lower case if it is one short line. */
-export function fragmentOf({ excerpt }: Detail): string | undefined {
-  const line = excerpt.trim()
-  return line.length > CHARS_MAX || line.includes('\n') ? undefined : line.toLowerCase()
-}
+export const fragmentOf = ({ excerpt }: Detail): string | undefined =>
+  isOneLine(excerpt, CHARS_MAX) ? excerpt.trim().toLowerCase() : undefined
 
 /** Returns whether a text has a fragment, and continues its last word. */
 function cutsWord(fragment: string, text: string): boolean {

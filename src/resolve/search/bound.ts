@@ -10,7 +10,7 @@ import { basename, isSettings, languageOf } from '../parse/place.ts'
 import type { Detail } from '../understand.ts'
 import type { Shown } from './meta.ts'
 import { destructiveIn, riskOf } from '../../safety/index.ts'
-import { hasWhole } from '../mentions.ts'
+import { hasWhole, instructionsOf } from '../mentions.ts'
 
 /** Shorter values occur in any sentence. */
 const VALUE_CHARS_MIN = 3
@@ -66,7 +66,7 @@ type Bounds = Pick<Shown, 'bound' | 'limit' | 'peer' | 'version'>
 /** Returns the values of an error that its solution is specific to. */
 export function boundTo(detail: Detail, solution: Item['solution']): Bounds {
   const { message = '', params = [] } = detail.primary ?? {}
-  const fixText = [solution?.action, ...(solution?.commands ?? []).map(({ run }) => run)].join('\n').toLowerCase()
+  const fixText = instructionsOf(solution).toLowerCase()
   const files = [...valuesOf(params, 'path'), ...(detail.context.match(LISTED_FILE) ?? [])]
   const reasons = matchesIn(message.toLowerCase(), JSON_REASON).map(([, reason = '']) => reason)
   const isIpv6 = params.some(({ value }) => /^\[?::1\b/.test(value)) && USES_IPV4.test(fixText)

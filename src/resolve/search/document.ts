@@ -14,6 +14,7 @@ import { packSections } from '../match/sections.ts'
 import { hashesOf, packWords, shareIn } from '../match/words.ts'
 import { isSettings } from '../parse/place.ts'
 import type { Occurrence } from '../occurrence.ts'
+import { isOneLine } from '../plain.ts'
 import { otherSystemsOf } from '../text/other-systems.ts'
 import { type Detail, type ProblemInput, understand } from '../understand.ts'
 import { boundTo } from './bound.ts'
@@ -245,7 +246,7 @@ function shownOf(item: Item, detail: Detail): Shown {
     assertion: detail.assertion,
     service: reportingService(detail),
     hasCause: detail.hasCause || undefined,
-    isClosingLine: (isClosingLine(detail.primary) && !detail.context.trim().includes('\n')) || undefined,
+    isClosingLine: (isClosingLine(detail.primary) && isOneLine(detail.context)) || undefined,
     fragment: isClosingLine(detail.primary) || item.provenance.node === BUILT_IN ? undefined : fragmentOf(detail),
     number: errorNumber(detail),
     fix,
