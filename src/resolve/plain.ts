@@ -1,7 +1,7 @@
 import { distinctTerms, type Spellings, stem, terms, withBigrams, withoutBigrams } from '../common/index.ts'
 import { GOAL, isComplaint, synonymsOf } from './concepts/index.ts'
 import { hashesOf, hashOf, weightOf } from './match/words.ts'
-import { INTRODUCTION } from './text/pasted.ts'
+import { INTRODUCTION } from './text/personal.ts'
 
 /*
  * Questions in a few words, as for a search engine: `EADDRINUSE`, `CORS error`, "port 3000 already in use". An

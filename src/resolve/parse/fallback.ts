@@ -3,7 +3,7 @@ import { type Draft, WEIGHT } from '../occurrence.ts'
 import { afterScript, mayBeCause, type Step } from '../primary.ts'
 import type { CleanedText } from '../text/clean.ts'
 import { documentKind, isCode } from '../text/document-like.ts'
-import { PERSONAL } from '../text/pasted.ts'
+import { ANNOUNCING, PERSONAL } from '../text/personal.ts'
 import { HELP_LINES_MAX, HELP_START } from './documents.ts'
 import { ADVICE, EMBEDDED_LINES_MAX, ofProgram, printedObject, SOURCE } from './generic.ts'
 import { isExit, isNoise, isSymptom } from './noise.ts'
@@ -143,12 +143,10 @@ function lastSentence(
   return found.some(isBetter) ? undefined : guessOf(lines, [at], WEIGHT.minor + 1)
 }
 
-/** A sentence in which a person announces an error: "I got this error after the upgrade". */
-const ANNOUNCING = /^(?=.*\b(?:[Ii]|[Ww]e|[Mm]y|me|you)\b).{0,400}\b(?:this|these|following|an) errors?\b/
-/** Lines at the start of a post that may have such a sentence, and those below it that may be the message. */
+/** Lines at the start of a post in which a person may announce an error, and those below that may be its message. */
 const ANNOUNCING_LINES = 6
 
-/** Returns the first sentence below such words, which may have no other sign of an error. */
+/** Returns the first sentence below an announcement, which may have no other sign of an error. */
 function introduced(lines: readonly string[]): Draft | undefined {
   const words = lines.slice(0, ANNOUNCING_LINES).findIndex((line) => ANNOUNCING.test(line))
   if (words < 0) return undefined

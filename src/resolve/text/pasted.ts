@@ -1,9 +1,9 @@
-import { anyOf } from '../../common/index.ts'
 import { TAIL_LINES } from '../limits.ts'
 import { withoutScreen, withoutStreamTags } from './agent-screen.ts'
 import { withDiagnosticsPrinted } from './diagnostics.ts'
 import { failuresOfReport, LINE_SEPARATOR, withoutEntities } from './escaped.ts'
 import type { NumberedLines } from './log-level.ts'
+import { INTRODUCTION, POST } from './personal.ts'
 
 /* Undoes what happens to output on its way through a chat, an issue, a web page, `grep -n` or an editor. */
 
@@ -68,29 +68,8 @@ const withPlainQuotes = (text: string): string =>
     ? text.replaceAll(/[‘’]/g, "'").replaceAll(/[“”]/g, '"')
     : text
 
-/** The words with which a person introduces an error: "When I deploy, I get this error:". */
-export const INTRODUCTION = new RegExp(
-  [
-    /^(?!\W?(?:ERROR|FATAL|[Ee]xpected))(?:[^:\n]{0,300} )?/,
-    // The subject. Programs say "it got:" too.
-    /(?:I|(?:[Ww]e|[Yy]ou|[Ii]t)(?=[^:\n]{0,60} (?:this|following|get|getting|gives|shows|throws)\b))/,
-    // The verb
-    /(?:'m|'ve| \w{1,8}){0,2} (?:get|got|getting|see|seeing|gives|shows|throws|hit|facing|receiv\w{1,3})/,
-    // The object
-    /(?: [^:\n]{0,100}?\b(?:errors?|exception|message|output|following)| this[^:\n]{0,100})? ?:/,
-  ]
-    .map(({ source }) => source)
-    .join(''),
-)
+/** An introduction with the error in the same line. */
 const INTRODUCED = new RegExp(String.raw`(${INTRODUCTION.source}) *(?=\S)`)
-/** A sentence of the person who asks: "I cannot see why", "What am I missing?". */
-export const PERSONAL =
-  /^(?:[A-Z][\w,.!' -]{0,200} )?(?:I(?:'m|'ve| [a-z]{2})|[Mm]y [a-z]{2}|am I\b)|\b(?:[Aa]ny (?:ideas?|help)|[Ww]hat|[Hh]ow|[Ww]hy)\b[\w,' -]{0,200}\?$/
-/** The start of a text in which a person writes about an error. */
-const POST = anyOf([
-  INTRODUCTION,
-  /^(?:(?:Hi|Hello|Hey)\b.{0,30}\n{1,2})?(?:[\w,.!`' -]{1,200} )?(?:I|[Ww]e|[Mm]y)[ ']/,
-])
 /** A quotation or an indented block below a sentence. */
 const BLOCK = /(?<=[a-z][:.] ?\n\n)(?:(?:>.*(?:\n|$)){1,400}|(?:(?: {4}.*)?(?:\n|$)){1,400})/g
 const JIRA_BLOCK = /\{(?:code(?::\w{1,20})?|noformat)\}(?=\n|$)/g
