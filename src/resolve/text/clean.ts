@@ -9,7 +9,7 @@ import { withLineBreaks } from './flattened.ts'
 import { FENCE, printedLines } from './pasted.ts'
 import { withoutFrame } from './frame.ts'
 import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LINES } from '../limits.ts'
-import type { LinesWithLevels, NumberedLines, Severity } from './log-level.ts'
+import { joinRows, type LinesWithLevels, picked, type Severity } from './log-level.ts'
 import { unwrapPowershell } from './powershell.ts'
 import { dedent, dedentHooks, peel, quiet } from './prefix.ts'
 import { withoutLongStatements } from './sql-statement.ts'
@@ -154,18 +154,14 @@ function renderLines(input: string): LinesWithLevels & { readonly isChanged: boo
   const text = repaired(stripEscapes(placed.lines.join('\n'))).replaceAll(/[\u00a0\u2007\u202f]/g, ' ')
   const boxed = text.includes('╷')
   const isPlain = !boxed && !NEEDS_RENDERING.test(text)
-  const lines: string[] = []
-  const origins: number[] = []
-  const joined = rejoin({ ...placed, lines: translated(text).split('\n') })
-  for (const [at, raw] of joined.lines.entries()) {
-    const line = isPlain ? raw.trimEnd() : renderLine(raw, boxed)
-    if (MARKUP_START.test(line) && (FENCE.test(line) || SECTION.test(line))) continue
-    lines.push(line)
-    origins.push(joined.origins[at] ?? 0)
-  }
+  const joined = rejoin({ ...placed, lines: translated(text).split('\n'), levels: [] })
+  const shown = joined.lines.map((raw) => (isPlain ? raw.trimEnd() : renderLine(raw, boxed)))
+  const kept = [...shown.keys()].filter((at) => !isMarkup(shown[at]))
   const isChanged = joined.lines.length < rows.lines.length || rows.lines.join('\n') !== given
-  return { lines, levels: lines.map(() => ''), origins, isChanged }
+  return { ...picked({ ...joined, lines: shown }, kept), isChanged }
 }
+
+const isMarkup = (line = ''): boolean => MARKUP_START.test(line) && (FENCE.test(line) || SECTION.test(line))
 
 function stripEscapes(text: string): string {
   const hasEscapes = text.includes('\u001b') || text.includes('\u009b')
@@ -215,8 +211,8 @@ const WORD_END =
   /^(?!(?:note|help|hint|make|bash|z?sh|curl|psql|git|ssh|sudo|env|tar|cat|go|ld|cp|mv|rm|ls):)[a-z]{1,4}: /
 
 /** Joins rows that a terminal wrapped at its width, in text copied from a screen. */
-function rejoin(text: NumberedLines): NumberedLines {
-  const { lines, origins } = text
+function rejoin(text: LinesWithLevels): LinesWithLevels {
+  const { lines } = text
   let width = 0
   for (const line of lines) {
     if (line.length > WIDTH_MAX) return text
@@ -242,15 +238,7 @@ function rejoin(text: NumberedLines): NumberedLines {
   // Other rows were wrapped, so `fail` above `ed: reason` is one word rather than a message of the program "ed".
   const splitsWord = (at: number): boolean =>
     lines[at]?.length === width && /[a-z]$/.test(lines[at]) && WORD_END.test(lines[at + 1] ?? '')
-  const out: string[] = []
-  const outOrigins: number[] = []
-  for (let at = 0; at < lines.length; at++) {
-    let row = lines[at] ?? ''
-    outOrigins.push(origins[at] ?? 0)
-    while (isWrapped(at) || splitsWord(at)) row += lines[++at] ?? ''
-    out.push(row)
-  }
-  return { lines: out, origins: outOrigins }
+  return joinRows(text, (at) => isWrapped(at) || splitsWord(at))
 }
 
 /** Joins rows as if they were wrapped within words, and as if between words. Unlike `rejoin`, it needs no evidence. */

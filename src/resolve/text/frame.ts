@@ -1,4 +1,4 @@
-import { type LinesWithLevels, picked } from './log-level.ts'
+import { joinRows, type LinesWithLevels } from './log-level.ts'
 
 /** The top of a frame, unlike that of a table (`┌──`), or an error in it. */
 const FRAME = /^(?:┌$|[┌■] {2}\S)/
@@ -32,14 +32,6 @@ export function withoutFrame(text: LinesWithLevels): LinesWithLevels {
   })
   // Nothing fits after the longest row, so one such row does not show that the program wraps.
   const wraps = width >= WIDTH_MIN && wrapped.filter(Boolean).length > 1
-  const lines: string[] = []
-  const kept: number[] = []
-  for (const [at, { symbol = '', content }] of rows.entries()) {
-    if (wraps && wrapped[at]) lines[lines.length - 1] += ` ${content}`
-    else {
-      lines.push(`${LABELS[symbol] ?? ''}${content}`)
-      kept.push(at)
-    }
-  }
-  return { ...picked(text, kept), lines }
+  const lines = rows.map(({ symbol = '', content }) => `${LABELS[symbol] ?? ''}${content}`)
+  return wraps ? joinRows({ ...text, lines }, (at) => Boolean(wrapped[at + 1]), ' ') : { ...text, lines }
 }

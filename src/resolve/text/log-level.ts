@@ -29,6 +29,15 @@ export function flatMapLines(
   return { ...picked(text, order), lines: parts.flat() }
 }
 
+/** Appends the next line to each line that `goesOn`. A joined line has the level and the place of its first row. */
+export function joinRows(text: LinesWithLevels, goesOn: (at: number) => boolean, separator = ''): LinesWithLevels {
+  const starts = [...text.lines.keys()].filter((at) => at === 0 || !goesOn(at - 1))
+  return {
+    ...picked(text, starts),
+    lines: starts.map((at, nth) => text.lines.slice(at, starts[nth + 1]).join(separator)),
+  }
+}
+
 const QUIET =
   /^(?:trace|trac|trc|debug|debu|debg|dbug|dbg|info|inf|information|notice|verbose|silly|http|log|config|fine|finer|finest|success|[tdivn]|[-.*])$/i
 const WARN = /^(?:warn|warning|wrn|w)$/i

@@ -1,6 +1,7 @@
 import { prefilter } from '../../common/index.ts'
 import { LAYERS_MAX } from '../limits.ts'
 import { serviceTag, UNREACHED } from '../match/words.ts'
+import { indent } from '../parse/tool.ts'
 import { unescaped } from './escaped.ts'
 import { picked, type Severity, severityOf, type LinesWithLevels } from './log-level.ts'
 import { SHAPES, type Shape } from './prefix-shapes.ts'
@@ -100,18 +101,8 @@ function afterPrefix({ after, layer }: Shape, line: string, hit: RegExpExecArray
 
 /** Groups the interleaved lines of several programs by program; the one that wrote last comes last. */
 function groupBySource(text: LinesWithLevels, sources: readonly string[]): LinesWithLevels {
-  const last = new Map<string, number>()
-  let runs = 0
-  for (const [at, source] of sources.entries()) {
-    if (source !== sources[at - 1]) runs += 1
-    last.set(source, at)
-  }
-  if (runs <= last.size) return text
-  const order = sources.map((source, at) => ({ at, end: last.get(source) ?? 0 })).sort((a, b) => a.end - b.end)
-  return picked(
-    text,
-    order.map(({ at }) => at),
-  )
+  const groups = [...Map.groupBy(sources.keys(), (at) => sources[at]).values()]
+  return groups.length === 1 ? text : picked(text, groups.sort((a, b) => (a.at(-1) ?? 0) - (b.at(-1) ?? 0)).flat())
 }
 
 /**
@@ -207,8 +198,7 @@ export function dedent(text: LinesWithLevels): LinesWithLevels {
   let common = Infinity
   for (const line of text.lines) {
     if (line === '') continue
-    const indent = line.length - line.trimStart().length
-    if (indent < common) common = indent
+    common = Math.min(common, indent(line))
     if (common === 0) return text
   }
   return common === Infinity ? text : { ...text, lines: text.lines.map((line) => line.slice(common)) }
