@@ -51,10 +51,10 @@ export function parse(text: string, exitCode?: number): Parsed {
   const loud = scan(cleaned, steps)
   // A scheduler logs a job's output at a quiet level such as INFO, and only the job's failure as an error.
   const isUninformative =
-    loud.count > 0 &&
+    loud.drafts.length > 0 &&
     loud.drafts.every((draft) => draft.wrapper === true || draft.weight <= WEIGHT.minor || isSymptom(draft))
   const found = isUninformative && cleaned.levels.includes('quiet') ? scan(unmuted(cleaned), steps) : loud
-  const { count, counts } = found
+  const { counts } = found
   const hasFailed = Boolean(exitCode)
   const hasPassed = found.drafts.every(isWeak) && isPassed(cleaned.lines)
   const errors = hasPassed ? [] : printedErrors(text, cleaned, found.drafts, hasFailed)
@@ -73,7 +73,7 @@ export function parse(text: string, exitCode?: number): Parsed {
     cleaned: { ...cleaned, lines: cleaned.lines.map((line) => aliases.undo(line)) },
     outer: chosen[0]?.outer && named(chosen[0].outer),
     hasCause: chosen[0]?.draft.cause !== undefined,
-    count,
+    count: counts.values().reduce((sum, times) => sum + times, 0),
     environment: drafts.length === 0 ? [] : environmentOf(cleaned.lines),
   }
 }
@@ -111,7 +111,6 @@ function unmuted(cleaned: CleanedText): CleanedText {
 
 interface Found {
   readonly drafts: Draft[]
-  readonly count: number
   /** Occurrences of each message. */
   readonly counts: ReadonlyMap<string, number>
 }
@@ -121,14 +120,12 @@ function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>, steps: r
   const counts = new Map<string, number>()
   const read = draftReader(lines, levels)
   const skips = new Map(passedFiles(lines).map(({ start, exit }) => [start, exit]))
-  let count = 0
   for (let at = 0; at < lines.length;) {
     while (skips.has(at)) at = skips.get(at) as number
     at = afterScript(lines, at)
     const draft = read(at)
     at = Math.max(draft?.end ?? 0, at + 1)
     if (!draft || draft.weight <= 0) continue
-    count += 1
     const key = repeatKey(draft)
     const times = (counts.get(key) ?? 0) + 1
     counts.set(key, times)
@@ -139,7 +136,7 @@ function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>, steps: r
     }
   }
   const drafts = [...kept.values()].flatMap((draft) => [draft, ...quotedBy(draft, lines, levels)])
-  return { drafts: shortlist(drafts, steps), count, counts }
+  return { drafts: shortlist(drafts, steps), counts }
 }
 
 /** Returns the errors in the output of another program that an error quotes. */

@@ -227,13 +227,11 @@ function floodPenalty(count: number, { firstWins }: Draft): number {
  */
 function positionScorer(drafts: readonly Draft[], steps: readonly Step[] = []): (draft: Draft) => number {
   if (steps.length === 0) return () => 0
-  const stepOf = ({ start }: Draft): Step | undefined =>
-    steps.find((step) => start >= step.start && start <= step.exit)
   const blockOf = (draft: Draft): string =>
-    `${draft.by === 'generic' ? draft.start : draft.by} ${stepOf(draft)?.exit ?? ''}`
+    `${draft.by === 'generic' ? draft.start : draft.by} ${stepOf(draft, steps)?.exit ?? ''}`
   const ends = new Map(drafts.map((draft) => [blockOf(draft), draft.end]))
   return (draft) => {
-    const step = stepOf(draft)
+    const step = stepOf(draft, steps)
     if (step === undefined) return -ELSEWHERE_PENALTY
     const distance = Math.max(0, step.exit - (ends.get(blockOf(draft)) ?? draft.end))
     return -DISTANCE_PENALTY * Math.log2(1 + distance / NEAR_LINES) - (step === steps[0] ? 0 : LATER_STEP_PENALTY)
@@ -245,6 +243,10 @@ export interface Step {
   readonly start: number
   readonly exit: number
 }
+
+/** Returns the step in which an error begins. */
+export const stepOf = ({ start }: Draft, steps: readonly Step[]): Step | undefined =>
+  steps.find((step) => start >= step.start && start <= step.exit)
 
 /** Lines that CI services print before a step. */
 const START = /^(?:##\[group\]Run |##\[section\]Starting: |Post job cleanup|section_start:|travis_fold:start|\$ \S)/

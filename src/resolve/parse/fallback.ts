@@ -1,6 +1,6 @@
 import { anyOf } from '../../common/index.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
-import { afterScript, mayBeCause, type Step } from '../primary.ts'
+import { afterScript, mayBeCause, type Step, stepOf } from '../primary.ts'
 import type { CleanedText } from '../text/clean.ts'
 import { documentKind, isCode } from '../text/document-like.ts'
 import { ANNOUNCING, PERSONAL } from '../text/personal.ts'
@@ -41,10 +41,10 @@ export function fallback({ levels, lines }: CleanedText, found: readonly Draft[]
   )
 }
 
-const explainsStep = ({ by, start, weight, wrapper }: Draft, steps: readonly Step[]): boolean =>
-  wrapper !== true &&
-  (by !== 'generic' || weight > WEIGHT.minor) &&
-  steps.some((step) => start >= step.start && start <= step.exit)
+const explainsStep = (draft: Draft, steps: readonly Step[]): boolean =>
+  draft.wrapper !== true &&
+  (draft.by !== 'generic' || draft.weight > WEIGHT.minor) &&
+  stepOf(draft, steps) !== undefined
 
 const reportsFailure = (draft: Draft): boolean => draft.wrapper === true || isExit(draft) || isSymptom(draft)
 

@@ -49,12 +49,12 @@ const RUNNER_OUTPUT = anyOf(
     // Git
     /HEAD is now at |(?:Switched to|Reset) branch |\s?[*+-] \[new /,
     // CI services
-    /Prepare all required actions|Cache (?:is )?not found|\[Pipeline\]|Running on |Run \S/,
-    /Task {2,}:|Generating script|Starting Command|Finished: |CircleCI received|Executing "|\/\/ stage/,
+    /Prepare all required actions|Cache (?:is )?not found|\[Pipeline\]|Run \S/,
+    /Task {2,}:|Generating script|Starting Command|CircleCI received|Executing "|\/\/ stage/,
     /Exited with|Started |Cleaning up project directory|info Visit https/,
     // Build tools
     /Starting a Gradle Daemon|Calculating task graph |\d+ actionable tasks?|\* Try:|\* What went wrong/,
-    /(?:> )?Run with --|> (?:Task :|Process )|[*>] Get more help|Use --(?:sandbox_debug|verbose_failures)|INFO: /,
+    /(?:> )?Run with --|> (?:Task :|Process )|[*>] Get more help|Use --(?:sandbox_debug|verbose_failures)/,
     /(?:make|ninja)(?:\[\d+\])?: (?:Entering|Leaving) directory|[Oo]pen(?:jdk|JDK) |Hint: run the command/,
     /\(\d+ failures?\)$/,
     // Docker
