@@ -9,7 +9,7 @@ const RUNTIME =
 const RUNTIME_FRAME = /^\s+@ (?:Base|Core)\b|^\s*at (?:java\.base\/|(?:java|jdk|sun|kotlin)\.)/
 /** Files of installed packages. */
 const INSTALLED =
-  /node_modules|site-packages|dist-packages|\/gems\/|\.cargo\/|\/go\/pkg\/|\/usr\/(?:lib|local\/lib)|\.p(?:xi|yx)$/
+  /node_modules|site-packages|dist-packages|\/gems\/|\.cargo\/|\/go\/pkg\/|\/usr\/(?:lib|local\/lib)|\.p(?:xi|yx)$|\bvendor[/\\].*\.php$/
 const FILE = String.raw`(?:[A-Za-z]:)?[^\s:("'|,]{1,300}\.[A-Za-z]\w{0,7}`
 const PLACE = new RegExp(
   [

@@ -207,7 +207,7 @@ function targetsOfCommand({ context, excerpt }: Detail, run: string): readonly s
 const DELETES =
   /^(?!.*\b(?:stash\b[^.;]{0,40} or|or (?:git )?stash)\b).*\b(?:(?:delete|discard|regenerate)d?|rm|checkout --(?:ours|theirs)|removed? (?:it|them|the (?:file|folder|directory)))\b/s
 /** Folders of installed packages, whatever hidden folders lie above or below them. */
-const INSTALLED = /\b(node_modules|site-packages)\b/
+const INSTALLED = /\b(node_modules|(?:site|dist)-packages)\b/
 /** The last sign in a path that a tool wrote the file: a lock, or a hidden file or folder that holds no source code. */
 const GENERATED = /^.*(?:[.-](lock)\b|(?:^|[/\\])(go\.sum|\.(?!github|jenkins|worktrees)\w[\w-]{1,40})(?=$|[/\\:]))/
 

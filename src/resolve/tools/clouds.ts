@@ -2,7 +2,7 @@ import { plain } from '../../common/index.ts'
 import { AWS_CALL } from '../clients.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
-import { continued, endOf, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
+import { continued, endOf, findAbove, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'
 import { stringAfter } from '../text/escaped.ts'
 
 /** Results of an Ansible task that give no reason. */
@@ -65,7 +65,7 @@ const readTaskResult: ContextReader = (draft, lines, at) => {
   if (draft.message === '' && reasons.length === 0) return undefined
   const { message, ...more } = reasons.find((one) => !NO_REASON.test(one.message)) ?? reasons[0] ?? draft
   // Since version 2.19, the system's reason is only in a line above, which repeats the message.
-  const above = findBelow(lines, Math.max(0, at - 12), /^\[ERROR\]: Task failed: Module failed: (.*)/, 12)?.[1]
+  const above = findAbove(lines, at, /^\[ERROR\]: Task failed: Module failed: (.*)/, 12)?.[1]
   const full = above?.startsWith(message.replace(/\.$/, ': ')) ? above : message
   return { ...draft, ...more, message: full.replaceAll(STAGES, '') }
 }

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import { type ContextReader, continued, findBelow, NO_COMMAND, type Tool } from '../parse/tool.ts'
+import { type ContextReader, continued, findAbove, findBelow, NO_COMMAND, type Tool } from '../parse/tool.ts'
 
 /** Reads the indented message below `CMake Error at CMakeLists.txt:3 (find_package):`. */
 const readCmakeMessage: ContextReader = (draft, lines, at) => {
@@ -15,7 +15,7 @@ const readCmakeMessage: ContextReader = (draft, lines, at) => {
   // Older versions name the package only above the error.
   const missing =
     text === 'A required package was not found' &&
-    findBelow(lines, Math.max(0, at - 3), /^[- ]{0,8}(?:No p|P)ackage '([^']{1,80})'/, 3)?.[1]
+    findAbove(lines, at, /^[- ]{0,8}(?:No p|P)ackage '([^']{1,80})'/, 3)?.[1]
   const message = missing ? `The following required packages were not found: - ${missing}` : text
   // This message is a consequence of an earlier error.
   const weight = /^CMAKE_\w+ not set, after/.test(message) ? WEIGHT.minor : WEIGHT.tool

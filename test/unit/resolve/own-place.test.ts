@@ -41,6 +41,12 @@ test('a fault in an installed package is the same in another version of it', () 
   assert.equal(bandOf({ error: output('load', 12), action: 'Upgrade yard.' }, output('_load_all', 40)), 'known')
 })
 
+test('a fault in a package of Composer is the same in another version of it', () => {
+  const output = (line: number): string =>
+    `PHP Fatal error:  Uncaught Error: Call to a member function get() on null in /srv/shop/vendor/yard/plan/src/Plan.php:${line}`
+  assert.equal(bandOf({ error: output(12), action: 'Upgrade yard/plan.' }, output(40)), 'known')
+})
+
 const mismatch = (file: string): string => `src/${file}(12,3): error TS2554: Expected 2 arguments, but got 1.`
 const wrongIndex = (file: string): string =>
   traceback(file, 'total', 12, 'TypeError: list indices must be integers or slices, not str')

@@ -240,6 +240,7 @@ test('a fix that deletes something is known whatever hidden folders lie on the w
   const rows = [
     [damaged, 'Delete the installed packages.', '/a/node_modules/.pnpm/x/a.jar', '/b/node_modules/x/a.jar'],
     [damaged, 'Delete the environment.', '/a/.venv/lib/site-packages/a.jar', '/b/env/lib/site-packages/a.jar'],
+    [damaged, 'Delete the environment.', '/a/.local/lib/dist-packages/a.jar', '/b/env/lib/dist-packages/a.jar'],
     [damaged, 'Delete the output and build again.', '/a/.jenkins/workspace/target/a.jar', '/b/target/a.jar'],
     [overwritten, 'Commit, stash or discard the changes.', 'yarn.lock', 'src/cart.py'],
   ] as const
