@@ -14,6 +14,7 @@ import { type SecretValues, secretValues, settingsIn, type Variable } from './se
  */
 
 const ENV_FILE = /^\.env(?:rc|[.-][\w.-]+)?$|\.env$|^\.dev\.vars$|^\.npmrc$/
+/** Other files of these formats may be translations or test data. */
 const SETTINGS_FILE = anyOf([
   /^(?:app(?:lication|settings)?|bootstrap|(?:docker-)?compose|config|credentials|database|local|secrets?|settings|values)\b.*\.(?:cfg|conf|json|toml|ya?ml)$/,
   /^(?:default|dev|development|prod|production|staging|test)\.(?:json|toml|ya?ml)$/,

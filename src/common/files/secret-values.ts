@@ -19,7 +19,7 @@ const ACCOUNT_NAME = /(?:user|name|db|database|host)$/i
 /** Skips a port and a path, as in `http://localhost:4873/npm/@acme`. The password may have an `@` too. */
 const URL_PASSWORD = /:\/\/[^\s:/@]*:(?!\d+\/)(\S+?)@(?![^\s/]*@)/
 /** A secret in a connection string of ADO.NET, JDBC or libpq. */
-const CONNECTION_PASSWORD = /(?<=[;?& ](?:password|pwd|accountkey|sharedaccesskey)=)[^;&\s]+/i
+const CONNECTION_PASSWORD = /(?<=(?:^|[;?& ])(?:password|pwd|accountkey|sharedaccesskey)=)[^;&\s]+/i
 /** A name and its value in YAML, JSON, TOML, INI or Java's properties. */
 const SETTING =
   /(?<![\w.-]|\$\{)([\w.-]+)["']?[ \t]*[:=][ \t]*(?:"([^"\n]*)"|'([^'\n]*)'|([^\s"'{[]\S*?)["']?(?!\S))/g

@@ -62,7 +62,7 @@ test("secrets in a project's settings are removed", (t) => {
     'api/src/main/resources/application-dev.properties': `spring.mail.password = ${secrets[2]}`,
     'config/local.json': `{"maps":{"apiKey":"${secrets[3]}","zoom":3}}`,
     'alembic.ini': `sqlalchemy.url = postgresql://app:${encodeURI(secrets[4] ?? '')}@db/shop`,
-    'appsettings.Development.json': `{ "Shop": "Server=db;User Id=sa;Password=${secrets[5]};Encrypt=false" }`,
+    'appsettings.Development.json': `{ "Shop": "Password=${secrets[5]};Server=db;User Id=sa" }`,
   })
   assert.deepEqual(
     withoutOwnSecrets(secrets, folder).value,
