@@ -40,6 +40,7 @@ test('a node embeds public texts, continues after a restart, and starts again wi
   await share(OTHER)
   await share(PRIVATE, '--visibility', 'private')
   await until('both have a vector', async () => (await vectors()).items === 2)
+  await until('the private one is skipped', async () => (await vectors()).waiting === 0)
   assert.deepEqual(await vectors(), { space: 'words:64', items: 2, waiting: 0, trouble: null })
   assert.ok(server.texts.some((text) => text.includes('failed to push')))
   assert.ok(!server.texts.some((text) => text.includes('kumquat')))

@@ -68,7 +68,8 @@ test('after a revocation, the key is replaced on the node that can, and in the s
   const shell = new Home(t)
   const revoke = async (name: string): Promise<string> =>
     (await shell.cli(['nodes', 'remove', name, '--revoke', '--state-dir', bert.dir])).stderr
-  const ofCarl = await revoke('carl')
+  let ofCarl = ''
+  await until('bert has met carl', async () => !(ofCarl = await revoke('carl')).includes('knows no member'))
   assert.match(ofCarl, /on the member that has the key: mcp-swarm nodes rekey --grace 1m\n/)
   await paste(shell, ofCarl, /all that it has written: (.*)/)
   const { stderr } = await paste(shell, await revoke('anna'), /to prevent that: (.*)/)
