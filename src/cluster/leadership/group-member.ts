@@ -1,4 +1,4 @@
-import { assert, type NodeId, type Random } from '../../common/index.ts'
+import { assert, BoundedMap, type NodeId, type Random } from '../../common/index.ts'
 import {
   type Entry,
   type GroupConfig,
@@ -24,6 +24,11 @@ const COMPACT_ENTRIES = 1000
 const RECENT_MAX = 256
 /** Size of one reply, UTF-16 units; with escapes it stays far below a frame. */
 const RECENT_UNITS_MAX = 128 * 1024
+/**
+ * Writes of settings whose outcome is kept for retries. The replicated state has fewer, and a connection that recovers
+ * may deliver a retry many seconds late.
+ */
+const WRITES_MAX = 8_192
 /** The id of a checkpoint's write, for which nothing waits. The Raft core numbers its own from 1. */
 export const CHECKPOINT_ID = 0
 
@@ -58,6 +63,7 @@ export class GroupMember {
   readonly #raft: Raft
   /** Members whose enrolment is in the log but not known to be committed; after a restart that may be all of them. */
   readonly #names = new Map<MemberId, string>()
+  readonly #writes = new BoundedMap<string, Outcome>(WRITES_MAX)
   #state: SwarmState
   #applied: Position
   /** The checkpoint from before the start, until `#state` has caught up with it. That needs a leader. */
@@ -103,6 +109,11 @@ export class GroupMember {
 
   nameOf(member: MemberId): string | null {
     return this.lastKnown.roster[member]?.name ?? this.#names.get(member) ?? null
+  }
+
+  /** Returns the outcome of an applied command, if its key is still remembered. */
+  outcomeOf(key: string): Outcome | undefined {
+    return this.#writes.get(key) ?? this.#state.answered.find(([answered]) => answered === key)?.[1]
   }
 
   get state(): SwarmState {
@@ -324,6 +335,7 @@ export class GroupMember {
     this.#isChanged ||= body.kind !== 'noop'
     if (body.kind !== 'data' || !command) return this.#updatePatience()
     const outcome = apply(this.#state, body.key, command.data, { index, term })
+    if (command.data.do === 'set') this.#writes.set(body.key, outcome)
     if (command.data.do === 'enrol') this.#updatePatience()
     this.#parts.applied(body.key, command.data, outcome)
   }

@@ -133,8 +133,8 @@ export class Server {
 
   command(key: string, command: Command, answer: Answer): void {
     const setting = command.do === 'set' ? command.key : null
-    const known = this.#local.state.answered.find(([answered]) => answered === key)
-    if (known) return answer(this.#reply(known[1], setting))
+    const known = this.#local.outcomeOf(key)
+    if (known) return answer(this.#reply(known, setting))
     // The history is frozen: an entry would only fill its log.
     if (this.#local.state.frozen) return answer(this.#reply({ ok: false, why: 'frozen' }, setting))
     const waiting = this.#waiting.get(key)
