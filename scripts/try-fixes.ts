@@ -191,6 +191,7 @@ function missingFor(trial: Trial): string | undefined {
 const passed = new Set<string>()
 const failed: string[] = []
 const skipped: string[] = []
+const possible: string[] = []
 for (const trial of trials) {
   // Lets signals arrive between two trials.
   await setImmediate()
@@ -200,11 +201,10 @@ for (const trial of trials) {
     continue
   }
   const wrong = tryFix(trial, (output) => {
-    const found = starter.answer(understand({ text: output }), 3).fixes.map(({ title }) => title)
-    const title = titles.get(trial.id) ?? ''
-    return found.includes(title)
-      ? undefined
-      : `the error resolves to ${found[0] ?? 'nothing'}: ${output.trim().slice(0, 300)}`
+    const { fixes } = starter.answer(understand({ text: output }), 3)
+    const own = fixes.find(({ title }) => title === titles.get(trial.id))
+    if (own?.band === 'similar') possible.push(trial.id)
+    return own ? undefined : `the error resolves to ${fixes[0]?.title ?? 'nothing'}: ${output.trim().slice(0, 300)}`
   })
   if (wrong === undefined) passed.add(trial.id)
   else failed.push(`${trial.id}: ${wrong}`)
@@ -222,6 +222,7 @@ if (process.argv.includes('--write'))
     console.log(`${basename(file)}: ${marked.filter((line) => line.endsWith('"verified": true}')).length} verified`)
   }
 for (const line of failed) console.log(`✗ ${line}`)
+if (possible.length > 0) console.log(`only a possible match for their own error: ${possible.join(', ')}`)
 if (skipped.length > 0) console.log(`skipped because their tools are missing: ${skipped.join(', ')}`)
 console.log(`${passed.size} passed, ${failed.length} failed`)
 process.exitCode = failed.length > 0 ? 1 : 0
