@@ -1,4 +1,4 @@
-import type { ItemId } from '../common/index.ts'
+import { distinctTerms, type ItemId } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import {
   type Candidate,
@@ -14,6 +14,7 @@ import {
   rank,
   related,
   sameCause,
+  shareInText,
   understand,
   unpackMeta,
   type CandidateScores,
@@ -57,6 +58,8 @@ const WORDING_MIN = 0.75
 const WORDING_CONFIDENCE = 0.6
 /** Share of a question's words, by weight, that a title needs if the question came with a command. */
 const TITLE_SHARE_MIN = 0.75
+/** Share of the words of an exception, by weight, that a weak match needs in its title or messages. */
+const MESSAGE_SHARE_MIN = 0.25
 /** Confidence of the general fix for a reason of the system, by where the text states it. */
 const BY_REASON = { cause: KNOWN_MIN, message: 0.7, nearby: 0.45 }
 /** Confidence of the general fix for a common cause. */
@@ -122,14 +125,14 @@ export class Matcher {
     const special = [...named, ...exact.filter((id) => open.includes(id))]
     const hasCase = open.some((id) => best.get(id)?.why.some(isSameMessage))
     // Only the closest fix counts by its phrase: one for a special cause may have the same words.
-    const phrased = [...best.keys()].slice(0, 1).filter((id) => {
+    const phrased = [...best.keys(), ...candidates.map(({ item }) => item)].slice(0, 1).filter((id) => {
       const phrase = this.#phrases.get(id)
       return phrase !== undefined && !others.includes(id) && problem.detail.primary?.message.includes(phrase)
     })
     const same =
-      [special, exact.filter((id) => !others.includes(id)), this.#forAnyName(problem, own, hasCase)].find(
+      [special, exact.filter((id) => !others.includes(id)), this.#forAnyName(problem, own, hasCase), phrased].find(
         (ids) => ids.length > 0,
-      ) ?? phrased
+      ) ?? (hasCase ? [] : this.#withSameWording(problem, candidates))
     for (const id of same) {
       const found = best.get(id) ?? { item: id, row: 0, differs: [], confidence: 0 }
       const isCertain = this.verified.has(id) || named.length > 0 || phrased.includes(id)
@@ -160,6 +163,7 @@ export class Matcher {
       const isOther = others.includes(match.item) && match.level === 'lexical' && !isQuestion(problem)
       const isForeign = this.#isForOtherLanguage(problem, match.item, candidates)
       if (isForeign && match.level === 'lexical' && !match.isQuoted) return []
+      if (this.#isForOtherException(problem, match, candidates)) return []
       const isNeedless = isOther || (isWeak(match) && hasBetter) || (hasKnown && match.confidence < SAME_MIN)
       if (isNeedless && !exact.includes(match.item)) return []
       // The words of a title can meet by chance in a long message.
@@ -190,12 +194,11 @@ export class Matcher {
       if (place === 'nearby') return confidence >= BY_REASON.nearby
       if (confidence >= POSSIBLE_MAX || (confidence > SAME_MIN && why.some(isSameMessage))) return true
       const tool = this.#items.get(item)?.error?.tool ?? ''
-      const faces = candidates.flatMap((one) => (one.item === item ? unpackMeta(one.meta).faces : []))
       // A short name is part of other words by chance, unlike that in `rdkafka`.
       const isOwn =
         tool !== '' &&
         (tool === primary?.tool || words.some((word) => word === tool || (tool.length > 4 && word.includes(tool))))
-      return isOwn && faces.some(({ template }) => reason.says.test(template))
+      return isOwn && facesOf(item, candidates).some(({ template }) => reason.says.test(template))
     }
     const found = matches.find(({ item }) => item === id)
     const closer = matches.slice(0, found && matches.indexOf(found)).filter(isCloser)
@@ -230,6 +233,20 @@ export class Matcher {
     return scoreEach(problem, this.#find({ ...problem.query, limit: limitFor(problem) }))
   }
 
+  /** Returns the general fixes for a distinctive message that has a name where theirs has a path, or the reverse. */
+  #withSameWording({ detail }: Problem, candidates: readonly Candidate[]): readonly ItemId[] {
+    const { template = '' } = detail.primary ?? {}
+    if (!isDistinctive(template)) return []
+    const blank = (text: string): string => text.replaceAll('<path>', '<q>')
+    return [...new Set(candidates.map(({ item }) => item))].filter(
+      (item) =>
+        this.#forAnyNames.has(item) &&
+        facesOf(item, candidates).some(
+          (face) => face.template !== template && blank(face.template) === blank(template),
+        ),
+    )
+  }
+
   /** Returns the general fixes whose message has nearly the words of this one, in the same order. */
   #byWording({ detail }: Problem, candidates: readonly Candidate[]): readonly Match[] {
     const { template = '', tool = '', type } = detail.primary ?? {}
@@ -259,6 +276,18 @@ export class Matcher {
       (one) => typeof one === 'string',
     )
     return theirs.length > 0 && theirs.every((one) => languagesDiffer(language, one))
+  }
+
+  /** Returns whether a fix has few words of an exception's message: it matches by the stack, or by a common type. */
+  #isForOtherException({ detail }: Problem, match: Match, candidates: readonly Candidate[]): boolean {
+    const { confidence, isQuoted, isStated, item, level } = match
+    const { template = '', type } = detail.primary ?? {}
+    if (!type || detail.vague) return false
+    if (level !== 'lexical' || isQuoted || isStated || confidence >= QUOTED_MIN) return false
+    const theirs = facesOf(item, candidates).map((face) => face.template)
+    const words = distinctTerms(template.replaceAll(/<[a-z]+>/g, ' '))
+    if (words.length === 0 || theirs.some((one) => one.includes(' ') && template.startsWith(one))) return false
+    return shareInText(words, [this.#items.get(item)?.title, ...theirs].join('\n')) < MESSAGE_SHARE_MIN
   }
 
   /** Returns the fixes for this message that apply to any name. `hasCase`: a special case may fit. */
@@ -320,6 +349,10 @@ const editsDependency = ({ detail, primary }: Problem, fix: Item | undefined): b
   /^(?:E|TS)\d+$/.test(primary?.code ?? '') &&
   /node_modules|cargo[/\\]registry/.test(/--> \S+/.exec(detail.ownLines)?.[0] ?? primary?.file ?? '') &&
   !/install|updat|version|tsconfig|"\w+": |feature|rustup/i.test(fix?.solution?.action ?? '')
+
+/** Returns the errors of a fix, as far as they are among the candidates. */
+const facesOf = (item: ItemId, candidates: readonly Candidate[]) =>
+  candidates.flatMap((one) => (one.item === item ? unpackMeta(one.meta).faces : []))
 
 const limitFor = (problem: Problem): number => (isBroad(problem) ? BROAD_CANDIDATES : CANDIDATES)
 

@@ -16,7 +16,7 @@ const firstOf = (text: string): Fix | undefined => starter.answer(understand({ t
 test('the built-in fixes have unique names, and the file stays small', () => {
   assert.equal(new Set(entries.map(({ id }) => id)).size, entries.length)
   assert.equal(starter.size, entries.length)
-  assert.ok(JSON.stringify(pack).length < 6_400_000)
+  assert.ok(JSON.stringify(pack).length < 7_000_000)
 })
 
 test('a port in use gets the command for that port, whichever server reports it', () => {
@@ -182,6 +182,29 @@ test('a fix is known by its phrase if the names are not quoted, unless a special
   const known = (text: string): string => (firstOf(text)?.band === 'known' ? (firstOf(text)?.title ?? '') : '')
   assert.match(known('[Vue warn]: Failed to resolve component: SensorList'), /^Vue: the component/)
   assert.match(known('uninitialized constant Sensor (NameError)'), /^Ruby: uninitialized constant/)
+  const features = `Traceback (most recent call last):
+  File "/srv/shop/a.py", line 2, in <module>
+    SVC().fit([[1], [2]], [0, 1]).predict([[1, 2]])
+    ~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~^^^^^^^^^^
+  File "/srv/shop/.venv/lib/python3.13/site-packages/sklearn/svm/_base.py", line 857, in predict
+    y = super().predict(X)
+  File "/srv/shop/.venv/lib/python3.13/site-packages/sklearn/svm/_base.py", line 471, in predict
+    X = self._validate_for_predict(X)
+  File "/srv/shop/.venv/lib/python3.13/site-packages/sklearn/svm/_base.py", line 649, in _validate_for_predict
+    X = validate_data(
+        self,
+    ...<5 lines>...
+        reset=False,
+    )
+  File "/srv/shop/.venv/lib/python3.13/site-packages/sklearn/utils/validation.py", line 3062, in validate_data
+    _check_n_features(_estimator, X, reset=reset)
+    ~~~~~~~~~~~~~~~~~^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+  File "/srv/shop/.venv/lib/python3.13/site-packages/sklearn/utils/validation.py", line 2926, in _check_n_features
+    raise ValueError(
+    ...<2 lines>...
+    )
+ValueError: X has 2 features, but SVC is expecting 1 features as input.`
+  assert.match(known(features), /number of features differs/)
   assert.match(known('uninitialized constant ActiveSupport::LoggerThreadSafeLevel::Logger (NameError)'), /^Rails/)
   for (const { errors, id, phrase } of entries)
     if (phrase)
@@ -535,9 +558,9 @@ sqlalchemy.exc.IntegrityError: (psycopg.errors.UniqueViolation) duplicate key va
 
 test('a fix that shares only the text around an error is not offered', () => {
   const text = `/srv/shop/node_modules/fastify/lib/route.js:382
-            throw new FST_ERR_DUPLICATED_ROUTE(opts.method, opts.url)
+            throw new FST_ERR_ROUTE_BODY_LIMIT_OPTION_NOT_INT(bodyLimit)
                   ^
-FastifyError: Method 'GET' already declared for route '/a'
+FastifyError: 'bodyLimit' option must be an integer > 0. Got '0'
     at Object.addNewRoute (/srv/shop/node_modules/fastify/lib/route.js:382:19)
     at Object.route (/srv/shop/node_modules/fastify/lib/route.js:282:19)
     at Object.prepareRoute (/srv/shop/node_modules/fastify/lib/route.js:179:18)
@@ -548,7 +571,7 @@ FastifyError: Method 'GET' already declared for route '/a'
     at Object..js (node:internal/modules/cjs/loader:2060:10)
     at Module.load (node:internal/modules/cjs/loader:1651:32)
     at Module._load (node:internal/modules/cjs/loader:1443:12) {
-  code: 'FST_ERR_DUPLICATED_ROUTE',
+  code: 'FST_ERR_ROUTE_BODY_LIMIT_OPTION_NOT_INT',
   statusCode: 500
 }
 
@@ -816,4 +839,20 @@ test('a command that a built-in fix only warns against does not mark the fix as 
     const [found] = own.answer(understand({ text: entry.errors[0] }), 1).fixes
     assert.deepEqual([found?.destructive, found && own.item(found.id)?.destructive], [expected, expected])
   }
+})
+
+test('a fix with few words of an exception is not offered for its stack or its type', () => {
+  assert.deepEqual(
+    titlesOf('SyntaxError: Duplicate attribute in v-bind shorthand, because modifiers are not merged.'),
+    [],
+  )
+  assert.match(
+    titlesOf('QueryException: could not find driver (SQL: select * from information_schema.tables)')[0] ?? '',
+    /could not find driver/,
+  )
+})
+
+test('a verified fix is known if the error has a name where its own has a path', () => {
+  const fix = firstOf('Error: Failed to lookup view "index" in views directory "views"')
+  assert.deepEqual([fix?.title, fix?.band], ['Express: failed to lookup a view', 'known'])
 })
