@@ -40,7 +40,9 @@ export const databases: readonly Tool[] = [
     // The phase and the numeric result code do not describe the problem.
     aside: /^(?:in prepare, |stepping, )| \(\d{1,4}\)$/g,
     errors: [
-      /^(?:(?:Parse|Runtime) error(?: near line (?<line>\d{1,7}))?: |Error: (?:near line \d{1,7}: )?)(?<message>(?:in prepare, |stepping, )?(?:no such (?:table|column|function|module|index|savepoint|collation|trigger|view|window|vfs)|near "|UNIQUE|NOT NULL|FOREIGN KEY|CHECK|table |unable to open|database (?:is locked|disk image|or disk|table is|schema )|file is |attempt to write|incomplete input|datatype|disk I\/O|too many (?:SQL|columns|terms|attached|levels of trigger)|unrecognized token|wrong number|ambiguous column|duplicate column|row value|sub-select|malformed (?:JSON|database|MATCH)|index \S+ already|misuse|(?<!^Error: )(?:cannot |too many|malformed|index |syntax)|cannot (?:open "|start a trans|commit|rollback|VACUUM)|view |\d+ values for|foreign key|UPSERT|no tables|sqlite).{0,400})/,
+      /^(?:Parse|Runtime) error near line (?<line>\d{1,7}): (?<message>.{3,400})/,
+      // Other programs have these labels too.
+      /^(?:(?:Parse|Runtime) error: |Error: (?:near line \d{1,7}: )?)(?<message>(?:in prepare, |stepping, )?(?:no such (?:table|column|function|module|index|savepoint|collation|trigger|view|window|vfs)|near "|UNIQUE|NOT NULL|FOREIGN KEY|CHECK|table |unable to open|database (?:is locked|disk image|or disk|table is|schema )|file is |attempt to write|incomplete input|datatype|disk I\/O|too many (?:SQL|columns|terms|attached|levels of trigger)|unrecognized token|wrong number|ambiguous column|duplicate column|row value|sub-select|malformed (?:JSON|database|MATCH)|index \S+ already|misuse|(?<!^Error: )(?:cannot |too many|malformed|index |syntax)|cannot (?:open "|start a trans|commit|rollback|VACUUM)|view |\d+ values for|foreign key|UPSERT|no tables|sqlite).{0,400})/,
     ],
   },
   {

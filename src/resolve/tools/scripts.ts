@@ -28,10 +28,10 @@ const readRubyException: ContextReader = (draft, lines, at) => {
   if (type === undefined && end === at + 1) return undefined
   const found = {
     ...draft,
-    // Since Ruby 3.4, the reason follows the source excerpt.
+    // Since Ruby 3.4, the reason follows the source excerpt. A message of Rails may begin with an empty line.
     message: /^syntax errors? found$/.test(draft.message)
       ? (findBelow(lines, at + 1, /^\s+\| +\^~* (\S.*)/, 12)?.[1] ?? draft.message)
-      : draft.message,
+      : draft.message || (lines[at + 1] === '' && /^[A-Z].*/.exec(lines[at + 2] ?? '')?.[0]) || '',
     type: type && shortType(type),
     code: errnoOf(type),
     weight: WEIGHT.stack - 1,
