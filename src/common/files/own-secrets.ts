@@ -19,13 +19,19 @@ const SETTINGS_FILE = anyOf([
   /^(?:app(?:lication|settings)?|bootstrap|(?:docker-)?compose|config|credentials|database|local|secrets?|settings|values)\b.*\.(?:cfg|conf|json|toml|ya?ml)$/,
   /^(?:default|dev|development|prod|production|staging|test)\.(?:json|toml|ya?ml)$/,
   /^(?!messages).*\.(?:ini|properties|tfvars)$/,
+  /^(?:(?:[Aa]pp|[Nn]u[Gg]et|[Ww]eb)\b.*\.[Cc]onfig|(?:.*settings|context|hibernate\.cfg|persistence|phpunit|server)\.xml)$/,
+  /^(?:auth|cypress\.env|launchSettings|\.mcp)\.json$|^\.yarnrc\.yml$/,
 ])
 /** Such files are committed, so their values are no secrets. */
 const TEMPLATE = /example|sample|template|\.dist$/
 const FILE_BYTES_MAX = 256 * 1024
 const SUBFOLDERS_MAX = 40
 /** Folders that hold the packages of a monorepo. */
-const PACKAGES = /^(?:apps|packages|services)$/
+const PACKAGES = /^(?:apps|packages|services|src)$/
+/** Files, hidden folders and dependencies. The folder of a .NET project may have a dot: `Shop.Api`. */
+const SKIPPED = /^\.|\.[a-z]\w*$|^node_modules$/
+/** Folders in which a tool keeps settings: Maven, Streamlit, .NET and Java's archives. */
+const TOOL_FOLDER = /^(?:\.mvn|\.streamlit|Properties|META-INF)$/
 
 /** Fields by which a node finds a project, a file, a session or a call. */
 const IDENTIFIER = /^(?:cwd|id|project)$|_id$|_path$|Path$/
@@ -40,7 +46,7 @@ const MARK_AND_REST = /<secret>[\w!#*+:^~-]{0,200}\w/g
 /** Returns the folders directly below one, and the packages of a monorepo. */
 const foldersBelow = (folder: string, hasPackages = true): readonly string[] =>
   namesIn(folder)
-    .filter((name) => !/\.|^node_modules$/.test(name))
+    .filter((name) => !SKIPPED.test(name))
     .slice(0, SUBFOLDERS_MAX)
     .flatMap((name) => {
       const inner = join(folder, name)
@@ -68,16 +74,20 @@ function variablesIn(file: string): readonly Variable[] {
   }
 }
 
-/** Returns the files of a folder that may hold secrets, and those among the resources of a Java project. */
+/** Returns the files of a folder that may hold secrets, and those of its tools and of a Java project. */
 const filesIn = (folder: string): readonly string[] =>
   namesIn(folder).flatMap((name) => {
-    if (/^(?:pom\.xml|build\.gradle(?:\.kts)?)$/.test(name)) return filesIn(join(folder, 'src/main/resources'))
+    if (/^(?:pom\.xml|build\.gradle(?:\.kts)?)$/.test(name))
+      return ['src/main/resources', 'src/main/webapp'].flatMap((inner) => filesIn(join(folder, inner)))
+    if (TOOL_FOLDER.test(name)) return filesIn(join(folder, name))
     return ENV_FILE.test(name) || SETTINGS_FILE.test(name) ? join(folder, name) : []
   })
 
 /** Returns the secrets of this process and of the files around a folder. */
 function ownSecrets(folder: string | undefined): SecretValues {
   const files = (folder === undefined ? [] : foldersAround(folder)).flatMap(filesIn)
+  // Maven keeps the logins of all projects here.
+  files.push(join(homedir(), '.m2', 'settings.xml'))
   const read = (isTemplate: boolean): readonly Variable[] =>
     files.flatMap((file) => (TEMPLATE.test(basename(file)) === isTemplate ? variablesIn(file) : []))
   return secretValues([...(Object.entries(process.env) as Variable[]), ...read(false)], read(true), folder)

@@ -23,6 +23,11 @@ const CONNECTION_PASSWORD = /(?<=(?:^|[;?& ])(?:password|pwd|accountkey|sharedac
 /** A name and its value in YAML, JSON, TOML, INI or Java's properties. */
 const SETTING =
   /(?<![\w.-]|\$\{)([\w.-]+)["']?[ \t]*[:=][ \t]*(?:"([^"\n]*)"|'([^'\n]*)'|([^\s"'{[]\S*?)["']?(?!\S))/g
+/** The same in XML: `<add key="name" value="…"/>`, `<property name="name">…`, `<name>…` and `name="…"`. */
+const XML_SETTING =
+  /\b(?:key|name)="([^"<]+)"(?:\s+value="([^"<]*)"|(?: serializeAs="\w+")?>(?:\s*<value>)?([^<]*))|<([\w.-]+)>([^<]+)|\s(?!key=|name=)([\w.-]+)="([^"<]*)"/g
+const ENTITIES: Readonly<Record<string, string>> = { amp: '&', apos: "'", gt: '>', lt: '<', quot: '"' }
+const fromXml = (text: string): string => text.trim().replaceAll(/&(\w+);/g, (all, name) => ENTITIES[name] ?? all)
 /** Settings often name the place of a secret: `existingSecret: shop-db-login`, `token: env:CI_TOKEN`. */
 const REFERENCE = /^[a-z\d]{1,15}(?:[-_./][a-z\d]{1,15})+$|^\$[a-z]|^[a-z]+:/
 
@@ -76,10 +81,12 @@ function candidatesOf([name, value]: Variable): readonly string[] {
 
 /** Returns the variables in a file of settings. Such files have many public ids, so a random value is not enough. */
 export function settingsIn(text: string): readonly Variable[] {
-  return [...text.matchAll(SETTING)].flatMap(([, key = '', ...values]) => {
-    const value = values.join('')
+  const isXml = text.trimStart().startsWith('<')
+  return [...text.matchAll(isXml ? XML_SETTING : SETTING)].flatMap((groups) => {
+    const [, key = '', written = ''] = groups.filter(Boolean)
+    const value = isXml ? fromXml(written) : written
     if (value.length < CHARS_MIN || value.length > CHARS_MAX) return []
-    const name = key.replaceAll(/[.-]|(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase()
+    const name = key.replaceAll(/[.:-]|(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase()
     // A value with spaces or other letters is the label of a form, or a template.
     const isNamed = (SECRET_NAME.test(name) || POSSIBLE_NAME.test(name)) && /^[!-~]+$/.test(value)
     const isSecret = isNamed && (/PASS|PW/.test(name) || !REFERENCE.test(value))

@@ -70,6 +70,42 @@ test("secrets in a project's settings are removed", (t) => {
   )
 })
 
+test('secrets in XML settings and in the files of tools are removed', (t) => {
+  const files = {
+    'home/.m2/settings.xml': '<settings><server><password>\n  VALUE\n</password></server></settings>',
+    '.mvn/settings.xml': '<?xml version="1.0"?>\n<settings><passphrase>VALUE</passphrase></settings>',
+    'src/Shop.Web/Web.config': '<appSettings><add key="Smtp:Password" value="VALUE" /></appSettings>',
+    'App.config': '<add name="Shop" connectionString="Server=db;Password=VALUE;User Id=sa"/>',
+    'Jobs/app.config': '<setting name="FtpPassword" serializeAs="String">\n<value>VALUE</value></setting>',
+    'NuGet.Config': '\ufeff<feed><add key="ClearTextPassword" value="VALUE"/></feed>',
+    'src/main/webapp/META-INF/context.xml': '<Resource name="jdbc/shop" auth="Container"\n password="VALUE"/>',
+    'src/main/resources/hibernate.cfg.xml': '<property name="connection.password">VALUE</property>',
+    'src/Shop.Web/Properties/launchSettings.json': '{ "DB_PASSWORD": "VALUE" }',
+    '.streamlit/secrets.toml': 'password = "VALUE"',
+    'auth.json': '{ "http-basic": { "repo.example.org": { "password": "VALUE" } } }',
+  }
+  const secrets = Object.keys(files).map((_, at) => `tall-fence!${at}x`)
+  const folder = folderWith(t, {
+    ...Object.fromEntries(
+      Object.entries(files).map(([name, text], at) => [name, text.replace('VALUE', secrets[at]!)]),
+    ),
+    '.git/HEAD': '',
+    'pom.xml': '',
+    'phpunit.xml': '<env name="DB_PASSWORD" value="otter&amp;river"/>',
+    'web.config':
+      '<a publicKeyToken="b77a5c561934e089"/><remove key="enableSSLProxy"/><password>${env.PW}</password>',
+  })
+  const { HOME } = process.env
+  t.after(() => void (process.env['HOME'] = HOME))
+  process.env['HOME'] = join(folder, 'home')
+  const kept = ['b77a5c561934e089', 'enableSSLProxy', '${env.PW}', 'Container', 'Smtp:Password', 'jdbc/shop']
+  assert.deepEqual(withoutOwnSecrets([...secrets, 'otter&river', ...kept], folder).value, [
+    ...secrets.map(() => '<secret>'),
+    '<secret>',
+    ...kept,
+  ])
+})
+
 test('ids, labels and names of secrets in settings stay', (t) => {
   const settings = {
     tenant: '7c1d90be-22aa-4f31-9b0c-5e8a61d4c377',
