@@ -1,4 +1,5 @@
 import { basename } from 'node:path/posix'
+import { mayHavePassword } from './steps.ts'
 import type { FileChange } from './workspace.ts'
 
 /* Decides which edits others may see: plain settings, declarations of build tools, and imports of a standard library. */
@@ -99,6 +100,7 @@ const hasPublicForm = (file: string, line: string): boolean =>
   DECLARATIONS.some(([name, ...forms]) => name.test(file) && forms.some((form) => form.test(line))) ||
   (SETTINGS.test(file) &&
     PLAIN_SETTING.test(line) &&
+    !mayHavePassword(line) &&
     (file === 'Makefile' ? MAKE_TOOL_VARIABLE.test(line) : !SECRET_SETTING.test(line)))
 
 /** Returns the added lines if all of them are public, else none: a part of a fix would mislead. */

@@ -2,7 +2,7 @@ import { homedir } from 'node:os'
 import { sep } from 'node:path'
 import { relativePath } from '../../common/files/index.ts'
 import { shellWord } from '../../common/index.ts'
-import { riskOf } from '../../safety/index.ts'
+import { redact, redactOutput, riskOf } from '../../safety/index.ts'
 
 /* Decides which commands may be a part of a fix, and which of them others may repeat. */
 
@@ -105,8 +105,13 @@ const PUBLISHES =
 /** Commands that record or send the work. They hold private text, and do not check a fix. */
 const RECORDS = /\bgit (?:-C \S+ )?(?:commit|push)\b|\bgh \w+ (?:create|comment|edit|merge)\b/
 
-/** An argument with both cases and several digits, which may be a password. */
-const GENERATED_WORD = / (?=\w*[a-z])(?=\w*[A-Z])(?=(?:[A-Za-z]*\d){2})[A-Za-z\d]{8,}(?!\S)/
+/** An argument or a value with both cases and several digits. */
+const GENERATED_WORD = /[ ='"@](?=\w*[a-z])(?=\w*[A-Z])(?=(?:[A-Za-z]*\d){2})[A-Za-z\d]{8,}(?![^\s'"])/
+/** Returns whether a line has a word that may be a password, although nothing names it as one. */
+export const mayHavePassword = (line: string): boolean =>
+  GENERATED_WORD.test(line) || redactOutput(line).text !== redact(line).text
+/** Texts that a command stores in a database or sends as JSON, which may be about people. */
+const RECORD = /\b(?:values ?\(|update \S+ set ).*['"].|\s(?:-d|--data\S*|--json) ['"][[{].*": ?\\?"/i
 
 /** Returns whether a colleague can run a command to check a fix. */
 export const isCheck = (command: string): boolean =>
@@ -114,8 +119,7 @@ export const isCheck = (command: string): boolean =>
   !PUBLISHES.test(command) &&
   !RECORDS.test(command) &&
   !mayHoldSecret(command) &&
-  !hasPersonalPath(command) &&
-  !GENERATED_WORD.test(command)
+  !hasPersonalPath(command)
 
 /** Files and folders that tools regenerate, or anything inside them. */
 export const GENERATED =
@@ -367,13 +371,14 @@ const variablesOf = (line: string): readonly RegExpExecArray[] =>
     .split(/&&|[;\n]|sh -\w*c ['"]/)
     .flatMap((part) => [...(ASSIGNS.exec(part.trim())?.[0] ?? '').matchAll(VARIABLE)])
 
-/** Returns whether a line may have a secret that redaction does not know: in a variable, a login, or a text for a file. */
+/** Returns whether a line may have a secret that redaction does not know: in a variable, a login, or a text to store. */
 const mayHoldSecret = (line: string): boolean =>
   variablesOf(line).some(([, name = '', value = '']) => !isPublic(name, value)) ||
   line.includes('<secret>') ||
   STORES_LOGIN.test(line) ||
   writesText(line) ||
-  (ABOUT_LOGIN.test(line) && RANDOM_WORD.test(line) && !INSTALLS.test(line))
+  RECORD.test(line) ||
+  (!INSTALLS.test(line) && (mayHavePassword(line) || (ABOUT_LOGIN.test(line) && RANDOM_WORD.test(line))))
 
 const isPublic = (name: string, value: string): boolean =>
   !SKIPS.test(name) && (ON_OR_OFF.test(value) || (TOOL_VARIABLES.test(name) && PLAIN_VALUE.test(value)))

@@ -17,6 +17,8 @@ test('versions and plain settings are shared; secrets, private hosts and code ar
     ['Makefile', 'DB = a\n', 'DB = hunter2\n', 'private'],
     ['Makefile', 'LDLIBS =\n', 'LDLIBS = -lm\n', undefined],
     ['tox.ini', '', 'db_pw = hunter2\n', 'private'],
+    ['tox.ini', '', 'login = ana@Zebra9x7Qp\n', 'private'],
+    ['package.json', '', '"upload": "q7Zk2Lm9XwR4Yb8",\n', 'private'],
     ['package.json', '', '"jsonwebtoken": "^9.0.2",\n', undefined],
     ['requirements.txt', '', 'passlib>=1.7\n', undefined],
     ['b.py', 'raise KeyError\n', 'import sys\n', 'private'],

@@ -133,6 +133,24 @@ test('places in a home folder and logins of registries are not shared', () => {
     assert.equal(actionAfter([`cd ${folder} && make schema`]), 'Run `make schema`.', folder)
 })
 
+test('a step with a password that has no name, or with the text of a record, is not shared', () => {
+  for (const line of [
+    './manage create-user admin Zebra9x7Qp',
+    "./seed -u admin -p 'Summer&Rain26'",
+    `sqlite3 shop.db "INSERT INTO customers VALUES (1, 'Ann Acme')"`,
+    `psql -c "update customers set phone = '555 0100'"`,
+    `curl -X POST localhost:3000/customers -d '{"name": "Ann Acme"}'`,
+  ])
+    assert.deepEqual([actionAfter([line]), isCheck(line)], [undefined, false], line)
+  for (const line of [
+    'pip install PyQt5Qt5',
+    'go get golang.org/x/sys@v0.0.0-20220715151400-c0bba94af5f8',
+    'psql -c "UPDATE databasechangeloglock SET locked = false WHERE id = 1"',
+    `curl -X PUT localhost:9200/_settings -d '{"number_of_replicas": 0}'`,
+  ])
+    assert.equal(actionAfter([line]), `Run \`${line}\`.`)
+})
+
 test('a command that reaches its project through a symbolic link counts for the real folder', (t) => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'capture-')))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
