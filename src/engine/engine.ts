@@ -38,7 +38,7 @@ import { PeerRateLimiter } from './peer-rate-limiter.ts'
 import { Backlog } from './catch-up.ts'
 import { Collisions } from './collisions.ts'
 import type { Effect, Restored, RestoreInput } from './effects.ts'
-import { undoFoldCycles } from './fold-cycles.ts'
+import { repairFolds } from './folds.ts'
 import { guideForPeer } from './guide.ts'
 import { decideGuest, writeCard } from './outcomes.ts'
 import { answer, type RequestMap, isAboutTasks, type Request } from './requests.ts'
@@ -148,7 +148,7 @@ export class Engine {
   #checkedRow = -1
   #revived = 0
   #excludedConflicts = { count: 0, isOutdated: true }
-  /** True if a deletion was stored since the last search for items that were folded into each other. */
+  /** True if a deletion was stored since the last search for folds to repair. */
   #hasNewDeletion = true
   readonly #leaderReporter = new LeaderReporter()
   readonly #stage: Stage
@@ -551,7 +551,7 @@ export class Engine {
       this.#run(this.#collisions.recheck(this.#context))
     if (isRecount && this.#hasNewDeletion && this.#context.isCaughtUp()) {
       this.#hasNewDeletion = false
-      this.#run(undoFoldCycles(this.#context))
+      this.#run(repairFolds(this.#context))
     }
     if (this.#ticks >= this.#testWriteTick) this.#testWrite()
     this.#indexer.tick()

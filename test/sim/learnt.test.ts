@@ -144,6 +144,30 @@ for (const isAway of [false, true])
     assert.equal(world.status('c').items, 0, 'a deletion by a user stays')
   })
 
+for (const isCycle of [false, true])
+  test(`no error loses its fix when separated nodes fold three items in a ${isCycle ? 'cycle' : 'chain'}`, () => {
+    const world = simulate({ seed: 4, nodes: 3 }).run(20)
+    const errors = [SPACE, QUOTA, 'EROFS: read-only file system'].map((what) => failed(what, 'a.js'))
+    const ids = errors.map((error, at) => world.share('a', { error, action: `action ${at}` }).id)
+    settle(world)
+    for (const [at, name] of world.names.slice(0, isCycle ? 3 : 2).entries()) {
+      const [id, into] = [ids[at], ids[(at + 1) % 3]] as [ItemId, ItemId]
+      world.unplug(name)
+      world.wait(name, 'outcome', { of: into, result: 'worked', verified: false, error: errors[at], folded: id })
+      world.wait(name, 'delete', { source: 'cli', id })
+      world.run(20)
+    }
+    settle(world.calmDown().run(300))
+    const kept = ids[isCycle ? 0 : 2] as ItemId
+    const fixesOn = (name: string) => errors.map((error) => world.resolve(name, error).fixes.map(({ id }) => id))
+    for (const name of world.names) assert.deepEqual(fixesOn(name), [[kept], [kept], [kept]], name)
+
+    world.wait('c', 'outcome', { of: kept, result: 'inapplicable', verified: false, error: errors[isCycle ? 1 : 0] })
+    const { digest } = settle(world).status('c')
+    for (const name of world.names) world.crash(name).restart(name)
+    assert.equal(settle(world.run(200)).status('c').digest, digest, 'the errors are passed on once')
+  })
+
 test('the status counts no conflict with a withdrawn author', () => {
   const world = simulate({ seed: 8, nodes: 2 }).run(20)
   const id = share(world, 'a', 'rotate the logs')

@@ -4,6 +4,7 @@ export { evidenceText, ITEM_STATES, type ItemState, Judge, newestOf, type Verdic
 export { Ledger, type Withdrawal, type Written } from './ledger.ts'
 export { type AuthorFact, type AuthorFacts, CONFIRMED_MIN, SHOWN_MIN, type Standing } from './policy.ts'
 export {
+  errorKey,
   errorsTried,
   hasFailedFor,
   notesOn,

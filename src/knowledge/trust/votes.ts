@@ -7,6 +7,9 @@ import type { Judge } from './judge.ts'
 /** An error that an item was tried against, without anything that identifies the person who encountered it. */
 export type TriedError = NonNullable<Outcome['met']>
 
+export const errorKey = ({ code, names, template, tool }: TriedError): string =>
+  JSON.stringify([tool, code, template, names])
+
 /** One owner's report on an item. */
 interface Vote extends Report {
   readonly owner: string
@@ -32,7 +35,7 @@ export function errorsTried(authors: Authors, item: ItemId, now: number, solutio
   for (const { met, ...vote } of all) {
     // A corrected fix is still meant for the errors that it helped against.
     if (!met || (!vote.helped && vote.solution !== solution)) continue
-    const key = JSON.stringify([met.tool, met.code, met.template, met.names])
+    const key = errorKey(met)
     const one = errors.get(key) ?? { met, votes: new Map() }
     errors.set(key, one)
     keepLast(one.votes, vote)
