@@ -84,3 +84,17 @@ test('the confirmation of `recover` goes to the node that was asked', async (t) 
   const shell = new Home(t)
   await paste(shell, (await shell.cli(['recover', '--state-dir', carl.dir])).stdout, /confirm with: (.*)/)
 })
+
+test('a guest who folds an item is given the command that adds its error on all nodes', async (t) => {
+  const [anna, bert] = await swarmOf(t, 'bert')
+  const share = async (error: string): Promise<string> =>
+    (await anna.json<{ id: string }>(['share', '--error', error, '--action', 'Run it again'])).id
+  const error = 'FrobError: widget registry is locked by another deploy'
+  const [id, into] = [await share(error), await share('QuuxError: manifest checksum differs from the ledger')]
+  await anna.json(['nodes', 'guest', 'bert'])
+  await until('bert is a guest', async () => /\(this\) +auto +guest/.test((await bert.cli(['nodes'])).stdout))
+  const { stderr } = await bert.cli(['knowledge', 'fold', id, '--into', into])
+  await until('the proposal arrives', async () => (await anna.cli(['knowledge', 'conflicts'])).stdout.includes(id))
+  await paste(anna, stderr, /a member .*?: (.*)/)
+  await until('the error has a fix', async () => (await anna.cli(['resolve', error])).stdout.includes(into))
+})

@@ -326,13 +326,19 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
     if (code !== 'SWARM_BAD_INPUT' || why.includes(id)) throw error
     return call(flags, 'POST /v1/outcomes', { body })
   })
-  const { counts, follows, note, version } = await change(flags, 'DELETE /v1/items/:id', id)
+  const isGuest = (await call(flags, 'GET /v1/nodes')).nodes.some(
+    ({ self, standing }) => self && standing === 'guest',
+  )
+  const { counts, follows, version } = await change(flags, 'DELETE /v1/items/:id', id)
+  const remedy = counts ? 'to keep a fix for it, bring the item back, and ask' : 'ask'
   return show(
     flags,
     { schema: 1, id: stays, folded: id, version, counts },
     () => `${counts ? 'merged' : 'proposed to merge'} ${id} into ${stays}: ${plain(into.title).slice(0, 100)}`,
     [
-      note !== null && `  ${plain(note)}`,
+      // A member who only accepted the proposed deletion would lose the error.
+      isGuest &&
+        `  this node is a guest, so other nodes do not add the error; ${remedy} a member to run: mcp-swarm knowledge fold ${id} --into ${stays}`,
       item.trust.evidence.tried > 0 && `  its outcomes do not count for ${stays}: ${item.trust.evidence.text}`,
       `  bring it back: mcp-swarm knowledge restore ${id} ${follows[0]}`,
       `  and take its error from the other: mcp-swarm outcome ${stays} inapplicable --error-file FILE`,
