@@ -98,3 +98,8 @@ test('a guest who folds an item is given the command that adds its error on all 
   await paste(anna, stderr, /a member .*?: (.*)/)
   await until('the error has a fix', async () => (await anna.cli(['resolve', error])).stdout.includes(into))
 })
+
+test('a member without join requests says where a machine with --join asks', async (t) => {
+  const [anna] = await swarmOf(t)
+  assert.match((await anna.cli(['nodes', 'pending'])).stderr, /--join asks only the member at that address/)
+})

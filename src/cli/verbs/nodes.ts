@@ -226,7 +226,10 @@ export const nodesDrain = async (node: string, flags: Flags<'nodes drain'>): Pro
 
 export async function pending(flags: Common): Promise<number> {
   const reply = await call(flags, 'GET /v1/newcomers')
-  if (reply.pending.length === 0) return show(flags, reply, () => 'no machine asks to join')
+  if (reply.pending.length === 0)
+    return show(flags, reply, () => 'no machine asks to join', [
+      'A machine with --join asks only the member at that address. To see which, run on the new machine: mcp-swarm status',
+    ])
   const names = ['NAME', 'WORDS', 'ROLE', 'FROM', 'WAITS', 'VERSION', 'ID']
   const rows = reply.pending.map((one) => [
     plain(one.name),
