@@ -223,8 +223,8 @@ export class Holdings {
     this.#advertised = undefined
   }
 
-  isGoneForSure(origin: OriginId, seq: number): boolean {
-    return holds(this.#gone.sure.get(origin) ?? [], seq)
+  isGone(how: 'sure' | 'reported', origin: OriginId, seq: number): boolean {
+    return holds(this.#gone[how].get(origin) ?? [], seq)
   }
 
   /** Returns the elements (16 bytes each) that are not withheld. */

@@ -257,7 +257,8 @@ export class Replica {
     for (const revision of revisions) {
       const { hlc, origin, seq } = revision
       if (isPrivateOrigin(origin) || this.#isFlooding(origin)) continue
-      if (hlc <= this.#gc.agreed && this.#holdings.isGoneForSure(origin, seq)) continue
+      if (hlc <= this.#gc.agreed && this.#holdings.isGone('sure', origin, seq)) continue
+      if (hlc <= this.#gc.agreed && this.#holdings.isGone('reported', origin, seq) && this.#isStale(from)) continue
       // Peers send a lost revision at every connection; committing it would repeat the warning.
       if (this.#lost.size > 0 && this.#lost.has(revisionId(revision))) continue
       const hash = this.#check(from, revision)
@@ -271,11 +272,17 @@ export class Replica {
 
   /** Fetches again what peers reported as collected. Called when a peer has far more, although the vectors agree. */
   forgetReportedGone(peer: NodeId): readonly ReplicaEffect[] {
+    if (this.#isStale(peer)) return []
     this.#holdings.forgetReportedGone()
     this.#pulls.recount(this.#pulls.union().keys())
     this.#effects.push({ do: 'unmark-gone' })
     this.#sendHeads(peer, true)
     return this.#evaluate()
+  }
+
+  /** Returns true if a peer has missed the watermark, so that it may hold revisions of deleted items. */
+  #isStale(peer: NodeId): boolean {
+    return (this.#collected.get(peer) ?? 0) < this.#gc.agreed
   }
 
   /** Sets how far this machine's clock is behind the majority, milliseconds. */

@@ -58,6 +58,21 @@ test('a new node gets the present items and brings no deleted ones back', () => 
   assert.deepEqual([known(world, 'a', lost), known(world, fresh, lost)], [false, false])
 })
 
+test('a node that was away gives no deleted item to a new node that it meets before the others', () => {
+  const world = swarm(1, 4)
+  const lost = item(world, 'a', 'the quota is exceeded')
+  world.run(100).crash('d').run(100)
+  remove(world, 'a', lost)
+  world.wait('a', 'remove-node', { node: 'd' })
+  world.runUntil((now) => rows(now, 'a') === 0, { ticksMax: 3_000 })
+  const fresh = world.grow('auto')
+  world.runUntil((now) => collected(now, fresh) > 0, { ticksMax: 600 })
+  world.cut(['d', fresh]).restart('d').run(400)
+  assert.equal(known(world, fresh, lost), false)
+  world.heal().runUntil((now) => now.replicasEqual(), { ticksMax: 1_200 })
+  assert.equal(known(world, 'd', lost), false)
+})
+
 /** Fails a method of the knowledge stores while `isFailing` returns true. */
 function failing(t: TestContext, method: 'collect' | 'writeSideTable', isFailing: () => boolean): void {
   const { openKnowledge } = MemoryDisk.prototype
