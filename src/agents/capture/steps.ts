@@ -28,7 +28,7 @@ export interface Step extends Period {
   readonly command: string
   /** False for a command that may have helped, but that others must not repeat. */
   readonly isRepeatable: boolean
-  /** True if this step changed nothing, or is no usual fix for an error that often goes away by itself. */
+  /** True if this step changed nothing, or is no usual fix for the error, which may have gone away by itself. */
   readonly isChance?: boolean
   /** True if the same error recurred after this step, or if this step undoes such a step. */
   isFailedAttempt?: boolean
@@ -235,6 +235,25 @@ const TRANSIENT =
 /** Steps that may end such an error: they control a service, change a setting or pin a version. */
 const RECONNECTS =
   /\b(?:(?:re)?start|up|serve|server|service|systemctl|docker|podman|kubectl|config|export|env)\b|timeout|proxy|registry|index-url|mirror|vpn|dns|\w(?:@[v^~]?|==)\d/i
+/** A script or task of the project, whose effect is unknown. The group is its name with its arguments. */
+const SCRIPT =
+  /^(?:(?:(?:npm|pnpm|yarn|bun|go|cargo|uv|poetry) run|make|just|rake) |(?:node|tsx|python[\d.]*|ruby|php|(?:ba)?sh) (?=\S+\.\w)|\.\/)(\w[^;&|]*|\.[^;&|]*)$/
+/** Names of scripts that prepare what another command needs. */
+const REPAIRS =
+  /install|dep|vendor|build|compile|gen|proto|schema|asset|migrat|seed|fixture|load|import|fetch|download|sync|update|set-?up|reset|init|prepare|bootstrap|config|create|clea[nr]|flush|fix|patch|start|stop|serve|tunnel|db|\b(?:all|up)\b/i
+/** Errors about something that a script of any name may create. */
+const MISSING =
+  /no (?:such|module|rule)|not (?:found|exist|defined)|n't exist|(?:not|n't|unable to|failed to) (?:find|load|open|import|resolve)(?! an? )|missing|undefined:|unresolved|refused|stale|out of date/i
+
+/** Commands that run tests; not the shell's `test -e`. */
+const RUNS_TESTS = /(?<!la)test(?! -[defx] )|\br?spec\b|jest|mocha|cypress|phpunit|e2e/i
+
+/** Returns whether a command runs a script that nothing connects with the error of a test, which may be flaky. */
+function isUnrelated(command: string, problem: string): boolean {
+  const name = SCRIPT.exec(command)?.[1]
+  if (name === undefined || REPAIRS.test(name) || MISSING.test(problem)) return false
+  return !name.match(/[a-z]{3,}/gi)?.some((word) => problem.toLowerCase().includes(word.toLowerCase()))
+}
 const ONLY_INSTALLS = /^(?:(?:npm|pnpm|yarn) (?:install|i)|yarn)$/
 /** Errors that an installation may end although it adds no package: it also writes the lockfile, and links programs. */
 const ABOUT_PACKAGES = /lock|package|module|depend|install|import|resolve|not found|not recognized|ENOENT/i
@@ -260,7 +279,10 @@ export function stepsIn(
   const inFolder = path === '' || command.startsWith('export ') ? command : `(cd ${shellWord(path)} && ${command})`
   const isUnfinished = period.isUnfinished || IN_BACKGROUND.test(command)
   const isIdle = period.isUpToDate && ONLY_INSTALLS.test(command) && !ABOUT_PACKAGES.test(problem)
-  const isChance = isIdle || (TRANSIENT.test(problem) && !isUnfinished && !RECONNECTS.test(command))
+  const isUnlikely = TRANSIENT.test(problem)
+    ? !RECONNECTS.test(command)
+    : RUNS_TESTS.test(ran.command) && isUnrelated(command, problem)
+  const isChance = isIdle || (isUnlikely && !isUnfinished)
   return [{ command: inFolder, isRepeatable: use === 'repeatable', isChance, ...period, isUnfinished }]
 }
 

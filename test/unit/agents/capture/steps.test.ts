@@ -3,9 +3,9 @@ import { test } from 'node:test'
 import { type Failure, Failures } from '../../../../src/agents/capture/failures.ts'
 import { isCheck, isEditing, stepsIn } from '../../../../src/agents/capture/steps.ts'
 
-const isStepFor = (problem: string, command: string): boolean =>
+const isStepFor = (problem: string, command: string, failed = 'make'): boolean =>
   stepsIn(
-    { problem, ran: { command: 'make', cwd: '/shop' }, root: '/shop' },
+    { problem, ran: { command: failed, cwd: '/shop' }, root: '/shop' },
     { command, cwd: '/shop' },
     { from: 0, to: 1 },
   ).some(({ isChance, isRepeatable }) => isRepeatable && !isChance)
@@ -99,6 +99,16 @@ test('an error that may pass by itself is fixed only by a service, a setting or 
       steps,
     )
   assert.ok(isStepFor("cannot import name 'TimeoutError' from 'redis'", 'pip install -U redis'))
+})
+
+test('a script fixes a test only if its name or the error connects them', () => {
+  const related = ['npm run build', 'python manage.py migrate', 'node scripts/prices.js', 'npm i zod', './api.sh &']
+  const others = ['npm run docs', 'node docs.js', 'python report.py', 'go run ./cmd', 'make site', './stats']
+  const stepsFor = (problem: string) => [...related, ...others].filter((one) => isStepFor(problem, one, 'npm test'))
+  for (const problem of ['got 3 prices, want 4', 'Unable to find an element with the text: Prices'])
+    assert.deepEqual(stepsFor(problem), related)
+  assert.deepEqual(stepsFor("Cannot find module './out'"), [...related, ...others])
+  for (const failed of ["sh -c 'test -e ready'", 'npx shop@latest']) assert.ok(isStepFor('bad', 'make ready', failed))
 })
 
 test('tsc is a step only if its output is missing', () => {
