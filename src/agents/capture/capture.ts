@@ -347,7 +347,7 @@ export class Capture {
   }
 
   /** Returns the changed files unless some are unknown, and whether anything may have been edited by hand. */
-  async #changesSince({ edits, root, shell, since, steps, tree: before }: Failure, success: Success) {
+  async #changesSince({ edits, problem, root, shell, since, steps, tree: before }: Failure, success: Success) {
     if (hasOtherShell(shell, success.shell)) return { isEdited: true }
     const isEdit = (at: number): boolean => at > since && !isWrittenBy([...steps, success], at)
     const { workspace } = this.#parts
@@ -355,7 +355,7 @@ export class Capture {
     const hidden = before === undefined ? [] : await this.#hiddenOf(await copiedSubfoldersOf(root))
     // One after the other: a file that a snapshot adds between two listings would look like one with a filter.
     const tree = before && (await workspace.snapshot(root, success.to, hidden))
-    const unseenAt = before === undefined ? [] : await workspace.unseenWrittenAt(root, hidden, since)
+    const unseenAt = before === undefined ? [] : await workspace.unseenWrittenAt(root, hidden, since, problem)
     if (edits.isReset || [...edits.unseenAt, ...unseenAt].some(isEdit)) return { isEdited: true }
     if (!before || !tree) return { isEdited: false }
     const wanted = { since, edits: edits.firstAt, mayBeEdit: (one: ChangedFile) => mayBeEdit(one, steps, success) }

@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { lstat, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
-import { basename, dirname, join, relative, resolve, sep } from 'node:path'
+import { basename, dirname, join, parse, relative, resolve, sep } from 'node:path'
 import { isWithin, readText, relativePath, runGit, upFrom } from '../../common/files/index.ts'
 import { DAY_MS, readJson, shortHash } from '../../common/index.ts'
 import { type Command, GENERATED, inAnyClone } from './steps.ts'
@@ -318,17 +318,25 @@ export class Workspace {
 
   /**
    * Returns the modification times of files that snapshots leave out, because an edit of one may be the fix. These are
-   * ignored settings such as `.env`, files marked `skip-worktree` or `assume-unchanged`, changed files that have a
-   * filter, changed files in submodules, and the files of `hidden` folders.
+   * ignored settings such as `.env`, ignored files and folders that `problem` names, files marked `skip-worktree`
+   * or `assume-unchanged`, changed files that have a filter, changed files in submodules, and `hidden` folders.
    */
-  async unseenWrittenAt(root: string, hidden: readonly string[] = [], since = 0): Promise<readonly number[]> {
+  async unseenWrittenAt(
+    root: string,
+    hidden: readonly string[] = [],
+    since = 0,
+    problem = '',
+  ): Promise<readonly number[]> {
     const [ignored, tracked, uncommitted, inSubmodules] = await Promise.all([
       this.#git(root, 'ls-files', '-z', '--others', '--ignored', '--directory', '--exclude-standard'),
       this.#git(root, 'ls-files', '-z', '-v').catch(() => ''),
       this.#uncommitted(root).catch(() => undefined),
       changedInSubmodules(root),
     ])
-    const settings = ignored.split('\0').filter((name) => SETTINGS.test(name))
+    const named = new Set(problem.match(/[\w-]+/g))
+    const settings = ignored
+      .split('\0')
+      .filter((name) => SETTINGS.test(name) || (named.has(parse(name).name) && !isGenerated(name)))
     // The tags of `--skip-worktree` and `--assume-unchanged`.
     const frozen = tracked.match(/(?<=(?:^|\0)[Ssh] )[^\0]+/g) ?? []
     // A sparse checkout has the first tag on all files that it lacks, so each folder is looked for once.

@@ -526,12 +526,16 @@ test('nothing is saved if the cause is unclear', async (t) => {
       await capture.passed(ran('python3 other.py'))
       write('database.yml', 'host: db\n')
     },
+    "No module named 'private_keys'": async () => {
+      write('private_keys.py', 'KEY = 1\n')
+      await capture.passed(ran('python3 other.py'))
+    },
     'many lines': async () => write('a.js', 'x\n'.repeat(100)),
     'many commands': async () => {
       for (const one of ['make a', 'make b', 'make c', 'make d']) await capture.passed(ran(one))
     },
   }
-  write('.gitignore', 'database.yml\n')
+  write('.gitignore', 'database.yml\nprivate_keys.py\n')
   for (const [name, act] of Object.entries(cases)) {
     write('a.js', `${name}\n`)
     await capture.failed(ran('node a.js'), 'Error', answer(name))
