@@ -1,5 +1,5 @@
 import { basename } from 'node:path/posix'
-import { ITEM_LIMITS } from '../../common/index.ts'
+import { anyOf, ITEM_LIMITS } from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 import { isVariantOf } from './other-call.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
@@ -47,9 +47,17 @@ const CHANGES_MODE = /^(?:sudo )?ch(?:mod|own) [^;&|]*$/
 /** Documentation, which fixes only an error that names it. */
 export const PROSE = /\.(?:md|rst|adoc)$/i
 
-/** Code that hides a failure: it ignores the exit code of a check, skips a test, or turns all warnings off. */
-const HIDES_FAILURE =
-  /(?:test|spec|jest|lint|check|build|tsc|make)\b[^|]{0,200}\|\| *(?:true|exit 0)\b|\bC(?:XX|PP)?FLAGS\b.{0,200}\s-w(?!\S)|\b(?:it|test|describe)\.skip\(|\bx(?:it|describe)\(|@(?:pytest\.mark|unittest)\.skip\b|\bt\.Skip\(|#\[ignore\b|@Disabled\b/
+/** Code that hides a failure. */
+const HIDES_FAILURE = anyOf([
+  // It ignores the exit code of a check, or replaces the check
+  /(?:test|spec|jest|lint|check|build|tsc|make)\b[^|]{0,200}\|\| *(?:true|exit 0)\b/,
+  /"(?:test|lint|(?:type-?)?check|build)": "(?:true|exit 0|echo\b[^&;|>]*)"/,
+  // It skips a test
+  /\b(?:it|test|describe)\.skip\(|\bx(?:it|describe)\(|@(?:pytest\.mark|unittest)\.skip\b|\bt\.Skip\(|#\[ignore\b|@Disabled\b/,
+  /--(?:ignore|deselect)[= ]\S{0,200}test_|<(?:skipTests|maven\.test\.skip)>true/,
+  // It turns all warnings or type checks off
+  /\bC(?:XX|PP)?FLAGS\b.{0,200}\s-w(?!\S)|"(?:strict|strictNullChecks|noImplicitAny)": false|\bignore_errors ?= ?[Tt]rue/,
+])
 const hidesFailure = ({ added, removed }: FileChange): boolean =>
   added.filter((line) => HIDES_FAILURE.test(line)).length > removed.filter((line) => HIDES_FAILURE.test(line)).length
 

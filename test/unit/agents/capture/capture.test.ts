@@ -1144,6 +1144,9 @@ const EDITS: readonly (readonly [about: string, file: string, before: string, af
     'rmdir a || true\n',
     'Change a.sh:1 as in the patch.',
   ],
+  ['a check that only prints is no fix', 'package.json', '"test": "jest"\n', '"test": "echo ok"\n'],
+  ['turning type checks off is no fix', 'tsconfig.json', '"strict": true\n', '"strict": false\n'],
+  ['an ignored file of tests is no fix', 'pytest.ini', '', 'addopts = --ignore=tests/test_cart.py\n'],
   ['a skipped test is no fix', 'a.test.js', "it('a', f)\n", "it.skip('a', f)\n"],
   [
     'a line that ignored its exit code before may be',
