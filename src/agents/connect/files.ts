@@ -154,6 +154,8 @@ export class Connections {
     const bytes = existsSync(file) ? readFileSync(file) : undefined
     const isOurs = known !== undefined && bytes !== undefined && known.sha256 === sha256(bytes)
     const before = isOurs ? known.before : (bytes?.toString('base64') ?? null)
+    // Throws if the record cannot be written, before a change that `disconnect` would not know.
+    this.#keep(this.#written)
     const created = replace(file, after)
     const folder = this.#written.find((one) => one.folder && file.startsWith(one.folder + sep))?.folder ?? created
     const clients = [...new Set([...(known?.clients ?? []), client])]

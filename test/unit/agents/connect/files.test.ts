@@ -11,6 +11,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { Connections } from '../../../../src/agents/connect/files.ts'
 import { which } from '../../../../src/cli/launcher.ts'
 import { Home } from '../../../support/cli.ts'
 
@@ -41,6 +42,17 @@ test('a file that cannot be written is not listed as written', async (t) => {
   const { stderr, stdout } = await home.cli(['connect', 'agents-md', '--no-test'], { env: { HOME: home.dir } })
   assert.match(stderr, /cannot be written/)
   assert.equal(stdout, '')
+})
+
+test('no file is changed if the change cannot be recorded', (t) => {
+  const { dir } = new Home(t)
+  const [connections, file] = [new Connections(dir), join(dir, 'AGENTS.md')]
+  mkdirSync(join(dir, 'connections.json'))
+  assert.throws(
+    () => connections.apply({ client: 'codex', file, before: undefined, after: 'Ask.' }),
+    /state directory/,
+  )
+  assert.equal(existsSync(file), false)
 })
 
 test('a damaged file of one agent stops neither the disconnection of others, nor is it forgotten by uninstall', async (t) => {
