@@ -1,4 +1,4 @@
-import type { NodeId, OriginId, Result } from '../common/index.ts'
+import { MERGED_SUM, type NodeId, type OriginId, type Result } from '../common/index.ts'
 import type { KnowledgeMessage, ReplicaEffect } from './messages.ts'
 import { joined } from './ranges.ts'
 import type { Collected, Numbers, SeqRanges, SideTableEntry } from './store.ts'
@@ -16,6 +16,8 @@ import { STAMPS_PER_MS } from './clock.ts'
  *    the ones that they never had. So no deleted item is resurrected, and no write is lost.
  * 5. An item that several nodes wrote keeps all versions, because an old one counts again when later authors are
  *    blocked. The watermark says whether this rule applies: it does if all members know it.
+ * 6. Parts of a swarm that have collected separately may have no majority for a removal. From their merge to the next
+ *    watermark, each node therefore also drops the revisions that their author has collected.
  */
 
 /** A stamp, and the sum (`SetSum`) of everything up to it. */
@@ -38,6 +40,8 @@ interface Peers {
   /** Peers that sent their version vector and have collected up to this stamp. */
   collected(stamp: number): readonly NodeId[]
   goneOf(peer: NodeId): ReadonlyMap<OriginId, SeqRanges>
+  /** Revisions that this node holds, and that their author reports as collected. */
+  goneAtAuthor(): Numbers
 }
 
 /** Garbage collection on one node. */
@@ -57,6 +61,7 @@ export class GarbageCollection {
   constructor(sideTable: readonly SideTableEntry[]) {
     this.#applied = sideTable.find(({ kind, key }) => kind === 'mark' && key === AGREED)?.body ?? ''
     this.#agreed = Number(this.#applied.split(' ')[0])
+    if (this.#applied.endsWith(MERGED_SUM)) this.#wanted = { stamp: this.#agreed, sum: MERGED_SUM }
   }
 
   /** Stamp of the last watermark that was applied here; 0 before the first. */
@@ -76,8 +81,12 @@ export class GarbageCollection {
     this.#tick += 1
     if (!this.#wanted || this.#call) return []
     if (this.#queued) return this.#tick % FAILED_TICKS === 0 ? this.#beginQueued() : []
-    if (!this.#isBehind || this.#tick % RETRY_TICKS !== 0) return []
-    const { stamp } = this.#wanted
+    if (this.#tick % RETRY_TICKS !== 0) return []
+    const { stamp, sum } = this.#wanted
+    if (!this.#isBehind) {
+      const numbers = sum === MERGED_SUM ? peers.goneAtAuthor() : []
+      return numbers.length > 0 ? this.#start({ do: 'drop', numbers, until: stamp }) : []
+    }
     const upToDate = peers.collected(stamp)
     if (upToDate.length === 0) return []
     return this.#start({

@@ -327,9 +327,17 @@ export class Replica {
             .filter(([peer, up]) => up >= stamp && this.#pulls.hasSentVector(peer))
             .map(([peer]) => peer),
         goneOf: (peer) => this.#pulls.goneOf(peer),
+        goneAtAuthor: () => this.#pulls.peers.flatMap((peer) => this.#goneAtAuthor(peer)),
       }),
     )
     return this.#evaluate()
+  }
+
+  #goneAtAuthor(peer: NodeId): Numbers {
+    return [...this.#pulls.goneOf(peer)].flatMap(([origin, gone]) => {
+      const held = nodeOf(origin) === peer ? missingFrom(missingFrom(this.#holdings.held(origin), gone), gone) : []
+      return held.length > 0 ? [[origin, held] as const] : []
+    })
   }
 
   /** Sets the latest garbage-collection watermark committed through Raft. */

@@ -73,6 +73,27 @@ test('a node that was away gives no deleted item to a new node that it meets bef
   assert.equal(known(world, 'd', lost), false)
 })
 
+test('an item that its author removed for good while it continued alone is removed everywhere after the merge', () => {
+  const world = swarm(1)
+  const lost = item(world, 'c', 'the quota is exceeded')
+  world.run(100).cut(['c']).run(400)
+  world.wait('c', 'recover', { look: false })
+  world.wait('a', 'remove-node', { node: 'c' })
+  remove(world, 'c', lost)
+  world.runUntil((now) => rows(now, 'c') === 0, { ticksMax: 3_000 })
+  world.crash('c').run(1_200)
+  // The restart tells a that b has the later watermark, and still holds the item. No new one may come in between.
+  world.wait('a', 'write-setting', { key: 'deletes.keep', value: 100, expect: null, idempotencyKey: null })
+  world.run(20).crash('b').restart('b').run(20)
+  world
+    .heal()
+    .restart('c')
+    .runUntil((now) => now.replicasEqual(), { ticksMax: 1_200 })
+  for (const name of world.names) assert.equal(known(world, name, lost), false, name)
+  const merged = collected(world, 'a')
+  world.runUntil((now) => collected(now, 'a') > merged, { ticksMax: 3_000 })
+})
+
 /** Fails a method of the knowledge stores while `isFailing` returns true. */
 function failing(t: TestContext, method: 'collect' | 'writeSideTable', isFailing: () => boolean): void {
   const { openKnowledge } = MemoryDisk.prototype

@@ -28,7 +28,11 @@ test('a sum is compared with the watermark that it was computed for', () => {
 test('a node that was away drops everything without a pause between the steps', () => {
   const gc = new GarbageCollection([])
   const origin = originId(nodeId('b'), '00000001')
-  const peers = { collected: () => [nodeId('b')], goneOf: () => new Map([[origin, [[1, 600]] as const]]) }
+  const peers = {
+    collected: () => [nodeId('b')],
+    goneOf: () => new Map([[origin, [[1, 600]] as const]]),
+    goneAtAuthor: () => [],
+  }
   gc.set({ stamp: 100, sum: 'theirs' })
   gc.summed(ok('mine'))
   const drop = [{ do: 'drop', numbers: [[origin, [[1, 600]]]], until: 100 }]
