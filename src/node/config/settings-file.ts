@@ -10,8 +10,8 @@ import {
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import type { Document, Node, Pair, YAMLMap } from 'yaml'
-import { codeOf, fieldDiffs, messageOf, nearest, SwarmError } from '../../common/index.ts'
-import { lockFile } from '../../common/files/index.ts'
+import { codeOf, fieldDiffs, nearest, SwarmError } from '../../common/index.ts'
+import { fileReason, lockFile } from '../../common/files/index.ts'
 import { leafKeys, loadConfig, parseYaml, readSettings, readValue, settingOf, type Settings, TYPED } from './load.ts'
 
 /** Earlier versions kept beside the file. */
@@ -137,7 +137,7 @@ export class SettingsFile {
     } catch (error) {
       // A rollback to a half-written version would lose settings.
       for (const file of [earlier, draft]) if (existsSync(file)) rmSync(file)
-      const why = `${this.path} cannot be written: ${messageOf(error)}`
+      const why = `${this.path} cannot be written: ${fileReason(error)}`
       throw codeOf(error) === 'ENOSPC'
         ? new SwarmError('SWARM_DISK_FULL', why, 'Free some space on that disk.')
         : new SwarmError('SWARM_BAD_CONFIG', why, 'Check the permissions of its folder.')
