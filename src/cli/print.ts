@@ -8,6 +8,7 @@ import {
   joinParagraphs,
   type Part,
   plain,
+  RecentMap,
   SwarmError,
 } from '../common/index.ts'
 import type { Shared } from '../engine/index.ts'
@@ -29,7 +30,12 @@ export const terminal = (stream: NodeJS.WriteStream = process.stdout): Terminal 
 
 export const out = (text: string): void => void process.stdout.write(`${text}\n`)
 export const say = (text: string): void => void process.stderr.write(`${text}\n`)
-export const warn = (text: string): void => say(`${paint('yellow', '!', process.stderr)} ${text}`)
+/** The latest warnings of this process, which a command compares with those of the node that it starts. */
+export const warned = new RecentMap<string, true>(20)
+export function warn(text: string): void {
+  warned.set(text, true)
+  say(`${paint('yellow', '!', process.stderr)} ${text}`)
+}
 export const outJson = (value: unknown): void =>
   out(JSON.stringify(value, null, process.stdout.isTTY ? 2 : undefined))
 

@@ -209,8 +209,9 @@ test('`mcp-swarm mcp` starts the node when none runs, also below a package of Co
 longTest("a bridge without the user's environment finds the running node", async (t) => {
   const home = new Home(t)
   const user = { HOME: home.dir }
-  const started = await home.cli(['start', '--detach', '--name', 'alpha'], { env: user })
+  const started = await home.cli(['start', '--detach', '--name', 'beta', '--name', 'alpha'], { env: user })
   assert.equal(started.code, 0, started.stderr)
+  assert.equal(started.stderr.match(/more than once/g)?.length, 1, 'the node repeats no warning of the command')
   const bare = { ...user, MCP_SWARM_STATE_DIR: '', XDG_STATE_HOME: '' }
   const { stderr, stdout } = await home.cli(['mcp'], {
     env: bare,

@@ -21,7 +21,7 @@ import type { Flags } from '../commands.ts'
 import { flagText } from '../flags.ts'
 import { keepHeapSmall } from '../heap.ts'
 import { ignoresHangup } from '../launcher.ts'
-import { counted, dim, out, paint, plain, printError, say, show, warn, wrongUsage } from '../print.ts'
+import { counted, dim, out, paint, plain, printError, say, show, warn, warned, wrongUsage } from '../print.ts'
 import {
   installAgain,
   installedText,
@@ -348,7 +348,7 @@ async function startBackground(node: LocalNode, args: readonly string[], flags: 
   // A concurrent start, such as an agent's, may have won the lock with other flags.
   await refuseOtherSettings(node, flags, args)
   // Warnings that a start in the foreground would print.
-  for (const line of warningsOf(node)) say(plain(line))
+  for (const line of warningsOf(node)) if (!warned.get(line.slice('! '.length))) say(plain(line))
   await showRunning(node, status, false, flags)
   if (flags.json) return 0
   const service = serviceOf(node)
