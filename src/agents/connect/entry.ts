@@ -23,9 +23,17 @@ type Target = Pick<EntryTarget, 'file' | 'format' | 'path'>
 export const withEntry = (text: string, target: EntryTarget): string =>
   target.format === 'json' ? jsonWith(text, target) : tomlWith(text, target)
 
-/** Removes the entry, if there is one. */
-export const withoutEntry = (text: string, target: Target): string =>
-  target.format === 'json' ? jsonWithout(text, target) : tomlWithout(text, target)
+/** Removes the entry, if there is one and it is not the user's own. */
+export function withoutEntry(text: string, target: Target): string {
+  if (isOverHttp(text, target)) return text
+  return target.format === 'json' ? jsonWithout(text, target) : tomlWithout(text, target)
+}
+
+/** Returns whether the entry names a URL instead of a program. The user wrote it, and it may hold an API key. */
+export function isOverHttp(text: string, target: Target): boolean {
+  const entry = entryIn(text, target) ?? {}
+  return serverOf(entry).command === undefined && /"(?:url|httpUrl)":/.test(JSON.stringify(entry))
+}
 
 /** Returns the value of an entry; undefined if there is none. Throws like `withEntry`. */
 export function entryIn(text: string, { file, format, path }: Target): unknown {

@@ -29,6 +29,7 @@ import {
   entryIn,
   hasFormatOf,
   hasHook,
+  isOverHttp,
   serverOf,
   withEntry,
   withFile,
@@ -82,7 +83,7 @@ function recordedIn(file: string): readonly WrittenFile[] {
 /** Returns the changes that connect a client. Throws SWARM_BAD_CONFIG for unreadable files. */
 export function connecting(client: Client, scope: Scope, place: Place, server: Server): readonly Change[] {
   const changes = new Map<string, Change>()
-  const edit = (file: string, change: (text: string) => string): void => {
+  const edit = (file: string, change: (text: string) => string, more: Pick<Change, 'next'> = {}): void => {
     const before = changes.has(file) ? changes.get(file)?.before : textOf(file)
     if (before === undefined && lstatSync(file, { throwIfNoEntry: false }))
       throw new SwarmError(
@@ -90,7 +91,8 @@ export function connecting(client: Client, scope: Scope, place: Place, server: S
         `${file} is a link to a file that does not exist`,
         'Create that file or remove the link, and try again. This file was not changed.',
       )
-    changes.set(file, { client: client.id, file, before, after: change(changes.get(file)?.after ?? before ?? '') })
+    const after = change(changes.get(file)?.after ?? before ?? '')
+    changes.set(file, { ...changes.get(file), ...more, client: client.id, file, before, after })
   }
   const target = client.entry(scope, place, server)
   const hooks = server.hook === undefined ? [] : (client.hooks?.(scope, place, server.hook) ?? [])
@@ -99,7 +101,10 @@ export function connecting(client: Client, scope: Scope, place: Place, server: S
   if (target)
     for (const file of [target.file, ...others])
       try {
-        edit(file, (text) => withEntry(text, { ...target, file }))
+        const own = { ...target, file }
+        const next = `${file} keeps your entry with a URL. To use the node of this machine, remove it and connect again.`
+        if (isOverHttp(textOf(file) ?? '', own)) edit(file, (text) => text, { next })
+        else edit(file, (text) => withEntry(text, own))
       } catch (error) {
         if (others.length === 0) throw error
         // The other profiles work without this one.

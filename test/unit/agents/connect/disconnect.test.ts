@@ -61,6 +61,7 @@ test('without a record, the entry of another state directory stays, and so does 
   const changes = (): number => clients.flatMap((one) => new Connections(home).disconnecting(one, place)).length
   writeFileSync(join(home, '.claude.json'), '{"mcpServers":{"mcp-swarm":{"url":"https://example.com/mcp"}}}')
   assert.equal(changes(), 0)
+  rmSync(join(home, '.claude.json'))
 
   const other = scratch()
   const connections = new Connections(other)

@@ -87,3 +87,20 @@ test("connect keeps the user's variables in its entry", async (t) => {
   for (const file of [toml, json])
     assert.match(readFileSync(file, 'utf8'), /MCP_SWARM_CAPTURE[^]*MCP_SWARM_STATE_DIR/)
 })
+
+test("connect and disconnect keep the user's entry for a node over HTTP", async (t) => {
+  const home = new Home(t)
+  const options = { env: { HOME: home.dir } }
+  const files = {
+    '.codex/config.toml': '[mcp_servers.mcp-swarm]\nurl = "https://swarm.example.org/mcp"\n',
+    '.gemini/settings.json': '{ "mcpServers": { "mcp-swarm": { "httpUrl": "https://swarm.example.org/mcp" } } }\n',
+  }
+  for (const folder of ['.codex', '.gemini']) mkdirSync(join(home.dir, folder))
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(home.dir, name), text)
+  const { stdout } = await home.cli(['connect', 'codex', 'gemini', '--no-test'], options)
+  assert.equal(stdout.match(/keeps your entry with a URL/g)?.length, 2)
+  for (const name of Object.keys(files)) appendFileSync(join(home.dir, name), '\n')
+  await home.cli(['disconnect'], options)
+  for (const [name, text] of Object.entries(files))
+    assert.equal(readFileSync(join(home.dir, name), 'utf8').replaceAll(/\s/g, ''), text.replaceAll(/\s/g, ''))
+})
