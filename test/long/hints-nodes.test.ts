@@ -103,3 +103,9 @@ test('a member without join requests says where a machine with --join asks', asy
   const [anna] = await swarmOf(t)
   assert.match((await anna.cli(['nodes', 'pending'])).stderr, /--join asks only the member at that address/)
 })
+
+test('the command for the start after a reboot names the variables that it needs', async (t) => {
+  const env = { MCP_SWARM_SHARE_VISIBILITY: 'private' }
+  const { stdout } = await new Home(t).cli(['start', '--detach', ...QUIET], { env })
+  assert.match(stdout, /start it again with the same .*MCP_SWARM_SHARE_VISIBILITY.*: mcp-swarm start /)
+})

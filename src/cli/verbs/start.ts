@@ -352,8 +352,13 @@ async function startBackground(node: LocalNode, args: readonly string[], flags: 
   await showRunning(node, status, false, flags)
   if (flags.json) return 0
   const service = serviceOf(node)
+  // Only their names, because values may be secrets.
+  const variables = Object.keys(savedSettings({ ...node, holder: holderOf(node.paths.lock) })?.start?.env ?? {}).join(
+    ', ',
+  )
+  const again = `start it again${variables && ` with the same ${variables}`}`
   if (service) warn(`it runs outside the service ${service.name}${node.holder ? '' : ', and without its flags'}`)
-  else out(dim(`  after a reboot, start it again: ${commandLine(withAbsolutePaths(args))} --detach`))
+  else out(dim(`  after a reboot, ${again}: ${commandLine(withAbsolutePaths(args))} --detach`))
   return 0
 }
 
