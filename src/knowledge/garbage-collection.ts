@@ -257,7 +257,10 @@ export class GcWatermarkJob {
     this.#nextAt = this.#second + Math.min(ROUND_S, Math.max(FIRST_ROUND_S, Math.ceil(view.keepMs / 1000)))
     const until = Math.floor(view.now - view.keepMs) * STAMPS_PER_MS
     const currentMs = (view.current?.stamp ?? 0) / STAMPS_PER_MS
-    if (until <= 0 || until / STAMPS_PER_MS - currentMs < view.keepMs / STEPS_PER_KEEP) return []
+    if (until <= 0 || until / STAMPS_PER_MS - currentMs < view.keepMs / STEPS_PER_KEEP) {
+      this.#failure = null
+      return []
+    }
     const away = view.members.filter((node) => !view.connected(node))
     if (away.length > 0) {
       this.#failure = `${away.length} of ${view.members.length} members are away`

@@ -56,3 +56,13 @@ test('items of several nodes keep their versions only if all members can keep th
     assert.deepEqual(gc.summed(ok('same')), [{ do: 'collect', until: 1024, ...ability }])
   }
 })
+
+test('the job names no absent member once a merge has brought a later watermark', () => {
+  const job = new GcWatermarkJob()
+  const whyAt = (stamp: number): string | null => {
+    const view = { now: 9_000, keepMs: 1_000, members: [nodeId('b')], connected: () => false }
+    for (let second = 0; second < 2; second++) job.tick({ ...view, current: { stamp, sum: '' } })
+    return job.why
+  }
+  assert.deepEqual([whyAt(0), whyAt(Number.MAX_SAFE_INTEGER)], ['1 of 1 members are away', null])
+})
