@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, realpathSync, statSync } from 'node:fs'
-import { basename, dirname, join, relative } from 'node:path'
-import { namesIn, projectHere, readText, replaceSecret, runGit } from '../common/files/index.ts'
+import { basename, dirname, join, relative, resolve } from 'node:path'
+import { namesIn, projectHere, readText, replaceSecret, runGit, upFrom } from '../common/files/index.ts'
 import { readJson, shortHash } from '../common/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
 import { MARKDOWN } from './line-files.ts'
@@ -31,6 +31,8 @@ interface Section {
   readonly since?: number | undefined
   /** The `sourceOf` the last import that had it. */
   readonly source?: string | undefined
+  /** Whether Git ignored its page. Earlier releases did not store it. */
+  readonly isIgnored?: boolean
   /** The `READER` that read it. */
   readonly reader?: number
 }
@@ -82,6 +84,18 @@ export async function notCheckedOut(folder: string): Promise<string | undefined>
   return undefined
 }
 
+/** Returns the pages that Git ignores, each with its outermost ignored path. If it ignores all, the user means them. */
+export async function ignoredPages(folder: string, pages: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const args = ['ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--directory']
+  const names = await runGit(folder, args, { maxBuffer: Infinity }).catch(() => '')
+  const paths = new Set(names.match(/[^\0]+/g)?.map((name) => resolve(folder, name)))
+  const ignored = pages.flatMap((page) => {
+    const path = upFrom(resolve(page)).findLast((one) => paths.has(one))
+    return path ? [[page, path] as const] : []
+  })
+  return new Map(ignored.length < pages.length ? ignored : [])
+}
+
 /** Returns the time of a page's last commit, or the present time if it has uncommitted changes or is not in Git. */
 function timeOf(page: string): number {
   const git = (...args: string[]): string =>
@@ -112,16 +126,22 @@ export const sourceOf = (path: string, scope: readonly unknown[], address?: stri
 
 /**
  * Returns the items of sections and pages that a source had, and that no page has any more. Without a source, no page
- * counts as removed. Call it after `save`.
+ * counts as removed. With `hasLeftOut`, no page does that Git may ignore: a clone at a new path cannot tell it from a
+ * removed one. Call it after `save`.
  */
-export function leftItems(folder: string, source: string | null, pages: readonly PageImport[]): ReadonlySet<string> {
+export function leftItems(
+  folder: string,
+  source: string | null,
+  pages: readonly PageImport[],
+  hasLeftOut: boolean,
+): ReadonlySet<string> {
   const present = new Set(pages.map(({ file }) => file))
   const left = new Set<string>()
   const used = new Set<string>()
   for (const file of namesIn(folder).map((name) => join(folder, name)))
-    for (const { id, isGone, source: from } of sectionsIn(file)) {
+    for (const { id, isGone, isIgnored = true, source: from } of sectionsIn(file)) {
       if (id === undefined) continue
-      if (present.has(file) ? isGone : from === source) left.add(id)
+      if (present.has(file) ? isGone : from === source && !(hasLeftOut && isIgnored)) left.add(id)
       else if (!isGone) used.add(id)
     }
   return left.difference(used)
@@ -166,6 +186,10 @@ const keyOf = (page: string, scope: readonly unknown[]): string => hashOf(realpa
 /** Returns the sections, also removed ones, that imports of a page without `--project` and `--visibility` have had. */
 export const unscopedSections = (folder: string, page: string): readonly Section[] =>
   sectionsIn(join(folder, `${keyOf(page, [undefined, undefined])}.json`))
+
+/** Returns true if the last import of this page was one of `source`. */
+export const wasImported = (folder: string, page: string, scope: readonly unknown[], source: string): boolean =>
+  sectionsIn(join(folder, `${keyOf(page, scope)}.json`)).some((one) => (one.source ?? source) === source)
 
 /** One import of one page. */
 export class PageImport {
@@ -245,10 +269,10 @@ export class PageImport {
   }
 
   /** Saves the ids that the node reported. A section that it refused keeps its earlier entry. */
-  save(ids: Readonly<Record<string, string>>, source?: string): void {
+  save(ids: Readonly<Record<string, string>>, source?: string, isIgnored = false): void {
     saveSections(this.file, [
       ...this.sections.flatMap(({ now, old, saved }) =>
-        ids[now.text] ? { ...saved, id: ids[now.text], source } : (old ?? []),
+        ids[now.text] ? { ...saved, id: ids[now.text], source, isIgnored } : (old ?? []),
       ),
       ...this.#unmatched.map((one) => ({ ...one, isGone: true as const })),
     ])

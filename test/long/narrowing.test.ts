@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home } from '../support/cli.ts'
@@ -70,7 +70,7 @@ test("nothing is published against the visibility in a project's file", async (t
   assert.deepEqual((await home.ask<{ items: object[] }>('/v1/items?visibility=swarm')).items, [])
 })
 
-test('a page that is marked as private is imported only as private', async (t) => {
+test('a page that is marked as private, or that Git ignores, is not shared', async (t) => {
   const home = new Home(t)
   await home.start('alpha', '--no-beacon', '--no-mdns')
   const notes = join(home.dir, 'notes')
@@ -91,6 +91,39 @@ test('a page that is marked as private is imported only as private', async (t) =
   await home.json(['import', notes])
   await home.json(['import', join(notes, 'pay.md'), '--visibility', 'private'])
   assert.deepEqual([await titles('swarm'), await titles('private')], [['Packages'], ['Pay']])
+
+  execFileSync('git', ['init', '-q', home.dir])
+  mkdirSync(join(notes, 'mine'))
+  writeFileSync(join(home.dir, '.gitignore'), '*.local.md\nmine/\n')
+  writeFileSync(join(notes, 'CLAUDE.local.md'), '# Sandbox\n\nMy test accounts.\n')
+  writeFileSync(join(notes, 'mine/plan.md'), '# Plan\n\nWhat I do next.\n')
+  assert.match((await home.cli(['import', notes])).stderr, /Git ignores .*CLAUDE\.local\.md;[^]*Git ignores .*mine;/)
+  assert.deepEqual(await titles('swarm'), ['Packages'])
+  await home.json(['import', join(notes, 'mine')])
+  assert.deepEqual(await titles('swarm'), ['Plan', 'Packages'])
+})
+
+test('a page that Git ignores is still imported if it was before, and its item is never pruned', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha', '--no-beacon', '--no-mdns')
+  const [clone, moved] = [join(home.dir, 'clone'), join(home.dir, 'moved')]
+  execFileSync('git', ['init', '-q', clone])
+  execFileSync('git', ['-C', clone, 'remote', 'add', 'origin', 'https://example.com/team/docs.git'])
+  const write = (name: string): void => writeFileSync(join(clone, `${name}.md`), `# ${name}\n\nAbout ${name}.\n`)
+  const prune = async (folder: string): Promise<readonly string[]> => {
+    await home.json(['import', folder, '--prune'])
+    const { items } = await home.ask<{ items: { title: string }[] }>('/v1/items')
+    return items.map(({ title }) => title).toSorted()
+  }
+  for (const name of ['generated', 'kept', 'removed']) write(name)
+  await prune(clone)
+  writeFileSync(join(clone, '.gitignore'), 'generated.md\nmine.md\n')
+  write('mine')
+  writeFileSync(join(clone, 'generated.md'), '# newer\n\nAnother text.\n')
+  rmSync(join(clone, 'removed.md'))
+  assert.deepEqual(await prune(clone), ['kept', 'newer'])
+  renameSync(clone, moved)
+  assert.deepEqual(await prune(moved), ['kept', 'newer'])
 })
 
 test('import names the shared items of a page that has become private, until they are deleted', async (t) => {

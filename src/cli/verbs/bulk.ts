@@ -19,6 +19,7 @@ import {
 import type { Flags } from '../commands.ts'
 import { readBy, writtenBy } from '../handover.ts'
 import {
+  ignoredPages,
   importedPages,
   leftItems,
   linesOf,
@@ -28,6 +29,7 @@ import {
   PageImport,
   sourceOf,
   unscopedSections,
+  wasImported,
 } from '../imported-pages.ts'
 import { change, getItem } from '../items.ts'
 import { sayLag } from '../lag.ts'
@@ -79,14 +81,14 @@ const newItems = (count: number): string => counted(count, 'new item')
 const importVerb = ({ project, visibility }: Flags<'import'>): string =>
   `import${visibility ? ` --visibility ${visibility}` : ''}${project ? ' --project' : ''}`
 
-/** Imports the Markdown `files` that were found at `file`, and remembers the item of each section. */
+/** Imports the Markdown pages that were `found` at `file`, and remembers the item of each section. */
 async function importPages(
   file: string,
-  files: readonly string[],
+  found: readonly string[],
   query: Query,
   flags: Flags<'import'>,
 ): Promise<number> {
-  if (files.length === 0)
+  if (found.length === 0)
     throw new SwarmError(
       'SWARM_EMPTY_INPUT',
       `${file} has no Markdown files`,
@@ -97,6 +99,12 @@ async function importPages(
   const elsewhere = importedPages(imports)
   const addressOf = await pageAddresses(file)
   const isShared = query['visibility'] !== 'private'
+  const source = sourceOf(file, scope, addressOf?.(file))
+  const ignored = await ignoredPages(file, isShared ? found : [])
+  const leftOut = new Map([...ignored].filter(([page]) => !wasImported(imports, page, scope, source)))
+  for (const [path, { length }] of Map.groupBy(leftOut.values(), plain))
+    say(`  left out ${counted(length, 'page')}: Git ignores ${path}; to import it anyway, name it`)
+  const files = found.filter((page) => !leftOut.has(page))
   const pages = files.map(
     (page) =>
       new PageImport(
@@ -117,9 +125,8 @@ async function importPages(
   const lines = Readable.from([Buffer.from(linesOf(pages).join('\n'))])
   const { sections = {}, ...taken } = await sendLines('POST /v1/knowledge', query, lines, flags)
   await sayLag(flags)
-  const source = sourceOf(file, scope, addressOf?.(file))
   try {
-    for (const page of pages) page.save(sections, source)
+    files.forEach((page, at) => pages[at]?.save(sections, source, ignored.has(page)))
   } catch (error) {
     if (flags.prune) throw error
     say(`  a section that changes will become a second item: ${asSwarmError(error).why}`)
@@ -129,7 +136,8 @@ async function importPages(
     say(
       `  this checkout lacks ${plain(lacking)}, so the items of all missing pages stay; prune them in a full checkout`,
     )
-  const pruned = flags.prune && { pruned: await prune(imports, lacking ? null : source, pages, flags) }
+  const left = flags.prune && leftItems(imports, lacking ? null : source, pages, leftOut.size > 0)
+  const pruned = left && { pruned: await prune(imports, left, flags) }
   const code = showImported(
     { ...taken, ...pruned },
     flags,
@@ -183,14 +191,9 @@ const findItem = (id: string, flags: Common) =>
 const titleOf = ({ title }: { readonly title: string }): string => `"${plain(title).slice(0, 100)}"`
 
 /** Deletes the items of removed sections and pages, unless they are in use or came another way. Returns their ids. */
-async function prune(
-  folder: string,
-  source: string | null,
-  pages: readonly PageImport[],
-  flags: Common,
-): Promise<string[]> {
+async function prune(folder: string, left: ReadonlySet<string>, flags: Common): Promise<string[]> {
   const unused = new Map<string, { readonly title: string; readonly version: string }>()
-  for (const id of leftItems(folder, source, pages)) {
+  for (const id of left) {
     const item = await findItem(id, flags)
     if (!item) continue
     const title = titleOf(item)
