@@ -39,7 +39,9 @@ const IDENTIFIER = /^(?:cwd|id|project)$|_id$|_path$|Path$/
 /** A longer secret is searched for without escapes, because its pattern would overflow the stack. */
 const ESCAPED_CHARS_MAX = 1_000
 /** A word with letters and digits, which may be a part of a secret. All JSON web tokens begin alike. */
-const PART = /\b(?=\w{8,4000}\b)(?!eyJ)(?=[A-Za-z_]*\d)(?=[\d_]*[A-Za-z])\w+/g
+const PART = /\b(?=\w{8,4000}\b)(?!eyJ)(?=[A-Za-z_]*\d)(?=[\d_]*[A-Za-z])(\w+)/g
+/** A value that was shortened, as in a stack trace of PHP or an assertion of pytest. The group is its beginning. */
+const SHORTENED = /(?<=['"])([^\s'"]{8,200}?)(?:\.\.\.|…)[^\s'"]{0,200}(?=['"])/g
 /** The rest of a longer password that has a secret in it. Patterns would stop at the mark, and keep that rest. */
 const MARK_AND_REST = /<secret>[\w!#*+:^~-]{0,200}\w/g
 
@@ -119,13 +121,16 @@ export function withoutOwnSecrets<T>(
   const withoutWhole = (text: string): string =>
     patterns.reduce((rest, { name, pattern }) => rest.replaceAll(pattern, () => removed(name)), text)
   // Programs shorten a secret, or split it at a symbol.
-  const withoutPart = (part: string): string => {
+  const withoutPart = (text: string, part: string): string => {
     const whole = secrets.find(({ value }) => value.includes(part))
-    return whole && !isPublic(part) ? removed(whole.name) : part
+    return whole && !isPublic(part) ? removed(whole.name) : text
   }
   const json = JSON.stringify(given, (key, field: unknown) =>
     typeof field === 'string' && !IDENTIFIER.test(key)
-      ? withoutWhole(field).replaceAll(PART, withoutPart).replaceAll(MARK_AND_REST, '<secret>')
+      ? withoutWhole(field)
+          .replaceAll(SHORTENED, withoutPart)
+          .replaceAll(PART, withoutPart)
+          .replaceAll(MARK_AND_REST, '<secret>')
       : field,
   )
   return { value: found.size > 0 ? (JSON.parse(json) as T) : given, variables: [...found] }

@@ -39,6 +39,14 @@ test('a part of a secret is removed, and a key whose variable has any name', (t)
   )
 })
 
+test('a secret that a program has shortened is removed', (t) => {
+  const folder = folderWith(t, { '.env': 'DB_PASSWORD=green-tall-fence-with-gate' })
+  assert.equal(
+    withoutOwnSecrets("login('administrator-o...', 'green-tall-fenc...'); 'green-tall...th-gate' == 1", folder).value,
+    "login('administrator-o...', '<secret>'); '<secret>' == 1",
+  )
+})
+
 test('secrets of npm, of Vault and of the packages of a monorepo are removed', (t) => {
   const [token, id] = ['7c1d90be-22aa-4f31-9b0c-5e8a61d4c377', '0be47a19-63cd-4e02-a5f8-91c2d7b3e640']
   const folder = folderWith(t, {
