@@ -115,3 +115,6 @@ export const shellWord = (text: string): string =>
 /** Joins patterns into one that matches any of them, directly after `before`. Their own flags are dropped. */
 export const anyOf = (patterns: readonly RegExp[], { before = /(?:)/, after = /(?:)/, flags = '' } = {}): RegExp =>
   new RegExp(`${before.source}(?:${patterns.map(({ source }) => source).join('|')})${after.source}`, flags)
+
+/** The marks that redaction puts in the place of a value. */
+export const REDACTION_MARKS = /<(?:secret|token|jwt|credentials|private-key|email|user|host)>/g

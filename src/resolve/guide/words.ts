@@ -1,4 +1,4 @@
-import { remembering, stem, withBigrams } from '../../common/index.ts'
+import { REDACTION_MARKS, remembering, stem, withBigrams } from '../../common/index.ts'
 import { against, common, actionWords, phrases, rivals, aliases, stop } from '../concepts/index.ts'
 
 /** A word or phrase with its canonical name. */
@@ -37,6 +37,7 @@ const NORMALISATIONS: readonly (readonly [RegExp, string])[] = [
     '$1 ',
   ],
   [/@([\w-]+)\//g, '$1 '],
+  [REDACTION_MARKS, ' '],
   // The ends of can't and user's.
   [/(?<=\w)['’][std]\b/g, ''],
 ]

@@ -31,6 +31,15 @@ test('finds a guide by the same goal in other words', () => {
   for (const [title, goal] of same) assert.deepEqual(asked(title, goal), ['known'], `${title} | ${goal}`)
 })
 
+test('the mark of a removed secret is not a word of the goal', () => {
+  assert.equal(asked('Rotate secrets', 'rotate secrets')[0], 'known')
+  for (const mark of ['<secret>', '<token>', '<private-key>', '<email>']) {
+    const title = `Rotate the ${mark.slice(1, -1)}`
+    assert.deepEqual(asked(title, `rotate ledger ${mark}`), asked(title, 'rotate ledger'), mark)
+    assert.deepEqual(asked(DARK, `add dark mode ${mark}`), ['known'], mark)
+  }
+})
+
 test('a guide for another technology is a possible match', () => {
   assert.deepEqual(asked(DARK, 'add dark mode to a vue app'), ['similar', 'it is for react, not vue'])
   assert.equal(asked(DARK, 'dark mode for charts in a react app')[0], 'known')
