@@ -54,14 +54,25 @@ const TOKEN = /[\p{L}\p{N}]+(?:\.\d+)*(?:\+\+|#|['’]t)?|(?<= )[<>](?==? ?\d)/g
 const NEGATION = /^(?:not|no|never|without|cannot)$|n['’]t$/
 /** Words that decide the answer, and that similarity barely sees: numbers, < and >, C++ and C#, a negation. */
 const DECIDING = /^[\d<>]|[+#]$|^not$/
+/** Short options of a command, whose letter case counts: `git branch -D`. */
+const OPTION = /(?<=[ `])-[a-zA-Z]{1,4}\b/g
+/** An address that redaction has removed. Two questions with this mark may be about different people or machines. */
+const REMOVED_NAME = /<(?:email|host)>/
 
-/** Returns whether two questions differ in a deciding word, or in their direction. */
+/** Returns whether two questions may differ in a deciding word, or differ in their direction. */
 function asksOtherThing(first: string, second: string): boolean {
   const wordsIn = (text: string): readonly string[] => text.slice(0, TEXT_CHARS_MAX).toLowerCase().match(TOKEN) ?? []
-  const deciding = (words: readonly string[]): ReadonlySet<string> =>
-    new Set(words.map((word) => (NEGATION.test(word) ? 'not' : word)).filter((word) => DECIDING.test(word)))
+  const deciding = (words: readonly string[], text: string): ReadonlySet<string> =>
+    new Set([
+      ...words.map((word) => (NEGATION.test(word) ? 'not' : word)).filter((word) => DECIDING.test(word)),
+      ...(text.match(OPTION) ?? []),
+    ])
   const [a, b] = [wordsIn(first), wordsIn(second)]
-  return deciding(a).symmetricDifference(deciding(b)).size > 0 || isReversed(a, b)
+  return (
+    REMOVED_NAME.test(second) ||
+    deciding(a, first).symmetricDifference(deciding(b, second)).size > 0 ||
+    isReversed(a, b)
+  )
 }
 
 /** Returns whether each question has a word that the other lacks: "staging" for "production". */

@@ -11,6 +11,9 @@ const scoreOf = (stored: string, asked: string): number => ranked(asked, [hit(st
 test('a question with another number, name, negation or direction is similar, but not the same', () => {
   const pairs: readonly [stored: string, asked: string][] = [
     ['Is Python 2 supported?', 'Is Python 3 supported?'],
+    ['What does git branch -D do?', 'What does git branch -d do?'],
+    ['Which team is <email> in?', 'Which team is <email> in?'],
+    ['May I reboot <host>?', 'May I reboot <host>?'],
     ['Do we use C++ in the engine?', 'Do we use C# in the engine?'],
     ['Who approves a refund < 500 EUR?', 'Who approves a refund > 500 EUR?'],
     ['Why did we choose pnpm over yarn?', 'Why did we choose yarn over pnpm?'],
