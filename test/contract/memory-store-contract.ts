@@ -481,6 +481,28 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       }
     })
 
+    it("keeps a project's answer when another one to its question is forgotten outside the project", async (store) => {
+      const inProject = asks({ projects: ['a'] })
+      const answers = async (): Promise<unknown[]> => [
+        (await store.get('m', inProject))?.response,
+        (await store.list({ ...inProject, limit: 5 })).memories[0]?.response,
+        (await store.list({ ...inProject, limit: 5, forExport: true })).memories[0]?.response,
+      ]
+      const put = (response: string, project: string, visibility: 'project' | 'swarm', at: number) =>
+        store.put(draft({ questionId: 'm', question: 'Run the tests?', response, project, visibility, at: AT + at }))
+      await put('make test', 'a', 'project', 0)
+      await put('cargo test', 'b', 'swarm', 1)
+      await store.forget('m', asks(), AT + 2)
+      assert.deepEqual(await answers(), ['make test', 'make test', 'make test'])
+
+      // A new version of the same memory takes the earlier ones along.
+      await store.forget('m', inProject, AT + 3)
+      await put('make check', 'a', 'project', 4)
+      await put('make all', 'a', 'swarm', 5)
+      await store.forget('m', asks(), AT + 6)
+      assert.deepEqual(await answers(), ['', undefined, undefined])
+    })
+
     it('deletes by age and number, except pinned ones', async (store) => {
       for (let at = 0; at < 12; at++)
         await store.put(draft({ questionId: `m${at}`, question: `m${at}`, at: AT + at * 1000 }))

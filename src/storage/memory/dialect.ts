@@ -127,15 +127,18 @@ export function isOwnAnswer(audience: Audience, table = 'memory_versions'): RawB
       AND l.node IN (${own}) AND ${visibleTo(audience, 'l')} LIMIT 1 OFFSET 0))`
 }
 
+/** Selects versions `o` that replace version `v`. A deletion replaces only versions of its own memory, which share `created`. */
+export const REPLACES = sql`o.rev > v.rev AND (o.forgotten = 0 OR o.created = v.created)`
+
 /** Selects the current version of each question for an audience, unless it is deleted. The table's alias is `v`. */
-export function seen(backend: Backend, filter: MemoryFilter): RawBuilder<boolean> {
+export function seen(backend: Backend, filter: Omit<MemoryFilter, 'limit'>): RawBuilder<boolean> {
   // With OFFSET, PostgreSQL looks up each question. Without statistics, as after an import, its join reads all for each.
   const hasNo = (other: RawBuilder<unknown>): RawBuilder<boolean> =>
     sql`NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
       AND o.newest = 1 AND ${visibleTo(filter, 'o')} AND ${other} LIMIT 1 OFFSET 0)`
   const parts = [
     sql`v.newest = 1 AND v.forgotten = 0 AND ${visibleTo(filter, 'v')}`,
-    sql`(${hasNo(sql`o.rev > v.rev`)} OR ${isOwnAnswer(filter, 'v')})`,
+    sql`(${hasNo(REPLACES)} OR ${isOwnAnswer(filter, 'v')})`,
     // Most questions have one version, and are spared this look-up.
     sql`(v.rev = 1 OR ${hasNo(sql`o.rev < v.rev AND ${isOwnAnswer(filter, 'o')}`)})`,
   ]

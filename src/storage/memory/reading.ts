@@ -9,6 +9,7 @@ import {
   type MemoryDb,
   type Dialect,
   RANKED_MAX,
+  REPLACES,
   rowsOf,
   seen,
   type ValueRow,
@@ -49,7 +50,7 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
       const [row] = await rowsOf(
         db,
         sql<VersionRow>`${versionsOf(questionId, audience)} AND rev = coalesce(${rev ?? null}, rev)
-          ORDER BY ${isOwnAnswer(audience)} DESC, rev DESC LIMIT 1`,
+          ORDER BY ${seen(dialect.backend, audience)} DESC, rev DESC LIMIT 1`,
       )
       return row && memoryOf(row)
     },
@@ -141,7 +142,7 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
 }
 
 const versionsOf = (questionId: string, audience: Audience): RawBuilder<unknown> =>
-  sql`SELECT * FROM memory_versions WHERE question_id = ${questionId} AND ${visibleTo(audience)}`
+  sql`SELECT * FROM memory_versions v WHERE question_id = ${questionId} AND ${visibleTo(audience, 'v')}`
 
 const visibleIn = (db: MemoryDb, those: RawBuilder<boolean>): Visible => ({
   async among(ids) {
@@ -208,7 +209,7 @@ export async function countsOf(db: MemoryDb): Promise<Pick<MemoryFacts, 'memorie
 /** Selects the versions to export. One that a newer swarm-wide version hides from everyone is left out. */
 const exported = (audience: Audience): RawBuilder<boolean> =>
   sql`${IS_CURRENT} AND (${visibleTo(audience, 'v')} OR v.node = ${audience.node})
-    AND (NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id AND o.rev > v.rev
+    AND (NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id AND ${REPLACES}
       AND o.realm = '' LIMIT 1 OFFSET 0) OR ${isOwnAnswer(audience, 'v')})`
 
 const bounded = (limit: number, max: number): number => Math.max(1, Math.min(max, Math.floor(limit)))
