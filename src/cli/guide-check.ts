@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { gitFolderOf, projectHere, readText } from '../common/files/index.ts'
-import { readJson } from '../common/index.ts'
+import { readJson, REDACTION_MARKS } from '../common/index.ts'
 import { call, type LocalNode } from './client.ts'
 import { beforeSignal } from './exit.ts'
 import { filesHere, type PlacedFile } from './guide-files.ts'
@@ -77,6 +77,8 @@ const SPLIT_BY_DASH = /\$'[^']*\\'|&>>?\s*[^\s>;&|]+[ \t]+[^\s;&|)]/
 /** Bash's `&>/dev/null` at the end of a command. Dash would start that command in the background, and report a success. */
 const SILENCED = /'[^']*'|"(?:\\.|[^"\\])*"|\\.|&&|(&> ?\/dev\/null(?= *(?:$|[;&|)\n])))/g
 
+const QUOTED = /'[^']*'|"(?:\\.|[^"\\])*"|\\./g
+
 const portable = (command: string): string =>
   command.replaceAll(SILENCED, (part, redirection) => (redirection ? ' >/dev/null 2>&1' : part))
 
@@ -93,6 +95,9 @@ async function check(
   const about = { n, check: verify.run, risk }
   const unchecked = (evidence: string): CheckedStep => ({ ...about, state: 'unchecked', evidence })
   if (risk === 'destructive') return unchecked('not run: it may delete data')
+  // Outside quotes a mark is two redirections, and the second one empties the file that follows it.
+  const [mark] = verify.run.replaceAll(QUOTED, '').match(REDACTION_MARKS) ?? []
+  if (mark) return unchecked(`not run: ${mark} stands for a value that was removed`)
   if (RISKS.indexOf(risk) > RISKS.indexOf(allowed)) return unchecked(`not run: add --allow ${risk}`)
   if (msLeft <= 0) return unchecked(NO_TIME)
   const shell = shellHere()

@@ -41,6 +41,9 @@ const CASES: readonly (readonly [run: string | undefined, allowed: Allowed, stat
   ['touch made && rm -r made', 'network', 'unchecked', /^not run: it may delete data$/],
   ['node -e "console.log(1); throw new Error(\'broken\')"', 'writes', 'failed', /Error: broken/],
   ['echo "password=hunter2hunter2"', 'none', 'done', /^(?!.*hunter2)/],
+  // The shell would read the marks as redirections, and empty app.js.
+  ['grep -q <email> app.js', 'writes', 'unchecked', /^not run: <email> stands for a value that was removed$/],
+  [`grep -q '<host>' app.js || grep -q "<token>" app.js`, 'none', 'open', /^nothing found$/],
   [undefined, 'none', 'unchecked', /^it has no check$/],
 ]
 
