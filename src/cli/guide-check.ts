@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
-import { gitFolderOf, projectHere, readText } from '../common/files/index.ts'
+import { gitFolderOf, projectHere, readText, withoutOwnSecrets } from '../common/files/index.ts'
 import { readJson, REDACTION_MARKS } from '../common/index.ts'
 import { call, type LocalNode } from './client.ts'
 import { beforeSignal } from './exit.ts'
@@ -108,7 +108,7 @@ async function check(
   const command = isAsked && !gitFolderOf(folder) ? verify.run.replaceAll(SEARCH, PLAIN_SEARCH) : verify.run
   const { code, isLate, output } = await runIn(shell, portable(command), folder, Math.min(msMax, msLeft))
   if (isLate && msLeft < msMax) return unchecked(NO_TIME)
-  const lines = plain(redactOutput(output).text)
+  const lines = plain(redactOutput(withoutOwnSecrets(output, folder).value).text)
     .split('\n')
     .filter((line) => line.trim() !== '' && !/bash: warning: setlocale:/.test(line))
   const ended = { ...about, ms: Math.round(performance.now() - started) }

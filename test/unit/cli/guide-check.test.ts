@@ -57,6 +57,15 @@ test('a check distinguishes done, open and failed, and runs only allowed command
   }
 })
 
+test("the output of a check is shown without the project's own secrets", async (t) => {
+  const folder = project(t, { '.env': 'LEDGER_PASSWORD=Tr0ub4dor-horse9\n', log: 'Tr0ub4dor-horse9 was refused\n' })
+  const [step] = await checkSteps([{ n: 1, id: 'a', do: 'log in', verify: { run: 'cat log' } }], {
+    allowed: 'none',
+    folder,
+  })
+  assert.equal(step?.evidence, '<secret> was refused')
+})
+
 test('outside a repository a git search explains what it needs', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'plain-'))
   t.after(() => rmSync(folder, { recursive: true }))
