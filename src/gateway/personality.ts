@@ -27,7 +27,7 @@ import {
   storedChoices,
   written,
 } from '../personality/index.ts'
-import { inbound } from '../safety/index.ts'
+import { inbound, redactDeep, withoutKeys } from '../safety/index.ts'
 import { framed } from '../safety/shown/index.ts'
 import { badInput, readBody, tagged, versionsIn, WrongFields } from './http.ts'
 import type { Call, Mount } from './routes.ts'
@@ -341,10 +341,10 @@ function asExpected({ headers }: FastifyRequest, name: string, found: StoredPers
   )
 }
 
-/** Throws SWARM_BAD_INPUT with the names of the fields. */
+/** Removes credentials, which would stay in the Raft log. Throws SWARM_BAD_INPUT with the names of the fields. */
 function readPersonality(body: unknown): Personality {
   try {
-    return readBody(Personality, body)
+    return readBody(Personality, redactDeep(body, (text) => ({ text: withoutKeys(text), found: [] })).value)
   } catch (error) {
     if (!(error instanceof WrongFields)) throw error
     throw new WrongFields(error.why, error.fields, 'See docs/api.md#personalities for the fields.')

@@ -66,6 +66,13 @@ test('a personality is created, read, changed, and keeps its versions', async ()
   )
 })
 
+test('a personality is stored without credentials', async () => {
+  const bench = realGateway()
+  const rules = [`Fetch pages with ghp_${'aB3'.repeat(12)} only.`, 'Refer to help@corp-x.com.']
+  const { personality } = await json(bench, 'POST', '/v1/personalities', { ...gardener, rules })
+  assert.deepEqual((personality as Json)['rules'], ['Fetch pages with <token> only.', rules[1]])
+})
+
 test('a built-in one can be changed and restored, not deleted', async () => {
   const bench = realGateway()
   const of = '/v1/personalities/terse'
