@@ -14,6 +14,7 @@ import {
   SwarmError,
 } from '../common/index.ts'
 import type { ListInput, NewItem, OutcomeInput, PurgeView, Shared, VersionHead } from '../engine/index.ts'
+import { withoutKeys } from '../safety/index.ts'
 import { covers } from './access/index.ts'
 import {
   badInput,
@@ -208,7 +209,8 @@ export function mountEvidence(mount: Mount, { ask }: GatewayParts, personalities
     const purge = (): Promise<PurgeView> => ask('purge', { author, dryRun, reason })
     if (dryRun) return purgeView(await purge())
     void reply.code(201)
-    return purgeView(await audited({ action: 'item-purged', subject: author, detail: reason }, purge))
+    const detail = reason && withoutKeys(reason)
+    return purgeView(await audited({ action: 'item-purged', subject: author, detail }, purge))
   })
   mount('GET /v1/purges/:id', async ({ params }) => purgeView(await ask('get-purge', purgeIn(params.id))))
   mount('DELETE /v1/purges/:id', async ({ audited, params }) => {

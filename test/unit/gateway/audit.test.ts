@@ -104,3 +104,10 @@ test('edits, deletions and imports of items and memories are logged', async (t) 
   )
   assert.ok(own.every(({ actor }) => actor === `key ${keyId(local)}`))
 })
+
+test('the reason of a purge is recorded without secrets', async () => {
+  const bench = realGateway()
+  await bench.send('POST', '/v1/items', { text: 'A note.' })
+  await bench.send('POST', '/v1/purges', { author: 'a', reason: `shared ghp_${'aB3'.repeat(12)}` })
+  assert.equal(bench.auditEvents.find(({ action }) => action === 'item-purged')?.detail, 'shared <token>')
+})
