@@ -69,6 +69,11 @@ export class GarbageCollection {
     return this.#agreed
   }
 
+  /** True from a merge to the next watermark: see rule 6. */
+  get isMerged(): boolean {
+    return this.#wanted?.sum === MERGED_SUM
+  }
+
   /** Sets the latest watermark committed through Raft. */
   set(mark: GcWatermark | null): readonly ReplicaEffect[] {
     const latest = this.#queued ?? this.#wanted
@@ -82,9 +87,9 @@ export class GarbageCollection {
     if (!this.#wanted || this.#call) return []
     if (this.#queued) return this.#tick % FAILED_TICKS === 0 ? this.#beginQueued() : []
     if (this.#tick % RETRY_TICKS !== 0) return []
-    const { stamp, sum } = this.#wanted
+    const { stamp } = this.#wanted
     if (!this.#isBehind) {
-      const numbers = sum === MERGED_SUM ? peers.goneAtAuthor() : []
+      const numbers = this.isMerged ? peers.goneAtAuthor() : []
       return numbers.length > 0 ? this.#start({ do: 'drop', numbers, until: stamp }) : []
     }
     const upToDate = peers.collected(stamp)

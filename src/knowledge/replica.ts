@@ -258,7 +258,9 @@ export class Replica {
       const { hlc, origin, seq } = revision
       if (isPrivateOrigin(origin) || this.#isFlooding(origin)) continue
       if (hlc <= this.#gc.agreed && this.#holdings.isGone('sure', origin, seq)) continue
-      if (hlc <= this.#gc.agreed && this.#holdings.isGone('reported', origin, seq) && this.#isStale(from)) continue
+      // After a merge the others follow the author, so it must not take back what it has dropped.
+      const isFinal = this.#isStale(from) || (this.#gc.isMerged && nodeOf(origin) === nodeOf(this.#origin))
+      if (hlc <= this.#gc.agreed && isFinal && this.#holdings.isGone('reported', origin, seq)) continue
       // Peers send a lost revision at every connection; committing it would repeat the warning.
       if (this.#lost.size > 0 && this.#lost.has(revisionId(revision))) continue
       const hash = this.#check(from, revision)

@@ -144,7 +144,10 @@ export interface KnowledgeStore {
   given(elements: Uint8Array, bytesMax: number, done: Done<GivenPage>): void
   /** Returns the elements that are not held. */
   lacking(elements: Uint8Array, done: Done<Uint8Array>): void
-  /** Removes these revisions unless they are newer than `horizon`; their numbers are `gone.reported`. */
+  /**
+   * Removes these revisions unless they are newer than `horizon`, and with a current tombstone what it deletes. Their
+   * numbers are `gone.reported`.
+   */
   drop(numbers: Numbers, horizon: number, done: Done<Collected>): void
   /** Marks numbers as `gone.reported`, so that they are not fetched; revisions that are held stay. */
   markGone(numbers: Numbers, done: Done<void>): void

@@ -20,7 +20,7 @@ const ITEMS_PER_TURN = 256
 const FOLLOWED = "SELECT one.value FROM all_of, json_each(nullif(all_of.more, ''), '$.follows') one"
 
 type Removed = Collected['removed'][number]
-type Tombstone = Pick<Revision, 'hlc' | 'item' | 'origin'>
+type Tombstone = Pick<RevisionRow, 'hlc' | 'item' | 'origin'>
 
 /** `isPrivate` in SQL. Private versions must not decide which public ones are collected: other nodes lack them. */
 const isPrivateIn = (table: string): string => `(${table}.origin GLOB '*.private-*')`
@@ -190,7 +190,7 @@ export function knowledgeWrites(db: Database) {
 
   /** Returns a tombstone and what it deletes. A private version stays if another node deleted the item. */
   const deletedBy = ({ hlc, item, origin }: Tombstone): readonly RevisionRow[] =>
-    ofItem.all(item, hlc).filter((row) => nodeOf(row.origin as OriginId) === nodeOf(origin))
+    ofItem.all(item, hlc).filter((row) => nodeOf(row.origin as OriginId) === nodeOf(origin as OriginId))
 
   /** Returns the replaced versions of an item beyond the newest HISTORY_KEPT. */
   function surplusOf(item: string, horizon: number, keepsContested: boolean): readonly RevisionRow[] {
@@ -248,7 +248,11 @@ export function knowledgeWrites(db: Database) {
         for (const [from, to] of ranges) {
           const left = ITEMS_PER_TURN - removed.length
           if (left <= 0) return collected(removed, true)
-          removed.push(...removeRows(numbered.all(origin, from, to, horizon, left), 0))
+          const rows = numbered.all(origin, from, to, horizon, left)
+          // A current tombstone goes only with what it deletes, or the item would return.
+          const tombstones = rows.filter(({ deleted, item, row }) => deleted === 1 && headOf.get(item)?.row === row)
+          removed.push(...removeRows(rows, 0))
+          for (const one of tombstones) removed.push(...removeRows(deletedBy(one), 0))
         }
       return collected(removed, removed.length >= ITEMS_PER_TURN)
     },

@@ -127,6 +127,15 @@ export function collecting(place: StorePlace, opened: Opened): void {
     assert.equal((await collect(store, 99)).length, 800)
   })
 
+  test('drop removes a tombstone only with the versions that it deletes', async (t) => {
+    const store = place(t)()
+    t.after(() => store.close())
+    await store.open()
+    await commit(store, [live, written, gone])
+    await value<Collected>((done) => store.drop([[ORIGIN, [[3, 3]]]], 30, done))
+    assert.deepEqual(await everything(store), [live])
+  })
+
   test('drop removes the given numbers up to the given time', async (t) => {
     const next = place(t)
     const store = next()

@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { failed, nodeId, ok, type OriginId, originId, recordId, SwarmError } from '../../../src/common/index.ts'
+import {
+  failed,
+  MERGED_SUM,
+  nodeId,
+  ok,
+  type OriginId,
+  originId,
+  recordId,
+  SwarmError,
+} from '../../../src/common/index.ts'
 import {
   type Draft,
   following,
@@ -413,6 +422,20 @@ test('numbers known to be removed are not requested, unless a peer has them', ()
   const held: [typeof origin, [number, number][]][] = [[origin, [[1, 9]]]]
   const effects = fresh.receive(b, { ...notified, have: held, gone: [[origin, [[2, 5]]]] })
   assert.deepEqual(of(effects, 'mark-gone'), [])
+})
+
+test('after a merge an author does not take back a revision that it has dropped', () => {
+  const [own] = written('a', 1) as [Revision]
+  const commitsAfter = (sum: string): number => {
+    const replica = newReplica('a', undefined, {
+      gone: { sure: new Map(), reported: new Map([[own.origin, [[1, 1]]]]) },
+      sideTable: [{ kind: 'mark', key: 'collected-up-to', body: `${own.hlc} ${sum}` }],
+    })
+    replica.up(b)
+    replica.receive(b, { kind: 'heads', have: [[own.origin, [[1, 1]]]], collected: own.hlc, reply: false })
+    return of(replica.take(b, [own]), 'commit').length
+  }
+  assert.deepEqual([commitsAfter('agreed'), commitsAfter(MERGED_SUM)], [1, 0])
 })
 
 test('a member that sent its checksum never writes below that date again', () => {
