@@ -28,11 +28,12 @@ export type Post = <Path extends string>(
 /** Returns a client for the given node, else for the local one; undefined if none runs. */
 export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
   const { node: address } = flags
+  // Messages go to the log of a build, so they leave out the user and password of the address.
+  const name = address?.replace(/(?<=^|\/\/)[^/]*@/, '') ?? 'the node of this machine'
   if (address !== undefined && !(/^https?:\/\//i.test(address) && URL.canParse(address)))
-    throw wrongUsage(`"${address}" is not a valid address`, 'Use one such as https://192.0.2.10:7743.')
+    throw wrongUsage(`"${name}" is not a valid address`, 'Use one such as https://192.0.2.10:7743.')
   const here = address === undefined ? pickNode(flags) : undefined
   if (here && !here.holder) return undefined
-  const name = address ?? 'the node of this machine'
   const key = process.env['SWARM_API_KEY']?.trim()
   return async <Path extends string>(path: Path, body: object, headers = {}) => {
     const reply = await httpCall({
@@ -50,7 +51,7 @@ export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
       if (codeOf(error) === 'DEPTH_ZERO_SELF_SIGNED_CERT')
         throw new SwarmError(
           'SWARM_NO_NODE',
-          `${address} has a certificate that this machine does not trust`,
+          `${name} has a certificate that this machine does not trust`,
           "Copy tls.crt from the node's folder, and set NODE_EXTRA_CA_CERTS to its path.",
         )
       throw new SwarmError(

@@ -197,12 +197,14 @@ test('ci works without a node, and annotates the failure with a built-in fix', a
   await assert.rejects(home.status(), /no node runs/)
 })
 
-longTest('ci names the variable of a missing key', async (t) => {
+longTest('ci names the variable of a missing key, and not the password of the address', async (t) => {
   const home = new Home(t)
   const { url } = (await home.start('alpha')).api
-  const { code, stderr } = await home.cli(['ci', '--node', url, '--', 'sh', '-c', 'echo boom >&2; exit 3'])
+  const address = url.replace('//', '//ci:hunter2@')
+  const { code, stderr } = await home.cli(['ci', '--node', address, '--', 'sh', '-c', 'echo boom >&2; exit 3'])
   assert.equal(code, 3)
   assert.match(stderr, /does not accept requests without a key\n {2}next: .*SWARM_API_KEY/)
+  assert.doesNotMatch(stderr, /hunter2/)
 })
 
 longTest(
