@@ -319,6 +319,9 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
       `${stays} is ${weakness}, so the error of ${id} would have no fix`,
       'Name another item with --into.',
     )
+  const isGuest = (await call(flags, 'GET /v1/nodes')).nodes.some(
+    ({ self, standing }) => self && standing === 'guest',
+  )
   const body = { item: stays, result: 'worked', error: sample }
   await call(flags, 'POST /v1/outcomes', { body, query: { folded: id } }).catch((error: unknown) => {
     // A running node of an earlier release refuses the parameter `folded`, without naming the item.
@@ -326,10 +329,7 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
     if (code !== 'SWARM_BAD_INPUT' || why.includes(id)) throw error
     return call(flags, 'POST /v1/outcomes', { body })
   })
-  const isGuest = (await call(flags, 'GET /v1/nodes')).nodes.some(
-    ({ self, standing }) => self && standing === 'guest',
-  )
-  const { counts, follows, version } = await change(flags, 'DELETE /v1/items/:id', id)
+  const { counts, follows, note, version } = await change(flags, 'DELETE /v1/items/:id', id)
   const remedy = counts ? 'to keep a fix for it, bring the item back, and ask' : 'ask'
   return show(
     flags,
@@ -337,8 +337,9 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
     () => `${counts ? 'merged' : 'proposed to merge'} ${id} into ${stays}: ${plain(into.title).slice(0, 100)}`,
     [
       // A member who only accepted the proposed deletion would lose the error.
-      isGuest &&
-        `  this node is a guest, so other nodes do not add the error; ${remedy} a member to run: mcp-swarm knowledge fold ${id} --into ${stays}`,
+      isGuest
+        ? `  this node is a guest, so other nodes do not add the error; ${remedy} a member to run: mcp-swarm knowledge fold ${id} --into ${stays}`
+        : note !== null && `  ${plain(note)}`,
       item.trust.evidence.tried > 0 && `  its outcomes do not count for ${stays}: ${item.trust.evidence.text}`,
       `  bring it back: mcp-swarm knowledge restore ${id} ${follows[0]}`,
       `  and take its error from the other: mcp-swarm outcome ${stays} inapplicable --error-file FILE`,

@@ -511,12 +511,15 @@ longTest('an item is not folded into one that is not offered, and the fold of a 
     trust: { state: 'withdrawn', why: 'purged', evidence: {} },
   }
   const deletion = { counts: false, note: 'this node is a guest', follows: ['abcd'] }
-  const home = await homeWith(t, ({ method }, reply) => reply.end(JSON.stringify(method === 'GET' ? item : deletion)))
+  const nodes = [{ self: true, standing: 'guest' }]
+  const home = await homeWith(t, ({ method }, reply) =>
+    reply.end(JSON.stringify(method === 'GET' ? { ...item, nodes } : deletion)),
+  )
   const fold = () => home.cli(['knowledge', 'fold', 'k_aaaaaaaaaaaaaaaa', '--into', 'k_bbbbbbbbbbbbbbbb', ...NODE])
   assert.match((await fold()).stderr, /k_b+ is not offered \(purged\)/)
   item.trust.state = 'offered'
   const { stderr, stdout } = await fold()
-  assert.match(stdout + stderr, /^proposed to merge.*\n.*is a guest\n.*restore k_a+ abcd\n/)
+  assert.match(stdout + stderr, /^proposed to merge.*\n.*is a guest, .* ask a member .*\n.*restore k_a+ abcd\n/)
 })
 
 longTest('decisions on a node that is cut off say that the others do not apply them yet', async (t) => {
