@@ -31,7 +31,7 @@ interface Section {
   readonly since?: number | undefined
   /** The `sourceOf` the last import that had it. */
   readonly source?: string | undefined
-  /** Whether Git ignored its page. Earlier releases did not store it. */
+  /** True if Git ignored its page. Earlier releases did not store it. */
   readonly isIgnored?: boolean
   /** The `READER` that read it. */
   readonly reader?: number
@@ -126,8 +126,8 @@ export const sourceOf = (path: string, scope: readonly unknown[], address?: stri
 
 /**
  * Returns the items of sections and pages that a source had, and that no page has any more. Without a source, no page
- * counts as removed. With `hasLeftOut`, no page does that Git may ignore: a clone at a new path cannot tell it from a
- * removed one. Call it after `save`.
+ * counts as removed. With `hasLeftOut`, the items of pages that Git may ignore stay, since a clone at a new path
+ * cannot tell such a page from a removed one. Call it after `save`.
  */
 export function leftItems(
   folder: string,

@@ -124,7 +124,8 @@ export class Matcher {
     const exact = [...best.keys()].filter((id) => candidates.some((one) => one.item === id && isExact(one, own)))
     const special = [...named, ...exact.filter((id) => open.includes(id))]
     const hasCase = open.some((id) => best.get(id)?.why.some(isSameMessage))
-    // Only the closest fix counts by its phrase: one for a special cause may have the same words.
+    // Only the closest fix counts by its phrase: one for a special cause may have the same words. If the ranking has
+    // left none, that is the first candidate.
     const phrased = [...best.keys(), ...candidates.map(({ item }) => item)].slice(0, 1).filter((id) => {
       const phrase = this.#phrases.get(id)
       return phrase !== undefined && !others.includes(id) && problem.detail.primary?.message.includes(phrase)
