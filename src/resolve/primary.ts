@@ -33,6 +33,9 @@ const CASCADE_PENALTY = 25
 const SYMPTOM_PENALTY = 30
 /** Penalty for an unknown tool's message that has no name or number, or ends in a colon. */
 const VAGUE_PENALTY = 5
+/** Penalty for an error that has no message, and no type or a general one. */
+const EMPTY_PENALTY = 16
+const GENERAL_TYPE = /^(?:Error|(?:Runtime)?Exception)$/
 /** Penalty for an error outside the failed steps. */
 const ELSEWHERE_PENALTY = 60
 /** Penalty for an error in a failed step other than the first. */
@@ -200,7 +203,7 @@ function weigh({ bonus, draft }: Link, position: number, { exitCode }: Run): num
   let score = draft.weight + bonus
   // The first wrapper is the innermost.
   score += draft.firstWins === true || draft.wrapper === true ? -LAST_BONUS * position : LAST_BONUS * position
-  if (draft.message === '' && draft.type === undefined) score -= 20
+  if (draft.message === '' && GENERAL_TYPE.test(draft.type ?? 'Error')) score -= EMPTY_PENALTY
   if (draft.wrapper === true) score -= LAST_BONUS
   if (CASCADE.test(draft.message)) score -= CASCADE_PENALTY
   if (draft.weight > WEIGHT.wrapper && isSymptom(draft)) score -= SYMPTOM_PENALTY

@@ -128,6 +128,8 @@ function restOfMessage(lines: readonly string[], { at, isWarning, line }: Head, 
 /** Returns the text of a message. Outside JavaScript, further rows count only if the first is unfinished. */
 function joinedMessage(first: string, rows: readonly string[], language: string | undefined): string {
   if (language === 'javascript') return firstParagraph([first, ...rows])
+  // Logback prints a missing message as "null".
+  if (first === 'null') return ''
   return /^$|:$/.test(first) ? [first, ...rows].filter(Boolean).join(' ') : first
 }
 

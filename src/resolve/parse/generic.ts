@@ -33,7 +33,7 @@ const TYPED_WITHIN =
 const LABEL_ALONE =
   /^\s*(?:\S{1,300}\.xml(?::[\d:-]{1,30})? )?(?:fatal error|error|fatal)[:!]?$|^(?:fail|crit): (?!Microsoft\.)[\w.]{1,200}\[\d{1,9}\]$/i
 /** An error type on its own line; the message follows, sometimes after a rule of asterisks. Prisma's follows much later. */
-const TYPE_ALONE = /^(?!Prisma)((?:\w{1,80}(?:\.|::)){0,8}[A-Z]\w{1,80}(?:Error|Exception)):$/
+const TYPE_ALONE = /^(?!Prisma)(?:\s{0,8}Caused by: )?((?:\w{1,80}(?:\.|::)){0,8}[A-Z]\w{1,80}(?:Error|Exception)):$/
 /** A label and a message: `error: message`, `tool: FATAL out of memory`. */
 const LABELLED =
   /^\s*(?:[-⨯] |mise |\[[A-Z]\w{1,19}\] (?=[Ee]rror: ))?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|Fatal Error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|Context|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
@@ -200,7 +200,7 @@ function readFieldException(hit: RegExpExecArray, { line }: Context): Reading {
 function readTyped([, outerType = '', label, text = '']: RegExpExecArray, { at, lines, next }: Context): Reading {
   // A wrapping exception repeats the inner one, which is the one to keep: `RuntimeError: ValueError: message`.
   const { message = text, type = outerType } = NESTED_TYPE.exec(text)?.groups ?? {}
-  const continues = message.endsWith(':') && /^\s+\S/.test(lines[at + 1] ?? '')
+  const continues = message.endsWith(':') && /^\s+\S|^\S+ \S+ \S/.test(lines[at + 1] ?? '')
   return { message: continues ? `${message} ${next}` : message, weight: WEIGHT.typed, ...typeAndCode(type, label) }
 }
 

@@ -36,7 +36,7 @@ const RUNNER_OUTPUT = anyOf(
   [
     // Prompts and echoed commands
     /(?:PS )?(?:[A-Z]:|~)\\[^>\n]{0,200}>|PS ~>|[❯➜] /,
-    /[\w.-]{1,60}@[\w.-]{1,60}[ :][^$#%\n]{0,200}[$#%] |\$ \S|\+{1,8} \S|#!\//,
+    /[\w.-]{1,60}@[\w.-]{1,60}[ :][^$#%\n]{0,200}[$#%] |\$ \S|% [a-z.]|\+{1,8} \S|#!\//,
     // The times that `time` prints in Bash and Zsh
     /(?:real|user|sys)\s{1,8}(?:\d{1,4}m)?\d{1,5}[.,]\d{2,3}s?$|.{1,200} \d{1,4}% cpu [\d:.,]{1,12} total$/,
     // npm and its scripts
@@ -58,7 +58,7 @@ const RUNNER_OUTPUT = anyOf(
     /(?:make|ninja)(?:\[\d+\])?: (?:Entering|Leaving) directory|[Oo]pen(?:jdk|JDK) |Hint: run the command/,
     /\(\d+ failures?\)$/,
     // Docker
-    /\[\+\] Running |Attaching to| => |#\d{1,4} \[/,
+    /\[\+\] (?:Building|Running) |Attaching to| => |#\d{1,4} \[/,
     / ?✘ Container \S{1,200} {1,300}Error {1,300}[\d.]{1,8}s {0,8}$/,
     // pytest's heading
     /platform \w{1,20} -- Python |rootdir: |plugins: |asyncio: mode=/,

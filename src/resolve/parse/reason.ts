@@ -9,6 +9,10 @@ import { endOf } from './tool.ts'
 export const withReason = (draft: Draft, lines: readonly string[]): Draft =>
   [withDistantReason, withReasonBelow, withBody].reduce((one, complete) => complete(one, lines), draft)
 
+/** The error below the frames of the user's code, or the paragraph below the heading for a layer. */
+const KERAS_REASON =
+  /^(?!.*(?:in user code:|Exception encountered when))(?: {0,8}\w{1,80}Error: |(?=[A-Z][a-z]* ))(?!Call arguments)(\S.+)/
+
 /**
  * Headings of single tools. The second pattern is tried on each line below, together with the next one;
  * its last group is the reason, and named groups give another type or code, or the invalid field.
@@ -50,7 +54,9 @@ const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: n
   // Hugging Face.
   [/ Client Error\. \(Request ID: /, /^([A-Z].{8,80} for url.+)/, 2],
   [/^RuntimeError: Failed to import \S{1,200} because of the following error/, /^(\S.+)/, 1],
-  // TensorFlow, and NCCL under PyTorch.
+  // TensorFlow and Keras, and NCCL under PyTorch.
+  [/^\w+Error: (?:in user code:|Exception encountered when calling )/, KERAS_REASON, 200],
+  [/^\w+Error: \d{1,3} root error\(s\) found/, /^ {0,2}\(0\) [A-Za-z_ ]{1,40}: {1,2}(\S.+)/, 1],
   [/^\w+Error: Graph execution error:/, /^(?: {2}\(0\) [A-Z_]{1,40}: {1,2})?(\S.+)\n\s+\[\[/, 200],
   [/^\w+Error: NCCL error in: /, /^Last error:\n(\S.+)/, 3],
   // Numba.
@@ -89,7 +95,8 @@ function withDistantReason(draft: Draft, lines: readonly string[]): Draft {
   const [, pattern, linesMax = 0] = HEADINGS.find(([heading]) => heading.test(text)) ?? []
   if (!pattern) return draft
   const [firstLine = ''] = message.split('\n', 1)
-  const from = start + 1 + lines.slice(start, end).findLastIndex((line) => line.includes(firstLine))
+  const row = lines.slice(start, end).findLastIndex((line) => line.includes(firstLine))
+  const from = start + Math.max(0, row) + 1
   for (let at = from; at < Math.min(lines.length, from + linesMax); at++) {
     const hit = pattern.exec(`${lines[at]}\n${lines[at + 1] ?? ''}`)
     if (!hit) continue

@@ -61,7 +61,8 @@ export function withTypesInMessages(text: LinesWithLevels): LinesWithLevels {
 }
 
 const PYTHON_FRAME = /^\s*File "[^"]{1,300}", line \d{1,7}, in /
-const EXCEPTION = /^[A-Za-z_][\w.]{0,200}(?:Error|Exception): \S/
+/** Keras prints the actual exception below the frames of "user code". */
+const EXCEPTION = /^[A-Za-z_][\w.]{0,200}(?:Error|Exception): (?!in user code:)\S/
 /** Lines between an exception and the frames below it. */
 const BETWEEN = /^(?:Traceback:|## Stack Trace|\(\d{1,4} additional frame.{1,40}|\.{3}|)$/
 const BETWEEN_LINES_MAX = 5

@@ -98,7 +98,7 @@ export const databases: readonly Tool[] = [
     errors: [
       [
         // The address stays if the reason is the system's, which is the same for every service.
-        /^(?<tool>psql|createdb|dropdb|createuser|pg_\w{1,20}|vacuumdb|reindexdb|pgbench)(?::[^:\n]{1,200}:\d{1,7})?: error: (?:\\connect: )?(?:connection to (?:server|database) .{1,300}? failed: (?!Connection (?:refused|timed out)|No route))?(?<message>(?!\w+ \w+ failed: ERROR).*)$/,
+        /^(?<tool>psql|createdb|dropdb|createuser|pg_\w{1,20}|vacuumdb|reindexdb|pgbench)(?::[^:\n]{1,200}:\d{1,7})?: error: (?:\\connect: )?(?:connection to (?:server|database) .{1,300}? failed: (?!Connection (?:refused|timed out)|No route|No such file|Permission denied))?(?<message>(?!\w+ \w+ failed: ERROR).*)$/,
         // In `pg_dump | pg_restore`, the second error follows from the first.
         (draft) => (draft.tool === 'pg_dump' ? { ...draft, weight: WEIGHT.tool + 1 } : draft),
       ],

@@ -151,6 +151,8 @@ export const jvm: readonly Tool[] = [
           return { ...draft, message, weight: WEIGHT.stack, end: endOf(lines, at, /^#/, 20) }
         },
       ],
+      // Spring logs an exception that it has turned into a response.
+      /\bResolved \[(?:\w{1,40}\.){1,8}(?<type>\w{1,80}Exception)(?:\$\w{1,40})?: (?<message>.{3,}?)\]?$/,
       [
         /^APPLICATION FAILED TO START$/,
         (draft, lines, at) => {
@@ -161,6 +163,11 @@ export const jvm: readonly Tool[] = [
           return { ...draft, tool: 'spring', message: rows.slice(0, 3).join(' '), weight: WEIGHT.stack + 1, end }
         },
       ],
+    ],
+    wrappers: [
+      /^(?:Error: )?(?<message>Could not create the Java Virtual Machine|A fatal exception has occurred)\./,
+      // Hibernate logs the codes of a database before its message.
+      /\b(?<message>SQL Error: -?\d{1,7}, SQLState: \w{4,5})$/,
     ],
   },
   {

@@ -181,3 +181,46 @@ test("a bare version of Java is the same error as Gradle's sentence about it", (
     /java/,
   )
 })
+
+test('an exception of the JVM is read the same in the forms of its loggers', () => {
+  const stack = '\n\tat shop.Oven.bake(Oven.java:3)'
+  const type = 'org.springframework.web.HttpMediaTypeNotSupportedException'
+  const message = "Content-Type 'text/plain' is not supported"
+  const pairs = [
+    [`java.lang.NullPointerException${stack}`, `java.lang.NullPointerException: null${stack}`],
+    [`${type}: ${message}${stack}`, `.w.s.m.s.DefaultHandlerExceptionResolver : Resolved [${type}: ${message}]`],
+    [`${type}: ${message}${stack}`, `Caused by: ${type}:\n${message}`],
+    [`${type}: Bad body: ${message}${stack}`, `${type}: Bad body:\n${message}`],
+  ] as const
+  for (const [printed, logged] of pairs)
+    assert.deepEqual(read(logged)?.fingerprints, read(printed)?.fingerprints, logged)
+})
+
+test('lines that every failure of a program has rank below its reason', () => {
+  const cases = [
+    ['Invalid thread stack size: -Xss9g', '$&\nError: Could not create the Java Virtual Machine.'],
+    ['Connection to db:5432 refused.', 'SQL Error: 0, SQLState: 08001\n$&'],
+    [
+      'shop.Oven',
+      'java.io.NotSerializableException: $&\n\tat a.B.c(B.java:1)\njava.lang.RuntimeException\n\tat a.B.c(B.java:4)',
+    ],
+    [
+      'the oven is cold',
+      'ValueError: in user code:\n\n    File "a.py", line 3, in call  *\n        bake()\n\n    ValueError: $&',
+    ],
+    [
+      'The oven is cold',
+      'TypeError: Exception encountered when calling layer "a" (type LSTM).\n\n$&\n\nCall arguments received:',
+    ],
+    [
+      'the oven is cold',
+      'InvalidArgumentError: 2 root error(s) found.\n  (0) INVALID_ARGUMENT:  $&\n\t [[{{node a}}]]',
+    ],
+  ] as const
+  for (const [reason, around] of cases) assert.equal(read(around.replace('$&', reason))?.message, reason)
+})
+
+test("PostgreSQL's missing socket is not any missing file", () => {
+  const text = 'psql: error: connection to server on socket "/run/.s.PGSQL.5432" failed: No such file or directory'
+  assert.match(read(text)?.template ?? '', /^connection to server on socket/)
+})
