@@ -59,10 +59,14 @@ function byFingerprint(
 
 const ownFingerprints = (fix: Fix): readonly string[] =>
   fix.errors.flatMap((text, at) =>
-    isNamed(fix, text)
-      ? []
-      : generalFingerprints(fix.documents[at]?.fingerprints ?? [], () => understand({ text }).detail.primary?.type),
+    isNamed(fix, text) ? [] : generalFingerprints(fix.documents[at]?.fingerprints ?? [], () => typeOfName(text)),
   )
+
+/** Returns the type of an error whose message is a name. A quoted sentence or a number says more than the type. */
+function typeOfName(text: string): string | undefined {
+  const { message = '', params = [], type } = understand({ text }).detail.primary ?? {}
+  return params[0]?.kind === 'number' || /\w \w+ \w/.test(message) ? undefined : type
+}
 
 /** Returns the general fingerprints of an error with a path for one of its names, or a name for one of its paths. */
 function swappedFingerprints(text: string): readonly string[] {

@@ -60,6 +60,8 @@ const WORDING_CONFIDENCE = 0.6
 const TITLE_SHARE_MIN = 0.75
 /** Share of the words of an exception, by weight, that a weak match needs in its title or messages. */
 const MESSAGE_SHARE_MIN = 0.25
+/** Share of the words of a fix's message, by weight, that the text needs for a weak match. */
+const TEXT_SHARE_MIN = 0.4
 /** Confidence of the general fix for a reason of the system, by where the text states it. */
 const BY_REASON = { cause: KNOWN_MIN, message: 0.7, nearby: 0.45 }
 /** Confidence of the general fix for a common cause. */
@@ -164,7 +166,8 @@ export class Matcher {
       const isOther = others.includes(match.item) && match.level === 'lexical' && !isQuestion(problem)
       const isForeign = this.#isForOtherLanguage(problem, match.item, candidates)
       if (isForeign && match.level === 'lexical' && !match.isQuoted) return []
-      if (this.#isForOtherException(problem, match, candidates)) return []
+      if (this.#isForOtherException(problem, match, candidates) || isForOtherMessage(problem, match, candidates))
+        return []
       const isNeedless = isOther || (isWeak(match) && hasBetter) || (hasKnown && match.confidence < SAME_MIN)
       if (isNeedless && !exact.includes(match.item)) return []
       // The words of a title can meet by chance in a long message.
@@ -265,10 +268,11 @@ export class Matcher {
     })
   }
 
-  /** Returns whether the error is in a source file of another language than the fix is for. */
+  /** Returns whether the error is in a source file, or is an exception, of another language than the fix is for. */
   #isForOtherLanguage({ detail }: Problem, id: ItemId, candidates: readonly Candidate[]): boolean {
-    const language = languageOf(detail.primary?.file)
-    if (language === undefined) return false
+    const { file, language: ofRuntime, type } = detail.primary ?? {}
+    const language = languageOf(file) ?? (type && ofRuntime)
+    if (!language) return false
     const tool = this.#items.get(id)?.error?.tool ?? ''
     const files = candidates
       .filter(({ item }) => item === id)
@@ -276,17 +280,17 @@ export class Matcher {
     const theirs = [!BUILDS_OTHERS.test(tool) && languageOfTool(tool), ...files.map(languageOf)].filter(
       (one) => typeof one === 'string',
     )
-    return theirs.length > 0 && theirs.every((one) => languagesDiffer(language, one))
+    const hasSample = facesOf(id, candidates).some((face) => languageOfTool(face.tool) === language)
+    return !hasSample && theirs.length > 0 && theirs.every((one) => languagesDiffer(language, one))
   }
 
   /** Returns whether a fix has few words of an exception's message: it matches by the stack, or by a common type. */
   #isForOtherException({ detail }: Problem, match: Match, candidates: readonly Candidate[]): boolean {
-    const { confidence, isQuoted, isStated, item, level } = match
+    const { item } = match
     const { template = '', type } = detail.primary ?? {}
-    if (!type || detail.vague) return false
-    if (level !== 'lexical' || isQuoted || isStated || confidence >= QUOTED_MIN) return false
+    if (!type || detail.vague || !isByWords(match)) return false
     const theirs = facesOf(item, candidates).map((face) => face.template)
-    const words = distinctTerms(template.replaceAll(/<[a-z]+>/g, ' '))
+    const words = wordsOf(template)
     if (words.length === 0 || theirs.some((one) => one.includes(' ') && template.startsWith(one))) return false
     return shareInText(words, [this.#items.get(item)?.title, ...theirs].join('\n')) < MESSAGE_SHARE_MIN
   }
@@ -350,6 +354,21 @@ const editsDependency = ({ detail, primary }: Problem, fix: Item | undefined): b
   /^(?:E|TS)\d+$/.test(primary?.code ?? '') &&
   /node_modules|cargo[/\\]registry/.test(/--> \S+/.exec(detail.ownLines)?.[0] ?? primary?.file ?? '') &&
   !/install|updat|version|tsconfig|"\w+": |feature|rustup/i.test(fix?.solution?.action ?? '')
+
+/** Returns whether the text lacks most words of each message of a weak match. */
+function isForOtherMessage(problem: Problem, match: Match, candidates: readonly Candidate[]): boolean {
+  const { excerpt, primary } = problem.detail
+  if (!primary?.template || primary.by === 'whole' || isQuestion(problem) || !isByWords(match)) return false
+  return facesOf(match.item, candidates).every(
+    ({ template, type = '' }) => shareInText(wordsOf(template || type), excerpt) < TEXT_SHARE_MIN,
+  )
+}
+
+/** Returns whether a match is weak, and rests only on words that it shares with the text. */
+const isByWords = ({ confidence, isQuoted, isStated, level }: Match): boolean =>
+  level === 'lexical' && !isQuoted && !isStated && confidence < QUOTED_MIN
+
+const wordsOf = (template: string): readonly string[] => distinctTerms(template.replaceAll(/<[a-z]+>/g, ' '))
 
 /** Returns the errors of a fix, as far as they are among the candidates. */
 const facesOf = (item: ItemId, candidates: readonly Candidate[]) =>

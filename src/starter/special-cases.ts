@@ -1,5 +1,5 @@
 import type { ItemId } from '../common/index.ts'
-import { type Candidate, type Problem, understand } from '../resolve/index.ts'
+import { type Candidate, type OccurrenceSummary, type Problem, understand } from '../resolve/index.ts'
 import { generalFingerprints } from './general-fixes.ts'
 
 /*
@@ -24,7 +24,7 @@ export function specialCaseOf({
   names,
   near,
 }: Conditions & { readonly errors: readonly string[] }): SpecialCase {
-  const named = errors.map((text) => understand({ text })).filter((problem) => hasName(problem, names))
+  const named = errors.map((text) => understand({ text })).filter(({ detail }) => hasName(detail.primary, names))
   return { names, near, prints: [...new Set(named.flatMap(templatesOf))] }
 }
 
@@ -51,8 +51,10 @@ export function caseOf(problem: Problem, { names, near, prints }: SpecialCase): 
     const text = `${program.name} ${excerpt}`.toLowerCase()
     if (!near.split('|').some((word) => text.includes(word))) return 'other'
   }
-  if (!prints.some((print) => asked.get(print)?.at === 0 || print === primary?.type)) return 'open'
-  return hasName(problem, names) ? 'named' : 'other'
+  if (prints.some((print) => asked.get(print)?.at === 0 || print === primary?.type))
+    return hasName(primary, names) ? 'named' : 'other'
+  const others = prints.flatMap((print) => problem.occurrences[asked.get(print)?.at ?? -1] ?? [])
+  return others.length === 0 || others.some((other) => hasName(other, names)) ? 'open' : 'other'
 }
 
 const templatesOf = ({ detail }: Problem): readonly string[] =>
@@ -62,8 +64,8 @@ const templatesOf = ({ detail }: Problem): readonly string[] =>
   )
 
 /** The first value of a message is its subject; later ones say where it was needed. */
-function hasName({ detail }: Problem, names: readonly string[] = []): boolean {
-  const value = detail.primary?.params[0]?.value ?? ''
+function hasName(error: Pick<OccurrenceSummary, 'params'> | null, names: readonly string[] = []): boolean {
+  const value = error?.params[0]?.value ?? ''
   return names.some((name) => {
     if (name.startsWith('*')) return value.endsWith(name.slice(1))
     return name.endsWith('*') ? value.startsWith(name.slice(0, -1)) : value === name

@@ -51,3 +51,26 @@ test('each error of a fix with signs has one of them', () => {
     [],
   )
 })
+
+test('a fix is not known for an error that shares only a common type or a reason of the system', () => {
+  for (const text of ['AssertionError: 200 != 404', 'execvp: No such file or directory'])
+    assert.doesNotMatch(shown(text).join('\n'), /^known|Django|PostgreSQL/m, text)
+  assert.match(shown("KeyError: 'oven'")[0] ?? '', /^known: Python: there is no such key/)
+})
+
+test('a fix is hidden if it shares only some words, or the type of an exception in another language', () => {
+  for (const text of [
+    'ERROR:  pg_stat_kcache must be loaded via shared_preload_libraries',
+    'java.lang.AssertionError: Expecting the oven not to be cold',
+  ])
+    assert.doesNotMatch(shown(text).join('\n'), /PgBouncer|Node\.js/, text)
+})
+
+test('a fix for some names is not shown for an earlier error of the text that has another name', () => {
+  const traceback = 'Traceback (most recent call last):\n  File "<stdin>", line 1, in <module>\n'
+  const text = `${traceback}ModuleNotFoundError: No module named 'oven'\n${traceback}ImportError: the oven is cold`
+  assert.deepEqual(
+    shown(text).filter((one) => !one.includes('a module is not installed')),
+    [],
+  )
+})
