@@ -7,6 +7,7 @@ import {
   renameSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
@@ -189,4 +190,25 @@ test('a node whose folder is deleted ends, because no command could stop it, and
   rmSync(dir, { recursive: true, maxRetries: 3 })
   await until('it has ended', () => node.exitCode !== null && node.output().includes('alpha was deleted'), 30_000)
   assert.deepEqual([node.exitCode, existsSync(dir)], [78, false])
+})
+
+test('backup and export do not replace keys or the files of a stopped node, also through links', async (t) => {
+  const home = new Home(t)
+  await home.start('beta')
+  await home.cli(['stop'])
+  await home.start('alpha')
+  const at = (file: string): string => join(home.dir, file)
+  symlinkSync(at('nodes/alpha/node.key'), at('link'))
+  symlinkSync(at('nodes/alpha'), at('folder'))
+  renameSync(at('nodes/beta/api.key'), at('moved'))
+  symlinkSync(at('moved'), at('nodes/beta/api.key'))
+  for (const file of ['swarm.key', 'link', 'folder/memory.db', 'nodes/beta/knowledge.db', 'nodes/beta/api.key'])
+    for (const verb of ['backup', 'export'])
+      assert.match((await home.cli([verb, '--force', at(file)])).stderr, /a node's own files/, `${verb} ${file}`)
+  await assert.rejects(
+    home.ask('/v1/backups', { name: 'alpha', body: { file: at('link'), force: true } }),
+    /own files/,
+  )
+  for (const file of ['swarm.backup', 'nodes/alpha/knowledge.db.bak', 'nodes/alpha/backups/node.key'])
+    assert.equal((await home.cli(['backup', '--force', at(file)])).code, 0, file)
 })

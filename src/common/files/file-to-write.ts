@@ -1,16 +1,17 @@
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { codeOf, SwarmError } from '../index.ts'
+import { nodePaths, statePaths, upFrom } from './paths.ts'
 import { fileReason } from './state-error.ts'
 
 /**
  * Returns the absolute path of an output file, with symlinks resolved. Throws SWARM_BAD_INPUT for a pipe, a device or
- * a dangling link, and SWARM_CONFLICT for an open database, because the final rename would replace it.
+ * a dangling link, and SWARM_CONFLICT for an open database or a file of a node, because the final rename would replace it.
  */
 export function fileToWrite(file: string): string {
-  if (!isTaken(file)) return resolve(file)
+  if (!isTaken(file)) return unlessOfNode(resolve(file))
   const found = existsSync(file) ? statSync(file) : undefined
-  if (found?.isFile()) return unlessOpenDatabase(realpathSync(file))
+  if (found?.isFile()) return unlessOfNode(unlessOpenDatabase(realpathSync(file)), resolve(file))
   if (found?.isDirectory()) throw new SwarmError('SWARM_OUTPUT_FILE', `${file} is a directory`, 'Name a file in it.')
   throw new SwarmError('SWARM_BAD_INPUT', `${file} is not a regular file`, 'Name a file, or leave it out.')
 }
@@ -30,6 +31,27 @@ function unlessOpenDatabase(file: string): string {
   const database = file.replace(/-(?:wal|shm)$/, '')
   if (!existsSync(database) || !existsSync(`${database}-wal`)) return file
   throw new SwarmError('SWARM_CONFLICT', `${file} belongs to a database that is in use`, 'Choose another name.')
+}
+
+/** Endings of the files that belong to one in `nodePaths` or `statePaths`: its content, logs and earlier versions. */
+const COMPANION = /^(?:[/\\].*|-wal|-shm|\.(?:\d|db|old|next|[\da-f]{12}|(?:before|damaged)-.*))?$/
+
+/** Returns the paths that mcp-swarm uses in a folder. Backups, and files of the user, may lie beside them. */
+function ownPaths(folder: string): readonly string[] {
+  const state = statePaths({}, folder)
+  const { backups: _backups, dir: _dir, ...node } = nodePaths({ ...state, nodes: folder }, '')
+  if (existsSync(node.identity)) return Object.values(node)
+  return existsSync(state.nodes) ? [state.swarm, state.swarmKey, state.connections] : []
+}
+
+/** Refuses the files of any node, running or not. `named` is a link to `file`: a node's file may itself be one. */
+function unlessOfNode(file: string, named = file): string {
+  const isOwn = (path: string): boolean =>
+    upFrom(dirname(path))
+      .flatMap(ownPaths)
+      .some((own) => path.startsWith(own) && COMPANION.test(path.slice(own.length)))
+  if (!isOwn(file) && !isOwn(named)) return file
+  throw new SwarmError('SWARM_CONFLICT', `${file} is one of a node's own files`, 'Choose another name.')
 }
 
 /** Explains why a file that the user named could not be written. */
