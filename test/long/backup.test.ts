@@ -139,3 +139,21 @@ test('doctor warns while automatic backups fail', async (t) => {
     /! backup +automatic backups fail: .*a file is in the way/.test((await home.cli(['doctor'])).stdout),
   )
 })
+
+test('start and doctor name a backup that waits for another node', async (t) => {
+  const home = new Home(t)
+  await home.json(['restore', await strangersBackup(t, home.dir, 3)])
+  assert.match((await home.cli(['doctor'])).stdout, /! restore +a backup waits for the start of/)
+  const { stderr } = await home.cli(['start', '--detach', '--name', 'other'])
+  assert.match((await home.cli(['doctor'])).stdout, /! restore .*is not restored into "other"/)
+  const [, command = ''] = /here instead: mcp-swarm (.*), then/.exec(stderr) ?? []
+  assert.equal((await home.json<Restored>(command.split(' '))).items, 3)
+})
+
+test('on a new machine a backup waits for the node that the settings name', async (t) => {
+  const home = new Home(t)
+  await home.cli(['config', 'set', 'name', 'other'])
+  await home.json(['restore', await strangersBackup(t, home.dir, 3)])
+  await home.json(['start', '--detach'])
+  await until('it is restored', async () => (await itemsOf(home, 'other')) === 3, 10_000)
+})

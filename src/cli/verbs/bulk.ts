@@ -331,7 +331,8 @@ const AUTHORS_ARE_GUESTS =
   "its authors are guests here: their fixes are unconfirmed, and their purges, edits and deletions of others' items do not apply"
 
 export async function restore(file: string, flags: Flags<'restore'>): Promise<number> {
-  const node = pickNode(flags)
+  const { nodeToStart } = await import('./config.ts')
+  const node = await nodeToStart(flags)
   const anySwarm = flags.fromAnotherSwarm ?? false
   if (!node.holder) {
     const { restoreLater } = await import('../../node/index.ts')

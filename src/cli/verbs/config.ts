@@ -26,6 +26,14 @@ import { editText, requireTerminal } from '../text-editor.ts'
 export const configHere = async (given: Settings = {}): Promise<LoadedConfig> =>
   loadConfig(await readSources(given, process.env, process.cwd()))
 
+/** Like `pickNode`, but for a node that does not exist yet it uses the name in the settings, as `start` does. */
+export async function nodeToStart(flags: Common): Promise<LocalNode> {
+  const node = pickNode(flags)
+  if (node.holder || flags.name !== undefined || existsSync(node.paths.identity)) return node
+  const name = (await configHere().catch(() => undefined))?.config.name
+  return name === undefined ? node : pickNode({ ...flags, name })
+}
+
 const valueText = (value: unknown): string => plain(JSON.stringify(value))
 
 export async function configList(flags: Flags<'config list'>): Promise<number> {

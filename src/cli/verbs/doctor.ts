@@ -31,7 +31,6 @@ import {
   hiddenError,
   knownNodes,
   type LocalNode,
-  pickNode,
   type Reply,
   runsElsewhere,
   runsHidden,
@@ -43,9 +42,10 @@ import type { Flags } from '../commands.ts'
 import { launcherHere, which } from '../launcher.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
 import { installAgain, programOf } from '../units.ts'
-import { configHere, startObstacle } from './config.ts'
+import { configHere, nodeToStart, startObstacle } from './config.ts'
 import { called, recoverText } from './leader.ts'
 import { latencyOf, mebibytes, memoryOf, type MemoryStatus, vectorsOf } from './memory.ts'
+import { waitingRestores } from './start.ts'
 import { apiWarnings, clockRemedy, clockText, itemsText, type Status, vectorsText } from './status.ts'
 
 /** One line of `mcp-swarm doctor`. */
@@ -77,7 +77,7 @@ const DOCTOR_EMBEDS_MS = 5_000
 const FREE_BYTES_MIN = 200 * 1024 * 1024
 
 export async function doctor(flags: Flags<'doctor'>): Promise<number> {
-  const node = pickNode(flags)
+  const node = await nodeToStart(flags)
   const settings = await config(flags)
   const checks = [
     // Always passes: with an older version no command would start.
@@ -90,6 +90,7 @@ export async function doctor(flags: Flags<'doctor'>): Promise<number> {
     ...owners(node),
     ...(await keyFiles(node, stateOf(flags))),
     ...(await running(node, stateOf(flags))),
+    ...restores(node, stateOf(flags)),
     ...(node.holder ? await secretChecks(node, flags.secrets) : []),
     ...serviceChecks(node),
     ...agentChecks(node, flags),
@@ -227,6 +228,15 @@ const lostFiles = ({ paths }: LocalNode, state: StatePaths): readonly Check[] =>
     [paths.identity]: 'put it back, or the node gets a new identity at the next start',
     [paths.knowledge]: 'mcp-swarm backup FILE, then mcp-swarm restart and mcp-swarm restore FILE',
   }).flatMap(([file, next]) => (existsSync(file) ? [] : problem('files', `${file} is missing`, next)))
+
+/** Warns of backups that were given to `restore`, and are not restored yet. */
+function restores(node: LocalNode, state: StatePaths): readonly Check[] {
+  const own = node.holder
+    ? warning('restore', 'a backup is not completely restored yet', 'if this line stays: mcp-swarm logs')
+    : warning('restore', `a backup waits for the start of "${node.name}"`, startCommand(node))
+  const others = waitingRestores(state, node).map(({ next, why }) => warning('restore', why, next))
+  return existsSync(node.paths.restore) ? [own, ...others] : others
+}
 
 async function running(node: LocalNode, state: StatePaths): Promise<readonly Check[]> {
   if (runsElsewhere(node)) return [warning('node', `"${node.name}" runs on another machine`, 'run doctor there')]

@@ -86,6 +86,7 @@ export async function start(flags: Flags<'start'>): Promise<number> {
   await refuseOtherContainer(local.paths, name)
   if (config.name === undefined) warnOfOtherNames(state, name)
   else if (flags.name === undefined && !process.env['MCP_SWARM_NAME']) warnOfOtherNames(state, name, undefined, true)
+  for (const { next, why } of waitingRestores(state, local)) warn(`${why}; ${next}`)
   const settings = shownSettings(loaded)
   leaveFolder(settings)
   keepHeapSmall()
@@ -162,6 +163,15 @@ export function warnOfOtherNames(state: StatePaths, name: string, service?: Unit
     `"${name}" is a new node, named ${isSetting ? 'in your settings' : 'after this machine'}. The stopped node "${first.name}"${others} keeps its own private items and memories; to use it instead: ${instead}`,
   )
 }
+
+/** Describes the backups that wait for the start of other nodes than this one. */
+export const waitingRestores = (state: StatePaths, node: LocalNode) =>
+  knownNodes(state)
+    .filter(({ holder, name, paths }) => name !== node.name && !holder && existsSync(paths.restore))
+    .map(({ name, paths }) => ({
+      why: `a backup waits for the start of "${name}", and is not restored into "${node.name}"`,
+      next: `to restore it here instead: mcp-swarm restore ${shellWord(paths.restore)} ${nodeFlags(node)}${existsSync(paths.restorePrivate) ? ' --private' : ''}, then delete that file`,
+    }))
 
 /** Returns the commands that replace a service without `--name` by one for this node. */
 const serviceFor = ({ scope }: Unit, { name }: LocalNode): string =>
