@@ -66,12 +66,55 @@ async function inTransaction<T>(lite: Database.Database, run: () => Promise<T>, 
   }
 }
 
+/** Pages of the word index that are rewritten between two calls, about 20 ms. */
+const MERGED_PAGES = 200
+/** Wait for further deletions before the word index is rewritten, and after a failure. Milliseconds. */
+const ERASE_MS = 1_000
+
+/**
+ * Removes the words of forgotten memories from the file. FTS5 only marks a row as deleted, and keeps its words until it
+ * merges their segment, so all segments are merged, in steps.
+ */
+function wordEraser(lite: Database.Database, checkpoint: IdleCheckpoint) {
+  const changes = lite.prepare<[], number>('SELECT total_changes()').pluck()
+  let timer: NodeJS.Timeout | undefined
+  /** A negative number begins the merge of all segments, a positive one continues it. Returns whether work is left. */
+  const merge = (pages: number): boolean => {
+    const before = changes.get() ?? 0
+    execAtOnce(lite, `INSERT INTO memory_words (memory_words, rank) VALUES ('merge', ${pages})`)
+    checkpoint.wrote()
+    return (changes.get() ?? 0) - before > 1
+  }
+  const schedule = (pages = -MERGED_PAGES, ms = ERASE_MS): void => {
+    clearTimeout(timer)
+    timer = setTimeout(() => {
+      timer = undefined
+      try {
+        if (merge(pages)) schedule(MERGED_PAGES, 0)
+      } catch {
+        // The disk is full, or another program holds the lock.
+        schedule()
+      }
+    }, ms).unref()
+  }
+  const finish = (): void => {
+    clearTimeout(timer)
+    try {
+      if (timer) execAtOnce(lite, `INSERT INTO memory_words (memory_words) VALUES ('optimize')`)
+    } catch {
+      // The next deletion removes these words too.
+    }
+  }
+  return { schedule, finish }
+}
+
 /** The memory inside its thread. Each batch of calls is one transaction, so waiting calls share a sync. */
 export function liteService(
   { db, lite }: OpenedLite,
   file: string,
 ): Service<MemoryCall, Promise<readonly WireResult[]>> {
   const checkpoint = new IdleCheckpoint(lite, file)
+  const eraser = wordEraser(lite, checkpoint)
   const checkFile = replacementCheck(file, 'memory export FILE', 'memory import FILE')
   const dialect = sqliteDialect(lite, db)
   const facts = async (): Promise<MemoryFacts> => ({
@@ -100,6 +143,7 @@ export function liteService(
       const results = await inTransaction(lite, all, !isLockedOut)
       isLockedOut = false
       checkpoint.wrote()
+      if (calls.some(({ method }) => method === 'forget')) eraser.schedule()
       return results
     } catch (thrown) {
       dialect.abandon()
@@ -112,6 +156,7 @@ export function liteService(
   }
 
   const close = (): void => {
+    eraser.finish()
     checkpoint.stop()
     disconnect(lite)
   }

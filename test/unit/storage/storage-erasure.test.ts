@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import Database from 'better-sqlite3'
+import type { Draft } from '../../../src/memory/index.ts'
 import { connect } from '../../../src/storage/connection.ts'
 import { knowledgeLayout } from '../../../src/storage/knowledge-schema.ts'
 import { knowledgeService } from '../../../src/storage/knowledge-service.ts'
+import { draft } from '../../support/memories.ts'
+import { openMemoryHere } from '../../support/memory-here.ts'
 import { body, revision, scratch, someItem } from '../../support/storage.ts'
 
 const IDLE_MS = 5_000
@@ -44,4 +47,27 @@ test('an idle store does not wait for another program that reads its file', (t) 
   reader.close()
   assert.ok(onDisk())
   assert.ok(ms < 4_000, `it waited ${ms} ms, as for a lock`)
+})
+
+test('no word of a forgotten memory is in the file once the store is idle or closed', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const file = join(scratch(t), 'memory.db')
+  const onDisk = (word: string): boolean =>
+    [file, `${file}-wal`].some((one) => existsSync(one) && readFileSync(one).includes(word))
+  const words = ['swordfish', 'quokka', 'zebra']
+  const first = await openMemoryHere(file)
+  for (const word of [...words, 'kept'])
+    await first.put(draft({ questionId: `${word.length}`, question: word }) as Draft)
+  await first.close()
+  // The later words are in an index of one segment.
+  for (const word of words) {
+    const store = await openMemoryHere(file)
+    t.after(() => store.close())
+    assert.ok(await store.forget(`${word.length}`, { projects: [], seesPrivate: true, node: 'me' }, Date.now()))
+    if (word === 'zebra') await store.close()
+    else for (const ms of [1_000, 1, 1, IDLE_MS]) t.mock.timers.tick(ms)
+    assert.ok(!onDisk(word), word)
+    await store.close()
+  }
+  assert.ok(onDisk('kept'))
 })
