@@ -1,7 +1,7 @@
-import type { ItemId } from '../../common/index.ts'
+import { DAY_MS, type ItemId } from '../../common/index.ts'
 import { MET_MAX, type Outcome } from '../index.ts'
 import type { Authors } from './authors.ts'
-import type { Report } from './ledger.ts'
+import { compare, type Report } from './ledger.ts'
 import type { Judge } from './judge.ts'
 
 /** An error that an item was tried against, without anything that identifies the person who encountered it. */
@@ -70,13 +70,28 @@ export function hasFailedFor(
 /** Notes that are shown with an item. */
 const NOTES_MAX = 5
 
-/** Returns the newest outcomes with a note, newest first. Those of guests and of excluded authors are left out. */
-export const notesOn = (authors: Authors, item: ItemId, now: number, solution?: string) =>
-  votesOn(authors, item, now)
-    .filter((vote) => vote.solution === solution)
-    .flatMap(({ at, node, note, result }) => (note ? [{ at, node, note, result }] : []))
+/** Returns the newest outcomes with a note, newest first, without withdrawn ones and those of guests or excluded authors. */
+export function notesOn(authors: Authors, item: ItemId, now: number, solution?: string) {
+  const votes = votesOn(authors, item, now).filter((vote) => vote.solution === solution)
+  return votes
     .toSorted((a, b) => b.at - a.at)
-    .slice(0, NOTES_MAX)
+    .values()
+    .flatMap(({ note, ...vote }) =>
+      note && !votes.some((other) => withdraws(other, vote))
+        ? [{ at: vote.at, node: vote.node, note, result: vote.result }]
+        : [],
+    )
+    .take(NOTES_MAX)
+    .toArray()
+}
+
+/** Returns whether a report withdraws or corrects one of the same day. Another machine may really get another result. */
+const withdraws = (later: Vote, vote: Vote): boolean =>
+  (later.result === 'inapplicable' ? later.owner === vote.owner : later.node === vote.node) &&
+  later.result !== vote.result &&
+  !later.folded &&
+  compare(later, vote) > 0 &&
+  Math.floor(later.at / DAY_MS) === Math.floor(vote.at / DAY_MS)
 
 /** Returns the reports about an item that count: not anonymous, and by no guest or excluded author. */
 const votesOn = (authors: Authors, item: ItemId, now: number): readonly Vote[] =>
