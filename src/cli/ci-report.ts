@@ -35,6 +35,11 @@ export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
   const here = address === undefined ? pickNode(flags) : undefined
   if (here && !here.holder) return undefined
   const key = process.env['SWARM_API_KEY']?.trim()
+  if (key && /[^\t -~]/.test(key))
+    throw wrongUsage(
+      'SWARM_API_KEY has a line break or another character that no key has',
+      'Set it to the key alone: one word that starts with mcps_.',
+    )
   return async <Path extends string>(path: Path, body: object, headers = {}) => {
     const reply = await httpCall({
       socketPath: address === undefined ? (here?.paths.socket ?? '') : new URL(address),

@@ -77,3 +77,11 @@ test('a key is sent without its line break; the suggested key may report outcome
   delete process.env['SWARM_API_KEY']
   await assert.rejects(async () => post?.('/v1/resolve', {}), { why: /the key in/, next: /--scope contribute/ })
 })
+
+test('a key with a line break inside is refused, and not printed', (t) => {
+  t.after(() => delete process.env['SWARM_API_KEY'])
+  for (const key of ['mcps_1\r\nId 1, read', 'mcps_1…']) {
+    process.env['SWARM_API_KEY'] = key
+    assert.throws(() => postTo({ node: 'http://127.0.0.1:1' }), { why: /^SWARM_API_KEY has a line break[a-z ]+$/ })
+  }
+})
