@@ -118,3 +118,10 @@ export const anyOf = (patterns: readonly RegExp[], { before = /(?:)/, after = /(
 
 /** The marks that redaction puts in the place of a value. */
 export const REDACTION_MARKS = /<(?:secret|token|jwt|credentials|private-key|email|user|host)>/g
+
+/**
+ * Makes `postgres://user@/database?host=/socket` a URL. It is valid for libpq, but a URL with a user or port needs a
+ * host, which the parameter overrides.
+ */
+export const withUrlHost = (address: string): string =>
+  /[?&]host=/.test(address) ? address.replace(/^\w+:\/\/(?:[^/]*@)?(?=(?::\d+)?\/)/, '$&localhost') : address

@@ -81,6 +81,7 @@ test('an address with a user may name its host as a parameter', { skip }, async 
   const { name, url } = await newDatabase()
   const store = await open(t, `postgres://swarm:secret@/${name}?host=127.0.0.1&port=${new URL(url).port}`)
   assert.equal(await put(store, 'q'), 'stored')
+  assert.equal((await store.facts()).place, `postgres://localhost/${name}?host=127.0.0.1&port=${new URL(url).port}`)
 })
 
 test('pgvector is used from a schema that is not on the search path', { skip }, async (t) => {

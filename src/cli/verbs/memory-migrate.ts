@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { decodeConsole, SwarmError } from '../../common/index.ts'
+import { decodeConsole, SwarmError, withUrlHost } from '../../common/index.ts'
 import { readReason } from '../../common/files/index.ts'
 import { pickNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
@@ -52,7 +52,7 @@ function addressIn({ to, toFile }: Flags<'memory migrate'>): string {
     )
   const url = toFile === undefined ? (to ?? '') : textOf(toFile)
   if (url === FILE) return ''
-  if (/^postgres(?:ql)?:\/\//i.test(url) && URL.canParse(url)) return url
+  if (/^postgres(?:ql)?:\/\//i.test(url) && URL.canParse(withUrlHost(url))) return url
   throw wrongUsage(
     toFile === undefined
       ? 'the value of --to is not an address of a PostgreSQL server'

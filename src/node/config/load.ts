@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { expandHome } from '../../common/files/index.ts'
-import { decodeText, isObject, issueText, nearest, SwarmError } from '../../common/index.ts'
+import { decodeText, isObject, issueText, nearest, SwarmError, withUrlHost } from '../../common/index.ts'
 import { Config } from './schema.ts'
 
 /** Sources of a value; the first one that sets it wins. */
@@ -51,8 +51,8 @@ export function shownSettings({ config, origins }: LoadedConfig): readonly Shown
 
 /** Removes the password from the address of a database. */
 function withoutPassword(text: string): string {
-  if (!URL.canParse(text)) return text
-  const url = new URL(text)
+  const url = URL.parse(withUrlHost(text))
+  if (!url) return text
   // An unencoded # / or ? in a password ends the host, so the parser does not find the password.
   if (/^[^=]*@|@.*\//.test(url.pathname + url.search + url.hash)) return '(set)'
   if (url.password !== '') url.password = '(set)'

@@ -1,6 +1,6 @@
 import { isIP, isIPv4 } from 'node:net'
 import { z } from 'zod'
-import { NODE_NAME, NODE_NAME_RULE, TOPIC, VISIBILITIES } from '../../common/index.ts'
+import { NODE_NAME, NODE_NAME_RULE, TOPIC, VISIBILITIES, withUrlHost } from '../../common/index.ts'
 import { ROLES } from '../../cluster/membership/index.ts'
 
 /** Default port of the API for other machines; the local API uses 7700. */
@@ -38,7 +38,7 @@ function isLoopback(host: string): boolean {
 const isEndpoint = (text: string): boolean =>
   text === '' || (/^https?:$/.test(URL.parse(text)?.protocol ?? '') && !/[@?#]/.test(text))
 const isMemoryUrl = (text: string): boolean =>
-  text === '' || /^postgres(?:ql)?:$/.test(URL.parse(text)?.protocol ?? '')
+  text === '' || /^postgres(?:ql)?:$/.test(URL.parse(withUrlHost(text))?.protocol ?? '')
 
 /* Kinds of settings. `about`: the description in the documentation. */
 

@@ -1,7 +1,7 @@
 import { getCACertificates } from 'node:tls'
 import { Kysely, PostgresDialect, type PostgresPool, type PostgresPoolClient } from 'kysely'
 import pg from 'pg'
-import { codeOf, SwarmError } from '../../common/index.ts'
+import { codeOf, SwarmError, withUrlHost } from '../../common/index.ts'
 import type { MemoryDb } from './dialect.ts'
 
 /** A server usually allows 100 connections, and a swarm has several nodes. */
@@ -25,13 +25,14 @@ const ENCODE_PASSWORD = 'In the password, write # / ? % as %23 %2F %3F %25.'
 
 /** Returns the address without its password. */
 export function placeOfUrl(url: string): string {
-  const { hostname, pathname, port } = urlOf(url)
-  return `postgres://${hostname || 'localhost'}${port === '' ? '' : `:${port}`}${pathname}`
+  const { hostname, pathname, port, searchParams: fields } = urlOf(url)
+  // These parameters override the host and the port. The rest of a malformed value may hold a password.
+  const server = ['host', 'port'].flatMap((name) => /^\w+=[\w./:-]+/.exec(`${name}=${fields.get(name) ?? ''}`) ?? [])
+  return `postgres://${hostname || 'localhost'}${port === '' ? '' : `:${port}`}${pathname}${server.length > 0 ? '?' : ''}${server.join('&')}`
 }
 
 function urlOf(given: string): URL {
-  // `user@/database?host=/socket` is valid for libpq, but a URL with a user needs a host. The parameter overrides it.
-  const url = /[?&]host=/.test(given) ? given.replace(/^(\w+:\/\/[^/]*@)\//, '$1localhost/') : given
+  const url = withUrlHost(given)
   if (!/^postgres(ql)?:\/\//i.test(url) || !URL.canParse(url))
     throw new SwarmError(
       'SWARM_BAD_CONFIG',

@@ -136,6 +136,11 @@ test('settings are shown without the password of the memory', async () => {
     assert.equal(memory(`postgres://mia:${password}@db.example/swarm`), '(set)')
   assert.equal(memory('postgres://db.example/swarm?user=mia@db'), 'postgres://db.example/swarm?user=mia@db')
   assert.equal(memory('postgres://db.example/swarm'), 'postgres://db.example/swarm')
+  assert.equal(
+    memory('postgres://mia:sesame@/swarm?host=/run/pg'),
+    'postgres://mia:(set)@localhost/swarm?host=/run/pg',
+  )
+  assert.equal(memory('postgres://mia@:5433/swarm?host=/run/pg'), 'postgres://mia@localhost:5433/swarm?host=/run/pg')
   assert.equal(memory(''), '')
 })
 
