@@ -113,7 +113,7 @@ const modules: Readonly<Record<string, Rules>> = {
     ],
     packages: ['fastify', '@fastify/websocket', 'zod', '@modelcontextprotocol/server'],
   },
-  'gateway/access': { may: ['common'], packages: ['zod'], pure: true },
+  'gateway/access': { may: ['common', 'safety'], packages: ['zod'], pure: true },
   'gateway/live': { may: [], packages: [], pure: true },
   'gateway/mcp': { may: [], packages: [], pure: true },
   'gateway/tls': { may: ['common', 'common/files'], packages: ['@peculiar/asn1-schema', '@peculiar/asn1-x509'] },

@@ -160,7 +160,7 @@ export const SECRETS: readonly Secret[] = [
   },
   token(['gh', 'github_pat'], 'gh[pousr]_[A-Za-z0-9]{20,255}|github_pat_[A-Za-z0-9_]{20,255}'),
   token(['glpat', 'gldt', 'glrt'], 'gl(?:pat|dt|rt|ptt|cbt)-[A-Za-z0-9_-]{16,255}'),
-  token(['mcpst_', 'SWMTKN-'], 'mcpst_[A-Za-z0-9_-]{20,8192}|SWMTKN-1-[a-z0-9-]{40,120}'),
+  token(['mcps', 'SWMTKN-'], 'mcps(?:t|_[0-9a-f]{8})_[A-Za-z0-9_-]{20,8192}|SWMTKN-1-[a-z0-9-]{40,120}'),
   token(['npm_'], 'npm_[A-Za-z0-9]{30,60}'),
   token(['pypi-'], 'pypi-[A-Za-z0-9_-]{40,400}'),
   token(

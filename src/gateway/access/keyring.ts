@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { asSwarmError, type Clock, DAY_MS, iso, issueText, readJson, sha256, SwarmError } from '../../common/index.ts'
+import { withoutKeys } from '../../safety/index.ts'
 
 /** Scopes of a key. Each of the first three includes the ones before it; `metrics` is for metrics collectors. */
 export const SCOPES = ['read', 'contribute', 'admin', 'metrics'] as const
@@ -49,13 +50,15 @@ export function same(a: string, b: string): boolean {
   return differs === 0
 }
 
+const LABEL_CHARS_MAX = 80
+
 const hash = z.string().regex(/^[0-9a-f]{64}$/)
 const time = z.int().min(0)
 
 /** Stored data of a key: enough to verify it, not enough to reconstruct it. Times in milliseconds since 1970. */
 const KeyRecord = z.strictObject({
   id: z.string().regex(/^[0-9a-f]{8}$/),
-  name: z.string().max(80),
+  name: z.string().max(LABEL_CHARS_MAX),
   scopes: z.array(z.enum(SCOPES)).min(1),
   hash,
   created: time,
@@ -204,7 +207,9 @@ export class Keyring {
     return this.#add(options, same)
   }
 
-  #add({ name, scopes, ttlMs }: NewKey, { hash, id }: SameKey): KeyView {
+  #add({ name: label, scopes, ttlMs }: NewKey, { hash, id }: SameKey): KeyView {
+    // A mark can be longer than the secret that it replaces.
+    const name = withoutKeys(label).slice(0, LABEL_CHARS_MAX)
     const now = this.#parts.clock.now()
     const listed = this.#keys.filter((key) => key.id !== id)
     // A full list drops the revoked or expired key that ended first.

@@ -296,3 +296,11 @@ test('a start with a clock that is far ahead deletes no key', () => {
   clock.time -= 10_000 * HOUR
   assert.ok(memoryRing(clock, disk).check(key))
 })
+
+test('a label is stored without secrets, such as another key', () => {
+  const disk: { text?: string } = {}
+  const ring = memoryRing(new HandClock(), disk)
+  const { key } = ring.make(read)
+  assert.equal(ring.make({ ...read, name: `ana@example.com ${key}` }).view.name, 'ana@example.com <token>')
+  assert.ok(!disk.text?.includes(key))
+})
