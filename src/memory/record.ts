@@ -31,7 +31,7 @@ export const isStoredByCaller = ({ forgotten, source }: Pick<Memory, 'forgotten'
   !forgotten && source !== 'request'
 
 /** Normalises letter case, spaces and final punctuation, so that equal questions match. */
-export const questionKey = (question: string): string =>
+export const foldedQuestion = (question: string): string =>
   question
     .normalize('NFC')
     .toLowerCase()
@@ -41,7 +41,17 @@ export const questionKey = (question: string): string =>
     .trim()
 
 /** The default id of a question: `q_` and 16 hex digits. */
-export const questionIdOf = (question: string): string => `q_${sha256(questionKey(question)).slice(0, 16)}`
+export const questionIdOf = (question: string): string => `q_${sha256(foldedQuestion(question)).slice(0, 16)}`
+
+/** Short options of a command, whose letter case counts: `git branch -D`. */
+export const optionsIn = (question: string): readonly string[] => question.match(/(?<=[\s`])-[a-zA-Z]{1,4}\b/g) ?? []
+
+/** Returns what equal questions share. */
+export const questionKey = (question: string): string => [foldedQuestion(question), ...optionsIn(question)].join('\n')
+
+/** The id of a question with options, for when one with another case of them has the default id. */
+export const secondIdOf = (question: string): string | undefined =>
+  optionsIn(question).length > 0 ? `q_${sha256(questionKey(question)).slice(0, 16)}` : undefined
 
 /** Returns the hash (hex) of a memory's content. Storing the same content again adds no version. */
 export const contentOf = ({
@@ -52,7 +62,7 @@ export const contentOf = ({
   readonly question: string
   readonly response: string
   readonly context?: string | null | undefined
-}): string => sha256(JSON.stringify([questionKey(question), response, context ?? null]))
+}): string => sha256(JSON.stringify([foldedQuestion(question), response, context ?? null]))
 
 /** Characters that are redacted and screened before other work gets its turn: about 25 ms. */
 const CHARS_PER_TURN = 64_000

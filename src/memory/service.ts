@@ -12,7 +12,7 @@ import {
   withBigrams,
   wordsOf,
 } from '../common/index.ts'
-import { outbound, plainDeep, redactDeep } from '../safety/index.ts'
+import { outbound, plainDeep, redact, redactDeep } from '../safety/index.ts'
 import type { EmbeddedTexts } from '../resolve/index.ts'
 import { lettersOf, ranked, type Scored } from './similarity.ts'
 import {
@@ -25,7 +25,16 @@ import {
   type MemoryView,
   type SimilarMemoryView,
 } from './operations.ts'
-import { contentOf, inTurns, isStoredByCaller, type Memory, questionIdOf, questionKey } from './record.ts'
+import {
+  contentOf,
+  foldedQuestion,
+  inTurns,
+  isStoredByCaller,
+  type Memory,
+  questionIdOf,
+  questionKey,
+  secondIdOf,
+} from './record.ts'
 import type {
   Audience,
   Draft,
@@ -308,8 +317,27 @@ export class MemoryService {
   /** True when another node wrote the newest version of a memory that a guest wants to change. */
   async #isForeignToGuest(questionId: string, audience: Audience, { isGuest, node }: Asker): Promise<boolean> {
     if (!isGuest) return false
+    const known = await this.#newest(questionId, audience)
+    return known !== undefined && known.node !== node
+  }
+
+  /** Returns the newest version of a memory, unless it is forgotten. */
+  async #newest(questionId: string, audience: Audience): Promise<Memory | undefined> {
     const [known] = await this.#useStore((store) => store.history(questionId, audience, 1))
-    return known !== undefined && !known.forgotten && known.node !== node
+    return known?.forgotten ? undefined : known
+  }
+
+  /** Returns the id of a question. `ls -r` and `ls -R` have the same one, so the later of them gets a second id. */
+  async #defaultId(question: string, audience: Audience): Promise<string> {
+    const [usual, second] = [questionIdOf(question), secondIdOf(question)]
+    if (second === undefined) return usual
+    const queued = this.#parts.outbox.oldest(this.#parts.outbox.size)
+    const questionAt = async (id: string): Promise<string | undefined> =>
+      (queued.findLast((one) => one.questionId === id) ?? (await this.#newest(id, audience).catch(() => undefined)))
+        ?.question
+    if (await questionAt(second)) return second
+    const known = (await questionAt(usual)) ?? question
+    return questionIdOf(known) === usual && questionKey(known) !== questionKey(question) ? second : usual
   }
 
   async #refuseGuest(questionId: string, audience: Audience, asker: Asker): Promise<void> {
@@ -342,9 +370,12 @@ export class MemoryService {
         'Send the URL of its git remote, or choose another visibility.',
       )
     const now = this.#parts.clock.now()
-    const id = questionId ?? questionIdOf(value.question)
     // A new version also replaces project memories that the asker cannot read.
     const replaced = { ...audienceOf(projects, asker, this.#parts), onlyOwn: false }
+    const id = questionId ?? (await this.#defaultId(value.question, replaced))
+    // An id is a lookup key, so it cannot be redacted. Existing ones, also those of an export, keep working.
+    if (given.source !== 'import' && hasToken(id) && !(await this.#newest(id, replaced)))
+      throw new SwarmError('SWARM_BAD_INPUT', 'the id looks like a secret', 'Choose another one, or leave it out.')
     let draft: Draft = Object.assign(value, {
       questionId: id,
       project,
@@ -402,10 +433,11 @@ export class MemoryService {
     const text = outbound('database', 'private', asked).value
     const key = questionKey(text)
     if (mode === 'exact' && filter.only === undefined && filter.tag === undefined) {
-      const memory = await this.#useStore((store) => store.get(questionIdOf(text), audience))
+      const id = await this.#defaultId(text, audience)
+      const memory = await this.#useStore((store) => store.get(id, audience))
       if (memory && !memory.forgotten) return [{ memory, text: 1, cosine: 1, score: 1 }]
     }
-    const vectors = [lettersOf(key), ...(mode === 'exact' ? [] : await this.#vectorsOf(text))]
+    const vectors = [lettersOf(foldedQuestion(text)), ...(mode === 'exact' ? [] : await this.#vectorsOf(text))]
     // The index of a memory that release 0.1.0 stored has whole clauses, and no pairs of characters.
     const both = wordsOf(`${text} ${withBigrams(text)}`, 32)
     const words = mode !== 'semantic' ? outbound('database', 'private', both).value : undefined
@@ -664,7 +696,7 @@ const letterVector = ({
 }: Pick<Memory, 'question' | 'questionId' | 'rev'>): VersionVector => ({
   questionId,
   rev,
-  values: lettersOf(questionKey(question)).values,
+  values: lettersOf(foldedQuestion(question)).values,
 })
 
 const similar = ({ memory, score }: Scored): SimilarMemoryView => ({
@@ -673,6 +705,9 @@ const similar = ({ memory, score }: Scored): SimilarMemoryView => ({
   score: roundedScore(score),
 })
 const isSimilar = ({ score }: { readonly score: number }): boolean => score >= SIMILAR_MIN
+
+/** Only tokens of a known form count: `password:reset` is a good id. */
+const hasToken = (id: string): boolean => redact(id).found.some(({ kind }) => /token|jwt/.test(kind))
 
 /** A user's own id often consists of words: `how-to-x`. */
 const spaced = (questionId: string): string => questionId.replaceAll(/[-_.:@]+/g, ' ')

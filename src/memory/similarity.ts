@@ -1,5 +1,5 @@
 import { cosineOf, isReversed, LETTERS, stem, terms } from '../common/index.ts'
-import { isStoredByCaller, questionKey } from './record.ts'
+import { isStoredByCaller, optionsIn, questionKey } from './record.ts'
 import type { MemoryHit, MemoryVector } from './store.ts'
 
 /** The constant of reciprocal rank fusion (Cormack, Clarke & Büttcher 2009). */
@@ -54,8 +54,6 @@ const TOKEN = /[\p{L}\p{N}]+(?:\.\d+)*(?:\+\+|#|['’]t)?|(?<= )[<>](?==? ?\d)/g
 const NEGATION = /^(?:not|no|never|without|cannot)$|n['’]t$/
 /** Words that decide the answer, and that similarity barely sees: numbers, < and >, C++ and C#, a negation. */
 const DECIDING = /^[\d<>]|[+#]$|^not$/
-/** Short options of a command, whose letter case counts: `git branch -D`. */
-const OPTION = /(?<=[ `])-[a-zA-Z]{1,4}\b/g
 /** An address that redaction has removed. Two questions with this mark may be about different people or machines. */
 const REMOVED_NAME = /<(?:email|host)>/
 
@@ -65,7 +63,7 @@ function asksOtherThing(first: string, second: string): boolean {
   const deciding = (words: readonly string[], text: string): ReadonlySet<string> =>
     new Set([
       ...words.map((word) => (NEGATION.test(word) ? 'not' : word)).filter((word) => DECIDING.test(word)),
-      ...(text.match(OPTION) ?? []),
+      ...optionsIn(text),
     ])
   const [a, b] = [wordsIn(first), wordsIn(second)]
   return (

@@ -579,3 +579,37 @@ test('a store that failed while the clock was ahead is tried again', async (t) =
   }
   assert.equal(world.outbox.size, 0)
 })
+
+test('a new id with a token is refused; an existing one keeps working', async (t) => {
+  const { service } = await bench(t)
+  const questionId = `ghp_${'aB3dE6'.repeat(6)}`
+  const store = async (more: Partial<GivenMemory>): Promise<string> =>
+    (await service.answer({ op: 'store', memory: given('why?', 'because', { questionId, ...more }) }, OWN)).is
+  await assert.rejects(store({}), { why: 'the id looks like a secret' })
+  assert.equal(await store({ source: 'import' }), 'created')
+  assert.equal(await store({ response: 'for a reason' }), 'revised')
+  assert.equal(await store({ questionId: 'password:reset-flow' }), 'created')
+})
+
+test('questions that differ in the case of an option keep their own answers', async (t) => {
+  const { service } = await bench(t)
+  const store = async (question: string, response: string): Promise<string> =>
+    (await service.answer({ op: 'store', memory: given(question, response) }, OWN)).question_id
+  const first = await store('What does ls -R do?', 'recurses')
+  assert.equal(first, questionIdOf('what does ls -r do'), 'the id is that of earlier releases')
+  const second = await store('What does ls -r do?', 'reverses')
+  for (const mode of ['exact', 'hybrid'] as const)
+    for (const [option, response] of Object.entries({ R: 'recurses', r: 'reverses' })) {
+      const search = {
+        op: 'search',
+        text: `what does ls -${option} do`,
+        mode,
+        limit: 1,
+        projects: [] as string[],
+      } as const
+      assert.equal((await service.answer(search, OWN)).hits[0]?.response, response)
+    }
+  assert.equal(await store('WHAT does ls -R do', 'lists folders too'), first)
+  await service.answer({ op: 'forget', questionId: first, projects: [] }, OWN)
+  assert.equal(await store('What does ls -r do?', 'reverses the order'), second)
+})
