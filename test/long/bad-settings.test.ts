@@ -77,3 +77,10 @@ test('an invalid variable is named, and a misspelt one gets a suggestion', async
     /! configuration +there is no setting MCP_SWARM_API_PROT/,
   )
 })
+
+test('config set saves the absolute path of a file, so that a start in another folder finds it', async (t) => {
+  const home = new Home(t)
+  writeFileSync(join(home.dir, 'address'), 'postgres://localhost/swarm')
+  const { value } = await home.json<{ value: string }>(['config', 'set', 'memory.urlFile', 'address'])
+  assert.equal(value, join(home.dir, 'address'))
+})

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { nodeFlags, readReason, readText, stateDirFlag } from '../../common/files/index.ts'
 import { asSwarmError, decodeConsole, nearest, readJson, SwarmError } from '../../common/index.ts'
@@ -6,6 +7,7 @@ import {
   checkSettings,
   COMMAND_LINE,
   type Config,
+  FILE_SETTING,
   leafKeys,
   loadConfig,
   type LoadedConfig,
@@ -154,7 +156,8 @@ async function setOwn(key: string, text: string | undefined, flags: Flags<'confi
   if (!leafKeys().includes(key)) throw notANodeSetting(key)
   if (flags.ifVersion !== undefined) warn('--if-version is ignored: only settings of the swarm have versions')
   const file = userFile(flags)
-  await file.set(key, text)
+  // A node reads a relative path in the folder of its start, which for a service is another one.
+  await file.set(key, text && FILE_SETTING.test(key) && existsSync(text) ? resolve(text) : text)
   const loaded = await configHere()
   const { from, value } = shownSettings(loaded).find((one) => one.key === key) as ShownSetting
   show(

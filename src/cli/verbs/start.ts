@@ -59,6 +59,7 @@ import {
 import { shellWord, shortId, SwarmError } from '../../common/index.ts'
 import {
   COMMAND_LINE,
+  FILE_SETTING,
   loadConfig,
   misspelt,
   type Settings,
@@ -176,9 +177,6 @@ export const waitingRestores = (state: StatePaths, node: LocalNode) =>
 /** Returns the commands that replace a service without `--name` by one for this node. */
 const serviceFor = ({ scope }: Unit, { name }: LocalNode): string =>
   `mcp-swarm service uninstall --${scope} && mcp-swarm service install --${scope} --name ${name}, with its other flags`
-
-/** Keys of the settings that name a file. */
-const FILE_SETTING = /File$|\.tls(?:Cert|Key)$/
 
 /** Makes the path in a setting absolute, because the next start may be in another folder. */
 const withAbsoluteFile = (setting: ShownSetting): ShownSetting =>

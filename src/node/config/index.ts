@@ -1,6 +1,7 @@
 export {
   COMMAND_LINE,
   DEV_VARIABLE,
+  FILE_SETTING,
   leafKeys,
   loadConfig,
   type LoadedConfig,

@@ -34,7 +34,8 @@ export interface ShownSetting {
   readonly meaning: string
 }
 
-const FILE_SETTING = /(?:File|tlsCert|tlsKey)$/
+/** Keys of the settings that name a file. */
+export const FILE_SETTING = /(?:File|tlsCert|tlsKey)$/
 const SECRETS: ReadonlySet<string> = new Set(['token', 'embeddings.key', 'adviser.key'])
 
 /** Returns every setting with its value and origin, without secrets. */
