@@ -40,6 +40,7 @@ function seal(file: string, about: About): Manifest {
 function openBackup(file: string): { readonly db: Database.Database; readonly manifest: Manifest } {
   const header = readHeader(file)
   if (!header) throw noBackup(file, 'it is not a database')
+  if (header.applicationId !== knowledgeLayout.applicationId) throw noBackup(file, 'it is another kind of database')
   checkHeader(file, knowledgeLayout)
   if (header.version < FORMAT_MIN) throw noBackup(file, `it has the format ${header.version}`)
   const db = new Database(file, { readonly: true, fileMustExist: true })

@@ -102,6 +102,7 @@ test('a backup of another swarm, a damaged one and other files are refused with 
     await refusal(home, ['restore', join(home.dir, 'nodes/alpha/knowledge.db')]),
     /it is the database of a node/,
   )
+  assert.match(await refusal(home, ['restore', join(home.dir, 'nodes/alpha/search.db')]), /is not a backup/)
   assert.match(await refusal(home, ['restore', join(home.dir, 'missing')]), /does not exist/)
 
   const rest = await home.json<Restored>(['restore', file, '--from-another-swarm'])
