@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { Home } from '../support/cli.ts'
@@ -83,4 +83,15 @@ test('config set saves the absolute path of a file, so that a start in another f
   writeFileSync(join(home.dir, 'address'), 'postgres://localhost/swarm')
   const { value } = await home.json<{ value: string }>(['config', 'set', 'memory.urlFile', 'address'])
   assert.equal(value, join(home.dir, 'address'))
+})
+
+test('a settings file that is not read gets a warning', async (t) => {
+  const home = new Home(t)
+  const folder = join(home.dir, 'config/mcp-swarm')
+  mkdirSync(folder, { recursive: true })
+  symlinkSync('moved', join(folder, 'config.yaml'))
+  assert.match((await home.cli(['config', 'validate'])).stderr, /config.yaml is not read: it is a link to a missing/)
+  writeFileSync(join(folder, 'config.yml'), 'share:\n  visibility: private\n')
+  assert.match((await home.cli(['start', '--detach'])).stderr, /config.yml is not read; rename it to config.yaml/)
+  assert.match((await home.cli(['doctor'])).stdout, /! configuration .*config.yml is not read/)
 })

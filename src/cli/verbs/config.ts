@@ -17,6 +17,7 @@ import {
   type ShownSetting,
   shownSettings,
   SYSTEM_SETTINGS,
+  unreadFiles,
   userSettingsFile,
 } from '../../node/config/index.ts'
 import { call, type Common, type LocalNode, pickNode, type Reply, serviceOf, stateOf } from '../client.ts'
@@ -223,6 +224,7 @@ export async function configValidate(file: string | undefined, flags: Common): P
   const lacking = file === undefined ? await startObstacle(config, flags) : undefined
   const needsKey = file !== undefined && config.api.listen.length > 0
   return show(flags, { schema: 1, valid: true }, () => `${file ?? 'the configuration'} is valid`, [
+    ...(file === undefined ? unreadFiles(process.env) : []),
     lacking && withNext(`A start would fail: ${lacking.why}`, lacking.next),
     needsKey && 'With api.listen a node starts only after an API key was created: mcp-swarm keys new --label NAME',
   ])

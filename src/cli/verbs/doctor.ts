@@ -23,7 +23,7 @@ import {
   shellWord,
 } from '../../common/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
-import { COMMAND_LINE, misspelt } from '../../node/config/index.ts'
+import { COMMAND_LINE, misspelt, unreadFiles } from '../../node/config/index.ts'
 import { outbound } from '../../safety/index.ts'
 import {
   call,
@@ -142,7 +142,7 @@ async function config(flags: Common): Promise<Check> {
     const { config: settings, origins } = await configHere()
     const lacking = await startObstacle(settings, flags)
     if (lacking) return warning(name, `a start would fail: ${lacking.why}`, lacking.next)
-    const wrong = misspelt(process.env)
+    const wrong = [...misspelt(process.env), ...unreadFiles(process.env)]
     if (wrong.length > 0) return warning(name, wrong.join(', '))
     return ok(name, [...origins].map(([key, from]) => `${key} from ${from}`).join(', ') || 'all defaults')
   } catch (error) {

@@ -65,6 +65,7 @@ import {
   type Settings,
   type ShownSetting,
   shownSettings,
+  unreadFiles,
   userSettingsFile,
 } from '../../node/config/index.ts'
 import type { NodeOptions, RunningNode } from '../../node/index.ts'
@@ -77,7 +78,7 @@ const SEARCH_MS_MAX = 3_000
 export async function start(flags: Flags<'start'>): Promise<number> {
   const loaded = await configHere(settingsOf(flags))
   const { config } = loaded
-  for (const text of misspelt(process.env)) warn(text)
+  for (const text of [...misspelt(process.env), ...unreadFiles(process.env)]) warn(text)
   const state = stateOf(flags)
   const name = config.name ?? defaultName(state)
   const local = { name, paths: nodePaths(state, name), holder: undefined }

@@ -13,6 +13,7 @@ export {
   shownSettings,
   type Source,
   SYSTEM_SETTINGS,
+  unreadFiles,
   userSettingsFile,
 } from './load.ts'
 export { Config, type ListenAddress, listenAddress } from './schema.ts'

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { join } from 'node:path'
-import { expandHome } from '../../common/files/index.ts'
+import { basename, dirname, join } from 'node:path'
+import { expandHome, namesIn } from '../../common/files/index.ts'
 import { decodeText, isObject, issueText, nearest, SwarmError, withUrlHost } from '../../common/index.ts'
 import { Config } from './schema.ts'
 
@@ -211,6 +211,16 @@ export function misspelt(env: NodeJS.ProcessEnv): readonly string[] {
     return close === undefined ? [] : [`there is no setting ${name}; did you mean ${PREFIX}${close}?`]
   })
 }
+
+/** Returns warnings for a settings file that is meant to be read, but is not. The node would share by its defaults. */
+export const unreadFiles = (env: NodeJS.ProcessEnv): readonly string[] =>
+  [userSettingsFile(env), SYSTEM_SETTINGS].flatMap((file) => {
+    if (existsSync(file)) return []
+    const near = file.replace(/\.yaml$/, '.yml')
+    if (existsSync(near)) return `${near} is not read; rename it to ${basename(file)}`
+    const isLink = namesIn(dirname(file)).includes(basename(file))
+    return isLink ? `${file} is not read: it is a link to a missing file` : []
+  })
 
 /** Returns a settings object with one setting. */
 export function settingOf(key: string, value: unknown): Settings {
