@@ -68,3 +68,10 @@ test('doctor does not take the role from a token for a changed setting', async (
   await worker.start('bert', '--no-beacon', '--no-mdns', '--token-file', file)
   assert.doesNotMatch((await worker.cli(['doctor'])).stdout, /changed since/)
 })
+
+test('doctor checks the files that the flags of the running node need', async (t) => {
+  const home = new Home(t)
+  await home.start('ana', '--no-beacon', '--no-mdns', '--with', 'memory')
+  await home.cli(['config', 'set', 'memory.urlFile', join(home.dir, 'absent')])
+  assert.match((await home.cli(['doctor'])).stdout, /a start would fail: memory.urlFile/)
+})

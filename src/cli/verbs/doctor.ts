@@ -42,7 +42,7 @@ import type { Flags } from '../commands.ts'
 import { launcherHere, which } from '../launcher.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
 import { installAgain, programOf } from '../units.ts'
-import { configHere, nodeToStart, startObstacle } from './config.ts'
+import { configHere, nodeToStart, savedSettings, startObstacle } from './config.ts'
 import { called, recoverText } from './leader.ts'
 import { latencyOf, mebibytes, memoryOf, type MemoryStatus, vectorsOf } from './memory.ts'
 import { waitingRestores } from './start.ts'
@@ -78,7 +78,7 @@ const FREE_BYTES_MIN = 200 * 1024 * 1024
 
 export async function doctor(flags: Flags<'doctor'>): Promise<number> {
   const node = await nodeToStart(flags)
-  const settings = await config(flags)
+  const settings = await config(node, flags)
   const checks = [
     // Always passes: with an older version no command would start.
     ok('Node.js', process.versions.node),
@@ -136,10 +136,17 @@ const modules = (): Promise<readonly Check[]> =>
     }),
   )
 
-async function config(flags: Common): Promise<Check> {
+async function config(node: LocalNode, flags: Common): Promise<Check> {
   const name = 'configuration'
   try {
-    const { config: settings, origins } = await configHere()
+    const { origins } = await configHere()
+    // A restart keeps these flags, which decide whether the certificate and the memory's address are read.
+    const kept = savedSettings(node)?.settings.filter(
+      ({ from, key }) => from === COMMAND_LINE && ['api.listen', 'with'].includes(key),
+    )
+    const { config: settings } = await configHere(
+      Object.fromEntries(kept?.map(({ key, value }) => [key, value]) ?? []),
+    )
     const lacking = await startObstacle(settings, flags)
     if (lacking) return warning(name, `a start would fail: ${lacking.why}`, lacking.next)
     const wrong = [...misspelt(process.env), ...unreadFiles(process.env)]

@@ -70,7 +70,11 @@ function parse<Value>(read: () => Value, file: string, setting: string): Value {
   try {
     return read()
   } catch {
-    throw notUsable(file, setting, 'it is not in PEM format')
+    throw notUsable(
+      file,
+      setting,
+      `it is not in PEM format${setting === 'api.tlsKey' ? ', or has a passphrase' : ''}`,
+    )
   }
 }
 
