@@ -451,7 +451,7 @@ export const COMMANDS = [
     'bulk.importItems',
     {
       '[file]': 'file written by `mcp-swarm export`, or a folder of notes (default: standard input)',
-      '--visibility <who>': ['who can see them', VISIBILITY],
+      '--visibility <who>': ['who can see them, also those that are private in the file', VISIBILITY],
       '--project': 'offer them only in clones of this project; private items stay private',
       '--restore': 'replace newer and deleted items too',
       '--prune': 'delete the items of Markdown sections and pages that were removed',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { Home } from '../support/cli.ts'
+import { Home, until } from '../support/cli.ts'
 import { Api } from '../support/http-api.ts'
 import { cloneOf } from '../support/projects.ts'
 
@@ -55,4 +55,14 @@ test('memories keep their project and visibility on a new machine', async (t) =>
     assert.equal((await take(old, unnamed)).code, 0)
     assert.deepEqual(await seen(old, app, '--project'), ['private: rewrite it', 'project: in ./logs'])
   })
+})
+
+test("an export says that it has another node's memories if this one runs without the module", async (t) => {
+  const home = new Home(t)
+  await home.start('ana', '--no-beacon', '--no-mdns', '--with', 'memory')
+  await home.start('ben', '--no-beacon', '--no-mdns')
+  const exported = (name: string) => home.cli(['memory', 'export', '--name', name])
+  await until('the memory is known', async () => (await exported('ben')).code === 0)
+  assert.match((await exported('ben')).stderr, /without private and project memories/)
+  assert.equal((await exported('ana')).stderr, '')
 })

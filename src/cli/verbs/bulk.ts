@@ -230,6 +230,15 @@ export async function memoryExport(named: string | undefined, flags: Flags<'memo
     say('  memories of other projects are missing, because the node is older: stop it, start it, and export again')
     return written
   })
+  const { memory } = await runningNode(flags)
+    .then(memoryOf)
+    .catch(() => ({ memory: undefined }))
+  if (memory === null)
+    say(
+      "  this node runs without the module memory, so these are another node's, without private and project memories",
+    )
+  else if (memory?.queued)
+    say(`  not included: ${memories(memory.queued)} that wait on disk; see mcp-swarm memory status`)
   if (file === undefined) return 0
   return show(flags, { schema: 1, file, memories: lines }, () => `wrote ${memories(lines)} to ${plain(file)}`)
 }
