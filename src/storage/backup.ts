@@ -1,6 +1,6 @@
 import type { Revision } from '../knowledge/index.ts'
 import { accessSync, closeSync, constants, existsSync, linkSync, openSync, renameSync, statSync } from 'node:fs'
-import { open, stat } from 'node:fs/promises'
+import { access, open, stat } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { draftPath, fileToWrite, readReason, syncDirectory, unfinished } from '../common/files/index.ts'
@@ -126,10 +126,12 @@ interface OpenBackup {
 
 /** Opens a backup, after verifying all of it. Throws SWARM_NOT_FOUND, SWARM_BAD_INPUT, SWARM_STORE_CORRUPT. */
 export async function readBackup(file: string): Promise<OpenBackup> {
-  const fault = await stat(file).then(
-    (found) => !found.isFile() && 'is not a regular file',
-    (thrown: unknown) => (codeOf(thrown) === 'ENOENT' ? 'does not exist' : `cannot be read: ${readReason(thrown)}`),
-  )
+  const fault = await access(file, constants.R_OK)
+    .then(() => stat(file))
+    .then(
+      (found) => !found.isFile() && 'is not a regular file',
+      (thrown: unknown) => (codeOf(thrown) === 'ENOENT' ? 'does not exist' : `cannot be read: ${readReason(thrown)}`),
+    )
   if (fault) throw new SwarmError('SWARM_NOT_FOUND', `the file ${file} ${fault}`, 'Use the path of a backup.')
   const worker = workerFor()
   const manifest = (await worker.open({ file })) as Manifest

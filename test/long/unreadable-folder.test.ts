@@ -3,6 +3,7 @@ import { chmodSync, chownSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { nodePaths, statePaths } from '../../src/common/files/index.ts'
 import { Home, type Status, until } from '../support/cli.ts'
+import { strangersBackup } from '../support/backups.ts'
 import { whyNoOtherUser } from '../support/other-user.ts'
 
 /** Permissions do not apply to root, so the node runs as `nobody`. */
@@ -62,4 +63,11 @@ test('a node outlasts an unreadable state directory, and says so', { skip: whyNo
   node.kill('SIGTERM')
   await until('it has ended', () => node.exitCode !== null)
   assert.equal(node.exitCode, 0, node.output())
+})
+
+test("restore says that root's backup cannot be read", { skip: whyNoOtherUser() }, async (t) => {
+  const home = new Home(t, AS_NOBODY)
+  chownSync(home.dir, UID, UID)
+  const file = await strangersBackup(t, home.dir, 1)
+  assert.match((await home.cli(['restore', file])).stderr, /cannot be read: you have no read access/)
 })
