@@ -172,7 +172,7 @@ export const waitingRestores = (state: StatePaths, node: LocalNode) =>
     .filter(({ holder, name, paths }) => name !== node.name && !holder && existsSync(paths.restore))
     .map(({ name, paths }) => ({
       why: `a backup waits for the start of "${name}", and is not restored into "${node.name}"`,
-      next: `to restore it here instead: mcp-swarm restore ${shellWord(paths.restore)} ${nodeFlags(node)}${existsSync(paths.restorePrivate) ? ' --private' : ''}, then delete that file`,
+      next: `start that node, or restore it here instead: mcp-swarm restore ${shellWord(paths.restore)} ${nodeFlags(node)}${existsSync(paths.restorePrivate) ? ' --private' : ''}, then delete that file`,
     }))
 
 /** Returns the commands that replace a service without `--name` by one for this node. */
