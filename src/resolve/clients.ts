@@ -87,6 +87,8 @@ const SUFFIXES = [
   / \{(?:"\w{1,30}":[^{},]{1,200},){0,9}"stack":"\w{1,80}: .*/,
   / \{"(?:userId":\d{1,20},")?exception":"\[object\].*/,
   /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$| \(on \S{1,200}:27\d{3}\b.*/,
+  // H2 repeats the statement.
+  /; SQL statement:.*/,
   // Redis repeats the arguments of an unknown command.
   /, with args beginning with:.*/,
   /: SQLITE_[A-Z_]{3,30}$| \(code \d{1,5} SQLITE_.*/,

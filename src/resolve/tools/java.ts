@@ -3,6 +3,7 @@ import { STEP } from '../parse/exception.ts'
 import { isFrame } from '../parse/frames.ts'
 import {
   type ContextReader,
+  continued,
   endOf,
   findAbove,
   findBelow,
@@ -150,6 +151,11 @@ export const jvm: readonly Tool[] = [
           const message = `The Java runtime crashed with ${signal ?? 'a fatal error'}${library ? ` in '${library}'` : ''}`
           return { ...draft, message, weight: WEIGHT.stack, end: endOf(lines, at, /^#/, 20) }
         },
+      ],
+      // Mockito prints a failed verification without a type.
+      [
+        /^(?:Exception in thread "\w{1,40}" )?(?<message>Wanted but not invoked:|Argument\(s\) are different! Wanted:)$/,
+        continued,
       ],
       // Spring logs an exception that it has turned into a response.
       /\bResolved \[(?:\w{1,40}\.){1,8}(?<type>\w{1,80}Exception)(?:\$\w{1,40})?: (?<message>.{3,}?)\]?$/,

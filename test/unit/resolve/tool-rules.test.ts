@@ -14,6 +14,14 @@ test('a message keeps the part that tells its fault from others', () => {
     ['Failed to start shop.service: Unit oven.socket not found.', 'Unit oven.socket not found.'],
     ['Failed to enable unit: Unit file shop.service does not exist.', 'Unit file shop.service does not exist.'],
     ['make: *** [Makefile:3: all] Killed', 'Killed'],
+    [
+      'Wanted but not invoked:\noven.bake();\n-> at shop.OvenTest.bakes(OvenTest.java:3)',
+      "Wanted but not invoked: 'oven.bake();'",
+    ],
+    [
+      'org.h2.jdbc.JdbcSQLSyntaxErrorException: Table "A" not found; SQL statement:\nselect * from a',
+      'Table "A" not found',
+    ],
   ] as const
   for (const [text, message] of cases) assert.equal(read(text)?.message, message)
 })
