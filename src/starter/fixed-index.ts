@@ -8,8 +8,8 @@ import type { Candidate, SearchDocument, SearchQuery } from '../resolve/index.ts
 
 export interface FixedIndex {
   readonly documents: readonly Pick<SearchDocument, 'item' | 'meta' | 'row'>[]
-  /** Positions of the documents with each fingerprint. */
-  readonly fingerprints: readonly (readonly [fingerprint: string, documents: readonly number[]])[]
+  /** Positions of the documents with each fingerprint, by `keyOf`. */
+  readonly fingerprints: readonly (readonly [key: string, documents: readonly number[]])[]
   /** For each term: the position of a document, its score in hundredths, the distance to the next one, and so on. */
   readonly postings: readonly (readonly [term: string, postings: readonly number[]])[]
 }
@@ -19,6 +19,9 @@ const K1 = 1.2
 const B = 0.75
 const WEIGHTS = { problem: 6, context: 2 } as const
 const HUNDREDTHS = 100
+
+/** Returns a fingerprint without its version, and with one letter for its level. This saves a twentieth of the pack. */
+export const keyOf = (fingerprint: string): string => fingerprint.replace(/^f\d+:([a-z])[a-z]*:/, '$1')
 
 /** Builds the index. Solutions are left out: they share few words with their errors. */
 export function fixedIndexOf(documents: readonly SearchDocument[]): FixedIndex {
@@ -50,7 +53,7 @@ export function fixedIndexOf(documents: readonly SearchDocument[]): FixedIndex {
   return {
     documents: documents.map(({ item, meta, row }) => ({ item, meta, row })),
     fingerprints: Array.from(
-      Map.groupBy(prints, ({ print }) => print),
+      Map.groupBy(prints, ({ print }) => keyOf(print)),
       ([print, places]) => [print, places.map(({ at }) => at)],
     ),
     postings,
@@ -77,10 +80,10 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
     }
     const prints = new Map<number, string[]>()
     for (const print of fingerprints)
-      for (const at of withPrint.get(print) ?? []) prints.set(at, [...(prints.get(at) ?? []), print])
+      for (const at of withPrint.get(keyOf(print)) ?? []) prints.set(at, [...(prints.get(at) ?? []), print])
     const places = new Set([...prints.keys(), ...bestPlaces(scores, rows, limit)])
     const rarity = ({ fingerprints: shared }: Candidate): number =>
-      shared.reduce((sum, print) => sum + 1 / (withPrint.get(print)?.length ?? 1), 0)
+      shared.reduce((sum, print) => sum + 1 / (withPrint.get(keyOf(print))?.length ?? 1), 0)
     return [...places]
       .flatMap((at) => {
         const document = documents[at]

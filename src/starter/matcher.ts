@@ -20,7 +20,7 @@ import {
   type CandidateScores,
   scoreEach,
 } from '../resolve/index.ts'
-import { type Find, finderOf } from './fixed-index.ts'
+import { type Find, finderOf, keyOf } from './fixed-index.ts'
 import { generalFingerprints } from './general-fixes.ts'
 import { raisingPackage } from './in-package.ts'
 import { idOf, type Pack } from './pack.ts'
@@ -126,12 +126,9 @@ export class Matcher {
     const exact = [...best.keys()].filter((id) => candidates.some((one) => one.item === id && isExact(one, own)))
     const special = [...named, ...exact.filter((id) => open.includes(id))]
     const hasCase = open.some((id) => best.get(id)?.why.some(isSameMessage))
-    // Only the closest fix counts by its phrase: one for a special cause may have the same words. If the ranking has
-    // left none, that is the first candidate.
-    const phrased = [...best.keys(), ...candidates.map(({ item }) => item)].slice(0, 1).filter((id) => {
-      const phrase = this.#phrases.get(id)
-      return phrase !== undefined && !others.includes(id) && problem.detail.primary?.message.includes(phrase)
-    })
+    const phrased = this.#withPhrase(problem, [...best.keys(), ...candidates.map(({ item }) => item)]).filter(
+      (id) => !others.includes(id),
+    )
     const same =
       [special, exact.filter((id) => !others.includes(id)), this.#forAnyName(problem, own, hasCase), phrased].find(
         (ids) => ids.length > 0,
@@ -178,7 +175,7 @@ export class Matcher {
       const isLookAlike =
         onlySharesReason(problem, fix?.error?.sample) ||
         editsDependency(problem, fix) ||
-        lacksSigns(problem, this.#signs.get(match.item))
+        lacksSigns(problem, this.#signs.get(match.item), fix?.error?.sample)
       const cap = isWeak(match) || isLookAlike ? SAME_MIN : isCapped ? POSSIBLE_MAX : 1
       return [{ ...match, confidence: Math.min(match.confidence, cap) }]
     })
@@ -235,6 +232,16 @@ export class Matcher {
   /** Returns how the candidates were ranked, before the rules of `matches`. */
   why(problem: Problem): readonly CandidateScores[] {
     return scoreEach(problem, this.#find({ ...problem.query, limit: limitFor(problem) }))
+  }
+
+  /**
+   * Returns the closest fix, if the error has its phrase. One without a phrase may be for a special cause with the same
+   * words, so only those whose own phrase is missing are passed over.
+   */
+  #withPhrase({ detail }: Problem, closest: readonly ItemId[]): readonly ItemId[] {
+    const { message = '', type = '' } = detail.primary ?? {}
+    const first = closest.find((id) => `${type}: ${message}`.includes(this.#phrases.get(id) ?? ''))
+    return first && this.#phrases.has(first) ? [first] : []
   }
 
   /** Returns the general fixes for a distinctive message that has a name where theirs has a path, or the reverse. */
@@ -312,7 +319,7 @@ export class Matcher {
     )
     return (
       [...generalFingerprints(fingerprints, () => type), ...byCode]
-        .map((print) => (this.#general.get(print) ?? []).filter((id) => isOfDatabase(id) || fits(id, print)))
+        .map((print) => (this.#general.get(keyOf(print)) ?? []).filter((id) => isOfDatabase(id) || fits(id, print)))
         .find((ids) => ids.length > 0) ?? []
     )
   }

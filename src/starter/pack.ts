@@ -5,7 +5,7 @@ import { type ItemId, itemId, readJson, sha256, shortHash, SwarmError } from '..
 import { Item } from '../knowledge/index.ts'
 import { BUILT_IN, toDocument } from '../resolve/index.ts'
 import { commandOf } from './commands.ts'
-import { type FixedIndex, fixedIndexOf } from './fixed-index.ts'
+import { type FixedIndex, fixedIndexOf, keyOf } from './fixed-index.ts'
 import { generalFixes } from './general-fixes.ts'
 import { type GuideEntry, type PackedGuide, packedGuide, readGuides } from './guides.ts'
 import { isSpecial, type SpecialCase, specialCaseOf } from './special-cases.ts'
@@ -30,7 +30,7 @@ export const Entry = z.strictObject({
   near: z.string().min(2).lowercase().optional(),
   /** Words that show the tool, if other programs print the same message: `"helm|templates/"`. See `lacksSigns`. */
   signs: z.string().min(2).lowercase().optional(),
-  /** The words that identify a message with names that are not quoted: `"Nest can't resolve dependencies"`. */
+  /** The type or the words that identify a message with unquoted names: `"Nest can't resolve dependencies"`. */
   phrase: z.string().min(16).optional(),
   cause: z.string().min(8).max(600).optional(),
   /** The fix in a sentence or two. */
@@ -56,8 +56,8 @@ export type Entry = z.infer<typeof Entry> & {
 
 /** Search data built from the entries, so that a node need not parse them. */
 export interface Pack {
-  /** Without the provenance, which is the same for all: see `itemsOf`. */
-  readonly items: readonly (readonly [id: ItemId, item: Pick<Item, 'error' | 'kind' | 'solution' | 'title' | 'v'>])[]
+  /** Without the fields that are the same for all: see `itemsOf`. */
+  readonly items: readonly (readonly [id: ItemId, item: Pick<Item, 'error' | 'solution' | 'title'>])[]
   /** The rarity of each item, in the order of `items`. */
   readonly rarities: readonly number[]
   /** Each error of a fix is one document. */
@@ -66,24 +66,23 @@ export interface Pack {
   /** Fixes that were tried on a small project: it failed before and passed afterwards. */
   readonly verified: readonly ItemId[]
   /**
-   * Fixes that apply to a message with any names, or to a code, by its fingerprint. If there are several, each is a
+   * Fixes that apply to a message with any names, or to a code, by `keyOf` its fingerprint. If there are several, each is a
    * possible match.
    */
-  readonly general: readonly (readonly [fingerprint: string, items: readonly ItemId[]])[]
+  readonly general: readonly (readonly [key: string, items: readonly ItemId[]])[]
   readonly special: readonly (readonly [id: ItemId, SpecialCase])[]
   readonly phrases: readonly (readonly [id: ItemId, phrase: string])[]
   readonly signs: readonly (readonly [id: ItemId, words: string])[]
 }
 
-const PROVENANCE: Item['provenance'] = { node: BUILT_IN, source: 'import', at: 0 }
+const COMMON = { v: 1, kind: 'fix', provenance: { node: BUILT_IN, source: 'import', at: 0 } } as const
 /** Set by the build: the hash of the generated file. */
 declare const STARTER_SHA256: string | undefined
 
 /** Returns the item of an entry. `place`: index of the error that becomes its sample. */
 function itemOf({ avoid, cause, errors, fix, run = [], title, tool, verify }: Entry, place: number): Item {
   return Item.parse({
-    v: 1,
-    kind: 'fix',
+    ...COMMON,
     title,
     error: { sample: errors[place], ...(tool === undefined ? {} : { tool }) },
     solution: {
@@ -93,7 +92,6 @@ function itemOf({ avoid, cause, errors, fix, run = [], title, tool, verify }: En
       ...(verify === undefined ? {} : { verify: { run: verify } }),
       ...(avoid === undefined ? {} : { avoid: [{ tried: avoid }] }),
     },
-    provenance: PROVENANCE,
   })
 }
 
@@ -129,14 +127,14 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
   })
   return {
     items: fixes.map((fix) => {
-      const { provenance: _provenance, ...content } = itemOf(fix, 0)
+      const { kind: _kind, provenance: _provenance, v: _v, ...content } = itemOf(fix, 0)
       return [fix.id, content]
     }),
     rarities: fixes.map(({ rarity = 0 }) => rarity),
     index: fixedIndexOf(fixes.flatMap(({ documents }) => documents)),
     guides: guides.map((guide) => packedGuide(guide)),
     verified: fixes.filter(({ verified }) => verified).map(({ id }) => id),
-    general: generalFixes(fixes.filter((fix) => !isSpecial(fix))),
+    general: generalFixes(fixes.filter((fix) => !isSpecial(fix))).map(([print, ids]) => [keyOf(print), ids]),
     special: fixes.filter(isSpecial).map((fix) => [fix.id, specialCaseOf(fix)]),
     signs: fixes.flatMap(({ id, signs }) => (signs ? [[id, signs] as const] : [])),
     phrases: fixes.flatMap(({ id, phrase }) => (phrase ? [[id, phrase]] : [])),
@@ -145,8 +143,8 @@ export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] 
 
 /** Returns the fixes and guides of a pack by their ids. */
 export const itemsOf = ({ guides, items }: Pack): ReadonlyMap<ItemId, Item> =>
-  new Map([
-    ...items.map(([id, content]) => [id, { ...content, provenance: PROVENANCE }] as const),
+  new Map<ItemId, Item>([
+    ...items.map(([id, content]) => [id, { ...COMMON, ...content }] as const),
     ...guides.map(({ id, item }) => [id, item] as const),
   ])
 

@@ -64,9 +64,14 @@ function hasSign({ detail: { excerpt, program } }: Problem, signs: string | unde
   return signs?.split('|').some((word) => text.includes(word)) === true
 }
 
-/** Returns whether a fix needs a sign of its tool and has none. A bare line needs none: it may be copied from that tool. */
-export function lacksSigns(problem: Problem, signs: string | undefined): boolean {
+/**
+ * Returns whether a fix needs a sign of its tool and has none. A bare line needs none, since it may be copied from that
+ * tool, unless it begins with a label or a program that the fix's sample lacks.
+ */
+export function lacksSigns(problem: Problem, signs: string | undefined, sample = ''): boolean {
+  if (signs === undefined || hasSign(problem, signs)) return false
   const { excerpt, primary, program } = problem.detail
-  const isBareLine = program.name === '' && !primary?.type && isOneLine(excerpt)
-  return signs !== undefined && !isBareLine && !hasSign(problem, signs)
+  const label = /^\s*([\w-]+:) /.exec(excerpt)?.[1]
+  const isCopied = label === undefined || sample.split(/\s/).includes(label)
+  return !(program.name === '' && !primary?.type && isOneLine(excerpt) && isCopied)
 }

@@ -42,6 +42,12 @@ test('a message that other programs print too is known only with a sign of its t
   )
 })
 
+test("a single line is not the error of a tool if it has another program's name or label", () => {
+  assert.match(shown('base64: invalid input')[0] ?? '', /^known: base64/)
+  for (const text of ['Error: invalid input', 'oven: invalid input', 'gcc: fatal error: no input files'])
+    assert.doesNotMatch(shown(text)[0] ?? '', /^known: (?:base64|sed)/, text)
+})
+
 test('each error of a fix with signs has one of them', () => {
   const lacking = entries.filter(
     ({ errors, signs }) => signs && errors.some((text) => lacksSigns(understand({ text, command: 'make' }), signs)),

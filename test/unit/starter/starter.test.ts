@@ -209,7 +209,9 @@ ValueError: X has 2 features, but SVC is expecting 1 features as input.`
   for (const { errors, id, phrase } of entries)
     if (phrase)
       assert.ok(
-        errors.some((text) => understand({ text }).primary?.message.includes(phrase)),
+        errors
+          .map((text) => understand({ text }).primary)
+          .some((one) => `${one?.type}: ${one?.message}`.includes(phrase)),
         id,
       )
 })
