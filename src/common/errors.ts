@@ -128,6 +128,15 @@ export function fetchFailure(thrown: unknown): { readonly why: string; readonly 
   }
 }
 
+/** Returns the result of `read`; undefined if it throws. For reads whose failure needs no explanation. */
+export function orUndefined<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch {
+    return undefined
+  }
+}
+
 /** Returns the message of any thrown value. */
 export const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown))
 

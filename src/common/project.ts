@@ -1,3 +1,5 @@
+import { orUndefined } from './errors.ts'
+
 /** Alternative names of the same hosts, mostly for networks that block port 22. */
 const SAME_HOST: Readonly<Record<string, string>> = {
   'ssh.github.com': 'github.com',
@@ -22,7 +24,8 @@ export function projectName(remote: string): string | undefined {
   const { host = '', path = '' } = (url ?? scp ?? bare)?.groups ?? {}
   const low = host.toLowerCase().replace(/^www\./, '')
   const name = (Object.hasOwn(SAME_HOST, low) ? SAME_HOST[low] : undefined) ?? low
-  const place = decoded(path)
+  const decoded = orUndefined(() => decodeURIComponent(path)) ?? path
+  const place = decoded
     .toLowerCase()
     .replace(/[?#].*$/, '')
     .replaceAll(/\/{2,}/g, '/')
@@ -33,12 +36,4 @@ export function projectName(remote: string): string | undefined {
     // Names in Azure DevOps may have spaces, but no plus signs. Older nodes refuse a name with `%20`.
     .replaceAll(' ', '+')
   return name === '' || place === '' || /[\s\\]/.test(place) ? undefined : `${name}/${place}`
-}
-
-function decoded(path: string): string {
-  try {
-    return decodeURIComponent(path)
-  } catch {
-    return path
-  }
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { failed, FRAME_BYTES_MAX, ok, type Result, SwarmError } from '../common/index.ts'
+import { failed, FRAME_BYTES_MAX, ok, orUndefined, type Result, SwarmError } from '../common/index.ts'
 import { admissionMessages } from '../cluster/admission/index.ts'
 import { coordinationMessages } from '../cluster/leadership/index.ts'
 import { taskMessages } from '../router/tasks/index.ts'
@@ -57,12 +57,8 @@ export const encode = (message: Message): Uint8Array =>
 /** decode reads and checks a frame of another node, which may be of another version, broken or hostile. */
 export function decode(frame: Uint8Array): Result<Decoded> {
   if (frame.length > FRAME_BYTES_MAX) return refuse(`a frame of ${frame.length} bytes`)
-  let json: unknown
-  try {
-    json = JSON.parse(decoder.decode(frame))
-  } catch {
-    return refuse('a frame that is not JSON')
-  }
+  const json = orUndefined((): unknown => JSON.parse(decoder.decode(frame)))
+  if (json === undefined) return refuse('a frame that is not JSON')
   const envelope = Envelope.safeParse(json)
   if (!envelope.success) return refuse('a frame without a version')
   if (envelope.data.v !== WIRE_VERSION)

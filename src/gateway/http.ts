@@ -5,6 +5,7 @@ import {
   isItemId,
   issueText,
   type ItemId,
+  orUndefined,
   reach,
   shortHash,
   SwarmError,
@@ -300,11 +301,7 @@ export const requestIdIn = (headers: IncomingHttpHeaders): string | undefined =>
 /** Returns the caller's working directory. Accepted only from the node's owner, who can read it anyway. */
 export function folderOf({ caller, headers }: Pick<FastifyRequest, 'caller' | 'headers'>): string | undefined {
   const folder = caller === OWNER ? headers['mcp-swarm-folder'] : undefined
-  try {
-    return typeof folder === 'string' ? decodeURIComponent(folder) : undefined
-  } catch {
-    return undefined
-  }
+  return typeof folder === 'string' ? orUndefined(() => decodeURIComponent(folder)) : undefined
 }
 
 /**

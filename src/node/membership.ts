@@ -17,7 +17,7 @@ import {
   Succession,
   type TrustLists,
 } from '../cluster/admission/index.ts'
-import { type Clock, isNodeId, type NodeId, readJson, SwarmError } from '../common/index.ts'
+import { type Clock, isNodeId, type NodeId, orUndefined, readJson, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import {
@@ -210,13 +210,7 @@ export const formerKeyFile = ({ identity }: NodePaths, id: string): string => `$
 export const formerIds = ({ dir, identity }: NodePaths): readonly NodeId[] =>
   namesIn(dir)
     .filter((name) => name.startsWith(`${basename(identity)}.before-`))
-    .flatMap((name) => {
-      try {
-        return readKey(join(dir, name))?.self ?? []
-      } catch {
-        return []
-      }
-    })
+    .flatMap((name) => orUndefined(() => readKey(join(dir, name)))?.self ?? [])
 
 /** Returns the present and the earlier identities of a node. */
 export const allIds = (paths: NodePaths): readonly string[] =>

@@ -13,6 +13,7 @@ import {
   type ItemId,
   type NodeId,
   ok,
+  orUndefined,
   projectName,
   type Result,
   SwarmError,
@@ -60,13 +61,7 @@ export async function openMemory(
   if (!config.with.includes('memory')) return undefined
   let url = memoryUrl(config)
   /** The last address stays while its file is missing or being replaced. */
-  const urlNow = (): string => {
-    try {
-      return memoryUrl(config)
-    } catch {
-      return url
-    }
-  }
+  const urlNow = (): string => orUndefined(() => memoryUrl(config)) ?? url
   if (config.memory.projects.some((one) => projectName(one) === undefined))
     note('warn', 'memory.projects has an entry that matches no project: use the URL of `git remote get-url origin`')
   const { openMemoryStore } = await import('../storage/memory/index.ts')

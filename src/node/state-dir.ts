@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
-import { codeOf, type NodeId, type OriginId, originId, SwarmError } from '../common/index.ts'
+import { codeOf, type NodeId, type OriginId, originId, orUndefined, SwarmError } from '../common/index.ts'
 import {
   makeDirectory,
   type NodePaths,
@@ -110,13 +110,7 @@ export function saveSleepTime(file: string, at: number): void {
 const DELETED_CHECK_MS = 3_000
 
 /** Returns the number of names of an open file; undefined if it cannot be examined, as on a lost network mount. */
-function linksOf(file: number): number | undefined {
-  try {
-    return fstatSync(file).nlink
-  } catch {
-    return undefined
-  }
-}
+const linksOf = (file: number): number | undefined => orUndefined(() => fstatSync(file).nlink)
 
 /** `remounted`: a lost mount is back, but the open files belong to the old one. */
 export type FolderLoss = 'deleted' | 'remounted'

@@ -3,6 +3,7 @@ import { homedir } from 'node:os'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { PROJECT_FILE } from '../../common/files/index.ts'
+import { orUndefined } from '../../common/index.ts'
 import type { Cause } from './cause.ts'
 import type { Command } from './steps.ts'
 import { git, isProject, mainFolderOf, SKIPPED } from './workspace.ts'
@@ -59,13 +60,8 @@ export async function copiedSubfoldersOf(root: string): Promise<readonly string[
   }
 }
 
-function entriesOf(folder: string): readonly Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true })
-  } catch {
-    return []
-  }
-}
+const entriesOf = (folder: string): readonly Dirent[] =>
+  orUndefined(() => readdirSync(folder, { withFileTypes: true })) ?? []
 
 /**
  * Returns the folders whose setting applies to a failure and its fix: the command's own, those of edited files and of

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { readText } from '../../common/files/index.ts'
-import { asSwarmError, shellWord } from '../../common/index.ts'
+import { asSwarmError, orUndefined, shellWord } from '../../common/index.ts'
 import { type Client, NO_SERVER, type Place, readByCodex, type Scope } from './clients.ts'
 import { entryIn, hasFormatOf, hasHook, serverOf } from './entry.ts'
 import { textOf } from './files.ts'
@@ -71,13 +71,7 @@ export function inspect(client: Client, place: Place, written: readonly string[]
 export function isConnected(client: Client, place: Place): boolean {
   const targets = (['user', 'project'] as const).flatMap((scope) => client.entry(scope, place, NO_SERVER) ?? [])
   if (targets.length === 0) return hasBlock(readText(client.instructions('project', place) ?? ''))
-  return targets.some((target) => {
-    try {
-      return entryIn(readText(target.file), target) !== undefined
-    } catch {
-      return false
-    }
-  })
+  return targets.some((target) => orUndefined(() => entryIn(readText(target.file), target)) !== undefined)
 }
 
 /** Returns true if a client's settings call the hooks of mcp-swarm. */

@@ -14,7 +14,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { syncDirectory } from '../../common/files/index.ts'
-import { sha256 } from '../../common/index.ts'
+import { orUndefined, sha256 } from '../../common/index.ts'
 
 /* Reads and writes the files of a shared folder. */
 
@@ -39,21 +39,9 @@ export const isInside = (path: string): boolean =>
 export const absolutePath = (root: string, path: string): string =>
   path === ROOT_PATH ? root : join(root, ...path.split('/'))
 
-const statOf = (file: string): Stats | undefined => {
-  try {
-    return lstatSync(file)
-  } catch {
-    return undefined
-  }
-}
+const statOf = (file: string): Stats | undefined => orUndefined(() => lstatSync(file))
 
-export function readNames(folder: string): readonly string[] | undefined {
-  try {
-    return readdirSync(folder)
-  } catch {
-    return undefined
-  }
-}
+export const readNames = (folder: string): readonly string[] | undefined => orUndefined(() => readdirSync(folder))
 
 const UNREADABLE = 'it cannot be read'
 const UNMOUNTED = 'its disk is not mounted. If the disk is gone for good, run `mcp-swarm folders remove` and `add`'
@@ -178,11 +166,7 @@ export const hashOf = (content: Uint8Array): string => sha256(content).slice(0, 
 
 export const readContent = (root: string, path: string): Buffer | undefined => {
   const file = absolutePath(root, path)
-  try {
-    return statOf(file)?.isFile() ? readFileSync(file) : undefined
-  } catch {
-    return undefined
-  }
+  return statOf(file)?.isFile() ? orUndefined(() => readFileSync(file)) : undefined
 }
 
 /** Returns the hash of a file; null if it is missing or cannot be read. */

@@ -11,6 +11,7 @@ import {
   DAY_MS,
   decodeConsole,
   messageOf,
+  orUndefined,
   SwarmError,
 } from '../../common/index.ts'
 import { isWithin, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
@@ -616,17 +617,12 @@ const overlap = (a: string, b: string): boolean => isWithin(a, b) || isWithin(b,
 /** Returns the path with links resolved. Throws SWARM_BAD_INPUT for the home directory or one of its ancestors. */
 function checkedPath(given: string): string {
   if (!isAbsolute(given)) throw new SwarmError('SWARM_BAD_INPUT', `${given} is not an absolute path`)
-  let path: string
-  try {
-    path = realpathSync(given)
-  } catch {
-    // The folder may not exist yet: it is created when another machine's files arrive.
-    try {
-      path = join(realpathSync(dirname(given)), basename(given))
-    } catch {
-      throw new SwarmError('SWARM_BAD_INPUT', `the folder ${dirname(given)} does not exist`, 'Create it first.')
-    }
-  }
+  const real = (path: string): string | undefined => orUndefined(() => realpathSync(path))
+  const parent = real(dirname(given))
+  // The folder may not exist yet: it is created when another machine's files arrive.
+  const path = real(given) ?? (parent && join(parent, basename(given)))
+  if (!path)
+    throw new SwarmError('SWARM_BAD_INPUT', `the folder ${dirname(given)} does not exist`, 'Create it first.')
   if (isWithin(folded(path), folded(homedir())))
     throw new SwarmError(
       'SWARM_BAD_INPUT',

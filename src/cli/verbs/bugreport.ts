@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { isIPv6 } from 'node:net'
 import { homedir, release, userInfo } from 'node:os'
 import { resolve } from 'node:path'
-import { codeOf, SwarmError } from '../../common/index.ts'
+import { codeOf, orUndefined, SwarmError } from '../../common/index.ts'
 import { outputError, tryRemove } from '../../common/files/index.ts'
 import { redact } from '../../safety/index.ts'
 import { type Common, nameArgs, pickNode } from '../client.ts'
@@ -19,13 +19,7 @@ const PART_MS_MAX = 20_000
 const NOTHING = /(?!)/g
 
 /** Returns `root`, which is not masked, for a user without an entry in /etc/passwd. */
-function userName(): string {
-  try {
-    return userInfo().username
-  } catch {
-    return 'root'
-  }
-}
+const userName = (): string => orUndefined(() => userInfo().username) ?? 'root'
 
 /** The line of `status` with the title of an item. */
 const THANKS = /^ +thanks .*\n/gm

@@ -4,7 +4,7 @@ import { basename, dirname, isAbsolute, join, posix } from 'node:path'
 import { byVersion, type Locked, lockedPackages, lockfileNames, repositoryOf } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
 import { projectHere, readText } from '../../common/files/index.ts'
-import { asSwarmError, codeOf, decodeConsole, SwarmError } from '../../common/index.ts'
+import { asSwarmError, codeOf, decodeConsole, orUndefined, SwarmError } from '../../common/index.ts'
 import { annotate, postTo, reportIssues } from '../ci-report.ts'
 import { projectHeader, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
@@ -213,13 +213,8 @@ function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
   const between = ['--name-only', '-z', '--no-renames', '--end-of-options', base, ...(target ? [target] : []), '--']
   // Git would rewrite the user's index to leave out the files that were only touched.
   const names = git('-C', root, '-c', 'diff.autoRefreshIndex=false', 'diff', ...between)
-  const at = (revision: string, file: string): string => {
-    try {
-      return run('-C', root, 'show', `${revision}:${file}`)
-    } catch {
-      return ''
-    }
-  }
+  const at = (revision: string, file: string): string =>
+    orUndefined(() => run('-C', root, 'show', `${revision}:${file}`)) ?? ''
   const read = (side: 'after' | 'before', file: string): string => {
     const revision = side === 'before' ? base : target
     if (revision !== undefined) return at(revision, file)

@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { hostname, uptime } from 'node:os'
 import { dirname, join } from 'node:path'
-import { codeOf, readJson, SwarmError } from '../index.ts'
+import { codeOf, orUndefined, readJson, SwarmError } from '../index.ts'
 import { nodeFlags, type NodePaths } from './paths.ts'
 import { readText } from './read.ts'
 import { createSecret } from './secret-file.ts'
@@ -189,13 +189,7 @@ export function refuseOtherMachine(file: string, name: string): void {
 const bootId = (): string => readText('/proc/sys/kernel/random/boot_id').trim()
 
 /** Returns the id of this process's pid namespace; undefined outside Linux. */
-export function pidNamespace(): string | undefined {
-  try {
-    return readlinkSync('/proc/self/ns/pid')
-  } catch {
-    return undefined
-  }
-}
+export const pidNamespace = (): string | undefined => orUndefined(() => readlinkSync('/proc/self/ns/pid'))
 
 /** Returns whether a process listens on a Unix socket, even one that hangs; true if a sandbox forbids the test. */
 export function accepts(path: string): Promise<boolean> {

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { decodeConsole, reach, SwarmError, type Visibility } from '../index.ts'
+import { decodeConsole, orUndefined, reach, SwarmError, type Visibility } from '../index.ts'
 import { upFrom, userId } from './paths.ts'
 
 export const PROJECT_FILE = '.mcp-swarm.yaml'
@@ -32,10 +32,5 @@ export function refuseWiderThanProject(folder: string, used: Visibility): void {
   }
 }
 
-function visibilityIn(file: string): string | undefined {
-  try {
-    return statSync(file).isFile() ? NARROWING.exec(decodeConsole(readFileSync(file)))?.[1] : undefined
-  } catch {
-    return undefined
-  }
-}
+const visibilityIn = (file: string): string | undefined =>
+  orUndefined(() => (statSync(file).isFile() ? NARROWING.exec(decodeConsole(readFileSync(file)))?.[1] : undefined))

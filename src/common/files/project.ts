@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { projectName } from '../index.ts'
+import { orUndefined, projectName } from '../index.ts'
 import { runGit } from './git.ts'
 import { readText } from './read.ts'
 
@@ -22,13 +22,7 @@ export interface Clone {
 export const projectHere = async (cwd?: string): Promise<string | undefined> => (await cloneHere(cwd))?.project
 
 /** Returns undefined if the current folder was deleted. */
-export function currentFolder(): string | undefined {
-  try {
-    return process.cwd()
-  } catch {
-    return undefined
-  }
-}
+export const currentFolder = (): string | undefined => orUndefined(() => process.cwd())
 
 /** Returns the clone around a folder, by default the current one; undefined outside a repository. */
 export async function cloneHere(named?: string): Promise<Clone | undefined> {
