@@ -120,6 +120,16 @@ export type Ask = <Kind extends keyof RequestMap>(
   input: RequestMap[Kind]['input'],
 ) => Promise<RequestMap[Kind]['reply']>
 
+type Overrides = {
+  readonly [Kind in keyof RequestMap]?: (input: RequestMap[Kind]['input']) => Promise<RequestMap[Kind]['reply']>
+}
+
+/** Returns an `Ask` that gives some kinds of requests to `overrides`, and all others to `ask`. */
+export const overriding =
+  (ask: Ask, overrides: Overrides): Ask =>
+  (kind, input) =>
+    overrides[kind]?.(input) ?? ask(kind, input)
+
 const TASK_REQUESTS: ReadonlySet<string> = new Set(['post-request', 'get-request', 'list-requests', 'cancel-request'])
 export const isAboutTasks = (kind: string): boolean => TASK_REQUESTS.has(kind)
 

@@ -5,6 +5,7 @@ import {
   type Ask,
   isKnownFix,
   type NodeEvent,
+  overriding,
   type ResolveInput,
   shortenedQuestion,
 } from '../engine/index.ts'
@@ -42,14 +43,15 @@ export class AwaitedFixes {
   }
 
   /** Wraps `ask` so that questions without a known fix are remembered. */
-  readonly noting =
-    (ask: Ask): Ask =>
-    async (kind, input) => {
-      const reply = await ask(kind, input)
-      if (kind === 'resolve' && isUserQuestion((input as ResolveInput).agent))
-        this.#note(input as ResolveInput, reply as Answer)
-      return reply
-    }
+  noting(ask: Ask): Ask {
+    return overriding(ask, {
+      resolve: async (input) => {
+        const answer = await ask('resolve', input)
+        if (isUserQuestion(input.agent)) this.#note(input, answer)
+        return answer
+      },
+    })
+  }
 
   #note(input: ResolveInput, { fixes, problem }: Answer): void {
     const isFixed = fixes.some(isKnownFix)

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { Journal } from '../common/files/index.ts'
 import { ASK_AGENT, BoundedMap, type Clock, DAY_MS, isUserQuestion, type ItemId, shortHash } from '../common/index.ts'
 import { count } from '../engine/answers/index.ts'
-import { type Answer, type Ask, isComplaint, isKnownFix, type ResolveInput } from '../engine/index.ts'
+import { type Answer, type Ask, isComplaint, isKnownFix, overriding, type ResolveInput } from '../engine/index.ts'
 import { redact } from '../safety/index.ts'
 
 /* How often this node was asked about each error, by day. */
@@ -241,10 +241,11 @@ function isFailure({ agent, text = '' }: ResolveInput, { problem }: Answer): boo
 }
 
 /** Wraps `ask` so that its answered questions are counted. */
-export const countingErrors =
-  (ask: Ask, errors: ErrorCounts): Ask =>
-  async (kind, input) => {
-    const reply = await ask(kind, input)
-    if (kind === 'resolve' && isFailure(input as ResolveInput, reply as Answer)) errors.count(reply as Answer)
-    return reply
-  }
+export const countingErrors = (ask: Ask, errors: ErrorCounts): Ask =>
+  overriding(ask, {
+    async resolve(input) {
+      const answer = await ask('resolve', input)
+      if (isFailure(input, answer)) errors.count(answer)
+      return answer
+    },
+  })

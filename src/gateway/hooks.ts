@@ -27,7 +27,7 @@ import {
   textIn,
   withoutWrapping,
 } from '../agents/capture/index.ts'
-import { type Answer, type Fix, isGeneric, problemOf } from '../engine/index.ts'
+import { type Answer, type Ask, type Fix, isGeneric, problemOf } from '../engine/index.ts'
 import { type CommandPlace, shellOf } from '../agents/runs/index.ts'
 import { projectHere, withoutOwnSecrets } from '../common/files/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
@@ -141,7 +141,7 @@ interface Failure {
 }
 
 /** Loads the built-in fixes by asking sample questions: a cold node is too slow for a hook's time-out. */
-export function warmUp(askAgain: GatewayParts['askAgain']): void {
+export function warmUp(askAgain: Ask): void {
   const question = { exitCode: 1, strict: true, isLocal: true, via: 'api', agent: TEST_AGENT } as const
   for (const text of SAMPLES) askAgain('resolve', { ...question, text }).catch(() => undefined)
 }

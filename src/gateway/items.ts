@@ -13,7 +13,7 @@ import {
   type RecordId,
   SwarmError,
 } from '../common/index.ts'
-import type { ListInput, NewItem, OutcomeInput, PurgeView, Shared, VersionHead } from '../engine/index.ts'
+import type { Ask, ListInput, NewItem, OutcomeInput, PurgeView, Shared, VersionHead } from '../engine/index.ts'
 import { withoutKeys } from '../safety/index.ts'
 import { covers } from './access/index.ts'
 import {
@@ -143,7 +143,7 @@ export function mountItems(mount: Mount, parts: GatewayParts, personalities: Per
 }
 
 /** Throws SWARM_CONFLICT if `If-Match` names other versions than the current one. */
-async function checkSeen(ask: GatewayParts['ask'], { headers }: FastifyRequest, id: ItemId): Promise<void> {
+async function checkSeen(ask: Ask, { headers }: FastifyRequest, id: ItemId): Promise<void> {
   const seen = versionsIn(headers).map(versionInTag)
   if (seen.length > 0 && !seen.includes((await ask('get', id)).version))
     throw new SwarmError(

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { iso, isObject, projectName, shortHash, SwarmError } from '../common/index.ts'
-import type { SettingView } from '../engine/index.ts'
+import type { Ask, SettingView } from '../engine/index.ts'
 import type { GatewayParts } from './parts.ts'
 import {
   type Asker,
@@ -70,7 +70,7 @@ type Existing = StoredPersonality & { readonly record: PersonalityRecord }
 export class Personalities {
   /** The module is enabled. */
   readonly isOn: boolean
-  readonly #ask: GatewayParts['ask']
+  readonly #ask: Ask
   readonly #node: string
   readonly #records = new Map<string, StoredPersonality>()
   #choices: { readonly version: string; readonly choices: Choices } | undefined

@@ -3,7 +3,7 @@ import {
   type Answer,
   type Ask,
   conditionsShown,
-  type RequestMap,
+  overriding,
   type Fix,
   type GuideAnswer,
   type GuideInput,
@@ -40,13 +40,16 @@ const RESPONSE_CHARS = 8_000
  * answer. Questions with a known answer are then stored in the background.
  */
 export function remembering(ask: Ask, memory: QuestionRecorder): Ask {
-  const around = async (kind: 'resolve' | 'guide', asked: AskedQuestion): Promise<Answer | GuideAnswer> => {
+  const around = async <Reply extends Answer | GuideAnswer>(
+    asked: AskedQuestion,
+    answering: () => Promise<Reply>,
+  ): Promise<Reply> => {
     const visibility = memory.visibilityFor(asked.project)
-    if (visibility === null || !isUserQuestion(asked.agent)) return ask(kind, asked)
+    if (visibility === null || !isUserQuestion(asked.agent)) return answering()
     const projects = memory.projects(asked.project)
     const question = questionIn(asked)
     const recalling = question === '' ? Promise.resolve([]) : recalled(memory, question, projects)
-    const [answer, past] = await Promise.all([ask(kind, asked), recalling])
+    const [answer, past] = await Promise.all([answering(), recalling])
     const shown = 'guide' in answer ? answer.guide : answer.fixes[0]
     // Answers from private items are not stored, because other nodes may read the memory's database. Nor is a project's
     // item stored as a private memory, which would be recalled in every project.
@@ -65,10 +68,10 @@ export function remembering(ask: Ask, memory: QuestionRecorder): Ask {
     const added = adding(known, answer)
     return added.length === 0 ? answer : { ...answer, recalled: added }
   }
-  function remembered(kind: keyof RequestMap, input: unknown): Promise<unknown> {
-    return kind === 'resolve' || kind === 'guide' ? around(kind, input as AskedQuestion) : ask(kind, input as never)
-  }
-  return remembered as Ask
+  return overriding(ask, {
+    resolve: (input) => around(input, () => ask('resolve', input)),
+    guide: (input) => around(input, () => ask('guide', input)),
+  })
 }
 
 type AskedQuestion = ResolveInput & GuideInput

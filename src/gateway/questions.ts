@@ -5,6 +5,7 @@ import type { Changes, CommandPlace, Forecast } from '../agents/runs/index.ts'
 import { isItemId, pastedId, isBinary, SwarmError, tokenBound } from '../common/index.ts'
 import {
   type Answer,
+  type Ask,
   BUILT_IN,
   type GuideAnswer,
   type GuideInput,
@@ -215,7 +216,7 @@ const PAGES_MAX = 10
 
 /** Yields the newest items of a list that may be suggested in these projects. */
 export async function* suggestedItems(
-  ask: GatewayParts['ask'],
+  ask: Ask,
   query: Omit<ListInput, 'limit'>,
   projects: readonly string[],
 ): AsyncGenerator<ItemView> {

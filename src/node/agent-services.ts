@@ -3,7 +3,7 @@ import { Folders } from '../agents/folders/index.ts'
 import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../agents/runs/index.ts'
 import { newestLines } from '../common/files/index.ts'
 import { type NodeId, nodeId } from '../common/index.ts'
-import type { Engine } from '../engine/index.ts'
+import type { Ask } from '../engine/index.ts'
 import { Comparison, Reports } from '../gateway/index.ts'
 import { isRecorded, modeOf, whyOff } from './capture.ts'
 import { journalOf, type StartContext } from './context.ts'
@@ -16,7 +16,7 @@ const FOLDER_MS_MAX = 5_000
 /** Opens the parts that record commands and their fixes, and that compare them with other machines. */
 export async function openAgentServices(
   context: StartContext,
-  { ask, engine, errors, load, self, traffic }: Core & { ask: Engine['ask']; self: NodeId },
+  { ask, engine, errors, load, self, traffic }: Core & { ask: Ask; self: NodeId },
 ) {
   const { clock, config, name, onStop, paths, remark, state } = context
   const journal = journalOf(context)

@@ -1,6 +1,5 @@
 import { type NodePaths, tryRemove } from '../common/files/index.ts'
 import { SwarmError } from '../common/index.ts'
-import type { Engine } from '../engine/index.ts'
 import type { Keyring } from '../gateway/access/index.ts'
 import {
   type AwaitedFixes,
@@ -37,7 +36,7 @@ const USE_WRITE_MS = 5 * 60_000
 export function requestChain(
   context: NodeContext,
   parts: Admitted & Core & Modules & { awaited: AwaitedFixes },
-): Pick<GatewayParts, 'ask' | 'memory'> & { askAgain: Engine['ask'] } {
+): Pick<GatewayParts, 'ask' | 'askAgain' | 'memory'> {
   const { config, remark } = context
   const { adviser, awaited, engine, entry, errors, key, sharing, starter, traffic } = parts
   const askAgain = withAdviser(withStarter(engine.ask.bind(engine), starter), adviser, (text) => remark('warn', text))

@@ -1,6 +1,6 @@
 import { rolesFor, ticketId } from '../cluster/admission/index.ts'
 import { failed, naturalOrder, type NodeId, nodeId, ok, shortHash, SwarmError } from '../common/index.ts'
-import type { Engine, EngineParts, RequestMap, NodeStatus } from '../engine/index.ts'
+import type { Ask, Engine, EngineParts, RequestMap, NodeStatus } from '../engine/index.ts'
 import { lockFile, type NodePaths, type StatePaths } from '../common/files/index.ts'
 import type { SwarmKeys, ReportPeers, Reports, SettingsFilePort } from '../gateway/index.ts'
 import { createIdentity, encodeToken, generateNodeKey } from '../network/index.ts'
@@ -74,7 +74,7 @@ const DECISIONS = new Set<keyof RequestMap>(['write-setting', 'drain-node', 'rem
 
 /** Tells the author of a write, whether user or agent, if the swarm does not accept this node. */
 export const notingExclusion =
-  (ask: Engine['ask'], entry: SwarmEntry): Engine['ask'] =>
+  (ask: Ask, entry: SwarmEntry): Ask =>
   async (kind, input) => {
     if (entry.exclusion && DECISIONS.has(kind))
       throw new SwarmError('SWARM_FORBIDDEN', entry.exclusion, 'Run it on a member, or see `mcp-swarm status`.')

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { asSwarmError, fetchFailure, plainDeep, SwarmError } from '../../common/index.ts'
 import { type Outbound, outbound, riskOf } from '../../safety/index.ts'
-import type { Ask, DraftedGuide, RequestMap } from '../../engine/index.ts'
+import { type Ask, type DraftedGuide, type GuideAnswer, type GuideInput, overriding } from '../../engine/index.ts'
 
 interface AdviserOptions {
   /** Base URL, without `/chat/completions`; http or https. */
@@ -114,7 +114,7 @@ const unusable = (why: string): SwarmError =>
  */
 export function withAdviser(ask: Ask, adviser: Adviser | undefined, note: (text: string) => void): Ask {
   if (!adviser) return ask
-  const guide = async (input: RequestMap['guide']['input']): Promise<RequestMap['guide']['reply']> => {
+  const guide = async (input: GuideInput): Promise<GuideAnswer> => {
     const answer = await ask('guide', input)
     if (answer.guide || !input.goal) return answer
     const stack = input.stack?.length ? `\nStack: ${input.stack.join(', ')}` : ''
@@ -126,7 +126,5 @@ export function withAdviser(ask: Ask, adviser: Adviser | undefined, note: (text:
       return answer
     }
   }
-  const either = (kind: keyof RequestMap, input: unknown): Promise<unknown> =>
-    kind === 'guide' ? guide(input as RequestMap['guide']['input']) : ask(kind, input as never)
-  return either as Ask
+  return overriding(ask, { guide })
 }
