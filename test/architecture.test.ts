@@ -199,7 +199,7 @@ interface Rules {
  * it. A new way out needs a new row.
  */
 const WAYS_OUT: readonly (readonly [way: RegExp, files: readonly string[]])[] = [
-  [/(?<!\.)\bfetch\(/, ['src/node/adviser/client.ts', 'src/memory/embeddings/client.ts', 'src/gateway/pages.ts']],
+  [/(?<!\.)\bfetch\(/, ['src/node/adviser/index.ts', 'src/memory/embeddings/client.ts', 'src/gateway/pages.ts']],
   [/\bnew pg\.(?:Pool|Client)\(/, ['src/storage/memory/pg-pool.ts']],
   [/\bhttps?\.request\(/, ['src/cli/client.ts']],
   [/\bkind: 'work',/, ['src/router/router.ts']],
@@ -211,7 +211,7 @@ const PORTS = {
   'src/router/tasks/service.ts': "readonly input: Outbound<'peers', string>",
   'src/router/tasks/tasks.ts': "done: Done<Outbound<'peers', string>>",
   'src/resolve/search/embedder.ts': "export type EmbeddedTexts = readonly Outbound<'endpoint', string>[]",
-  'src/node/adviser/client.ts': "draft(goal: Outbound<'endpoint', string>)",
+  'src/node/adviser/index.ts': "draft(goal: Outbound<'endpoint', string>)",
   'src/memory/store.ts': "export type GivenTexts = Outbound<'database',",
 } as const
 

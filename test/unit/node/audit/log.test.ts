@@ -5,8 +5,15 @@ import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import fc from 'fast-check'
-import { type AuditLog, openAuditLog, readAudit } from '../../../../src/node/audit/index.ts'
-import { faultOf, link, parseLine, ROOT } from '../../../../src/node/audit/log.ts'
+import {
+  type AuditLog,
+  faultOf,
+  link,
+  openAuditLog,
+  parseLine,
+  readAudit,
+  ROOT,
+} from '../../../../src/node/audit/index.ts'
 import type { AuditEvent } from '../../../../src/common/index.ts'
 
 const ALL = { limit: 1000 }
