@@ -149,7 +149,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'node/adviser': { may: ['common', 'engine', 'safety'], packages: ['zod'] },
   'node/audit': { may: ['common', 'common/files'], packages: [] },
   'node/config': { may: ['cluster/membership', 'common', 'common/files'], packages: ['zod', 'yaml'] },
-  'node/telemetry': { may: ['safety'], packages: ['pino'] },
+  'node/telemetry': { may: ['common', 'safety'], packages: ['pino'] },
   starter: {
     may: ['common', 'common/files', 'engine', 'knowledge', 'resolve', 'resolve/guide', 'safety'],
     packages: ['yaml', 'zod'],

@@ -1,4 +1,4 @@
-import { FIXES_MAX, VISIBILITIES } from '../common/index.ts'
+import { FIXES_MAX, LOG_LEVELS, VISIBILITIES } from '../common/index.ts'
 import type { Common } from './client.ts'
 import {
   choices,
@@ -54,7 +54,7 @@ const sub = grouped()
 
 const GUEST = "admit as a guest: its items are unconfirmed, and its edits of others' items are proposals"
 const KIND = choices('fix', 'guide', 'pitfall', 'note', 'qa')
-const LEVEL = choices('debug', 'info', 'warn', 'error')
+const LEVEL = choices(...LOG_LEVELS)
 const ROLE = choices('auto', 'leader', 'backup', 'worker', 'gateway')
 const VISIBILITY = choices(...VISIBILITIES)
 const repeatable = read(collect)

@@ -51,3 +51,7 @@ export interface Identity {
   /** Returns false for a wrong signature and for a node id without a key. Never throws. */
   verify(node: NodeId, text: string, signature: string): boolean
 }
+
+/** Levels of log lines, the lowest first. */
+export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const
+export type LogLevel = (typeof LOG_LEVELS)[number]

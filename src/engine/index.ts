@@ -35,7 +35,7 @@ export type {
 } from './answers/index.ts'
 export { isComplaint } from '../resolve/guide/index.ts'
 export { BUILT_IN, type ErrorReport, isGeneric } from '../resolve/index.ts'
-export type { Member } from '../cluster/membership/index.ts'
+export { isGone, type Member, ROLES } from '../cluster/membership/index.ts'
 export type { TransportReport } from '../network/index.ts'
 export { isDocumentKey, SWARM_SETTINGS } from '../cluster/leadership/index.ts'
 export { MEMORY_FILE } from '../router/index.ts'

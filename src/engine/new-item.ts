@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { INPUT_BYTES_MAX, ITEM_LIMITS as MAX, VISIBILITIES } from '../common/index.ts'
 import { ITEM_KINDS } from '../knowledge/index.ts'
+import { RISKS } from '../safety/index.ts'
 
 /*
  * The input schema for new items. It uses the item's own limits; the complete item is validated again before it is
@@ -53,7 +54,7 @@ export const ShareBody = z.strictObject({
       z.strictObject({
         run: line(MAX.commandMax),
         why: line(MAX.commandWhyMax).optional(),
-        risk: z.enum(['none', 'writes', 'network', 'destructive']).optional(),
+        risk: z.enum(RISKS).optional(),
       }),
     )
     .max(MAX.commandEntriesMax)

@@ -1,7 +1,7 @@
 import type { McpServer, ServerEventBus } from '@modelcontextprotocol/server'
 import type { z } from 'zod'
 import type { Keyring, Sessions } from './access/index.ts'
-import type { AuditEvent, AuditFilter, AuditPage, Clock } from '../common/index.ts'
+import type { AuditEvent, AuditFilter, AuditPage, Clock, LogLevel, Visibility } from '../common/index.ts'
 import type { Folders } from '../agents/folders/index.ts'
 import type { Capture } from '../agents/capture/index.ts'
 import type { MemoryOp, MemoryReplies, MemoryStatus } from '../memory/index.ts'
@@ -73,7 +73,7 @@ export interface MemoryPort {
   /** Returns the names of the projects that callers have named; empty on a node without the module. */
   projectNames(): readonly string[]
   /** Default visibility of memories and items: the setting `share.visibility`. */
-  readonly visibility: 'private' | 'project' | 'swarm'
+  readonly visibility: Visibility
   /** True when a node with the module can be reached. */
   readonly isThere: () => boolean
   /** Status of this node's own module; null without one. */
@@ -117,7 +117,7 @@ export interface GatewayParts {
   readonly version: string
   /** Replaces the MCP server, for the conformance suite. */
   readonly mcpServer?: (bus: ServerEventBus) => McpServer
-  readonly log: (level: 'debug' | 'info' | 'warn' | 'error', text: string) => void
+  readonly log: (level: LogLevel, text: string) => void
 }
 
 /** The node's parts, with the state and settings that all listeners share. */

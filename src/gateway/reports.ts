@@ -5,6 +5,8 @@ import {
   type Clock,
   DAY_MS,
   Limiter,
+  LOG_LEVELS,
+  type LogLevel,
   type RatePolicy,
   readJson,
   utf8Length,
@@ -53,7 +55,6 @@ const version = z.string().regex(/^[\w.+-]{1,60}$/)
 /** Facts by name. `Comparison` checks the names, because it knows those of this machine. */
 const facts = z.record(z.string(), z.string().regex(/^[\w.+<> -]{0,60}$/))
 const Kinds = z.partialRecord(z.enum(KINDS), Tally)
-export const LEVELS = ['debug', 'info', 'warn', 'error'] as const
 
 /** Input and reply of each report, by name. */
 const REPORTS = {
@@ -70,7 +71,7 @@ const REPORTS = {
     }),
   },
   log: {
-    input: z.object({ lines: z.int().min(1).max(LINES_MAX), level: z.enum(LEVELS) }),
+    input: z.object({ lines: z.int().min(1).max(LINES_MAX), level: z.enum(LOG_LEVELS) }),
     reply: z.object({ lines: z.array(z.string().max(LINE_CHARS_MAX)).max(LINES_MAX) }),
   },
   /** Knowledge of a node about an error: see `ErrorCounts.about`. */
@@ -151,7 +152,7 @@ interface ReportParts {
   readonly upgrades: Pick<Upgrades, 'of'>
   readonly folders: Pick<Folders, 'answer'>
   /** The newest lines of this node's log. */
-  readonly log: (lines: number, level: (typeof LEVELS)[number]) => readonly string[]
+  readonly log: (lines: number, level: LogLevel) => readonly string[]
   readonly stage: () => string
   /** Asks all members for their health and what they hold. */
   readonly look: () => void

@@ -7,13 +7,14 @@ import {
   INPUT_BYTES_MAX,
   ITEM_LIMITS as MAX,
   type ItemId,
+  LOG_LEVELS,
   MEMORY_LIMITS,
   VISIBILITIES,
 } from '../common/index.ts'
-import { type ErrorReport, type ExportMetadata, ITEM_KINDS, ITEM_STATES, TASK_KINDS } from '../engine/index.ts'
+import { type ErrorReport, type ExportMetadata, ITEM_KINDS, ITEM_STATES, ROLES, TASK_KINDS } from '../engine/index.ts'
 import { SCOPES } from './access/index.ts'
 import { TOPICS } from './live/index.ts'
-import { CHANGES_MAX, LEVELS } from './reports.ts'
+import { CHANGES_MAX } from './reports.ts'
 import { MEMORY_MODES, questionId, redactedMax } from '../memory/index.ts'
 import { LANGUAGE, PERSONALITY_NAME } from '../personality/index.ts'
 
@@ -283,7 +284,7 @@ export const ReportQuery = z.strictObject({
 })
 export const LogQuery = z.strictObject({
   lines: whole(1, 2_000).default(50).describe('Maximum number of lines, of all nodes together.'),
-  level: z.enum(LEVELS).default('info').describe('Lowest level.'),
+  level: z.enum(LOG_LEVELS).default('info').describe('Lowest level.'),
 })
 
 export const EventsQuery = z.strictObject({
@@ -349,7 +350,7 @@ export const StepDownBody = z.strictObject({
 })
 export const DrainBody = z.strictObject({ on: z.boolean() })
 
-const role = z.enum(['auto', 'leader', 'backup', 'worker', 'gateway'])
+const role = z.enum(ROLES)
 
 export const ApproveBody = z.strictObject({
   role: role.optional().describe('Role of the machine. Default: the one it asked for.'),

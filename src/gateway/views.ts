@@ -1,5 +1,5 @@
 import { counted, iso, naturalOrder } from '../common/index.ts'
-import type { JobsReport, NodeStatus, TransportReport } from '../engine/index.ts'
+import { isGone, type JobsReport, type NodeStatus, type TransportReport } from '../engine/index.ts'
 import type { ReplyOf } from './contract/all.ts'
 import type { MemoryStatus } from '../memory/index.ts'
 import { SCHEMA } from './http.ts'
@@ -61,8 +61,6 @@ export const degradedBy = ({
     ? [`memory: ${memory.reason ?? 'it cannot be reached'}; ${memory.queued} waiting`]
     : []),
 ]
-
-const isGone = ({ health }: { readonly health: string }): boolean => health === 'dead' || health === 'left'
 
 export function statusView(facts: StatusFacts): object {
   const { backups, members, memory, node, swarm, sync, transport } = facts

@@ -1,7 +1,6 @@
 import { type NodePaths, openJournal, type StatePaths } from '../common/files/index.ts'
-import { asSwarmError, type Clock } from '../common/index.ts'
+import { asSwarmError, type Clock, type LogLevel } from '../common/index.ts'
 import type { Config } from './config/index.ts'
-import type { LogLevel } from './telemetry/index.ts'
 
 /** Values that the parts of a node share. */
 export interface NodeContext {

@@ -1,10 +1,10 @@
 import { stateError } from '../common/files/index.ts'
-import { counted } from '../common/index.ts'
+import { counted, type LogLevel } from '../common/index.ts'
 import type { NodeEvent } from '../engine/index.ts'
 import type { Live } from '../gateway/index.ts'
 import { openAuditLog, repeatedIn } from './audit/index.ts'
 import type { Cleanup, NodeContext } from './context.ts'
-import { type Log, type LogLevel, openLog } from './telemetry/index.ts'
+import { type Log, openLog } from './telemetry/index.ts'
 
 /**
  * Names of events in the field `event` of log lines. Alerts and scripts match on them, so a name never changes its meaning.

@@ -1,5 +1,15 @@
 import { rolesFor, ticketId } from '../cluster/admission/index.ts'
-import { failed, naturalOrder, type NodeId, nodeId, ok, shortHash, SwarmError } from '../common/index.ts'
+import {
+  failed,
+  LOG_LEVELS,
+  type LogLevel,
+  naturalOrder,
+  type NodeId,
+  nodeId,
+  ok,
+  shortHash,
+  SwarmError,
+} from '../common/index.ts'
 import type { Ask, Engine, EngineParts, RequestMap, NodeStatus } from '../engine/index.ts'
 import { lockFile, type NodePaths, type StatePaths } from '../common/files/index.ts'
 import type { SwarmKeys, ReportPeers, Reports, SettingsFilePort } from '../gateway/index.ts'
@@ -148,10 +158,8 @@ export function serveReports(
   }
 }
 
-const LEVELS = ['debug', 'info', 'warn', 'error'] as const
-
 /** Returns true for lines of the log that have this level or a higher one. */
-export function isAtLeast(level: (typeof LEVELS)[number]): (line: string) => boolean {
-  const wanted = LEVELS.slice(LEVELS.indexOf(level)).map((one) => `"level":"${one}"`)
+export function isAtLeast(level: LogLevel): (line: string) => boolean {
+  const wanted = LOG_LEVELS.slice(LOG_LEVELS.indexOf(level)).map((one) => `"level":"${one}"`)
   return (line) => wanted.some((one) => line.includes(one))
 }

@@ -1,6 +1,6 @@
 import { existsSync, watch } from 'node:fs'
 import { dirname } from 'node:path'
-import { readJson, SwarmError } from '../../common/index.ts'
+import { LOG_LEVELS, readJson, SwarmError } from '../../common/index.ts'
 import { readText, Tail } from '../../common/files/index.ts'
 import { call, pickNode, type Reply, START_OR_NAME } from '../client.ts'
 import type { Flags } from '../commands.ts'
@@ -14,7 +14,6 @@ const LINES = 50
 const ALL_LINES_MAX = 2_000
 /** Part of the log file that is searched; a longer text may not fit in memory. Bytes. */
 const READ_BYTES_MAX = 256 * 1024 * 1024
-const LEVELS = ['debug', 'info', 'warn', 'error']
 
 async function allLogs({ follow, level, since, ...flags }: Flags<'logs'>): Promise<number> {
   const from = timeOf(since) ?? 0
@@ -33,12 +32,13 @@ export async function logs(flags: Flags<'logs'>): Promise<number> {
   const { name, paths } = pickNode(flags)
   if (!existsSync(paths.log))
     throw new SwarmError('SWARM_NOT_FOUND', `"${name}" has not written a log (${paths.log})`, START_OR_NAME)
-  const least = LEVELS.indexOf(flags.level ?? 'debug')
+  const least = LOG_LEVELS.indexOf(flags.level ?? 'debug')
   const from = timeOf(flags.since)
   const isShown = (entry: Entry | undefined): boolean =>
     entry === undefined
       ? from === undefined
-      : LEVELS.indexOf(entry.level) >= least && (from === undefined || Date.parse(entry.time) >= from)
+      : LOG_LEVELS.findIndex((level) => level === entry.level) >= least &&
+        (from === undefined || Date.parse(entry.time) >= from)
   const print = entryPrinter()
   const show = (line: string): void => {
     const entry = parse(line)

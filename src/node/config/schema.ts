@@ -1,6 +1,6 @@
 import { isIP, isIPv4 } from 'node:net'
 import { z } from 'zod'
-import { NODE_NAME, NODE_NAME_RULE, TOPIC, VISIBILITIES, withUrlHost } from '../../common/index.ts'
+import { LOG_LEVELS, NODE_NAME, NODE_NAME_RULE, TOPIC, VISIBILITIES, withUrlHost } from '../../common/index.ts'
 import { ROLES } from '../../cluster/membership/index.ts'
 
 /** Default port of the API for other machines; the local API uses 7700. */
@@ -258,7 +258,7 @@ export const Config = z.strictObject({
     ),
   }),
   log: group({
-    level: choice(['debug', 'info', 'warn', 'error'], 'info', 'Lowest level that is logged.'),
+    level: choice(LOG_LEVELS, 'info', 'Lowest level that is logged.'),
     bytesMax: z
       .int()
       .min(65_536)

@@ -1,5 +1,6 @@
 import { closeSync, existsSync, fstatSync, openSync, renameSync, writeSync } from 'node:fs'
 import { pino } from 'pino'
+import type { LogLevel } from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 
 /** Log text buffered while the disk is full, which is when most messages occur. Bytes. */
@@ -63,8 +64,6 @@ class LogFile {
     this.#bytes = 0
   }
 }
-
-export type LogLevel = 'debug' | 'info' | 'warn' | 'error'
 
 export interface Log {
   write(level: LogLevel, text: string, fields?: Readonly<Record<string, unknown>>): void
