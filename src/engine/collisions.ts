@@ -112,7 +112,7 @@ function* contradictedBy(node: RequestContext, item: ItemId): Steps<ItemId | und
   const claim = judge.standingClaim(item, now)
   const owner = claim && ownerOf(nodeOf(claim.origin))
   // A fix for one project says nothing about the error in others.
-  const project = readItem(head?.revision.body ?? '')?.scope?.project
+  const project = readItem(head?.revision)?.scope?.project
   const projects = project === undefined ? [] : [project]
   const candidates = yield* findCandidates(node, { fingerprints, terms: [], projects, limit: CANDIDATES })
   const others = candidates.flatMap((one) => {
@@ -125,11 +125,11 @@ function* contradictedBy(node: RequestContext, item: ItemId): Steps<ItemId | und
 }
 
 function exactFingerprints(head: StoredRevision | undefined): readonly string[] {
-  const item = head && readItem(head.revision.body)
-  if (!item || !isItemId(head.revision.item)) return []
+  const item = readItem(head?.revision)
+  if (!head || !item || !isItemId(head.revision.item)) return []
   return toDocument(item, head.revision.item, head.row).fingerprints.filter((one) => levelOf(one) === 'exact')
 }
 
 /** Returns the action of an item, normalised for case and spacing. */
 const actionOf = (head: StoredRevision | undefined): string | undefined =>
-  folded(readItem(head?.revision.body ?? '')?.solution?.action ?? '').toLowerCase() || undefined
+  folded(readItem(head?.revision)?.solution?.action ?? '').toLowerCase() || undefined

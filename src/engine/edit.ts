@@ -258,8 +258,8 @@ function* write(
 
   const deleted = text === 'deleted'
   if (!deleted && history.isExcluded(present)) throw hiddenItem(id)
-  const before = present.deleted ? undefined : readItem(present.body)
-  const visibility = visibilityOf(deleted ? (before ?? {}) : text.item)
+  const before = readItem(present)
+  const visibility = visibilityOf(deleted ? before : text.item)
   const redacted = deleted ? [] : text.redacted
   const others = history.others.map(revisionId)
   const isSame = deleted ? present.deleted : before !== undefined && hasSameContent(before, text.item)
@@ -324,7 +324,7 @@ function textOf(
   patch: Fields = {},
 ): Edited {
   const old = liveItem(chosen)
-  const now = present.deleted ? undefined : readItem(present.body)
+  const now = readItem(present)
   if (now && isWider(now, old))
     throw new SwarmError(
       'SWARM_CONFLICT',

@@ -1,5 +1,5 @@
 import { asSwarmError, isItemId, NEAR_MAX, RecentMap, type Steps, waitFor } from '../common/index.ts'
-import type { StoredRevision } from '../knowledge/index.ts'
+import type { Revision } from '../knowledge/index.ts'
 import {
   type Embedded,
   EMBEDDED_MAX,
@@ -164,8 +164,8 @@ function* canEmbed(embed: (texts: EmbeddedTexts) => Steps<Embedded>): Steps<bool
 }
 
 /** Private items and items without text have no vector. */
-function textOf({ body, deleted }: StoredRevision['revision']): EmbeddedTexts[number] | undefined {
-  const item = deleted ? undefined : readItem(body)
+function textOf(revision: Revision): EmbeddedTexts[number] | undefined {
+  const item = readItem(revision)
   const visibility = item && visibilityOf(item)
   const text = item && itemText(item)
   return text && visibility && visibility !== 'private' ? outbound('endpoint', visibility, text).value : undefined

@@ -149,7 +149,7 @@ interface AdaptedItem {
 }
 
 function adaptedItem({ revision }: StoredRevision, { detail: { primary: asked } }: Problem): AdaptedItem {
-  const read = readItem(revision.body)
+  const read = readItem(revision)
   const item = read && filledIn(read, asked)
   const other = item && adapted(item, asked)
   if (!other) return { item }
@@ -320,7 +320,7 @@ function fixesOf(problem: Problem, { failing, fits, heads, limit, matches, scree
     }
     // Screening a long page takes milliseconds. A note cannot be adapted, so it never enters a full answer.
     const isFull = strict || all.filter((fix) => !hasWarning(fix)).length >= limit
-    const isNote = !readItem(head.revision.body)?.solution
+    const isNote = !readItem(head.revision)?.solution
     if (band !== 'known' && (all.length >= screenedMax || (isFull && isNote))) continue
     const item = offer.adapted()
     if (given.isRepeat(item.advice, weighed, bandOf(weighed, item.adaptation))) {

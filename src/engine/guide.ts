@@ -179,9 +179,9 @@ function otherSystem(
 /** Reads items, and picks the guides that this audience may see. */
 function* readGuides(node: RequestContext, found: readonly Pick<Finding, 'item'>[], audience: Audience) {
   const heads = yield* node.heads(found.map(({ item }) => item))
-  const guides = heads.flatMap(({ revision: { body, deleted, item: id } }) => {
-    const item = deleted ? undefined : readItem(body)
-    return item?.kind === 'guide' && isOffered(item, audience) ? [{ id: id as ItemId, item }] : []
+  const guides = heads.flatMap(({ revision }) => {
+    const item = readItem(revision)
+    return item?.kind === 'guide' && isOffered(item, audience) ? [{ id: revision.item as ItemId, item }] : []
   })
   return { heads: byItem(heads), guides }
 }

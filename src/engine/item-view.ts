@@ -49,7 +49,7 @@ export function viewOf(
   shown: { readonly error: boolean; readonly item?: Item } = { error: true },
 ) {
   if (revision.deleted || !isItemId(revision.item)) return undefined
-  const parsed = shown.item ?? readItem(revision.body)
+  const parsed = shown.item ?? readItem(revision)
   if (parsed === undefined) return undefined
   const { destructive, item, suspicious } = shown.error ? screenWhole(parsed) : screenWithoutError(parsed)
   const { item: id, origin } = revision
@@ -149,10 +149,10 @@ function bodyOf(body: string): Body {
   return isNewer ? { is: 'newer', newer: { v, kind, title, provenance } } : { is: 'unreadable' }
 }
 
-/** readItem returns the item in a body; undefined when this version cannot read it. */
-export function readItem(body: string): Item | undefined {
-  const read = readBody(body)
-  return read.is === 'item' ? read.item : undefined
+/** readItem returns the item in a revision; undefined for a deletion, and when this release cannot read it. */
+export function readItem(revision: Revision | undefined): Item | undefined {
+  const read = revision && !revision.deleted ? readBody(revision.body) : undefined
+  return read?.is === 'item' ? read.item : undefined
 }
 
 const screenWhole = rememberingWeakly(screen)

@@ -180,7 +180,7 @@ function* deletedView(node: RequestContext, deletion: Revision, query: BrowseQue
   if (!isItemId(id)) return undefined
   const { authors, now } = node.trust
   const last = lastText(deletion, yield* node.versions(id), node.trust)
-  const item = last && readItem(last.body)
+  const item = last && readItem(last)
   const view = item && judgedView({ row: 0, revision: last }, node.trust)
   if (!view || view.newer) return undefined
   const provenance = { ...view.provenance, node: authors.nameOf(nodeOf(origin), now) ?? '', at: millisOf(hlc) }

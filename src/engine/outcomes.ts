@@ -96,7 +96,7 @@ const ONLY_POSSIBLE = 'it was only a possible match, so the failure does not cou
 /** An outcome goes to all nodes, so it may name an error only if they may see the item. Receipts follow the same rule. */
 function* isSwarmWide(node: RequestContext, item: ItemId): Steps<boolean> {
   const [head] = yield* node.heads([item])
-  return visibilityOf(readItem(head?.revision.body ?? '') ?? {}) === 'swarm'
+  return visibilityOf(readItem(head?.revision)) === 'swarm'
 }
 
 /** The item that was tried, its solution at that time, and the error it was tried against. */

@@ -216,7 +216,7 @@ function* readMatches(node: RequestContext, problem: Problem, audience: Audience
   const heads = yield* node.heads(items)
   const isAnswer = (item: Item | undefined): boolean => !item || whyNotOffered(problem, audience, item) === null
   const answers = new Set<string>(
-    heads.flatMap(({ revision: { body, item } }) => (isAnswer(readItem(body)) ? [item] : [])),
+    heads.flatMap(({ revision }) => (isAnswer(readItem(revision)) ? [revision.item] : [])),
   )
   const answering = (all: readonly WeightedMatch[]): WeightedMatch[] =>
     all.filter(({ match }) => answers.has(match.item))
@@ -255,9 +255,9 @@ function fitsOf(heads: readonly StoredRevision[], input: ResolveInput, problem: 
   const fitted = (item: Item | undefined): Fit => {
     const fit = fitOf(item ?? {}, env, text)
     // Items of other projects are not offered, so this condition is met.
-    return visibilityOf(item ?? {}) === 'project' ? { ...fit, met: fit.met + 1 } : fit
+    return visibilityOf(item) === 'project' ? { ...fit, met: fit.met + 1 } : fit
   }
-  return new Map(heads.map(({ revision: { body, item } }) => [item as ItemId, fitted(readItem(body))]))
+  return new Map(heads.map(({ revision }) => [revision.item as ItemId, fitted(readItem(revision))]))
 }
 
 /** Sorts known fixes first, then by weight, adjusted for the age of each item and its fit to the environment. */
@@ -266,7 +266,7 @@ function inOrder(
   fits: ReadonlyMap<ItemId, Fit>,
   heads: readonly StoredRevision[],
 ): readonly WeightedMatch[] {
-  const written = new Map(heads.map(({ revision: { body, item } }) => [item, readItem(body)?.provenance.at ?? 0]))
+  const written = new Map(heads.map(({ revision }) => [revision.item, readItem(revision)?.provenance.at ?? 0]))
   const newest = Math.max(...all.map(({ band, match }) => (band === 'known' && written.get(match.item)) || 0))
   const score = ({ band, match: { item }, weight }: WeightedMatch): number => {
     const days = band === 'known' ? Math.floor((newest - (written.get(item) ?? 0)) / DAY_MS) : 0
@@ -286,7 +286,7 @@ function inOrder(
 const areSwarmWide = (heads: readonly StoredRevision[], shown: readonly ItemId[]): boolean =>
   heads
     .filter(({ revision }) => shown.some((item) => item === revision.item))
-    .every(({ revision }) => visibilityOf(readItem(revision.body) ?? {}) === 'swarm')
+    .every(({ revision }) => visibilityOf(readItem(revision)) === 'swarm')
 
 /** Candidates that are explained. */
 const EXPLAINED_MAX = 30
@@ -329,8 +329,8 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
         const head = heads.get(match.item)
         const view = head && (viewOf(head, { error: false }) ?? newerView(head.revision))
         if (!head || !view) return []
-        const item = readItem(head.revision.body)
-        if (audience.others && visibilityOf(item ?? {}) === 'private') return []
+        const item = readItem(head.revision)
+        if (audience.others && visibilityOf(item) === 'private') return []
         const verdict = node.trust.verdict(match.item)
         const misfits = fits.get(match.item)?.misfits ?? []
         return [

@@ -87,7 +87,8 @@ export const isOffered = ({ scope }: Pick<Item, 'scope'>, { others, projects }: 
     ? !others
     : scope?.visibility !== 'project' || (scope.project !== undefined && projects.includes(scope.project))
 
-export const visibilityOf = ({ scope }: Pick<Item, 'scope'>): Visibility => scope?.visibility ?? 'swarm'
+/** visibilityOf returns `swarm` for an item without a scope, and for one that is missing or unreadable. */
+export const visibilityOf = (item: Pick<Item, 'scope'> | undefined): Visibility => item?.scope?.visibility ?? 'swarm'
 
 /** visibilityShown returns the `visibility` field of an answer, which is omitted for swarm-wide items. */
 export function visibilityShown(item: Pick<Item, 'scope'>): { readonly visibility?: Exclude<Visibility, 'swarm'> } {

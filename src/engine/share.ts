@@ -93,11 +93,11 @@ function* withItemOfSection(node: RequestContext, given: Contribution): Steps<Co
   const { hits } = yield* node.browse({ facets: [[facet('kind', item.kind)]], words, limit: SECTION_HITS_MAX })
   const ids = hits.map((hit) => hit.item).filter((id) => !EXCLUDED.has(node.trust.verdict(id).state))
   const id = (yield* node.heads(ids)).find(({ revision }) => {
-    const known = readItem(revision.body)
+    const known = readItem(revision)
     return known && keys.includes(known.provenance.section_key ?? '') && hasSameScope(known, item)
   })?.revision.item
   if (id === undefined || !isItemId(id)) return given
-  const versions = (yield* node.versions(id)).flatMap(({ body }) => readItem(body) ?? [])
+  const versions = (yield* node.versions(id)).flatMap((one) => readItem(one) ?? [])
   const at = versions.some((one) => hasSameContent(one, item)) ? undefined : node.clock.now()
   return { ...withId(given, id), imported: { ...imported, at } }
 }
@@ -111,7 +111,7 @@ function* write(node: RequestContext, read: Contribution): Steps<WriteResult<Sha
   const given = isItemId(head.item) ? withId(read, head.item) : read
   const isExcluded = EXCLUDED.has(node.trust.verdict(given.draft.item).state)
   const compared = imported && compareImport(head, item, imported)
-  const present = readItem(head.body)
+  const present = readItem(head)
   const isOld = compared ? compared === 'older' || isExcluded : head.deleted && isInferred(item)
   if (isOld && !imported?.restore) return duplicateOf(present, given, { kept: true })
   if (head.deleted) return yield* writeAfterDeletion(node, given, head)
@@ -156,7 +156,7 @@ function* writeAfterDeletion(
   deletion: Revision,
 ): Steps<WriteResult<Shared>> {
   const versions = (yield* node.versions(given.draft.item)).filter(({ deleted }) => !deleted)
-  const last = readItem(versions.toSorted((a, b) => b.hlc - a.hlc)[0]?.body ?? '')
+  const last = readItem(versions.toSorted((a, b) => b.hlc - a.hlc)[0])
   const draft = replacing(deletion, given)
   return yield* writeNew(node, { ...given, draft: last ? after(last, given.item, draft) : draft })
 }
@@ -241,7 +241,7 @@ const withId = (given: Contribution, item: ItemId): Contribution => ({ ...given,
 const replacing = (head: Revision, { draft }: Contribution) => ({ ...draft, ...following([head]) })
 
 const duplicateOf = (present: Item | undefined, { draft, report }: Contribution, more?: Partial<Shared>) => ({
-  reply: { id: draft.item, duplicate: true, visibility: visibilityOf(present ?? {}), ...more, ...report },
+  reply: { id: draft.item, duplicate: true, visibility: visibilityOf(present), ...more, ...report },
 })
 
 /** Returns the `unsaved` field of a reply. Captured and imported fixes repeat with small differences, which are ignored. */
@@ -278,7 +278,7 @@ function* writeNew(node: RequestContext, given: Contribution): Steps<WriteResult
 function* sharedCopyNote(node: RequestContext, { draft, item, sharedId }: Contribution): Steps<Pick<Shared, 'note'>> {
   if (sharedId === undefined || sharedId === draft.item) return {}
   const [head] = yield* node.heads([sharedId])
-  const copy = head && isOwn(node, head.revision) ? readItem(head.revision.body) : undefined
+  const copy = head && isOwn(node, head.revision) ? readItem(head.revision) : undefined
   return copy && isWider(copy, item) ? { note: stillSeen(sharedId) } : {}
 }
 
@@ -313,8 +313,8 @@ function* findSimilar(node: RequestContext, problem: Problem, item: Item, id: It
     const heads = yield* node.heads(matches.map((match) => match.item))
     for (const { confidence, item: other } of matches) {
       const head = heads.find(({ revision }) => revision.item === other)
-      const known = head && readItem(head.revision.body)
-      if (!known || (known.kind === 'pitfall') !== (item.kind === 'pitfall')) continue
+      const known = readItem(head?.revision)
+      if (!head || !known || (known.kind === 'pitfall') !== (item.kind === 'pitfall')) continue
       if (isSameFix(known, item))
         return { same: { id: other, visibility: visibilityOf(known), ...unsavedOf(known, item) }, similar: [] }
       const shown = viewOf(head, { error: false })
@@ -350,7 +350,7 @@ export const publish = (node: RequestContext, input: WidenInput): Steps<Shared> 
 function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shared>> {
   const [head] = yield* node.heads([input.id])
   const scope = node.scopes.of(input)
-  const known = readItem(head?.revision.body ?? '')
+  const known = readItem(head?.revision)
   if (!head || !known) throw noItem()
   const { authors, now } = node.trust
   if (authors.isExcluded(authors.of(head.revision), now)) throw hiddenItem(input.id)
@@ -374,7 +374,7 @@ function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shar
  * it or is more recent, which is assumed if the export has no timestamp.
  */
 function compareImport(present: Revision, item: Item, line: ExportMetadata): 'same' | 'older' | 'newer' {
-  const known = present.deleted ? undefined : readItem(present.body)
+  const known = readItem(present)
   if (known && hasSameContent(known, item)) return 'same'
   // A line of the present version with another solution was edited in the file.
   if (line.version === revisionId(present)) return known && hasOtherSolution(known, item) ? 'newer' : 'same'

@@ -90,7 +90,7 @@ function parentsOf({ follows = [] }: Revision, { byId }: Pick<History, 'byId'>):
 }
 
 function isPublished(before: Revision, after: Revision): boolean {
-  const [was, is] = [readItem(before.body), readItem(after.body)]
+  const [was, is] = [readItem(before), readItem(after)]
   return was !== undefined && is !== undefined && isWider(is, was)
 }
 
