@@ -143,13 +143,8 @@ export function* revoke(node: RequestContext, { actor, keepItems, node: called, 
   if (failure) throw failure
   const undone = contested.flatMap(({ before, item }) => {
     const present = trust.standing(item)
-    return before &&
-      present &&
-      present.origin !== before.origin &&
-      !present.deleted &&
-      trust.authors.isExcluded(trust.authors.of(before), trust.now)
-      ? [{ id: item, deleted: before.deleted }]
-      : []
+    const isUndone = before && present && present.origin !== before.origin && !present.deleted
+    return isUndone && trust.isByExcluded(before) ? [{ id: item, deleted: before.deleted }] : []
   })
   const admission = admissionOf(node)
   const siblings = admission.known

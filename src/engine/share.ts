@@ -353,7 +353,7 @@ function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shar
   const known = readItem(head?.revision)
   if (!head || !known) throw noItem()
   const { authors, now } = node.trust
-  if (authors.isExcluded(authors.of(head.revision), now)) throw hiddenItem(input.id)
+  if (node.trust.isByExcluded(head.revision)) throw hiddenItem(input.id)
   const { scope: _narrower, ...rest } = known
   const { found, value: item } = redactDeep<Item>({ ...rest, ...(scope ? { scope } : {}) })
   // A project gets another name when its repository is renamed or moved.

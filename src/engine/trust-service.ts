@@ -242,7 +242,7 @@ export class TrustService {
       isDeleted(newestOf(this.ledger.claims(item))) - isDeleted(this.present(item))
     const { authors, ledger, now } = this
     const contested = ledger.contestedBy(
-      (one) => authors.isExcluded(authors.of(one), now) || authors.isByGuest(ledger.lastOf(one.origin), now),
+      (one) => this.isByExcluded(one) || authors.isByGuest(ledger.lastOf(one.origin), now),
     )
     return contested.reduce((sum, item) => sum + gain(item), 0)
   }
@@ -296,6 +296,11 @@ export class TrustService {
       if (revision?.item === item) heads.push({ row: head.row, revision })
     }
     return heads
+  }
+
+  /** Returns true for a version whose author is revoked, withdrawn or blocked. */
+  isByExcluded(version: Pick<Claim, 'origin'>): boolean {
+    return this.authors.isExcluded(this.authors.of(version), this.now)
   }
 
   /** Returns true if several nodes wrote versions of an item. */

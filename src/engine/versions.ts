@@ -120,10 +120,9 @@ export function* itemHistory(node: RequestContext, id: ItemId) {
  * Proposals and conflicting versions were never current, although a deletion replaces them too.
  */
 export function lastText(deletion: Revision, all: readonly Revision[], trust: TrustService): Revision | undefined {
-  const { authors, now } = trust
   const byId = new Map(all.map((one) => [revisionId(one), one]))
   let last: Revision | undefined = deletion
-  while (last && (last.deleted || authors.isExcluded(authors.of(last), now))) last = byId.get(last.follows?.[0] ?? '')
+  while (last && (last.deleted || trust.isByExcluded(last))) last = byId.get(last.follows?.[0] ?? '')
   return last
 }
 
@@ -208,7 +207,7 @@ function* judgedHistory(node: RequestContext, item: ItemId): Steps<History> {
   // The store returns only the newest versions, and all of them may be by authors who do not count here.
   if (standing && revisions.every((one) => isNewer(one, standing)))
     revisions.push(...(yield* node.heads([item])).map(({ revision }) => revision))
-  return historyOf(revisions, standing, (one) => trust.authors.isExcluded(trust.authors.of(one), trust.now))
+  return historyOf(revisions, standing, (one) => trust.isByExcluded(one))
 }
 
 /** Returns the note for a version that did not take effect, which happens only when a guest changes another node's item. */
