@@ -3,10 +3,8 @@ import { hostname } from 'node:os'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { codeOf } from '../index.ts'
+import { makeDirectory, readText, tryRemove } from './basics.ts'
 import { isRunning, pidNamespace } from './lock.ts'
-import { makeDirectory } from './make-directory.ts'
-import { readText } from './read.ts'
-import { tryRemove } from './try-remove.ts'
 
 /** Age at which any lock counts as a leftover, also that of another machine; a change takes far less. Milliseconds. */
 const STALE_MS = 10_000

@@ -2,9 +2,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { shortHash } from '../index.ts'
-import { makeDirectory } from './make-directory.ts'
+import { makeDirectory, tryRemove } from './basics.ts'
 import { statePaths } from './paths.ts'
-import { tryRemove } from './try-remove.ts'
 
 /*
  * Records state directories that were set by a variable or a flag. Agents start their MCP servers without the user's

@@ -1,4 +1,5 @@
 export { agentHomes } from './agent-homes.ts'
+export { makeDirectory, namesIn, readText, textIfThere, tryRemove } from './basics.ts'
 export { lockFile } from './edit-lock.ts'
 export { noteStateDir, stateDirsElsewhere } from './elsewhere.ts'
 export { draftPath, fileToWrite, outputError } from './file-to-write.ts'
@@ -19,7 +20,6 @@ export {
   runsInOtherContainer,
   takeLock,
 } from './lock.ts'
-export { makeDirectory } from './make-directory.ts'
 export {
   expandHome,
   isWithin,
@@ -39,9 +39,7 @@ export {
 export { withoutOwnSecrets } from './own-secrets.ts'
 export { hasProjectFile, PROJECT_FILE, refuseWiderThanProject } from './project-settings.ts'
 export { cloneHere, gitFolderOf, PROJECT_SETTING, projectHere } from './project.ts'
-export { namesIn, readText, textIfThere } from './read.ts'
 export { OutboxFile } from './outbox-file.ts'
 export { fileReason, readReason, stateError, unfinished } from './state-error.ts'
 export { newestLines, Tail } from './tail.ts'
 export { createSecret, readSecret, replaceSecret, restore, syncDirectory } from './secret-file.ts'
-export { tryRemove } from './try-remove.ts'

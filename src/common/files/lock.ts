@@ -14,10 +14,9 @@ import {
 import { hostname, uptime } from 'node:os'
 import { dirname, join } from 'node:path'
 import { codeOf, orUndefined, readJson, SwarmError } from '../index.ts'
+import { readText, tryRemove } from './basics.ts'
 import { nodeFlags, type NodePaths } from './paths.ts'
-import { readText } from './read.ts'
 import { createSecret } from './secret-file.ts'
-import { tryRemove } from './try-remove.ts'
 
 /** Interval for touching a lock, by which other machines see that its holder runs. Milliseconds. */
 const TOUCH_MS = 15_000

@@ -1,9 +1,8 @@
 import { open, rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { readJson, SwarmError } from '../index.ts'
-import { tryRemove } from './try-remove.ts'
+import { textIfThere, tryRemove } from './basics.ts'
 import { stateError } from './state-error.ts'
-import { textIfThere } from './read.ts'
 
 export interface OutboxOptions<Entry> {
   readonly file: string

@@ -3,9 +3,9 @@ import { homedir } from 'node:os'
 import { basename, join } from 'node:path'
 import { parseEnv } from 'node:util'
 import { anyOf, decodeConsole } from '../index.ts'
+import { namesIn } from './basics.ts'
 import { upFrom } from './paths.ts'
 import { currentFolder, gitFolderOf } from './project.ts'
-import { namesIn } from './read.ts'
 import { type SecretValues, secretValues, settingsIn, type Variable } from './secret-values.ts'
 
 /*

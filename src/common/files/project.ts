@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { orUndefined, projectName } from '../index.ts'
+import { readText } from './basics.ts'
 import { runGit } from './git.ts'
-import { readText } from './read.ts'
 
 /** Git usually answers in milliseconds; the result is not worth a longer wait. */
 const GIT_MS_MAX = 1_000

@@ -1,9 +1,8 @@
 import { closeSync, fsyncSync, linkSync, openSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { codeOf, shellWord, SwarmError } from '../index.ts'
-import { makeDirectory } from './make-directory.ts'
+import { makeDirectory, tryRemove } from './basics.ts'
 import { stateError } from './state-error.ts'
-import { tryRemove } from './try-remove.ts'
 
 /** A text is written as UTF-8. */
 type Content = string | Uint8Array
