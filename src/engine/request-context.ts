@@ -7,15 +7,15 @@ import {
   type Steps,
   SwarmError,
 } from '../common/index.ts'
+import type { ReconcileEffect } from '../knowledge/reconcile/index.ts'
 import type { BrowsePage, BrowseQuery, Candidate, SearchQuery } from '../resolve/index.ts'
 import type { AnswerCache } from './answer-cache.ts'
-import type { TaskService } from '../router/tasks/index.ts'
-import type { Draft, Revision, StoredRevision } from '../knowledge/index.ts'
-import type { Admission } from '../cluster/admission/index.ts'
-import type { Member } from '../cluster/membership/index.ts'
-import type { Coordinator } from '../cluster/leadership/index.ts'
-import type { Finding, LookedUp, LookUp, ModuleQuestion } from '../router/index.ts'
-import type { Effect, Restored, RestoreInput } from './effects.ts'
+import type { TaskMessage, TaskService } from '../router/tasks/index.ts'
+import type { Draft, GcWatermarkEffect, ReplicaEffect, Revision, StoredRevision } from '../knowledge/index.ts'
+import type { Admission, AdmissionEffect } from '../cluster/admission/index.ts'
+import type { Member, MembersEffect } from '../cluster/membership/index.ts'
+import type { CoordinationEffect, Coordinator } from '../cluster/leadership/index.ts'
+import type { Finding, LookedUp, LookUp, ModuleQuestion, RouterMessage } from '../router/index.ts'
 import type { TrustService } from './trust-service.ts'
 import type { Scopes } from './scopes.ts'
 
@@ -63,6 +63,33 @@ export function* changing<Reply>(
   if (row !== undefined) yield* node.findable(row)
   return reply
 }
+
+/** A batch of a backup; it is stored like revisions from a peer. */
+export interface RestoreInput {
+  readonly revisions: readonly Revision[]
+  /** True for the first batch, after which this node writes under a new origin. */
+  readonly first: boolean
+  /** True if all private items in the backup belong to this node, under any identity. */
+  readonly isOwn: boolean
+}
+/** Revision counts of a restore. */
+export interface Restored {
+  /** New revisions, written to disk. */
+  readonly added: number
+  readonly known: number
+  /** Revisions with a wrong signature, and private ones of other nodes. */
+  readonly refused: number
+}
+
+/** An action that a core asks the engine to perform. */
+export type Effect =
+  | ReplicaEffect
+  | MembersEffect
+  | CoordinationEffect
+  | AdmissionEffect
+  | GcWatermarkEffect
+  | { readonly do: 'send'; readonly to: NodeId; readonly message: RouterMessage | TaskMessage }
+  | ReconcileEffect
 
 /** The background jobs as this node sees them. */
 export interface JobsReport {

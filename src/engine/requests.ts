@@ -19,8 +19,7 @@ import { explain, resolve } from './resolve.ts'
 import { guide } from './guide.ts'
 import { listItems } from './list.ts'
 import { adopt, decideReview, listReview, reportOutcome } from './outcomes.ts'
-import type { Restored, RestoreInput } from './effects.ts'
-import type { RequestContext } from './request-context.ts'
+import type { RequestContext, Restored, RestoreInput } from './request-context.ts'
 import { publish, share } from './share.ts'
 import {
   drainNode,
