@@ -1,6 +1,5 @@
+import { type Fields, isObject } from './json.ts'
 import { reach, VISIBILITIES } from './visibility.ts'
-
-export type Fields = Readonly<Record<string, unknown>>
 
 /** Fields that a node computes, rather than the author. */
 const COMPUTED_FIELDS = new Set([
@@ -17,9 +16,6 @@ const COMPUTED_FIELDS = new Set([
   'suspicious',
   'newer',
 ])
-
-export const isObject = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** True when the JSON is a whole item, not a set of changed fields. */
 export const isWhole = (json: Fields): boolean => json['kind'] !== undefined && json['title'] !== undefined

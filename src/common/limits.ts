@@ -79,18 +79,6 @@ export const ITEM_LIMITS = {
 /** Maximum nesting depth of an item's JSON. Real items have five levels; thousands would overflow the stack. */
 export const ITEM_DEPTH_MAX = 16
 
-/** Returns whether objects and arrays are nested deeper than `max`. Iterative, because the JSON is untrusted. */
-export function isDeeper(value: unknown, max: number): boolean {
-  let level = [value].filter(isContainer)
-  for (let depth = 1; level.length > 0; depth++) {
-    if (depth > max) return true
-    level = level.flatMap((one) => Object.values(one).filter(isContainer))
-  }
-  return false
-}
-
-const isContainer = (value: unknown): value is object => typeof value === 'object' && value !== null
-
 /** Limits of a memory, in characters and entries. */
 export const MEMORY_LIMITS = {
   questionId: 128,

@@ -88,15 +88,6 @@ function distance(a: string, b: string): number {
   return row[b.length] ?? 0
 }
 
-/** Parses untrusted JSON; returns undefined if it is invalid. */
-export function readJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}
-
 /** A text, or nothing if its condition is false. */
 export type Part = string | false | null | undefined
 

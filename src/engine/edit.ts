@@ -1,5 +1,6 @@
 import {
   type Fields,
+  fields,
   isObject,
   isPrivateOrigin,
   type ItemId,
@@ -139,7 +140,7 @@ function normalised(item: Fields): Fields {
  */
 export function mergePatch(target: unknown, patch: unknown): unknown {
   if (!isObject(patch)) return patch
-  const merged = new Map(Object.entries(isObject(target) ? target : {}))
+  const merged = new Map(Object.entries(fields(target)))
   for (const [field, value] of Object.entries(patch))
     if (value === null) merged.delete(field)
     else merged.set(field, mergePatch(merged.get(field), value))

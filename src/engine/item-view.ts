@@ -1,4 +1,5 @@
 import {
+  fields,
   isDeeper,
   isItemId,
   ITEM_BYTES_MAX,
@@ -98,7 +99,7 @@ export function newerView({ body, deleted, hlc, item: id, origin }: Revision) {
   const read = readBody(body)
   if (read.is !== 'newer') return undefined
   const { kind, provenance, title, v } = read.newer
-  const { node } = (provenance ?? {}) as { readonly node?: unknown }
+  const { node } = fields(provenance)
   const texts = { kind: shownField(kind) ?? '', title: shownField(title) ?? '', node: shownField(nameIn(node)) ?? '' }
   return {
     newer: true as const,

@@ -1,5 +1,5 @@
 import {
-  isObject,
+  fields,
   isPrivateOrigin,
   type ItemId,
   nodeOf,
@@ -271,8 +271,8 @@ function conflictView(id: ItemId, history: History, trust: TrustService) {
   if (!history.present || history.others.length === 0) return undefined
   const present = versionHead(history.present, history, trust)
   const others = history.others.map((one) => versionHead(one, history, trust))
-  const [fields] = [history.present, ...history.others].flatMap((one) => (one.deleted ? [] : briefOf(one)))
-  return { id, title: fields?.title ?? '', kind: fields?.kind ?? null, present, others }
+  const [brief] = [history.present, ...history.others].flatMap((one) => (one.deleted ? [] : briefOf(one)))
+  return { id, title: brief?.title ?? '', kind: brief?.kind ?? null, present, others }
 }
 
 function versionHead(revision: Revision, history: History, trust: TrustService): VersionHead {
@@ -300,13 +300,7 @@ type Brief = Pick<VersionHead, 'agent' | 'source' | 'title'> & { readonly kind: 
 
 /** Returns the few fields that a list shows, because fully screening a long history would take seconds. */
 function briefOf({ body, deleted }: Revision): Brief {
-  const value = deleted ? undefined : readJson(body)
-  const fields = isObject(value) ? value : {}
-  const by = isObject(fields['provenance']) ? fields['provenance'] : {}
-  return {
-    title: shownField(fields['title']),
-    kind: shownField(fields['kind']),
-    source: shownField(by['source']),
-    agent: shownField(by['agent']),
-  }
+  const { kind, provenance, title } = fields(deleted ? undefined : readJson(body))
+  const { agent, source } = fields(provenance)
+  return { title: shownField(title), kind: shownField(kind), source: shownField(source), agent: shownField(agent) }
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
-import { joinLines, RecentMap, sha256, TEST_AGENT, type Visibility } from '../common/index.ts'
+import { fields, joinLines, RecentMap, sha256, TEST_AGENT, type Visibility } from '../common/index.ts'
 import {
   type BareCommand,
   bareCommand,
@@ -383,7 +383,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     const [first, ...later] = hookEvents(request.body)
     const event = readBody(HookBody, first)
     const isOwner = request.caller === OWNER
-    if (isOwner && event.cwd) for (const file of editedIn(Object(request.body))) capture.editing(event.cwd, file)
+    if (isOwner && event.cwd) for (const file of editedIn(fields(request.body))) capture.editing(event.cwd, file)
     if (isRepeated(event)) return reply.send({})
     const { hook_event_name: name, session_id: session } = event
     const onDelivered = (run: () => void): void => void reply.raw.once('finish', run)

@@ -1,7 +1,6 @@
-import { isItemId, type ItemId, readJson } from '../../common/index.ts'
+import { fields, isItemId, type ItemId, readJson } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
-import { fields } from './json.ts'
 
 /** A command that failed in a project, and what worked. */
 export interface PastFailure {

@@ -4,9 +4,8 @@ import { resolve } from 'node:path'
 import { text as streamText } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { newestLines } from '../../common/files/index.ts'
-import { type Fields, isObject, readJson } from '../../common/index.ts'
+import { type Fields, fields, isObject, objects, readJson } from '../../common/index.ts'
 import { showsError } from '../../resolve/index.ts'
-import { fields, list } from './json.ts'
 
 /*
  * Converts each agent's hook events to Claude Code's format, which most agents use, and converts answers to the format that
@@ -93,7 +92,7 @@ const COMMANDS_MAX = 64
 function fromCline(given: Fields): readonly Fields[] {
   const { executionTimeMs, parameters, result, toolName } = fields(given['postToolUse'] ?? given['preToolUse'])
   const commands = parsed(fields(parameters)['commands'])
-  const ended = list(parsed(result))
+  const ended = objects(parsed(result))
   const runs = ended.length > 0 || !Array.isArray(commands) ? ended : commands.map((query): Fields => ({ query }))
   return (runs.length > 0 ? runs.slice(-COMMANDS_MAX) : [{}]).map((run) =>
     defined({

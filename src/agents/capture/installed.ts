@@ -3,8 +3,7 @@ import { basename, join } from 'node:path'
 import { parse as parseToml } from 'smol-toml'
 import { parse as parseYaml } from 'yaml'
 import { upFrom } from '../../common/files/index.ts'
-import { decodeConsole, isObject, readJson, RecentMap } from '../../common/index.ts'
-import { fields, list } from './json.ts'
+import { decodeConsole, fields, isObject, objects, readJson, RecentMap } from '../../common/index.ts'
 
 /* Versions of the packages that a project has installed, as its lockfiles and package managers record them. */
 
@@ -73,11 +72,11 @@ const dependenciesOf = (project: unknown): readonly [name: string, value: unknow
   )
 
 /** `[[package]]` tables: uv, Poetry, PDM. */
-const tomlPackages: Reader = (text) => list(parseToml(text)['package']).map((one) => [one['name'], one['version']])
+const tomlPackages: Reader = (text) => objects(parseToml(text)['package']).map((one) => [one['name'], one['version']])
 
 /** The project's crates have no `source`. They name a dependency with its version if the lockfile has several. */
 const cargoPackages: Reader = (text) => {
-  const all = list(parseToml(text)['package'])
+  const all = objects(parseToml(text)['package'])
   const named = all.flatMap<unknown>(({ dependencies, source }) => (source ? [] : dependencies))
   const direct = new Set(named.map((one) => String(one).split(' (')[0]))
   return all.map(({ name, source, version }) => [
@@ -187,7 +186,7 @@ const gradlePackages: Reader = (text) =>
 
 const composerPackages: Reader = (text) => {
   const lock = fields(JSON.parse(text))
-  return [...list(lock['packages']), ...list(lock['packages-dev'])].map((one) => [one['name'], one['version']])
+  return [...objects(lock['packages']), ...objects(lock['packages-dev'])].map((one) => [one['name'], one['version']])
 }
 
 /** Besides `default` and `develop`, a project may have categories of its own. */

@@ -2,7 +2,7 @@ import { globSync, statSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { agentHomes, isWithin, newestLines, readText, relativePath } from '../../common/files/index.ts'
-import { type Fields, HOUR_MS, isObject, readJson, shellWord } from '../../common/index.ts'
+import { type Fields, fields, HOUR_MS, isObject, objects, readJson, shellWord } from '../../common/index.ts'
 import { understand } from '../../resolve/index.ts'
 import { type Cause, causeOf } from './cause.ts'
 import { type Attempt, type Failure, Failures, hasLeftSandbox, withLaterSteps } from './failures.ts'
@@ -15,7 +15,6 @@ import {
   pathOf,
   withoutWrapping,
 } from './hook-forms.ts'
-import { fields, list } from './json.ts'
 import { type BareCommand, bareCommand, endByOutput, isLooking, isUpToDate, mentionsFailure } from './shell-line.ts'
 import { isEditing } from './steps.ts'
 import { type FileChange, repositoryOf } from './workspace.ts'
@@ -154,13 +153,13 @@ const claude: Reader = (lines) => {
       return [...switched, ...pastCommand(cwd, input['command'], textOf(part['content']), hasFailed, at, input)]
     }
     if (hasFailed || !/^(?:Edit|MultiEdit|Write)$/.test(textOf(known.call['name']))) return []
-    const edits = input['edits'] === undefined ? [input] : list(input['edits'])
+    const edits = input['edits'] === undefined ? [input] : objects(input['edits'])
     return edits.flatMap((one) =>
       edit(input['file_path'], one['old_string'], one['new_string'] ?? one['content'], at),
     )
   }
   return lines.flatMap((line) =>
-    isUserStep(line) ? [UNSEEN] : list(fields(line['message'])['content']).flatMap((part) => eventsOf(part, line)),
+    isUserStep(line) ? [UNSEEN] : objects(fields(line['message'])['content']).flatMap((part) => eventsOf(part, line)),
   )
 }
 
@@ -269,12 +268,12 @@ const gemini: Reader = (lines, folder) => {
   const done = new Map<unknown, Fields>()
   for (const line of lines) {
     if (saysUserActed(line)) done.set(line, UNSEEN)
-    for (const call of list(line['toolCalls'])) if (call['result'] !== undefined) done.set(call['id'], call)
+    for (const call of objects(line['toolCalls'])) if (call['result'] !== undefined) done.set(call['id'], call)
   }
   return [...done.values()].flatMap((call) => {
     if (call === UNSEEN) return [UNSEEN]
     const args = fields(call['args'])
-    const response = fields(fields(list(call['result'])[0]?.['functionResponse'])['response'])
+    const response = fields(fields(objects(call['result'])[0]?.['functionResponse'])['response'])
     const output = textOf(response['output'] ?? response['error'])
     if (call['name'] === 'run_shell_command')
       return pastCommand(folderOf(cwd, args), args['command'], output, looksFailed(output), call['timestamp'])
@@ -301,7 +300,7 @@ export function* transcripts(home: string, env: NodeJS.ProcessEnv = {}): Generat
       const text = readText(file)
       // Older versions of Gemini CLI write one document.
       const lines = file.endsWith('.json')
-        ? list(fields(readJson(text))['messages'])
+        ? objects(fields(readJson(text))['messages'])
         : text.split('\n').map(readJson).filter(isObject)
       yield { agent, events: reader(lines, join(file, '..')) }
     }

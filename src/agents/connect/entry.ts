@@ -9,7 +9,7 @@ import {
   printParseErrorCode,
 } from 'jsonc-parser'
 import { parse as parseToml, stringify as stringifyToml, TomlError } from 'smol-toml'
-import { isObject, SwarmError } from '../../common/index.ts'
+import { fields, isObject, SwarmError } from '../../common/index.ts'
 import { type EntryTarget, HOOK } from './clients.ts'
 
 /*
@@ -45,7 +45,7 @@ export function entryIn(text: string, { file, format, path }: Target): unknown {
 
 /** Returns the program that an entry starts, and its variables, in any client's format. */
 export function serverOf(entry: unknown): { readonly command: string | undefined; readonly env: NodeJS.ProcessEnv } {
-  const { command, env, environment, transport } = isObject(entry) ? entry : {}
+  const { command, env, environment, transport } = fields(entry)
   if (command === undefined && isObject(transport)) return serverOf(transport)
   const [first] = [command].flat()
   return {
@@ -161,8 +161,8 @@ function updated(before: unknown, entry: unknown): unknown {
   if (!isObject(before) || !isObject(entry)) return entry
   // An earlier state directory would win over the new variables.
   const { MCP_SWARM_STATE_DIR: _earlier, ...others } = before
-  const fields = Object.entries(entry).map(([key, value]) => [key, updated(before[key], value)])
-  return { ...('MCP_SWARM_STATE_DIR' in entry ? before : others), ...Object.fromEntries(fields) }
+  const merged = Object.entries(entry).map(([key, value]) => [key, updated(before[key], value)])
+  return { ...('MCP_SWARM_STATE_DIR' in entry ? before : others), ...Object.fromEntries(merged) }
 }
 
 const sourceOf = (text: string, { length, offset }: Node): string => text.slice(offset, offset + length)

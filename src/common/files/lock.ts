@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { hostname, uptime } from 'node:os'
 import { dirname, join } from 'node:path'
-import { codeOf, orUndefined, readJson, SwarmError } from '../index.ts'
+import { codeOf, fields, orUndefined, readJson, SwarmError } from '../index.ts'
 import { readText, tryRemove } from './basics.ts'
 import { nodeFlags, type NodePaths } from './paths.ts'
 import { createSecret } from './secret-file.ts'
@@ -159,7 +159,7 @@ const isFresh = (file: string): boolean =>
 
 /** Returns whether the lock was taken in another pid namespace, such as a container or sandbox. */
 export function isOfOtherContainer(file: string): boolean {
-  const written = (readJson(readText(file)) as { readonly namespace?: unknown } | undefined)?.namespace
+  const { namespace: written } = fields(readJson(readText(file)))
   return written !== undefined && written !== pidNamespace()
 }
 
@@ -168,7 +168,7 @@ export function isOfOtherContainer(file: string): boolean {
  * alone also differs after a reboot, and the host name alone in a container or after a rename.
  */
 export function otherMachineOf(file: string): string | undefined {
-  const { boot, host } = (readJson(readText(file)) ?? {}) as { readonly boot?: unknown; readonly host?: unknown }
+  const { boot, host } = fields(readJson(readText(file)))
   if (typeof host !== 'string' || host === hostname() || boot === bootId()) return undefined
   return isFresh(file) ? host : undefined
 }
