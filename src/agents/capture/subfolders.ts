@@ -6,7 +6,7 @@ import { PROJECT_FILE } from '../../common/files/index.ts'
 import { orUndefined } from '../../common/index.ts'
 import type { Cause } from './cause.ts'
 import type { Command } from './steps.ts'
-import { git, isProject, mainFolderOf, SKIPPED } from './workspace.ts'
+import { git, isProject, mainFolderOf, namesOf, SKIPPED } from './workspace.ts'
 
 /* A subfolder may have a stricter setting `capture` than its project. Finds the folders whose setting applies to a fix. */
 
@@ -50,8 +50,8 @@ export async function copiedSubfoldersOf(root: string): Promise<readonly string[
   const args = ['-c', 'core.fsmonitor=false', 'ls-files', '-zco', '--exclude-standard', ...rules, `*/${PROJECT_FILE}`]
   const tops = [...new Set([root, mainFolderOf(root)])]
   try {
-    const lists = await Promise.all(tops.map((top) => git(top, args, {})))
-    return (lists.join('').match(/[^\0]+/g) ?? [])
+    const lists = await Promise.all(tops.map((top) => git(top, args)))
+    return namesOf(lists.join(''))
       .filter((file) => !file.split('/').some((name) => NOT_SEARCHED.has(name)))
       .map((file) => join(root, dirname(file)))
   } catch {

@@ -188,8 +188,8 @@ export async function isEditedSince(cwd: string, at: number): Promise<boolean> {
   const root = repositoryOf(cwd)
   const skipped = SKIPPED.map((pattern) => `--exclude=${pattern}`)
   const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ...skipped]
-  const names = await git(root, args, {}).catch(() => '')
-  const code = names.split('\0').filter((name) => name !== '' && !NOT_CODE.test(name) && !GENERATED.test(name))
+  const names = await git(root, args).catch(() => '')
+  const code = namesOf(names).filter((name) => !NOT_CODE.test(name) && !GENERATED.test(name))
   while (code.length > 0) {
     const some = code.splice(-FILES_AT_ONCE)
     const found = await Promise.all(some.map((name) => stat(join(root, name)).catch(() => undefined)))
@@ -258,7 +258,7 @@ export class Workspace {
     const tree = await this.#last.get(root)?.tree
     const names = tree && (await this.#git(root, 'ls-files', '-z', '--others', '--modified', '--exclude-standard'))
     // Git lists new files first. Copied, because a slice of a string keeps all names in memory.
-    const files = structuredClone((names?.match(/[^\0]+/g) ?? []).slice(-DIFF_FILES_MAX))
+    const files = structuredClone(namesOf(names ?? '').slice(-DIFF_FILES_MAX))
     return { tree, times: await timesOf(root, files) }
   }
 
@@ -334,9 +334,9 @@ export class Workspace {
       changedInSubmodules(root),
     ])
     const named = new Set(problem.match(/[\w-]+/g))
-    const settings = ignored
-      .split('\0')
-      .filter((name) => SETTINGS.test(name) || (named.has(parse(name).name) && !isGenerated(name)))
+    const settings = namesOf(ignored).filter(
+      (name) => SETTINGS.test(name) || (named.has(parse(name).name) && !isGenerated(name)),
+    )
     // The tags of `--skip-worktree` and `--assume-unchanged`.
     const frozen = tracked.match(/(?<=(?:^|\0)[Ssh] )[^\0]+/g) ?? []
     // A sparse checkout has the first tag on all files that it lacks, so each folder is looked for once.
@@ -390,7 +390,7 @@ export class Workspace {
   ): Promise<Record<'filtered' | 'plain', readonly string[]>> {
     const args = ['ls-files', '-z', '--others', '--modified', '--exclude-standard']
     const list = async (...paths: readonly string[]): Promise<ReadonlySet<string>> =>
-      new Set((await this.#git(root, ...args, ...paths, ...exclusions)).match(/[^\0]+/g))
+      new Set(namesOf(await this.#git(root, ...args, ...paths, ...exclusions)))
     const all = await list()
     // A pathspec cannot ask for an attribute with any value, only for its absence.
     const plain = all.size === 0 ? all : await list(':(attr:!filter)', ':(attr:-filter)')
@@ -412,7 +412,7 @@ export class Workspace {
     try {
       // Ignore rules do not apply to files in the index, so those are removed from it.
       const ignored = await this.#git(root, 'ls-files', '-z', '--cached', '--ignored', '--exclude-standard')
-      await this.#git(root, 'update-index', '--force-remove', '--', ...(ignored.match(/[^\0]+/g) ?? []))
+      await this.#git(root, 'update-index', '--force-remove', '--', ...namesOf(ignored))
     } catch {
       // A split index cannot be read here, and a command line holds only a few thousand names. Starts with an empty index.
       rmSync(join(repository, 'index'))
@@ -463,8 +463,8 @@ async function changedInSubmodules(root: string): Promise<readonly string[]> {
   for (const [, folder = ''] of readText(join(root, '.gitmodules')).matchAll(/^\s*path = (.+)$/gm)) {
     if (!existsSync(join(root, folder, '.git'))) continue
     const args = ['-c', 'core.fsmonitor=false', 'ls-files', '-z', '--modified']
-    const names = await git(join(root, folder), args, {}).catch(() => '')
-    for (const name of names.match(/[^\0]+/g) ?? []) changed.push(join(folder, name))
+    const names = await git(join(root, folder), args).catch(() => '')
+    for (const name of namesOf(names)) changed.push(join(folder, name))
   }
   return changed
 }
@@ -504,7 +504,10 @@ function userSettings(): NodeJS.ProcessEnv {
   return { HOME, XDG_CONFIG_HOME }
 }
 
-export function git(root: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {
+/** Splits what Git prints with `-z`. */
+export const namesOf = (listed: string): readonly string[] => listed.match(/[^\0]+/g) ?? []
+
+export function git(root: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<string> {
   const maxBuffer = args.includes('diff') ? DIFF_BYTES_MAX : NAMES_BYTES_MAX
   return runGit(root, args, { timeout: GIT_MS_MAX, maxBuffer, env: { PATH: process.env['PATH'], ...env } })
 }
