@@ -17,9 +17,6 @@ export interface Server {
 /** Matches our hook command, wherever the program is installed. */
 export const HOOK = /\/\/localhost\/v1\/hooks\b|mcp-swarm\S* hook\b/
 
-/** Placeholder for callers that only need the location of the entry. */
-export const NO_SERVER: Server = { command: '', args: [], env: {}, hook: undefined }
-
 /**
  * Returns the shell command that posts an event from standard input to the node. `form` selects the format of the answer (see
  * `POST /v1/hooks`); the default is Claude Code's.
@@ -78,6 +75,14 @@ export interface Client {
   /** Returns the instructions file that the client reads at the start of a session. */
   instructions(scope: Scope, place: Place): string | undefined
 }
+
+/** Returns where a client keeps the entry of the MCP server; undefined if it has no file for this scope. */
+export const entryTarget = (client: Client, scope: Scope, place: Place): EntryTarget | undefined =>
+  client.entry(scope, place, { command: '', args: [], env: {}, hook: undefined })
+
+/** Returns where a client keeps its hooks. */
+export const hookTargets = (client: Client, scope: Scope, place: Place): readonly HookTarget[] =>
+  client.hooks?.(scope, place, () => '') ?? []
 
 /** The key of the entry, and its name in every client. */
 const SERVER_NAME = 'mcp-swarm'

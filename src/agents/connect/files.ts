@@ -24,7 +24,7 @@ import {
   statePaths,
   tryRemove,
 } from '../../common/files/index.ts'
-import { type Client, CLIENTS, NO_SERVER, type Place, type Scope, type Server } from './clients.ts'
+import { type Client, CLIENTS, entryTarget, hookTargets, type Place, type Scope, type Server } from './clients.ts'
 import {
   entryIn,
   hasFormatOf,
@@ -74,7 +74,7 @@ function recordedIn(file: string): readonly WrittenFile[] {
   const bytes = readSecret(file, DESCRIPTION, Infinity)
   if (bytes === undefined) return []
   try {
-    return [...(JSON.parse(Buffer.from(bytes).toString('utf8')) as { written: WrittenFile[] }).written]
+    return [...(JSON.parse(bytes.toString()) as { written: WrittenFile[] }).written]
   } catch {
     throw new SwarmError('SWARM_STATE_DIR', `${DESCRIPTION} ${file} is damaged`, restore(file))
   }
@@ -185,14 +185,14 @@ export class Connections {
         return { ...change, after: cleaned(text, file, client, place) }
       })
     // A profile of VS Code that was copied from another has the entry, but no record.
-    const isForUser = recorded.some(({ file }) => file === client.entry('user', place, NO_SERVER)?.file)
+    const isForUser = recorded.some(({ file }) => file === entryTarget(client, 'user', place)?.file)
     return [...recorded, ...this.#cleaning((isForUser && client.otherFiles?.(place)) || [], client, place)]
   }
 
   /** Returns the changes for user settings that came from another machine, or whose state directory was removed. */
   #unrecorded(client: Client, place: Place): readonly Change[] {
     if (hasOtherOwner(client, place)) return []
-    const targets = [client.entry('user', place, NO_SERVER), ...(client.hooks?.('user', place, () => '') ?? [])]
+    const targets = [entryTarget(client, 'user', place), ...hookTargets(client, 'user', place)]
     const others = client.otherFiles?.(place) ?? []
     const files = new Set([...targets.map((one) => one?.file), ...others, client.instructions('user', place)])
     return this.#cleaning([...files], client, place)
@@ -243,7 +243,7 @@ export class Connections {
   #keep(written: readonly WrittenFile[]): void {
     this.#written = written
     // The saved settings may contain API keys.
-    replaceSecret(this.#file, Buffer.from(JSON.stringify({ v: 1, written })), DESCRIPTION)
+    replaceSecret(this.#file, JSON.stringify({ v: 1, written }), DESCRIPTION)
   }
 }
 
@@ -252,7 +252,7 @@ export class Connections {
  * program, so the user wrote it, or the state directory that it names has a record.
  */
 export function hasOtherOwner(client: Client, place: Place): boolean {
-  const target = client.entry('user', place, NO_SERVER)
+  const target = entryTarget(client, 'user', place)
   try {
     const entry = target && entryIn(readText(target.file), target)
     if (!target || entry === undefined) return false
@@ -276,10 +276,8 @@ function removeEmptyFolders(file: string, top: string): void {
 /** Returns the text without the entry, the hooks and the instructions of mcp-swarm. */
 function cleaned(text: string, file: string, client: Client, place: Place): string | undefined {
   if (file.endsWith('.md')) return withoutBlock(text)
-  const target = client.entry('user', place, NO_SERVER)
-  const hooks = (client.hooks?.('user', place, () => '') ?? []).filter(
-    (hook) => basename(hook.file) === basename(file),
-  )
+  const target = entryTarget(client, 'user', place)
+  const hooks = hookTargets(client, 'user', place).filter((hook) => basename(hook.file) === basename(file))
   if (hooks.some((hook) => 'text' in hook)) return withoutFile(text, file)
   const left = hooks.reduce((all, hook) => ('path' in hook ? withoutHook(all, { ...hook, file }) : all), text)
   return target && hasFormatOf(target, file) ? withoutEntry(left, { ...target, file }) : left

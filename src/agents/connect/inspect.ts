@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { readText } from '../../common/files/index.ts'
 import { asSwarmError, orUndefined, shellWord } from '../../common/index.ts'
-import { type Client, NO_SERVER, type Place, readByCodex, type Scope } from './clients.ts'
+import { type Client, entryTarget, hookTargets, type Place, readByCodex, type Scope } from './clients.ts'
 import { entryIn, hasFormatOf, hasHook, serverOf } from './entry.ts'
 import { textOf } from './files.ts'
 import { hasUserText, hiddenBy } from './hidden-instructions.ts'
@@ -35,8 +35,8 @@ export interface Available {
 
 /** Inspects a client's user-level settings, and the files in `written`, which `connect` wrote for it. */
 export function inspect(client: Client, place: Place, written: readonly string[], available: Available): Inspection {
-  const target = client.entry('user', place, NO_SERVER)
-  const userFiles = [target, ...(client.hooks?.('user', place, () => '') ?? [])].flatMap((one) => one?.file ?? [])
+  const target = entryTarget(client, 'user', place)
+  const userFiles = [target, ...hookTargets(client, 'user', place)].flatMap((one) => one?.file ?? [])
   const ofUser = new Set([...userFiles, ...(client.otherFiles?.(place) ?? [])])
   const isOfUser = (file: string): boolean =>
     ofUser.has(file) || dirname(file) === dirname(client.instructions('user', place) ?? '')
@@ -69,14 +69,14 @@ export function inspect(client: Client, place: Place, written: readonly string[]
 
 /** Returns true if a client has the server in this folder. One without settings needs only the instructions. */
 export function isConnected(client: Client, place: Place): boolean {
-  const targets = (['user', 'project'] as const).flatMap((scope) => client.entry(scope, place, NO_SERVER) ?? [])
+  const targets = (['user', 'project'] as const).flatMap((scope) => entryTarget(client, scope, place) ?? [])
   if (targets.length === 0) return hasBlock(readText(client.instructions('project', place) ?? ''))
   return targets.some((target) => orUndefined(() => entryIn(readText(target.file), target)) !== undefined)
 }
 
 /** Returns true if a client's settings call the hooks of mcp-swarm. */
 export const hasHooks = (client: Client, scope: Scope, place: Place): boolean =>
-  (client.hooks?.(scope, place, () => '') ?? []).some(({ file }) => hasHook(readText(file)))
+  hookTargets(client, scope, place).some(({ file }) => hasHook(readText(file)))
 
 /** Reports a file of instructions that hides one of the user's, or that the client does not read. */
 function checkInstructions({ id }: Client, place: Place, file: string, fault: (why: string, next?: string) => void) {
