@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { isUserQuestion, joinLines, remembering as cached } from '../common/index.ts'
 import {
   type Answer,
@@ -23,8 +24,6 @@ export interface QuestionRecorder {
   projects(url: string | undefined): string[]
   /** Returns the visibility for questions of this project; null when they are not remembered. */
   visibilityFor(project: string | undefined): GivenMemory['visibility'] | null
-  /** Resolves after this many milliseconds. */
-  after(ms: number): Promise<void>
 }
 
 /** Longest wait for past questions before an answer is sent without them. Milliseconds. */
@@ -81,7 +80,7 @@ async function recalled(
   question: string,
   projects: readonly string[],
 ): Promise<readonly Recalled[]> {
-  const late = memory.after(RECALL_MS).then((): readonly Recalled[] => [])
+  const late = sleep(RECALL_MS, [], { ref: false })
   return Promise.race([memory.recall(question, projects).catch(() => []), late])
 }
 

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import {
   ago,
@@ -250,7 +251,7 @@ export class Reports {
     const { isSharing, peers } = this.#parts
     if (!isSharing && UNSHARED[name]) return undefined
     const answered = peers.ask(id, { report: name, input }).catch(() => undefined)
-    const late = new Promise((resolve) => void setTimeout(resolve, msMax).unref())
+    const late = sleep(msMax, undefined, { ref: false })
     return REPORTS[name].reply.safeParse(await Promise.race([answered, late])).data as Report<Name> | undefined
   }
 

@@ -1,4 +1,4 @@
-import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate } from 'node:timers/promises'
 import { readFileSync } from 'node:fs'
 import {
   asSwarmError,
@@ -286,7 +286,6 @@ function rememberingBy(
     projects,
     visibilityFor: (url) =>
       memory.projects.length === 0 || projects(url).some((key) => chosen.has(key)) ? requests : null,
-    after: (ms) => sleep(ms, undefined, { ref: false }),
   }
 }
 

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Admission,
   type JoinReply,
@@ -126,7 +127,7 @@ export class SwarmEntry {
     if (!mayAsk || targets.length === 0 || !isFree({ paths, state }) || this.#hasJoined) return
     this.client.standing.memberOf = current ?? null
     // The first round continues after this; a start does not wait for unreachable hosts.
-    const late = new Promise<boolean>((resolve) => setTimeout(resolve, FIRST_MS_MAX, false).unref())
+    const late = sleep(FIRST_MS_MAX, false, { ref: false })
     await Promise.race([this.client.ask(targets, token?.ticket.swarm ?? null, true), late])
   }
 

@@ -31,7 +31,6 @@ async function keptOf(
     keep: (memory) => Promise.resolve(void (kept = memory)),
     projects: () => ['p_1'],
     visibilityFor: () => requests,
-    after: () => Promise.resolve(),
   })
   await ask('resolve', { text: 'it fails', agent })
   return kept
@@ -47,7 +46,6 @@ test('only a whole, known guide is remembered as the answer, with its warnings',
       keep: (memory) => Promise.resolve(void kept.push(memory)),
       projects: () => [],
       visibilityFor: () => 'swarm',
-      after: () => Promise.resolve(),
     })
     await ask('guide', { goal: 'release the shop' })
     await ask('guide', { goal: 'release the shop', step: 1 })

@@ -186,7 +186,6 @@ test('a search does not find the text that a remembered fix or guide had before 
     keep: async (given) => void kept.push(memory.ask({ op: 'store', memory: given })),
     projects: () => [],
     visibilityFor: () => 'private',
-    after: async () => {},
   })
   const error = 'Error: the mixer is out of range'
   const share = async (item: object): Promise<string> =>
