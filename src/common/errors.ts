@@ -99,6 +99,9 @@ export class SwarmError extends Error {
   }
 }
 
+/** Returns the error for invalid input: why it is refused, and what to send instead. */
+export const badInput = (why: string, next?: string): SwarmError => new SwarmError('SWARM_BAD_INPUT', why, next)
+
 /** Returns the code of an error of Node.js or a database, such as ENOENT; empty when it has none. */
 export function codeOf(thrown: unknown): string {
   const { code, errno } = (thrown ?? {}) as { readonly code?: unknown; readonly errno?: unknown }

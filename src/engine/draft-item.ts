@@ -1,4 +1,5 @@
 import {
+  badInput,
   type Fields,
   isDeeper,
   isObject,
@@ -236,9 +237,9 @@ const FIELDS = 'See docs/schema for the fields of each kind and their limits.'
  */
 export function checkedItem(value: object): { readonly item: Item; readonly body: string } {
   if (isDeeper(value, ITEM_DEPTH_MAX))
-    throw new SwarmError('SWARM_BAD_INPUT', `the item is nested deeper than ${ITEM_DEPTH_MAX} levels`, FIELDS)
+    throw badInput(`the item is nested deeper than ${ITEM_DEPTH_MAX} levels`, FIELDS)
   const checked = Item.safeParse(value, { reportInput: true })
-  if (!checked.success) throw new SwarmError('SWARM_BAD_INPUT', issueText(checked.error.issues[0]), FIELDS)
+  if (!checked.success) throw badInput(issueText(checked.error.issues[0]), FIELDS)
   const body = JSON.stringify(checked.data)
   const bytes = utf8Length(body)
   if (bytes > ITEM_BYTES_MAX)

@@ -1,4 +1,5 @@
 import {
+  badInput,
   type Fields,
   fields,
   isObject,
@@ -88,14 +89,13 @@ function checkFields(old: Item, patch: Fields): void {
   const own: Fields = old
   for (const [field, next] of Object.entries(FIXED))
     if (field in patch && JSON.stringify(patch[field]) !== JSON.stringify(own[field]))
-      throw new SwarmError('SWARM_BAD_INPUT', `\`${field}\` cannot be changed`, next)
+      throw badInput(`\`${field}\` cannot be changed`, next)
   const shape = Item.options.find((option) => option.shape.kind.value === old.kind)?.shape ?? {}
   const known = [...new Set([...Object.keys(shape), ...Object.keys(old)])]
   const unknown = Object.keys(patch).find((field) => !known.includes(field))
   if (unknown === undefined) return
   const meant = nearest(unknown.slice(0, 80), known)
-  throw new SwarmError(
-    'SWARM_BAD_INPUT',
+  throw badInput(
     `an item of the kind ${old.kind} has no field \`${unknown.slice(0, 80)}\``,
     meant === undefined ? `Its fields are in docs/schema/${old.kind}.schema.json.` : `Did you mean \`${meant}\`?`,
   )
@@ -200,12 +200,7 @@ export const restoreVersion = (node: RequestContext, input: VersionChange): Step
   change(node, input, (history) => {
     const { kept, present } = history
     const old = versionIn(history, input.id, input.version)
-    if (old.deleted)
-      throw new SwarmError(
-        'SWARM_BAD_INPUT',
-        `version ${input.version} is a deletion`,
-        'Delete it with `knowledge delete`.',
-      )
+    if (old.deleted) throw badInput(`version ${input.version} is a deletion`, 'Delete it with `knowledge delete`.')
     return { text: textOf(node, input, old, present), replaces: kept, settles: kept.length > 1 }
   })
 

@@ -1,4 +1,5 @@
 import {
+  badInput,
   failed,
   type ItemId,
   ok,
@@ -80,8 +81,7 @@ export function guideAnswer(
 }
 
 const noStep = (count: number, step: number | undefined): SwarmError =>
-  new SwarmError(
-    'SWARM_BAD_INPUT',
+  badInput(
     count === 0 ? 'the guide is free text and has no steps' : `the guide has ${count} steps, but no step ${step}`,
     'Omit the step to get the whole guide.',
   )

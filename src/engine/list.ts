@@ -1,4 +1,5 @@
 import {
+  badInput,
   counted,
   facet,
   facetName,
@@ -101,7 +102,7 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
   const { trust } = node
   const words = input.q === undefined ? [] : wordsOf(withBigrams(input.q), 64)
   if (input.q !== undefined && words.length === 0)
-    throw bad(`"${input.q.slice(0, 80)}" contains no word to search for`, 'Use a word of two letters or more.')
+    throw badInput(`"${input.q.slice(0, 80)}" contains no word to search for`, 'Use a word of two letters or more.')
   const packages = (input.package ?? []).map((text) => parseDependency('package', text))
   const runtimes = (input.runtime ?? []).map((text) => parseDependency('runtime', text))
   const checksVersions = packages.length + runtimes.length > 0
@@ -253,7 +254,7 @@ function nodesNamed({ authors, ledger, now }: TrustService, called: string): rea
 function projectFacets({ scopes }: RequestContext, url: string): readonly string[] {
   const keys = scopes.keys(url)
   if (keys.length > 0) return keys.map((key) => facet('project', key))
-  throw bad('the project has no address that other clones share', 'Use the URL of its git remote.')
+  throw badInput('the project has no address that other clones share', 'Use the URL of its git remote.')
 }
 
 const isShown = ({ state, tally }: Verdict, { failed, status }: ListInput): boolean =>
@@ -270,8 +271,6 @@ const appliesTo = (
   packages: readonly Dependency[],
   runtimes: readonly Dependency[],
 ): boolean => isWithin(packages, applies?.packages ?? {}) && isWithin(runtimes, applies?.runtime ?? {})
-
-const bad = (why: string, next: string): SwarmError => new SwarmError('SWARM_BAD_INPUT', why, next)
 
 const SEARCH_EXPIRED = new SwarmError(
   'SWARM_CURSOR_GONE',
@@ -290,7 +289,7 @@ const FREE_TEXT_FACETS = new Set(['language', 'tool', 'tag', 'code', 'package', 
 
 const timesOf = (since = 0, until = Infinity): readonly string[] => {
   const times = timeFacets(since, until)
-  if (times.length === 0 || since >= until) throw bad('`since` is not before `until`', 'Use an earlier `since`.')
+  if (times.length === 0 || since >= until) throw badInput('`since` is not before `until`', 'Use an earlier `since`.')
   return times
 }
 
@@ -299,7 +298,7 @@ function parseDependency(what: string, text: string): Dependency {
   if (at <= 0) return { name: text, version: undefined }
   const version = text.slice(at + 1)
   if (isVersion(version)) return { name: text.slice(0, at), version }
-  throw bad(
+  throw badInput(
     `"${version.slice(0, 80)}" is not a version of a ${what}`,
     'Use for example typescript, or typescript@5.7.',
   )
@@ -329,7 +328,7 @@ function readCursor(input: ListInput, nodeTag: string): string | undefined {
   const [, from, signature, place] = CURSOR.exec(input.cursor) ?? []
   const form = isDeleted(input) ? /^\d{1,16}-\d{1,15}$/ : input.q === undefined ? /^\d{1,15}$/ : /\D/
   if (place === undefined || signature !== signatureOf(input) || !form.test(place))
-    throw bad('the cursor belongs to another search', 'Use the same filters as for the previous page.')
+    throw badInput('the cursor belongs to another search', 'Use the same filters as for the previous page.')
   if (from !== nodeTag) throw FOREIGN_CURSOR
   return place
 }
@@ -348,5 +347,5 @@ function unknownValue(name: string, value: string, known: readonly string[]): Sw
         : close === undefined
           ? 'Omit it to list all items.'
           : `Did you mean ${close}?`
-  return new SwarmError('SWARM_BAD_INPUT', `no item here has the ${name} "${value.slice(0, 80)}"`, next)
+  return badInput(`no item here has the ${name} "${value.slice(0, 80)}"`, next)
 }

@@ -1,4 +1,5 @@
 import {
+  badInput,
   isItemId,
   isPrivateOrigin,
   type ItemId,
@@ -112,8 +113,7 @@ interface Tried {
 function triedItem({ trust }: RequestContext, { error, folded, item, of }: OutcomeInput): Tried {
   const given = error === undefined ? undefined : sampleOf(understand({ text: error }))
   if (error !== undefined && !given)
-    throw new SwarmError(
-      'SWARM_BAD_INPUT',
+    throw badInput(
       folded ? `the error of ${folded} is too vague to add to another item` : 'no error found in this text',
       folded
         ? 'Keep both, or fold the other item into this one.'
@@ -136,8 +136,7 @@ function triedItem({ trust }: RequestContext, { error, folded, item, of }: Outco
       isPossible: shown.possible?.includes(named),
       question: shown.question,
     }
-  throw new SwarmError(
-    'SWARM_BAD_INPUT',
+  throw badInput(
     `that answer ${named ? `did not have ${named}, but` : 'had several items:'} ${shown.items.join(', ')}`,
     named ? 'Report the item without the receipt.' : 'Name the one that you tried.',
   )
@@ -205,8 +204,7 @@ export function* writeCard(node: RequestContext, stored: readonly Revision[]): S
 export function* writeRecord(node: RequestContext, record: SwarmRecord): Steps<RecordId> {
   const id = node.trust.newRecordId(record.kind)
   const body = JSON.stringify(record)
-  if (!readRecord(id, body))
-    throw new SwarmError('SWARM_BAD_INPUT', 'a field is too long or invalid', 'See docs/api.md.')
+  if (!readRecord(id, body)) throw badInput('a field is too long or invalid', 'See docs/api.md.')
   yield* node.record({ item: id, body, deleted: false })
   return id
 }

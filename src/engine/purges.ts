@@ -1,4 +1,13 @@
-import { isItemId, isNodeId, type ItemId, nodeOf, type RecordId, type Steps, SwarmError } from '../common/index.ts'
+import {
+  badInput,
+  isItemId,
+  isNodeId,
+  type ItemId,
+  nodeOf,
+  type RecordId,
+  type Steps,
+  SwarmError,
+} from '../common/index.ts'
 import { millisOf, readRecord, type Revision } from '../knowledge/index.ts'
 import type { Author } from './answers/index.ts'
 import { authorsCalled, reachOf, type Withdrawal } from '../knowledge/trust/index.ts'
@@ -93,11 +102,7 @@ export function* blockAuthor(
     author === authors.owner(now) ||
     [...ledger.authors].some((one) => one === author && authors.isOwn(one, now))
   if (on && isOwn)
-    throw new SwarmError(
-      'SWARM_BAD_INPUT',
-      'the author is one of your own nodes',
-      'To withdraw its items: mcp-swarm purge --author …',
-    )
+    throw badInput('the author is one of your own nodes', 'To withdraw its items: mcp-swarm purge --author …')
   yield* writeRecord(node, { v: 1, kind: 'decision', decide: on ? 'block' : 'unblock', about: author })
   return { ...authorView(node, author), blocked: on }
 }

@@ -1,4 +1,4 @@
-import { projectName, reach, sha256, SwarmError, type Visibility } from '../common/index.ts'
+import { badInput, projectName, reach, sha256, type Visibility } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
 
 export interface SharingSettings {
@@ -37,8 +37,7 @@ export class Scopes {
     if (visibility === 'private') return { visibility }
     const [key] = this.keys(project)
     if (key !== undefined) return { visibility, project: key }
-    throw new SwarmError(
-      'SWARM_BAD_INPUT',
+    throw badInput(
       project === undefined ? 'no project is given' : 'the project has no address that other clones share',
       'Run it in a clone with a git remote (API: send its URL as `project`), or choose another visibility.',
     )

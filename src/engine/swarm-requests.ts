@@ -1,5 +1,6 @@
 import {
   abbreviates,
+  badInput,
   type Done,
   failed,
   type NodeId,
@@ -225,7 +226,7 @@ function contradiction({ coordinator: { state } }: RequestContext, key: string, 
     key === 'voters.min' ? (['voters.max', 'more than'] as const) : (['voters.min', 'less than'] as const)
   const held = state ? `${other} (${String(settingOf(state, other))})` : other
   const given = value === undefined ? 'its default' : JSON.stringify(value)
-  return new SwarmError('SWARM_BAD_INPUT', `${key} cannot be ${given}, ${words} ${held}`, `Change ${other} first.`)
+  return badInput(`${key} cannot be ${given}, ${words} ${held}`, `Change ${other} first.`)
 }
 
 function localSettings(node: RequestContext, documents: boolean): Settings {
@@ -283,8 +284,7 @@ export function findMember<One extends NamedMember>(
   if (!one) throw unknown(called)
   if (more.length === 0) return one
   const ids = found.slice(0, IDS_MAX).map(({ node }) => node)
-  throw new SwarmError(
-    'SWARM_BAD_INPUT',
+  throw badInput(
     `${found.length} members are called ${called}`,
     `Use the id, whose end \`mcp-swarm nodes\` shows: ${ids.join(', ')}`,
   )

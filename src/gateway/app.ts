@@ -8,10 +8,10 @@ import fastify, {
   type FastifyRequest,
   type FastifyServerFactory,
 } from 'fastify'
-import { decodeConsole, sha256, isObject, SwarmError } from '../common/index.ts'
+import { badInput, decodeConsole, sha256, isObject, SwarmError } from '../common/index.ts'
 import { guard, type ListenerKind } from './auth-hooks.ts'
 import { fromFastify, logFault, refuseGarbage, sendProblem, trackRequests } from './problem.ts'
-import { badInput, requestIdIn, MERGE_PATCH } from './http.ts'
+import { requestIdIn, MERGE_PATCH } from './http.ts'
 import { liveSocketOptions, mountLive } from './live-routes.ts'
 import type { ListenerParts } from './parts.ts'
 import { mountActivity } from './activity.ts'

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import {
+  badInput,
   FIELDS_HINT,
   isDeeper,
   isItemId,
@@ -48,9 +49,6 @@ export class WrongFields extends SwarmError {
     this.fields = fields
   }
 }
-
-/** Returns the error for invalid input: why it is refused, and what to send instead. */
-export const badInput = (why: string, next?: string): SwarmError => new SwarmError('SWARM_BAD_INPUT', why, next)
 
 /** Validates a body. Throws SWARM_EMPTY_INPUT, or SWARM_BAD_INPUT with the names of the fields. */
 export function readBody<Schema extends z.ZodType>(

@@ -3,6 +3,7 @@ import type { z } from 'zod'
 import { installedIn } from '../agents/capture/index.ts'
 import {
   authored,
+  badInput,
   type Clock,
   fieldDiffs,
   type Fields,
@@ -17,7 +18,6 @@ import type { Ask, ListInput, NewItem, OutcomeInput, PurgeView, Shared, VersionH
 import { withoutKeys } from '../safety/index.ts'
 import { covers } from './access/index.ts'
 import {
-  badInput,
   type Caller,
   defaultVisibility,
   expectedOf,

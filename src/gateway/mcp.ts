@@ -16,6 +16,7 @@ import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import {
   asSwarmError,
+  badInput,
   CAUTION,
   isItemId,
   joinLines,
@@ -48,7 +49,7 @@ import {
 } from '../render/index.ts'
 import { inbound } from '../safety/index.ts'
 import { covers } from './access/index.ts'
-import { badInput, folderOf, headerIn, projectIn, SESSION_HEADER } from './http.ts'
+import { folderOf, headerIn, projectIn, SESSION_HEADER } from './http.ts'
 import { outcomeInput, shareItem } from './items.ts'
 import type { Cost, Limits } from './limits.ts'
 import {

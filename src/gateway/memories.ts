@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
-import { iso, isObject, reach, SwarmError } from '../common/index.ts'
+import { badInput, iso, isObject, reach, SwarmError } from '../common/index.ts'
 import {
   contentOf,
   type GivenMemory,
@@ -14,7 +14,7 @@ import {
 import { inbound } from '../safety/index.ts'
 import { type ImportCounts, type Line, sendLines, takeLines } from './ndjson.ts'
 import type { GatewayParts, MemoryPort } from './parts.ts'
-import { badInput, defaultVisibility, nextOf, openCursor, readBody } from './http.ts'
+import { defaultVisibility, nextOf, openCursor, readBody } from './http.ts'
 import { UnknownQuestion } from './problem.ts'
 import type { Call, Mount } from './routes.ts'
 import { isQuestionId, type MemoryImportQuery, MemoryLine, type StoreBody } from './schema.ts'

@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify'
-import { iso, isObject, projectName, shortHash, SwarmError } from '../common/index.ts'
+import { badInput, iso, isObject, projectName, shortHash, SwarmError } from '../common/index.ts'
 import type { Ask, SettingView } from '../engine/index.ts'
 import type { GatewayParts } from './parts.ts'
 import {
@@ -29,7 +29,7 @@ import {
 } from '../personality/index.ts'
 import { inbound, redactDeep, withoutKeys } from '../safety/index.ts'
 import { framed } from '../safety/shown/index.ts'
-import { badInput, readBody, tagged, versionsIn, WrongFields } from './http.ts'
+import { readBody, tagged, versionsIn, WrongFields } from './http.ts'
 import type { Call, Mount } from './routes.ts'
 
 const CHOICES_KEY = 'voices'

@@ -1,10 +1,10 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Duplex } from 'node:stream'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { asSwarmError, type ErrorCode, SwarmError } from '../common/index.ts'
+import { asSwarmError, badInput, type ErrorCode, SwarmError } from '../common/index.ts'
 import type { SimilarMemoryView } from '../memory/index.ts'
 import type { GatewayParts } from './parts.ts'
-import { badInput, WrongFields } from './http.ts'
+import { WrongFields } from './http.ts'
 
 /** Seconds until a retry. Queues are short, so it soon succeeds or fails again. */
 const RETRY_S: Readonly<Partial<Record<ErrorCode, number>>> = { SWARM_OVERLOADED: 2, SWARM_IN_PROGRESS: 1 }

@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { bareCommand, environmentOf } from '../agents/capture/index.ts'
 import type { Changes, CommandPlace, Forecast } from '../agents/runs/index.ts'
-import { isItemId, pastedId, isBinary, SwarmError, tokenBound } from '../common/index.ts'
+import { badInput, isItemId, pastedId, isBinary, SwarmError, tokenBound } from '../common/index.ts'
 import {
   type Answer,
   type Ask,
@@ -21,7 +21,7 @@ import {
 import { occasionOf } from '../personality/index.ts'
 import { brief, isTeamNote } from '../render/index.ts'
 import { withOffline } from './activity.ts'
-import { badInput, folderOf, OWNER, placeOf, projectIn, SCHEMA } from './http.ts'
+import { folderOf, OWNER, placeOf, projectIn, SCHEMA } from './http.ts'
 import { HOOK_MS_MAX } from './comparison.ts'
 import type { GatewayParts } from './parts.ts'
 import type { Mount } from './routes.ts'

@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify'
-import { iso } from '../common/index.ts'
+import { badInput, iso } from '../common/index.ts'
 import { isDocumentKey, type SettingView } from '../engine/index.ts'
-import { badInput, expectedOf, idempotencyKeyIn, tagged, versionsIn } from './http.ts'
+import { expectedOf, idempotencyKeyIn, tagged, versionsIn } from './http.ts'
 import type { GatewayParts } from './parts.ts'
 import type { Mount } from './routes.ts'
 

@@ -6,6 +6,7 @@ import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
 import {
   asSwarmError,
+  badInput,
   type Clock,
   Coalescer,
   DAY_MS,
@@ -224,11 +225,7 @@ export class Folders {
         'Set `questions` to `redacted` first.',
       )
     if (key !== undefined && !isKey(key))
-      throw new SwarmError(
-        'SWARM_BAD_INPUT',
-        'this is not a key for folders',
-        'Print it on the other machine: mcp-swarm folders key',
-      )
+      throw badInput('this is not a key for folders', 'Print it on the other machine: mcp-swarm folders key')
     if (key !== undefined && key !== this.#key && this.#folders.size > 0)
       throw new SwarmError(
         'SWARM_CONFLICT',
@@ -238,8 +235,7 @@ export class Folders {
     const path = checkedPath(given.path)
     this.#refuseShared(name, path)
     if (overlap(folded(path), folded(realpathSync(this.#parts.nodes))))
-      throw new SwarmError(
-        'SWARM_BAD_INPUT',
+      throw badInput(
         `${path} has files of mcp-swarm itself, whose keys and databases belong to one machine`,
         'Share another folder. Nodes exchange their knowledge by themselves.',
       )
@@ -616,16 +612,14 @@ const overlap = (a: string, b: string): boolean => isWithin(a, b) || isWithin(b,
 
 /** Returns the path with links resolved. Throws SWARM_BAD_INPUT for the home directory or one of its ancestors. */
 function checkedPath(given: string): string {
-  if (!isAbsolute(given)) throw new SwarmError('SWARM_BAD_INPUT', `${given} is not an absolute path`)
+  if (!isAbsolute(given)) throw badInput(`${given} is not an absolute path`)
   const real = (path: string): string | undefined => orUndefined(() => realpathSync(path))
   const parent = real(dirname(given))
   // The folder may not exist yet: it is created when another machine's files arrive.
   const path = real(given) ?? (parent && join(parent, basename(given)))
-  if (!path)
-    throw new SwarmError('SWARM_BAD_INPUT', `the folder ${dirname(given)} does not exist`, 'Create it first.')
+  if (!path) throw badInput(`the folder ${dirname(given)} does not exist`, 'Create it first.')
   if (isWithin(folded(path), folded(homedir())))
-    throw new SwarmError(
-      'SWARM_BAD_INPUT',
+    throw badInput(
       `${path} is too large to share`,
       'Share the folder with the memories of an agent, such as ~/.claude/memory.',
     )
