@@ -89,13 +89,9 @@ export class OutboxFile<Entry> {
 
 async function synced(file: string, flag: 'a' | 'w', text: string): Promise<void> {
   try {
-    const handle = await open(file, flag, 0o600)
-    try {
-      await handle.appendFile(text)
-      await handle.datasync()
-    } finally {
-      await handle.close()
-    }
+    await using handle = await open(file, flag, 0o600)
+    await handle.appendFile(text)
+    await handle.datasync()
   } catch (error) {
     throw stateError(file, error)
   }
