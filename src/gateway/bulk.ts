@@ -84,11 +84,13 @@ async function imported(
   const sections = new Map<string, ItemId>()
   let indexed: Promise<unknown> | undefined
   let next = NEXT
+  const notable: { published?: number; of_projects?: number } = {}
   const taken = await takeLines(lines, AT_ONCE, async (value) => {
     if (isObject(value) && 'question_id' in value) next = 'The file has memories: mcp-swarm memory import FILE'
     const { content, given } = isObject(value) ? readLine(value) : { given: value }
     // Assigning a file to a project must not send its private items to other nodes.
-    const isKept = visibility === 'project' && isObject(given) && given['visibility'] === 'private'
+    const isPrivate = isObject(given) && given['visibility'] === 'private'
+    const isKept = visibility === 'project' && isPrivate
     const body = readBody(ShareBody, isObject(given) && !isKept ? { ...given, ...overrides } : given, ITEM_DEPTH_MAX)
     const item = {
       ...body,
@@ -101,11 +103,15 @@ async function imported(
     if (item.imported.find) await (indexed ??= ask('list', { limit: 1, complete: true }).catch(() => {}))
     const { duplicate, id, kept = false, updated = false } = await retryOnOverload(RETRIES, () => ask('share', item))
     if (item.imported.section) sections.set(item.imported.section, id)
-    return kept ? 'kept' : duplicate ? 'known' : updated ? 'updated' : 'added'
+    if (kept || duplicate) return kept ? 'kept' : 'known'
+    if (isPrivate && item.visibility === 'swarm') notable.published = (notable.published ?? 0) + 1
+    if (item.visibility === 'project' && item.project === undefined)
+      notable.of_projects = (notable.of_projects ?? 0) + 1
+    return updated ? 'updated' : 'added'
   })
   if (taken.lines === 0) throw new SwarmError('SWARM_EMPTY_INPUT', 'there are no items in it', NEXT)
   if (taken.failed === taken.lines) throw new WrongFields('no line could be imported', taken.errors, next)
-  return sections.size > 0 ? { ...taken, sections: Object.fromEntries(sections) } : taken
+  return { ...taken, ...notable, ...(sections.size > 0 && { sections: Object.fromEntries(sections) }) }
 }
 
 /** Splits a line into input for a new item and, if it is a valid exported item, the content to keep as it is. */

@@ -76,3 +76,23 @@ test('import --project offers the items only in this project, and needs one', as
   assert.match(await narrowed(), /import without these flags stays.*knowledge delete k_/)
   assert.doesNotMatch(await narrowed(), /stays/)
 })
+
+test('import says how many private items it shares, and that project items of another swarm are not offered', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  const line = (title: string, scope: object): string =>
+    `${JSON.stringify({ id: 'k_2fjhybvt2uevkeso', kind: 'note', v: 1, title, text: title, scope, provenance: { node: 'old', source: 'cli', at: 1 }, writtenBy: 'old', version: 'd85cd0e3d55c45f6' })}\n`
+  const mine = { input: line('mine', { visibility: 'private' }) }
+  const shared = async () => (await home.cli(['import', '--visibility', 'swarm'], mine)).stdout
+  assert.match(await shared(), /although private in the file: 1 item/)
+  assert.doesNotMatch(await shared(), /private/)
+  const input = line('ours', { visibility: 'project', project: `p_${'0'.repeat(32)}` })
+  assert.match((await home.cli(['import'], { input })).stdout, /1 project item: not offered here if/)
+})
+
+test('backup and export refuse the name of a missing folder', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  for (const verb of ['backup', 'export'])
+    assert.match((await home.cli([verb, 'out/'], { cwd: home.dir })).stderr, /there is no folder out\//)
+})

@@ -264,11 +264,14 @@ function showImported(
   verb: string,
   source = counted(taken.lines, 'line'),
 ): number {
-  const { added, failed, kept, known, updated = 0 } = taken
+  const { added, failed, kept, known, of_projects: ofProjects = 0, published = 0, updated = 0 } = taken
   const versions = updated === 0 ? '' : ` and ${counted(updated, 'newer version')}`
   const text = joinLines(
     `imported ${nameOf(added - updated)}${versions} from ${source}; ${known} known already, ${failed} refused`,
     kept > 0 && `  kept because newer or deleted here: ${kept}; to replace them: mcp-swarm ${verb} --restore FILE`,
+    published > 0 && `  shared with the swarm although private in the file: ${counted(published, 'item')}`,
+    ofProjects > 0 &&
+      `  ${counted(ofProjects, 'project item')}: not offered here if the file is from another swarm; then run in a clone of the project: mcp-swarm knowledge publish ID --project\n  to list them: mcp-swarm knowledge list --visibility project`,
   )
   show(flags, taken, () => text, refusedText(taken.errors))
   return failed > 0 ? 2 : 0

@@ -9,6 +9,9 @@ import { fileReason } from './state-error.ts'
  * a dangling link, and SWARM_CONFLICT for an open database or a file of a node, because the final rename would replace it.
  */
 export function fileToWrite(file: string): string {
+  // `resolve` drops the final slash, so the folder's name would become that of the file.
+  if (/\/\.?$/.test(file) && !existsSync(file))
+    throw new SwarmError('SWARM_OUTPUT_FILE', `there is no folder ${file}`, 'Create it, and name a file in it.')
   if (!isTaken(file)) return unlessOfNode(resolve(file))
   const found = existsSync(file) ? statSync(file) : undefined
   if (found?.isFile()) return unlessOfNode(unlessOpenDatabase(realpathSync(file)), resolve(file))

@@ -148,6 +148,12 @@ export const knowledgeContracts = {
     'Import items from JSON lines.',
     {
       ...imported,
+      published: count.optional().describe('How many of the added ones are private in the file, and were shared.'),
+      of_projects: count
+        .optional()
+        .describe(
+          'How many of the added ones kept a project key, which matches only in the swarm that exported them.',
+        ),
       sections: z
         .record(z.string(), itemId)
         .optional()
