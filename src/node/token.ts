@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { StatePaths } from '../common/files/index.ts'
 import { decodeConsole, SwarmError } from '../common/index.ts'
 import { type JoinToken, parseToken } from '../network/index.ts'
-import { type Config, NO_TOKEN } from './config/index.ts'
+import { type Config, HIDDEN_PATH, NO_TOKEN } from './config/index.ts'
 
 /** Returns true if the token file is gone on a machine that has joined a swarm, which needs no token to start. */
 export const isTokenSpent = ({ token, tokenFile }: Config, state: StatePaths): boolean =>
@@ -22,7 +22,7 @@ export function tokenOf({ token, tokenFile }: Config): JoinToken | null {
 
 /** Reads a token's file, or systemd's credential. Throws SWARM_BAD_TOKEN when it cannot be read. */
 function readTokenFile(file: string): string {
-  if (file.startsWith('mcpst_') && !existsSync(file))
+  if (file === HIDDEN_PATH)
     throw new SwarmError(
       'SWARM_BAD_TOKEN',
       '--token-file takes the name of a file, not the token itself',

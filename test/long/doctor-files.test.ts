@@ -75,3 +75,25 @@ test('doctor checks the files that the flags of the running node need', async (t
   await home.cli(['config', 'set', 'memory.urlFile', join(home.dir, 'absent')])
   assert.match((await home.cli(['doctor'])).stdout, /a start would fail: memory.urlFile/)
 })
+
+test('a secret in place of a path is not printed', async (t) => {
+  const home = new Home(t)
+  const endpoint = { MCP_SWARM_EMBEDDINGS_URL: 'http://127.0.0.1:1/v1', MCP_SWARM_EMBEDDINGS_MODEL: 'm' }
+  for (const env of [
+    { ...endpoint, MCP_SWARM_EMBEDDINGS_KEY_FILE: `sk-${'hunter2'.repeat(4)}` },
+    { MCP_SWARM_WITH: 'memory', MCP_SWARM_MEMORY_URL_FILE: 'postgres://bob:hunter2@db/shop' },
+  ])
+    for (const verb of ['doctor', 'config', 'start']) {
+      const { stderr, stdout } = await home.cli([verb], { env })
+      assert.doesNotMatch(stdout + stderr, /hunter2/)
+      assert.match(stdout + stderr, /looks like a secret/)
+    }
+})
+
+test('doctor warns of a backup that was refused at the start', async (t) => {
+  const { doctor, file, home } = await started(new Home(t))
+  await home.cli(['stop'])
+  writeFileSync(file('restore.backup'), 'damaged while it waited')
+  await home.start('ana', '--no-beacon', '--no-mdns')
+  assert.match(await doctor(), /a backup was refused at a start.*\n.*restore.backup.failed/)
+})

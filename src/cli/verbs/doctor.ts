@@ -242,6 +242,10 @@ function restores(node: LocalNode, state: StatePaths): readonly Check[] {
     ? warning('restore', 'a backup is not completely restored yet', 'if this line stays: mcp-swarm logs')
     : warning('restore', `a backup waits for the start of "${node.name}"`, startCommand(node))
   const others = waitingRestores(state, node).map(({ next, why }) => warning('restore', why, next))
+  const failed = `${node.paths.restore}.failed`
+  const again = `mcp-swarm logs says why; restore another backup, then: rm ${shellWord(failed)}`
+  if (existsSync(failed))
+    others.push(warning('restore', 'a backup was refused at a start, and is not restored', again))
   return existsSync(node.paths.restore) ? [own, ...others] : others
 }
 

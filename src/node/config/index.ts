@@ -2,6 +2,7 @@ export {
   COMMAND_LINE,
   DEV_VARIABLE,
   FILE_SETTING,
+  HIDDEN_PATH,
   leafKeys,
   loadConfig,
   type LoadedConfig,

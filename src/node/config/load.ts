@@ -36,6 +36,12 @@ export interface ShownSetting {
 
 /** Keys of the settings that name a file. */
 export const FILE_SETTING = /(?:File|tlsCert|tlsKey)$/
+/** Replaces a secret that was given as a file setting, because messages and logs print those. */
+export const HIDDEN_PATH = '(hidden: it looks like a secret, not a path)'
+/** An address, a password, a PEM block or a long word with a digit, in a text that does not begin like a path. */
+const SECRET_LIKE = /^(?![.~]*[/\\]|[a-z]:[/\\]).*(?::\/\/|password=|-----BEGIN|(?=[\w+-]*\d)[\w+-]{20})/i
+const pathIn = (text: string): string =>
+  SECRET_LIKE.test(text) && !existsSync(text) ? HIDDEN_PATH : expandHome(text)
 const SECRETS: ReadonlySet<string> = new Set(['token', 'embeddings.key', 'adviser.key'])
 
 /** Returns every setting with its value and origin, without secrets. */
@@ -92,7 +98,7 @@ export function loadConfig(sources: readonly Source[]): LoadedConfig {
   for (const source of sources)
     for (const [key, given] of leavesIn(source)) {
       if (origins.has(key) || (sources.includes(DEV_SOURCE) && isIgnoredInDev(key, source))) continue
-      const value = FILE_SETTING.test(key) && typeof given === 'string' ? expandHome(given) : given
+      const value = FILE_SETTING.test(key) && typeof given === 'string' ? pathIn(given) : given
       origins.set(key, source.name)
       const [group = '', leaf] = key.split('.')
       merged[group] = leaf === undefined ? value : { ...(merged[group] as Settings), [leaf]: value }
