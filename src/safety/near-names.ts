@@ -17,11 +17,29 @@ const BEFORE = [
   String.raw`\\"${SECRET_NAME}\\{1,3}": ?\\{1,3}"`,
   String.raw`\[${QUOTE}${SECRET_NAME}${QUOTE}\] ?= ?${QUOTE}`,
   String.raw`\b(?:store|key)Password ["']`,
+  // Calls that a traceback or a patch quotes: a name with its value, and a user with a password.
+  String.raw`\b(?:[gs]etProperty|getenv|environ\.get)\(["'](?<name>${SECRET_NAME})["'], ?["'](?=[^\s"']{1,400}["'])`,
+  String.raw`(?:\.login\(|\bauth=\(|(?:Basic|Digest)Auth\(|\bgetConnection\([^,\n]{1,300}, ?)["']?[^\s"',()]{1,100}["']?, ?["']`,
 ]
+const CALLS = ['etProperty(', 'getenv(', 'environ.get(', '.login(', 'auth=(', 'Auth(', 'getConnection(']
 
 export const AFTER_NAMES: Secret = {
   kind: 'secret',
-  hints: ['</', 'value:', 'value=', 'value":', 'ENV ', 'setx ', 'set -', '\\":', '=\\"', '] =', ']=', 'Password '],
+  hints: [
+    '</',
+    'value:',
+    'value=',
+    'value":',
+    'ENV ',
+    'setx ',
+    'set -',
+    '\\":',
+    '=\\"',
+    '] =',
+    ']=',
+    'Password ',
+    ...CALLS,
+  ],
   pattern: new RegExp(String.raw`(?<before>${BEFORE.join('|')})(?<value>[^\s"'<\\]{1,4000})`, 'g'),
   replace: (hit, { before = '', name, value = '' }) =>
     isHarmless(value) || /^[${]/.test(value) || (name !== undefined && isNoSecret(name, value))

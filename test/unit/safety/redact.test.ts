@@ -487,3 +487,25 @@ test('a private key is removed if its start is cut off, or if its lines are in r
     assert.equal(redact(text).text, text)
   }
 })
+
+test('a password in a call of Python or Java is removed, and other arguments stay', () => {
+  const calls = [
+    'smtp.login("carla", "PW")',
+    "requests.get(url, auth=('carla', 'PW'))",
+    'HTTPBasicAuth(user, "PW")',
+    'os.environ.get("DB_PASSWORD", "PW")',
+    'props.setProperty("db.password", "PW");',
+    'DriverManager.getConnection(url, "app", "PW");',
+    'db.pass=PW',
+  ]
+  for (const call of calls)
+    assert.equal(redact(call.replace('PW', 'blue-otter-77')).text, call.replace('PW', '<secret>'))
+  const others = [
+    'smtp.login(user, password)',
+    'os.environ.get("DB_PASSWORD", "")',
+    'os.getenv("PWD", "/tmp")',
+    'texts.getProperty("password", "Too short for us");',
+    'props.setProperty("user", "carla");',
+  ]
+  for (const text of others) assert.equal(redact(text).text, text)
+})
