@@ -131,13 +131,16 @@ function isEditIn(action: string, names: readonly string[], { added, removed }: 
 /** Returns whether a cause is only the edit of a fix without commands: its patch, or the lines that its action quotes. */
 export function isEditOf(
   { action = '', commands, patch }: ShownFix,
-  cause: Pick<Cause, 'files' | 'patch' | 'steps'>,
+  cause: Pick<Cause, 'files' | 'patch' | 'steps'> & Partial<Pick<Cause, 'lines'>>,
 ): boolean {
   const edit = linesOf(cause.patch)
   // Lines are compared without their order and white space, so an edit that changes only those would match any such patch.
   if (commands.length > 0 || cause.steps.length > 0 || isSame(edit.added, edit.removed)) return false
   const names = cause.files.map((file) => basename(file))
-  if (patch === undefined) return isEditIn(action, names, edit)
+  // An action quotes the lines of a Maven dependency as one.
+  const joined =
+    cause.lines?.length && names.includes('pom.xml') ? cause.lines.map(({ line }) => bare(line)) : edit.added
+  if (patch === undefined) return [edit.added, joined].some((added) => isEditIn(action, names, { ...edit, added }))
   const { added, removed } = linesOf(patch)
   const patched = patch.match(/(?<=^(?:\+\+\+|---) )\S+/gm)?.map((file) => basename(file)) ?? names
   return names.every((name) => patched.includes(name)) && isSame(edit.added, added) && isSame(edit.removed, removed)

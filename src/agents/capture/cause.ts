@@ -54,7 +54,8 @@ const HIDES_FAILURE = anyOf([
   /"(?:test|lint|(?:type-?)?check|build)": "(?:true|exit 0|echo\b[^&;|>]*)"/,
   // It skips a test
   /\b(?:it|test|describe)\.skip\(|\bx(?:it|describe)\(|@(?:pytest\.mark|unittest)\.skip\b|\bt\.Skip\(|#\[ignore\b|@Disabled\b/,
-  /--(?:ignore|deselect)[= ]\S{0,200}test_|<(?:skipTests|maven\.test\.skip)>true/,
+  /--(?:ignore|deselect)[= ]\S{0,200}test_|<(?:skipTests|maven\.test\.(?:skip|failure\.ignore)|testFailureIgnore)>true/,
+  /@(?:Ignore|pytest\.mark\.xfail|unittest\.expectedFailure)\b|\bignoreFailures ?= ?true|^addopts\b.{0,200}[ "']-[km] /,
   // It turns all warnings or type checks off
   /\bC(?:XX|PP)?FLAGS\b.{0,200}\s-w(?!\S)|"(?:strict|strictNullChecks|noImplicitAny)": false|\bignore_errors ?= ?[Tt]rue/,
 ])

@@ -41,13 +41,14 @@ export interface Step extends Period {
 const CHECKS = new RegExp(
   String.raw`(?:^|[\s/:])(?:${[
     'tests?|test[A-Z]\\w*|e2e|verify|pytest|jest|vitest|mocha|cypress|rspec|phpunit|nextest|ctest|tox',
+    'unittest|nox|coverage (?:run|report|html|xml)|py_compile|compileall|org\\.junit\\.(?:runner|platform)',
     '\\w*lint|analyze|validate|check|type-?check|golangci-lint|ruff|flake8|mypy|pyright|tsc|clippy|vet|pre-commit|status',
     'fmt|format|(?<=run |cargo |fixer )fix(?!\\S)|prettier|biome|dprint|black|isort|(?:go|rust|ox|sh)fmt|goimports|clang-format|rubocop|pint|spotless\\w*',
   ].join('|')})\b`,
 )
 /** Commands whose arguments may be named like a check: `pip install pytest`, `chmod +x test.sh`. */
 const PREPARES =
-  /^(?:sudo )?(?:(?:chmod|cp|ln|mkdir|touch|tar|g?unzip|dos2unix|createdb|protoc) |(?:[\w./][\w./-]* |-[my] ){1,3}(?:install\b|(?:add|i|generate|loaddata|submodule update) ))/
+  /^(?:sudo )?(?:(?:chmod|cp|ln|mkdir|touch|tar|g?unzip|dos2unix|createdb|protoc) |(?:[\w./][\w./-]* |-[my] ){1,3}(?:install\b|(?:add|i|generate|loaddata|submodule update) )|(?:\S+ -m |uv |\S*\/)?(?:pip3?|uv|poetry|pdm|pipenv)(?: -q)?[ -](?:(?:un)?install|remove|sync|compile) )/
 /** Tasks that set up what checks need: `npm run db:test:prepare`, `make test-fixtures`. */
 const SETS_UP =
   /^(?:(?:npm|pnpm|yarn|bun)(?: run)?|make|just|task|(?:bundle exec |bin\/)?(?:rails|rake)) (?:\w+[:-])*(?:prepare|setup|migrate|seed|fixtures|up)(?:[:-]\w+)*$/
@@ -67,6 +68,10 @@ const INVESTIGATES = new RegExp(
     String.raw`^go build(?: -tags[ =]\S+)? \S*\.\.\.$|^(?:ba|z|fi)?sh -n |^nc -\w*z`,
     String.raw`^(?:npm|pnpm|yarn) (?:view |info |outdated|audit$)|^kubectl (?:get|describe|logs) | dependency:tree| -version$`,
     String.raw`\bgradlew?(?: -\S+)* (?:\S*:)?(?:help|tasks|projects|properties|dependencies|dependencyInsight)(?!\S)|\bmvnw? .*help:`,
+    String.raw`\bmvnw? .*(?:dependency:(?:list|build-classpath)(?!.*outputFile)|versions:display-|flyway:info)`,
+    String.raw`^(?:javap|jdeps|jps|jstack|jar (?:-?t[vf]*|-?[vf]+t[vf]*)|keytool -(?:list|printcert)|sdk current|update-alternatives --(?:display|query))(?!\S)`,
+    String.raw`^(?:\S+ -m |uv |\S*/)?(?:pipdeptree|pip3? (?:freeze|index|debug|config debug|cache (?:dir|info))|pyenv (?:versions?|which))(?!\S)`,
+    String.raw`\bpython[\d.]* (?:-m (?:site|sysconfig|pydoc|pdb|json\.tool)|manage\.py (?:diffsettings|sqlmigrate|migrate --plan))(?!\S)`,
     String.raw`^curl\b(?!.*(?: -\w*[doOTX]| --(?:data|output|request)|\| ?(?:sudo|tar|\w*sh)\b))|["'](?:select |\\d)|[ "']\.(?:schema|tables)\b| showmigrations\b`,
     String.raw` (?:--(?:help|check|explain|dry-run|list[\w-]*)|-fsyntax-only)(?!\S)|^php -(?:[ilmr]|-ini)\b`,
     String.raw`^(?:bundle|cargo|composer|gem|conda|(?:micro)?mamba) (?:search|outdated|diagnose|doctor|platform|repoquery|why-not)\b`,
@@ -94,14 +99,14 @@ export const SWITCHES =
   /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)(?![\w-])(?! (?:list|show)\b|(?: -q)? (?:-[bc]|--create) ["']?[\w./-]+["']?(?: 2>&1)?(?:$|;| &&))/
 /** Commands with the name of one person, or the id of one process or container. */
 const PERSONAL =
-  /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b/
+  /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b| (?:createsuperuser|changepassword)\b/
 
 /** Commands that replace a script of a package by one that always succeeds. */
 const SILENCES = /\bpkg set ['"]?scripts\.[\w:-]+=['"]?(?:true|echo|exit 0|:)(?!\w)/
 
 /** Commands that publish something or act on another machine. Repeating them does not repair a colleague's project. */
 const PUBLISHES =
-  /\b(?:(?:npm|pnpm|yarn|bun|cargo|poetry|uv|pub) publish|twine upload|(?:docker|podman|gem) push|gh (?:release create|workflow run|secret set))\b|(?:^|[;&|] *)(?:ssh|scp) |(?<!migrate)[ :]deploy(?![\w./-])/
+  /\b(?:(?:npm|pnpm|yarn|bun|cargo|poetry|uv|pub) publish|twine upload|(?:docker|podman|gem) push|gh (?:release create|workflow run|secret set))\b|(?:^|[;&|] *)(?:ssh|scp) |(?<!migrate)[ :]deploy(?![\w./-])|\b(?:gradlew?|mvnw?) (?:.*[ :])?(?:publish|release:(?:prepare|perform)|jib(?::build)?)(?!\S)/
 /** Commands that record or send the work. They hold private text, and do not check a fix. */
 const RECORDS = /\bgit (?:-C \S+ )?(?:commit|push)\b|\bgh \w+ (?:create|comment|edit|merge)\b/
 

@@ -1147,6 +1147,9 @@ const EDITS: readonly (readonly [about: string, file: string, before: string, af
   ['a check that only prints is no fix', 'package.json', '"test": "jest"\n', '"test": "echo ok"\n'],
   ['turning type checks off is no fix', 'tsconfig.json', '"strict": true\n', '"strict": false\n'],
   ['an ignored file of tests is no fix', 'pytest.ini', '', 'addopts = --ignore=tests/test_cart.py\n'],
+  ['selecting fewer tests is no fix', 'pytest.ini', '', 'addopts = -k test_ok\n'],
+  ['an expected failure is no fix', 'test_a.py', 'def test_a(): f()\n', '@pytest.mark.xfail\ndef test_a(): f()\n'],
+  ['an ignored JUnit test is no fix', 'ATest.java', '@Test\n', '@Ignore\n@Test\n'],
   ['a skipped test is no fix', 'a.test.js', "it('a', f)\n", "it.skip('a', f)\n"],
   [
     'a line that ignored its exit code before may be',
@@ -1182,5 +1185,19 @@ test('source code that was edited instead of running a known fix is kept as a pr
   assert.ok(
     calls.every(({ input }) => input['of'] !== 'r_a'),
     'the known fix gets no outcome',
+  )
+})
+
+test('a known Maven dependency gets its outcome when it is written on several lines', async (t) => {
+  const { calls, capture, ran, write } = bench(t)
+  const lines = ['<dependency>', '<groupId>org.acme</groupId>', '<artifactId>tax</artifactId>', '</dependency>']
+  const solution = { action: `Add \`${lines.join('')}\` in pom.xml.` }
+  write('pom.xml', '<dependencies>\n</dependencies>\n')
+  await capture.failed(ran('mvn compile'), 'Error', answer('it is broken', [{ id: ITEM, band: 'known', solution }]))
+  write('pom.xml', `<dependencies>\n${lines.join('\n')}\n</dependencies>\n`)
+  await capture.passed(ran('mvn compile'))
+  assert.deepEqual(
+    calls.map(({ input, kind }) => [kind, input['result']]),
+    [['outcome', 'worked']],
   )
 })

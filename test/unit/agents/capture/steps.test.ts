@@ -117,3 +117,36 @@ test('tsc is a step only if its output is missing', () => {
   assert.ok(!isStepFor(missing, 'npx tsc -b --noEmit'))
   assert.ok(!isStepFor("Cannot find module 'zod'", 'npx tsc -b'))
 })
+
+test('probes, test runs, releases and accounts of Java and Python are not steps', () => {
+  const others = [
+    'jar tf lib/gson.jar',
+    'javap -cp out com.acme.Invoice',
+    'keytool -list -cacerts',
+    'mvn -o dependency:list',
+    'mvn versions:display-dependency-updates',
+    'java -cp out org.junit.runner.JUnitCore CartTest',
+    'python3 -m unittest',
+    'python3 -m py_compile app.py',
+    'python3 -m site',
+    'pip index versions six',
+    'pyenv versions',
+    'python manage.py migrate --plan',
+    'python manage.py createsuperuser --username carla',
+    './gradlew publish',
+    'mvn release:perform',
+  ]
+  assert.deepEqual(others.filter(isStep), [])
+  const steps = [
+    'jar cf lib/shop.jar -C out .',
+    'mvn dependency:build-classpath -Dmdep.outputFile=cp.txt',
+    './gradlew publishToMavenLocal',
+    'pyenv local 3.12',
+    'pip install nox',
+    'pip uninstall -y pytest-asyncio',
+    'python3 -m pip -q install pytest-mock',
+    'uv sync --group test',
+    'pip-sync requirements/test.txt',
+  ]
+  assert.deepEqual(steps.filter(isStep), steps)
+})
