@@ -93,7 +93,7 @@ export async function readInput(named: string | undefined, kind: 'console' | 'do
     )
   const kept = new HeadAndTail()
   // An open pipe without data looks like a hanging program.
-  const hint = setTimeout(() => say('reading from standard input; Ctrl-D ends it'), HINT_MS)
+  const hint = setTimeout(() => say('waiting for the piped input; Ctrl-C cancels'), HINT_MS)
   try {
     const stream: AsyncIterable<Buffer> =
       file === undefined ? process.stdin : createReadStream('', { fd: openSync(file, 'r') })

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { execFile, execFileSync } from 'node:child_process'
 import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { promisify } from 'node:util'
 import { httpCall } from '../../src/cli/client.ts'
 import { nodePaths, statePaths } from '../../src/common/files/index.ts'
 import { Home } from '../support/cli.ts'
@@ -95,4 +96,15 @@ test('backup and export refuse the name of a missing folder', async (t) => {
   await home.start('alpha')
   for (const verb of ['backup', 'export'])
     assert.match((await home.cli([verb, 'out/'], { cwd: home.dir })).stderr, /there is no folder out\//)
+})
+
+test('a command that waits for a slow pipe names a key that ends the wait', async (t) => {
+  const { stderr } = await promisify(execFile)(
+    'sh',
+    ['-c', 'sleep 6 | "$0" resolve; true', join(import.meta.dirname, '../../bin/mcp-swarm')],
+    {
+      env: { PATH: process.env['PATH'], HOME: new Home(t).dir },
+    },
+  )
+  assert.match(stderr, /waiting for the piped input; Ctrl-C cancels/)
 })
