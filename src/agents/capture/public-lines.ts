@@ -26,6 +26,8 @@ const MAKE_TOOL_VARIABLE = /^\s*(?:\w*(?:FLAGS|LIBS)|CC|CXX|SHELL|\.PHONY)\b/
 /** A setting with the name of a secret, unless its value is a version, or on or off. */
 const SECRET_SETTING =
   /^[^:=]*(?:pass|pw|secret|token|key|auth|credential)[^:=]*[:=]+(?![=\s"']*(?:[\^~<>=]*\d+\.[\d.x*]+|true|false)["',\s]*$)/i
+/** A login in the form `user/password@host`, as Oracle has it. */
+const LOGIN = /(?<![\w@/.-])\w+\/[^\s@/]+@[a-z]/i
 /** A line that an import may replace. */
 const ANY_IMPORT = /^\s*(?:#include|use |import |from |const .*require\()/
 const PYTHON =
@@ -101,6 +103,7 @@ const hasPublicForm = (file: string, line: string): boolean =>
   (SETTINGS.test(file) &&
     PLAIN_SETTING.test(line) &&
     !mayHavePassword(line) &&
+    !LOGIN.test(line) &&
     (file === 'Makefile' ? MAKE_TOOL_VARIABLE.test(line) : !SECRET_SETTING.test(line)))
 
 /** Returns the added lines if all of them are public, else none: a part of a fix would mislead. */

@@ -16,6 +16,7 @@ test('versions and plain settings are shared; secrets, private hosts and code ar
   for (const [name, before, after, visibility] of [
     ['Makefile', 'DB = a\n', 'DB = hunter2\n', 'private'],
     ['Makefile', 'LDLIBS =\n', 'LDLIBS = -lm\n', undefined],
+    ['setup.cfg', '', 'dsn = scott/tigerlily@orcl\n', 'private'],
     ['tox.ini', '', 'db_pw = hunter2\n', 'private'],
     ['tox.ini', '', 'login = ana@Zebra9x7Qp\n', 'private'],
     ['package.json', '', '"upload": "q7Zk2Lm9XwR4Yb8",\n', 'private'],
