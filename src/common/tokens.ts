@@ -132,7 +132,7 @@ export function stem(word: string): string {
     .replace(/isation/, 'ization')
     .replace(/ise$/, 'ize')
   const bare = cut.replace(/(?<=[a-z]{3})(?:ing|ed)$/, '')
-  // `running` becomes `run`; `caching` and `cache` both become `cach`.
-  const short = bare === cut ? cut : bare.replace(/([bdgmnprt])\1$/, '$1')
+  // `running` becomes `run`, but `adding` `add`; `caching` and `cache` both become `cach`.
+  const short = bare === cut ? cut : bare.replace(/(?<=..)([bdgmnprt])\1$/, '$1')
   return short.length > 4 ? short.replace(/e$/, '') : short
 }

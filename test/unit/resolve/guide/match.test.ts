@@ -26,6 +26,7 @@ test('finds a guide by the same goal in other words', () => {
     ['Wie man Übersetzungen hinzufügt', 'Übersetzungen hinzufügen'],
     ['ダークモードを追加する', 'ダークモードを追加する'],
     ['Run the tests with GitHub Actions', 'set up github actions for our tests'],
+    ['Adding a module', 'add a module'],
     ['Use useState in a component', 'useState in components'],
   ]
   for (const [title, goal] of same) assert.deepEqual(asked(title, goal), ['known'], `${title} | ${goal}`)
