@@ -15,6 +15,10 @@ test('a message keeps the part that tells its fault from others', () => {
     ['Failed to enable unit: Unit file shop.service does not exist.', 'Unit file shop.service does not exist.'],
     ['make: *** [Makefile:3: all] Killed', 'Killed'],
     [
+      'Error: Could not get a token. Add `id-token: write` to the permissions of your workflow',
+      'Could not get a token. Add `id-token: write` to the permissions of your workflow',
+    ],
+    [
       'Wanted but not invoked:\noven.bake();\n-> at shop.OvenTest.bakes(OvenTest.java:3)',
       "Wanted but not invoked: 'oven.bake();'",
     ],
