@@ -6,8 +6,6 @@ export const PAGE_BYTES_MAX = 384 * 1024
 export const PAGE_REVISIONS_MAX = 256
 /** Replaced versions of an item that garbage collection keeps. */
 export const HISTORY_KEPT = 16
-/** Sum of the garbage-collection watermark after two parts of a swarm have merged. It matches no node's. */
-export const MERGED_SUM = 'two lineages'
 /** One frame on the wire: a page, its envelope, and escapes. libp2p buffers at most 4 MiB per stream. */
 export const FRAME_BYTES_MAX = 1024 * 1024
 /** Maximum gossip message. Gossip goes to several peers, so larger content is only announced and then pulled. */

@@ -180,6 +180,7 @@ export class Engine {
       mayReplicate,
       versions: (item) => this.#trust.ledger.claims(item),
       watch: this.#reconciler,
+      mayGovern: (node) => this.#trust.authors.mayGovern(node, this.#trust.now),
     })
     this.#trust = new TrustService({
       self: identity.self,
@@ -815,7 +816,7 @@ export class Engine {
       case 'collect':
         return store.collect(effect.until, effect.keepsContested ?? false, this.#collected)
       case 'drop':
-        return store.drop(effect.numbers, effect.until, this.#collected)
+        return store.drop(effect.numbers, effect.until, effect.keeper ?? null, this.#collected)
       case 'unmark-gone':
         return store.unmarkGone(this.#warnOnFailure)
       case 'mark-gone':

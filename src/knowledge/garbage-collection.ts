@@ -1,4 +1,4 @@
-import { MERGED_SUM, type NodeId, type OriginId, type Result } from '../common/index.ts'
+import type { NodeId, OriginId, Result } from '../common/index.ts'
 import type { KnowledgeMessage, ReplicaEffect } from './messages.ts'
 import { joined } from './ranges.ts'
 import type { Collected, Numbers, SeqRanges, SideTableEntry } from './store.ts'
@@ -16,8 +16,10 @@ import { STAMPS_PER_MS } from './clock.ts'
  *    the ones that they never had. So no deleted item is resurrected, and no write is lost.
  * 5. An item that several nodes wrote keeps all versions, because an old one counts again when later authors are
  *    blocked. The watermark says whether this rule applies: it does if all members know it.
- * 6. Parts of a swarm that have collected separately may have no majority for a removal. From their merge to the next
- *    watermark, each node therefore also drops the revisions that their author has collected.
+ * 6. Parts of a swarm that have collected separately may have no majority for a removal, and no common watermark. So
+ *    every node also drops what the author reports as collected or, if the author is away, what any full member does.
+ * 7. Under rule 6 an author keeps its current versions, and gives them back to the others. So a wrong report cannot
+ *    erase a live item while its author has it.
  */
 
 /** A stamp, and the sum (`SetSum`) of everything up to it. */
@@ -37,11 +39,11 @@ const FAILED_TICKS = 200
 type StoreCall = Extract<ReplicaEffect, { do: 'sum' | 'collect' | 'drop' }>
 
 interface Peers {
-  /** Peers that sent their version vector and have collected up to this stamp. */
+  /** Full members that sent their version vector and have collected up to this stamp. */
   collected(stamp: number): readonly NodeId[]
   goneOf(peer: NodeId): ReadonlyMap<OriginId, SeqRanges>
-  /** Revisions that this node holds, and that their author reports as collected. */
-  goneAtAuthor(): Numbers
+  /** Returns the call that drops what this node still holds against rule 6; null if it holds nothing of that. */
+  leftovers(): StoreCall | null
 }
 
 /** Garbage collection on one node. */
@@ -61,17 +63,11 @@ export class GarbageCollection {
   constructor(sideTable: readonly SideTableEntry[]) {
     this.#applied = sideTable.find(({ kind, key }) => kind === 'mark' && key === AGREED)?.body ?? ''
     this.#agreed = Number(this.#applied.split(' ')[0])
-    if (this.#applied.endsWith(MERGED_SUM)) this.#wanted = { stamp: this.#agreed, sum: MERGED_SUM }
   }
 
   /** Stamp of the last watermark that was applied here; 0 before the first. */
   get agreed(): number {
     return this.#agreed
-  }
-
-  /** True from a merge to the next watermark: see rule 6. */
-  get isMerged(): boolean {
-    return this.#wanted?.sum === MERGED_SUM
   }
 
   /** Sets the latest watermark committed through Raft. */
@@ -84,21 +80,14 @@ export class GarbageCollection {
 
   tick(peers: Peers): readonly ReplicaEffect[] {
     this.#tick += 1
-    if (!this.#wanted || this.#call) return []
+    if (this.#call) return []
     if (this.#queued) return this.#tick % FAILED_TICKS === 0 ? this.#beginQueued() : []
     if (this.#tick % RETRY_TICKS !== 0) return []
-    const { stamp } = this.#wanted
-    if (!this.#isBehind) {
-      const numbers = this.isMerged ? peers.goneAtAuthor() : []
-      return numbers.length > 0 ? this.#start({ do: 'drop', numbers, until: stamp }) : []
-    }
-    const upToDate = peers.collected(stamp)
-    if (upToDate.length === 0) return []
-    return this.#start({
-      do: 'drop',
-      numbers: confirmedByMost(upToDate.map((peer) => peers.goneOf(peer))),
-      until: stamp,
-    })
+    const until = this.#wanted?.stamp ?? 0
+    const reports = this.#isBehind ? peers.collected(until).map((peer) => peers.goneOf(peer)) : []
+    if (reports.length > 0) return this.#start({ do: 'drop', numbers: confirmedByMost(reports), until })
+    const call = peers.leftovers()
+    return call ? this.#start(call) : []
   }
 
   summed(result: Result<string>): readonly ReplicaEffect[] {
@@ -122,18 +111,20 @@ export class GarbageCollection {
     const [call, wanted] = [this.#call, this.#wanted]
     const how = call?.do === 'drop' ? 'reported' : 'sure'
     this.#call = null
-    if (!call || !wanted) return { how, effects: [] }
+    if (!call) return { how, effects: [] }
     // `tick` repeats a failed `drop`, unless a newer watermark comes first.
     if (!result.ok) return { how, effects: call.do === 'drop' ? this.#beginQueued() : this.#startOver() }
     this.#removed += result.value.removed.length
     if (result.value.more)
       return { how, effects: call.do === 'drop' && this.#queued ? this.#beginQueued() : this.#start(call) }
-    this.#agreed = wanted.stamp
-    this.#applied = textOf(wanted)
-    this.#isBehind = false
-    const effects: ReplicaEffect[] = [
-      { do: 'side-table', put: [{ kind: 'mark', key: AGREED, body: this.#applied }], remove: [] },
-    ]
+    const effects: ReplicaEffect[] = []
+    // Dropping leftovers applies no watermark.
+    if (wanted && !('keeper' in call)) {
+      this.#agreed = wanted.stamp
+      this.#applied = textOf(wanted)
+      this.#isBehind = false
+      effects.push({ do: 'side-table', put: [{ kind: 'mark', key: AGREED, body: this.#applied }], remove: [] })
+    }
     if (this.#removed > 0)
       effects.push({ do: 'note', level: 'info', text: `${this.#removed} revisions of deleted items were removed` })
     this.#removed = 0

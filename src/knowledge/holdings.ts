@@ -227,6 +227,11 @@ export class Holdings {
     return holds(this.#gone[how].get(origin) ?? [], seq)
   }
 
+  /** Returns the held numbers among `gone`. One that was collected here before names another revision, and is left out. */
+  heldAmong(origin: OriginId, gone: SeqRanges): SeqRanges {
+    return missingFrom(this.#gone.sure.get(origin) ?? [], missingFrom(missingFrom(this.held(origin), gone), gone))
+  }
+
   /** Returns the elements (16 bytes each) that are not withheld. */
   visibleElements(elements: Uint8Array): Uint8Array {
     const hidden = new Set(

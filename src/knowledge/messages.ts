@@ -174,7 +174,7 @@ export type ReplicaEffect =
    */
   | { readonly do: 'sum'; readonly until: number; readonly to: SumFor; readonly promise?: SideTableEntry }
   | { readonly do: 'collect'; readonly until: number; readonly keepsContested?: true }
-  | { readonly do: 'drop'; readonly numbers: Numbers; readonly until: number }
+  | { readonly do: 'drop'; readonly numbers: Numbers; readonly until: number; readonly keeper?: NodeId }
   | { readonly do: 'unmark-gone' }
   | { readonly do: 'mark-gone'; readonly numbers: Numbers }
   | {

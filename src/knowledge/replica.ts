@@ -74,6 +74,8 @@ export interface ReplicaParts extends HoldingsParts {
   /** Part of every revision written here; breaks ties between equal stamps. */
   readonly priority: number
   readonly clock: Clock
+  /** Returns whether a node is a full member: no guest, worker or gateway. */
+  readonly mayGovern: (node: NodeId) => boolean
 }
 
 /** Difference between this node and a peer, in revisions. */
@@ -102,6 +104,7 @@ export class Replica {
   readonly #signatures: Signatures
   readonly #clock: HybridClock
   readonly #holdings: Holdings
+  readonly #mayGovern: (node: NodeId) => boolean
   readonly #pulls = new Pulls((origin) => this.#here(origin))
   /** A flood from one origin must not slow down the others. */
   readonly #gossipLimiter = new Limiter(GOSSIP_LIMIT, { now: () => this.#tick * TICK_MS })
@@ -143,6 +146,7 @@ export class Replica {
     this.#signatures = new Signatures(identity)
     this.#lost = new Set(lostIn(sideTable))
     this.#origin = origin
+    this.#mayGovern = parts.mayGovern
     this.#clock = new HybridClock(clock, state.hlcMax, floorIn(sideTable))
     this.#items = state.items
     this.#conflicts = state.conflicts
@@ -254,13 +258,14 @@ export class Replica {
    */
   take(from: NodeId, revisions: readonly Revision[]): readonly ReplicaEffect[] {
     const fresh: (readonly [Revision, string])[] = []
+    const watermark = this.#latestWatermark
     for (const revision of revisions) {
       const { hlc, origin, seq } = revision
       if (isPrivateOrigin(origin) || this.#isFlooding(origin)) continue
       if (hlc <= this.#gc.agreed && this.#holdings.isGone('sure', origin, seq)) continue
-      // After a merge the others follow the author, so it must not take back what it has dropped.
-      const isFinal = this.#isStale(from) || (this.#gc.isMerged && nodeOf(origin) === nodeOf(this.#origin))
-      if (hlc <= this.#gc.agreed && isFinal && this.#holdings.isGone('reported', origin, seq)) continue
+      // Only the author can tell that a report was wrong; any other peer may have missed the deletion.
+      const isFinal = this.#isStale(from) || nodeOf(origin) !== from
+      if (hlc <= watermark && isFinal && this.#holdings.isGone('reported', origin, seq)) continue
       // Peers send a lost revision at every connection; committing it would repeat the warning.
       if (this.#lost.size > 0 && this.#lost.has(revisionId(revision))) continue
       const hash = this.#check(from, revision)
@@ -285,6 +290,11 @@ export class Replica {
   /** Returns true if a peer has missed the watermark, so that it may hold revisions of deleted items. */
   #isStale(peer: NodeId): boolean {
     return (this.#collected.get(peer) ?? 0) < this.#gc.agreed
+  }
+
+  /** The latest watermark that was applied here or by a connected full member, possibly in another swarm. */
+  get #latestWatermark(): number {
+    return Math.max(this.#gc.agreed, ...[...this.#collected].map(([peer, up]) => (this.#mayGovern(peer) ? up : 0)))
   }
 
   /** Sets how far this machine's clock is behind the majority, milliseconds. */
@@ -326,18 +336,32 @@ export class Replica {
       ...this.#gc.tick({
         collected: (stamp) =>
           [...this.#collected]
-            .filter(([peer, up]) => up >= stamp && this.#pulls.hasSentVector(peer))
+            .filter(([peer, up]) => up >= stamp && this.#pulls.hasSentVector(peer) && this.#mayGovern(peer))
             .map(([peer]) => peer),
         goneOf: (peer) => this.#pulls.goneOf(peer),
-        goneAtAuthor: () => this.#pulls.peers.flatMap((peer) => this.#goneAtAuthor(peer)),
+        leftovers: () => {
+          const numbers = this.#pulls.peers.flatMap((peer) => (this.isSame(peer) ? [] : this.#leftovers(peer)))
+          const keeper = nodeOf(this.#origin)
+          return numbers.length > 0 ? { do: 'drop', numbers, until: this.#latestWatermark, keeper } : null
+        },
       }),
     )
     return this.#evaluate()
   }
 
-  #goneAtAuthor(peer: NodeId): Numbers {
-    return [...this.#pulls.goneOf(peer)].flatMap(([origin, gone]) => {
-      const held = nodeOf(origin) === peer ? missingFrom(missingFrom(this.#holdings.held(origin), gone), gone) : []
+  /** Returns what a peer reports as collected. Only a full member is believed about the revisions of other nodes. */
+  #reportOf(peer: NodeId): Numbers {
+    const isMember = this.#mayGovern(peer)
+    return [...this.#pulls.goneOf(peer)].filter(
+      ([origin]) => !isPrivateOrigin(origin) && (isMember || nodeOf(origin) === peer),
+    )
+  }
+
+  /** Returns the held revisions that a peer reports as collected. If their author is connected, only its report counts. */
+  #leftovers(peer: NodeId): Numbers {
+    return this.#reportOf(peer).flatMap(([origin, gone]) => {
+      const counts = nodeOf(origin) === peer || !this.#pulls.knows(nodeOf(origin))
+      const held = counts ? this.#holdings.heldAmong(origin, gone) : []
       return held.length > 0 ? [[origin, held] as const] : []
     })
   }
@@ -495,7 +519,7 @@ export class Replica {
   /** Revisions that a peer no longer holds, and that no other connected peer holds, need not be fetched. */
   #learnGone(from: NodeId): void {
     const live = this.#pulls.union()
-    const numbers: Numbers = [...this.#pulls.goneOf(from)]
+    const numbers: Numbers = this.#reportOf(from)
       .map(([origin, ranges]) => {
         const unknown = missingFrom(this.#hereOrComing(origin), ranges)
         return [origin, missingFrom(live.get(origin) ?? [], unknown)] as const

@@ -1,4 +1,4 @@
-import type { Done, ItemId, OriginId, SubjectId } from '../common/index.ts'
+import type { Done, ItemId, NodeId, OriginId, SubjectId } from '../common/index.ts'
 import type { Claim, Revision } from './revision.ts'
 
 /** Inclusive ranges of sequence numbers, ascending, not adjacent: `[[1, 40], [42, 42]]`. */
@@ -146,9 +146,9 @@ export interface KnowledgeStore {
   lacking(elements: Uint8Array, done: Done<Uint8Array>): void
   /**
    * Removes these revisions unless they are newer than `horizon`, and with a current tombstone what it deletes. Their
-   * numbers are `gone.reported`.
+   * numbers are `gone.reported`. Current versions that `keeper` wrote stay, unless they are tombstones.
    */
-  drop(numbers: Numbers, horizon: number, done: Done<Collected>): void
+  drop(numbers: Numbers, horizon: number, keeper: NodeId | null, done: Done<Collected>): void
   /** Marks numbers as `gone.reported`, so that they are not fetched; revisions that are held stay. */
   markGone(numbers: Numbers, done: Done<void>): void
   /** Clears `gone.reported`, so that those numbers are fetched again. */

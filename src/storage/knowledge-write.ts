@@ -1,5 +1,5 @@
 import type { Database } from 'better-sqlite3'
-import { codeOf, HISTORY_KEPT, nodeOf, type OriginId, type SubjectId } from '../common/index.ts'
+import { codeOf, HISTORY_KEPT, type NodeId, nodeOf, type OriginId, type SubjectId } from '../common/index.ts'
 import type { Collected, Numbers, Revision, SideTableEntry } from '../knowledge/index.ts'
 import {
   checksum,
@@ -94,8 +94,9 @@ export function knowledgeWrites(db: Database) {
        WHERE item = ? AND hlc <= ? AND NOT ${isPrivateIn('revisions')}`,
     )
     .pluck()
-  const numbered = db.prepare<[string, number, number, number, number], RevisionRow>(
-    'SELECT * FROM revisions WHERE origin = ? AND seq BETWEEN ? AND ? AND hlc <= ? ORDER BY seq LIMIT ?',
+  const numbered = db.prepare<[string, number, number, number, keepsCurrent: number, number], RevisionRow>(
+    `SELECT * FROM revisions r WHERE origin = ? AND seq BETWEEN ? AND ? AND hlc <= ?
+       AND NOT (? AND NOT deleted AND row IS (SELECT row FROM heads WHERE item = r.item)) ORDER BY seq LIMIT ?`,
   )
   // Ranges do not overlap, so the search starts at the last one that begins before `from`.
   const touching = db.prepare<
@@ -242,13 +243,13 @@ export function knowledgeWrites(db: Database) {
       return collected(removed, more)
     },
 
-    drop(numbers: Numbers, horizon: number): Collected {
+    drop(numbers: Numbers, horizon: number, keeper: NodeId | null): Collected {
       const removed: Removed[] = []
       for (const [origin, ranges] of numbers)
         for (const [from, to] of ranges) {
           const left = ITEMS_PER_TURN - removed.length
           if (left <= 0) return collected(removed, true)
-          const rows = numbered.all(origin, from, to, horizon, left)
+          const rows = numbered.all(origin, from, to, horizon, Number(nodeOf(origin) === keeper), left)
           // A current tombstone goes only with what it deletes, or the item would return.
           const tombstones = rows.filter(({ deleted, item, row }) => deleted === 1 && headOf.get(item)?.row === row)
           removed.push(...removeRows(rows, 0))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { privateOriginOf, revisionHash, SetSum } from '../../src/common/index.ts'
+import { nodeOf, privateOriginOf, revisionHash, SetSum } from '../../src/common/index.ts'
 import {
   type Collected,
   type KnowledgeStore,
@@ -132,7 +132,16 @@ export function collecting(place: StorePlace, opened: Opened): void {
     t.after(() => store.close())
     await store.open()
     await commit(store, [live, written, gone])
-    await value<Collected>((done) => store.drop([[ORIGIN, [[3, 3]]]], 30, done))
+    await value<Collected>((done) => store.drop([[ORIGIN, [[3, 3]]]], 30, null, done))
+    assert.deepEqual(await everything(store), [live])
+  })
+
+  test("drop leaves the keeper's current versions, but not its deleted items", async (t) => {
+    const store = place(t)()
+    t.after(() => store.close())
+    await store.open()
+    await commit(store, [live, written, gone])
+    await value<Collected>((done) => store.drop([[ORIGIN, [[1, 3]]]], 30, nodeOf(ORIGIN), done))
     assert.deepEqual(await everything(store), [live])
   })
 
@@ -141,7 +150,7 @@ export function collecting(place: StorePlace, opened: Opened): void {
     const store = next()
     await store.open()
     await commit(store, [live, written, gone])
-    const dropped = await value<Collected>((done) => store.drop([[ORIGIN, [[1, 9]]]], 20, done))
+    const dropped = await value<Collected>((done) => store.drop([[ORIGIN, [[1, 9]]]], 20, null, done))
     assert.deepEqual(
       dropped.removed.map(({ seq }) => seq),
       [1, 2],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { type Done, failed, SwarmError } from '../../src/common/index.ts'
+import { type Done, failed, type ItemId, SwarmError } from '../../src/common/index.ts'
 import { newRecordId } from '../../src/knowledge/index.ts'
 import type { World } from '../../src/simulation/index.ts'
 import { MemoryDisk } from '../../src/storage/index.ts'
@@ -92,6 +92,70 @@ test('an item that its author removed for good while it continued alone is remov
   for (const name of world.names) assert.equal(known(world, name, lost), false, name)
   const merged = collected(world, 'a')
   world.runUntil((now) => collected(now, 'a') > merged, { ticksMax: 3_000 })
+})
+
+/** Cuts these nodes off, and gives both parts a leader and a member list of their own. */
+function split(world: World, part: readonly [string, ...string[]]): void {
+  world.run(100).cut(part).run(400)
+  for (const name of ['a', part[0]])
+    if (world.status(name).coordination.leader === null) world.wait(name, 'recover', { look: false })
+  world.run(100)
+  // A new history lists none of the absent nodes.
+  for (const node of world.names)
+    world.ask(part.includes(node) ? 'a' : part[0], { kind: 'remove-node', input: { node } }, () => {})
+}
+
+/** Requires equal copies with `kept` and without `lost`, and a watermark after that. */
+function assertSettles(world: World, kept: ItemId, lost: ItemId): void {
+  world.runUntil((now) => now.replicasEqual(), { ticksMax: 600 })
+  const before = Math.max(...world.alive.map((name) => collected(world, name)))
+  world.runUntil((now) => now.alive.every((name) => collected(now, name) > before), { ticksMax: 1_500 })
+  for (const name of world.alive)
+    assert.deepEqual([known(world, name, kept), known(world, name, lost)], [true, false])
+}
+
+test('an item that one part removed for good is removed in the other, although its author never returns', () => {
+  const world = swarm(1, 5)
+  const [kept, lost] = [item(world, 'e', 'the disk is full'), item(world, 'e', 'the quota is exceeded')]
+  split(world, ['d', 'e'])
+  remove(world, 'e', lost)
+  world.runUntil((now) => rows(now, 'd') === 1, { ticksMax: 3_000 })
+  world.retire('e').crash('d').run(1_200)
+  // The other part has the later watermark, and the restart tells its nodes that b has it too.
+  world.wait('a', 'write-setting', { key: 'deletes.keep', value: 100, expect: null, idempotencyKey: null })
+  world.run(20).crash('b').restart('b').run(20)
+  world.heal().restart('d').run(100)
+  world.ask('a', { kind: 'remove-node', input: { node: 'e' } }, () => {})
+  assertSettles(world, kept, lost)
+})
+
+test('a machine that moves to a new swarm later than another brings its deletions along', () => {
+  const world = swarm(1, 2)
+  const [kept, lost] = [item(world, 'b', 'the disk is full'), item(world, 'b', 'the quota is exceeded')]
+  const move = (name: string): void => {
+    const { disk } = world.node(name)
+    world.damage(name, 'wipe').node(name).disk = disk
+    world.restart(name).run(100)
+  }
+  split(world, ['b'])
+  move('a')
+  world.wait('a', 'write-setting', { key: 'deletes.keep', value: KEEP_S, expect: null, idempotencyKey: null })
+  remove(world, 'b', lost)
+  world.runUntil((now) => rows(now, 'b') === 1, { ticksMax: 3_000 })
+  world.crash('b').heal()
+  move('b')
+  assertSettles(world, kept, lost)
+})
+
+test('a live item that a member wrongly reports as removed returns with its author', () => {
+  const world = swarm(1)
+  const [kept, lost] = [item(world, 'a', 'the disk is full'), item(world, 'a', 'the quota is exceeded')]
+  remove(world, 'a', lost)
+  world.runUntil((now) => now.alive.every((name) => rows(now, name) === 1), { ticksMax: 3_000 })
+  const { disk } = world.run(20).crash('a').crash('c').node('c')
+  const numbers = disk.rows.map(({ revision: { origin, seq } }) => [origin, [[seq, seq]]] as const)
+  disk.openKnowledge((run) => run()).store.drop(numbers, Number.MAX_SAFE_INTEGER, null, () => {})
+  assertSettles(world.restart('c').run(100).restart('a'), kept, lost)
 })
 
 /** Fails a method of the knowledge stores while `isFailing` returns true. */

@@ -19,7 +19,7 @@ function grown(seed: number, items: number): World {
 function lose(disk: MemoryDisk, each: number): void {
   const lost = disk.rows.filter((_, at) => at % each === 0).map(({ revision }) => revision)
   const numbers = lost.map(({ origin, seq }) => [origin, [[seq, seq]]] as const)
-  disk.openKnowledge((run) => run()).store.drop(numbers, Number.MAX_SAFE_INTEGER, () => {})
+  disk.openKnowledge((run) => run()).store.drop(numbers, Number.MAX_SAFE_INTEGER, null, () => {})
 }
 
 longTest('a missing revision with a known number is found by its content', () => {

@@ -130,7 +130,7 @@ test('a disk that forgets acknowledged writes is detected within some seeds', (t
   t.mock.method(SimNode.prototype, 'start', function (this: SimNode, full?: boolean) {
     const { store } = this.disk.openKnowledge((run) => run())
     const newest = this.disk.rows.at(-1)?.revision
-    if (newest) store.drop([[newest.origin, [[newest.seq, newest.seq]]]], newest.hlc, () => {})
+    if (newest) store.drop([[newest.origin, [[newest.seq, newest.seq]]]], newest.hlc, null, () => {})
     store.unmarkGone(() => {})
     start.call(this, full)
   })

@@ -36,12 +36,14 @@ export const newReplica = (
   name: string,
   now: () => number = () => 1_000_000,
   state: Partial<StoreState> = {},
+  mayGovern: (node: string) => boolean = () => true,
 ): Replica =>
   new Replica({
     identity: fakeIdentity(name),
     origin: originId(nodeId(name), '00000001'),
     priority: 50,
     clock: { now },
+    mayGovern,
     state: { ...emptyState, ...state },
   })
 

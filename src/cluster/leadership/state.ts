@@ -15,7 +15,7 @@ import {
   SWARM_SETTINGS,
   type Tickets,
 } from './commands.ts'
-import { MERGED_SUM, type NodeId, unreachable } from '../../common/index.ts'
+import { type NodeId, unreachable } from '../../common/index.ts'
 import type { MemberId } from '../../raft/index.ts'
 import type { Reply } from './messages.ts'
 import {
@@ -314,7 +314,7 @@ function contradicts(state: SwarmState, key: string, value: string | null): bool
  */
 function laterWatermark(ours: GcWatermark | undefined, theirs: GcWatermark | undefined): GcWatermark | undefined {
   if (!ours || !theirs || (ours.stamp === theirs.stamp && ours.sum === theirs.sum)) return ours ?? theirs
-  return { stamp: Math.max(ours.stamp, theirs.stamp), sum: MERGED_SUM }
+  return { stamp: Math.max(ours.stamp, theirs.stamp), sum: 'two lineages' }
 }
 
 const CONFLICT_CHARS = 200

@@ -31,7 +31,7 @@ test('a node that was away drops everything without a pause between the steps', 
   const peers = {
     collected: () => [nodeId('b')],
     goneOf: () => new Map([[origin, [[1, 600]] as const]]),
-    goneAtAuthor: () => [],
+    leftovers: () => null,
   }
   gc.set({ stamp: 100, sum: 'theirs' })
   gc.summed(ok('mine'))

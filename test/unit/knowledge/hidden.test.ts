@@ -13,6 +13,7 @@ const replica = (
   mayReplicate = (body: string): boolean => !body.includes('OLD'),
 ): Replica =>
   new Replica({
+    mayGovern: () => true,
     identity: fakeIdentity('a'),
     origin: PUBLIC,
     priority: 50,

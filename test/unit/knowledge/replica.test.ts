@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
   failed,
-  MERGED_SUM,
   nodeId,
   ok,
   type OriginId,
   originId,
+  privateOriginOf,
   recordId,
   SwarmError,
 } from '../../../src/common/index.ts'
@@ -15,6 +15,7 @@ import {
   following,
   type KnowledgeMessage,
   millisOf,
+  type Replica,
   type ReplicaEffect,
   type Revision,
 } from '../../../src/knowledge/index.ts'
@@ -424,18 +425,67 @@ test('numbers known to be removed are not requested, unless a peer has them', ()
   assert.deepEqual(of(effects, 'mark-gone'), [])
 })
 
-test('after a merge an author does not take back a revision that it has dropped', () => {
-  const [own] = written('a', 1) as [Revision]
-  const commitsAfter = (sum: string): number => {
+test('a node takes back a revision that it has dropped only from its author', () => {
+  const commits = (author: string): number => {
+    const [one] = written(author, 1) as [Revision]
     const replica = newReplica('a', undefined, {
-      gone: { sure: new Map(), reported: new Map([[own.origin, [[1, 1]]]]) },
-      sideTable: [{ kind: 'mark', key: 'collected-up-to', body: `${own.hlc} ${sum}` }],
+      gone: { sure: new Map(), reported: new Map([[one.origin, [[1, 1]]]]) },
     })
     replica.up(b)
-    replica.receive(b, { kind: 'heads', have: [[own.origin, [[1, 1]]]], collected: own.hlc, reply: false })
-    return of(replica.take(b, [own]), 'commit').length
+    replica.receive(b, { kind: 'heads', have: [[one.origin, [[1, 1]]]], collected: one.hlc, reply: false })
+    return of(replica.take(b, [one]), 'commit').length
   }
-  assert.deepEqual([commitsAfter('agreed'), commitsAfter(MERGED_SUM)], [1, 0])
+  assert.deepEqual(['a', 'b', 'c'].map(commits), [0, 1, 0])
+})
+
+const [ofB, ofC] = [originId(b, '00000001'), originId(nodeId('c'), '00000001')]
+const firstOf = (...origins: OriginId[]) => origins.map((origin) => [origin, [[1, 1]]] as [OriginId, [[1, 1]]])
+
+/** Connects b, which reports the first revision of these origins as collected. */
+function hearGone(replica: Replica, ...origins: OriginId[]) {
+  const gone = firstOf(...origins)
+  replica.up(b)
+  return replica.receive(b, { kind: 'heads', have: gone, gone, collected: 100, reply: false })
+}
+
+const dropsOf = (replica: Replica) => of(Array.from({ length: 50 }, () => replica.tick()).flat(), 'drop')
+
+test("a node drops an absent author's revision on the report of one full member, and applies no watermark", () => {
+  const replica = newReplica('a', undefined, { have: new Map(firstOf(ofC)) })
+  hearGone(replica, ofC)
+  replica.setWatermark({ stamp: 200, sum: 'theirs' })
+  replica.summed(200, null, ok('0'.repeat(64)))
+  assert.deepEqual(dropsOf(replica), [{ do: 'drop', numbers: firstOf(ofC), until: 100, keeper: 'a' }])
+  replica.collected(ok({ removed: [], more: false, items: 0, conflicts: 0 }))
+  assert.equal(replica.collectedUpTo, 0)
+})
+
+test('a report drops no revision of a connected author, no private one, and none with a reused number', () => {
+  const [hidden, reused] = [privateOriginOf(originId(nodeId('a'), '00000001')), originId(nodeId('d'), '00000001')]
+  const replica = newReplica('a', undefined, {
+    have: new Map(firstOf(ofC, hidden, reused)),
+    gone: { sure: new Map(firstOf(reused)), reported: new Map() },
+  })
+  replica.up(nodeId('c'))
+  hearGone(replica, ofC, hidden, reused)
+  assert.deepEqual(dropsOf(replica), [])
+})
+
+test("a guest's report counts only for its own revisions", () => {
+  const marked = of(
+    hearGone(
+      newReplica('a', undefined, {}, () => false),
+      ofB,
+      ofC,
+    ),
+    'mark-gone',
+  )
+  assert.deepEqual(marked[0]?.numbers, firstOf(ofB))
+  const replica = newReplica('a', undefined, { have: new Map(firstOf(ofB, ofC)) }, () => false)
+  hearGone(replica, ofB, ofC)
+  replica.setWatermark({ stamp: 100, sum: 'theirs' })
+  replica.summed(100, null, ok('0'.repeat(64)))
+  assert.deepEqual(dropsOf(replica), [{ do: 'drop', numbers: firstOf(ofB), until: 0, keeper: 'a' }])
 })
 
 test('a member that sent its checksum never writes below that date again', () => {
