@@ -6,6 +6,8 @@ export const PAGE_BYTES_MAX = 384 * 1024
 export const PAGE_REVISIONS_MAX = 256
 /** Replaced versions of an item that garbage collection keeps. */
 export const HISTORY_KEPT = 16
+/** Timestamps of the hybrid logical clock in one millisecond. */
+export const STAMPS_PER_MS = 1024
 /** One frame on the wire: a page, its envelope, and escapes. libp2p buffers at most 4 MiB per stream. */
 export const FRAME_BYTES_MAX = 1024 * 1024
 /** Maximum gossip message. Gossip goes to several peers, so larger content is only announced and then pulled. */

@@ -1,9 +1,7 @@
-import type { Clock } from '../common/index.ts'
+import { type Clock, STAMPS_PER_MS } from '../common/index.ts'
 
 /** A stamp further ahead is ignored, so that one wrong clock cannot move all others. Milliseconds. */
 export const STAMP_AHEAD_MS_MAX = 60_000
-
-export const STAMPS_PER_MS = 1024
 
 export const millisOf = (stamp: number): number => Math.floor(stamp / STAMPS_PER_MS)
 

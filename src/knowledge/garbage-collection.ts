@@ -1,8 +1,7 @@
-import type { NodeId, OriginId, Result } from '../common/index.ts'
+import { type NodeId, type OriginId, type Result, STAMPS_PER_MS } from '../common/index.ts'
 import type { KnowledgeMessage, ReplicaEffect } from './messages.ts'
 import { joined } from './ranges.ts'
 import type { Collected, Numbers, SeqRanges, SideTableEntry } from './store.ts'
-import { STAMPS_PER_MS } from './clock.ts'
 
 /*
  * Garbage collection: below the watermark every member holds the same, so deleted items and their tombstones can be

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { type Done, failed, type ItemId, SwarmError } from '../../src/common/index.ts'
+import { DAY_MS, type Done, failed, type ItemId, SwarmError } from '../../src/common/index.ts'
 import { newRecordId } from '../../src/knowledge/index.ts'
 import type { World } from '../../src/simulation/index.ts'
 import { MemoryDisk } from '../../src/storage/index.ts'
@@ -145,6 +145,20 @@ test('a machine that moves to a new swarm later than another brings its deletion
   world.crash('b').heal()
   move('b')
   assertSettles(world, kept, lost)
+})
+
+test('a node that led alone with its clock far ahead does not postpone the cleanup after it returns', () => {
+  const world = swarm(1)
+  const [kept, lost] = [item(world, 'a', 'the disk is full'), item(world, 'a', 'the quota is exceeded')]
+  const own = item(world, 'c', 'the port is taken')
+  split(world, ['c'])
+  remove(world, 'c', own)
+  world.node('c').setClock(30 * DAY_MS)
+  world.runUntil((now) => collected(now, 'c') > collected(now, 'a') + 29 * DAY_MS, { ticksMax: 700 })
+  world.node('c').setClock(0)
+  remove(world.heal().run(200), 'a', lost)
+  world.runUntil((now) => now.alive.every((name) => rows(now, name) === 1), { ticksMax: 1_500 })
+  assert.ok(world.alive.every((name) => known(world, name, kept)))
 })
 
 test('a live item that a member wrongly reports as removed returns with its author', () => {

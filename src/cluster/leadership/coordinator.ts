@@ -7,6 +7,7 @@ import {
   type Result,
   shortHash,
   shortId,
+  STAMPS_PER_MS,
 } from '../../common/index.ts'
 import type { MemberId, RaftFound, RaftRole, RaftState, Timing } from '../../raft/index.ts'
 import { Absences } from './absences.ts'
@@ -610,7 +611,10 @@ export class Coordinator {
       this.#note('info', `merged the settings of part ${command.legacy.lineage.slice(0, 8)}`)
   }
 
-  #legacyFrom(from: NodeId, legacy: Legacy): Legacy {
+  #legacyFrom(from: NodeId, { horizon, ...rest }: Legacy): Legacy {
+    // A watermark in the future comes from a wrong clock, and would stop garbage collection until that date.
+    const isPast = horizon && horizon.stamp <= this.#parts.clock.now() * STAMPS_PER_MS
+    const legacy = isPast ? { ...rest, horizon } : rest
     return legacyFrom(from, this.#roleOf(from), legacy, this.#parts.rights, this.#member?.state.settings)
   }
 
