@@ -40,6 +40,7 @@ type StoreCall = Extract<ReplicaEffect, { do: 'sum' | 'collect' | 'drop' }>
 interface Peers {
   /** Full members that sent their version vector and have collected up to this stamp. */
   collected(stamp: number): readonly NodeId[]
+  /** Revisions that this node holds, and that a peer reports as collected. */
   goneOf(peer: NodeId): ReadonlyMap<OriginId, SeqRanges>
   /** Returns the call that drops what this node still holds against rule 6; null if it holds nothing of that. */
   leftovers(): StoreCall | null

@@ -338,7 +338,7 @@ export class Replica {
           [...this.#collected]
             .filter(([peer, up]) => up >= stamp && this.#pulls.hasSentVector(peer) && this.#mayGovern(peer))
             .map(([peer]) => peer),
-        goneOf: (peer) => this.#pulls.goneOf(peer),
+        goneOf: (peer) => new Map(this.#heldAgainst(peer)),
         leftovers: () => {
           const numbers = this.#pulls.peers.flatMap((peer) => (this.isSame(peer) ? [] : this.#leftovers(peer)))
           const keeper = nodeOf(this.#origin)
@@ -357,13 +357,17 @@ export class Replica {
     )
   }
 
-  /** Returns the held revisions that a peer reports as collected. If their author is connected, only its report counts. */
-  #leftovers(peer: NodeId): Numbers {
+  /** Returns the revisions that this node holds although a peer reports them as collected. */
+  #heldAgainst(peer: NodeId): Numbers {
     return this.#reportOf(peer).flatMap(([origin, gone]) => {
-      const counts = nodeOf(origin) === peer || !this.#pulls.knows(nodeOf(origin))
-      const held = counts ? this.#holdings.heldAmong(origin, gone) : []
+      const held = this.#holdings.heldAmong(origin, gone)
       return held.length > 0 ? [[origin, held] as const] : []
     })
+  }
+
+  /** Returns the revisions to drop on one peer's report. If their author is connected, only its report counts. */
+  #leftovers(peer: NodeId): Numbers {
+    return this.#heldAgainst(peer).filter(([origin]) => nodeOf(origin) === peer || !this.#pulls.knows(nodeOf(origin)))
   }
 
   /** Sets the latest garbage-collection watermark committed through Raft. */

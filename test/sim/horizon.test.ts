@@ -172,6 +172,17 @@ test('a live item that a member wrongly reports as removed returns with its auth
   assertSettles(world.restart('c').run(100).restart('a'), kept, lost)
 })
 
+test('a merge loses no item that reuses the number of a removed one, after a reset to a snapshot', () => {
+  const world = swarm(1, 4)
+  remove(world, 'c', item(world, 'c', 'the quota is exceeded'))
+  world.runUntil((now) => now.alive.every((name) => rows(now, name) === 0), { ticksMax: 3_000 })
+  split(world, ['d'])
+  world.run(900).crash('d').cut(['c']).crash('c').node('c').disk = new MemoryDisk()
+  const kept = item(world.restart('c').run(20), 'c', 'the disk is full')
+  world.heal().run(1_800).restart('d').run(300)
+  assert.ok(known(world, 'a', kept))
+})
+
 /** Fails a method of the knowledge stores while `isFailing` returns true. */
 function failing(t: TestContext, method: 'collect' | 'writeSideTable', isFailing: () => boolean): void {
   const { openKnowledge } = MemoryDisk.prototype
