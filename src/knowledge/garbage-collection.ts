@@ -17,8 +17,8 @@ import type { Collected, Numbers, SeqRanges, SideTableEntry } from './store.ts'
  *    blocked. The watermark says whether this rule applies: it does if all members know it.
  * 6. Parts of a swarm that have collected separately may have no majority for a removal, and no common watermark. So
  *    every node also drops what the author reports as collected or, if the author is away, what any full member does.
- * 7. Under rule 6 an author keeps its current versions, and gives them back to the others. So a wrong report cannot
- *    erase a live item while its author has it.
+ * 7. Under rule 6 an author keeps its current versions, and gives them back to the others. So a wrong report erases
+ *    no live item whose author returns before the next watermark.
  */
 
 /** A stamp, and the sum (`SetSum`) of everything up to it. */

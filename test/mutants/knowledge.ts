@@ -12,7 +12,7 @@ export const knowledge: readonly Mutant[] = [
     find: 'if (result.value === this.#wanted.sum) return',
     replace: 'if (result.ok) return',
     seedsMax: 0,
-    directed: 'return-after-collection',
+    directed: 'reset-after-collection',
   },
   {
     name: 'returning node keeps revisions that peers collected',
@@ -21,7 +21,8 @@ export const knowledge: readonly Mutant[] = [
     file: 'garbage-collection.ts',
     find: 'const most = Math.floor(all.length / 2) + 1',
     replace: 'const most = all.length + 1',
-    seedsMax: 150,
+    seedsMax: 0,
+    directed: 'reset-after-collection',
   },
   {
     name: 'timestamp of a correction ignores its predecessor',

@@ -6,7 +6,16 @@ import type { World } from '../../src/simulation/index.ts'
 import { MemoryDisk } from '../../src/storage/index.ts'
 import { longTest } from '../support/effort.ts'
 import { restoreOwn } from './unchecked.ts'
-import { collected, item, KEEP_S, known, remove, returnAfterCollection, swarm } from './horizon.ts'
+import {
+  collected,
+  item,
+  KEEP_S,
+  known,
+  remove,
+  resetAfterCollection,
+  returnAfterCollection,
+  swarm,
+} from './horizon.ts'
 
 const rows = (world: World, name: string): number => world.node(name).disk.rows.length
 
@@ -42,6 +51,8 @@ test(
   'a node that returns after deletions were forgotten brings nothing back, and delivers its own writes',
   returnAfterCollection,
 )
+
+test('an author that is reset to a snapshot drops the item that it has deleted since', resetAfterCollection)
 
 test('a new node gets the present items and brings no deleted ones back', () => {
   const world = swarm(4)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import type { ItemId } from '../../src/common/index.ts'
 import { type World, simulate } from '../../src/simulation/index.ts'
+import { MemoryDisk } from '../../src/storage/index.ts'
 
 /* Swarms in which deleted items are forgotten. */
 
@@ -49,5 +50,20 @@ export function returnAfterCollection(): void {
   )
 }
 
+export function resetAfterCollection(): void {
+  const world = swarm(3)
+  const lost = item(world, 'c', 'the quota is exceeded')
+  const snapshot = new MemoryDisk()
+  const revisions = world.node('c').disk.rows.map(({ revision }) => revision)
+  snapshot.openKnowledge((run) => run()).store.commit(revisions, () => {})
+  remove(world, 'c', lost)
+  world.runUntil((now) => now.alive.every((name) => now.node(name).disk.rows.length === 0), { ticksMax: 3_000 })
+  world.crash('c').node('c').disk = snapshot
+  world.restart('c').runUntil((now) => now.replicasEqual() && !known(now, 'c', lost), { ticksMax: 300 })
+}
+
 /** Scenarios for faults that random runs rarely notice. */
-export const scenarios = { 'return-after-collection': returnAfterCollection } as const
+export const scenarios = {
+  'return-after-collection': returnAfterCollection,
+  'reset-after-collection': resetAfterCollection,
+} as const

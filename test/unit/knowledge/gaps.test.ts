@@ -85,12 +85,15 @@ longTest('only a node that joins the parts of a version vector drops what they r
   })
   const parts = of(sender.up(nodeId('b')), 'send').map(({ message }) => message)
   const dropped = [Heads, Heads.omit({ part: true, partCollected: true })].map((schema) => {
-    const replica = newReplica('b')
+    const replica = newReplica('b', undefined, {
+      have: new Map(origins.map((origin) => [origin, [[1, 1] as const]])),
+    })
     replica.up(nodeId('a'))
     for (const part of parts) replica.receive(nodeId('a'), schema.parse(part))
     replica.setWatermark({ stamp: 100, sum: 'agreed' })
     replica.summed(100, null, ok('0'.repeat(64)))
-    return of(Array.from({ length: 50 }, () => replica.tick()).flat(), 'drop')[0]?.numbers.length
+    return of(Array.from({ length: 50 }, () => replica.tick()).flat(), 'drop').find(({ until }) => until > 0)?.numbers
+      .length
   })
   assert.deepEqual(dropped, [origins.length, undefined])
 })
