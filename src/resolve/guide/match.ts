@@ -7,6 +7,7 @@ import {
   isReversed,
   type ItemId,
   roundedScore,
+  stem,
   terms,
   withoutBigrams,
 } from '../../common/index.ts'
@@ -398,11 +399,13 @@ const LISTED_MIN = 0.31
  */
 const HINT_MAX = 0.8
 
+/** The first word loses its ending, since a title has "Adding" where a goal has "add". */
 const normalised = (text: string): string =>
   text
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}]+/gu, ' ')
     .trim()
+    .replace(/^[a-z]+/, stem)
 const sum = (words: readonly Word[]): number => words.reduce((total, { weight }) => total + weight, 0)
 const share = (part: number, whole: number): number => (whole === 0 ? 0 : part / whole)
 const namedBy = (words: readonly Word[], own: ReadonlySet<string>): number =>
