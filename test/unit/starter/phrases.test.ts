@@ -59,7 +59,7 @@ test('each error of a fix with signs has one of them', () => {
 })
 
 test('a fix is not known for an error that shares only a common type or a reason of the system', () => {
-  for (const text of ['AssertionError: 200 != 404', 'execvp: No such file or directory'])
+  for (const text of ['AssertionError: not(2 == 0)', 'execvp: No such file or directory'])
     assert.doesNotMatch(shown(text).join('\n'), /^known|Django|PostgreSQL/m, text)
   assert.match(shown("KeyError: 'oven'")[0] ?? '', /^known: Python: there is no such key/)
 })
