@@ -38,8 +38,8 @@ export interface ShownSetting {
 export const FILE_SETTING = /(?:File|tlsCert|tlsKey)$/
 /** Replaces a secret that was given as a file setting, because messages and logs print those. */
 export const HIDDEN_PATH = '(hidden: it looks like a secret, not a path)'
-/** An address, a password, a PEM block or a long word with a digit, in a text that does not begin like a path. */
-const SECRET_LIKE = /^(?![.~]*[/\\]|[a-z]:[/\\]).*(?::\/\/|password=|-----BEGIN|(?=[\w+-]*\d)[\w+-]{20})/i
+/** An address, a password, a token, a PEM block or a long word with a digit, in a text that does not begin like a path. */
+const SECRET_LIKE = /^(?![.~]*[/\\]|[a-z]:[/\\]).*(?::\/\/|password=|mcpst?_|-----BEGIN|(?=[\w+-]*\d)[\w+-]{20})/i
 const pathIn = (text: string): string =>
   SECRET_LIKE.test(text) && !existsSync(text) ? HIDDEN_PATH : expandHome(text)
 const SECRETS: ReadonlySet<string> = new Set(['token', 'embeddings.key', 'adviser.key'])
