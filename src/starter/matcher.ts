@@ -235,13 +235,17 @@ export class Matcher {
   }
 
   /**
-   * Returns the closest fix, if the error has its phrase. One without a phrase may be for a special cause with the same
-   * words, so only those whose own phrase is missing are passed over.
+   * Returns the closest fix whose phrase is in the error. A closer fix that has no phrase ends the search, because it
+   * may be for a special cause with the same words.
    */
   #withPhrase({ detail }: Problem, closest: readonly ItemId[]): readonly ItemId[] {
     const { message = '', type = '' } = detail.primary ?? {}
-    const first = closest.find((id) => `${type}: ${message}`.includes(this.#phrases.get(id) ?? ''))
-    return first && this.#phrases.has(first) ? [first] : []
+    for (const id of closest) {
+      const phrase = this.#phrases.get(id)
+      if (phrase === undefined) break
+      if (`${type}: ${message}`.includes(phrase)) return [id]
+    }
+    return []
   }
 
   /** Returns the general fixes for a distinctive message that has a name where theirs has a path, or the reverse. */
