@@ -11,7 +11,7 @@ $ mcp-swarm ask "how do we release"
   1/3  Update CHANGELOG.md
   2/3  git tag vX.Y.Z && git push --tags
   3/3  Approve the deployment in CI`,
-  resolve: `The error can be piped in, typed, or read from a file; UTF-8, UTF-16 and Windows-1252 are accepted. It may be quoted or escaped, have line numbers, or be a JUnit report or a Jupyter notebook. A few words work too, even misspelt or unfinished ones: mcp-swarm resolve EADDRINUSE.
+  resolve: `The error can be piped in, typed, or read from a file; UTF-8, UTF-16 and Windows-1252 are accepted, and errors in the Chinese, Japanese, Korean and Russian code pages. It may be quoted or escaped, have line numbers, or be a JUnit report or a Jupyter notebook. A few words work too, even misspelt or unfinished ones: mcp-swarm resolve EADDRINUSE.
 
 "known fix": almost certainly the same problem. "unconfirmed fix": the same, but from a guest and not confirmed yet, or it failed for you, or often for others. "possible matches": up to three fixes of similar problems; check which one is yours. A fix marked "adapted" was saved for another name, port or path, and shows yours instead.
 

@@ -1,6 +1,6 @@
 /*
  * Decodes text as tools write it: UTF-8 with or without a byte-order mark, and UTF-16, which `>` of Windows
- * PowerShell writes. Console output may also be Windows-1252.
+ * PowerShell writes. Console output may also be in a code page of Windows.
  */
 
 type Decoded =
@@ -41,10 +41,28 @@ export function decodeText(bytes: Uint8Array): Decoded {
   }
 }
 
-/** Decodes console output: bytes that are not UTF-8 are read as Windows-1252. */
+/** Code pages of Windows, with words of its errors in their language. Any bytes are valid in most, so only words tell. */
+const CODE_PAGES = [
+  ['gbk', /错误|失败|找不到|内部或外部命令/],
+  ['big5', /錯誤|失敗|找不到|內部或外部命令/],
+  ['shift_jis', /エラー|失敗|見つかりません|内部コマンド/],
+  ['euc-kr', /오류|실패|없습니다|외부 명령/],
+  ['ibm866', /шибка|не удается|не является/i],
+  ['windows-1251', /шибка|не удается|не является/i],
+] as const
+
+/** Returns the code page that shows such a word near either end of the bytes. */
+function codePageOf(bytes: Uint8Array): string | undefined {
+  const ends = [bytes.subarray(0, SAMPLE_CHARS), bytes.subarray(SAMPLE_CHARS).subarray(-SAMPLE_CHARS)]
+  return CODE_PAGES.find(([page, words]) => ends.some((end) => words.test(new TextDecoder(page).decode(end))))?.[0]
+}
+
+/** Decodes console output: bytes that are not UTF-8 are read in their code page, or else as Windows-1252. */
 export function decodeConsole(bytes: Uint8Array): string {
   const decoded = decodeText(bytes)
   if (decoded.ok) return decoded.text
+  const page = codePageOf(bytes)
+  if (page !== undefined) return new TextDecoder(page).decode(bytes)
   // Maps each byte to one character, so that a regular expression finds valid UTF-8 sequences.
   const latin = new TextDecoder('windows-1252')
   const utf8 = new TextDecoder('utf-8')

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { constants, existsSync } from 'node:fs'
 import { constants as os } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { asSwarmError, shellWord } from '../../common/index.ts'
+import { asSwarmError, decodeConsole, shellWord } from '../../common/index.ts'
 import { answeringNode, call, environmentHeader, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { HeadAndTail } from '../input.ts'
@@ -138,7 +138,7 @@ export async function runBare(
 ): Promise<{ readonly code: number; readonly isStopped: boolean; readonly printed: () => string }> {
   const [command = ''] = words
   const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
-  const printed = (): string => kept.end().bytes.toString('utf8')
+  const printed = (): string => decodeConsole(kept.end().bytes)
   const isAtTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY && !isInBackground()
   const script = isAtTerminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
   const pipes = script ? [] : await openPipes(isOutputMerged())

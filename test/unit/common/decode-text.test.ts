@@ -43,3 +43,15 @@ test('text in a wrong code page is not binary, and an archive is', () => {
   const archive = gzipSync(Array.from({ length: 500 }, (_, n) => n ** 3).join())
   assert.deepEqual([archive.toString(), decodeConsole(archive), ''].map(isBinary), [true, true, false])
 })
+
+test('an error in a code page of Windows is decoded by its words', () => {
+  for (const [text, hex] of [
+    ['错误: 找不到符号', 'b4edcef33a20d5d2b2bbb5bdb7fbbac5'],
+    ['エラー: a', '83478389815b3a2061'],
+    ['오류: a', 'bfc0b7f93a2061'],
+    ['Ошибка: a', '8ee8a8a1aaa03a2061'],
+    ['Ошибка: a', 'cef8e8e1eae03a2061'],
+    ['Größe: a', '4772f6df653a2061'],
+  ] as const)
+    assert.equal(decodeConsole(Buffer.from(hex, 'hex')), text)
+})
