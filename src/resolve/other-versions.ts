@@ -46,6 +46,8 @@ export const OTHER_VERSIONS: readonly Wording[] = [
   [/^no member named ('\w{1,200}') in namespace ('[\w:]{1,200}')/, '$1 is not a member of $2'],
   [/^(too (?:few|many) arguments to function '\w{1,200}'); expected .*/, '$1'],
   [/^no template named ('\w{1,200}' in namespace '[\w:]{1,200}')/, '$1 does not name a template type'],
+  // Dart
+  [/(isn't defined for the )class /, '$1type '],
   // Java, Go, Rust and PHP
   [/\b(Connection (?:refused|timed out)) \(\1\)$/, '$1'],
   [/^no ([\w.+-]{1,200}) in java\.library\.path(?::.*)?$/, "no '$1' in java.library.path"],

@@ -92,6 +92,9 @@ export function choose(
   if (first === undefined) return []
   const explains = explanationTest(first.chosen.draft, run.lines ?? [])
   const best = sorted.find(({ chosen }) => explains(chosen.draft)) ?? first
+  const cleanup =
+    run.lines?.findIndex((line, at) => at > (run.steps?.at(-1)?.exit ?? Infinity) && CLEANUP.test(line)) ?? -1
+  const isAfterRun = ({ start }: Draft): boolean => cleanup >= 0 && start > cleanup
   const seen = new Set<string>([repeatKey(best.chosen.draft)])
   const rest = sorted
     .filter((entry) => entry !== best)
@@ -99,6 +102,9 @@ export function choose(
       const key = repeatKey(draft)
       const isRepeat = seen.has(key)
       seen.add(key)
+      // The cleanup of a CI job prints the logs of its services, with errors that did not fail it.
+      if (isAfterRun(draft) && !isAfterRun(best.chosen.draft))
+        return { draft: { ...draft, weight: Math.min(draft.weight, WEIGHT.aside) }, role: 'warning' }
       if (role !== 'other') return { draft, role }
       if (isRepeat || CASCADE.test(draft.message)) return { draft, role: 'cascade' }
       if (isSymptom(draft)) return { draft, role: 'wrapper' }
@@ -256,6 +262,7 @@ const START = /^(?:##\[group\]Run |##\[section\]Starting: |Post job cleanup|sect
 /** Lines that CI services print after a failed step. */
 const EXIT =
   /^(?:##\[error\]|(?:Error: )?Process completed with exit code [1-9]|ERROR: Job failed|Build step '.{1,80}' marked build as failure|The command .{1,600} exited with [1-9]|Exited with code )/
+const CLEANUP = /^(?:Post job cleanup|Print service container logs)/
 const STEPS_MAX = 1000
 
 /** Returns the failed steps of a CI log; none for other texts. */

@@ -26,6 +26,9 @@ const NESTED_TYPE = /^(?<type>(?:[\w$]{1,80}[.\\]){0,8}[A-Z][\w$]{1,80}(?:Error|
 /** An error type in the middle of a line, after a log prefix or a description of the failed action. */
 const TYPED_WITHIN =
   /^.{1,200}?[\s:\])(]((?:[\w$]{1,80}[.\\]){0,8}[A-Z][\w$]{0,80}(?:Error|Exception|Violation)|(?<=: )(?:[A-Z]\w{0,80}::){1,6}[A-Z][a-z]\w{0,80}) {0,2}: (\S.{3,})$/
+/** An error of SQLAlchemy that a program has printed after words of its own: `Cannot save: (sqlite3.IntegrityError) …`. */
+const DRIVER_ERROR =
+  /^.{1,200}?: \((?:psycopg2?|sqlite3|pymysql|MySQLdb)(?:\.\w{1,20})?\.([A-Z]\w{1,80})\) (\S.{3,})$/
 /**
  * A label on its own line, or the heading of a record of ASP.NET Core; the message is on the next. The framework's own
  * records begin with the same sentence for every cause.
@@ -97,7 +100,7 @@ export const ADVICE =
   /^(?:In case |This (?:usually |often |can |may |might )?(?:happen|occur|mean|is (?:likely|probably|usually|because))|The reason|For more |Note that |Please |See |Make sure |Ensure |Check |Try |You (?:can|may|might|need|should|must) |If you )/
 /** Source excerpts, and places without a message: frames of Ruby and Python, and the file above a bundler's error. */
 export const SOURCE =
-  /^\s*(?:\d{1,6} [|│] |\S{1,300}:\d{1,7}:in [`'][^\n]{0,200}$|File "[^"\n]{1,300}", line \S{1,10}, in \S{1,200}$|error\s{1,4}in \.{1,2}\/)/i
+  /^\s*(?:(?:> )?\d{1,6} [|│] |\S{1,300}:\d{1,7}:in [`'][^\n]{0,200}$|File "[^"\n]{1,300}", line \S{1,10}, in \S{1,200}$|error\s{1,4}in \.{1,2}\/)/i
 /** A source excerpt in the style of rustc, with its location, bars and line numbers. */
 export const EXCERPT = /^\s+(?:--> |[┌╭└]─+ ?\[?\S+:\d|[│|╷╵](?: |$))|^\s*\d{1,6} [│|](?: |$)/
 export const excerptEnd = (lines: readonly string[], from: number): number => endOf(lines, from, EXCERPT, 20)
@@ -139,6 +142,7 @@ const FORMS: readonly Form[] = [
     weight: WEIGHT.typed - 2,
     type: shortType(type),
   })),
+  matching(DRIVER_ERROR, ([, type = '', message = '']) => ({ message, weight: WEIGHT.typed - 2, type })),
   matching(LABEL_ALONE, readBelowLabel),
   matching(TYPE_ALONE, readBelowType),
   matching(R_ERROR, readRError),

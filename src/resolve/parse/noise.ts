@@ -23,6 +23,7 @@ const PASSING = anyOf(
     /checking (?!.*error: ).{1,200}\.\.\. |\[\d+\/\d+\]|Compiling|Finished|Running(?! error| as .{1,80} not )/,
     // Downloads and installations
     /[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|(?:go: d|D)ownloading/,
+    /Requirement already satisfied: |Skipping task '/,
     /(?:\S{1,200} {1,80}\| )?Progress: resolved \d|Packages: [+-]\d|[+-]{3,200}$|Lockfile is up to date|Scope: (?:all )?\d/,
     /\S{1,300}: Running \w{1,20} script[.,]|└─ (?:Done|Failed) in \d/,
     // Comments and lists

@@ -38,8 +38,8 @@ const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: n
   [/^expect\(received\)\.not\.toThrow\(\)$/, /^\s*Error name: +"(?<type>\w{1,80})"\n\s*Error message: "(.+)"/, 2],
   [/^expect\(received\)\.resolves\.\w{1,40}\(\)$/, /^\s*Rejected to value: \[(?<type>\w{1,80}): (.+)\]/, 3],
   [/^(?:\w*Error: )?expect\(.{0,80}\)\.\w/, /^\s*(Matcher error: .+)/, 2],
-  // PyYAML says first what it was reading.
-  [/^(?:Scanner|Parser|Constructor)Error: while [a-z]+ing /, /^([a-z].+)/, 4],
+  // PyYAML and SnakeYAML say first what they were reading.
+  [/^(?:Scanner|Parser|Constructor|DuplicateKey)(?:Error|Exception): while [a-z]+ing /, /^([a-z].+)/, 4],
   // Ansible before version 2.19.
   [/We were unable to read either as JSON nor YAML|^Syntax Error while loading YAML/, /^ {2}([a-z].+)/, 5],
   // The client of AWS checks a request before it sends it.
@@ -83,6 +83,9 @@ const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: n
   ],
   // Gradle.
   [/^(?:A problem was|Some problems were) found with the configuration of task /, /^ {2}- (.+)/, 1],
+  [/^- Problem: In version catalog /, /^ +Reason: (?:In file .{1,400}?, column \d+: )?(.+)/, 8],
+  // Turbopack.
+  [/^Parsing ecmascript source code failed$/, /^([A-Z].+)/, 16],
   // The command line of GitHub.
   [/^HTTP 422: Validation Failed/, /^([\w.]{1,80} (?:already|is|must) .+)/, 1],
   [/^Certbot failed to authenticate /, /^ *Detail: (?:[\da-f.:]{7,39}: )?(.+)/, 4],

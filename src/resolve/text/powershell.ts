@@ -4,9 +4,11 @@ import type { NumberedLines } from './log-level.ts'
 const CATEGORY = /^\s*\+ Catego(?:ryInfo\b|\w{0,5} *$)/
 /** First row of an error: `npm : message`. */
 const HEAD = /^[\w.\\/:~-]{1,160} :(?: |$)/
+/** The start of `At line:1 char:1`, in the languages of Windows. */
+const PLACE = /^(?:(?:At|En|No|Em|In|Au|所在位置|発生場所|위치) |строка:)/
 const QUOTED_COMMAND = /^\s*\+ /
 /** Rows that start a new line even after a full-width row: indented rows, inner exceptions, log levels. */
-const OWN_LINE = /^(?:\s{2}|\t| ---> |\[[A-Z]{4,7}\] )/
+const OWN_LINE = /^(?:\s{2}|\t| ---> |\[[A-Z]{4,7}\] |Type error: )/
 /** A location starts a new line too, unless the row above ends in the middle of a path. */
 const LOCATION = /^\S{1,200}:\d+:/
 const PATH_CUT = /[\\/][^\s:]*$/
@@ -106,7 +108,7 @@ function blockAround(lines: readonly string[], category: number, done: number): 
   let command = start
   while (command < category && !QUOTED_COMMAND.test(lines[command] ?? '')) command += 1
   // In a narrow window the location spans several rows.
-  const at = lines.slice(start + 1, command).findLastIndex((row) => row.startsWith('At '))
+  const at = lines.slice(start + 1, command).findLastIndex((row) => PLACE.test(row))
   const above = command === category ? category : command - 1
   const place = at < 0 ? Math.max(start + 1, above) : start + 1 + at
   // Without a head, the rows above the message are the output of earlier commands.
@@ -133,8 +135,10 @@ function blockAround(lines: readonly string[], category: number, done: number): 
 function isWrapped(row: string, next: string, width: number, byWords: boolean): boolean {
   if (row.length > width || next === '' || row.trim() === '') return false
   const [word = ''] = next.split(' ', 1)
-  // Git pads the messages of a server with spaces.
+  // Git pads the messages of a server with spaces, and Symfony the rows of its box.
+  if (row.length === next.length && [row, next].every((one) => /^ {2}.* {2}$/.test(one))) return false
   if (row.endsWith(' ')) return row.length + word.length > width - SLACK && !next.startsWith('remote:')
+  if (row.endsWith(':') && next.startsWith('./')) return false
   // A row of carets below Python's source ends there, even if it is full.
   if (row.length < width || OWN_LINE.test(next) || /[~^][A-Za-z]/.test(`${row.at(-1)}${next[0]}`)) return false
   return byWords

@@ -63,6 +63,8 @@ export const SHAPES: readonly Shape[] = [
   unique('gh-run', String.raw`[^\t]{1,120}\t[^\t]{1,120}\t\ufeff?${DAY}T${CLOCK}Z ?`, {
     further: /^[^\t]{1,120}\t[^\t]{1,120}(?:\t|$)/,
   }),
+  // GitHub and Azure write seven decimals. A word such as `ERROR:` after them belongs to the program.
+  unique('gh-run', String.raw`${DAY}T\d\d:\d\d:\d\d\.\d{7}Z(?: |$)`),
   unique('k8s', String.raw`${DAY}T\d\d:\d\d:\d\d\.\d+(?:Z|[+-]\d\d:\d\d) std(?:out|err) [FP] ?`),
   unique('gitlab', String.raw`${DAY}T\d\d:\d\d:\d\d\.\d{6}Z \d\d[OE][ +]?`),
   unique('heroku', String.raw`${DAY}T${CLOCK}${ZONE} (?<source>(?:app|heroku)\[[\w.-]{1,60}\]): ?`),

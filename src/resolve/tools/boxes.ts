@@ -52,6 +52,7 @@ const isOxlint = ({ message, start }: Draft, lines: readonly string[]): boolean 
 
 function toolOfChain(text: string, code: string | undefined, file: string | undefined): string {
   if (code?.startsWith('ERR_PNPM_')) return 'pnpm'
+  if (/\.[jt]sx?$/.test(file ?? '')) return 'swc'
   if (/requirement|resolving|(?<!`|Module )build|distribution|wheel|`pyproject|Python|registry/.test(text))
     return 'uv'
   return file && !/\.(?:json|toml|ya?ml)$/.test(file) ? 'swc' : ''

@@ -237,7 +237,10 @@ export const compiled: readonly Tool[] = [
         /^(?:vet: )?(?<file>(?:[A-Za-z]:)?[^\s:]{1,300}(?:\.go(?=:\d+:\d|:\d+: .* \(\w+\)$)|go\.mod)):(?<line>\d{1,7})(?::\d{1,6})?: (?<message>.+?)(?: \((?:truncated|typecheck)\))?$/,
         (draft, lines, at) => continued({ ...draft, firstWins: true, weight: GO_WEIGHT }, lines, at),
       ],
-      [/^\s+(?<file>[^\s:]{1,300}_test\.go):(?<line>\d{1,7}):(?: (?<message>.+))?$/, readGoTestLine],
+      [
+        /^(?:\s+|(?=\S{1,320}:$))(?<file>[^\s:]{1,300}_test\.go):(?<line>\d{1,7}):(?: (?<message>.+))?$/,
+        readGoTestLine,
+      ],
       [
         /^go: (?<message>(?!command not found|finding|downloading|found|added|upgraded|downgraded|removed|extracting|creating new|to add|copying|warning:|module cache).*)$/,
         (draft, lines, at) => {

@@ -1,7 +1,17 @@
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { WEIGHT } from '../occurrence.ts'
 import { languageOf } from '../parse/place.ts'
-import { type ContextReader, endOf, findBelow, indent, messageBelow, type Tool, type Wording } from '../parse/tool.ts'
+import {
+  type ContextReader,
+  endOf,
+  findBelow,
+  indent,
+  indexBelow,
+  messageBelow,
+  type Rule,
+  type Tool,
+  type Wording,
+} from '../parse/tool.ts'
 import { withSymbol } from './java.ts'
 
 /** The compilers that print `file:line: error: message`, by language. Other languages have rules of their own. */
@@ -58,6 +68,20 @@ const readDartException: ContextReader = (draft, lines, at) => {
 /** `FormatException: message`, or `PlatformException(message)`. */
 const DART_EXCEPTION =
   /^(?:(?<type>\w{0,80}(?:Error|Exception))(?:(?: \(\w+\))?: |\((?<enclosed>.+)\)$))?(?<message>.*)/
+
+/** Returns the rules for a line of `flutter analyze` and of `dart analyze`. The indented lines below are other problems. */
+const analyzerRules = (flutterLabel: string, dartLabel: string): readonly Rule[] =>
+  [
+    String.raw`^${flutterLabel} (?<message>.{3,2000}?) [-•] (?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6} [-•] (?<code>\w{3,80})$`,
+    String.raw`^${dartLabel} (?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6} - (?=.{3,4000} - (?<code>\w{3,80})$)(?<message>.{3,2000}?)(?: Try | - \w{3,80}$)`,
+  ].map((pattern) => [new RegExp(pattern), (draft, _, at) => ({ ...draft, end: at + 1 })])
+
+/** Reads the message below a file, unless it is a warning, or refers to the errors below it. */
+const readDartMessage: ContextReader = (draft, lines, at) => {
+  const row = indexBelow(lines, at + 1, /\S/, 2) ?? at + 1
+  const message = /^(?!Warning: |Info: |Hint: |This builder requires)(?:Error: )?(\S.+)/.exec(lines[row] ?? '')?.[1]
+  return message ? { ...draft, message, end: row + 1 } : undefined
+}
 
 /** Reads the message below the name of a failed test, unless it only refers to an error that was printed elsewhere. */
 const readDartTest: ContextReader = (draft, lines, at) => {
@@ -225,21 +249,20 @@ export const compilers: readonly Tool[] = [
     language: 'dart',
     isCompiler: true,
     errors: [
-      /^\s*(?:(?:error|ERROR) [-•]|•) (?<message>.{3,2000}?) [-•] (?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6} [-•] (?<code>\w{3,80})$/,
-      /^\s*(?:error )?- (?<file>[^\s:]{1,300}\.dart):(?<line>\d{1,7}):\d{1,6} - (?=.{3,4000} - (?<code>\w{3,80})$)(?<message>.{3,2000}?)(?: Try | - \w{3,80}$)/,
+      ...analyzerRules(String.raw`\s*(?:(?:error|ERROR) [-•]|•)`, String.raw`\s*(?:error )?-`),
+      // The compiler for the web, and the generators of build_runner.
+      [/^(?<file>\S{1,300}\.dart):(?<line>\d{1,7}):\d{1,6}:$/, readDartMessage],
+      [/^\[SEVERE\] \S{1,200} on (?<file>\S{1,300}\.dart)(?: \(cached\))?:$/, readDartMessage],
       [/^Unhandled [Ee]xception:(?: (?<message>.+))?$/, readDartException],
       // Bundler and Poetry explain conflicts in the same words, but have no SDK.
-      /^(?<message>Because .{1,600} from sdk\b.{0,600})/,
+      /^(?<message>Because .{1,600}(?: from sdk\b| (?:\^?\d\S{1,40}|any) which doesn't match any versions).{0,600})/,
       [/^(?:\d\d:\d\d )?\+\d{1,6}(?: ~\d{1,6})? -\d{1,6}: .{1,600} \[E\]\s*$/, readDartTest],
       [/^The following (?<type>\w{1,80}) was thrown .{1,300}:$/, messageBelow],
     ],
     // Only the project itself is named without a version.
     wording: [[/^Because \w{1,80} (depends on \w{1,80}) (any )?/, 'Because the project $1 ']],
     // The analyzer fails on warnings too.
-    weak: [
-      /^warning • (?<message>.{3,2000}?) • (?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6} • (?<code>\w{3,80})$/,
-      /^warning - (?<file>[^\s:]{1,300}):(?<line>\d{1,7}):\d{1,6} - (?=.{3,4000} - (?<code>\w{3,80})$)(?<message>.{3,2000}?)(?: Try | - \w{3,80}$)/,
-    ],
+    weak: analyzerRules('warning [-•]', 'warning -'),
   },
   {
     names: 'objc',

@@ -1,5 +1,6 @@
 import { WEIGHT } from '../occurrence.ts'
-import { type ContextReader, continued, endOf, type Tool } from '../parse/tool.ts'
+import { PRISMA_REASON } from '../parse/exception.ts'
+import { type ContextReader, continued, endOf, indexBelow, type Tool } from '../parse/tool.ts'
 
 const PSQL = String.raw`^(?:(?<tool>psql):(?<file>[^:\n]{1,200}):(?<line>\d{1,7}): |.{0,160}\] (?:\S{1,80} )?|\S{1,80}@\S{1,80} |.{0,60}: )?`
 
@@ -16,6 +17,15 @@ const readPrismaMessage: ContextReader = (draft, lines, at) => {
   if (reason !== '') return { ...draft, message: reason, end: at + heading + 3 }
   return { ...draft, message: draft.message || (below[0] || (below[1] ?? '')).trim().replace(/^error: /, '') }
 }
+
+/** Reads the reason below a failed call and its source, where a program has printed only the message. */
+const readPrismaCall: ContextReader = (draft, lines, at) => {
+  const row = indexBelow(lines, at + 1, PRISMA_REASON, CALL_LINES_MAX)
+  return row === undefined
+    ? undefined
+    : { ...draft, message: (lines[row] ?? '').replace(/^error: /, ''), end: row + 1 }
+}
+const CALL_LINES_MAX = 40
 
 export const databases: readonly Tool[] = [
   {
@@ -85,7 +95,10 @@ export const databases: readonly Tool[] = [
     names: 'prisma',
     family: 'javascript',
     language: 'javascript',
-    errors: [[/^(?:Error: )?(?:Error code: )?(?<code>P[1-6]\d{3})(?:: (?<message>.{3,400})|$)/, readPrismaMessage]],
+    errors: [
+      [/^(?:Error: )?(?:Error code: )?(?<code>P[1-6]\d{3})(?:: (?<message>.{3,400})|$)/, readPrismaMessage],
+      [/^Invalid `\S{1,200}` invocation(?: in|:)$/, readPrismaCall],
+    ],
   },
   {
     names: 'postgres psql postgresql pg node-postgres pg_dump pg_restore createdb dropdb psycopg2',

@@ -15,15 +15,21 @@ import {
 
 const java = { family: 'java', language: 'java' } as const
 
+/** Lines of the standard output that CI services mix into the report. */
+const INTERLEAVED = /^(?:\d+ actionable task|Configuration cache entry )/
+
 /** Reads the chain of reasons below Gradle's "What went wrong". */
 const readWhatWentWrong: ContextReader = (draft, lines, at) => {
   const end = endOf(lines, at + 1, /^(?!\* |BUILD FAILED|={10})/, 40)
-  const block = lines.slice(at + 1, end).filter((line) => line.trim() !== '')
+  const block = lines.slice(at + 1, end).filter((line) => line.trim() !== '' && !INTERLEAVED.test(line))
   const reasons = block.flatMap((line, row) => {
     const reason = row === 0 ? line : /^\s*> (.*)$/.exec(line)?.[1]
     if (reason === undefined) return []
     // After "startup failed:" and the like, the detail is indented below. After "like so:" it is only an example.
-    const below = /:$| failed$/.test(reason) && !EXAMPLE.test(reason) ? detailBelow(block.slice(row + 1)) : undefined
+    const below =
+      /:$| failed$|initialization error$/.test(reason) && !EXAMPLE.test(reason)
+        ? detailBelow(block.slice(row + 1))
+        : undefined
     return [below ?? reason.trim()]
   })
   const rootCause = reasons.findLast((reason) => !STEP.test(reason))
@@ -44,7 +50,7 @@ function detailBelow(lines: readonly string[]): string | undefined {
   const afterCarets = lines.slice(0, 20).map((line) => /^\s*\^ (?!.* is deprecated)(.+)$/.exec(line)?.[1])
   return (
     afterCarets.find((one) => one !== undefined) ??
-    (/^\s+(?!>)\S/.test(next) ? next.trim().replace(/^.{0,300}?:(?: |(?=\d))\d+: (?:error: )?/, '') : undefined)
+    (/^\s+(?!>)\S/.test(next) ? next.trim().replace(/^(?:.{0,300}?:(?: |(?=\d))\d+: )?(?:error: )?/, '') : undefined)
   )
 }
 const EXAMPLE = /\b(?:like so|like this|as follows|for example|e\.g\.|for instance|following(?: [\w-]+){0,4}):$/i
@@ -125,7 +131,8 @@ const WORDING: readonly Wording[] = [
   [/(incompatible types: )([^':;\n]{1,160}?) (cannot be converted to )([^':;\n]{1,160})$/, "$1'$2' $3'$4'"],
   [/^(cannot find symbol: (?:variable|class|method|constructor|interface|package|static) )(.{1,200})$/, "$1'$2'"],
   [/^(package |unreported exception |exception )([\w.$]{1,160})(?=[; ])/, "$1'$2'"],
-  [/^((?:U|u)nresolved reference:? )([^\s'.]{1,120})\.?$/, "$1'$2'"],
+  [/^([Uu]nresolved reference):? '?([^\s'.]{1,120})'?\.?$/, "$1: '$2'"],
+  [/^(reference to )(\w{1,200})(?= is ambiguous)/, "$1'$2'"],
   [/^([Tt]ype mismatch:? inferred type is )(\S{1,160}) but (\S{1,160}) was expected/, "$1'$2' but '$3' was expected"],
   // The message of NoClassDefFoundError is the name of a class, not a path.
   [/^(?:[a-z]\w{0,40}\/){1,12}[A-Z][\w$]{1,200}$/, "'$&'"],
@@ -142,7 +149,7 @@ export const jvm: readonly Tool[] = [
     wording: WORDING,
     aside: /, please define.*/g,
     errors: [
-      /^(?:Error: )?(?<message>(?:Could not find or load main class|Main method not found in class|Unable to access jarfile|no main manifest attribute|Unrecognized VM option|Unrecognized option:|Invalid (?:maximum|initial) heap size|Could not reserve enough space|JAVA_HOME|The JAVA_HOME environment|Error opening zip file|Invalid or corrupt jarfile).*)$/,
+      /^(?:Error: )?(?<message>(?:Could not find or load main class|Main method not found in class|Unable to access jarfile|no main manifest attribute|Unrecognized VM option|Unrecognized option:|Invalid (?:maximum|initial) heap size|Could not reserve enough space|JAVA_HOME(?!=)|The JAVA_HOME environment|Error opening zip file|Invalid or corrupt jarfile).*)$/,
       [
         /^#? ?A fatal error has been detected by the Java Runtime Environment:$/,
         (draft, lines, at) => {
@@ -151,6 +158,10 @@ export const jvm: readonly Tool[] = [
           const message = `The Java runtime crashed with ${signal ?? 'a fatal error'}${library ? ` in '${library}'` : ''}`
           return { ...draft, message, weight: WEIGHT.stack, end: endOf(lines, at, /^#/, 20) }
         },
+      ],
+      [
+        /^#? ?(?<message>There is insufficient memory for the Java Runtime Environment to continue\.)$/,
+        (draft, lines, at) => ({ ...draft, weight: WEIGHT.stack, end: endOf(lines, at, /^#/, 30) }),
       ],
       // Mockito prints a failed verification without a type.
       [

@@ -15,6 +15,9 @@ import {
 const js = { family: 'javascript', language: 'javascript' } as const
 const compiler = { ...js, isCompiler: true } as const
 const RULE_NAME = String.raw`(?:\s{2,}(?<code>[@\w-]{1,60}(?:\/[\w-]{1,80}){0,3}))?`
+/** Returns the pattern of a problem as Next.js prints those of ESLint. */
+const nextLint = (level: string): RegExp =>
+  new RegExp(String.raw`^(?<line>\d{1,7}):\d{1,7} {2}${level}: (?<message>\S.{0,800}?)\.?${RULE_NAME}$`)
 
 /** Reads the location above the error: `ERROR in ./src/a.js 1:0-20`, or `./app/page.js:1:1`. */
 const readLocationAbove: ContextReader = (draft, lines, at) => {
@@ -28,11 +31,13 @@ const readLocationAbove: ContextReader = (draft, lines, at) => {
 }
 /** Reads the file name that ESLint prints above its list of problems. */
 const readFileHeading: ContextReader = (draft, lines, at) => {
-  const head = lines.slice(Math.max(0, at - 300), at).findLast((line) => /^\S/.test(line))
+  const head = lines.slice(Math.max(0, at - 300), at).findLast((line) => /^(?!\d{1,7}:\d)\S/.test(line))
   return {
     ...draft,
     file: head,
     ...(draft.message.startsWith('Parsing error: ') ? { code: 'parse' } : {}),
+    // The rule is missing, not violated.
+    ...(draft.message.startsWith('Definition for rule ') ? { code: undefined } : {}),
     end: at + 1,
   }
 }
@@ -131,6 +136,8 @@ export const javascript: readonly Tool[] = [
       /(?:^|\s|\W)(?:error|ERROR)\]? ?(?:in \S+ )?(?<code>TS\d{4,5}): (?<message>.*?)(?: \[plugin [\w:@/-]{1,80}\])?$/,
       /^\s*(?:\[\w+\] )?(?<code>TS\d{4,5})(?: \[ERROR\])?: (?<message>.*)$/,
       /^(?<message>.{3,600}?)\.? {0,4}ts\((?<code>\d{4,5})\)/,
+      // Next.js leaves out the code.
+      [/^\s{0,40}Type error: (?<message>.{1,2000})/, readLocationAbove],
     ],
   },
   {
@@ -138,6 +145,7 @@ export const javascript: readonly Tool[] = [
     names: 'eslint',
     standalone: 'eslint',
     versions: { eslint: /^ESLint: <V>/ },
+    aside: /^Error: |\. Allowed unused .*/g,
     errors: [
       [
         new RegExp(
@@ -145,10 +153,18 @@ export const javascript: readonly Tool[] = [
         ),
         readFileHeading,
       ],
+      [nextLint('Error'), readFileHeading],
       // The hover of VS Code, whose parentheses may not be copied.
       /^(?<message>\S.{2,600}?[.?]) ?eslint ?\(?(?<code>[@\w-]{2,60}(?:\/[\w-]{1,80}){0,3})\)?$/,
       [/^Oops! Something went wrong! :\($/, readEslintCrash],
       /^(?:Error: )?(?<message>(?:ESLint couldn't (?:find|determine)|Invalid option '--|No files matching the pattern|ESLint configuration in .{1,200} is invalid|Failed to load (?:plugin|parser|config) ').{0,400})/,
+    ],
+    warnings: [
+      [nextLint('Warning'), readFileHeading],
+      [
+        new RegExp(String.raw`^\s*(?<line>\d{1,7}):\d{1,7} +warning +(?<message>\S.{0,800}?)${RULE_NAME}$`),
+        readFileHeading,
+      ],
     ],
   },
   {
@@ -196,6 +212,17 @@ export const javascript: readonly Tool[] = [
       ],
     ],
   },
+  // Vitest's summary of a failed test, which is all that its standard output has.
+  {
+    ...compiler,
+    names: 'vitest',
+    weak: [
+      [
+        /^ {3,12}→ (?<message>\S.{3,600}?)(?: \/\/ [\w. ]{1,60})?$/,
+        (draft, lines, at) => findAbove(lines, at, /^\s+[❯×] /, 1) && draft,
+      ],
+    ],
+  },
   { ...js, names: 'mocha', errors: [/^Error: (?<message>No test files found: .{1,300})/] },
   {
     ...compiler,
@@ -237,7 +264,11 @@ export const javascript: readonly Tool[] = [
   {
     ...compiler,
     names: 'esbuild',
-    errors: [/^\s{0,40}[✘✗X] \[ERROR\] (?<message>.*?)(?: \[(?<type>plugin [\w:@/-]{1,80})\])?$/],
+    errors: [
+      /^\s{0,40}[✘✗X] \[ERROR\] (?<message>.*?)(?: \[(?<type>plugin [\w:@/-]{1,80})\])?$/,
+      /^(?<file>\S.{0,300}?\.(?:[cm]?[jt]sx?|css)):(?<line>\d{1,7}):\d{1,7}: ERROR: (?<message>.{3,600})$/,
+    ],
+    warnings: [/^\s{0,40}▲ \[WARNING\] (?<message>.*?)(?: \[plugin [\w:@/-]{1,80}\])?$/],
   },
   {
     ...compiler,
@@ -246,16 +277,17 @@ export const javascript: readonly Tool[] = [
     errors: [
       /^\s{0,40}(?:\S{0,3}\s?|\S{1,200} \(\d+:\d+\) )\[(?<code>(?:UNRESOLVED|UNLOADABLE|MISSING|PARSE|INVALID|ILLEGAL|PLUGIN|LOAD|RESOLVE|UNSUPPORTED|AMBIGUOUS|ASSIGN|TSCONFIG|CIRCULAR)_[A-Z_]+)\] (?<message>.*)$/,
       /^\s{0,40}(?:\S{1,3} )?\[(?:plugin[: ]?)?(?:vite|commonjs|esbuild|postcss|rollup|json|node-resolve)[\w:-]{0,60}\]:? (?<message>(?=.{0,400}(?:rror|ail|not |nable|xpected|esolve|nvalid))(?!Module "\w+" has been externalized).{3,600})/,
-      /^(?<file>\S{1,300}) \((?<line>\d{1,7}):\d{1,7}\): (?<message>(?:"[^"]{1,200}" is not exported by|Expression|Expected|Unexpected) .{3,600})/,
+      /^ {0,2}(?<file>\S{1,300}) \((?<line>\d{1,7}):\d{1,7}\): (?<message>(?:"[^"]{1,200}" is not exported by|Expression|Expected|Unexpected) .{3,600})/,
     ],
+    // The plugin for progressive web apps puts this above any error of a build.
+    wrappers: [/^\[vite-plugin-pwa:build\] .{0,400}(?<message>There was an error during the build):$/],
   },
   {
     ...compiler,
     names: 'next',
-    aside: /^Type error: /g,
     errors: [
       [
-        /^\s{0,40}(?:> )?(?:⨯ )?\[?(?:Error: )?(?:> )?(?<message>(?:Type error: |You're importing a |Couldn't find any `|Could not find a production build|Invalid next\.config|.{0,120} is not a valid (?:Page|Route) export|Page ".{1,200}" (?:is missing|has an invalid)).{0,500})/,
+        /^\s{0,40}(?:> )?(?:⨯ )?\[?(?:Error: )?(?:> )?(?<message>(?:You're importing a |Couldn't find any `|Could not find a production build|Invalid next\.config|.{0,120} is not a valid (?:Page|Route) export|Export \S{1,200} doesn't exist in target module|Page ".{1,200}" (?:is missing|has an invalid)).{0,500})/,
         readLocationAbove,
       ],
     ],

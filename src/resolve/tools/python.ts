@@ -266,7 +266,7 @@ export const python: readonly Tool[] = [
       /^(?:(?:python\S{0,8} -m )?pytest|__main__\.py): error: (?<message>.{3,300})/,
       /^ERROR: (?<message>(?:file or directory not found|not found|found no collectors|.{0,200}(?:unexpected line|Unknown config option|requires pytest|Missing required plugins)|while parsing).{0,300})/,
       [
-        /^(?<file>\/\S{1,300}\.py):(?<line>\d{1,7}): (?!\w{0,60}Warning: |in |error: |note: |\w{1,80}$)(?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
+        /^(?<file>\/\S{1,300}\.py):(?<line>\d{1,7}): (?!\w{0,60}Warning:|in |error: |note: |\w{1,80}$)(?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
         withAssertionType,
       ],
     ],
@@ -281,6 +281,7 @@ export const python: readonly Tool[] = [
     ...py,
     names: 'python python3 unittest tox pipenv',
     versions: { python: /\bPython <V>\b|\/python<V>\// },
+    wording: [[/(is an invalid keyword argument for )([A-Z]\w{0,200})$/, "$1'$2'"]],
     errors: [
       // `python -m` reports a missing module without a traceback, but it is the same problem as a failed import.
       [

@@ -220,7 +220,7 @@ export const scripts: readonly Tool[] = [
       [/^ {0,6}(?<line>\d{1,6}) \| ERROR +\| (?:\[[x ]\] )?(?<message>\S.*)$/, { tool: 'phpcs', firstWins: true }],
       // Pest and Laravel name the test and the type; the message is the next line. A narrow window cuts the name.
       [
-        /^\s*(?:FAILED {2}[\w\\]{3,200} > .{1,300}?|(?:F[A-Z]{0,5} {0,2}[\w\\]{0,200})?…(?= {2}))(?: {2,}(?<type>[A-Z]\w{2,80}))?$/,
+        /^\s*(?:FAILED {2}[\w\\]{3,200}(?: > .{1,300}?|…)|(?:F[A-Z]{0,5} {0,2}[\w\\]{0,200})?…(?= {2}))(?: {2,}(?<type>[A-Z]\w{2,80}))?$/,
         (draft, lines, at) => ({ ...draft, message: (lines[at + 1] ?? '').trim(), firstWins: true, end: at + 2 }),
       ],
     ],
