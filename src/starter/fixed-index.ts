@@ -1,4 +1,4 @@
-import { lazily, spellingsOf, termsIn } from '../common/index.ts'
+import { type ItemId, lazily, spellingsOf, termsIn } from '../common/index.ts'
 import type { Candidate, SearchDocument, SearchQuery } from '../resolve/index.ts'
 
 /*
@@ -7,7 +7,7 @@ import type { Candidate, SearchDocument, SearchQuery } from '../resolve/index.ts
  */
 
 export interface FixedIndex {
-  readonly documents: readonly Pick<SearchDocument, 'item' | 'meta' | 'row'>[]
+  readonly documents: readonly (readonly [item: ItemId, row: number, meta: string])[]
   /** Positions of the documents with each fingerprint, by `keyOf`. */
   readonly fingerprints: readonly (readonly [key: string, documents: readonly number[]])[]
   /** For each term: the position of a document, its score in hundredths, the distance to the next one, and so on. */
@@ -51,7 +51,7 @@ export function fixedIndexOf(documents: readonly SearchDocument[]): FixedIndex {
   )
   const prints = documents.flatMap(({ fingerprints }, at) => fingerprints.map((print) => ({ at, print })))
   return {
-    documents: documents.map(({ item, meta, row }) => ({ item, meta, row })),
+    documents: documents.map(({ item, meta, row }) => [item, row, meta]),
     fingerprints: Array.from(
       Map.groupBy(prints, ({ print }) => keyOf(print)),
       ([print, places]) => [print, places.map(({ at }) => at)],
@@ -66,7 +66,7 @@ export type Find = (query: SearchQuery) => readonly Candidate[]
 export function finderOf({ documents, ...index }: FixedIndex): Find {
   const withPrint = new Map(index.fingerprints)
   const withTerm = new Map(index.postings)
-  const rows = Uint32Array.from(documents, ({ row }) => row)
+  const rows = Uint32Array.from(documents, ([, row]) => row)
   const words = lazily(() => [...withTerm.keys()].sort())
   return ({ fingerprints, limit, terms, typed = [] }) => {
     const spellings = spellingsOf(typed, (from) => (withTerm.has(from) ? from : firstFrom(words(), from)))
@@ -87,9 +87,16 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
     return [...places]
       .flatMap((at) => {
         const document = documents[at]
-        return document
-          ? { ...document, fingerprints: prints.get(at) ?? [], score: (scores[at] ?? 0) / HUNDREDTHS, spellings }
-          : []
+        if (!document) return []
+        const [item, row, meta] = document
+        return {
+          item,
+          row,
+          meta,
+          fingerprints: prints.get(at) ?? [],
+          score: (scores[at] ?? 0) / HUNDREDTHS,
+          spellings,
+        }
       })
       .sort(
         (a, b) =>

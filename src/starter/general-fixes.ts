@@ -41,10 +41,12 @@ export function generalFixes(fixes: readonly Fix[]): readonly (readonly [string,
     const items = found.flatMap((fix) => (fix.errors.some((error) => isNamed(fix, error)) ? [] : [fix.id]))
     return items.length > 0 && (items.length > 1 || found.length === 1) ? [[print, items] as const] : []
   })
-  const byCode = byFingerprint(fixes, (fix) =>
-    fix.verified ? fix.errors.flatMap((text) => titledCode(fix, text)) : [],
-  )
-  return [...messages, ...[...byCode].map(([print, found]) => [print, found.map(({ id }) => id)] as const)]
+  const byCode = (isVerified: boolean) =>
+    byFingerprint(fixes, (fix) =>
+      (fix.verified ?? false) === isVerified ? fix.errors.flatMap((text) => titledCode(fix, text)) : [],
+    )
+  const codes = new Map([...byCode(false), ...byCode(true)])
+  return [...messages, ...[...codes].map(([print, found]) => [print, found.map(({ id }) => id)] as const)]
 }
 
 function byFingerprint(
@@ -82,7 +84,7 @@ function swappedFingerprints(text: string): readonly string[] {
 /** Returns the fingerprint of a code such as TS2307, if the title names it: the fix is then for all its messages. */
 function titledCode({ title }: Fix, text: string): readonly string[] {
   const { primary } = understand({ text })
-  const isTitled = /^(?:E|TS|CS|NU)\d{4,5}$/.test(primary?.code ?? '') && title.includes(primary?.code ?? '')
+  const isTitled = /^(?:E|TS|CS|NU|MSB)\d{4,5}$/.test(primary?.code ?? '') && title.includes(primary?.code ?? '')
   return isTitled ? (primary?.fingerprints.filter((print) => levelOf(print) === 'code') ?? []) : []
 }
 

@@ -66,6 +66,8 @@ const TEXT_SHARE_MIN = 0.4
 const BY_REASON = { cause: KNOWN_MIN, message: 0.7, nearby: 0.45 }
 /** Confidence of the general fix for a common cause. */
 const BY_CAUSE = 0.6
+/** Longest text in which a message is looked for that no rule reads as an error. */
+const UNREAD_LINES_MAX = 12
 const CANDIDATES = 32
 /** Candidates for a question of one or two words. */
 const BROAD_CANDIDATES = 120
@@ -101,6 +103,8 @@ export class Matcher {
 
   /** Returns the matching fixes, best first; each once, by the closest of its errors. */
   matches(problem: Problem): readonly Match[] {
+    // A long text without an error, such as the log of a successful build, has the words of some fix by chance.
+    if (problem.primary === null && problem.detail.context.split('\n').length > UNREAD_LINES_MAX) return []
     const found = this.#withCause(problem, forPhrase(problem, this.#matches(problem), this.#items, this.#signs))
     if (found.length > 0 || problem.detail.program.name === '' || !hasKeywords(problem)) return found
     // Agents also send the command with a typed question. It may be output, so a title must have its words.
@@ -126,9 +130,7 @@ export class Matcher {
     const exact = [...best.keys()].filter((id) => candidates.some((one) => one.item === id && isExact(one, own)))
     const special = [...named, ...exact.filter((id) => open.includes(id))]
     const hasCase = open.some((id) => best.get(id)?.why.some(isSameMessage))
-    const phrased = this.#withPhrase(problem, [...best.keys(), ...candidates.map(({ item }) => item)]).filter(
-      (id) => !others.includes(id),
-    )
+    const phrased = this.#withPhrase(problem, best, candidates).filter((id) => !others.includes(id))
     const same =
       [special, exact.filter((id) => !others.includes(id)), this.#forAnyName(problem, own, hasCase), phrased].find(
         (ids) => ids.length > 0,
@@ -168,7 +170,7 @@ export class Matcher {
       const isNeedless = isOther || (isWeak(match) && hasBetter) || (hasKnown && match.confidence < SAME_MIN)
       if (isNeedless && !exact.includes(match.item)) return []
       // The words of a title can meet by chance in a long message.
-      const isByChance = match.level === 'lexical' && !match.isQuoted && !match.isStated
+      const isByChance = match.level === 'lexical' && (same.length > 0 || (!match.isQuoted && !match.isStated))
       const isInPackage = raisingPackage(problem, match.item) !== undefined
       const isCapped = isForeign || isByChance || isInPackage || (special.length > 0 && !special.includes(match.item))
       const fix = this.#items.get(match.item)
@@ -235,15 +237,19 @@ export class Matcher {
   }
 
   /**
-   * Returns the closest fix whose phrase is in the error. A closer fix that has no phrase ends the search, because it
-   * may be for a special cause with the same words.
+   * Returns the closest fix whose phrase is in the error. A likely fix that is closer and has no phrase ends the
+   * search, because it may be for a special cause with the same words.
    */
-  #withPhrase({ detail }: Problem, closest: readonly ItemId[]): readonly ItemId[] {
+  #withPhrase(
+    { detail }: Problem,
+    best: ReadonlyMap<ItemId, Match>,
+    candidates: readonly Candidate[],
+  ): readonly ItemId[] {
     const { message = '', type = '' } = detail.primary ?? {}
-    for (const id of closest) {
+    for (const id of [...best.keys(), ...candidates.map(({ item }) => item)]) {
       const phrase = this.#phrases.get(id)
-      if (phrase === undefined) break
-      if (`${type}: ${message}`.includes(phrase)) return [id]
+      if (phrase === undefined && (best.get(id)?.confidence ?? 0) >= SAME_MIN) break
+      if (phrase !== undefined && `${type}: ${message}`.includes(phrase)) return [id]
     }
     return []
   }
@@ -315,15 +321,18 @@ export class Matcher {
     const isOfKnownProgram = by === 'tool' || isUnixProgram(tool ?? '')
     const fits = (id: ItemId, print: string): boolean =>
       (isTyped || levelOf(print) !== 'message') && (!isOfKnownProgram || isSpecific || this.#isFor(id, tool ?? ''))
-    // Any client passes on the messages of a database, also short ones.
-    const isOfDatabase = (id: ItemId): boolean =>
-      !hasCase && languageOfTool(this.#items.get(id)?.error?.tool ?? '') === 'sql'
+    // Any client passes on the messages of a database, also short ones, and a compiler's may have lost its code.
+    const isPassedOn = (id: ItemId): boolean => {
+      const language = languageOfTool(this.#items.get(id)?.error?.tool ?? '')
+      const isOwn = (tool === 'tsc' || tool === 'dart') && language === languageOfTool(tool)
+      return !hasCase && (language === 'sql' || isOwn)
+    }
     const byCode = fingerprints.filter(
       (print) => !hasCase && levelOf(print) === 'code' && detail.prints.get(print)?.at === 0,
     )
     return (
       [...generalFingerprints(fingerprints, () => type), ...byCode]
-        .map((print) => (this.#general.get(keyOf(print)) ?? []).filter((id) => isOfDatabase(id) || fits(id, print)))
+        .map((print) => (this.#general.get(keyOf(print)) ?? []).filter((id) => isPassedOn(id) || fits(id, print)))
         .find((ids) => ids.length > 0) ?? []
     )
   }
@@ -387,22 +396,30 @@ const facesOf = (item: ItemId, candidates: readonly Candidate[]) =>
 
 const limitFor = (problem: Problem): number => (isBroad(problem) ? BROAD_CANDIDATES : CANDIDATES)
 
-/** Ranks the candidates. The lead over the next one is a feature, and `others` do not count as the next. */
+/** Returns whether a fix matches only by the text around a clear error. */
+const isBeside = ({ detail }: Problem, { isAround, isQuoted, level }: Match): boolean =>
+  !detail.vague && isAround === true && !isQuoted && level === 'lexical'
+
+/**
+ * Ranks the candidates. The lead over the next one is a feature, and neither `others` nor a fix that leads by the text
+ * around the error count as the next.
+ */
 function rankApart(problem: Problem, candidates: readonly Candidate[], others: readonly ItemId[]): readonly Match[] {
   const all = rank(problem, candidates, isBroad(problem) ? BROAD_CANDIDATES : undefined)
-  const fitting = candidates.filter(({ item }) => !others.includes(item))
+  const [first] = all
+  const isApart = ({ item }: Pick<Match, 'item'>): boolean =>
+    others.includes(item) || (item === first?.item && isBeside(problem, first))
+  const fitting = candidates.filter((one) => !isApart(one))
   if (fitting.length === candidates.length) return all
-  return [...rank(problem, fitting), ...all.filter(({ item }) => others.includes(item))]
+  return [...rank(problem, fitting), ...all.filter(isApart)]
 }
 
 /** Returns the best match of each fix that is close enough. `others`: the fixes for other cases of a message. */
 function ranked(problem: Problem, candidates: readonly Candidate[], others: readonly ItemId[]): Map<ItemId, Match> {
-  const { vague } = problem.detail
   const isShortQuestion = isQuestion(problem)
   const best = new Map<ItemId, Match>()
   const matches = rankApart(problem, candidates, isShortQuestion ? [] : others)
-  const isRelated = ({ confidence, isAround, isQuoted, level }: Match): boolean =>
-    vague || !isAround || isQuoted === true || level !== 'lexical' || confidence >= AROUND_MIN
+  const isRelated = (match: Match): boolean => !isBeside(problem, match) || match.confidence >= AROUND_MIN
   const near = matches.filter(({ confidence }) => confidence >= POSSIBLE_MIN)
   // If no fix is about the message, one for another line of the text will do.
   const shown = near.some(isRelated) ? matches.filter(isRelated) : near.filter(({ isStated }) => isStated)
@@ -413,6 +430,9 @@ function ranked(problem: Problem, candidates: readonly Candidate[], others: read
     if (isShortQuestion ? first.confidence >= PLAIN_CONFIDENCE : isClose)
       best.set(match.item, match.isQuoted ? { ...first, isQuoted: true } : first)
   }
+  for (const [id, match] of best)
+    if (isBeside(problem, match) && !isShortQuestion)
+      best.set(id, { ...match, confidence: Math.min(match.confidence, FOR_OTHER_ERROR.confidence) })
   return best
 }
 

@@ -47,7 +47,7 @@ test('documents with more fingerprints come first, then the best by their words,
 test('among equal scores the later rows win, and only their documents are read', () => {
   const index = fixedIndexOf(Array.from({ length: 500 }, (_, row) => ({ ...document('a', 'error', ''), row })))
   let reads = 0
-  for (const one of index.documents) Object.defineProperty(one, 'meta', { get: () => String(++reads) })
+  for (const one of index.documents) Object.defineProperty(one, 2, { get: () => String(++reads) })
   const rows = finderOf(index)({ fingerprints: [], terms: ['error'], limit: 3 }).map(({ row }) => row)
   assert.deepEqual(rows, [499, 498, 497])
   assert.equal(reads, 3)

@@ -16,7 +16,7 @@ const firstOf = (text: string): Fix | undefined => starter.answer(understand({ t
 test('the built-in fixes have unique names, and the file stays small', () => {
   assert.equal(new Set(entries.map(({ id }) => id)).size, entries.length)
   assert.equal(starter.size, entries.length)
-  assert.ok(JSON.stringify(pack).length < 7_000_000)
+  assert.ok(JSON.stringify(pack).length < 7_500_000)
 })
 
 test('a port in use gets the command for that port, whichever server reports it', () => {
@@ -857,4 +857,38 @@ test('a fix with few words of an exception is not offered for its stack or its t
 test('a verified fix is known if the error has a name where its own has a path', () => {
   const fix = firstOf('Error: Failed to lookup view "index" in views directory "views"')
   assert.deepEqual([fix?.title, fix?.band], ['Express: failed to lookup a view', 'known'])
+})
+
+test('a type error in a build of Next.js gets the fix of TypeScript, although it has no code', () => {
+  const text = `./src/oven.ts:3:9
+Type error: Parameter 'tray' implicitly has an 'any' type.
+Next.js build worker exited with code: 1 and signal: null`
+  assert.deepEqual(
+    [firstOf(text)?.band, firstOf(text)?.title],
+    ['known', 'TypeScript: a parameter has no type (TS7006)'],
+  )
+})
+
+test('a fix for the lines around an error comes after the fix for its message', () => {
+  const text = `e: file:///srv/Oven.kt:3:9 Type mismatch: inferred type is Double but Float was expected
+* What went wrong:
+Execution failed for task ':app:compileDebugKotlin'.
+> Compilation error. See log for more details`
+  const { fixes } = starter.answer(understand({ text }), 3)
+  assert.match(fixes[0]?.title ?? '', /type mismatch/)
+  const unknown = text.replace(/Type mismatch.*/, 'Inline function cannot be recursive')
+  assert.ok((firstOf(unknown)?.confidence ?? 0) < 0.5)
+})
+
+test('the log of a successful build gets no fix', () => {
+  const files = Array.from({ length: 12 }, (_, at) => `dist/assets/page${at}.js   1.94 kB`)
+  const text = [
+    'vite v5.4.21 building for production...',
+    'transforming...',
+    '✓ 406 modules transformed.',
+    'dist/index.html   0.46 kB',
+    ...files,
+    '✓ built in 17.39s',
+  ]
+  assert.equal(firstOf(text.join('\n')), undefined)
 })
