@@ -96,16 +96,15 @@ export function whyNoLeader(
   answers: (member: MemberId) => boolean,
   nameOf: (member: MemberId) => string,
 ): string {
-  const { outgoing, voters } = local.config
-  const all = [...new Set([...voters, ...outgoing])]
-  const away = all.filter((member) => member !== local.member && !answers(member))
-  if (away.length < all.length / 2) {
+  const away = local.missingForQuorum(answers)
+  if (away.length === 0) {
     const { leader = null, member = local.member, term = 0 } = peers.newestOf(local.lineage) ?? {}
     const isLed = leader !== null && leader !== local.member && term >= local.raft.term && answers(member)
     return isLed
       ? `${nameOf(leader)} leads the others, but its heartbeats do not reach this node in time`
       : 'an election is running'
   }
-  if (all.length === 1) return `${away.map(nameOf).join()}, the only voter, cannot be reached`
-  return `no quorum: ${all.length - away.length} of ${all.length} voters can be reached, ${away.map(nameOf).join(', ')} cannot`
+  const all = new Set([...local.config.voters, ...local.config.outgoing]).size
+  if (all === 1) return `${away.map(nameOf).join()}, the only voter, cannot be reached`
+  return `no quorum: ${all - away.length} of ${all} voters can be reached, ${away.map(nameOf).join(', ')} cannot`
 }

@@ -166,6 +166,14 @@ export class GroupMember {
     return voters.length === 1 && voters[0] === this.member && outgoing.length === 0
   }
 
+  /** Returns the absent voters, or none if the others are a quorum. During a change both sets need a majority. */
+  missingForQuorum(isHere: (member: MemberId) => boolean): readonly MemberId[] {
+    const sets = [this.config.voters, this.config.outgoing]
+    const isAway = (member: MemberId): boolean => member !== this.member && !isHere(member)
+    const isLost = sets.some((set) => set.filter(isAway).length > set.length / 2)
+    return isLost ? [...new Set(sets.flat())].filter(isAway) : []
+  }
+
   tick(): void {
     if (!this.#isExcluded && this.kind !== 'observer') this.#perform(this.#raft.tick())
   }

@@ -143,13 +143,16 @@ const FORK_AFTER_REFUSED = 250
  * Returns the only voter if it has been gone long enough for this member to fork; otherwise null. A standby forks
  * from its log. An observer forks from its applied state, and only if no standby is left. The previous voter
  * forks like a standby: after a restart it cannot know that its handover was committed, and it can win no vote alone.
+ * During a change of the voters, the only voter of either set counts, because both sets must agree.
  */
 function lostSoleVoter(local: GroupMember, peers: Peers, leaderlessTicks: number): MemberId | null {
-  const [sole, ...more] = local.config.voters
-  if (sole === undefined || more.length > 0 || local.config.outgoing.length > 0 || local.isSole) return null
-  const gone = nodeOfMember(sole)
-  if (peers.isUp(gone)) return null
-  const wait = peers.wasRefused(gone) && local.kind === 'standby' ? FORK_AFTER_REFUSED : FORK_AFTER
+  const { outgoing, voters } = local.config
+  const sole = [voters, outgoing]
+    .flatMap((set) => (set.length === 1 && set[0] !== local.member ? set : []))
+    .find((member) => !peers.isUp(nodeOfMember(member)))
+  if (sole === undefined) return null
+  const isSuccessor = local.kind === 'standby' || voters.includes(local.member)
+  const wait = isSuccessor && peers.wasRefused(nodeOfMember(sole)) ? FORK_AFTER_REFUSED : FORK_AFTER
   if (leaderlessTicks < wait || moreComplete(local, peers) !== null) return null
   // After a restart the applied state is stale; the latest setting may be only in the log.
   return settingOf(local.whole.state, 'recovery.fork') === 'never' ? null : sole
@@ -213,18 +216,14 @@ export function recovery(
     return refuse(`${nameOf(leader)} leads, so there is nothing to recover`, 'See `mcp-swarm leader`.')
   if (peers.bestLive(local.lineage))
     return refuse('another part of the swarm has a leader, and this node is about to join it', 'Wait a moment.')
-  const gone = absentVoters(local, (member) => peers.hasMember(member))
-  if (gone.length < local.config.voters.length / 2)
-    return refuse('enough voters are connected, and an election is running', 'Wait a moment.')
+  const gone = local.missingForQuorum((member) => peers.hasMember(member))
+  if (gone.length === 0) return refuse('enough voters are connected, and an election is running', 'Wait a moment.')
   const better = moreComplete(local, peers)
   if (better) return refuse(`${nameOf(better.member)} has newer data than this node`, 'Run it there.')
   const { index, state } = local.whole
   const settings = Object.entries(state.settings).filter(([key, { value }]) => value !== null && !isDocumentKey(key))
   return ok({ applied: index, gone: gone.map(nameOf), settings: settings.length })
 }
-
-const absentVoters = (local: GroupMember, isHere: (member: MemberId) => boolean): readonly MemberId[] =>
-  local.config.voters.filter((member) => member !== local.member && !isHere(member))
 
 /** Returns the member on which an operator should run `recover`; null unless the quorum is lost. */
 export function recoverer(
@@ -235,7 +234,7 @@ export function recoverer(
   answers: (member: MemberId) => boolean,
 ): MemberId | null {
   if (!local || leader !== null || peers.bestLive(local.lineage)) return null
-  if (absentVoters(local, answers).length < local.config.voters.length / 2) return null
+  if (local.missingForQuorum(answers).length === 0) return null
   if (PRIORITY[role] === 0) return mostComplete(local, peers, null)?.member ?? null
   return moreComplete(local, peers)?.member ?? local.member
 }
