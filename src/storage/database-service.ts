@@ -12,6 +12,8 @@ interface DatabaseHandler<Of extends Methods> {
   readonly end?: () => void
   /** Called after a failed transaction: discards what is in memory. */
   readonly abandon?: () => void
+  /** A full-text table, and the calls after which its deleted words are erased. */
+  readonly words?: { readonly table: string; readonly areDeletedBy: (call: Call<Of>) => boolean }
 }
 
 /** Calls a method by its name. */
@@ -24,9 +26,10 @@ export const callMethod = <Of extends object>(
 export function databaseService<Of extends Methods>(
   db: Database,
   file: string,
-  { abandon, begin, end, methods, writes }: DatabaseHandler<Of>,
+  { abandon, begin, end, methods, words, writes }: DatabaseHandler<Of>,
 ): Service<Call<Of>> {
   const checkpoint = db.memory ? undefined : new IdleCheckpoint(db, file)
+  const eraser = checkpoint && words && wordEraser(db, words.table, checkpoint)
   const beginReading = db.prepare('BEGIN')
   const commit = db.prepare('COMMIT')
   const isWrite = ({ method }: Call<Of>): boolean => writes.includes(method)
@@ -39,6 +42,7 @@ export function databaseService<Of extends Methods>(
    * call does not affect others.
    */
   function answer(calls: readonly Call<Of>[]): readonly WireResult[] {
+    if (words && calls.some(words.areDeletedBy)) eraser?.schedule()
     const run = (): readonly WireResult[] => calls.map((call) => ({ ok: true, value: callMethod(methods, call) }))
     try {
       return calls.some(isWrite) ? writing(run) : reading(run)
@@ -78,6 +82,7 @@ export function databaseService<Of extends Methods>(
   }
 
   const close = (): void => {
+    eraser?.finish()
     checkpoint?.stop()
     disconnect(db)
   }
@@ -119,5 +124,61 @@ export class IdleCheckpoint {
     }
     // Retries after an error, or if another reader blocked the checkpoint.
     this.#timer?.refresh()
+  }
+}
+
+/** Pages of a full-text table that are rewritten between two calls, about 20 ms. */
+const MERGED_PAGES = 200
+/** Wait for further deletions before a full-text table is rewritten, and after a failure. Milliseconds. */
+const ERASE_MS = 1_000
+
+/**
+ * Removes the words of deleted rows from the file. FTS5 only marks a row as deleted, and keeps its words until it merges
+ * their segment, so all segments are merged, in steps. Its option `secure-delete` has no effect on a contentless table.
+ */
+export function wordEraser(db: Database, table: string, checkpoint: IdleCheckpoint) {
+  const changes = db.prepare<[], number>('SELECT total_changes()').pluck()
+  let timer: NodeJS.Timeout | undefined
+  /** True from a deletion until a new merge begins. One that is under way may have copied the words already. */
+  let isDue = false
+  /** A negative number begins the merge of all segments, a positive one continues it. Returns whether work is left. */
+  const merge = (pages: number): boolean => {
+    const before = changes.get() ?? 0
+    execAtOnce(db, `INSERT INTO ${table} (${table}, rank) VALUES ('merge', ${pages})`)
+    checkpoint.wrote()
+    return (changes.get() ?? 0) - before > 1
+  }
+  /** Returns whether work is left. */
+  const step = (): boolean => {
+    if (merge(MERGED_PAGES)) return true
+    const hasBegun = isDue && merge(-MERGED_PAGES)
+    isDue = false
+    return hasBegun
+  }
+  const stepAfter = (ms: number): void => {
+    clearTimeout(timer)
+    timer = setTimeout(() => {
+      timer = undefined
+      try {
+        if (step()) stepAfter(0)
+      } catch {
+        // The disk is full, or another program holds the lock.
+        stepAfter(ERASE_MS)
+      }
+    }, ms).unref()
+  }
+  return {
+    schedule(): void {
+      isDue = true
+      stepAfter(ERASE_MS)
+    },
+    finish(): void {
+      clearTimeout(timer)
+      try {
+        if (timer) while (step());
+      } catch {
+        // The next deletion removes these words too.
+      }
+    },
   }
 }

@@ -76,6 +76,8 @@ export function openSearchFile({ file, of }: SearchOptions): {
     return connected(file, searchLayout, (db) => {
       const fault = size > CHECKED_BYTES_MAX ? undefined : faultIn(db)
       if (fault !== undefined) throw new Unusable(fault)
+      // Overwrites the titles and words of deleted items.
+      db.pragma('secure_delete = ON')
       const state = db.prepare<[string], number>('SELECT value FROM state WHERE name = ?').pluck()
       const row = state.get('row') ?? 0
       const source = numberOf(of)
@@ -88,7 +90,10 @@ export function openSearchFile({ file, of }: SearchOptions): {
   const { opened, why } = openOrReplace(file, open, () => {})
   const rebuilt = why === undefined ? {} : { rebuilt: `${basename(file)} is being built again: ${why}.` }
   return {
-    service: databaseService(opened.db, file, searchHandler(opened.db)),
+    service: databaseService(opened.db, file, {
+      ...searchHandler(opened.db),
+      words: { table: 'fts', areDeletedBy: ({ args, method }) => method === 'index' && args[1].length > 0 },
+    }),
     state: { row: opened.row, ...rebuilt },
   }
 }

@@ -4,7 +4,7 @@ import { SwarmError } from '../../common/index.ts'
 import type { MemoryFacts } from '../../memory/index.ts'
 import { connect, disconnect, execAtOnce, type Layout } from '../connection.ts'
 import { explain, isDamage, isLocked, makeParentDirectory, replacementCheck, sizeOf } from '../database-file.ts'
-import { callMethod, IdleCheckpoint } from '../database-service.ts'
+import { callMethod, IdleCheckpoint, wordEraser } from '../database-service.ts'
 import { type Service, wireError, type WireResult } from '../worker.ts'
 import { isWrite, type MemoryCall, type MemoryMethods } from './calls.ts'
 import { sqliteDialect } from './sqlite-dialect.ts'
@@ -66,55 +66,13 @@ async function inTransaction<T>(lite: Database.Database, run: () => Promise<T>, 
   }
 }
 
-/** Pages of the word index that are rewritten between two calls, about 20 ms. */
-const MERGED_PAGES = 200
-/** Wait for further deletions before the word index is rewritten, and after a failure. Milliseconds. */
-const ERASE_MS = 1_000
-
-/**
- * Removes the words of forgotten memories from the file. FTS5 only marks a row as deleted, and keeps its words until it
- * merges their segment, so all segments are merged, in steps.
- */
-function wordEraser(lite: Database.Database, checkpoint: IdleCheckpoint) {
-  const changes = lite.prepare<[], number>('SELECT total_changes()').pluck()
-  let timer: NodeJS.Timeout | undefined
-  /** A negative number begins the merge of all segments, a positive one continues it. Returns whether work is left. */
-  const merge = (pages: number): boolean => {
-    const before = changes.get() ?? 0
-    execAtOnce(lite, `INSERT INTO memory_words (memory_words, rank) VALUES ('merge', ${pages})`)
-    checkpoint.wrote()
-    return (changes.get() ?? 0) - before > 1
-  }
-  const schedule = (pages = -MERGED_PAGES, ms = ERASE_MS): void => {
-    clearTimeout(timer)
-    timer = setTimeout(() => {
-      timer = undefined
-      try {
-        if (merge(pages)) schedule(MERGED_PAGES, 0)
-      } catch {
-        // The disk is full, or another program holds the lock.
-        schedule()
-      }
-    }, ms).unref()
-  }
-  const finish = (): void => {
-    clearTimeout(timer)
-    try {
-      if (timer) execAtOnce(lite, `INSERT INTO memory_words (memory_words) VALUES ('optimize')`)
-    } catch {
-      // The next deletion removes these words too.
-    }
-  }
-  return { schedule, finish }
-}
-
 /** The memory inside its thread. Each batch of calls is one transaction, so waiting calls share a sync. */
 export function liteService(
   { db, lite }: OpenedLite,
   file: string,
 ): Service<MemoryCall, Promise<readonly WireResult[]>> {
   const checkpoint = new IdleCheckpoint(lite, file)
-  const eraser = wordEraser(lite, checkpoint)
+  const eraser = wordEraser(lite, 'memory_words', checkpoint)
   const checkFile = replacementCheck(file, 'memory export FILE', 'memory import FILE')
   const dialect = sqliteDialect(lite, db)
   const facts = async (): Promise<MemoryFacts> => ({

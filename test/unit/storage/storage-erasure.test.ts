@@ -3,10 +3,12 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import Database from 'better-sqlite3'
+import { itemId } from '../../../src/common/index.ts'
 import type { Draft } from '../../../src/memory/index.ts'
 import { connect } from '../../../src/storage/connection.ts'
 import { knowledgeLayout } from '../../../src/storage/knowledge-schema.ts'
 import { knowledgeService } from '../../../src/storage/knowledge-service.ts'
+import { openSearchFile } from '../../../src/storage/search-service.ts'
 import { draft } from '../../support/memories.ts'
 import { openMemoryHere } from '../../support/memory-here.ts'
 import { body, revision, scratch, someItem } from '../../support/storage.ts'
@@ -70,4 +72,53 @@ test('no word of a forgotten memory is in the file once the store is idle or clo
     await store.close()
   }
   assert.ok(onDisk('kept'))
+})
+
+/** Returns an index of many pages, in which item `n` has the word `secretOf(n)`. */
+function filledIndex(t: TestContext) {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const file = join(scratch(t), 'search.db')
+  const { service } = openSearchFile({ file, of: '' })
+  // The index stores a word without the letters that it shares with the one before it.
+  const secretOf = (n: number): string => `a${n}swordfish${n}x`
+  const documents = Array.from({ length: 3_000 }, (_, n) => ({
+    item: itemId(someItem(n)),
+    row: n + 1,
+    fingerprints: [],
+    meta: secretOf(n),
+    terms: {
+      problem: secretOf(n),
+      context: '',
+      solution: Array.from({ length: 99 }, (_, at) => `w${n}x${at}`).join(' '),
+    },
+  }))
+  service.answer([{ method: 'index', args: [documents, [], documents.length] }])
+  return {
+    service,
+    remove: (n: number) => service.answer([{ method: 'index', args: [[], [itemId(someItem(n))], documents.length] }]),
+    onDisk: (n: number): boolean =>
+      [file, `${file}-wal`].some((one) => existsSync(one) && readFileSync(one).includes(`swordfish${n}x`)),
+  }
+}
+
+test('no word of a deleted item is in the search index once it is idle or closed', (t) => {
+  const { onDisk, remove, service } = filledIndex(t)
+  remove(1)
+  for (let ms = 0; ms < 2 * IDLE_MS; ms += 100) t.mock.timers.tick(100)
+  assert.deepEqual([1, 2].map(onDisk), [false, true])
+  remove(2)
+  service.close()
+  assert.deepEqual([2, 3].map(onDisk), [false, true])
+})
+
+test('words are erased although their item is deleted while the index is rewritten', (t) => {
+  const { onDisk, remove, service } = filledIndex(t)
+  // Mocked timers run those without a delay in the same tick.
+  const { setTimeout: later } = globalThis
+  t.mock.method(globalThis, 'setTimeout', (run: () => void, ms: number) => later(run, ms || 10_000))
+  remove(1)
+  t.mock.timers.tick(1_000)
+  remove(10)
+  service.close()
+  assert.deepEqual([1, 10, 11].map(onDisk), [false, false, true])
 })
