@@ -6,14 +6,16 @@ import { isHarmless, type Secret } from './secret.ts'
 const MORE = String.raw`\b[^\n|;&]{0,120}? `
 const ARGUMENT = String.raw`[^\s"'-]\S{0,200} `
 const FLAGS = String.raw`(?:--?[a-zA-Z-]{1,20} ){0,3}`
+/** Not the options of a compiler that builds a driver: `gcc -I/usr/include/mysql -pthread`. */
+const MYSQL_PASSWORD = String.raw`-p(?!(?:thread|ipe|edantic)\b)`
 /** The name of a setting that holds a secret. */
 const SETTING = String.raw`["']?[^\s=]{0,200}?(?:[Pp]assword|[Ss]ecret(?:_access_key)?|[Tt]oken(?:\.[\w-]{1,40})?|_auth|AuthIdent|[Aa]pi[_-]?[Kk]ey)["']? `
 
 /** Patterns for the text that precedes a secret, keyed by a hint that every match contains. */
 const BEFORE: Readonly<Record<string, string>> = {
   sshpass: 'sshpass -p ?',
-  mysql: `mysql(?:dump|admin)?${MORE}-p`,
-  mariadb: `mariadb(?:dump|admin)?${MORE}-p`,
+  mysql: `mysql(?:dump|admin)?${MORE}${MYSQL_PASSWORD}`,
+  mariadb: `mariadb(?:dump|admin)?${MORE}${MYSQL_PASSWORD}`,
   mongo: `mongo(?:sh|dump|restore)?${MORE}-p `,
   'redis-cli': `redis-cli${MORE}-a `,
   'cypher-shell': `cypher-shell${MORE}-p `,

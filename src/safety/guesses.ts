@@ -21,8 +21,9 @@ export const redactFix = (text: string, known: readonly string[] = []): Redacted
 function redactWithGuesses(text: string, known: readonly string[], kind: TextKind): RedactedOutput {
   const { values, ...byRules } = redactWithValues(text)
   // A password may be a word such as "postgres", which has to stay in other places.
-  const certain = [...known, ...values.map(withoutUser).filter(shapeOf), ...encodedSecrets(byRules.text)]
-  const rest = without(certain, byRules)
+  const encoded = decodedSecrets(byRules.text).filter((value) => UNUSUAL.test(value))
+  const certain = [...known, ...values.map(withoutUser).filter(shapeOf), ...encoded]
+  const rest = withoutArguments(without(certain, byRules))
   const guessed = withoutLikelySecrets(rest.text, kind)
   const likely = guessed.values.filter(shapeOf)
   return {
@@ -61,8 +62,23 @@ const decoded = (code: string): string =>
 const UNUSUAL = /^(?=[^]*(?:[^A-Za-z_./ -]|(?:-[a-z]+){3}))[^]{8}/
 
 /** Returns the secrets that only the decoded text shows. */
-function encodedSecrets(text: string): readonly string[] {
+function decodedSecrets(text: string): readonly string[] {
   const plain = text.replaceAll(ENCODED, decoded)
-  const values = plain === text ? [] : redactWithValues(plain).values
-  return values.map(withoutUser).filter((value) => UNUSUAL.test(value))
+  return plain === text ? [] : redactWithValues(plain).values.map(withoutUser)
+}
+
+/** A list of texts. With an option in it, it is a command: `['mysql', '-pPASSWORD']`. */
+const LIST = /(?<=\[)\s{0,40}["'][^[\]]{1,4000}(?=\])/g
+const OPTION = /["']-/
+
+/** Removes the passwords of commands that are written as lists. They may be words, which stay outside the list. */
+function withoutArguments({ found, text }: Redacted): Redacted {
+  let count = 0
+  const rest = text.replaceAll(LIST, (list) => {
+    const secrets = OPTION.test(list) ? decodedSecrets(list).filter(Boolean).slice(0, REPEATED_MAX) : []
+    if (secrets.length === 0) return list
+    count += secrets.length
+    return list.replaceAll(new RegExp(`(?:${secrets.map(RegExp.escape).join('|')})(?=["'])`, 'g'), '<secret>')
+  })
+  return { text: rest, found: rest === text ? found : withSecrets(found, count) }
 }

@@ -11,6 +11,8 @@ const BEFORE = [
   // A name and a value as two fields, as in Kubernetes and NuGet.
   String.raw`\b(?:name|key)"?[:=] ?["']${SECRET_NAME}["'],?\s{0,40}"?value"?[:=] ?["']`,
   String.raw`\bname: "?${SECRET_NAME}"?\r?\n[ +-]{0,40}value: ["']?`,
+  // Spring Boot's report of a setting that it could not bind.
+  String.raw`\bProperty: (?<name>${SECRET_NAME})\r?\n {0,20}Value: "?`,
   String.raw`\b(?:ENV|setx|set -g?x) ${SECRET_NAME} ["']?`,
   // An assignment or JSON inside a string.
   String.raw`=\\"(?<=(?<![\w-])(?<name>${SECRET_NAME})=\\")`,
@@ -19,15 +21,26 @@ const BEFORE = [
   String.raw`\b(?:store|key)Password ["']`,
   // Calls that a traceback or a patch quotes: a name with its value, and a user with a password.
   String.raw`\b(?:[gs]etProperty|getenv|environ\.get)\(["'](?<name>${SECRET_NAME})["'], ?["'](?=[^\s"']{1,400}["'])`,
+  String.raw`(?<![Ee]rrors)\.(?:put|setdefault)\(["'][\w.-]{0,60}?${anyCase('password')}["'], ?["'](?=[^\s"']{1,400}["'])`,
   String.raw`(?:\.login\(|\bauth=\(|(?:Basic|Digest)Auth\(|\bgetConnection\([^,\n]{1,300}, ?)["']?[^\s"',()]{1,100}["']?, ?["']`,
 ]
-const CALLS = ['etProperty(', 'getenv(', 'environ.get(', '.login(', 'auth=(', 'Auth(', 'getConnection(']
+const CALLS = [
+  'etProperty(',
+  '.put(',
+  '.setdefault(',
+  'getenv(',
+  'environ.get(',
+  '.login(',
+  'auth=(',
+  'Auth(',
+  'getConnection(',
+]
 
 export const AFTER_NAMES: Secret = {
   kind: 'secret',
   hints: [
     '</',
-    'value:',
+    'alue:',
     'value=',
     'value":',
     'ENV ',

@@ -173,3 +173,28 @@ test('a fix is known for the same error with another secret', () => {
   const error = (secret: string): string => `failed to read .env: line 2: unterminated quoted value "${secret}`
   assert.equal(bandOf({ error: error(GENERATED), action: 'Close the quote.' }, error('V3c!Nd6Hs%b8Yt4R')), 'known')
 })
+
+test('a password that is a plain word is removed from a list of arguments, a map and a report of Spring', () => {
+  for (const output of [
+    "Command '['mysql', '-uroot', '-p§', 'shop']' returned non-zero exit status 1.",
+    "Command '['mysql', '--password', '§']' returned non-zero exit status 1.",
+    "spawnargs: [\n    '--password',\n    '§'\n  ]",
+    `subprocess.run(["curl", "-u", "kim:§"])`,
+    '    props.put("password", "§");',
+    "os.environ.setdefault('DB_PASSWORD', '§')",
+    '    Property: spring.datasource.password\n    Value: "§"\n    Origin: class path resource',
+  ])
+    for (const word of ['walnut', 'secret'])
+      assert.equal(redactOutput(output.replace('§', word)).text, output.replace('§', '<secret>'))
+  for (const text of [
+    "Command '['mysql', '-p', 'shop']' returned non-zero exit status 1.",
+    "Command '['gcc', '-I/usr/include/mysql', '-pthread']' returned non-zero exit status 1.",
+    'gcc -I/usr/include/mariadb -pipe -c _mysql.c',
+    "parser.add_argument('--token', 'token')",
+    'errors.put("password", "tooShort");',
+    '    Property: app.jwt.secret\n    Value: "${JWT_SECRET}"',
+    '    Property: app.max-tokens\n    Value: "4096"',
+  ])
+    assert.equal(redactOutput(text).text, text)
+  assert.match(redactOutput("['redis-cli', '-a', 'redis']\nredis is down").text, /\nredis is down/)
+})

@@ -222,7 +222,7 @@ const ambiguous = [
   'https://a.example/map?key=…&zoom=1',
   'Incorrect API key provided: …',
   "Access denied with password '…'",
-  'props.put("password", "…")',
+  'props.put("token", "…")',
 ]
 test('removes a value after an ambiguous name only if it looks generated', () => {
   for (const form of ambiguous) {
