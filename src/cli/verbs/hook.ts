@@ -23,7 +23,8 @@ export async function hook({ client, ...flags }: Flags<'hook'>): Promise<number>
   try {
     const { paths } = pickNode(flags)
     const given = await text(process.stdin)
-    const { value: event, variables } = withoutOwnSecrets(readJson(given))
+    // The node needs the paths of edited files and of saved output.
+    const { value: event, variables } = withoutOwnSecrets(readJson(given), undefined, { keepsHome: true })
     const body = variables.length > 0 ? JSON.stringify(event) : given
     // With an environment the node records the run. If curl takes over, it would never learn that a failure has ended.
     const environment = existsSync(paths.starting) ? {} : environmentHeader()

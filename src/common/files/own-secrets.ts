@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { parseEnv } from 'node:util'
 import { anyOf, decodeConsole } from '../index.ts'
 import { namesIn } from './basics.ts'
@@ -105,18 +105,32 @@ function patternOf(secret: string): RegExp {
   return new RegExp(secret.replaceAll(/[^A-Za-z\d]/gu, symbol), 'g')
 }
 
-/** Returns a JSON value without the secrets of this process and a folder, and the names of those that it had. */
+/** Returns a pattern for a home folder that has the user's name, and is in a place that redaction does not know. */
+function unusualHome(): RegExp | undefined {
+  const { HOME: home = '', LOGNAME: login = '', USER: user = login } = process.env
+  const [name = ''] = user.split('@')
+  if (name === '' || !basename(home).startsWith(name) || /^\/(?:home|Users|)$/.test(dirname(home))) return undefined
+  return new RegExp(String.raw`(?<![\w.~-])${RegExp.escape(home.replace(/\/$/, ''))}(?![\w@-]|\.\w)`, 'g')
+}
+
+/**
+ * Returns a JSON value without the secrets of this process and a folder, and the names of those that it had. An unusual
+ * home folder becomes `~`, unless `keepsHome` is set.
+ */
 export function withoutOwnSecrets<T>(
   given: T,
   folder = currentFolder(),
+  { keepsHome = false } = {},
 ): { readonly value: T; readonly variables: readonly string[] } {
   const { isPublic, secrets } = ownSecrets(folder)
-  if (secrets.length === 0) return { value: given, variables: [] }
+  const home = keepsHome ? undefined : unusualHome()
+  if (secrets.length === 0 && !home) return { value: given, variables: [] }
   const found = new Set<string>()
-  const removed = (name: string): string => {
+  const removed = (name: string, mark = '<secret>'): string => {
     found.add(name)
-    return '<secret>'
+    return mark
   }
+  const withoutHome = (text: string): string => (home ? text.replaceAll(home, () => removed('HOME', '~')) : text)
   const patterns = secrets.map(({ name, value }) => ({ name, pattern: patternOf(value) }))
   const withoutWhole = (text: string): string =>
     patterns.reduce((rest, { name, pattern }) => rest.replaceAll(pattern, () => removed(name)), text)
@@ -127,7 +141,7 @@ export function withoutOwnSecrets<T>(
   }
   const json = JSON.stringify(given, (key, field: unknown) =>
     typeof field === 'string' && !IDENTIFIER.test(key)
-      ? withoutWhole(field)
+      ? withoutHome(withoutWhole(field))
           .replaceAll(SHORTENED, withoutPart)
           .replaceAll(PART, withoutPart)
           .replaceAll(MARK_AND_REST, '<secret>')

@@ -227,3 +227,16 @@ test('variables of the process count, even if .env is a pipe or a folder', (t) =
   t.after(() => delete process.env['SHOP_API_KEY'])
   assert.equal(withoutOwnSecrets('got purple-monkey-dishwasher', folder).value, 'got <secret>')
 })
+
+test("a home folder in an unusual place is replaced if it has the user's name", (t) => {
+  const { env } = process
+  t.after(() => void (process.env = env))
+  const cleaned = (HOME: string, text: string): string => {
+    process.env = { HOME, USER: 'ana' }
+    return withoutOwnSecrets(text, scratch(t)).value
+  }
+  assert.equal(cleaned('/nfs/u/ana', "open '/nfs/u/ana/a.js' in /nfs/u/ana."), "open '~/a.js' in ~.")
+  assert.equal(cleaned('/home/CORP/ana', 'file:///home/CORP/ana/a.js'), 'file://~/a.js')
+  assert.equal(cleaned('/u/ana', '/u/anatol/a /mnt/u/ana/a'), '/u/anatol/a /mnt/u/ana/a')
+  assert.equal(cleaned('/var/www', '/var/www/a.php'), '/var/www/a.php')
+})
