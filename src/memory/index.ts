@@ -1,4 +1,4 @@
-export { type Asker, MemoryService, type MemoryEmbedder, PROBE, type Recalled } from './service.ts'
+export { type Asker, hasToken, MemoryService, type MemoryEmbedder, PROBE, type Recalled } from './service.ts'
 export { type MoveCounts, moveMemories } from './move.ts'
 export {
   GivenMemory,

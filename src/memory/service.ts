@@ -707,7 +707,7 @@ const similar = ({ memory, score }: Scored): SimilarMemoryView => ({
 const isSimilar = ({ score }: { readonly score: number }): boolean => score >= SIMILAR_MIN
 
 /** Only tokens of a known form count: `password:reset` is a good id. */
-const hasToken = (id: string): boolean => redact(id).found.some(({ kind }) => /token|jwt/.test(kind))
+export const hasToken = (id: string): boolean => redact(id).found.some(({ kind }) => /token|jwt/.test(kind))
 
 /** A user's own id often consists of words: `how-to-x`. */
 const spaced = (questionId: string): string => questionId.replaceAll(/[-_.:@]+/g, ' ')

@@ -11,7 +11,7 @@ import {
   unfinished,
 } from '../common/files/index.ts'
 import type { RestoreOptions } from '../gateway/index.ts'
-import { type MemoryStore, moveMemories } from '../memory/index.ts'
+import { hasToken, type MemoryStore, moveMemories } from '../memory/index.ts'
 import { lockNode } from './lock.ts'
 import { memoryUrl } from './memory.ts'
 import { holdsSecret, redactDeep, redactOutput } from '../safety/index.ts'
@@ -181,7 +181,7 @@ export async function itemsWithSecrets(
     if (performance.now() > until) return { items: [...found], likely: [], versions, isComplete: false }
     versions += 1
     const value = readJson(body) ?? body
-    if (holdsSecret(redactDeep(value).found)) found.add(item)
+    if (holdsSecret(redactDeep(value).found) || (store === 'memory' && hasToken(item))) found.add(item)
     else if (msMax === Infinity && holdsSecret(redactOutput(sampleIn(value)).found)) likely.add(item)
   }
   return { items: [...found], likely: [...likely.difference(found)], versions, isComplete: true }

@@ -67,6 +67,16 @@ test('doctor names the memories in which a secret is stored, and no export has i
   assert.match(await doctor(), /✓ memory secrets +none found in 1 version of memories\n/)
 })
 
+test('doctor names a memory whose id is a token', async (t) => {
+  const home = new Home(t)
+  makeDirectory(join(home.dir, 'nodes/alpha'))
+  const store = await openRawStore({ url: '', file: join(home.dir, 'nodes/alpha/memory.db') })
+  await store.put(draft({ questionId: TOKEN, question: 'which port' }))
+  await store.close()
+  await home.start('alpha', '--with', 'memory')
+  assert.match((await home.cli(['doctor'])).stdout, new RegExp(`! memory secrets .*1 memory: ${TOKEN}`))
+})
+
 test('doctor searches a memory on PostgreSQL', { skip: whyNoPostgres() }, async (t) => {
   const home = new Home(t)
   const server = await Postgres.start(t)

@@ -51,6 +51,8 @@ export function same(a: string, b: string): boolean {
 }
 
 const LABEL_CHARS_MAX = 80
+/** Returns a label without secrets. A mark can be longer than the secret that it replaces. */
+const storedLabel = (label: string): string => withoutKeys(label).slice(0, LABEL_CHARS_MAX)
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/)
 const time = z.int().min(0)
@@ -80,7 +82,8 @@ const renderKeys = (keys: readonly KeyRecord[]): string => `${JSON.stringify({ v
 /** Throws SWARM_STATE_DIR: an unreadable file must not readmit revoked keys. */
 function parseKeys(text: string, file: string): readonly KeyRecord[] {
   const parsed = KeyFile.safeParse(readJson(text))
-  if (parsed.success) return parsed.data.keys
+  // Earlier releases stored labels as they were given.
+  if (parsed.success) return parsed.data.keys.map((key) => ({ ...key, name: storedLabel(key.name) }))
   throw new SwarmError(
     'SWARM_STATE_DIR',
     `the keys in ${file} cannot be read: ${issueText(parsed.error.issues[0])}`,
@@ -208,8 +211,7 @@ export class Keyring {
   }
 
   #add({ name: label, scopes, ttlMs }: NewKey, { hash, id }: SameKey): KeyView {
-    // A mark can be longer than the secret that it replaces.
-    const name = withoutKeys(label).slice(0, LABEL_CHARS_MAX)
+    const name = storedLabel(label)
     const now = this.#parts.clock.now()
     const listed = this.#keys.filter((key) => key.id !== id)
     // A full list drops the revoked or expired key that ended first.

@@ -304,3 +304,13 @@ test('a label is stored without secrets, such as another key', () => {
   assert.equal(ring.make({ ...read, name: `ana@example.com ${key}` }).view.name, 'ana@example.com <token>')
   assert.ok(!disk.text?.includes(key))
 })
+
+test('a label that an earlier release stored loses its secret', () => {
+  const disk: { text?: string } = {}
+  const { key } = memoryRing(new HandClock(), disk).make(read)
+  disk.text = disk.text?.replace('"ci"', `"${key}"`) ?? ''
+  const ring = memoryRing(new HandClock(), disk)
+  assert.ok(!JSON.stringify(ring.list()).includes(key))
+  ring.make(read)
+  assert.ok(!disk.text.includes(key))
+})
