@@ -148,7 +148,7 @@ export const coordination: readonly Mutant[] = [
     why: 'one connected swarm has two leaders',
     module,
     file: 'moves.ts',
-    find: '.find((member) => !peers.isUp(nodeOfMember(member)))',
+    find: '.find((member) => !peers.hasMember(member))',
     replace: '.at(0)',
     seedsMax: 0,
     directed: 'sole-voter-hangs',

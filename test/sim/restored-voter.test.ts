@@ -54,3 +54,20 @@ test('the only voter restarts, writes and hears its standby only later: it does 
   assert.equal(generation(), before)
   assert.equal(world.wait(standby, 'setting', { key: 'x.alone', local: true }).value, 1)
 })
+
+for (const [what, lose] of [
+  ['has lost its log', (world: World, voter: string) => world.damage(voter, 'wipe').restart(voter)],
+  ['has a damaged log', (world: World, voter: string) => world.damage(voter, 'flip').restart(voter)],
+  ['has a full disk', (world: World, voter: string) => world.crash(voter).restart(voter, { full: true })],
+] as const)
+  test(`the standby continues if the only voter is running but ${what}`, () => {
+    const world = simulate({ seed: 1, nodes: 2 }).run(50)
+    const voter = world.status('a').coordination.leader?.id ?? ''
+    const standby = voter === 'a' ? 'b' : 'a'
+    set(world, voter, 'x.before')
+    lose(world.run(5), voter)
+    world.runUntil(() => world.status(standby).coordination.leader?.id === standby, { ticksMax: 400 })
+    set(world, standby, 'x.later')
+    world.node(voter).diskFull = false
+    world.runUntil(() => world.wait(voter, 'settings', null).settings.length === 2, { ticksMax: 200 })
+  })

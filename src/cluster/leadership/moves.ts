@@ -143,13 +143,14 @@ const FORK_AFTER_REFUSED = 250
  * Returns the only voter if it has been gone long enough for this member to fork; otherwise null. A standby forks
  * from its log. An observer forks from its applied state, and only if no standby is left. The previous voter
  * forks like a standby: after a restart it cannot know that its handover was committed, and it can win no vote alone.
- * During a change of the voters, the only voter of either set counts, because both sets must agree.
+ * During a change of the voters, the only voter of either set counts, because both sets must agree. A voter that runs
+ * without its log is gone too: it waits for a leader, and would wait forever.
  */
 function lostSoleVoter(local: GroupMember, peers: Peers, leaderlessTicks: number): MemberId | null {
   const { outgoing, voters } = local.config
   const sole = [voters, outgoing]
     .flatMap((set) => (set.length === 1 && set[0] !== local.member ? set : []))
-    .find((member) => !peers.isUp(nodeOfMember(member)))
+    .find((member) => !peers.hasMember(member))
   if (sole === undefined) return null
   const isSuccessor = local.kind === 'standby' || voters.includes(local.member)
   const wait = isSuccessor && peers.wasRefused(nodeOfMember(sole)) ? FORK_AFTER_REFUSED : FORK_AFTER
