@@ -58,3 +58,14 @@ test('an observer with a full disk keeps following the settings', () => {
     assert.equal(local(world.run(30), node), colour)
   }
 })
+
+test('a voter whose disk becomes full keeps the settings and members that it last saw', () => {
+  const { leader, node, world } = formed('voter')
+  world.node(node).diskFull = true
+  set(world, leader, 'red')
+  assert.equal(view(world.run(100), node).seat, 'none')
+  assert.equal(local(world, node), 'green')
+  assert.equal(world.status(node).roster.length, 9)
+  world.node(node).diskFull = false
+  world.runUntil(() => local(world, node) === 'red', SOON)
+})

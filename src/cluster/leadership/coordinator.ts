@@ -123,6 +123,8 @@ export class Coordinator {
   readonly #deferred: (() => void)[] = []
   #tick = 0
   #member: GroupMember | null = null
+  /** The state when this node last left a group, without its jobs. The settings stay in force, as on a full disk. */
+  #lastState: SwarmState | null = null
   #server: Server | null = null
   #duties: LeaderDuties | null = null
   #generation = 0
@@ -433,7 +435,7 @@ export class Coordinator {
     return this.#elections.counts
   }
   get state(): SwarmState | null {
-    return this.#member?.lastKnown ?? null
+    return this.#member?.lastKnown ?? this.#lastState
   }
 
   get leader(): MemberId | null {
@@ -540,6 +542,7 @@ export class Coordinator {
   /** Leaves the group, to join another one or none. */
   #leaveGroup(): void {
     this.#server?.close()
+    if (this.#member) this.#lastState = { ...this.#member.lastKnown, jobs: {} }
     this.#member = null
     this.#server = null
     this.#duties = null
