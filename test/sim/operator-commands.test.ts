@@ -142,3 +142,20 @@ longTest('a history that is an hour old absorbs a new one, whatever their ids', 
     world.heal().runUntil(() => view(world, 'b').lineage === lineage, SOON)
   }
 })
+
+test('without the only voter, a node says that it continues alone only if it will', () => {
+  for (const [role, fork, continues] of [
+    ['auto', 'auto', true],
+    ['auto', 'never', false],
+    ['worker', 'auto', false],
+  ] as const) {
+    const world = simulate({ seed: 1, nodes: 2, roles: ['leader', role] }).run(50)
+    world.wait('a', 'write-setting', { key: 'recovery.fork', value: fork, expect: null, idempotencyKey: null })
+    const { reason } = view(world.run(10).cut(['a']).run(150), 'b')
+    assert.equal(
+      reason,
+      `a, the only voter, cannot be reached${continues ? '; the swarm continues without it within 30 s' : ''}`,
+    )
+    assert.equal(view(world.run(160), 'b').leader?.id === 'b', continues)
+  }
+})

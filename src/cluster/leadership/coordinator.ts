@@ -455,7 +455,9 @@ export class Coordinator {
     if (this.#logProblem !== null && !this.#member) return this.#logProblem
     if (this.leader !== null) return this.#member?.state.frozen ? 'merges with another part of this swarm' : null
     if (this.#member)
-      return whyNoLeader(this.#member, this.#peers, this.#isReachable, (member) => this.#nameOf(member))
+      return whyNoLeader(this.#parts.role, this.#member, this.#peers, this.#isReachable, (member) =>
+        this.#nameOf(member),
+      )
     if (this.#isCutOff)
       return 'looking for the swarm that admitted this node; if it is lost for good: mcp-swarm recover'
     return whyNotMember(this.#parts.role, this.#joining !== null || this.#creating, this.#peers, this.#awaited)

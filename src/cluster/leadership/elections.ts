@@ -3,6 +3,8 @@ import type { Role } from '../membership/index.ts'
 import { PRIORITY } from './autopilot.ts'
 import type { Peers } from './peers.ts'
 import type { GroupMember } from './group-member.ts'
+import { FORK_AFTER } from './moves.ts'
+import { settingOf } from './state.ts'
 
 interface RoleChange {
   readonly role: RaftRole
@@ -91,6 +93,7 @@ export const whyNotMember = (role: Role, isJoining: boolean, peers: Peers, await
 
 /** Returns why there is no leader. */
 export function whyNoLeader(
+  role: Role,
   local: GroupMember,
   peers: Peers,
   answers: (member: MemberId) => boolean,
@@ -105,6 +108,10 @@ export function whyNoLeader(
       : 'an election is running'
   }
   const all = new Set([...local.config.voters, ...local.config.outgoing]).size
-  if (all === 1) return `${away.map(nameOf).join()}, the only voter, cannot be reached`
+  if (all === 1) {
+    const mayFork = PRIORITY[role] > 0 && settingOf(local.whole.state, 'recovery.fork') !== 'never'
+    const outlook = mayFork ? `; the swarm continues without it within ${FORK_AFTER / 100} s` : ''
+    return `${away.map(nameOf).join()}, the only voter, cannot be reached${outlook}`
+  }
   return `no quorum: ${all - away.length} of ${all} voters can be reached, ${away.map(nameOf).join(', ')} cannot`
 }
