@@ -14,7 +14,7 @@ export const anyCase = (source: string): string =>
 
 /** Names whose value is a secret, in assignments, JSON, headers, flags and query strings. */
 export const SECRET_NAME = String.raw`[\w.-]{0,60}?${anyCase(
-  '(?:passw(?:or)?d|passwd|passphrase|pwd|(?:db|smtp|mail|redis|mysql|admin|user|root|store)[_.-]?pass|secret(?:[_-]?key(?:[_-]?base)?)?|token|api[_-]?key|apikey|access[_-]?key|private[_-]?key|auth[_-]?key|encryption[_-]?key|signing[_-]?key|client[_-]?(?:secret|key[_-]?data)|account[_-]?key|shared[_-]?(?:access[_-]?)?key|pre[_-]?shared[_-]?key|psk|master[_-]?key|webhook[_-]?key|signature|credential|session[_-]?id|sessionid|_auth)s?',
+  '(?:passw(?:or)?d|passwd|passphrase|pwd|(?:db|smtp|mail|redis|mysql|admin|user|root|store)[_.-]?(?:pass|pw)|(?:become|ssh)_pass|secret(?:[_-]?key(?:[_-]?base)?)?|token|api[_-]?key|apikey|access[_-]?key|private[_-]?key|auth[_-]?key|encryption[_-]?key|signing[_-]?key|client[_-]?(?:secret|key[_-]?data)|account[_-]?key|shared[_-]?(?:access[_-]?)?key|pre[_-]?shared[_-]?key|psk|master[_-]?key|webhook[_-]?key|signature|credential|session[_-]?id|sessionid|_auth)s?',
 )}`
 
 /** The operator. A type may stand before it: `token: str = "…"`. */

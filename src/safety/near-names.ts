@@ -11,6 +11,8 @@ const BEFORE = [
   // A name and a value as two fields, as in Kubernetes and NuGet.
   String.raw`\b(?:name|key)"?[:=] ?["']${SECRET_NAME}["'],?\s{0,40}"?value"?[:=] ?["']`,
   String.raw`\bname: "?${SECRET_NAME}"?\r?\n[ +-]{0,40}value: ["']?`,
+  // A variable of Terraform with its default, in a file or in an error.
+  String.raw`\bvariable "(?<name>${SECRET_NAME})"(?: \{|:)[^{}]{0,300}?\bdefault {1,20}= "`,
   // Spring Boot's report of a setting that it could not bind.
   String.raw`\bProperty: (?<name>${SECRET_NAME})\r?\n {0,20}Value: "?`,
   String.raw`\b(?:ENV|setx|set -g?x) ${SECRET_NAME} ["']?`,
@@ -44,6 +46,7 @@ export const AFTER_NAMES: Secret = {
     'value=',
     'value":',
     'ENV ',
+    'variable "',
     'setx ',
     'set -',
     '\\":',

@@ -117,6 +117,13 @@ export const SECRETS: readonly Secret[] = [
     replace: put('<credentials>'),
   },
   {
+    kind: 'url-credentials',
+    hints: ['…'],
+    // A URL that an assertion has shortened before its host.
+    pattern: /(?<=:\/\/)[\w.-]{0,100}:(?![\d$])[^\s/@'"<>…]{1,200}(?=…)/g,
+    replace: put('<credentials>'),
+  },
+  {
     kind: 'token',
     hints: ['.cloudsmith.io/', '.fury.io/', 'anaconda.org/t/'],
     // Registries that take a token as the first part of the path.

@@ -17,7 +17,7 @@ const ENV_FILE = /^\.env(?:rc|[.-][\w.-]+)?$|\.env$|^\.dev\.vars$|^\.npmrc$/
 /** Other files of these formats may be translations or test data. */
 const SETTINGS_FILE = anyOf([
   /^(?:app(?:lication|settings)?|bootstrap|(?:docker-)?compose|config|credentials|database|local|secrets?|settings|values)\b.*\.(?:cfg|conf|json|toml|ya?ml)$/,
-  /^(?:default|dev|development|prod|production|staging|test)\.(?:json|toml|ya?ml)$/,
+  /^(?:all|default|dev|development|prod|production|staging|test|vars|vault)\.(?:json|toml|ya?ml)$/,
   /^(?!messages).*\.(?:ini|properties|tfvars)$/,
   /^(?:(?:[Aa]pp|[Nn]u[Gg]et|[Ww]eb)\b.*\.[Cc]onfig|(?:.*settings|context|hibernate\.cfg|persistence|phpunit|server)\.xml)$/,
   /^(?:auth|cypress\.env|launchSettings|\.mcp)\.json$|^\.yarnrc\.yml$/,
@@ -26,8 +26,8 @@ const SETTINGS_FILE = anyOf([
 const TEMPLATE = /example|sample|template|\.dist$/
 const FILE_BYTES_MAX = 256 * 1024
 const SUBFOLDERS_MAX = 40
-/** Folders that hold the packages of a monorepo. */
-const PACKAGES = /^(?:apps|packages|services|src)$/
+/** Folders that hold the packages of a monorepo, charts, or the settings of each environment. */
+const PACKAGES = /^(?:apps|packages|services|src|ansible|charts|deploy|environments|envs|helm|infra|terraform)$/
 /** Files, hidden folders and dependencies. The folder of a .NET project may have a dot: `Shop.Api`. */
 const SKIPPED = /^\.|\.[a-z]\w*$|^node_modules$/
 /** Folders in which a tool keeps settings: Maven, Streamlit, .NET and Java's archives. */
@@ -95,14 +95,15 @@ function ownSecrets(folder: string | undefined): SecretValues {
   return secretValues([...(Object.entries(process.env) as Variable[]), ...read(false)], read(true), folder)
 }
 
-/** Returns a pattern for a secret, whose symbols may be escaped as in a URL, a string or a shell. */
+/** Returns a pattern for a secret, whose symbols may be escaped as in a URL, a string or a shell, and for its Base64. */
 function patternOf(secret: string): RegExp {
   if (secret.length > ESCAPED_CHARS_MAX) return new RegExp(RegExp.escape(secret), 'g')
   const symbol = (one: string): string => {
     const encoded = Buffer.from(one).toString('hex').replaceAll(/../g, '%$&')
     return String.raw`(?:\\{0,3}${RegExp.escape(one)}|${encoded}|${encoded.toUpperCase()}${one === ' ' ? '|\\+' : ''})`
   }
-  return new RegExp(secret.replaceAll(/[^A-Za-z\d]/gu, symbol), 'g')
+  const base64 = RegExp.escape(Buffer.from(secret).toString('base64'))
+  return new RegExp(`${secret.replaceAll(/[^A-Za-z\d]/gu, symbol)}|${base64}`, 'g')
 }
 
 /** Returns a pattern for a home folder that has the user's name, and is in a place that redaction does not know. */

@@ -509,3 +509,21 @@ test('a password in a call of Python or Java is removed, and other arguments sta
   ]
   for (const text of others) assert.equal(redact(text).text, text)
 })
+
+test('removes passwords of Ansible, Helm and Terraform, and that of a shortened URL', () => {
+  for (const form of [
+    'ansible-playbook site.yml -e ansible_become_pass=§',
+    'web1 ansible_ssh_pass=§ ansible_port=22',
+    'helm template chart --set smtp.pw=§',
+    'variable "db_password" {\n  type    = string\n  default = "§"\n}',
+    '│   on main.tf line 2, in variable "api_key":\n│    2:   default = "§"',
+  ])
+    assert.equal(redact(form.replace('§', 'walnut')).text, form.replace('§', '<secret>'))
+  assert.equal(redact("expected 'postgres://shop:waln…' to be").text, "expected 'postgres://<credentials>…' to be")
+  for (const text of [
+    'apt-get install sshpass=1.09-1',
+    "expected 'http://localhost:30…' to be",
+    'variable "db_password" {}\nvariable "region" {\n  default = "eu-west-1"\n}',
+  ])
+    assert.equal(redact(text).text, text)
+})

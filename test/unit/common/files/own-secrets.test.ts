@@ -240,3 +240,13 @@ test("a home folder in an unusual place is replaced if it has the user's name", 
   assert.equal(cleaned('/u/ana', '/u/anatol/a /mnt/u/ana/a'), '/u/anatol/a /mnt/u/ana/a')
   assert.equal(cleaned('/var/www', '/var/www/a.php'), '/var/www/a.php')
 })
+
+test('secrets of charts and of Ansible are removed, also in Base64', (t) => {
+  const folder = folderWith(t, {
+    '.git/HEAD': '',
+    'charts/shop/values.yaml': 'db:\n  password: walnut-tree',
+    'group_vars/all.yml': 'db_password: pecan-tree',
+  })
+  const printed = `a:walnut-tree b:pecan-tree db: ${btoa('walnut-tree')}`
+  assert.equal(withoutOwnSecrets(printed, folder).value, 'a:<secret> b:<secret> db: <secret>')
+})
