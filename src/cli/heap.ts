@@ -1,4 +1,5 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { FULL_COLLECTION, releaseMemory } from '../common/index.ts'
 import { systemTimers } from '../network/index.ts'
 import { garbageCollector } from './exit.ts'
 
@@ -18,15 +19,19 @@ const GROWTH_PERCENT = 60
 const GROWN_BYTES_MIN = 16 * 1024 * 1024
 
 /**
- * Collects all garbage when the process becomes idle with a larger heap: otherwise V8 keeps the memory that a start
- * or an import needed. Flags that make V8 save memory all the time cost a quarter of the requests per second.
+ * Empties caches and collects the garbage of all threads when the process becomes idle with a larger heap: otherwise V8
+ * keeps the memory that a start or an import needed. Flags that make V8 save memory all the time cost a quarter of the
+ * requests per second.
  */
 export function keepHeapSmall(): void {
   setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`)
   const gc = garbageCollector()
   const sample = collectingWhenIdle(
     () => getHeapStatistics().total_heap_size,
-    () => gc({ type: 'major', execution: 'sync', flavor: 'last-resort' }),
+    () => {
+      releaseMemory()
+      gc(FULL_COLLECTION)
+    },
   )
   let before = process.cpuUsage()
   systemTimers.every(SAMPLE_MS, () => {

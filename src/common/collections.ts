@@ -1,3 +1,5 @@
+import { onReleaseMemory } from './garbage.ts'
+
 /** A FIFO queue of at most `itemsMax` items. A full queue rejects new items, so that the caller can report it. */
 export class BoundedQueue<T> {
   readonly #itemsMax: number
@@ -82,7 +84,7 @@ export function interning(): <Text extends string>(text: Text) => Text {
 
 /**
  * Memoizes the pure function `make`. The cache holds between one and two times `entriesMax` texts or `totalMax`
- * characters. Texts longer than `charsMax` are not cached.
+ * characters. Texts longer than `charsMax` are not cached. Use it at module level: a cache is registered for good.
  */
 export function remembering<Value extends object | string>(
   make: (text: string) => Value,
@@ -96,6 +98,10 @@ export function remembering<Value extends object | string>(
   let young = new Map<string, Value>()
   let old = young
   let total = 0
+  onReleaseMemory(() => {
+    young = old = new Map()
+    total = 0
+  })
   return (text) => {
     const known = young.get(text)
     if (known !== undefined) return known

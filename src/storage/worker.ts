@@ -4,7 +4,9 @@ import {
   type Done,
   type ErrorCode,
   failed,
+  FULL_COLLECTION,
   messageOf,
+  onReleaseMemory,
   type Result,
   SwarmError,
   toPromise,
@@ -49,6 +51,7 @@ export interface FileOptions {
 export type ToWorker<Options, Request> =
   | { readonly ask: 'open'; readonly options: Options }
   | { readonly ask: 'calls'; readonly requests: readonly Request[] }
+  | { readonly ask: 'collect-garbage' }
   | { readonly ask: 'close' }
 
 /** A coded error as plain data, because classes cannot be sent between threads. */
@@ -121,7 +124,9 @@ export class WorkerClient<Options, Request> {
     this.#ended = promise
     worker.on('message', (answers: FromWorker) => this.#answered(answers))
     worker.on('error', (error) => this.#end(messageOf(error)))
+    const unregister = onReleaseMemory(() => this.#post({ ask: 'collect-garbage' }))
     worker.on('exit', () => {
+      unregister()
       this.#end('it stopped')
       resolve()
     })
@@ -273,6 +278,8 @@ export function hostWorker<Request>(openService: (options: never) => Awaitable<O
       for (const message of messages) if (message.ask === 'open') await open(message.options)
       const requests = messages.flatMap((message) => (message.ask === 'calls' ? message.requests : []))
       if (requests.length > 0 && service) reply(await service.answer(requests))
+      // `gc` exists in threads that were started after `keepHeapSmall`.
+      if (messages.some(({ ask }) => ask === 'collect-garbage')) globalThis.gc?.(FULL_COLLECTION)
       if (messages.some(({ ask }) => ask === 'close')) finish()
     }
   }

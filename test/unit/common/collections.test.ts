@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { BoundedMap, remembering } from '../../../src/common/index.ts'
+import { BoundedMap, releaseMemory, remembering } from '../../../src/common/index.ts'
 
 test('a bounded map holds the entries that were set last, whatever was deleted in between', () => {
   const step = fc.tuple(fc.constantFrom('set', 'set', 'set', 'set', 'set', 'delete', 'clear'), fc.nat(12))
@@ -29,4 +29,13 @@ test('results are remembered for at least `entriesMax` texts, and at most for tw
   const remembered = remembering((text) => [made.push(text)], limits)
   for (const text of 'abcbdefa') remembered(text)
   assert.equal(made.join(''), 'abcdefa')
+})
+
+test('releaseMemory empties both generations of a cache', () => {
+  const made: string[] = []
+  const remembered = remembering((text) => [made.push(text)], { charsMax: 10, entriesMax: 2, totalMax: 100 })
+  for (const text of 'abc') remembered(text)
+  releaseMemory()
+  for (const text of 'acac') remembered(text)
+  assert.equal(made.join(''), 'abcac')
 })

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { spawnSync } from 'node:child_process'
 import { suite, test, type TestContext } from 'node:test'
 import { build } from 'esbuild'
-import type { Done, Result } from '../../../src/common/index.ts'
+import { type Done, releaseMemory, type Result } from '../../../src/common/index.ts'
 import { BYTES_IN_FLIGHT_MAX, CALLS_IN_FLIGHT_MAX, WorkerClient, workerEntry } from '../../../src/storage/worker.ts'
 import { effort } from '../../support/effort.ts'
 import { result, scratch } from '../../support/storage.ts'
@@ -39,6 +39,13 @@ suite('storage worker: calls', () => {
     const early = ask(worker, 'early')
     await opening
     assert.equal(textOf(await early), '1:early')
+  })
+
+  test('a request to collect garbage takes no answer from a call', async (t) => {
+    const worker = client(t)
+    await worker.open({ file: 'this' })
+    releaseMemory()
+    assert.equal(textOf(await ask(worker, 'after')), '1:after')
   })
 
   test('a failed opening rejects with its error, fails waiting requests, and leaves no thread', async (t) => {
