@@ -27,6 +27,8 @@ const RESTART_FLAG = '--restart-after-fault'
 const ORPHAN = ['/bin/sh', '-c', '"$@" &', 'sh'] as const
 /** Variables with secrets of other programs, such as an agent's API key. The node outlives them, and needs none. */
 const FOREIGN_SECRET = /^(?!MCP_SWARM_).*_(?:KEY|PASSWORD|SECRET|TOKEN)$/
+/** Limits the arenas of glibc, each of which keeps its freed memory. `bin/mcp-swarm` sets this for `start`. */
+const FEW_ARENAS = { MALLOC_ARENA_MAX: '2' }
 
 /** A word of NODE_OPTIONS, with the next one if it is a flag that loads a module. The group is that module. */
 const NODE_OPTION =
@@ -50,7 +52,7 @@ export function spawnDetached(
   const command = [...ownCommand(), ...args, RESTART_FLAG]
   const [program = '', ...rest] = process.platform === 'win32' ? command : [...ORPHAN, ...command]
   const env = Object.fromEntries(
-    Object.entries({ ...process.env, ...variables }).filter(([name]) => !FOREIGN_SECRET.test(name)),
+    Object.entries({ ...FEW_ARENAS, ...process.env, ...variables }).filter(([name]) => !FOREIGN_SECRET.test(name)),
   )
   env['NODE_OPTIONS'] &&= withoutProjectModules(env['NODE_OPTIONS'])
   const child = spawn(program, rest, { detached: true, env, stdio: ['ignore', handle, handle, 'pipe'] })

@@ -81,6 +81,13 @@ test('without Node 24: exit code 78, the reason and a next step', (t) => {
   assert.equal(run(launcher, ['version', '--json'], path).out, `started ${root}/bin/../dist/main.js version --json\n`)
 })
 
+test('only a node gets fewer malloc arenas, not the command of `run`', (t) => {
+  const { launcher, path } = tree(t)
+  script(join(path, 'node'), '[ "$1" = --version ] && echo v26.0.0 || echo "arenas $MALLOC_ARENA_MAX"')
+  assert.equal(run(launcher, ['start'], path).out, 'arenas 2\n')
+  assert.equal(run(launcher, ['run', 'make'], path).out, 'arenas \n')
+})
+
 test("the installed Node is preferred to the system's", { skip: process.platform !== 'linux' }, (t) => {
   const { launcher, path, root } = tree(t)
   const own = join(root, `node_modules/node-linux-${process.arch}/bin`)
