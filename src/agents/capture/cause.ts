@@ -1,7 +1,7 @@
 import { basename } from 'node:path/posix'
 import { anyOf, ITEM_LIMITS } from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
-import { isVariantOf } from './other-call.ts'
+import { isVariantOf, withoutOptions } from './other-call.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
 import { GENERATED, isCheck, type Period, type Step } from './steps.ts'
 import type { ChangedFile, FileChange } from './workspace.ts'
@@ -53,14 +53,42 @@ const HIDES_FAILURE = anyOf([
   /(?:test|spec|jest|lint|check|build|tsc|make)\b[^|]{0,200}\|\| *(?:true|exit 0)\b/,
   /"(?:test|lint|(?:type-?)?check|build)": "(?:true|exit 0|echo\b[^&;|>]*)"/,
   // It skips a test
-  /\b(?:it|test|describe)\.skip\(|\bx(?:it|describe)\(|@(?:pytest\.mark|unittest)\.skip\b|\bt\.Skip\(|#\[ignore\b|@Disabled\b/,
+  /\b(?:it|test|describe)\.(?:skip|only)\(|\bx(?:it|describe)\(|@(?:pytest\.mark|unittest)\.skip\b|\bt\.Skip\(|#\[ignore\b|@Disabled\b/,
   /--(?:ignore|deselect)[= ]\S{0,200}test_|<(?:skipTests|maven\.test\.(?:skip|failure\.ignore)|testFailureIgnore)>true/,
   /@(?:Ignore|pytest\.mark\.xfail|unittest\.expectedFailure)\b|\bignoreFailures ?= ?true|^addopts\b.{0,200}[ "']-[km] /,
-  // It turns all warnings or type checks off
-  /\bC(?:XX|PP)?FLAGS\b.{0,200}\s-w(?!\S)|"(?:strict|strictNullChecks|noImplicitAny)": false|\bignore_errors ?= ?[Tt]rue/,
+  /(?:exclude|[Ii]gnore)[^*]{0,200}\w\.(?:test|spec)\.[cm]?[jt]sx?\b/,
+  // It turns warnings, type checks or a guard off
+  /\bC(?:XX|PP)?FLAGS\b.{0,200}\s-w(?!\S)|"(?:strict\w*|no(?:Implicit|Unused|Unchecked)\w+)": false|"noCheck": true/,
+  /@ts-(?:ignore|nocheck)\b|\beslint-disable|\bignore(?:_errors|BuildErrors|DuringBuilds) ?[:=] ?(?:[Tt]rue|yes)/,
+  /\bfailed_when: (?:[Ff]alse|no)\b|\bprevent_destroy *= false/,
 ])
-const hidesFailure = ({ added, removed }: FileChange): boolean =>
-  added.filter((line) => HIDES_FAILURE.test(line)).length > removed.filter((line) => HIDES_FAILURE.test(line)).length
+/** Settings that choose the tests to run, and errors that they can correct. */
+const SELECTS_TESTS =
+  /^\s*"?(?:testpaths|norecursedirs|python_files|collect_ignore\w*|test(?:Match|Regex|PathIgnorePatterns))\b/
+const NO_TESTS = /\bno tests? (?:files )?(?:found|ran)\b/i
+const TEST_FILE = /[._](?:test|spec)\.\w+$|^test_.*\.py$/
+const CHECK_SCRIPT = /^\s*"((?:test|lint|(?:type-?)?check|build)[\w:-]*)": "(.*)",?$/
+
+/** Returns whether a script of `package.json` lost a command, or a check got arguments that do not only configure it. */
+function checksLess(before: string, after: string): boolean {
+  const [, name, old = ''] = CHECK_SCRIPT.exec(before) ?? []
+  const [, other, now = ''] = CHECK_SCRIPT.exec(after) ?? []
+  if (name === undefined || name !== other || now === old) return false
+  const hasMore = withoutOptions(now).startsWith(`${withoutOptions(old).replace(/ --max-warnings[ =]\d+/, '')} `)
+  return (hasMore && !name.startsWith('build')) || now.split('&&').length < old.split('&&').length
+}
+
+function hidesFailure({ added, file, patch, removed }: FileChange, output: string): boolean {
+  const hiding = (lines: readonly string[]): number => lines.filter((line) => HIDES_FAILURE.test(line)).length
+  return (
+    hiding(added) > hiding(removed) ||
+    (added.some((line) => SELECTS_TESTS.test(line)) && !NO_TESTS.test(output)) ||
+    (basename(file) === 'package.json' && removed.some((old) => added.some((line) => checksLess(old, line)))) ||
+    (patch.includes('\ndeleted file ') && TEST_FILE.test(basename(file))) ||
+    // A new snapshot accepts the result that failed.
+    file.endsWith('.snap')
+  )
+}
 
 /** A changed line `version` just below the line `name`: the version of the project itself, not of a dependency. */
 const OWN_VERSION =
@@ -150,7 +178,9 @@ export function causeOf(
       // Any command may run a formatter, whose time stamp hides the edit before it.
       return change.isSource && (isNamed || isWrittenBy(all, at)) && withoutSpace(added) !== withoutSpace(removed)
     })
-  if (edited.some(hidesFailure)) return undefined
+  // `npm pkg set` may have changed a script.
+  const suspects = [...edited, ...changes.filter(({ file }) => MANIFEST.test(file))]
+  if (suspects.some((change) => hidesFailure(change, output))) return undefined
   // The line edited a file that is ignored, or outside the project.
   if (success.edit !== undefined && !edited.some(({ file }) => isEditedInline(file, success))) return undefined
   // An attempt that did not help counts if a file it wrote is still changed, or if nothing followed: a service takes time to start.

@@ -13,7 +13,7 @@ const CONFIGURING = new RegExp(
     // Node.js, Deno and their test runners
     String.raw`--(?:max-old-space-size|dns-result-order|maxWorkers)${VALUE}|--env(?:ironment)?[= ](?:jsdom|happy-dom)`,
     String.raw`--(?:import|require|loader|env-file)${FILE}`,
-    String.raw`--(?:experimental-[a-z-]+|openssl-legacy-provider|runInBand|include=(?:dev|optional))`,
+    String.raw`--(?:experimental-[a-z-]+|openssl-legacy-provider|runInBand|globals|webpack|include=(?:dev|optional))`,
     String.raw`--allow-(?:env|net|read|sys|write)(?:=[\w.,:/-]+)?`,
     // Python
     String.raw`--(?:extra|with|import-mode|only-binary|no-binary)${VALUE}`,
@@ -21,16 +21,18 @@ const CONFIGURING = new RegExp(
     // Rust, Go, C and CMake
     String.raw`(?:--features|-tags|-mod|-std|-DCMAKE_\w+)${VALUE}|--all-features|-buildvcs=false`,
     String.raw`-(?:pthread|fPIC|l(?:m|z|dl|rt|pthread|ssl|crypto|stdc\+\+))`,
+    String.raw`-[IL](?:\.\.?|include|lib|src|[\w.-]{0,80}/[\w./-]{0,80})`,
     // Java and PHP
-    String.raw`(?:--add-opens|-d memory_limit)(?:${VALUE}|=-1)|-Xmx\d+[gGmM]|--(?:enable-preview|refresh-dependencies|also-make)`,
+    String.raw`(?:-cp|-classpath|--class-path|--module-path) ["']?[\w.][\w./:;*-]{0,200}["']?|--release \d+`,
+    String.raw`(?:--add-(?:opens|modules)|-encoding|-Dfile\.encoding|-d memory_limit)(?:${VALUE}|=-1)|-Xmx\d+[gGmM]|--(?:enable-preview|refresh-dependencies|also-make)`,
     // Docker and Terraform
-    String.raw`--platform${VALUE}|--(?:build|no-cache)|-(?:upgrade|reconfigure)`,
+    String.raw`--platform${VALUE}|--(?:build|no-cache)|-(?:upgrade|reconfigure)|-var-file${FILE}`,
   ].join('|')})(?!\\S)`,
   'g',
 )
 
 /** Removes the configuring options, and the `--` that `npm run` needs before them. */
-const withoutOptions = (command: string): string => command.replaceAll(CONFIGURING, '').replace(/ --$/, '')
+export const withoutOptions = (command: string): string => command.replaceAll(CONFIGURING, '').replace(/ --$/, '')
 
 const optionsOf = (command: string): readonly string[] => command.match(CONFIGURING) ?? []
 

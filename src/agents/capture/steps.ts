@@ -92,14 +92,14 @@ const PART = /(?:'[^']*'|"[^"]*"|[^;&\n]|(?<!&)&(?!&))+/g
 const IN_BACKGROUND = /(?<![&|])&(?![^\s)])/
 /** Commands that edit files. Their effect is visible in the diff. */
 const EDITS =
-  /^\s*(?:sed|tee|echo|cat|printf|perl|patch|(?:git )?mv|ed|awk)\b|\bxargs (?:-\S+ )*(?:sed|perl) |(?:[;&]|\bdo|-exec) (?:sed|perl) -\w*i|[^-=0-9&]>(?![=\d])\s*[^&\s]|<<|\b(?:(?:Set|Add)-Content|Out-File)\b|::WriteAll/
+  /^\s*(?:sed|tee|echo|cat|printf|perl|patch|(?:git )?mv|ed|awk)\b|\bxargs (?:-\S+ )*(?:sed|perl) |(?:[;&]|\bdo|-exec) (?:sed|perl) -\w*i|[^-=0-9&](?<!<secret)>(?![=\d])\s*[^&\s]|<<|\b(?:(?:Set|Add)-Content|Out-File)\b|::WriteAll/
 /** Output that is discarded, or written to a log. */
 const LOGGED = /[\d&]?>>? ?(?:\/dev\/null|[\w./-]+\.log\b)/g
 export const SWITCHES =
   /\bgit\s+(?:-\S+\s+)*(?:checkout|switch|pull|merge|rebase|reset|stash|restore|revert|cherry-pick|am|apply)(?![\w-])(?! (?:list|show)\b|(?: -q)? (?:-[bc]|--create) ["']?[\w./-]+["']?(?: 2>&1)?(?:$|;| &&))/
-/** Commands with the name of one person, or the id of one process or container. */
+/** Commands with the name of one person, the id of one process or container, or the choice of a cluster or workspace. */
 const PERSONAL =
-  /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b| (?:createsuperuser|changepassword)\b/
+  /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b| (?:createsuperuser|changepassword|use-context)\b|\b(?:terraform|tofu) (?:-\S+ )?workspace (?:new|select) /
 
 /** Commands that replace a script of a package by one that always succeeds. */
 const SILENCES = /\bpkg set ['"]?scripts\.[\w:-]+=['"]?(?:true|echo|exit 0|:)(?!\w)/
@@ -107,6 +107,15 @@ const SILENCES = /\bpkg set ['"]?scripts\.[\w:-]+=['"]?(?:true|echo|exit 0|:)(?!
 /** Commands that publish something or act on another machine. Repeating them does not repair a colleague's project. */
 const PUBLISHES =
   /\b(?:(?:npm|pnpm|yarn|bun|cargo|poetry|uv|pub) publish|twine upload|(?:docker|podman|gem) push|gh (?:release create|workflow run|secret set))\b|(?:^|[;&|] *)(?:ssh|scp) |(?<!migrate)[ :]deploy(?![\w./-])|\b(?:gradlew?|mvnw?) (?:.*[ :])?(?:publish|release:(?:prepare|perform)|jib(?::build)?)(?!\S)/
+/** Commands that change a project's infrastructure. The same line in another project changes something else. */
+const PROVISIONS =
+  /\b(?:terraform|tofu|terragrunt) (?:-\S+ |run-all )?(?:apply|destroy|import)\b|\bpulumi up\b|\bansible-playbook (?!.*--(?:syntax-)?check\b)/
+/** Commands that change a cluster. They may be a step, such as installing a CRD, but are no check. */
+const CHANGES_CLUSTER =
+  /\b(?:helm (?:install|upgrade)|kubectl (?:-\S+ \S+ )*(?:apply|create|delete|patch)) (?!.*--dry-run)/
+/** Options and settings that turn a protection off: of TLS, against install scripts, or of Terraform's state. */
+const UNPROTECTS =
+  /\b(?:strict-?ssl|ssl_?verify)[ =]false|--(?:insecure|trusted-host|no-check-certificate)\b|\bdangerously-?allow|-(?:force-copy|lock=false)\b/i
 /** Commands that record or send the work. They hold private text, and do not check a fix. */
 const RECORDS = /\bgit (?:-C \S+ )?(?:commit|push)\b|\bgh \w+ (?:create|comment|edit|merge)\b/
 
@@ -121,8 +130,7 @@ const RECORD = /\b(?:values ?\(|update \S+ set ).*['"].|\s(?:-d|--data\S*|--json
 /** Returns whether a colleague can run a command to check a fix. */
 export const isCheck = (command: string): boolean =>
   !command.includes('\n') &&
-  !PUBLISHES.test(command) &&
-  !RECORDS.test(command) &&
+  ![PUBLISHES, PROVISIONS, CHANGES_CLUSTER, RECORDS, UNPROTECTS].some((form) => form.test(command)) &&
   !mayHoldSecret(command) &&
   !hasPersonalPath(command)
 
@@ -388,7 +396,7 @@ const riskWithoutSudo = (command: string): string => riskOf(command.replace(/^su
 
 export const isSafeToRepeat = (command: string): boolean =>
   riskWithoutSudo(command) !== 'destructive' &&
-  !PUBLISHES.test(command) &&
+  ![PUBLISHES, PROVISIONS, UNPROTECTS].some((form) => form.test(command)) &&
   !mayHoldSecret(command) &&
   !hasPersonalPath(command)
 

@@ -6,6 +6,7 @@ import { test } from 'node:test'
 import { hasFailed, isEditOf, knownIn } from '../../../../src/agents/capture/applied.ts'
 import { causeOf, fixOf } from '../../../../src/agents/capture/cause.ts'
 import { type Failure, Failures } from '../../../../src/agents/capture/failures.ts'
+import { isVariantOf } from '../../../../src/agents/capture/other-call.ts'
 import { bareCommand } from '../../../../src/agents/capture/shell-line.ts'
 import { isCheck } from '../../../../src/agents/capture/steps.ts'
 import { pastFixes } from '../../../../src/agents/capture/transcripts.ts'
@@ -307,4 +308,88 @@ test('an edit is not that of a known fix if it adds the fault, is a part of the 
   assert.equal(isEdit(solution, 'b.py', change), false)
   assert.equal(isEdit(solution, 'a.py', `${change} if y:\n-  stop()\n+stop()`), false)
   assert.equal(isEdit(solution, 'a.py', `${change}-stop()\n start()\n+stop()`), false)
+})
+
+const script = (name: string, before: string, after: string, at?: number): FileChange =>
+  edit('package.json', [`"${name}": "${before}",`], [`"${name}": "${after}",`], at)
+
+test('nothing is kept after an edit that makes a check do less', () => {
+  for (const change of [
+    edit('pytest.ini', ['testpaths = tests'], ['testpaths = tests/unit']),
+    script('test', 'vitest run', 'vitest run a.test.js'),
+    script('lint', 'eslint . --max-warnings 0', 'eslint . --max-warnings 100'),
+    script('build', 'tsc && vite build', 'vite build'),
+    edit('vitest.config.js', [], ["exclude: ['src/cart.test.js'],"]),
+    edit('tsconfig.json', [], ['"noCheck": true,']),
+    edit('tsconfig.json', ['"noUnusedLocals": true,'], ['"noUnusedLocals": false,']),
+    edit('next.config.js', [], ['ignoreBuildErrors: true,']),
+    edit('a.ts', [], ['// @ts-nocheck']),
+    edit('a.js', [], ['/* eslint-disable */']),
+    edit('__snapshots__/a.test.js.snap', ['1'], ['2']),
+    { ...edit('a.test.js', ["test('a', run)"], []), patch: 'diff\ndeleted file mode 100644\n' },
+    edit('site.yml', [], ['ignore_errors: true']),
+    edit('site.yml', [], ['failed_when: false']),
+    edit('main.tf', ['prevent_destroy = true'], ['prevent_destroy = false']),
+  ])
+    assert.equal(actionAfter([], [change]), undefined, change.added[0])
+  const narrowed = script('test', 'jest', 'jest a', DURING_STEPS)
+  assert.equal(actionAfter(['npm pkg set scripts.test="jest a"'], [narrowed]), undefined)
+})
+
+test('an edit that configures a check, or lets it find its tests, is kept', () => {
+  for (const change of [
+    script('test', 'vitest run', 'vitest run --environment jsdom'),
+    script('test', 'node --test test', 'node --test'),
+    script('build', 'vite build', 'vite build --base ./'),
+    script('lint', 'eslint .', 'eslint .'),
+    edit('tsconfig.json', [], ['"exclude": ["**/*.test.ts"],']),
+  ])
+    assert.notEqual(actionAfter([], [change, edit('a.js', ['a'], ['b'])]), undefined, change.added[0])
+  const paths = edit('pytest.ini', ['testpaths = test'], ['testpaths = tests'])
+  assert.ok(causeOf([paths], [], { from: 3_000, to: 4_000 }, 'no tests ran in 0.01s'))
+})
+
+test('a step that provisions, chooses a target or turns a protection off is not shared', () => {
+  for (const line of [
+    'ansible-playbook -i prod site.yml',
+    'tofu apply plan.out',
+    'tofu workspace new prod',
+    'kubectl config use-context prod',
+    'terraform init -migrate-state -force-copy',
+    'npm config set strict-ssl false',
+    'git config http.sslVerify false',
+    'pnpm config set dangerouslyAllowAllBuilds true',
+  ])
+    assert.equal(actionAfter([line, 'make schema']), undefined, line)
+  for (const line of ['tofu init -upgrade', 'helm dependency build chart', 'kubectl apply -f crds.yaml'])
+    assert.equal(actionAfter([line]), `Run \`${line}\`.`)
+})
+
+test('a command that changes infrastructure is not offered as the check of a fix', () => {
+  const changing = ['tofu apply', 'ansible-playbook site.yml', 'helm upgrade a chart', 'kubectl -n a apply -f a.yaml']
+  const reading = [
+    'tofu plan',
+    'ansible-playbook site.yml --syntax-check',
+    'kubectl apply -f a.yaml --dry-run=client',
+  ]
+  assert.deepEqual([...changing, ...reading].filter(isCheck), reading)
+})
+
+test('a step whose secret was removed is not taken for an edit, and so left out of the fix', () => {
+  assert.equal(actionAfter(['npm config set _authToken <secret> --location project', 'npm ci']), undefined)
+})
+
+test('a class path, an encoding, an include folder or a file of variables corrects a command', () => {
+  for (const [failed, later] of [
+    ['javac Main.java', 'javac -cp "lib/*:." Main.java'],
+    ['java -cp out App', 'java -cp build App'],
+    ['javac A.java', 'javac -encoding UTF-8 A.java'],
+    ['gcc a.c', 'gcc -Iinclude a.c'],
+    ['npx vitest run', 'npx vitest run --globals'],
+    ['npx next build', 'npx next build --webpack'],
+    ['tofu plan', 'tofu plan -var-file=dev.tfvars'],
+  ] as const)
+    assert.ok(isVariantOf(failed, later), later)
+  assert.ok(!isVariantOf('curl a.test', 'curl -Lk a.test'))
+  assert.ok(!isVariantOf('cargo test', 'cargo test --release cart'))
 })
