@@ -159,3 +159,13 @@ test('without the only voter, a node says that it continues alone only if it wil
     assert.equal(view(world.run(160), 'b').leader?.id === 'b', continues)
   }
 })
+
+test('a drained node continues without the only voter, although a former voter with an old log is running', () => {
+  const { leader, second, third, world } = formed(1)
+  world.crash(third).run(50).wait(leader, 'drain-node', { node: second, on: true })
+  world.runUntil(() => view(world, second).seat === 'observer', SOON)
+  set(world, leader, 'x.last', 1)
+  world.run(20).crash(leader).restart(third)
+  world.runUntil(() => view(world, third).leader !== null, { ticksMax: 400 })
+  assert.equal(world.wait(third, 'setting', { key: 'x.last', local: false }).value, 1)
+})

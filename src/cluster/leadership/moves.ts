@@ -141,7 +141,7 @@ const FORK_AFTER_REFUSED = 250
 
 /**
  * Returns the only voter if it has been gone long enough for this member to fork; otherwise null. A standby forks
- * from its log. An observer forks from its applied state, and only if no standby is left. The previous voter
+ * from its log. An observer forks from its applied state, and only if no standby has as much. The previous voter
  * forks like a standby: after a restart it cannot know that its handover was committed, and it can win no vote alone.
  * During a change of the voters, the only voter of either set counts, because both sets must agree. A voter that runs
  * without its log is gone too: it waits for a leader, and would wait forever.
@@ -182,9 +182,10 @@ function mostComplete(local: GroupMember, peers: Peers, own: GroupPosition | nul
   return best === own ? null : best
 }
 
+/** Compares two members' data. An observer beats only a log that lacks entries which it has applied. */
 function isMoreUpToDate(a: GroupPosition, b: GroupPosition): boolean {
   const isIn = (place: GroupPosition): boolean => place.seat !== 'observer'
-  if (isIn(a) !== isIn(b)) return isIn(a)
+  if (isIn(a) !== isIn(b)) return isIn(a) ? a.last[1] >= b.applied : a.applied > b.last[1]
   const order = isIn(a) ? a.last[0] - b.last[0] || a.last[1] - b.last[1] : a.applied - b.applied
   return order === 0 ? a.member < b.member : order > 0
 }
