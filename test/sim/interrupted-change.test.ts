@@ -45,7 +45,8 @@ test('the standby continues alone if its disk was too slow for the handover of t
 test('the only voter leads after a restart, although its standby went off during the handover', () => {
   const { standby, voter, world } = pair()
   assert.ok(isJoint(world.unplug(standby).stop(voter).run(6).crash(standby), voter))
-  world.restart(voter).runUntil(() => view(world, voter).leader?.id === voter, SOON)
+  assert.match(view(world.restart(voter).run(10), voter).reason ?? '', /continues without it within 30 s$/)
+  world.runUntil(() => view(world, voter).leader?.id === voter, SOON)
   set(world, voter, 'x.alone')
   rejoin(world.plug(standby), standby)
 })

@@ -107,11 +107,15 @@ export function whyNoLeader(
       ? `${nameOf(leader)} leads the others, but its heartbeats do not reach this node in time`
       : 'an election is running'
   }
-  const all = new Set([...local.config.voters, ...local.config.outgoing]).size
-  if (all === 1) {
-    const mayFork = PRIORITY[role] > 0 && settingOf(local.whole.state, 'recovery.fork') !== 'never'
-    const outlook = mayFork ? `; the swarm continues without it within ${FORK_AFTER / 100} s` : ''
-    return `${away.map(nameOf).join()}, the only voter, cannot be reached${outlook}`
-  }
-  return `no quorum: ${all - away.length} of ${all} voters can be reached, ${away.map(nameOf).join(', ')} cannot`
+  const sets = [local.config.voters, local.config.outgoing]
+  const [all, names] = [new Set(sets.flat()).size, away.map(nameOf).join(', ')]
+  const why =
+    all === 1
+      ? `${names}, the only voter, cannot be reached`
+      : `no quorum: ${all - away.length} of ${all} voters can be reached, ${names} cannot`
+  const willFork =
+    PRIORITY[role] > 0 &&
+    sets.some((set) => set.length === 1 && set.every((member) => away.includes(member))) &&
+    settingOf(local.whole.state, 'recovery.fork') !== 'never'
+  return willFork ? `${why}; the swarm continues without it within ${FORK_AFTER / 100} s` : why
 }
