@@ -131,6 +131,10 @@ export class IdleCheckpoint {
 const MERGED_PAGES = 200
 /** Wait for further deletions before a full-text table is rewritten, and after a failure. Milliseconds. */
 const ERASE_MS = 1_000
+/** Rewriting a large table takes seconds, so the next time waits this many times as long. */
+const REST_FACTOR = 100
+/** Longest time for which closing waits for a rewrite. Milliseconds. */
+const FINISH_MS_MAX = 3_000
 
 /**
  * Removes the words of deleted rows from the file. FTS5 only marks a row as deleted, and keeps its words until it merges
@@ -141,6 +145,8 @@ export function wordEraser(db: Database, table: string, checkpoint: IdleCheckpoi
   let timer: NodeJS.Timeout | undefined
   /** True from a deletion until a new merge begins. One that is under way may have copied the words already. */
   let isDue = false
+  /** Time that the current rewrite has taken, and the earliest start of the next one. Milliseconds. */
+  let [workMs, restUntil] = [0, 0]
   /** A negative number begins the merge of all segments, a positive one continues it. Returns whether work is left. */
   const merge = (pages: number): boolean => {
     const before = changes.get() ?? 0
@@ -160,7 +166,11 @@ export function wordEraser(db: Database, table: string, checkpoint: IdleCheckpoi
     timer = setTimeout(() => {
       timer = undefined
       try {
-        if (step()) stepAfter(0)
+        const start = performance.now()
+        const hasMore = step()
+        workMs += performance.now() - start
+        if (hasMore) stepAfter(0)
+        else [workMs, restUntil] = [0, performance.now() + REST_FACTOR * workMs]
       } catch {
         // The disk is full, or another program holds the lock.
         stepAfter(ERASE_MS)
@@ -170,12 +180,13 @@ export function wordEraser(db: Database, table: string, checkpoint: IdleCheckpoi
   return {
     schedule(): void {
       isDue = true
-      stepAfter(ERASE_MS)
+      stepAfter(Math.max(ERASE_MS, restUntil - performance.now()))
     },
     finish(): void {
       clearTimeout(timer)
       try {
-        if (timer) while (step());
+        const until = performance.now() + FINISH_MS_MAX
+        if (timer) while (step() && performance.now() < until);
       } catch {
         // The next deletion removes these words too.
       }

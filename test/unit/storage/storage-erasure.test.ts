@@ -122,3 +122,18 @@ test('words are erased although their item is deleted while the index is rewritt
   service.close()
   assert.deepEqual([1, 10, 11].map(onDisk), [false, false, true])
 })
+
+test('after the index was rewritten, the next deletion waits much longer than that took', (t) => {
+  const { remove, service } = filledIndex(t)
+  // Each step of a rewrite seems to take a second.
+  let now = 0
+  t.mock.method(performance, 'now', () => (now += 1_000))
+  const timers = t.mock.method(globalThis, 'setTimeout').mock
+  const longestWait = (): number => Math.max(...timers.calls.map(({ arguments: [, ms = 0] }) => ms))
+  remove(1)
+  t.mock.timers.tick(1_000)
+  assert.ok(longestWait() <= IDLE_MS)
+  remove(2)
+  assert.ok(longestWait() > 90_000)
+  service.close()
+})
