@@ -170,7 +170,7 @@ export class GroupMember {
   missingForQuorum(isHere: (member: MemberId) => boolean): readonly MemberId[] {
     const sets = [this.config.voters, this.config.outgoing]
     const isAway = (member: MemberId): boolean => member !== this.member && !isHere(member)
-    const isLost = sets.some((set) => set.filter(isAway).length > set.length / 2)
+    const isLost = sets.some((set) => set.length > 0 && set.filter(isAway).length >= set.length / 2)
     return isLost ? [...new Set(sets.flat())].filter(isAway) : []
   }
 
