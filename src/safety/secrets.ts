@@ -294,5 +294,19 @@ export const SECRETS: readonly Secret[] = [
     replace: (hit, _groups, before) =>
       SERVICE_HOME.test(hit) || (hit === '/root' && IN_CONTAINER.test(before)) ? hit : '~',
   },
+  {
+    kind: 'home',
+    hints: ['..\\Users\\', '../Users/'],
+    // As pytest prints the path of an installed package.
+    pattern: /(?<![\w.\\/])(?:\.\.[\\/]){1,20}Users[\\/][^\\/\n]{1,60}(?=[\\/](?:AppData|Library)[\\/])/g,
+    replace: put('~'),
+  },
+  // The folder of pytest's temporary files has the user's name.
+  {
+    kind: 'home',
+    hints: ['pytest-of-'],
+    pattern: /(?<=pytest-of-)(?!user[\\/])[^\\/\n]{1,60}(?=[\\/]{1,8}pytest-\d)/g,
+    replace: put('user'),
+  },
   ...HOSTS,
 ]

@@ -58,6 +58,11 @@ const pairs: readonly (readonly [string, string])[] = [
   ['C:\\Documents and Settings\\annika\\x.js', '~\\x.js'],
   ['C:\\Users\\annika berg\\x.js, /Users/annika berg/x.js', '~\\x.js, ~/x.js'],
   ['C:/Users/annika/x.js: not found', '~/x.js: not found'],
+  [
+    '..\\..\\Users\\annika\\AppData\\Local\\a.py:3 ../Users/list/a.js',
+    '~\\AppData\\Local\\a.py:3 ../Users/list/a.js',
+  ],
+  ["No such file: '/tmp/pytest-of-annika/pytest-0/a.csv'", "No such file: '/tmp/pytest-of-user/pytest-0/a.csv'"],
   ['/home/ana is full, see /home/ana for it', '~ is full, see ~ for it'],
   ['at /Users/mike/dev/a.js', 'at ~/dev/a.js'],
   ['at file:///home/ana/a.mjs', 'at file://~/a.mjs'],
