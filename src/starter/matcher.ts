@@ -237,18 +237,18 @@ export class Matcher {
   }
 
   /**
-   * Returns the closest fix whose phrase is in the error. A likely fix that is closer and has no phrase ends the
-   * search, because it may be for a special cause with the same words.
+   * Returns the closest fix whose phrase is in the error. A closer fix that has no phrase ends the search, because it
+   * may be for a special cause with the same words. For the error of a known tool, only a likely one does.
    */
   #withPhrase(
     { detail }: Problem,
     best: ReadonlyMap<ItemId, Match>,
     candidates: readonly Candidate[],
   ): readonly ItemId[] {
-    const { message = '', type = '' } = detail.primary ?? {}
+    const { by, message = '', type = '' } = detail.primary ?? {}
     for (const id of [...best.keys(), ...candidates.map(({ item }) => item)]) {
       const phrase = this.#phrases.get(id)
-      if (phrase === undefined && (best.get(id)?.confidence ?? 0) >= SAME_MIN) break
+      if (phrase === undefined && (by !== 'tool' || (best.get(id)?.confidence ?? 0) >= SAME_MIN)) break
       if (phrase !== undefined && `${type}: ${message}`.includes(phrase)) return [id]
     }
     return []

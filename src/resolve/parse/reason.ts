@@ -84,8 +84,6 @@ const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: n
   // Gradle.
   [/^(?:A problem was|Some problems were) found with the configuration of task /, /^ {2}- (.+)/, 1],
   [/^- Problem: In version catalog /, /^ +Reason: (?:In file .{1,400}?, column \d+: )?(.+)/, 8],
-  // Turbopack.
-  [/^Parsing ecmascript source code failed$/, /^([A-Z].+)/, 16],
   // The command line of GitHub.
   [/^HTTP 422: Validation Failed/, /^([\w.]{1,80} (?:already|is|must) .+)/, 1],
   [/^Certbot failed to authenticate /, /^ *Detail: (?:[\da-f.:]{7,39}: )?(.+)/, 4],

@@ -5,8 +5,7 @@ import { endOf, indent, shortType } from './tool.ts'
 
 const HEAD = /Traceback \(most recent call last\)/
 /** Last line of a traceback: `package.SomeError: message`, the type alone, or Starlark's `Error in fail: message`. */
-const EXCEPTION =
-  /^(?!(?:DEBUG|INFO|WARNING):)((?:[A-Za-z_]\w*\.){0,8}[A-Za-z_]\w*)(?:(?<=^Error) in \w+)?(?::\s(.*)|:?$)/
+const EXCEPTION = /^((?:[A-Za-z_]\w*\.){0,8}[A-Za-z_]\w*)(?:(?<=^Error) in \w+)?(?::\s(.*)|:?$)/
 /** A frame of Bazel's language Starlark; those of Python have no column. */
 const STARLARK_FRAME = /", line \d+, column \d+, in /
 /** The line between two chained exceptions. */

@@ -135,7 +135,7 @@ function blockAround(lines: readonly string[], category: number, done: number): 
 function isWrapped(row: string, next: string, width: number, byWords: boolean): boolean {
   if (row.length > width || next === '' || row.trim() === '') return false
   const [word = ''] = next.split(' ', 1)
-  // Git pads the messages of a server with spaces, and Symfony the rows of its box.
+  // Symfony pads the rows of its box with spaces, and Git the messages of a server.
   if (row.length === next.length && [row, next].every((one) => /^ {2}.* {2}$/.test(one))) return false
   if (row.endsWith(' ')) return row.length + word.length > width - SLACK && !next.startsWith('remote:')
   if (row.endsWith(':') && next.startsWith('./')) return false

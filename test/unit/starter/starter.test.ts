@@ -892,3 +892,15 @@ test('the log of a successful build gets no fix', () => {
   ]
   assert.equal(firstOf(text.join('\n')), undefined)
 })
+
+test('a fix is not known for a few of its words in the message of another program', () => {
+  for (const [text, other] of [
+    ["TypeError: bake() missing 2 required positional arguments: 'tray' and 'heat'", /Dart/],
+    ['Error: A user with that name already exists', /Prisma/],
+    ["fatal: Invalid object name 'HEAD~3'.", /SQL Server/],
+    ['Error: Unresolved reference to schema of ovens', /Kotlin/],
+  ] as const) {
+    const { band, title = '' } = firstOf(text) ?? {}
+    assert.ok(band !== 'known' || !other.test(title), text)
+  }
+})
