@@ -899,6 +899,9 @@ test('a fix is not known for a few of its words in the message of another progra
     ['Error: A user with that name already exists', /Prisma/],
     ["fatal: Invalid object name 'HEAD~3'.", /SQL Server/],
     ['Error: Unresolved reference to schema of ovens', /Kotlin/],
+    ['fatal: the repository could not be cloned', /DataCloneError/],
+    ["Error: file 'oven.yml' could not be parsed", /DateTimeParse/],
+    ["error: too many arguments for 'bake'. Expected 0 arguments but got 1.", /bash/],
   ] as const) {
     const { band, title = '' } = firstOf(text) ?? {}
     assert.ok(band !== 'known' || !other.test(title), text)
