@@ -114,7 +114,8 @@ function run(command: string, cwd: string): Ran {
 const TOOLS =
   /\b(?:ansible-playbook|biome|bun|bundle|cmake|cargo|deno|docker-compose|dotnet|eslint|gcc|g\+\+|git|golangci-lint|go|gradle|helm|javac?|jest|kube-apiserver|kubectl|make|markdownlint-cli2|mise|mvn|mypy|mysql|node|npm|perl|php|pixi|pnpm|poetry|pre-commit|psql|python3|Rscript|ruby|ruff|rustc|terraform|tsc|ty|uv|vite|vitest|zsh)(?![\w.])/g
 /** Libraries of Python that the files of a trial import. */
-const LIBRARIES = /(?<=^(?:import|from) )(?:django|numpy|pandas|pydantic|sqlalchemy)\b/gm
+const LIBRARIES =
+  /(?<=^(?:import|from) (?:\w+, )?)(?:django|matplotlib|numpy|openpyxl|pandas|PIL|pydantic|sklearn|sqlalchemy)\b/gm
 const toolsOf = ({ before, fails, needs = '' }: Trial): readonly string[] =>
   [{ command: needs }, { command: fails }, ...before].flatMap(
     (step) => ('command' in step ? step.command.match(TOOLS) : step.text.match(LIBRARIES)) ?? [],

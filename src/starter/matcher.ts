@@ -66,8 +66,9 @@ const TEXT_SHARE_MIN = 0.4
 const BY_REASON = { cause: KNOWN_MIN, message: 0.7, nearby: 0.45 }
 /** Confidence of the general fix for a common cause. */
 const BY_CAUSE = 0.6
-/** Longest text in which a message is looked for that no rule reads as an error. */
+/** A longer text without an error must repeat this many characters of a fix's message. */
 const UNREAD_LINES_MAX = 12
+const REPEATED_CHARS_MIN = 24
 const CANDIDATES = 32
 /** Candidates for a question of one or two words. */
 const BROAD_CANDIDATES = 120
@@ -103,8 +104,6 @@ export class Matcher {
 
   /** Returns the matching fixes, best first; each once, by the closest of its errors. */
   matches(problem: Problem): readonly Match[] {
-    // A long text without an error, such as the log of a successful build, has the words of some fix by chance.
-    if (problem.primary === null && problem.detail.context.split('\n').length > UNREAD_LINES_MAX) return []
     const found = this.#withCause(problem, forPhrase(problem, this.#matches(problem), this.#items, this.#signs))
     if (found.length > 0 || problem.detail.program.name === '' || !hasKeywords(problem)) return found
     // Agents also send the command with a typed question. It may be output, so a title must have its words.
@@ -117,10 +116,8 @@ export class Matcher {
 
   #matches(problem: Problem): readonly Match[] {
     const fingerprints = problem.query.fingerprints.filter((print) => !isOfOtherError(problem, print))
-    const candidates = fittingRefusal(
-      problem,
-      this.#find({ ...problem.query, fingerprints, limit: limitFor(problem) }),
-    )
+    const all = this.#find({ ...problem.query, fingerprints, limit: limitFor(problem) })
+    const candidates = fittingRefusal(problem, onlyRepeated(problem, all))
     const cases = Object.groupBy(this.#specialFor(problem, candidates), ([, special]) => caseOf(problem, special))
     const idsOf = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
     const [named, open, others] = [idsOf('named'), idsOf('open'), idsOf('other')]
@@ -374,6 +371,18 @@ const editsDependency = ({ detail, primary }: Problem, fix: Item | undefined): b
   /^(?:E|TS)\d+$/.test(primary?.code ?? '') &&
   /node_modules|cargo[/\\]registry/.test(/--> \S+/.exec(detail.ownLines)?.[0] ?? primary?.file ?? '') &&
   !/install|updat|version|tsconfig|"\w+": |feature|rustup/i.test(fix?.solution?.action ?? '')
+
+/**
+ * For a long text in which no error was read, returns only the candidates whose message it repeats. The log of a
+ * successful build has the words of some fix by chance.
+ */
+function onlyRepeated({ detail }: Problem, candidates: readonly Candidate[]): readonly Candidate[] {
+  if (detail.primary !== null || detail.context.split('\n').length <= UNREAD_LINES_MAX) return candidates
+  const isRepeated = (part: string): boolean => part.length >= REPEATED_CHARS_MIN && detail.context.includes(part)
+  return candidates.filter(({ meta }) =>
+    unpackMeta(meta).faces.some(({ template }) => template.split(/<[a-z]+>|: /).some(isRepeated)),
+  )
+}
 
 /** Returns whether the text lacks most words of each message of a weak match. */
 function isForOtherMessage(problem: Problem, match: Match, candidates: readonly Candidate[]): boolean {

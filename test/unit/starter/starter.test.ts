@@ -880,7 +880,7 @@ Execution failed for task ':app:compileDebugKotlin'.
   assert.ok((firstOf(unknown)?.confidence ?? 0) < 0.5)
 })
 
-test('the log of a successful build gets no fix', () => {
+test('a long text without an error gets a fix only if it repeats its message', () => {
   const files = Array.from({ length: 12 }, (_, at) => `dist/assets/page${at}.js   1.94 kB`)
   const text = [
     'vite v5.4.21 building for production...',
@@ -891,6 +891,13 @@ test('the log of a successful build gets no fix', () => {
     '✓ built in 17.39s',
   ]
   assert.equal(firstOf(text.join('\n')), undefined)
+  const embedded = `warning: adding embedded git repository: oven
+hint: You've added another git repository inside your current repository.
+hint: Clones of the outer repository will not contain the contents of
+hint: the embedded repository and will not know how to obtain it.
+hint: If you meant to add a submodule, use:
+${'hint: git submodule add <url> oven\n'.repeat(10)}`
+  assert.match(firstOf(embedded)?.title ?? '', /^git/)
 })
 
 test('a fix is not known for a few of its words in the message of another program', () => {
