@@ -1,8 +1,13 @@
 import type { ItemId } from '../common/index.ts'
-import { packagesIn, type Problem } from '../resolve/index.ts'
+import type { Item } from '../knowledge/index.ts'
+import { languageOfTool, languagesDiffer, packagesIn, type Problem } from '../resolve/index.ts'
 import { idOf } from './pack.ts'
+import { namesTool } from './phrases.ts'
 
-/* An error inside an installed package is mostly its bug, or a version that does not fit. */
+/*
+ * The stack shows where an error arose. Inside an installed package it is mostly that package's bug, or a version that
+ * does not fit. In the project's own code, its message is mostly the project's own.
+ */
 
 /** General fixes that tell the reader to correct the failing line. */
 export const FOR_OWN_CODE = `
@@ -35,3 +40,22 @@ export const packageHint = (name: string | undefined): string =>
   name === undefined
     ? ''
     : `The error arose inside the installed package ${name}. Update it and the package that calls it, or return to the last versions that worked, and check the values and settings that it gets. The usual advice for this message:`
+
+/** Languages in whose stacks the project's frames can be told from those of libraries. */
+const WITH_PATHS = /^(?:javascript|typescript|python|php|ruby)$/
+
+/**
+ * Returns whether the project's own code threw the error, and the fix is for a product that the text does not name.
+ * "User already exists" has the words of an error of kubectl.
+ */
+export function isForOtherProduct(problem: Problem, fix: Item | undefined): boolean {
+  const { assertion, primary, thrower } = problem.detail
+  const { code, language = '', type } = primary ?? {}
+  if (!type || code !== undefined || assertion || thrower?.line === undefined || !WITH_PATHS.test(language))
+    return false
+  const tool = fix?.error?.tool ?? ''
+  const theirs = languageOfTool(tool)
+  const isForLanguage = theirs !== undefined && theirs !== 'sql' && !languagesDiffer(theirs, language)
+  const product = /^(\w+):/.exec(fix?.title ?? '')?.[1]?.toLowerCase()
+  return tool !== '' && !isForLanguage && !namesTool(problem, tool) && !namesTool(problem, product)
+}

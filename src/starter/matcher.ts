@@ -22,9 +22,9 @@ import {
 } from '../resolve/index.ts'
 import { type Find, finderOf, keyOf } from './fixed-index.ts'
 import { generalFingerprints } from './general-fixes.ts'
-import { raisingPackage } from './in-package.ts'
+import { isForOtherProduct, raisingPackage } from './in-package.ts'
 import { idOf, type Pack } from './pack.ts'
-import { forPhrase, lacksSigns } from './phrases.ts'
+import { forPhrase, lacksSigns, namesTool } from './phrases.ts'
 import { hasKeywords, isBroad, isQuestion, preference, shareInTitle } from './questions.ts'
 import { FIX_BY_CAUSE, onlySharesReason, statedReason } from './reasons.ts'
 import { fittingRefusal } from './refusals.ts'
@@ -161,7 +161,8 @@ export class Matcher {
     const shown = [...best.values()].flatMap((match) => {
       const isOther = others.includes(match.item) && match.level === 'lexical' && !isQuestion(problem)
       const isForeign = this.#isForOtherLanguage(problem, match.item, candidates)
-      if (isForeign && match.level === 'lexical' && !match.isQuoted) return []
+      const fix = this.#items.get(match.item)
+      if ((isForeign || isForOtherProduct(problem, fix)) && match.level === 'lexical' && !match.isQuoted) return []
       if (this.#isForOtherException(problem, match, candidates) || isForOtherMessage(problem, match, candidates))
         return []
       const isNeedless = isOther || (isWeak(match) && hasBetter) || (hasKnown && match.confidence < SAME_MIN)
@@ -170,7 +171,6 @@ export class Matcher {
       const isByChance = match.level === 'lexical' && (same.length > 0 || (!match.isQuoted && !match.isStated))
       const isInPackage = raisingPackage(problem, match.item) !== undefined
       const isCapped = isForeign || isByChance || isInPackage || (special.length > 0 && !special.includes(match.item))
-      const fix = this.#items.get(match.item)
       const isLookAlike =
         onlySharesReason(problem, fix?.error?.sample) ||
         editsDependency(problem, fix) ||
@@ -188,16 +188,10 @@ export class Matcher {
     const { place, reason } = stated
     const id = idOf(reason.fix)
     if (!this.#items.has(id)) return matches
-    const { context, primary, program } = problem.detail
-    const words = `${program.name} ${context}`.toLowerCase().split(/[^a-z\d]+/)
     const isCloser = ({ confidence, item, why }: Match): boolean => {
       if (place === 'nearby') return confidence >= BY_REASON.nearby
       if (confidence >= POSSIBLE_MAX || (confidence > SAME_MIN && why.some(isSameMessage))) return true
-      const tool = this.#items.get(item)?.error?.tool ?? ''
-      // A short name is part of other words by chance, unlike that in `rdkafka`.
-      const isOwn =
-        tool !== '' &&
-        (tool === primary?.tool || words.some((word) => word === tool || (tool.length > 4 && word.includes(tool))))
+      const isOwn = namesTool(problem, this.#items.get(item)?.error?.tool)
       return isOwn && facesOf(item, candidates).some(({ template }) => reason.says.test(template))
     }
     const found = matches.find(({ item }) => item === id)

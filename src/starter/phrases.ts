@@ -58,6 +58,14 @@ export function forPhrase(
   ]
 }
 
+/** Returns whether a tool printed the error, or its name is in the text or the command. */
+export function namesTool({ detail: { context, primary, program } }: Problem, tool = ''): boolean {
+  const words = `${program.name} ${context}`.toLowerCase().split(/[^a-z\d]+/)
+  // A short name is part of other words by chance, unlike that in `rdkafka`.
+  const isNamed = words.some((word) => word === tool || (tool.length > 4 && word.includes(tool)))
+  return tool !== '' && (tool === primary?.tool || isNamed)
+}
+
 /** Returns whether the lines around an error, or the name of the failed program, have one of a tool's `signs`. */
 function hasSign({ detail: { excerpt, program } }: Problem, signs: string | undefined): boolean {
   const text = `${program.name} ${excerpt}`.toLowerCase()

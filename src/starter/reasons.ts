@@ -86,6 +86,7 @@ export const FIX_BY_CAUSE: Partial<Record<CauseId, string>> = {
   redirects: 'http-redirect-loop',
   unauthorized: 'http-401',
   untrusted: 'tls-untrusted',
+  variable: 'env-not-set',
 }
 
 /** Words of a test that only quotes a reason. */

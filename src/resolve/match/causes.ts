@@ -57,7 +57,8 @@ const CAUSES = {
   variable: {
     is: 'the environment variable is not set',
     says: [
-      /\b([A-Z][A-Z\d]{0,30}_\w{1,60})['"`]?:? (?:unbound variable|parameter (?:null or )?not set|(?:[Ee]nvironment variable |env var )?(?:is )?(?:not set|not defined in the environment|must be set(?! to)))/,
+      /\b([A-Z][A-Z\d]{0,30}_\w{1,60})['"`]?:? (?:unbound variable|parameter (?:null or )?not set|(?:[Ee]nvironment variable |env var )?(?:is )?(?:not set|not configured|not defined in the environment|must be set(?! to)))/,
+      /\b([A-Z][A-Z\d]{0,30}_\w{1,60})['"`]? (?:env(?:ironment)? var(?:iable)? (?:is )?(?:missing|required|not (?:found|defined))|(?:is )?(?:missing|not found) (?:in|from) (?:the )?\.?env)/,
       /(?:[Mm]issing (?:required )?env(?:ironment)? var(?:iable)?s?|nvironment variable not (?:found|set)):? ['"`]?([A-Z][A-Z\d]{0,30}_\w{1,60})\b/,
       /nvironment variable ['"`]?([A-Z][A-Z\d]{0,30}_\w{1,60})['"`]? (?:is )?(?:missing|required|not (?:found|defined))/,
       /^environ .{0,20}KeyError (?:key not found: )?['"]([A-Z][A-Z\d]{0,30}_[A-Z\d_]{1,60})['"]$/,

@@ -70,3 +70,18 @@ test('a fix for an error that packages raise about their input stays known', () 
   const text = python('TypeError: Object of type Decimal is not JSON serializable', ...INKWELL)
   assert.deepEqual(answerTo(text), ['known', undefined])
 })
+
+test("a message of the project's own code does not get the fix of a product that shares its words", () => {
+  const titles = (text: string): string =>
+    starter
+      .answer(understand({ text }), 3)
+      .fixes.map(({ title }) => title)
+      .join('\n')
+  assert.equal(titles(node('Error: User already exists', '/srv/users.js')), '')
+  assert.equal(titles(python('ValueError: Access denied: insufficient permissions', '/srv/users.py')), '')
+  assert.match(titles(node('Error: Firestore: insufficient permissions', '/srv/users.js')), /^Firestore/)
+  assert.match(titles(node('Error: Failed to fetch invoices', '/srv/api.js')), /^fetch: your code throws/)
+  assert.match(titles(node('Error: MAIL_FROM is not configured', '/srv/mail.js')), /^A required environment variable/)
+  const hook = node('Error: useTheme must be used within a ThemeProvider', '/srv/theme.js')
+  assert.deepEqual(answerTo(hook), ['known', undefined])
+})

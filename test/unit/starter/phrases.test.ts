@@ -80,3 +80,18 @@ test('a fix for some names is not shown for an earlier error of the text that ha
     [],
   )
 })
+
+test("a phrase of one tool's message is not known in the message of another program", () => {
+  for (const text of [
+    'ValueError: unknown time zone Mars/Base',
+    'Error: Config validation failed: PORT is required',
+    'Error: missing required field email',
+    'ERROR:  value of type text cannot be cast to integer',
+    'AssertError: expected spy to be called once but was called 0 times',
+    'Error: the address is not associated to this account',
+    'curl: (6) Could not resolve hostname api.example.org',
+    'Error: File name too long',
+  ])
+    assert.doesNotMatch(shown(text)[0] ?? '', /^known/, text)
+  assert.match(shown('panic: unknown time zone Asia/Tokio\n\ngoroutine 1 [running]:')[0] ?? '', /^known: Go/)
+})
