@@ -60,12 +60,16 @@ const HIDES_FAILURE = anyOf([
   // It turns warnings, type checks or a guard off
   /\bC(?:XX|PP)?FLAGS\b.{0,200}\s-w(?!\S)|"(?:strict\w*|no(?:Implicit|Unused|Unchecked)\w+)": false|"noCheck": true/,
   /@ts-(?:ignore|nocheck)\b|\beslint-disable|\bignore(?:_errors|BuildErrors|DuringBuilds) ?[:=] ?(?:[Tt]rue|yes)/,
+  /# (?:noqa|type: ignore|pylint: disable|rubocop:disable)\b|\/\/ ?(?:nolint|biome-ignore)\b|#!?\[allow\(|@SuppressWarnings\(/,
   /\bfailed_when: (?:[Ff]alse|no)\b|\bprevent_destroy *= false/,
 ])
 /** Settings that choose the tests to run, and errors that they can correct. */
 const SELECTS_TESTS =
   /^\s*"?(?:testpaths|norecursedirs|python_files|collect_ignore\w*|test(?:Match|Regex|PathIgnorePatterns))\b/
 const NO_TESTS = /\bno tests? (?:files )?(?:found|ran)\b/i
+/** A rule of a linter that is turned off or down to a warning. */
+const RULE_OFF = /: \[?['"](?:off|warn)['"]/
+const LINT_SETTINGS = /(?:es|ox)lint|^biome\.json/
 const TEST_FILE = /[._](?:test|spec)\.\w+$|^test_.*\.py$/
 const CHECK_SCRIPT = /^\s*"((?:test|lint|(?:type-?)?check|build)[\w:-]*)": "(.*)",?$/
 
@@ -82,6 +86,7 @@ function hidesFailure({ added, file, patch, removed }: FileChange, output: strin
   const hiding = (lines: readonly string[]): number => lines.filter((line) => HIDES_FAILURE.test(line)).length
   return (
     hiding(added) > hiding(removed) ||
+    (LINT_SETTINGS.test(basename(file)) && added.some((line) => RULE_OFF.test(line))) ||
     (added.some((line) => SELECTS_TESTS.test(line)) && !NO_TESTS.test(output)) ||
     (basename(file) === 'package.json' && removed.some((old) => added.some((line) => checksLess(old, line)))) ||
     (patch.includes('\ndeleted file ') && TEST_FILE.test(basename(file))) ||

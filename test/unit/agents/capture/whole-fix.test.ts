@@ -325,6 +325,10 @@ test('nothing is kept after an edit that makes a check do less', () => {
     edit('next.config.js', [], ['ignoreBuildErrors: true,']),
     edit('a.ts', [], ['// @ts-nocheck']),
     edit('a.js', [], ['/* eslint-disable */']),
+    edit('eslint.config.js', [], ["'no-unused-vars': 'off',"]),
+    edit('.eslintrc.json', ['"eqeqeq": "error",'], ['"eqeqeq": ["warn", "smart"],']),
+    edit('a.py', ['import os'], ['import os  # noqa: F401']),
+    edit('a.rs', [], ['#[allow(dead_code)]']),
     edit('__snapshots__/a.test.js.snap', ['1'], ['2']),
     { ...edit('a.test.js', ["test('a', run)"], []), patch: 'diff\ndeleted file mode 100644\n' },
     edit('site.yml', [], ['ignore_errors: true']),
@@ -342,6 +346,7 @@ test('an edit that configures a check, or lets it find its tests, is kept', () =
     script('test', 'node --test test', 'node --test'),
     script('build', 'vite build', 'vite build --base ./'),
     script('lint', 'eslint .', 'eslint .'),
+    edit('vite.config.js', [], ["logLevel: 'warn',"]),
     edit('tsconfig.json', [], ['"exclude": ["**/*.test.ts"],']),
   ])
     assert.notEqual(actionAfter([], [change, edit('a.js', ['a'], ['b'])]), undefined, change.added[0])
