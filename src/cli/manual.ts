@@ -310,9 +310,9 @@ $ ssh desktop mcp-swarm folders key | mcp-swarm folders add ~/.claude/CLAUDE.md 
   'memory status': `"waiting" counts questions that will be stored when the database is back. Exit code 10: the store cannot be reached.`,
   'memory search': `$ mcp-swarm memory search free disk space on the builder`,
   'memory show': `$ mcp-swarm memory show disk-space --history`,
-  'memory store': `Another answer to the same question is a new version. Secrets are removed. A shared version stays shared until it is forgotten. Your private answer stays the present one on your node when another node stores one under its id. A --project memory is seen by this node and the one that stores it; by others only if they use the same PostgreSQL database.
+  'memory store': `Another answer to the same question is a new version. Secrets are removed. A shared version stays shared until it is forgotten. Your private answer stays the present one on your node when another node stores one under its id, and so does a project's answer when another project stores one for the swarm. A --project memory is seen by this node and the one that stores it; by others only if they use the same PostgreSQL database.
 $ mcp-swarm memory store --question "How do I free disk space?" --response "docker system prune" --tag docker`,
-  'memory forget': `All versions are deleted and cannot be restored.
+  'memory forget': `All versions are deleted and cannot be restored. If your private answer or that of your project hides a later one for the swarm, only yours is deleted.
 $ mcp-swarm memory forget disk-space npm-cache`,
   'memory pin': `Unpinned questions expire by memory.keepDays and memory.countMax.
 $ mcp-swarm memory pin disk-space`,

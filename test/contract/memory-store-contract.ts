@@ -191,6 +191,37 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       assert.deepEqual(await present(), ['corrected', 'corrected'])
     })
 
+    it("does not replace a project's answer by one that another project stores for the swarm", async (store) => {
+      let at = AT
+      const put = (response: string, project: string | null, visibility: 'project' | 'swarm') =>
+        store.put(draft({ questionId: 'm', question: 'Run the tests?', response, project, visibility, at: ++at }))
+      const present = async (project: string): Promise<readonly unknown[]> => {
+        const who = asks({ projects: [project] })
+        const { memories } = await store.list({ ...who, limit: 5 })
+        return [(await store.get('m', who))?.response, ...memories.map(({ response }) => response)]
+      }
+      await put('make test', 'a', 'project')
+      await put('cargo test', 'b', 'swarm')
+      assert.deepEqual(await present('a'), ['make test', 'make test'])
+      assert.deepEqual(await present('c'), ['cargo test', 'cargo test'])
+      const { memories } = await store.list({ ...asks({ projects: ['a', 'b'] }), limit: 5, forExport: true })
+      assert.deepEqual(
+        memories.map(({ response }) => response),
+        ['make test', 'cargo test'],
+      )
+      assert.equal((await put('make test', 'a', 'project')).is, 'same')
+      await store.forget('m', asks({ projects: ['a'] }), ++at)
+      assert.deepEqual(await present('c'), ['cargo test', 'cargo test'], "the other project's answer stays")
+      await put('make test', 'a', 'project')
+      await put('cargo nextest', 'b', 'swarm')
+      // An answer from the project itself, or from none, replaces it.
+      assert.equal((await put('cargo nextest', 'a', 'swarm')).is, 'revised')
+      assert.deepEqual(await present('a'), ['cargo nextest', 'cargo nextest'])
+      await put('make check', 'a', 'project')
+      await put('just test', null, 'swarm')
+      assert.deepEqual(await present('a'), ['just test', 'just test'])
+    })
+
     it('loses nothing when several writers answer one question at once', async (store, place, t) => {
       const other = place.isShared ? await place.open() : store
       if (place.isShared) t.after(() => other.close())

@@ -116,31 +116,41 @@ export function visibleTo(audience: Audience, table = 'memory_versions'): RawBui
 }
 
 /**
- * Selects a private version that a caller stored, if its node has written no later one. It stays the owner's present
- * answer, whatever other nodes store under its id. `table`: name or alias of the table.
+ * Selects a version that a caller stored, and that later ones of outsiders do not replace: a private one whatever other
+ * nodes store, and a project's whatever other projects store for the swarm. `table`: name or alias of the table.
  */
 export function isOwnAnswer(audience: Audience, table = 'memory_versions'): RawBuilder<boolean> {
   const of = sql.raw(table)
   const own = sql.join([audience.node, ...(audience.formerNodes ?? [])])
-  return sql`(${of}.visibility = 'private' AND ${of}.newest = 1 AND ${of}.forgotten = 0 AND ${of}.source <> 'request'
+  const projects = sql.join([sql`${of}.project`, ...audience.projects])
+  const isInsider = sql`CASE ${of}.visibility WHEN 'private' THEN l.node IN (${own})
+    ELSE l.realm <> '' OR l.project IS NULL OR l.project IN (${projects}) END`
+  return sql`(${of}.visibility <> 'swarm' AND ${of}.newest = 1 AND ${of}.forgotten = 0 AND ${of}.source <> 'request'
     AND NOT EXISTS (SELECT 1 FROM memory_versions l WHERE l.question_id = ${of}.question_id AND l.rev > ${of}.rev
-      AND l.node IN (${own}) AND ${visibleTo(audience, 'l')} LIMIT 1 OFFSET 0))`
+      AND ${isInsider} AND ${visibleTo(audience, 'l')} LIMIT 1 OFFSET 0))`
 }
 
 /** Selects versions `o` that replace version `v`. A deletion replaces only versions of its own memory, which share `created`. */
 export const REPLACES = sql`o.rev > v.rev AND (o.forgotten = 0 OR o.created = v.created)`
 
+/**
+ * Selects versions `v` whose question has a newest visible version `o` that meets a condition. With OFFSET, PostgreSQL
+ * looks up each question; without statistics, as after an import, its join reads all for each.
+ */
+const hasOther = (audience: Audience, condition: RawBuilder<unknown>): RawBuilder<boolean> =>
+  sql`EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
+    AND o.newest = 1 AND ${visibleTo(audience, 'o')} AND ${condition} LIMIT 1 OFFSET 0)`
+
+/** Selects versions `v` that an earlier own answer hides. Most questions have one version, and need no look-up. */
+export const isBehindOwnAnswer = (audience: Audience): RawBuilder<boolean> =>
+  sql`(v.rev > 1 AND ${hasOther(audience, sql`o.rev < v.rev AND ${isOwnAnswer(audience, 'o')}`)})`
+
 /** Selects the current version of each question for an audience, unless it is deleted. The table's alias is `v`. */
 export function seen(backend: Backend, filter: Omit<MemoryFilter, 'limit'>): RawBuilder<boolean> {
-  // With OFFSET, PostgreSQL looks up each question. Without statistics, as after an import, its join reads all for each.
-  const hasNo = (other: RawBuilder<unknown>): RawBuilder<boolean> =>
-    sql`NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
-      AND o.newest = 1 AND ${visibleTo(filter, 'o')} AND ${other} LIMIT 1 OFFSET 0)`
   const parts = [
     sql`v.newest = 1 AND v.forgotten = 0 AND ${visibleTo(filter, 'v')}`,
-    sql`(${hasNo(REPLACES)} OR ${isOwnAnswer(filter, 'v')})`,
-    // Most questions have one version, and are spared this look-up.
-    sql`(v.rev = 1 OR ${hasNo(sql`o.rev < v.rev AND ${isOwnAnswer(filter, 'o')}`)})`,
+    sql`(NOT ${hasOther(filter, REPLACES)} OR ${isOwnAnswer(filter, 'v')})`,
+    sql`NOT ${isBehindOwnAnswer(filter)}`,
   ]
   if (filter.only) parts.push(sql`v.project IN (${sql.join(filter.only)})`)
   if (filter.tag !== undefined) {

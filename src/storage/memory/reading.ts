@@ -210,7 +210,7 @@ export async function countsOf(db: MemoryDb): Promise<Pick<MemoryFacts, 'memorie
 const exported = (audience: Audience): RawBuilder<boolean> =>
   sql`${IS_CURRENT} AND (${visibleTo(audience, 'v')} OR v.node = ${audience.node})
     AND (NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id AND ${REPLACES}
-      AND o.realm = '' LIMIT 1 OFFSET 0) OR ${isOwnAnswer(audience, 'v')})`
+      AND o.realm = '' LIMIT 1 OFFSET 0) OR ${isOwnAnswer({ ...audience, projects: [] }, 'v')})`
 
 const bounded = (limit: number, max: number): number => Math.max(1, Math.min(max, Math.floor(limit)))
 

@@ -1,7 +1,7 @@
 import { MEMORY_LIMITS, reach, type Visibility } from '../../common/index.ts'
 import type { Draft, Memory, MemoryStore, StoreResult } from '../../memory/index.ts'
 import { type RawBuilder, sql } from 'kysely'
-import { IS_CURRENT, type MemoryDb, type Dialect, rowsOf, visibleTo } from './dialect.ts'
+import { IS_CURRENT, isBehindOwnAnswer, type MemoryDb, type Dialect, rowsOf, visibleTo } from './dialect.ts'
 import {
   memoryOf,
   type NewVersion,
@@ -69,12 +69,15 @@ const DELAY_MS_MAX = 60_000
 
 type Version = Omit<VersionRow, 'question' | 'response'>
 
+const isAnswer = ({ forgotten, source }: Version): boolean => forgotten === 0 && source !== 'request'
+
 /** Returns the version that a draft follows. `known` are those that its writer sees, newest first. */
 function headFor(draft: Draft, row: NewVersion, known: readonly Version[]): Version | undefined {
-  // A private answer follows the node's own one, which versions of other nodes do not replace (`isOwnAnswer`).
+  // The writer's own answer, or that of its project, is not replaced by versions of outsiders (`isOwnAnswer`).
   const own = known.find(({ node }) => node === row.node)
-  const isOwnHead = own?.realm === row.realm && own.forgotten === 0 && own.source !== 'request'
-  return draft.visibility === 'private' && isOwnHead ? own : known[0]
+  if (draft.visibility === 'private' && own?.realm === row.realm && isAnswer(own)) return own
+  const inside = known.find(({ project, realm }) => realm !== '' || project === null || project === row.project)
+  return inside?.visibility === 'project' && isAnswer(inside) ? inside : known[0]
 }
 
 /** Returns the version that makes a draft needless: an equal head, or for a late draft any equal one or the deletion. */
@@ -99,13 +102,11 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
     const all = await rowsOf(
       within,
       sql<Version>`
-        SELECT id, rev, realm, newest, content, forgotten, pinned, created, updated, source, node FROM memory_versions
-        WHERE question_id = ${row.question_id} ORDER BY rev DESC`,
+        SELECT id, rev, realm, visibility, project, newest, content, forgotten, pinned, created, updated, source, node
+        FROM memory_versions WHERE question_id = ${row.question_id} ORDER BY rev DESC`,
     )
     // An automatically remembered answer must not hide one that a user stored, even in a realm its writer cannot see.
-    const stored = all.find(
-      ({ forgotten, newest, source }) => newest === 1 && forgotten === 0 && source !== 'request',
-    )
+    const stored = all.find((one) => one.newest === 1 && isAnswer(one))
     if (stored && draft.source === 'request')
       return realms.includes(stored.realm)
         ? unchanged(within, stored.id)
@@ -160,7 +161,8 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
       dialect.withLocks([questionId], async (within) => {
         const heads = await idsOf(
           within,
-          sql`SELECT id FROM memory_versions WHERE ${IS_CURRENT} AND question_id = ${questionId} AND ${visibleTo(audience)}`,
+          sql`SELECT id FROM memory_versions v WHERE ${IS_CURRENT} AND question_id = ${questionId}
+            AND ${visibleTo(audience, 'v')} AND NOT ${isBehindOwnAnswer(audience)}`,
         )
         await forgetHeads(within, dialect, heads, at)
         return heads.length > 0
