@@ -145,6 +145,7 @@ export function wordEraser(db: Database, table: string, checkpoint: IdleCheckpoi
   let timer: NodeJS.Timeout | undefined
   /** True from a deletion until a new merge begins. One that is under way may have copied the words already. */
   let isDue = false
+  let isRewriting = false
   /** Time that the current rewrite has taken, and the earliest start of the next one. Milliseconds. */
   let [workMs, restUntil] = [0, 0]
   /** A negative number begins the merge of all segments, a positive one continues it. Returns whether work is left. */
@@ -154,15 +155,19 @@ export function wordEraser(db: Database, table: string, checkpoint: IdleCheckpoi
     checkpoint.wrote()
     return (changes.get() ?? 0) - before > 1
   }
-  /** Returns whether work is left. */
+  /** Continues a merge that is under way, or else begins or ends a rewrite. Returns whether it has work left. */
   const step = (): boolean => {
     if (merge(MERGED_PAGES)) return true
-    const hasBegun = isDue && merge(-MERGED_PAGES)
-    isDue = false
-    return hasBegun
+    const mustBegin = !isRewriting
+    isRewriting = mustBegin && merge(-MERGED_PAGES)
+    if (mustBegin) isDue = false
+    return isRewriting
+  }
+  /** Further deletions do not postpone a rewrite that waits already. */
+  const stepAfterRest = (): void => {
+    if (isDue && !timer) stepAfter(Math.max(ERASE_MS, restUntil - performance.now()))
   }
   const stepAfter = (ms: number): void => {
-    clearTimeout(timer)
     timer = setTimeout(() => {
       timer = undefined
       try {
@@ -171,6 +176,7 @@ export function wordEraser(db: Database, table: string, checkpoint: IdleCheckpoi
         workMs += performance.now() - start
         if (hasMore) stepAfter(0)
         else [workMs, restUntil] = [0, performance.now() + REST_FACTOR * workMs]
+        stepAfterRest()
       } catch {
         // The disk is full, or another program holds the lock.
         stepAfter(ERASE_MS)
@@ -180,13 +186,13 @@ export function wordEraser(db: Database, table: string, checkpoint: IdleCheckpoi
   return {
     schedule(): void {
       isDue = true
-      stepAfter(Math.max(ERASE_MS, restUntil - performance.now()))
+      stepAfterRest()
     },
     finish(): void {
       clearTimeout(timer)
       try {
         const until = performance.now() + FINISH_MS_MAX
-        if (timer) while (step() && performance.now() < until);
+        if (timer) while ((step() || isDue) && performance.now() < until);
       } catch {
         // The next deletion removes these words too.
       }

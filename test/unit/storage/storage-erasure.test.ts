@@ -123,17 +123,32 @@ test('words are erased although their item is deleted while the index is rewritt
   assert.deepEqual([1, 10, 11].map(onDisk), [false, false, true])
 })
 
-test('after the index was rewritten, the next deletion waits much longer than that took', (t) => {
+test('a stream of deletions does not postpone the rewrite, and the next one waits much longer than that took', (t) => {
   const { remove, service } = filledIndex(t)
   // Each step of a rewrite seems to take a second.
   let now = 0
   t.mock.method(performance, 'now', () => (now += 1_000))
   const timers = t.mock.method(globalThis, 'setTimeout').mock
   const longestWait = (): number => Math.max(...timers.calls.map(({ arguments: [, ms = 0] }) => ms))
-  remove(1)
-  t.mock.timers.tick(1_000)
+  for (const n of [1, 2]) {
+    remove(n)
+    t.mock.timers.tick(500)
+  }
   assert.ok(longestWait() <= IDLE_MS)
-  remove(2)
+  remove(3)
   assert.ok(longestWait() > 90_000)
   service.close()
+})
+
+test('an item that is deleted during a rewrite is erased by the next one', (t) => {
+  const { onDisk, remove, service } = filledIndex(t)
+  t.after(() => service.close())
+  // Mocked timers run those without a delay in the same tick.
+  const { setTimeout: later } = globalThis
+  t.mock.method(globalThis, 'setTimeout', (run: () => void, ms: number) => later(run, ms || 100))
+  remove(1)
+  t.mock.timers.tick(1_000)
+  remove(10)
+  for (let ms = 0; ms < 600_000; ms += 1_000) t.mock.timers.tick(1_000)
+  assert.deepEqual([1, 10, 11].map(onDisk), [false, false, true])
 })
