@@ -39,6 +39,17 @@ test('a drain that a recovery overtakes fails, and does not undo a drain on the 
   assert.equal(view(world, leader).draining[0]?.id, second)
 })
 
+test('after recover, settings work within seconds if the old voters return and lead only briefly', () => {
+  // With this seed, one of the two votes for the other and then joins the recovered part.
+  const world = simulate({ seed: 33, nodes: 3 }).run(150)
+  world.crash('b').crash('c').run(50).wait('a', 'recover', { look: false })
+  world.run(20).restart('b').restart('c')
+  world.runUntil(() => view(world, 'a').frozen, SOON).run(20)
+  assert.ok(view(world, 'a').frozen)
+  world.runUntil(() => !view(world, 'a').frozen, { ticksMax: 50 })
+  set(world, 'b', 'x.back', 1)
+})
+
 test('if a merge leaves voters.min above voters.max, the later one sets both', () => {
   const writes = [
     ['voters.max', 1],

@@ -598,8 +598,7 @@ export class Coordinator {
       healthy: this.#parts.healthy,
       isGuest: this.#parts.rights.isGuest,
       emit: (effect) => this.#out.push(effect),
-      stranded: (ticks) =>
-        ticks >= FORK_AFTER && this.#fork('the other part of the swarm that this one merged with is gone'),
+      stranded: () => this.#fork('the other part of the swarm that this one merged with is gone'),
     })
   }
 

@@ -5,6 +5,7 @@ import type { Command } from './commands.ts'
 import { decisionsOf } from './decisions.ts'
 import type { CoordinationEffect, Presence } from './messages.ts'
 import { compareRanks, nodeOfMember, rankOf, serialOf } from './cluster-history.ts'
+import { absorberWait } from './moves.ts'
 import type { Peers } from './peers.ts'
 import type { GroupMember } from './group-member.ts'
 import { legacyOf, settingOf, versionOf } from './state.ts'
@@ -59,8 +60,8 @@ interface DutyParts {
   /** Guests never vote. */
   readonly isGuest: (node: NodeId) => boolean
   readonly emit: (effect: CoordinationEffect) => void
-  /** Called on each tick while this history is frozen and no other can absorb it; `ticks` counts how long. */
-  readonly stranded: (ticks: number) => void
+  /** Called when this history is frozen, and no other has come to absorb it. */
+  readonly stranded: () => void
 }
 
 /** The leader's periodic tasks. Created when a node becomes leader and discarded when it steps down. */
@@ -242,7 +243,7 @@ export class LeaderDuties {
     const other = peers.bestLive(local.lineage)
     if (!other) {
       this.#otherVisibleTicks = 0
-      if (state.frozen) stranded(++this.#strandedTicks)
+      if (state.frozen && ++this.#strandedTicks >= absorberWait(state.frozen, peers)) stranded()
       return
     }
     this.#strandedTicks = 0

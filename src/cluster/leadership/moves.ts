@@ -4,7 +4,7 @@ import type { MemberId, RaftFound, RaftState } from '../../raft/index.ts'
 import { PRIORITY } from './autopilot.ts'
 import { isDocumentKey } from './commands.ts'
 import { decisionsOf } from './decisions.ts'
-import { type HistoryId, newHistory, newMember, nodeOfMember, serialOf } from './cluster-history.ts'
+import { type HistoryId, newHistory, newMember, nodeOfMember, type Rank, serialOf } from './cluster-history.ts'
 import type { CoordinationMessage, GroupPosition, Presence } from './messages.ts'
 import { genesis, legacyOf, settingOf, type SwarmState } from './state.ts'
 import type { GroupMember, Next } from './group-member.ts'
@@ -315,6 +315,15 @@ const FOUND_ADMITTED_AFTER = 1_500
 const FOUNDER_WAIT = 300
 /** After this time without a leader, join a history that has one. */
 const ORPHAN_AFTER = 300
+
+/**
+ * Returns how long a frozen history waits for the one that should absorb it. If members of that one are connected and
+ * have no leader, they wait for a history to join themselves.
+ */
+export function absorberWait({ id }: Rank, { places }: Pick<Peers, 'places'>): number {
+  const members = places.filter(({ place }) => place.lineage.id === id)
+  return members.length > 0 && members.every(({ place }) => place.leader === null) ? ORPHAN_AFTER : FORK_AFTER
+}
 
 /** A decision to found, join or fork a history. */
 export type Move =
