@@ -15,7 +15,7 @@ import { type Draft, type Occurrence, WEIGHT } from './occurrence.ts'
 import { occurrenceOf, parse } from './parse.ts'
 import { isStack } from './parse/frames.ts'
 import { isExit, isNoise } from './parse/noise.ts'
-import { type Thrower, throwerOf } from './parse/place.ts'
+import { hasOwnWords, type Thrower, throwerOf } from './parse/place.ts'
 import { asPrinted, mayBeTyped, type TypedWord, typedWords } from './plain.ts'
 import { choose } from './primary.ts'
 import { draftOf, type ErrorReport } from './report.ts'
@@ -76,6 +76,8 @@ export interface Detail {
   /** The first sentences below the error. */
   readonly statements: readonly Statement[]
   readonly thrower: Thrower | undefined
+  /** The project's own code threw the error, and chose its words. */
+  readonly hasOwnWords: boolean
   /** Present if the error is a failed assertion of a test. */
   readonly assertion: Assertion | undefined
   /** The common cause that the primary error states. */
@@ -188,6 +190,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
       notes: primary === null ? [] : notesOf(lines, primary),
       statements: statementsBelow(lines, occurrences),
       thrower: primary === null ? undefined : throwerOf(lines, primary),
+      hasOwnWords: primary !== null && hasOwnWords(lines, primary),
       assertion,
       cause,
       peer: primary === null ? undefined : peerOf(lines, primary),

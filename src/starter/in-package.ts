@@ -41,21 +41,16 @@ export const packageHint = (name: string | undefined): string =>
     ? ''
     : `The error arose inside the installed package ${name}. Update it and the package that calls it, or return to the last versions that worked, and check the values and settings that it gets. The usual advice for this message:`
 
-/** Languages in whose stacks the project's frames can be told from those of libraries. */
-const WITH_PATHS = /^(?:javascript|typescript|python|php|ruby)$/
-
 /**
  * Returns whether the project's own code threw the error, and the fix is for a product that the text does not name.
  * "User already exists" has the words of an error of kubectl.
  */
 export function isForOtherProduct(problem: Problem, fix: Item | undefined): boolean {
-  const { assertion, primary, thrower } = problem.detail
-  const { code, language = '', type } = primary ?? {}
-  if (!type || code !== undefined || assertion || thrower?.line === undefined || !WITH_PATHS.test(language))
-    return false
+  const { hasOwnWords, primary } = problem.detail
+  if (!hasOwnWords) return false
   const tool = fix?.error?.tool ?? ''
   const theirs = languageOfTool(tool)
-  const isForLanguage = theirs !== undefined && theirs !== 'sql' && !languagesDiffer(theirs, language)
+  const isForLanguage = theirs !== undefined && theirs !== 'sql' && !languagesDiffer(theirs, primary?.language)
   const product = /^(\w+):/.exec(fix?.title ?? '')?.[1]?.toLowerCase()
   return tool !== '' && !isForLanguage && !namesTool(problem, tool) && !namesTool(problem, product)
 }

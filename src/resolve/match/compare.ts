@@ -9,7 +9,7 @@ import type { Detail, Problem } from '../understand.ts'
 import { type Cause, haveSameCause } from './causes.ts'
 import { fragmentTest } from './fragment.ts'
 import { isClosingLine, isGeneric, leavesCauseOpen } from './generic.ts'
-import { lookAlikeTest } from './look-alike.ts'
+import { isThrownElsewhere, lookAlikeTest } from './look-alike.ts'
 import {
   decidingParams,
   hasNames,
@@ -235,7 +235,10 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
   }
 }
 
-/** Returns whether both errors are in the user's own code, and neither has the message or a name of the other. */
+/**
+ * Returns whether both errors are in the user's own code, and neither has the message or a name of the other. The
+ * project's own messages may share a few words, such as "not found".
+ */
 const sharesOnlyContext = (
   { detail, isClear, params, templateWords: asked }: Question,
   { isByWords, stored: { meta, words } }: ItemMatch,
@@ -244,7 +247,7 @@ const sharesOnlyContext = (
   isClear &&
   isByWords &&
   [detail.thrower, meta.shown?.thrower].every((thrower) => thrower?.line !== undefined) &&
-  alike === 0 &&
+  (alike === 0 || (alike < CLOSE_MIN && isThrownElsewhere(detail, meta.shown?.thrower))) &&
   !isSameTemplate &&
   !params.some(({ kind, value }) => NAMING.has(kind) && meta.faces[0].params.some((one) => one.value === value)) &&
   Math.max(stated, shareIn(asked, words)) < STATED_MIN

@@ -31,7 +31,7 @@ import {
   unreachedService,
 } from './numbers.ts'
 import { isLocalLookup, showsClient } from './peer.ts'
-import { SHARED_REASON_WEIGHT_MIN } from './same-problem.ts'
+import { haveSameReason, SHARED_REASON_WEIGHT_MIN } from './same-problem.ts'
 import { statementsDiffer } from './statements.ts'
 import {
   areSameTemplate,
@@ -88,6 +88,7 @@ const MARKS = [
   otherNames,
   otherLinesBelow,
   nextError,
+  otherStatement,
   otherWording,
 ]
 
@@ -359,6 +360,24 @@ function nextError(detail: Detail, { params, template, tool, type }: Asked): Tes
     const isContained = asked.every((word) => theirs.includes(word)) || theirs.every((word) => asked.includes(word))
     return !isContained && similarity(asked, theirs) < REWORDED_MIN
   }
+}
+
+/** Returns whether the project threw the asked error in its own words, and the item's error in another function. */
+export const isThrownElsewhere = ({ hasOwnWords, thrower }: Detail, theirs: Shown['thrower']): boolean =>
+  hasOwnWords && theirs?.line !== undefined && (theirs.file !== thrower?.file || theirs.routine !== thrower.routine)
+
+/**
+ * Two statements of the project throw in other words: "Request not found" and "Refund request not found". A message
+ * that only passes the other one on is the same error.
+ */
+function otherStatement(detail: Detail, { template: ours }: Asked): Test {
+  const passesOn = (theirs: string): boolean =>
+    ours.endsWith(`: ${theirs}`) || theirs.endsWith(`: ${ours}`) || haveSameReason(ours, theirs, false)
+  return ({ shown, variant: { template } }) =>
+    isThrownElsewhere(detail, shown.thrower) &&
+    !areSameTemplate(ours, template) &&
+    similarity(templateWords(ours), templateWords(template)) < REWORDED_MIN &&
+    !passesOn(template)
 }
 
 /** Maven's summaries, which refer to a reason further up. Without that reason, the context is always the same. */

@@ -1,6 +1,6 @@
 import { CONTEXT_LINES } from '../limits.ts'
 import type { Draft } from '../occurrence.ts'
-import { STACK } from './frames.ts'
+import { isFrame, STACK } from './frames.ts'
 
 /** Files of runtimes, standard libraries and test runners, which appear in the stacks of unrelated errors. */
 const RUNTIME =
@@ -82,6 +82,24 @@ export function throwerOf(lines: readonly string[], error: Draft): Thrower | und
   const { file, line, routine } = innermost ?? { ...error, routine: undefined }
   if (!file) return undefined
   return INSTALLED.test(file) ? { file: basename(file) } : { file: basename(file), line, routine }
+}
+
+/** Types of the errors that JavaScript itself, or an assertion, puts into words. */
+const BUILT_IN_TYPE = /^(?:(?:Type|Reference|Syntax|Range|URI|Assertion|Abort|Timeout)Error|DOMException)$/
+
+/**
+ * Returns whether the project's own code threw an error, and so chose its words. Only the stacks of JavaScript and
+ * Python show that: those of the JVM and .NET do not say which frames are a library's.
+ */
+export function hasOwnWords(lines: readonly string[], { code, end, language, start, type }: Draft): boolean {
+  if (type === undefined || code !== undefined) return false
+  const own = lines.slice(start, Math.min(end, start + LINES_MAX))
+  const innermost = language === 'python' ? own.findLastIndex(isFrame) : own.findIndex(isFrame)
+  const isThrown =
+    language === 'python'
+      ? /^\s+raise \w/.test(own[innermost + 1] ?? '')
+      : /^(?:java|type)script$/.test(language ?? '') && !BUILT_IN_TYPE.test(type)
+  return isThrown && placesIn(own.slice(innermost, innermost + 1)).some(({ file }) => !INSTALLED.test(file))
 }
 
 /** The name in the path of a package of npm, Python, Ruby, Cargo or Composer. Packages may be nested: the last counts. */

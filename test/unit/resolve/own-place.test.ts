@@ -72,3 +72,23 @@ test('a fix holds for other files if it only runs its file, changes settings, or
   ] as const)
     assert.equal(bandOf({ error: output(file), action }, output('feed.py')), 'known', action)
 })
+
+const THROWN: Readonly<Record<string, (message: string, routine: string) => string>> = {
+  JavaScript: (message, routine) => `NotFoundError: ${message}\n    at ${routine} (/srv/shop/orders.js:12:9)`,
+  Python: (message, routine) =>
+    traceback('orders.py', routine, 12, `LookupError: ${message}`).replace('step()', 'raise LookupError(reason)'),
+}
+
+for (const [language, thrown] of Object.entries(THROWN))
+  test(`${language}: the project's other messages do not get the fix for one of them`, () => {
+    const bandFor = (stored: string, asked: string) =>
+      bandOf({ error: thrown(stored, 'refund'), action: 'Seed the database.' }, thrown(asked, 'deliver'))
+    assert.equal(bandFor('Courier request not found', 'Courier request not found'), 'known')
+    assert.equal(bandFor('Courier request not found', 'Express courier request not found'), 'similar')
+    assert.equal(
+      bandFor('Courier must be a registered partner', 'Parcel weight must be a positive number'),
+      undefined,
+    )
+    for (const reason of ['database is locked', 'new row violates row-level security policy for table "parcels"'])
+      assert.equal(bandFor(reason, `Failed to deliver parcel: ${reason}`), 'known', reason)
+  })
