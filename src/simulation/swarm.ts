@@ -184,7 +184,8 @@ export function isOne(world: World): boolean {
       lineage === first.lineage &&
       leader?.id === first.leader?.id &&
       applied === first.applied &&
-      members === world.names.length &&
+      // A removed voter that `voters.min` keeps is counted.
+      members === Math.max(world.names.length, voters.length) &&
       (voters.length === wanted || (wanted < least && voters.length <= least)),
   )
 }
