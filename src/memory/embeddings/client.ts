@@ -1,17 +1,16 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { asSwarmError, failed, fetchFailure, ok, type Result, SwarmError } from '../../common/index.ts'
+import {
+  asSwarmError,
+  type EndpointOptions,
+  failed,
+  fetchFailure,
+  ok,
+  type Result,
+  SwarmError,
+} from '../../common/index.ts'
 import { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder } from '../../resolve/index.ts'
 import { PROBE } from '../index.ts'
 import { InternalError, permanentError, TransientError, refusal, retryAfter, vectorsIn } from './answer.ts'
-
-export interface EndpointOptions {
-  /** Without `/embeddings` at its end; http or https. */
-  readonly url: string
-  readonly model: string
-  readonly key: string | undefined
-  /** Longest wait of a question, milliseconds. */
-  readonly timeoutMs: number
-}
 
 /** Time-out for many texts at once, on a busy machine. Milliseconds. */
 const BACKGROUND_MS_MAX = 30_000

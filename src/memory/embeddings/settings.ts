@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { decodeConsole, SwarmError } from '../../common/index.ts'
-import type { EndpointOptions } from './client.ts'
+import { decodeConsole, type EndpointOptions, SwarmError } from '../../common/index.ts'
 
 /** The settings under `embeddings` or `adviser`. */
 export interface EmbeddingSettings {

@@ -1,15 +1,7 @@
 import { z } from 'zod'
-import { asSwarmError, fetchFailure, plainDeep, SwarmError } from '../../common/index.ts'
+import { asSwarmError, type EndpointOptions, fetchFailure, plainDeep, SwarmError } from '../../common/index.ts'
 import { type Outbound, outbound, riskOf } from '../../safety/index.ts'
 import { type Ask, type DraftedGuide, type GuideAnswer, type GuideInput, overriding } from '../../engine/index.ts'
-
-interface AdviserOptions {
-  /** Base URL, without `/chat/completions`; http or https. */
-  readonly url: string
-  readonly model: string
-  readonly key: string | undefined
-  readonly timeoutMs: number
-}
 
 const STEPS_MAX = 10
 /** Enough for ten steps with commands. */
@@ -36,10 +28,10 @@ const Steps = z.object({
 
 /** Client for an OpenAI-compatible chat endpoint that drafts guides. */
 export class Adviser {
-  readonly #options: AdviserOptions
+  readonly #options: EndpointOptions
   readonly #ended = new AbortController()
 
-  constructor(options: AdviserOptions) {
+  constructor(options: EndpointOptions) {
     this.#options = options
   }
 
