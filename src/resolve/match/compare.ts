@@ -1,6 +1,6 @@
 import { lazily, remembering, terms, withBigrams } from '../../common/index.ts'
 import { codeKeyOf, type Level } from '../fingerprint.ts'
-import { type Occurrence, WEIGHT } from '../occurrence.ts'
+import { type Occurrence, type Param, WEIGHT } from '../occurrence.ts'
 import { related } from '../parse/all.ts'
 import { sampleHash } from '../search/confirmed-sample.ts'
 import { unpackMeta, type Variant } from '../search/meta.ts'
@@ -28,6 +28,7 @@ import {
   differ,
   hashesOf,
   isDistinctive,
+  isRare,
   REASON,
   shareIn,
   similarity,
@@ -54,7 +55,7 @@ export interface Comparison {
   readonly levels: ReadonlySet<Level>
   readonly secondaryLevels: ReadonlySet<Level>
   readonly isSameTemplate: boolean
-  /** Another type of error of the same tool, with no word of the message in common. */
+  /** Another type of error of the same tool with no word in common, or another code with few. */
   readonly isUnlike: boolean
   /** The item is reported to work for this message with these names, or with many different names. */
   readonly isConfirmed: boolean
@@ -201,6 +202,8 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
   const { isLong, meta, title } = item.stored
   const match = compareMessage(question, item, variant)
   const isByShortTitle = match.stated < STATED_MIN && weightOf(title) < TITLE_WEIGHT_MIN
+  const isOtherType = differ(primary?.type, variant.type) && variant.tool === primary?.tool
+  const features = featuresOf(question, item, variant, match)
   return {
     levels: item.levels,
     secondaryLevels: item.secondaryLevels,
@@ -210,7 +213,7 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     explains: meta.shown ? undefined : meta.faces[0].code,
     isUntitled: meta.shown?.isUntitled === true,
     isSameTemplate: match.isSameTemplate,
-    isUnlike: match.alike === 0 && differ(primary?.type, variant.type) && variant.tool === primary?.tool,
+    isUnlike: (match.alike === 0 && isOtherType) || (match.alike < CLOSE_MIN && features.codeConflict === 1),
     isConfirmed: match.isConfirmed,
     hasFailed: item.hasFailed,
     byCause: match.isSample && !item.hasFailed ? item.byCause : undefined,
@@ -231,26 +234,29 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     isLongNote: isLong && item.isByWords && match.alike < SIMILAR_TITLE_MIN,
     standsOut: item.standsOut,
     libraries: item.libraries,
-    features: featuresOf(question, item, variant, match),
+    features,
   }
 }
 
-/**
- * Returns whether both errors are in the user's own code, and neither has the message or a name of the other. The
- * project's own messages may share a few words, such as "not found".
- */
-const sharesOnlyContext = (
-  { detail, isClear, params, templateWords: asked }: Question,
-  { isByWords, stored: { meta, words } }: ItemMatch,
+/** Returns whether a fix is for another error: neither text has the message or a name of the other. */
+function sharesOnlyContext(
+  { detail, isClear, messageWords, params, templateWords: asked }: Question,
+  { isByWords, stored: { message, meta, words } }: ItemMatch,
   { alike, isSameTemplate, stated }: MessageMatch,
-): boolean =>
-  isClear &&
-  isByWords &&
-  [detail.thrower, meta.shown?.thrower].every((thrower) => thrower?.line !== undefined) &&
-  (alike === 0 || (alike < CLOSE_MIN && isThrownElsewhere(detail, meta.shown?.thrower))) &&
-  !isSameTemplate &&
-  !params.some(({ kind, value }) => NAMING.has(kind) && meta.faces[0].params.some((one) => one.value === value)) &&
-  Math.max(stated, shareIn(asked, words)) < STATED_MIN
+): boolean {
+  const { faces, shown } = meta
+  const isShared = ({ kind, value }: Param): boolean =>
+    NAMING.has(kind) && faces[0].params.some((one) => one.value === value)
+  if (!isClear || !isByWords || isSameTemplate || params.some(isShared)) return false
+  const overlap = Math.max(stated, shareIn(asked, words))
+  // Without a title that names the cause, only the message says what a fix is for.
+  const sharesRareWord = messageWords.some((word) => isRare(word) && message.includes(word))
+  if (shown?.isUntitled && !sharesRareWord && alike < UNLIKE_MAX && overlap < OVERLAP_MAX) return true
+  const areInOwnCode = [detail.thrower, shown?.thrower].every((thrower) => thrower?.line !== undefined)
+  // The project's own messages may share a few words, such as "not found".
+  const areUnlike = alike === 0 || (alike < CLOSE_MIN && isThrownElsewhere(detail, shown?.thrower))
+  return areInOwnCode && areUnlike && overlap < STATED_MIN
+}
 
 /** Decides whether a variant is the asked error (`isSame`), even with the same values (`isExact`), or a look-alike. */
 function compareMessage(question: Question, { around, hasFailed, levels, stored }: ItemMatch, variant: Variant) {
@@ -426,6 +432,9 @@ const SHARED_WEIGHT_MIN = 10
 const TITLE_WEIGHT_MIN = 15
 /** Share of an item's message that a text about the same problem has. */
 const STATED_MIN = 0.75
+/** Similarity of two messages, and share of one in the other's text, that any two errors of a project may reach. */
+const UNLIKE_MAX = 0.25
+const OVERLAP_MAX = 0.6
 /** An item with the same message and more than this share of the text's words shows the same output. */
 const WHOLE_MIN = 0.99
 

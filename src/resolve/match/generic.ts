@@ -41,7 +41,7 @@ export const FAULT = anyOf([
 
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 export const REFUSAL =
-  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:| @ \w+ -) <path>|<path>: (?:cannot execute: required file )?not found|<path>, missing and no known rule|(?:can't locate|cannot load such file --|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
+  /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:| @ \w+ -) <path>|<path>: (?:(?:cannot execute: required file )?not found|the system cannot find the)|<path>, missing and no known rule|(?:can't locate|cannot load such file --|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
 
 /** Returns whether a message only says that something failed, or is a heading: the cause is in the lines around it. */
 export const leavesCauseOpen = (template: string): boolean => VERDICT.test(template) || /:[^\w:]*$/.test(template)

@@ -281,6 +281,12 @@ function otherTest(detail: Detail, { message, params }: Asked): Test {
   }
 }
 
+/** Returns whether one template is the start of the other, and says too little without its name. */
+function hasSameStart(a: string, b: string): boolean {
+  const [short, long] = a.length < b.length ? [a, b] : [b, a]
+  return short.includes('<q>') && long.startsWith(short) && !isDistinctive(short)
+}
+
 /** The fix is meant for another value, or the same message has other names. */
 function otherNames({ excerpt, primary }: Detail, { message, params, template }: Asked): Test {
   const text = `${message}\n${excerpt}`.toLowerCase()
@@ -300,11 +306,12 @@ function otherNames({ excerpt, primary }: Detail, { message, params, template }:
     if (shown.bound.some((value) => !hasWord(text, value))) return true
     if (isConfirmed) return false
     if (stage !== undefined && differ(stage, stageOf(own.params))) return true
+    // A hint does not make it another message: "Cannot find name <q>. Did you mean <q>?"
+    if (!isSame) return hasSameStart(template, own.template) && !sharesName(deciding, own.params)
     return (
-      isSame &&
-      ((!isRenamed && !isExact && namesDiffer(deciding, own.params)) ||
-        phrasesDiffer(deciding, own.params) ||
-        symbolsDiffer(primary, deciding, own.params))
+      (!isRenamed && !isExact && namesDiffer(deciding, own.params)) ||
+      phrasesDiffer(deciding, own.params) ||
+      symbolsDiffer(primary, deciding, own.params)
     )
   }
 }

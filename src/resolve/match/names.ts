@@ -106,11 +106,11 @@ export const haveSameValues = (ours: readonly Param[], theirs: readonly Param[],
 
 /** Code that is no plain name: a token, a macro, or a type such as `&str`, `char*`, `u8`, `string[]` and `Box<T>`. */
 const SYMBOL =
-  /^(?:[^\p{L}\p{N}\s]{1,8}|operator\W+|&(?:mut )?\w+|[iuf](?:8|16|32|64|128)|[\w:. ]+(?:<.+>|\[\]|[!*&]))$/u
+  /^(?:[^\p{L}\p{N}\s]{1,8}|operator\W+|&(?:mut )?\w+|[iuf](?:8|16|32|64|128)|[\w:. ]+(?:<.*>|\[\]|[!*&]))$/u
 /** Messages in which a single letter is an option, and not a variable or data. */
 const ABOUT_LETTER = /\b(?:option|switch|flag|format (?:code|character))\W+<q>/i
 /** Returns a type without its arguments, which are mostly the user's own types: `vec<` for `Vec<Order>`. */
-export const outerType = (value: string): string => unversioned(value).replace(/(?<=\w<).+>$|^\w+(?=\[\]$)/, '')
+export const outerType = (value: string): string => unversioned(value).replace(/(?<=\w<).*>$|^\w+(?=\[\]$)/, '')
 
 /** Returns whether two messages with one template have other code in one place: `expected ';'` and `expected ')'`. */
 export function symbolsDiffer(

@@ -265,7 +265,8 @@ export const javascript: readonly Tool[] = [
     ...compiler,
     names: 'esbuild',
     errors: [
-      /^\s{0,40}[✘✗X] \[ERROR\] (?<message>.*?)(?: \[(?<type>plugin [\w:@/-]{1,80})\])?$/,
+      // Angular names its plugin after every error and warning, so that name tells nothing apart.
+      /^\s{0,40}[✘✗X] \[ERROR\] (?<message>.*?)(?: \[(?:plugin angular-compiler|(?<type>plugin [\w:@/-]{1,80}))\])?$/,
       /^(?<file>\S.{0,300}?\.(?:[cm]?[jt]sx?|css)):(?<line>\d{1,7}):\d{1,7}: ERROR: (?<message>.{3,600})$/,
     ],
     warnings: [/^\s{0,40}▲ \[WARNING\] (?<message>.*?)(?: \[plugin [\w:@/-]{1,80}\])?$/],

@@ -85,7 +85,7 @@ const CASES: readonly (readonly [string, (value: string) => string, string, stri
     (problem) =>
       `* What went wrong:\nA problem was found with the configuration of task ':app:jar' (type 'Jar').\n  - ${problem}`,
     'Gradle detected a problem with the following location.',
-    'The property is missing an input or output annotation.',
+    'Gradle detected a property without an input or output annotation.',
     'Run make setup.',
   ],
   [

@@ -168,3 +168,47 @@ test("a fault is known in the output of Node's test runner after its lines have 
   assert.equal(bandOf(fix, tap('reminder')), 'similar')
   assert.equal(understand({ text: 'TypeError [Error]: Invalid URL' }).primary?.type, 'TypeError')
 })
+
+const nextBuild = (place: string, message: string): string =>
+  `> storefront@0.1.0 build\n> next build\n\n▲ Next.js 16.1.6 (Turbopack)\n  Running TypeScript ...\nFailed to compile.\n\n./src/storefront/${place}\nType error: ${message}`
+const dotnetBuild = (code: string, message: string): string =>
+  `  Kiln.Contracts -> /srv/kiln/bin/Kiln.Contracts.dll\n/srv/kiln/Oven.cs(7,9): error ${code}: ${message} [/srv/kiln/Kiln.csproj]`
+const bandAfter = (error: string, asked: string) => bandOf({ error, action: 'Run the generator again.' }, asked)
+
+test('a fix is not known for the same message with another name, although that has a hint or type arguments', () => {
+  const hinted = nextBuild('plans.ts:14:9', "Cannot find name 'plans'. Did you mean 'plan'?")
+  assert.equal(bandAfter(nextBuild('route.ts:57:15', "Cannot find name 'db'."), hinted), 'similar')
+  assert.equal(bandAfter(nextBuild('route.ts:57:15', "Cannot find name 'plans'."), hinted), 'known')
+  const missing = (name: string): string =>
+    dotnetBuild(
+      'CS0246',
+      `The type or namespace name '${name}' could not be found (are you missing a using directive?)`,
+    )
+  assert.equal(bandAfter(missing('OrderLine'), missing('IClassFixture<>')), 'similar')
+})
+
+test('a fix for one missing file of Dart on Windows is not known for another', () => {
+  const missing = (file: string): string =>
+    `lib/main.dart:5:8: Error: Error when reading 'lib/${file}': The system cannot find the file specified`
+  assert.equal(bandAfter(missing('about.dart'), missing('button.dart')), 'similar')
+})
+
+test("a fix for one of Angular's warnings is not known for an error below it", () => {
+  const warning =
+    '▲ [WARNING] NG8113: HistoryPanel is not used within the template of Wallet [plugin angular-compiler]'
+  const error =
+    'X [ERROR] NG5002: Unexpected closing tag "div". It may happen when the tag has already been closed by another tag. [plugin angular-compiler]'
+  assert.notEqual(bandAfter(warning, `${warning}\n\n${error}`), 'known')
+})
+
+test('a fix is not shown for another error that only has the same output of the build around it', () => {
+  const cast = dotnetBuild('CS0266', "Cannot implicitly convert type 'long' to 'int'. Are you missing a cast?")
+  assert.equal(
+    bandAfter(dotnetBuild('CS0103', "The name 'glaze' is missing in the current context"), cast),
+    undefined,
+  )
+  const build = (error: string): string =>
+    `> kiln-app@1.0.0 build\n> vite build\nvite v6.0.1 building kiln-app for production...\nerror during build:\n${error}`
+  const unresolved = build('Error: [vite]: Rollup failed to resolve import "xlsx" from "/srv/kiln/src/report.js".')
+  assert.equal(bandAfter(build('Error: [postcss] Unclosed block'), unresolved), undefined)
+})
