@@ -161,16 +161,14 @@ export class Matcher {
     const shown = [...best.values()].flatMap((match) => {
       const isOther = others.includes(match.item) && match.level === 'lexical' && !isQuestion(problem)
       const isForeign = this.#isForOtherLanguage(problem, match.item, candidates)
-      const fix = this.#items.get(match.item)
-      if ((isForeign || isForOtherProduct(problem, fix)) && match.level === 'lexical' && !match.isQuoted) return []
-      if (this.#isForOtherException(problem, match, candidates) || isForOtherMessage(problem, match, candidates))
-        return []
+      if (this.#isUnrelated(problem, match, candidates, isForeign)) return []
       const isNeedless = isOther || (isWeak(match) && hasBetter) || (hasKnown && match.confidence < SAME_MIN)
       if (isNeedless && !exact.includes(match.item)) return []
       // The words of a title can meet by chance in a long message.
       const isByChance = match.level === 'lexical' && (same.length > 0 || (!match.isQuoted && !match.isStated))
       const isInPackage = raisingPackage(problem, match.item) !== undefined
       const isCapped = isForeign || isByChance || isInPackage || (special.length > 0 && !special.includes(match.item))
+      const fix = this.#items.get(match.item)
       const isLookAlike =
         onlySharesReason(problem, fix?.error?.sample) ||
         editsDependency(problem, fix) ||
@@ -274,6 +272,22 @@ export class Matcher {
       const confidence = Math.round(100 * WORDING_CONFIDENCE * similarity) / 100
       return [{ item, row, level: 'lexical', confidence, band: 'similar', why: ['similar message'], differs: [] }]
     })
+  }
+
+  /** Returns whether a fix only shares words, and is for another language, product or message. */
+  #isUnrelated(
+    problem: Problem,
+    match: Match,
+    candidates: readonly Candidate[],
+    isForOtherLanguage: boolean,
+  ): boolean {
+    if (match.level !== 'lexical' || match.isQuoted) return false
+    return (
+      isForOtherLanguage ||
+      isForOtherProduct(problem, this.#items.get(match.item)) ||
+      this.#isForOtherException(problem, match, candidates) ||
+      isForOtherMessage(problem, match, candidates)
+    )
   }
 
   /** Returns whether the error is in a source file, or is an exception, of another language than the fix is for. */

@@ -192,7 +192,8 @@ export function wordEraser(db: Database, table: string, checkpoint: IdleCheckpoi
       clearTimeout(timer)
       try {
         const until = performance.now() + FINISH_MS_MAX
-        if (timer) while ((step() || isDue) && performance.now() < until);
+        const hasMore = (): boolean => step() || isDue
+        if (timer) while (hasMore() && performance.now() < until);
       } catch {
         // The next deletion removes these words too.
       }
