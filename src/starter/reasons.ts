@@ -18,7 +18,7 @@ const LISTENS = /\b(?:bind|listen)/i
 export const REASONS: readonly Reason[] = [
   {
     fix: 'node-eaddrinuse',
-    says: /address (?:already )?in use|only one usage of each socket|connection in use: \(|\bis port \d+ in use\?/i,
+    says: /address (?:already )?in use|only one usage of each socket|(?:errno|error) 10048\b|connection in use: \(|\bis port \d+ in use\?/i,
     unless: /mail|\bdial\b|in use: connect\b|\bunix\b|\.sock\b|\b(?:IP|MAC) address|networking: address/i,
     knownWith: /\b(?:bind|listen|socket|port\b|errno|os error)|AddrInUse/i,
   },

@@ -20,6 +20,11 @@ test('each reason of the system has a fix', () => {
 
 test('a reason with one cause has a known fix, whichever program states it', () => {
   assertFirst('known', 'node-eaddrinuse', 'Failed to listen on 127.0.0.1:9137 (reason: Address already in use)')
+  assertFirst(
+    'known',
+    'node-eaddrinuse',
+    'OSError: [WinError 10048] Normalerweise darf jede Socketadresse nur einmal',
+  )
   assertFirst('known', 'node-eacces-port', 'nginx: [emerg] bind() to 0.0.0.0:80 failed (13: Permission denied)')
   assertFirst('known', 'node-eaddrnotavail', 'java.net.BindException: Cannot assign requested address')
   assertFirst('known', 'no-space', '2026/01/02 03:04:05 write /srv/report: no space left on device')
