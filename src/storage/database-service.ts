@@ -145,6 +145,7 @@ export function wordEraser(db: Database, table: string, checkpoint: IdleCheckpoi
   let timer: NodeJS.Timeout | undefined
   /** True from a deletion until a new merge begins. One that is under way may have copied the words already. */
   let isDue = false
+  /** True while the merge of all segments is under way. */
   let isRewriting = false
   /** Time that the current rewrite has taken, and the earliest start of the next one. Milliseconds. */
   let [workMs, restUntil] = [0, 0]
