@@ -32,7 +32,7 @@ const sectionsIn = (
         .split(/^= /m)
         .slice(1)
         .map((text) => {
-          const [name = '', ...parts] = text.split(/\n(?=[@>$?+!] )/)
+          const [name = '', ...parts] = text.split(/\n(?=[@>$?+!<] )/)
           return [basename(file), name.trim(), parts] as const
         }),
     )
@@ -45,9 +45,10 @@ function stepOf(part: string): Step {
 
 const stepsOf = (parts: readonly string[]): readonly Step[] => parts.filter((part) => /^[@>]/.test(part)).map(stepOf)
 
+/** Returns the last line with this mark, so that a trial can override its setup. */
 const lineOf = (mark: string, parts: readonly string[]): string | undefined =>
   parts
-    .find((part) => part.startsWith(mark))
+    .findLast((part) => part.startsWith(mark))
     ?.slice(2)
     .split('\n')[0]
 
@@ -55,26 +56,39 @@ const lineOf = (mark: string, parts: readonly string[]): string | undefined =>
  * Reads `knowledge/tried/*.txt`. A line that starts with one of these characters and a space begins a section: `=` a
  * trial, `@` a file whose lines follow, `>` a command, `$` the command that fails, `?` the command that passes after
  * the fix, if it is another one, `+` npm packages (after `$`: those of the fix), `!` a command that checks the
- * version of a tool.
+ * version of a tool. `< NAME` stands for the sections below `= setup NAME`, which several trials share.
  */
-export const readTrials = (folder: string): readonly Trial[] =>
-  sectionsIn(folder, 'tried/*.txt').map(([file, id, parts]) => {
-    const at = parts.findIndex((part) => part.startsWith('$'))
-    const [early, late] = [parts.slice(0, at), parts.slice(at + 1)]
-    const fails = lineOf('$', parts)
-    if (fails === undefined || late.length === 0)
-      throw new Error(`${file}: ${id}: a failing command ($) and a fix (@, >, + or ?) are needed`)
-    return {
-      id,
-      packages: lineOf('+', early)?.split(' ') ?? [],
-      packagesAfter: lineOf('+', late)?.split(' ') ?? [],
-      needs: lineOf('!', early),
-      before: stepsOf(early),
-      fails,
-      after: stepsOf(late),
-      passes: lineOf('?', late) ?? fails,
-    }
-  })
+export function readTrials(folder: string): readonly Trial[] {
+  const sections = sectionsIn(folder, 'tried/*.txt')
+  const setups = new Map(sections.map(([, name, parts]) => [name, parts]))
+  const expanded = (part: string): readonly string[] => {
+    if (!part.startsWith('<')) return [part]
+    const setup = setups.get(`setup ${part.slice(2).trim()}`)
+    if (!setup) throw new Error(`there is no "= setup ${part.slice(2).trim()}" in ${join(folder, 'tried')}`)
+    return setup.flatMap(expanded)
+  }
+  return sections
+    .filter(([, name]) => !name.startsWith('setup '))
+    .map(([file, id, parts]) => trialOf(file, id, parts.flatMap(expanded)))
+}
+
+function trialOf(file: string, id: string, parts: readonly string[]): Trial {
+  const at = parts.findIndex((part) => part.startsWith('$'))
+  const [early, late] = [parts.slice(0, at), parts.slice(at + 1)]
+  const fails = lineOf('$', parts)
+  if (fails === undefined || late.length === 0)
+    throw new Error(`${file}: ${id}: a failing command ($) and a fix (@, >, + or ?) are needed`)
+  return {
+    id,
+    packages: lineOf('+', early)?.split(' ') ?? [],
+    packagesAfter: lineOf('+', late)?.split(' ') ?? [],
+    needs: lineOf('!', early),
+    before: stepsOf(early),
+    fails,
+    after: stepsOf(late),
+    passes: lineOf('?', late) ?? fails,
+  }
+}
 
 /** Commands and files for one step of a guide. */
 export interface GuideTrialStep {

@@ -5,7 +5,7 @@
  * `node scripts/try-fixes.ts [ID...]` runs all of `knowledge/tried`, or the named ones, offline. A fix passes when
  * the tool's own output leads to it. `--write` marks passing fixes as verified in `knowledge/*.jsonl`. Fixes whose
  * tools are not installed are listed and skipped. `--install` downloads the npm packages that trials need, and runs no
- * trial.
+ * trial. `--keep=FOLDER` saves the output of each failing command there.
  */
 import { spawnSync } from 'node:child_process'
 import {
@@ -22,6 +22,7 @@ import {
 import { homedir, tmpdir } from 'node:os'
 import { basename, delimiter, dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
 import { shortHash } from '../src/common/index.ts'
 import { understand } from '../src/resolve/index.ts'
 import { packOf, readEntries, Starter } from '../src/starter/index.ts'
@@ -34,10 +35,14 @@ const knowledge = join(project, 'knowledge')
 /** Time limit of one command; the slowest is a build. */
 const RUN_MS_MAX = 60_000
 
+const { positionals, values: flags } = parseArgs({
+  options: { install: { type: 'boolean' }, keep: { type: 'string' }, write: { type: 'boolean' } },
+  allowPositionals: true,
+})
 const all = readTrials(knowledge)
 const named = oneOf(
   'tried fix',
-  process.argv.slice(2).filter((word) => word !== '--write' && word !== '--install'),
+  positionals,
   all.map(({ id }) => id),
 )
 const trials = all.filter(({ id }) => named.length === 0 || named.includes(id))
@@ -50,12 +55,12 @@ const cacheOf = (packages: readonly string[]): string =>
 const toInstall = ({ packages, packagesAfter }: Trial): readonly (readonly string[])[] =>
   [packages, packagesAfter].filter((list) => list.length > 0 && !existsSync(join(cacheOf(list), 'package-lock.json')))
 
-if (process.argv.includes('--install')) {
+if (flags.install) {
   for (const trial of trials)
     for (const packages of toInstall(trial)) {
       console.log(`installing ${packages.join(' ')} ...`)
-      const flags = ['--prefix', cacheOf(packages), '--legacy-peer-deps']
-      spawnSync('npm', ['install', ...flags, ...packages], { stdio: ['ignore', 'ignore', 'inherit'] })
+      const options = ['--prefix', cacheOf(packages), '--legacy-peer-deps']
+      spawnSync('npm', ['install', ...options, ...packages], { stdio: ['ignore', 'ignore', 'inherit'] })
     }
   process.exit(trials.flatMap(toInstall).length > 0 ? 1 : 0)
 }
@@ -84,6 +89,12 @@ const env: NodeJS.ProcessEnv = {
   GOTOOLCHAIN: 'local',
   UV_OFFLINE: '1',
   CHECKPOINT_DISABLE: '1',
+  DO_NOT_TRACK: '1',
+  NEXT_TELEMETRY_DISABLED: '1',
+  ASTRO_TELEMETRY_DISABLED: '1',
+  YARN_ENABLE_TELEMETRY: '0',
+  NG_CLI_ANALYTICS: 'false',
+  npm_config_update_notifier: 'false',
   DENO_NO_UPDATE_CHECK: '1',
   DOTNET_ROOT: process.env['DOTNET_ROOT'],
   DOTNET_NOLOGO: '1',
@@ -189,8 +200,9 @@ function missingFor(trial: Trial): string | undefined {
   if (trial.packages.length > 0) return toInstall(trial).length > 0 ? '--install' : undefined
   return toolsOf(trial).find((tool) => !isInstalled(tool))
 }
+if (flags.keep) mkdirSync(flags.keep, { recursive: true })
 const passed = new Set<string>()
-const failed: string[] = []
+let failed = 0
 const skipped: string[] = []
 const possible: string[] = []
 for (const trial of trials) {
@@ -202,17 +214,21 @@ for (const trial of trials) {
     continue
   }
   const wrong = tryFix(trial, (output) => {
+    if (flags.keep) writeFileSync(join(flags.keep, `${trial.id}.txt`), output)
     const { fixes } = starter.answer(understand({ text: output }), 3)
     const own = fixes.find(({ title }) => title === titles.get(trial.id))
     if (own?.band === 'similar') possible.push(trial.id)
     return own ? undefined : `the error resolves to ${fixes[0]?.title ?? 'nothing'}: ${output.trim().slice(0, 300)}`
   })
   if (wrong === undefined) passed.add(trial.id)
-  else failed.push(`${trial.id}: ${wrong}`)
+  else {
+    failed += 1
+    console.log(`✗ ${trial.id}: ${wrong}`)
+  }
 }
 stop()
 cleanUp()
-if (process.argv.includes('--write'))
+if (flags.write)
   for (const file of globSync(join(knowledge, '*.jsonl'))) {
     const lines = readFileSync(file, 'utf8').split('\n')
     const marked = lines.map((line) => {
@@ -222,8 +238,7 @@ if (process.argv.includes('--write'))
     writeFileSync(file, marked.join('\n'))
     console.log(`${basename(file)}: ${marked.filter((line) => line.endsWith('"verified": true}')).length} verified`)
   }
-for (const line of failed) console.log(`✗ ${line}`)
 if (possible.length > 0) console.log(`only a possible match for their own error: ${possible.join(', ')}`)
 if (skipped.length > 0) console.log(`skipped because their tools are missing: ${skipped.join(', ')}`)
-console.log(`${passed.size} passed, ${failed.length} failed`)
-process.exitCode = failed.length > 0 ? 1 : 0
+console.log(`${passed.size} passed, ${failed} failed`)
+process.exitCode = failed > 0 ? 1 : 0

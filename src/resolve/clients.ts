@@ -64,6 +64,8 @@ const PREFIXES = [
   /Error creating bean with name '[^']{1,200}'(?: defined in [\w ]{1,30} \[[^\]]{1,400}\])?: (?=.{20})/,
   /resource mapping not found for name: "[^"]{0,200}" namespace: "[^"]{0,80}" from "[^"]{0,300}": /,
   /(?:require|include)(?:_once)?\(\): /,
+  // Angular puts its code into the message of an exception.
+  /NG\d{4,5}: /,
   // MCP, Kubernetes' controllers, and MongoDB in Ruby
   /MCP error -?\d{1,5}: (?=.{20})|Error creating: |\[\d{1,6}(?::\w{1,60})?\]: (?=E\d{5} )/,
   // gRPC, HTTP and Docker
@@ -87,6 +89,8 @@ const SUFFIXES = [
   / \{(?:"\w{1,30}":[^{},]{1,200},){0,9}"stack":"\w{1,80}: .*/,
   / \{"(?:userId":\d{1,20},")?exception":"\[object\].*/,
   /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$| \(on \S{1,200}:27\d{3}\b.*/,
+  // Angular links to its page for the code.
+  / Find more at https:\/\/\S{0,10}angular\.\S{1,100}/,
   // H2 repeats the statement.
   /; SQL statement:.*/,
   // Redis repeats the arguments of an unknown command.

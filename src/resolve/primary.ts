@@ -188,7 +188,7 @@ function isRestated({ isInternal, message, type }: Draft, outer: readonly Draft[
 const EXPLANATION_CHARS = 40
 /** Reasons of the system for a failed connection, which do not say whose it was. */
 const CONNECTION_FAILED =
-  /^(?:Connection refused\b|\[Errno \d+\] (?:Connection (?:refused|reset|timed out)|Broken pipe)|\[WinError 100(?:54|60|61)\]|(?:The read operation )?timed out$)/
+  /^(?:Connection refused\b|\[Errno \d+\] (?:Connection (?:refused|reset|timed out)|Broken pipe)|\[WinError 100(?:54|60|61)\]|(?:The read operation )?timed out$|operation timed out for an unknown reason$)/
 /**
  * Returns whether an error repeats its cause and adds an explanation: it starts with the cause's message, names the
  * key of a `KeyError`, has the reason for an HTTP status, is about a failed connection, or says what a missing file

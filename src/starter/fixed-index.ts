@@ -60,7 +60,8 @@ export function fixedIndexOf(documents: readonly SearchDocument[]): FixedIndex {
   }
 }
 
-export type Find = (query: SearchQuery) => readonly Candidate[]
+/** `wanted`: items whose documents are returned too, however low their scores are. */
+export type Find = (query: SearchQuery, wanted?: readonly ItemId[]) => readonly Candidate[]
 
 /** Returns a function that finds documents with the fingerprints first, more and rarer ones before others, then by BM25. */
 export function finderOf({ documents, ...index }: FixedIndex): Find {
@@ -68,7 +69,8 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
   const withTerm = new Map(index.postings)
   const rows = Uint32Array.from(documents, ([, row]) => row)
   const words = lazily(() => [...withTerm.keys()].sort())
-  return ({ fingerprints, limit, terms, typed = [] }) => {
+  const ofItem = lazily(() => Map.groupBy(documents.keys(), (at) => documents[at]?.[0]))
+  return ({ fingerprints, limit, terms, typed = [] }, wanted = []) => {
     const spellings = spellingsOf(typed, (from) => (withTerm.has(from) ? from : firstFrom(words(), from)))
     const scores = new Uint32Array(documents.length)
     for (const term of new Set([...terms, ...termsIn(spellings)])) {
@@ -81,7 +83,8 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
     const prints = new Map<number, string[]>()
     for (const print of fingerprints)
       for (const at of withPrint.get(keyOf(print)) ?? []) prints.set(at, [...(prints.get(at) ?? []), print])
-    const places = new Set([...prints.keys(), ...bestPlaces(scores, rows, limit)])
+    const ofWanted = wanted.flatMap((item) => ofItem().get(item) ?? [])
+    const places = new Set([...prints.keys(), ...bestPlaces(scores, rows, limit), ...ofWanted])
     const rarity = ({ fingerprints: shared }: Candidate): number =>
       shared.reduce((sum, print) => sum + 1 / (withPrint.get(keyOf(print))?.length ?? 1), 0)
     return [...places]
@@ -105,7 +108,7 @@ export function finderOf({ documents, ...index }: FixedIndex): Find {
           b.score - a.score ||
           b.row - a.row,
       )
-      .slice(0, limit)
+      .filter(({ item }, at) => at < limit || wanted.includes(item))
   }
 }
 

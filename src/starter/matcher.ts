@@ -116,7 +116,9 @@ export class Matcher {
 
   #matches(problem: Problem): readonly Match[] {
     const fingerprints = problem.query.fingerprints.filter((print) => !isOfOtherError(problem, print))
-    const all = this.#find({ ...problem.query, fingerprints, limit: limitFor(problem) })
+    // The words of a long stack can push the fix for the message out of the best candidates.
+    const withPhrase = this.#phrasesIn(problem)
+    const all = this.#find({ ...problem.query, fingerprints, limit: limitFor(problem) }, withPhrase)
     const candidates = fittingRefusal(problem, onlyRepeated(problem, all))
     const cases = Object.groupBy(this.#specialFor(problem, candidates), ([, special]) => caseOf(problem, special))
     const idsOf = (kind: keyof typeof cases): readonly ItemId[] => cases[kind]?.map(([id]) => id) ?? []
@@ -127,7 +129,7 @@ export class Matcher {
     const exact = [...best.keys()].filter((id) => candidates.some((one) => one.item === id && isExact(one, own)))
     const special = [...named, ...exact.filter((id) => open.includes(id))]
     const hasCase = open.some((id) => best.get(id)?.why.some(isSameMessage))
-    const phrased = this.#withPhrase(problem, best, candidates).filter((id) => !others.includes(id))
+    const phrased = this.#closestOf(withPhrase, problem, best, candidates).filter((id) => !others.includes(id))
     const same =
       [special, exact.filter((id) => !others.includes(id)), this.#forAnyName(problem, own, hasCase), phrased].find(
         (ids) => ids.length > 0,
@@ -225,20 +227,27 @@ export class Matcher {
     return scoreEach(problem, this.#find({ ...problem.query, limit: limitFor(problem) }))
   }
 
+  /** Returns the fixes whose phrase is in the error. */
+  #phrasesIn({ detail }: Problem): readonly ItemId[] {
+    const { message = '', type = '' } = detail.primary ?? {}
+    const text = `${type}: ${message}`
+    return [...this.#phrases].flatMap(([id, phrase]) => (text.includes(phrase) ? id : []))
+  }
+
   /**
-   * Returns the closest fix whose phrase is in the error. A closer fix that has no phrase ends the search, because it
+   * Returns the closest of the fixes whose phrase is in the error. A closer fix that has no phrase ends the search, because it
    * may be for a special cause with the same words. For the error of a known tool, only a likely one does.
    */
-  #withPhrase(
+  #closestOf(
+    withPhrase: readonly ItemId[],
     { detail }: Problem,
     best: ReadonlyMap<ItemId, Match>,
     candidates: readonly Candidate[],
   ): readonly ItemId[] {
-    const { by, message = '', type = '' } = detail.primary ?? {}
+    const isOfTool = detail.primary?.by === 'tool'
     for (const id of [...best.keys(), ...candidates.map(({ item }) => item)]) {
-      const phrase = this.#phrases.get(id)
-      if (phrase === undefined && (by !== 'tool' || (best.get(id)?.confidence ?? 0) >= SAME_MIN)) break
-      if (phrase !== undefined && `${type}: ${message}`.includes(phrase)) return [id]
+      if (withPhrase.includes(id)) return [id]
+      if (!this.#phrases.has(id) && (!isOfTool || (best.get(id)?.confidence ?? 0) >= SAME_MIN)) break
     }
     return []
   }

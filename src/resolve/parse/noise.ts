@@ -174,7 +174,7 @@ const SYMPTOM = anyOf(
     /waiting for file changes|(?:too many|no more|out of) retries|retrying in/,
     /^(?:server|client|transport) (?:disconnected|closed)|worker failed to boot|app failed to load/,
     /^Shutting down: Master|^Error handling request\b|too many unstable restarts|found in a dead state/,
-    /bootstrap checks failed|Client unable to establish connection\.?$/,
+    /bootstrap checks failed|Client unable to establish connection\.?$|^The service was stopped$/,
   ],
   { before: /\b/, flags: 'i' },
 )

@@ -95,12 +95,14 @@ const LOOKUP = /^(?:Key|Index|Attribute|Value|Type)Error$|^InvalidOperation$/
 const LIBRARY = /(?:site|dist)-packages|[/\\](?:lib[/\\]python\d|Lib[/\\])|\.p(?:xi|yx)\b|<frozen /
 /** An exception that passed more frames was not expected where it was caught. */
 const INTERNAL_FRAMES_MAX = 3
+/** A frame that Python prints only before version 3.12. */
+const COMPREHENSION = / in <(?:list|dict|set)comp>/
 
 /** Returns whether a library caught its own exception. `frames`: the lines with its files, from the catch to the raise. */
 export const isInternal = ({ message, type = '' }: Draft, frames: readonly string[]): boolean =>
   LOOKUP.test(type) &&
   frames.length > 0 &&
-  frames.length <= INTERNAL_FRAMES_MAX &&
+  frames.filter((frame) => !COMPREHENSION.test(frame)).length <= INTERNAL_FRAMES_MAX &&
   frames.every((frame) => LIBRARY.test(frame)) &&
   // These show that two versions do not fit.
   !/^module '|unexpected keyword argument/.test(message)

@@ -53,11 +53,12 @@ const readBiomeMessage: ContextReader = (draft, lines, at) => {
     }
   )
 }
-/** Reads the reason below ESLint's `Oops!` and version lines. */
+/** Reads the reason below ESLint's `Oops!` and version lines, up to the name of the rule that crashed. */
 const readEslintCrash: ContextReader = (draft, lines, at) => {
   const next = lines.findIndex((line, row) => row > at && line !== '' && !/^ESLint: v?\d/.test(line))
   const message = lines[next] ?? ''
-  return next < 0 || isFrame(lines[next + 1]) ? undefined : { ...draft, message, end: next + 1 }
+  if (next < 0 || isFrame(lines[next + 1])) return undefined
+  return { ...draft, message, end: endOf(lines, next + 1, /^(?:Occurred while linting |Rule: ")/, 2) }
 }
 /** Reads the reason below Nx's "Failed to process project graph" heading. */
 const readNxReason: ContextReader = (draft, lines, at) =>
@@ -205,7 +206,7 @@ export const javascript: readonly Tool[] = [
     names: 'jest mocha ava tap playwright',
     errors: [
       /^\s*(?:● {2})?(?<message>No tests? (?:files )?found, exiting with code 1|process\.exit called with .{1,20})/,
-      /^Jest: (?<message>.{1,300} coverage threshold for .{1,60} not met.*)$/,
+      /^Jest: (?<message>.{1,300} coverage threshold for .{1,60} not met.*|Coverage for .{1,60} does not meet .*)$/,
       [
         /^\s*● (?!Console| ?\((?:SSG|ISR)\)|\S{1,120}\.(?:service|socket|timer|mount|target|slice|scope)\b).{1,400}$/,
         readJestFailure,
@@ -259,6 +260,16 @@ export const javascript: readonly Tool[] = [
           }
         },
       ],
+    ],
+  },
+  {
+    ...compiler,
+    names: 'angular ng ngc',
+    aside: / \[plugin angular-compiler\]/g,
+    errors: [
+      /^(?:Error: |ERROR in )?(?<file>\S{1,300}):(?<line>\d+):\d+ - error (?<code>NG\d{4}): (?<message>.*)$/,
+      // The compiler under esbuild, and the exception for a missing provider.
+      /(?:\berror|\[ERROR\]|ɵNotFound:) (?<code>NG\d{4}): (?<message>.*)$/,
     ],
   },
   {

@@ -36,6 +36,11 @@ test("the error is the library's own wording", () => {
   assert.equal(read(chain(KEY, JPEG, [String.raw`C:\Python312\Lib\configparser.py`])), JPEG)
 })
 
+test('the frame of a comprehension does not count, so Python 3.11 has the error of later versions', () => {
+  const text = chain(KEY, JPEG, Array<string>(4).fill(LIBRARY))
+  assert.equal(read(text.replace('in _save', 'in <listcomp>')), JPEG)
+})
+
 test("the first exception stays the error if the user's code or many frames took part", () => {
   for (const files of [['/srv/shop/modes.py'], [LIBRARY, '/srv/shop/modes.py'], Array<string>(4).fill(LIBRARY)])
     assert.equal(read(chain(KEY, JPEG, files)), KEY)

@@ -216,6 +216,22 @@ ValueError: X has 2 features, but SVC is expecting 1 features as input.`
       )
 })
 
+test('a phrase finds its fix below a stack that has the words of many other fixes', () => {
+  const frames = [
+    'return new_state._initialize_instance(self, **kwargs)',
+    'with util.safe_reraise():',
+    'raise exc_value.with_traceback(exc_tb)',
+    'manager.original_init(*mixed[1:], **kwargs)',
+    'raise TypeError(',
+  ].map(
+    (source) => `  File "/srv/shop/.venv/lib/python3.13/site-packages/orm/state.py", line 5, in f\n    ${source}\n`,
+  )
+  const message = "TypeError: 'total' is an invalid keyword argument for Order"
+  const fix = firstOf(`Traceback (most recent call last):\n${frames.join('')}${message}`)
+  assert.equal(fix?.band, 'known')
+  assert.match(fix.title, /^SQLAlchemy/)
+})
+
 test('names, phrases and words near a message select its cause, not that of a look-alike', () => {
   const crypto = "Module not found: Error: Can't resolve 'crypto' in '/app/node_modules/ethers/lib'"
   const socket = 'Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?'

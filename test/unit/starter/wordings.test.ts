@@ -125,6 +125,21 @@ test('a command that suits one cause of a message is given only for that cause',
   assert.equal(commandsOf('Error: page.goto: net::ERR_CONNECTION_REFUSED at http://localhost:4100/'), '')
 })
 
+test('a verified fix for one name does not make the general fix for its message uncertain', () => {
+  for (const [text, title] of [
+    ['ReferenceError: basket is not defined', /not defined/],
+    ['TypeError: basket.weigh is not a function', /not a function/],
+    ['bash: ./basket.sh: Permission denied', /not executable/],
+    ["ValueError: could not convert string to float: 'n/a'", /not a valid number/],
+    ['deploy@10.1.2.3: Permission denied (publickey).', /^SSH/],
+    ['git@git.example.org: Permission denied (publickey).', /^git/],
+    ["PermissionError: [Errno 13] Permission denied: '/dev/ttyUSB1'", /serial port/],
+  ] as const) {
+    assert.equal(firstOf(text)?.band, 'known', text)
+    assert.match(firstOf(text)?.title ?? '', title)
+  }
+})
+
 test('the lines around a message choose between its fixes', () => {
   const types = "error TS2688: Cannot find type definition file for 'oven'.\n  The file is in the program because:\n"
   const flag = "unknown shorthand flag: 'd' in -d\nSee "
