@@ -64,6 +64,11 @@ const PREFIXES = [
   /Error creating bean with name '[^']{1,200}'(?: defined in [\w ]{1,30} \[[^\]]{1,400}\])?: (?=.{20})/,
   /resource mapping not found for name: "[^"]{0,200}" namespace: "[^"]{0,80}" from "[^"]{0,300}": /,
   /(?:require|include)(?:_once)?\(\): /,
+  // Vite, Rollup and the compilers that they run name the plugin and the place.
+  /\[(?:plugin [\w:@/-]{1,80}|vite(?::[\w-]{1,60})?|sass|less|postcss)\]:? (?:\S{1,300} \(\d+:\d+\): )?/,
+  /\S{1,300}\.svelte(?:\.[jt]s)?:\d+:\d+ |\d+:\d+-\d+:\d+: /,
+  // So do the loaders of webpack, Rspack and Turbopack. SWC has a cross before its message.
+  /Module build failed: (?:\w{0,40}Error: )?|Syntax Error: (?=[A-Z])| {0,4}[x×] (?=[A-Z]\S{0,40} )|Transforming CSS failed\n/,
   // Angular puts its code into the message of an exception.
   /NG\d{4,5}: /,
   // MCP, Kubernetes' controllers, and MongoDB in Ruby
@@ -125,6 +130,8 @@ const ENCLOSING = [
   /^expected no Exception, got #<[\w:]{1,200}: (.+)> with backtrace:$/,
   /^expected .{1,200} to not throw an error but '\w{1,80}: (.+[^…])' was thrown$/,
   /^Got unwanted (?:exception|rejection)\.\nActual message: "(.+)"$/,
+  // Babel
+  /^\S{0,20}[/\\].{0,300}?\.[cm]?[jt]sx?: (.+?)\.? \(\d+:\d+\):?$/,
   // Prisma
   /^Raw query failed\. Code: `\S{1,20}`\. Message: `(.+)`$/,
   /^ConnectorError\(.{1,300}?\bmessage: "(.+?)(?<!\\)"/,

@@ -36,7 +36,12 @@ export const OTHER_VERSIONS: readonly Wording[] = [
   [/^JSON Parse error: Unexpected EOF$/, 'Unexpected end of JSON input'],
   [/^Executable not found in \$PATH: "([^"]{1,200})"$/, 'spawn $1 ENOENT'],
   // Vite, Jest and pnpm
-  [/\bRolldown( failed to resolve import )/, 'Rollup$1'],
+  [
+    /^(?:Roll(?:up|down) f|F)ailed to resolve import (\S{1,300}) from (".{1,400}?").*/,
+    'Failed to resolve import $1 from $2',
+  ],
+  [/^(Could not resolve '[^']{1,300}') in (\S{1,400})$/, "$1 from '$2'"],
+  [/^The symbol ("\S{1,200}" has already been declared)$/, 'Identifier $1'],
   [/^Failed to resolve dependency tree: /, ''],
   [/^(No matching version found for \S{1,200}) while fetching it from \S{1,400}$/, '$1'],
   [/^(Preset \S{1,200} not found) relative to rootDir .*/, '$1'],

@@ -200,6 +200,8 @@ function explainsCause({ cause, message, type = '' }: Draft): boolean {
   // The outer error names the service.
   if (CONNECTION_FAILED.test(inner) && outer !== '') return true
   if (type === 'IOException' && /^Cannot run program .*error(?:=|: )(?:2|13)\b/.test(outer)) return true
+  // Vitest says which file imports the module.
+  if (inner.startsWith('Failed to load url ') && outer.startsWith('Cannot find ')) return true
   if (cause?.type === 'FileNotFoundError' && /^(?!File)\w+NotFound/.test(type) && outer !== '') return true
   const isStatus = /^HTTP(?:Status)?Error$/.test(cause?.type ?? '')
   return inner !== '' && (isRepeated || isStatus) && outer.length > inner.length + EXPLANATION_CHARS

@@ -14,7 +14,7 @@ export function lacksReason(template: string): boolean {
   const sentence = template.replaceAll(/ ?\([^()]*\)/g, '')
   return /\bfailed(?: (?:to|in) |$)/i.test(sentence) && !/[:;,]|\. | (?:as|because|since|due to) /.test(sentence)
 }
-/** Runtime faults that any program can have: only the file that threw them tells them apart. */
+/** Faults that any program can have: only the file that threw them tells them apart. */
 export const FAULT = anyOf([
   // By their type
   /^(?:KeyError|IndexError|ZeroDivisionError|RecursionError|UnboundLocalError|NullPointerException|NullReferenceException|\w*IndexOutOf(?:Bounds|Range)Exception|ArithmeticException|ConcurrentModificationException|StackOverflowError|NoSuchElementException|NumberFormatException|std::(?:out_of_range|length_error|bad_\w+)): /,
@@ -31,6 +31,8 @@ export const FAULT = anyOf([
   /Invalid time value|interface conversion: |no case clause matching/,
   /\{case_clause,|no match of right hand side value(?!.*eaddrinuse)|expect\(received\)/,
   /Type '(?:string|number|boolean|undefined|null|void)' is not assignable to type '(?:string|number|boolean|undefined|null|void)'/,
+  // A mistake in the syntax that names nothing
+  /: (?:Unexpected token(?:, expected ".{1,3}")?|Unterminated string(?: \w+)?|Expression expected|Missing semicolon)$/,
   // Indexes and arithmetic
   /index out of (?:range|bounds)|divi(?:sion|de) by zero|contains no elements|Bad state: No element/,
   /integer overflow|attempt to \w+ with overflow/,

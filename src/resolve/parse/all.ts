@@ -19,11 +19,13 @@ import { scripts } from '../tools/scripts.ts'
 import { shells } from '../tools/shells.ts'
 import { systems } from '../tools/systems.ts'
 import { tests } from '../tools/tests.ts'
+import { vite } from '../tools/vite.ts'
 import type { Tool, Wording } from './tool.ts'
 import { basename } from './place.ts'
 
 /** All tools. The first rule that matches a line wins, so specific tools come first. */
 export const TOOLS: readonly Tool[] = [
+  ...vite,
   ...javascript,
   ...tests,
   ...boxes,

@@ -11,9 +11,12 @@ const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarn
 const HEAD = new RegExp(
   String.raw`^\s*${LEAD}(?<bracket>\[)?(?!driver(?:Adapter)?Error: )(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|(?::|;.{0,400}? columnNumber: \d{1,7};) (?<message>.*)|(?= \{$))`,
 )
-/** Like `HEAD`, but with any capitalized type name. Accepted only when a stack frame follows. */
+/**
+ * Like `HEAD`, but with any capitalized type name. Accepted only when a stack frame follows. Vite and ESLint print
+ * labels between a message and its stack.
+ */
 const LOOSE_HEAD = new RegExp(
-  String.raw`^\s*${LEAD}(?<bracket>\[)?(?<type>[A-Z][\w$.]{1,80}|error)(?: \[(?<label>[A-Za-z][\w-]+)\])?: (?<message>.*)$`,
+  String.raw`^\s*${LEAD}(?<bracket>\[)?(?!(?:File|Plugin|Rule): )(?<type>[A-Z][\w$.]{1,80}|error)(?: \[(?<label>[A-Za-z][\w-]+)\])?: (?<message>.*)$`,
 )
 const CAUSE = /^\s*(?:\[cause\]|\[errors\]|[Cc]aused by:(?: |$)|---> )/
 /** Gradle prints the cause on the next line, and Node.js the first error of an `AggregateError`. */
@@ -111,7 +114,7 @@ function causeAt(lines: readonly string[], at: number, depth: number): Draft | u
 type Message = Pick<Draft, 'cause' | 'end' | 'output'> & { readonly rows: readonly string[] }
 
 /** Reads a message up to its stack, its cause, or the next exception. */
-function restOfMessage(lines: readonly string[], { at, isWarning, line }: Head, depth: number): Message {
+function restOfMessage(lines: readonly string[], { at, isWarning, line, type }: Head, depth: number): Message {
   const rows: string[] = []
   let end = at + 1
   if (isWarning || line.endsWith('{')) return { rows, end }
@@ -119,7 +122,8 @@ function restOfMessage(lines: readonly string[], { at, isWarning, line }: Head, 
     const cause = causeAt(lines, end, depth)
     if (cause) return { rows, end: cause.end, cause }
     const row = lines[end] ?? ''
-    if (row !== line && /^\w/.test(row) && HEAD.test(row)) break
+    // Rolldown indents the exception of a plugin below its own.
+    if (row !== line && (/^\w/.test(row) || type === 'RolldownError') && HEAD.test(row)) break
     if (row !== line && !STACK.test(row) && !MAVEN_LINE.test(row)) rows.push(row.trim())
   }
   return { rows, end }
@@ -181,7 +185,7 @@ export const PRISMA_REASON =
 
 /** Lines that end the message: "Require stack:", diffs, source excerpts, links. */
 const MESSAGE_END =
-  /^$|^\[\d{4}-\d\d-\d\d|^[✖✘✗×❌⨯] |^Require stack:|^Warning Couldn't format source|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^[\^╭╷]|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^At file: |^Call log:$|^[\w./@-]{1,300}\.[a-z]{2,6}$/
+  /^$|^\[\d{4}-\d\d-\d\d|^[✖✘✗×❌⨯] |^Require stack:|^Warning Couldn't format source|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^[\^╭╷]|^,-\[|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^(?:At file|File|Plugin): |^This is most likely unintended|^Call log:$|^[\w./@-]{1,300}\.[a-z]{2,6}$/
 /** Carets that underline a line of source. */
 const CARETS = /^\^+$/
 /** Returns the informative part of a multi-line JavaScript message, at most four lines. */

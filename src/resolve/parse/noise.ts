@@ -154,7 +154,7 @@ const SYMPTOM = anyOf(
     /(?<![a-z], |connection )abort(?:ing(?<![^.]{40}\. [^.]{8,60})|ed)(?! because| due to timeout)/,
     // A failed build or step
     /(?:archive|build|bundling|command|linking|operation|run|step|job|task) (?:has )?(?:failed(?! because it )|was cancel)/,
-    /^Execution failed for task|marked build as failure|^error applying plan|^(?:testing|update) failed/,
+    /^Build error:?$|^Execution failed for task|marked build as failure|^error applying plan|^(?:testing|update) failed/,
     /^\S{1,200}@\S{1,80} failed to resolve$|^Errors were encountered while/,
     /failed after [\d.]+ ?m?s|encountered errors? while|could not (?:compile|build wheels)|intermediate artifacts can be found/,
     /failed building wheel|^Failed to build '\S{1,200}' when .*|^running pod install|push rejected/,

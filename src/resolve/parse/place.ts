@@ -23,6 +23,8 @@ const PLACE = new RegExp(
     String.raw`^(?:#\d{1,3} )?(?<file>${FILE})\((?<line>\d{1,7})[,)]`,
     // `app/page.tsx (3:5) @ Page`
     String.raw`^(?<file>\S{1,300}\.[jt]sx?) \((?<line>\d{1,7}):\d{1,7}\) @ `,
+    // Babel's `SyntaxError: a.js: Unexpected token (3:5)`
+    String.raw`Error: (?<file>\S{1,300}\.[cm]?[jt]sx?): .{1,400} \((?<line>\d{1,7}):\d{1,7}\):?$`,
     // `a.scss 3:5  root stylesheet`
     String.raw`^\s*(?<file>${FILE}) (?<line>\d{1,7}):\d{1,7} {2}`,
     // `(a.erl, line 3)`, `{file,"a.erl"},{line,3}`

@@ -81,6 +81,7 @@ export function clean(text: string): CleanedText {
     withTypesInMessages,
     withExceptionLast,
     withoutLongStatements,
+    withoutMinifiedSource,
   ])
     marked = step(marked)
   return markQuietLines(marked)
@@ -93,6 +94,20 @@ export function restored(text: string): string {
   if (gapToCut(input) !== undefined) return output
   const { isChanged, lines } = renderLines(input)
   return isChanged ? lines.join('\n') : output
+}
+
+/** The place that Node.js prints above the source line of an uncaught exception. */
+const THROWN_AT = /\.[cm]?js:\d+$/
+const SOURCE_CHARS_MAX = 300
+
+/** Blanks out that source line if it is minified. It would outweigh the error, and is the same for all errors of a library. */
+function withoutMinifiedSource(text: LinesWithLevels): LinesWithLevels {
+  const { lines } = text
+  const isMinified = (line: string, at: number): boolean =>
+    line.length > SOURCE_CHARS_MAX && THROWN_AT.test(lines[at - 1] ?? '') && /^[\s^]*$/.test(lines[at + 1] ?? 'end')
+  return lines.some(isMinified)
+    ? { ...text, lines: lines.map((line, at) => (isMinified(line, at) ? '' : line)) }
+    : text
 }
 
 /** Takes carriage returns for line ends in a text that has no other. */
@@ -201,8 +216,6 @@ const TABLE = /\S {3,}\S.* {3,}\S|\.{5}/
 const OWN_LINE =
   /^(?:\s{2}|\t|$| ❯ | --> |!{5}|(?:file|https?):\/\/|section_(?:start|end):|LINE \d+: |(?:DETAIL|HINT): |[$>#+*=`~✖✗●|│┃▌▎╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL|exit status)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:|in)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
 
-/** A compiler's message, which begins with its file and line. */
-const AT_PLACE = /^\S{1,300}:\d+:/
 /** The marks that underline a line of source code. */
 export const CARETS = /^\s*[~^]+$/
 
@@ -229,7 +242,7 @@ function rejoin(text: LinesWithLevels): LinesWithLevels {
       next !== undefined &&
       !startsNewLine(line, next) &&
       !isWrapperLine(next) &&
-      !(AT_PLACE.test(line) && CARETS.test(lines[at + 2] ?? ''))
+      !CARETS.test(lines[at + 2] ?? '')
     )
   }
   // A repeated line is no evidence: agents often get the same output twice.

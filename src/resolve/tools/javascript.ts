@@ -53,12 +53,11 @@ const readBiomeMessage: ContextReader = (draft, lines, at) => {
     }
   )
 }
-/** Reads the reason below ESLint's `Oops!` and version lines, up to the name of the rule that crashed. */
+/** Reads the reason below ESLint's `Oops!` and version lines. */
 const readEslintCrash: ContextReader = (draft, lines, at) => {
   const next = lines.findIndex((line, row) => row > at && line !== '' && !/^ESLint: v?\d/.test(line))
   const message = lines[next] ?? ''
-  if (next < 0 || isFrame(lines[next + 1])) return undefined
-  return { ...draft, message, end: endOf(lines, next + 1, /^(?:Occurred while linting |Rule: ")/, 2) }
+  return next < 0 || isFrame(lines[next + 1]) ? undefined : { ...draft, message, end: next + 1 }
 }
 /** Reads the reason below Nx's "Failed to process project graph" heading. */
 const readNxReason: ContextReader = (draft, lines, at) =>
@@ -137,7 +136,8 @@ export const javascript: readonly Tool[] = [
       /(?:^|\s|\W)(?:error|ERROR)\]? ?(?:in \S+ )?(?<code>TS\d{4,5}): (?<message>.*?)(?: \[plugin [\w:@/-]{1,80}\])?$/,
       /^\s*(?:\[\w+\] )?(?<code>TS\d{4,5})(?: \[ERROR\])?: (?<message>.*)$/,
       /^(?<message>.{3,600}?)\.? {0,4}ts\((?<code>\d{4,5})\)/,
-      // Next.js leaves out the code.
+      // Next.js and svelte-check leave out the code.
+      /^Error: (?<message>.{3,2000}) \(ts\)$/,
       [/^\s{0,40}Type error: (?<message>.{1,2000})/, readLocationAbove],
     ],
   },
@@ -223,6 +223,7 @@ export const javascript: readonly Tool[] = [
         (draft, lines, at) => findAbove(lines, at, /^\s+[❯×] /, 1) && draft,
       ],
     ],
+    wrappers: [/^⎯{2,80} (?<message>Failed (?:Suites|Tests) \d+) ⎯{2,80}$/],
   },
   { ...js, names: 'mocha', errors: [/^Error: (?<message>No test files found: .{1,300})/] },
   {
@@ -284,18 +285,6 @@ export const javascript: readonly Tool[] = [
   },
   {
     ...compiler,
-    names: 'vite rollup rolldown',
-    aside: /^(?:Error: |Internal server error: |Pre-transform error: )/g,
-    errors: [
-      /^\s{0,40}(?:\S{0,3}\s?|\S{1,200} \(\d+:\d+\) )\[(?<code>(?:UNRESOLVED|UNLOADABLE|MISSING|PARSE|INVALID|ILLEGAL|PLUGIN|LOAD|RESOLVE|UNSUPPORTED|AMBIGUOUS|ASSIGN|TSCONFIG|CIRCULAR)_[A-Z_]+)\] (?<message>.*)$/,
-      /^\s{0,40}(?:\S{1,3} )?\[(?:plugin[: ]?)?(?:vite|commonjs|esbuild|postcss|rollup|json|node-resolve)[\w:-]{0,60}\]:? (?<message>(?=.{0,400}(?:rror|ail|not |nable|xpected|esolve|nvalid))(?!Module "\w+" has been externalized).{3,600})/,
-      /^ {0,2}(?<file>\S{1,300}) \((?<line>\d{1,7}):\d{1,7}\): (?<message>(?:"[^"]{1,200}" is not exported by|Expression|Expected|Unexpected) .{3,600})/,
-    ],
-    // The plugin for progressive web apps puts this above any error of a build.
-    wrappers: [/^\[vite-plugin-pwa:build\] .{0,400}(?<message>There was an error during the build):$/],
-  },
-  {
-    ...compiler,
     names: 'next',
     errors: [
       [
@@ -306,11 +295,12 @@ export const javascript: readonly Tool[] = [
   },
   {
     ...compiler,
-    names: 'webpack',
+    names: 'webpack rspack rsbuild',
+    wording: [[/^(Module not found: )(?=Can't resolve \S{1,300} in )/, '$1Error: ']],
     errors: [
       /^\[webpack-cli\] (?:✖ )?(?<message>Invalid (?:configuration|options) object\. .{1,200} API schema\.)$/,
       [
-        /^\s{0,40}(?:\[\w[\w-]{0,20}\] |Error: )?(?<message>Module (?:not found|parse failed|build failed)(?::| \().*)$/,
+        /^\s{0,40}(?:\[\w[\w-]{0,20}\] |Error: |× (?=Module not))?(?<message>Module (?:not found|parse failed|build failed)(?::| \().*)$/,
         (draft, lines, at) => {
           // A loader's own error follows the headings of the loaders. The paths that webpack tried are part of this error.
           const below = endOf(lines, at + 1, /^\w{1,40}Error: Module build failed \(.{1,300}\):$/, 4)

@@ -232,3 +232,10 @@ test('does not join a message that happens to be 80 columns wide to its source l
   ])
     assert.deepEqual(clean(text).lines, text.split('\n'))
 })
+
+test('blanks out the minified source line that Node.js prints above an uncaught exception', () => {
+  const thrown = (source: string): string =>
+    `/srv/shop/node_modules/orm/client.js:6\n${source}\n  ^\n\nError: no cart`
+  assert.equal(clean(thrown('if(!a)throw new Error(b);'.repeat(40))).lines[1], '')
+  assert.equal(clean(thrown('  throw new Error(reason)')).lines[1], '  throw new Error(reason)')
+})
