@@ -26,7 +26,7 @@ const SOURCE = /^\s{1,12}\d{0,7}\||^$/
 const SOURCE_LINES_MAX = 10
 /** Messages to skip, mostly from bundlers: the actual errors follow, or the tool has its own rule for them. */
 const BUNDLER_MESSAGE =
-  /^(?:Turbopack build|Build|Transform) failed with \d+ errors?:?$|Unable to compile TypeScript:$|^Module not found: |^Could not find or load main class/
+  /^(?:Turbopack build|Build|Transform) failed with \d+ errors?:?$|Unable to compile TypeScript:$|plugin-typescript TS\d|^Module not found: |^Could not find or load main class/
 /** Build tool messages that only say which step failed, or that the reason was printed above. */
 export const STEP =
   /^(?:Execution failed for task|Could not (?:resolve all |determine the dependencies of )|A problem occurred (?:evaluating|configuring) |A failure occurred while executing|Process '.{0,600}' finished with non-zero|Compilation (?:failed|error)|There were failing tests|Failed to execute goal .{1,400}: Compilation failure|Internal compiler error|Manifest merger failed with multiple|Multiple build operations failed|A build operation failed|There was a failure while executing)/

@@ -132,8 +132,8 @@ export const javascript: readonly Tool[] = [
     versions: { typescript: /^Version <V>$|\btypescript@<V>/ },
     language: 'typescript',
     errors: [
-      /^\s*(?<file>\S[^(\n]{0,300}?\.(?:[cm]?[jt]sx?|vue|svelte))(?:\((?<line>\d+),\d+\):|:(?<line>\d+):\d+ -) error ?(?<code>TS\d{4,5})?: (?<message>.*)$/,
-      /(?:^|\s|\W)(?:error|ERROR)\]? ?(?:in \S+ )?(?<code>TS\d{4,5}): (?<message>.*?)(?: \[plugin [\w:@/-]{1,80}\])?$/,
+      /^\s*(?<file>\S[^(\n]{0,300}?\.(?:[cm]?[jt]sx?|vue|svelte|astro))(?:\((?<line>\d+),\d+\):|:(?<line>\d+):\d+ -) error ?(?:(?<code>TS\d{4,5})|ts\((?<code>\d{4,5})\))?: (?<message>.*)$/,
+      /(?:^|\s|\W)(?:error|ERROR|plugin-typescript)\]? ?(?:in \S+ )?(?<code>TS\d{4,5}): (?<message>.*?)(?: \[plugin [\w:@/-]{1,80}\])?$/,
       /^\s*(?:\[\w+\] )?(?<code>TS\d{4,5})(?: \[ERROR\])?: (?<message>.*)$/,
       /^(?<message>.{3,600}?)\.? {0,4}ts\((?<code>\d{4,5})\)/,
       // Next.js and svelte-check leave out the code.

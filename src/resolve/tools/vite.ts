@@ -72,6 +72,11 @@ export const vite: readonly Tool[] = [
         /^\s{0,40}(?:(?:Uncaught )?Svelte(?:Kit)? error: )?(?<code>[a-z]{2,20}(?:_[a-z]{2,20}){1,8})$/,
         readSvelteCode,
       ],
+      // `svelte-check --output machine`
+      [
+        /^\d{13} ERROR "(?<file>[^"]{1,300})" (?<line>\d{1,7}):\d{1,7} "(?<message>.{3,2000}?)(?:\\n.*)?"$/,
+        (draft) => ({ ...draft, message: draft.message.replaceAll('\\"', '"') }),
+      ],
     ],
   },
 ]

@@ -18,6 +18,7 @@ const vitest = (text: string, file: string): string =>
   `⎯⎯⎯⎯⎯⎯ Failed Suites 1 ⎯⎯⎯⎯⎯⎯⎯\n\n FAIL  a.test.js [ a.test.js ]\n${text}\n${labels(file)}\n ❯ transform node_modules/vite/dist/node.js:18371:19`
 
 const TWICE = "Identifier 'total' has already been declared"
+const NO_PROPERTY = "Property 'tax' does not exist on type 'Order'."
 const SVELTE = 'Cart.svelte:1:43 Cannot bind to constant\nhttps://svelte.dev/e/constant_binding'
 const FORMS: Readonly<Record<string, readonly string[]>> = {
   'Missing closing } at p': [
@@ -53,6 +54,12 @@ const FORMS: Readonly<Record<string, readonly string[]>> = {
     `SyntaxError: /srv/shop/a.ts: ${TWICE}. (2:6)\n${STACK}`,
     `Module build failed (from ./node_modules/babel-loader/lib/index.js):\nSyntaxError: /srv/shop/a.ts: ${TWICE}. (2:6)`,
     `./app/page.js\nError:   x ${TWICE}\n   ,-[/srv/shop/app/page.js:1:1]\n${STACK}`,
+  ],
+  [NO_PROPERTY]: [
+    `src/pages/index.astro:2:44 - error ts(2339): ${NO_PROPERTY}`,
+    `/srv/shop/Cart.svelte:2:44\nError: ${NO_PROPERTY} (ts)`,
+    `1799125590552 START "/srv/shop"\n1799125590556 ERROR "Cart.svelte" 2:44 "${NO_PROPERTY}"\n1799125590556 COMPLETED 83 FILES 1 ERRORS`,
+    `[!] (plugin typescript) RollupError: [plugin typescript] src/a.ts (2:44): @rollup/plugin-typescript TS2339: ${NO_PROPERTY}\n${STACK}`,
   ],
   "Module not found: Can't resolve 'dayjs' in '/srv/shop'": [
     "error   Build error: \nFile: ./a.ts:1:1-27\n  × Module not found: Can't resolve 'dayjs' in '/srv/shop'\n   ╭─[1:0]\n   ╰────",
