@@ -112,7 +112,7 @@ function isResponse(fields: Fields, line: string): boolean {
   return !isLogged && !hasException && !STACK.test(messageOf(fields)) && bodyIn(line)?.isFailure === true
 }
 
-/** Returns the console text in a record of `go test -json`, Cargo, Terraform or Loguru, or in the JSON report of Jest. */
+/** Returns the console text in a record of `go test -json`, Cargo, rustc, Terraform or Loguru, or in Jest's report. */
 function printedText(fields: Fields): string | undefined {
   const { diagnostic, message, reason, record, testResults } = fields
   if (isObject(record) && 'elapsed' in record && 'text' in fields) return text(fields['text'])
@@ -121,6 +121,7 @@ function printedText(fields: Fields): string | undefined {
   if ('Action' in fields && ('Package' in fields || 'ImportPath' in fields)) return text(fields['Output'])
   if (/^(?:compiler-(?:message|artifact)|build-(?:finished|script-executed))$/.test(text(reason)))
     return isObject(message) ? text(message['rendered']) : ''
+  if (fields['$message_type'] === 'diagnostic') return text(fields['rendered'])
   const reports = Array.isArray(testResults) ? testResults.filter(isObject).map((one) => text(one['message'])) : []
   return reports.some(Boolean) ? reports.join('\n') : undefined
 }

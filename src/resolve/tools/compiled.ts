@@ -45,6 +45,17 @@ const readDiagnostic: ContextReader = (draft, lines, at) => {
   }
 }
 
+/** Words after which a colon belongs to a message of rustc, as in "use of moved value: `v`". */
+const OWN_COLON = /(?:\bvalue|resolve|patterns|missing|variable|imports?|delimiter)$/
+
+/** Removes the label that `--message-format short` appends to a message, after a colon. */
+function withoutLabel(message: string): string {
+  for (const { 0: found, index } of message.matchAll(/`[^`]{0,300}`|: /g))
+    if (found === ': ' && !OWN_COLON.test(message.slice(Math.max(0, index - 20), index)))
+      return message.slice(0, index)
+  return message
+}
+
 /** Appends the reason why Cargo cannot use any version of a crate, which stands below the list of versions. */
 const readVersionConflict: ContextReader = (draft, lines, at) => {
   const row = indexBelow(lines, at, VERSION_CONFLICT, 16)
@@ -185,6 +196,10 @@ export const compiled: readonly Tool[] = [
       [
         /^\s*error(?:\[(?<code>[A-Z]?\w+(?:::\w+)*)\])?: (?<message>(?!could not compile|aborting due to|build failed|process didn't|test failed, to|doctest failed|\d+ ).*)$/,
         readDiagnostic,
+      ],
+      [
+        /^\s*(?<file>\S{1,300}\.rs):(?<line>\d{1,7}):\d{1,7}: error(?:\[(?<code>E\d{4})\])?: (?<message>.*)$/,
+        (draft) => ({ ...draft, message: withoutLabel(draft.message) }),
       ],
       // An `Err` returned from `main`, printed with `{:?}`.
       [

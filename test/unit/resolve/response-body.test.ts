@@ -125,7 +125,7 @@ test('the error page of a server is read as its text, and any other page is left
   assert.match(understand({ text: page('Error handling for bakers', stack) }).detail.excerpt, /<pre>/)
 })
 
-test('the JSON output of go test, Cargo and Jest is read like their console output', () => {
+test('the JSON output of go test, Cargo, rustc and Jest is read like their console output', () => {
   const cases: readonly (readonly [text: string, records: (text: string) => readonly object[]])[] = [
     [
       '--- FAIL: TestBake (0.00s)\npanic: assignment to entry in nil map [recovered]',
@@ -137,6 +137,10 @@ test('the JSON output of go test, Cargo and Jest is read like their console outp
         { reason: 'compiler-message', message: { rendered } },
         { reason: 'build-finished', success: false },
       ],
+    ],
+    [
+      'error[E0308]: mismatched types\n --> a.rs:1:21',
+      (rendered) => [{ $message_type: 'diagnostic', message: 'mismatched types', level: 'error', rendered }],
     ],
     [
       '  ● bakes\n\n    TypeError: heat is not a function\n\n      at Object.heat (a.test.js:1:20)',
