@@ -1,6 +1,7 @@
 import { INPUT_BYTES_MAX } from '../../common/index.ts'
 import { isWrapperLine } from '../parse/lines.ts'
 import { unwrapExport, unwrapRecords } from './records.ts'
+import { withReportsPrinted } from './reports.ts'
 import { withBodiesJoined } from './response-body.ts'
 import { withExceptionLast, withTypesInMessages } from './debug-page.ts'
 import { withPageAsText } from './error-page.ts'
@@ -65,7 +66,7 @@ export function clean(text: string): CleanedText {
   marked = withoutViewer(marked)
   for (let round = 0; round < LAYERS_MAX; round++) {
     // Quoted text is indented as a whole, prefixes included.
-    marked = withBodiesJoined(dedent(marked))
+    marked = withBodiesJoined(withReportsPrinted(dedent(marked)))
     const records = (round === 0 ? unwrapExport(marked) : undefined) ?? unwrapRecords(marked)
     const peeled = records ?? peel(marked)
     if (peeled === undefined) break

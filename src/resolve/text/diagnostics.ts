@@ -1,31 +1,8 @@
 import { readJson } from '../../common/index.ts'
 import { LINE_SEPARATOR } from './escaped.ts'
+import { printed } from './finding.ts'
 
 /* Rewrites the findings of a language server, as editors and agents list them, into the lines that its tool prints. */
-
-interface Diagnostic {
-  readonly file: string
-  readonly line: string
-  readonly column: string
-  readonly isError: boolean
-  readonly message: string
-  readonly code: string
-  readonly source: string
-}
-
-function printed({ code, column, file, isError, line, message, source }: Diagnostic): string {
-  const [first = '', ...details] = message.split('\n')
-  const [level, place] = [isError ? 'error' : 'warning', `${file}:${line}:${column}`]
-  const below = details.map((detail) => `\n  ${detail.trim()}`).join('')
-  const tsCode = /^(?:ts|typescript|js)/i.test(source) ? /^(?:TS)?(\d{4,5})$/.exec(code)?.[1] : undefined
-  if (tsCode !== undefined) return `${file}(${line},${column}): ${level} TS${tsCode}: ${first}${below}`
-  if (/^CS\d{4}$/.test(code)) return `${file}(${line},${column}): ${level} ${code}: ${first}`
-  if (/^report[A-Z]/.test(code)) return `${place} - ${level}: ${first} (${code})${below}`
-  if (/^eslint/i.test(source)) return `${file}\n  ${line}:${column}  ${level}  ${first}  ${code}`
-  if (file.endsWith('.rs'))
-    return `${level}${/^E\d{4}$/.test(code) ? `[${code}]` : ''}: ${first}\n --> ${place}${below}`
-  return file.endsWith('.go') && isError ? `${place}: ${first}${below}` : `${place}: ${level}: ${first}${below}`
-}
 
 /** Returns a text in place of another, with as many lines, so that the lines below keep their numbers. */
 const inPlaceOf = (old: string, text: string): string =>

@@ -112,18 +112,16 @@ function isResponse(fields: Fields, line: string): boolean {
   return !isLogged && !hasException && !STACK.test(messageOf(fields)) && bodyIn(line)?.isFailure === true
 }
 
-/** Returns the console text in a record of `go test -json`, Cargo, rustc, Terraform or Loguru, or in Jest's report. */
+/** Returns the console text in a record of `go test -json`, Cargo, rustc, Terraform or Loguru. */
 function printedText(fields: Fields): string | undefined {
-  const { diagnostic, message, reason, record, testResults } = fields
+  const { diagnostic, message, reason, record } = fields
   if (isObject(record) && 'elapsed' in record && 'text' in fields) return text(fields['text'])
   if (isObject(diagnostic) && '@message' in fields)
     return `${text(fields['@message'])}\n\n${text(diagnostic['detail'])}`
   if ('Action' in fields && ('Package' in fields || 'ImportPath' in fields)) return text(fields['Output'])
   if (/^(?:compiler-(?:message|artifact)|build-(?:finished|script-executed))$/.test(text(reason)))
     return isObject(message) ? text(message['rendered']) : ''
-  if (fields['$message_type'] === 'diagnostic') return text(fields['rendered'])
-  const reports = Array.isArray(testResults) ? testResults.filter(isObject).map((one) => text(one['message'])) : []
-  return reports.some(Boolean) ? reports.join('\n') : undefined
+  return fields['$message_type'] === 'diagnostic' ? text(fields['rendered']) : undefined
 }
 
 /** Returns a record of MongoDB with the usual names for its level and its error, and any other record as it is. */

@@ -155,6 +155,9 @@ export const javascript: readonly Tool[] = [
         readFileHeading,
       ],
       [nextLint('Error'), readFileHeading],
+      // The formats `compact` and `unix`
+      /^(?<file>\S{1,300}): line (?<line>\d{1,7}), col \d{1,7}, [Ee]rror - (?<message>\S.{0,800}?)\.? \((?<code>[@\w/-]{2,140})\)$/,
+      /^(?<file>\S{1,300}):(?<line>\d{1,7}):\d{1,7}: (?<message>\S.{0,800}?)\.? \[Error\/(?<code>[@\w/-]{2,140})\]$/,
       // The hover of VS Code, whose parentheses may not be copied.
       /^(?<message>\S.{2,600}?[.?]) ?eslint ?\(?(?<code>[@\w-]{2,60}(?:\/[\w-]{1,80}){0,3})\)?$/,
       [/^Oops! Something went wrong! :\($/, readEslintCrash],

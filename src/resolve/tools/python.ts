@@ -157,7 +157,7 @@ export const python: readonly Tool[] = [
     standalone: 'mypy',
     errors: [
       [
-        new RegExp(`${PLACE}(?:\\d+:)? error: (?<message>.*?)(?:\\s{1,8}\\[(?<code>[a-z][\\w-]{1,40})\\])?$`),
+        new RegExp(`${PLACE}(?:\\d+:){0,3} error: (?<message>.*?)(?:\\s{1,8}\\[(?<code>[a-z][\\w-]{1,40})\\])?$`),
         readWrappedCode,
       ],
     ],
@@ -196,6 +196,8 @@ export const python: readonly Tool[] = [
     errors: [
       /^unformatted: (?<message>File would be reformatted)$/,
       new RegExp(`${PLACE}\\d{1,5}: (?<code>[A-Z]{1,4}\\d{3,4}):? (?:\\[\\*\\] )?(?<message>.{3,600})`),
+      // The format `pylint`
+      new RegExp(`${PLACE} \\[(?<code>[A-Z]{1,4}\\d{3,4})\\] (?<message>.{3,600})`),
       [/^(?<code>[A-Z]{1,4}\d{3,4}):? (?:\[\*\] )?(?<message>.{3,600})/, onlyAbove(/^\s{0,40}--> \S/)],
     ],
   },
