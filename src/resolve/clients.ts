@@ -96,6 +96,8 @@ const SUFFIXES = [
   /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$| \(on \S{1,200}:27\d{3}\b.*/,
   // Angular links to its page for the code.
   / Find more at https:\/\/\S{0,10}angular\.\S{1,100}/,
+  // Less lists the paths that it tried.
+  /(?<=' wasn't found)\. Tried - .*/,
   // H2 repeats the statement.
   /; SQL statement:.*/,
   // Redis repeats the arguments of an unknown command.

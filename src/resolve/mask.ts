@@ -193,6 +193,9 @@ const BARE: readonly Wording[] = [
     /\b(ENOTFOUND |EAI_AGAIN |connect to host |connect to server at |(?<!symbol |module )lookup (?=[\w.-]{1,253}(?::| on ))|no such host: )([\w.-]{1,253})/,
     '$1\u0001$2\u0001',
   ],
+  // Less
+  [/^[Vv]ariable (@[\w-]{1,80}) is undefined$/, "Less variable '$1' is undefined"],
+  [/^([.#][\w.#-]{1,80}) is undefined$/, "Less mixin '$1' is undefined"],
   // The unknown or missing name comes last.
   [
     /\b((?:unknown|unrecognized|unsupported|unexpected|invalid|undefined|no such|duplicate|missing|cannot find|could not find|not found)(?: [a-z-]{2,20}){0,3}: )(?!['"<`\u2018])([\w$@./+-]{1,120})(?=$|[ ;,.]*$)/i,

@@ -46,8 +46,8 @@ const HEADINGS: readonly (readonly [heading: RegExp, reason: RegExp, linesMax: n
   [/Parameter validation failed:$/, /^((?:Invalid|Missing|Unknown) .+)/, 1],
   // Matplotlib's formulas.
   [/^ValueError: $/, /^Parse\w{0,10}Exception: (.+)/, 4],
-  // The templates of EJS and Pug, and of Nunjucks.
-  [/^\w*Error: (?:\S{1,300}\.)?(?:ejs|pug)(?::\d{1,7}){1,2}(?:\n|$)/, /^([A-Za-z].+)/, 12],
+  // A place alone, as in EJS, Pug and Stylus, and the templates of Nunjucks.
+  [/^\w*Error: (?:\S{1,300}\.[a-z]{2,8}|ejs|pug)(?::\d{1,7}){1,2}(?:\n|$)/, /^([A-Za-z].+)/, 12],
   [/^\((?:unknown path|[^()]{1,300}\.(?:njk|html))\)(?: \[Line [^\]]{1,40}\])?$/, /^ {2}(\S.+)/, 1],
   // NumPy.
   [/^ImportError: IMPORTANT: /, /^Original error was: (.+)/, 30],

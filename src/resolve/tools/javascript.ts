@@ -24,10 +24,23 @@ const readLocationAbove: ContextReader = (draft, lines, at) => {
   const place = findAbove(
     lines,
     at,
-    /^(?:ERROR in |ModuleError: )?(\.{1,2}\/[^\s:]{1,300})(?:[ :](\d{1,7})[\d:-]*)?$/,
+    /^(?:ERROR(?:\[\w{1,80}\])? in |ModuleError: )?(\.{1,2}\/[^\s:]{1,300})(?:[ :](\d{1,7})[\d:-]*)?$/,
     2,
   )
   return place ? { ...draft, file: place[1], line: Number(place[2] ?? 0) || undefined } : draft
+}
+/** Reads an error of webpack with the paths that it tried, or the error of a loader below the headings of the loaders. */
+const readModuleError: ContextReader = (draft, lines, at) => {
+  const below = endOf(lines, at + 1, /^\w{1,40}Error: Module build failed \(.{1,300}\):$/, 4)
+  // The loader of Less shows the source first.
+  const carets = draft.message.includes('less-loader') ? indexBelow(lines, below, /^ *\^$/, 5) : undefined
+  const row = carets === undefined ? below : endOf(lines, carets + 1, /^Less resolver error:$/, 1)
+  const inner = /^Module build failed.*:$/.test(draft.message)
+    ? /^(?!ERROR|at |webpack \d)[A-Za-z.#'].{3,400}/.exec(lines[row] ?? '')?.[0]
+    : undefined
+  const message = inner ? `Module build failed: ${inner}` : draft.message
+  const end = endOf(lines, inner ? row : at + 1, /^(?!ERROR(?:\[\w{1,80}\])? in |webpack \d)./, 40)
+  return readLocationAbove({ ...draft, message, end }, lines, at)
 }
 /** Reads the file name that ESLint prints above its list of problems. */
 const readFileHeading: ContextReader = (draft, lines, at) => {
@@ -278,6 +291,13 @@ export const javascript: readonly Tool[] = [
   },
   {
     ...compiler,
+    names: 'less lessc',
+    errors: [
+      /^(?<type>[A-Z][a-z]{1,20}Error): (?<message>.{3,2000}?) in (?<file>\S{1,300}\.less) on line (?<line>\d{1,7}), column \d{1,7}:$/,
+    ],
+  },
+  {
+    ...compiler,
     names: 'esbuild',
     errors: [
       // Angular names its plugin after every error and warning, so that name tells nothing apart.
@@ -304,19 +324,7 @@ export const javascript: readonly Tool[] = [
       /^\[webpack-cli\] (?:✖ )?(?<message>Invalid (?:configuration|options) object\. .{1,200} API schema\.)$/,
       [
         /^\s{0,40}(?:\[\w[\w-]{0,20}\] |Error: |× (?=Module not))?(?<message>Module (?:not found|parse failed|build failed)(?::| \().*)$/,
-        (draft, lines, at) => {
-          // A loader's own error follows the headings of the loaders. The paths that webpack tried are part of this error.
-          const below = endOf(lines, at + 1, /^\w{1,40}Error: Module build failed \(.{1,300}\):$/, 4)
-          const inner = draft.message.startsWith('Module build failed')
-            ? /^(?!ERROR|at |webpack \d)[A-Za-z].{3,400}/.exec(lines[below] ?? '')?.[0]
-            : undefined
-          const message = inner ? `Module build failed: ${inner}` : draft.message
-          return readLocationAbove(
-            { ...draft, message, end: endOf(lines, at + 1, /^(?!ERROR in |webpack \d)./, 40) },
-            lines,
-            at,
-          )
-        },
+        readModuleError,
       ],
     ],
   },
