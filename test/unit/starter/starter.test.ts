@@ -160,7 +160,7 @@ longTest('a fix with names is first for each of them, and is not offered for ano
     const titles = (name: string): readonly string[] =>
       starter.answer(understand({ text: sample.replaceAll(own, name) }), 3).fixes.map((fix) => fix.title)
     for (const name of names) assert.equal(titles(name.replace('*', 'x'))[0], title, name)
-    assert.ok(!titles(/^[.~]\//.test(own) ? './zorgle' : 'zorgle').includes(title), title)
+    assert.ok(!titles(/^[.~]?\//.test(own) ? './zorgle' : 'zorgle').includes(title), title)
   }
 })
 
