@@ -1,6 +1,6 @@
 import { readJson } from '../../common/index.ts'
 import { LINE_SEPARATOR } from './escaped.ts'
-import { printed } from './finding.ts'
+import { printed, wordOf } from './finding.ts'
 
 /* Rewrites the findings of a language server, as editors and agents list them, into the lines that its tool prints. */
 
@@ -19,17 +19,15 @@ function withProblems(text: string): string {
   const [start, end] = [text.search(PROBLEMS), text.lastIndexOf('}]') + 2]
   const list = start < 0 ? undefined : readJson(text.slice(start, end))
   if (!Array.isArray(list) || !list.every((one) => typeof one?.message === 'string')) return text
-  const word = (value: unknown): string =>
-    typeof value === 'string' || typeof value === 'number' ? String(value) : ''
   const lines = list.map(({ code, message, resource, severity, source, startColumn, startLineNumber }) =>
     printed({
-      file: word(resource).replace(/^\/(?=\w:)/, ''),
-      line: word(startLineNumber),
-      column: word(startColumn),
+      file: wordOf(resource).replace(/^\/(?=\w:)/, ''),
+      line: wordOf(startLineNumber),
+      column: wordOf(startColumn),
       isError: severity === ERROR,
       message,
-      code: word(code?.value ?? code),
-      source: word(source),
+      code: wordOf(code),
+      source: wordOf(source),
     }),
   )
   return text.slice(0, start) + inPlaceOf(text.slice(start, end), `\n${lines.join('\n')}\n`) + text.slice(end)

@@ -1,4 +1,6 @@
-/** What a compiler or a linter says about one place in a file. */
+import { isObject } from '../../common/index.ts'
+
+/** An error or a warning of a compiler or a linter, with its place in a file. */
 export interface Finding {
   readonly file: string
   readonly line: string
@@ -8,6 +10,12 @@ export interface Finding {
   readonly code: string
   /** The name of the tool; empty if it is unknown. */
   readonly source: string
+}
+
+/** Returns a text or a number, also that of `{ "text": … }` and `{ "value": … }`. */
+export function wordOf(value: unknown): string {
+  const inner = isObject(value) ? (value['text'] ?? value['value']) : value
+  return typeof inner === 'string' || typeof inner === 'number' ? String(inner) : ''
 }
 
 const WEB_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|s?css|less)$/

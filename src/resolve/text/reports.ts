@@ -1,7 +1,7 @@
 import { type Fields, isObject, matchesIn, readJson } from '../../common/index.ts'
 import { TAIL_LINES } from '../limits.ts'
 import { withoutEntities } from './escaped.ts'
-import { type Finding, printed } from './finding.ts'
+import { type Finding, printed, wordOf } from './finding.ts'
 import { flatMapLines, type LinesWithLevels } from './log-level.ts'
 
 /*
@@ -27,12 +27,6 @@ const OF_RECORD = 'time ts timestamp @timestamp stack'.split(' ')
 const QUALIFIED_CODE = /^(?:(?:ShellCheck|eslint\.rules)\.(.+)|\w{1,20} \((\S+)\))$/
 const MINOR = /^(?:[01]|warn|info|note|hint|style|minor|convention|refactor)/i
 const DEPTH_MAX = 12
-
-/** Returns a text or a number, also that of `{ "text": … }` and `{ "value": … }`. */
-function wordOf(value: unknown): string {
-  const inner = isObject(value) ? (value['text'] ?? value['value']) : value
-  return typeof inner === 'string' || typeof inner === 'number' ? String(inner) : ''
-}
 
 function fieldOf(fields: Fields, keys: readonly string[]): string {
   const key = keys.find((one) => wordOf(fields[one]) !== '')
@@ -104,8 +98,6 @@ function entriesOf(value: unknown, file?: string, depth = 0): readonly string[] 
   if (Array.isArray(value)) return value.flatMap((one) => entriesOf(one, file, depth + 1))
   if (!isObject(value)) return []
   if ('testResults' in value) return objectsIn(value['testResults']).flatMap(failuresOf)
-  // Cargo and rustc include the printed form, which `records.ts` reads.
-  if ('rendered' in value) return []
   const finding = findingOf(value, file)
   if (finding) return [printed(finding)]
   const inner = Object.values(value).filter((one) => typeof one === 'object')
