@@ -55,3 +55,4 @@ export {
   showsError,
   understand,
 } from './understand.ts'
+export { inWordsOfChrome } from './other-browsers.ts'

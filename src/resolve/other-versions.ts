@@ -1,3 +1,4 @@
+import { OTHER_BROWSERS } from './other-browsers.ts'
 import type { Wording } from './parse/tool.ts'
 
 /**
@@ -23,17 +24,15 @@ export const OTHER_VERSIONS: readonly Wording[] = [
     "Can't pickle local object '$1'",
   ],
   [/^'(\w{1,200})' object can't be awaited$/, "object $1 can't be used in 'await' expression"],
-  // Node.js, Bun and Deno
+  // Node.js, Bun, Deno and browsers
+  ...OTHER_BROWSERS,
   [/^Cannot read property ('[^']{1,200}') of (undefined|null)$/, 'Cannot read properties of $2 (reading $1)'],
-  [/( is not a function)\. \(In '.*/, '$1'],
   [/^(Cannot find package '[^']{1,200}') from '([^']{1,400})'$/, '$1 imported from $2'],
   [
     /^Export named ('[^']{1,200}') not found in module ('[^']{1,400}')\.?$/,
     'The requested module $2 does not provide an export named $1',
   ],
-  [/^JSON Parse error: Unrecognized token '<'$/, 'Unexpected token < in JSON at position 0'],
   [/^\[ERR_(?:INVALID_|UNSUPPORTED_)?(?:MODULE|PACKAGE|DIR|ESM)_[A-Z_]{1,60}\] /, ''],
-  [/^JSON Parse error: Unexpected EOF$/, 'Unexpected end of JSON input'],
   [/^Executable not found in \$PATH: "([^"]{1,200})"$/, 'spawn $1 ENOENT'],
   // Vite, Jest and pnpm
   [

@@ -135,8 +135,9 @@ const SOCKET_ERROR = /\b(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EADDRINUSE)\b/
 
 /** The messages that a script gets for any failed request, and the reasons that the browser's console shows. */
 const FETCH_FAILED =
-  /(?:^|: )(?:Failed to fetch|[Nn]etwork [Ee]rror|NetworkError when attempting to fetch resource)\.?$/
-const REQUEST_REASON = /blocked by CORS policy|\bnet::ERR_(?!FAILED|ABORTED|BLOCKED_BY_CLIENT)/
+  /(?:^|: )(?:Failed to fetch|[Nn]etwork [Ee]rror|NetworkError when attempting to fetch resource|Load failed)\.?$/
+const REQUEST_REASON =
+  /blocked by CORS policy|^Cross-Origin Request Blocked|Access-Control-Allow-|^Preflight response |Content.Security.Policy|\bnet::ERR_(?!FAILED|ABORTED|BLOCKED_BY_CLIENT)/
 
 /**
  * Returns a test for the error behind a failed request in a browser, or behind a failed test: an exception, if an

@@ -12,6 +12,7 @@ import { type Statement, statementsBelow } from './match/statements.ts'
 import { hashesOf } from './match/words.ts'
 import { CONTEXT_LINES, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, TEXT_CHARS_MAX } from './limits.ts'
 import { type Draft, type Occurrence, WEIGHT } from './occurrence.ts'
+import { inWordsOfChrome } from './other-browsers.ts'
 import { occurrenceOf, parse } from './parse.ts'
 import { isStack } from './parse/frames.ts'
 import { isExit, isNoise } from './parse/noise.ts'
@@ -139,8 +140,9 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
   const around = heading && !near.includes(heading) ? [heading, ...near] : near
   const context = contextOf(around, lines, occurrences)
   const prints = lookups(occurrences)
-  const errorText = primary === null ? '' : joinLines(primary.code, primary.type, primary.template, primary.message)
-  const message = distinctTerms(primary === null ? context : joinLines(primary.message, primary.type, primary.code))
+  const said = inWordsOfChrome(primary?.message ?? '')
+  const errorText = primary === null ? '' : joinLines(primary.code, primary.type, primary.template, said)
+  const message = distinctTerms(primary === null ? context : joinLines(said, primary.type, primary.code))
   const expanded = asPrinted(context)
   const contextTerms = distinctTerms(expanded === context ? context : `${context}\n${expanded}`)
   const all = [...new Set([...distinctTerms(errorText), ...contextTerms])]

@@ -2,6 +2,7 @@ import { distinctTerms, type ItemId } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import {
   type Candidate,
+  inWordsOfChrome,
   isDistinctive,
   isUnixProgram,
   languageOf,
@@ -230,7 +231,7 @@ export class Matcher {
   /** Returns the fixes whose phrase is in the error. */
   #phrasesIn({ detail }: Problem): readonly ItemId[] {
     const { message = '', type = '' } = detail.primary ?? {}
-    const text = `${type}: ${message}`
+    const text = `${type}: ${message}\n${inWordsOfChrome(message)}`
     return [...this.#phrases].flatMap(([id, phrase]) => (text.includes(phrase) ? id : []))
   }
 

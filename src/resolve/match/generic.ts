@@ -1,6 +1,7 @@
 import { anyOf } from '../../common/index.ts'
 import { mask } from '../mask.ts'
 import { type Occurrence, WEIGHT } from '../occurrence.ts'
+import { inWordsOfChrome } from '../other-browsers.ts'
 import { isSymptom } from '../parse/noise.ts'
 import { namesChecksum } from './names.ts'
 import { unreachedService } from './numbers.ts'
@@ -15,7 +16,7 @@ export function lacksReason(template: string): boolean {
   return /\bfailed(?: (?:to|in) |$)/i.test(sentence) && !/[:;,]|\. | (?:as|because|since|due to) /.test(sentence)
 }
 /** Faults that any program can have: only the file that threw them tells them apart. */
-export const FAULT = anyOf([
+const FAULT = anyOf([
   // By their type
   /^(?:KeyError|IndexError|ZeroDivisionError|RecursionError|UnboundLocalError|NullPointerException|NullReferenceException|\w*IndexOutOf(?:Bounds|Range)Exception|ArithmeticException|ConcurrentModificationException|StackOverflowError|NoSuchElementException|NumberFormatException|std::(?:out_of_range|length_error|bad_\w+)): /,
   /^\w*(?:Error|Exception): $|^BoundsError: /,
@@ -25,9 +26,13 @@ export const FAULT = anyOf([
   /'NoneType' object|Cannot (?:read|set) propert|undefined is not an object|nil pointer|nil map|`None` value/,
   /Result::unwrap|for nil|on null|Undefined (?:array key|index|variable|offset)|Null check operator/,
   /attempt to (?:index|call|concatenate|compare|perform)/,
+  /^TypeError: (?:Right side of assignment cannot|Attempted to assign to readonly)/,
+  // The default messages of Firefox and Safari for a type of exception
+  /^\w{1,20}Error: (?:Type error|The (?:operation is (?:insecure|not supported)|object (?:is in an|can not be found)))/,
+  /^\w{1,20}Error: (?:(?:The s|S)tring (?:contains|did not match the)|An attempt was made to use an object)/,
   // A value of the wrong type or form
   /: sto[ildf]+$|values to unpack|invalid literal for int|: \w+ is not (?:a function|iterable)/,
-  /is not valid JSON|in JSON at position|end of JSON input|^JSONDecodeError: Expecting value/,
+  /is not valid JSON|in JSON at position|end of JSON input|^JSONDecodeError: Expecting value|: JSON\.parse: /,
   /Invalid time value|interface conversion: |no case clause matching/,
   /\{case_clause,|no match of right hand side value(?!.*eaddrinuse)|expect\(received\)/,
   /Type '(?:string|number|boolean|undefined|null|void)' is not assignable to type '(?:string|number|boolean|undefined|null|void)'/,
@@ -40,6 +45,10 @@ export const FAULT = anyOf([
   /Maximum call stack|stack level too deep|already (?:mutably )?borrowed|goroutines are asleep/,
   /Allowed memory size of|Maximum execution time of|timeout in gen_\w+:call$/,
 ])
+
+/** Returns whether an error is such a fault, in the words of any browser. */
+export const isFault = ({ message, type }: Pick<ErrorFields, 'message' | 'type'>): boolean =>
+  FAULT.test(`${type}: ${inWordsOfChrome(message)}`)
 
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
 export const REFUSAL =
@@ -61,7 +70,7 @@ interface ErrorFields {
 /** Returns whether a message has many unrelated causes, so that two projects with it rarely have the same problem. */
 export function isGeneric({ message, tool, type }: ErrorFields): boolean {
   const { params, template } = mask(message)
-  if (FAULT.test(`${type}: ${message}`) || VERDICT.test(template)) return true
+  if (isFault({ message, type }) || VERDICT.test(template)) return true
   const isNamed = namesChecksum(params) !== undefined || unreachedService({ params, template }) !== undefined
   // One rare word is enough in a project's own message: "schema check failed".
   const isOwn = (!tool || type === 'Error') && !REASON.test(template) && templateWords(template).some(isRare)

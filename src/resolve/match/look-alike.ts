@@ -6,7 +6,7 @@ import type { Shown, Variant } from '../search/meta.ts'
 import { FOREIGN, FOREIGN_MISSING } from '../text/translated.ts'
 import type { Detail } from '../understand.ts'
 import { hidesTest, isCommonAssertion, isSameAssertion, showsTest } from './assertion.ts'
-import { FAULT, isGeneric, isStockPhrase, lacksReason, REFUSAL, VERDICT } from './generic.ts'
+import { isFault, isGeneric, isStockPhrase, lacksReason, REFUSAL, VERDICT } from './generic.ts'
 import {
   decidingParams,
   ENV_VARIABLE,
@@ -154,11 +154,11 @@ function otherCause(detail: Detail, error: Asked): Test {
   const { params, template, type } = error
   const target = isAboutTarget(error) ? targetOf(params) : undefined
   const isBareReason = REASON.test(template) && params.length === 0
-  const isFault = isCommonFault(detail, error)
+  const isCommon = isCommonFault(detail, error)
   const hasManyCauses = lazily(() => isGeneric(error))
-  const hasOtherPlace = otherPlaceTest(detail, error, isFault, hasManyCauses)
+  const hasOtherPlace = otherPlaceTest(detail, error, isCommon, hasManyCauses)
   // Without a file, only the text around a fault or a generic message tells which problem it is.
-  const needsContext = VERDICT.test(template) || (isFault && thrower === undefined)
+  const needsContext = VERDICT.test(template) || (isCommon && thrower === undefined)
   const messageWords = new Set(hashesOf(detail.message))
   const hasContext = weightOf([...vocabulary]) - weightOf([...messageWords]) >= DISTINCTIVE_WEIGHT_MIN
   const needsSameWords = primary !== null && !assertion && hidesTest(primary)
@@ -166,7 +166,7 @@ function otherCause(detail: Detail, error: Asked): Test {
 
   /** The title is about the message in general. Words of a missing file, or of the source that threw a fault, do not count. */
   const isAboutMessage = ({ isUntitled, thrower: theirs, title, titled }: Shown): boolean => {
-    const isInOwnCode = isFault && theirs?.line !== undefined
+    const isInOwnCode = isCommon && theirs?.line !== undefined
     const words = target === undefined ? isInOwnCode && messageWords : new Set(templateWords(`${type} ${template}`))
     return !isUntitled && (words ? shareIn(unpackWords(title), words) : titled) >= TITLED_MIN
   }
@@ -217,7 +217,7 @@ const LIMIT_IN_PACKAGE = /(?:memory size|execution time) of \d.{1,100}? in (?:ph
 /** Returns whether an error is a fault that any program can have, so that only its place identifies it. */
 const isCommonFault = ({ assertion, excerpt }: Detail, { message, type }: Asked): boolean =>
   !assertion &&
-  FAULT.test(`${type}: ${message}`) &&
+  isFault({ message, type }) &&
   !LIMIT_IN_PACKAGE.test(excerpt) &&
   !(type === 'KeyError' && VARIABLE_KEY.test(message))
 
@@ -229,7 +229,7 @@ const THROWS = /\b(?:raise|throw new) [\w.]{1,80}\(/
 function otherPlaceTest(
   { excerpt, primary, thrower }: Detail,
   { message, params, template, type }: Asked,
-  isFault: boolean,
+  isCommon: boolean,
   hasManyCauses: () => boolean,
 ): (shown: Shown) => boolean {
   // A quoted expression, `left == right`, is no name.
@@ -244,7 +244,7 @@ function otherPlaceTest(
   /** A captured fix is for one line: the next failed test in that file has the same message but another cause. */
   const hasOtherLocation = ({ fix, line, thrower: theirs }: Shown): boolean =>
     (theirs?.file !== thrower?.file || (fix !== undefined && line !== primary?.line && !isSpelledOut)) &&
-    (fix === 'edit' || isFault || (fix === 'seen' && needsLocation()))
+    (fix === 'edit' || isCommon || (fix === 'seen' && needsLocation()))
 
   /** Files such as `views.py` and `main.rs` have many places with the same fault, and many folders have such a file. */
   const hasOtherRoutine = ({ thrower: theirs }: Shown): boolean =>
@@ -252,7 +252,7 @@ function otherPlaceTest(
       ? thrower.routine !== theirs.routine
       : differ(thrower?.line, theirs?.line)
 
-  return (shown) => (isFault && hasOtherRoutine(shown)) || hasOtherLocation(shown)
+  return (shown) => (isCommon && hasOtherRoutine(shown)) || hasOtherLocation(shown)
 }
 
 /**

@@ -3,7 +3,7 @@ import { KEYWORD } from '../parse/generic.ts'
 import { isExit } from '../parse/noise.ts'
 import type { Shown, Variant } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
-import { FAULT, isAboutAnyPlace, REFUSAL, VERDICT } from './generic.ts'
+import { isAboutAnyPlace, isFault, REFUSAL, VERDICT } from './generic.ts'
 import { areInterchangeable, isAboutItsNames } from './names.ts'
 import { notesComparer } from './notes.ts'
 import {
@@ -72,12 +72,12 @@ function sharedEnd(ours: string, theirs: string): string {
  */
 export function renamedTest({ notes, primary, vocabulary }: Detail): (own: Variant, shown: Shown) => boolean {
   if (primary === null) return () => false
-  const { message, params, template, tool, type } = primary
+  const { params, template, tool } = primary
   const valuesDecide =
     isAboutItsNames(template) ||
     [REASON, REFUSAL, UNREACHED, VERDICT].some((pattern) => pattern.test(template)) ||
     isExit(primary) ||
-    FAULT.test(`${type}: ${message}`)
+    isFault(primary)
   const weight = weightOf(templateWords(template))
   const shareOfNotes = notesComparer(notes, vocabulary)
   return (own, shown) => {

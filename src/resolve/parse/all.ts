@@ -1,5 +1,6 @@
 import { prefilter } from '../../common/index.ts'
 import { boxes } from '../tools/boxes.ts'
+import { browsers } from '../tools/browsers.ts'
 import { clouds } from '../tools/clouds.ts'
 import { compiled } from '../tools/compiled.ts'
 import { compilers } from '../tools/compilers.ts'
@@ -42,6 +43,7 @@ export const TOOLS: readonly Tool[] = [
   ...native,
   ...media,
   ...network,
+  ...browsers,
   ...systems,
   ...programs,
   ...runners,

@@ -6,7 +6,7 @@ import { BUN_PROPERTY, endOf, indent, shortType, typeAndCode } from './tool.ts'
 
 const TYPE = String.raw`(?:[\w$]+\.)*[\w$]*(?:Error|Exception|Rejection|Warning)|(?:[a-z_]\w*\.)+[A-Z][\w$]*`
 /** Prefixes before the type: `Uncaught `, `Exception in thread "main" `, `Caused by: `. */
-const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled [Ee]xception[.:] |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |(?:Error|Failure|Cause|Suppressed|[Ss]tack|STACK)(?: [Tt]race| TRACE)?: (?=[\w.]{0,200}(?:Error|Exception)(?:: |$))|\[cause \d\]: |[Cc]aused by: |---> ){0,3})`
+const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled (?:[Ee]xception[.:]|Promise Rejection:) |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |(?:Error|Failure|Cause|Suppressed|[Ss]tack|STACK)(?: [Tt]race| TRACE)?: (?=[\w.]{0,200}(?:Error|Exception)(?:: |$))|\[cause \d\]: |[Cc]aused by: |---> ){0,3})`
 /** First line of an exception: `TypeError [ERR_INVALID_ARG_TYPE]: message`. */
 const HEAD = new RegExp(
   String.raw`^\s*${LEAD}(?<bracket>\[)?(?!driver(?:Adapter)?Error: )(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|(?::|;.{0,400}? columnNumber: \d{1,7};) (?<message>.*)|(?= \{$))`,

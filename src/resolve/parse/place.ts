@@ -17,6 +17,8 @@ const PLACE = new RegExp(
     String.raw`\bFile "(?<file>[^"\n]{1,300})", line (?<line>\d{1,7})`,
     // `a.js:3:1`, `(Cart.java:12)`, `in /srv/Cart.cs:line 14`
     String.raw`(?:^|[\s("'])(?:file://)?(?<file>${FILE}|\[worker eval\]):(?:line )?(?<line>\d{1,7})(?=[:)\s]|$)`,
+    // `https://shop.example/a.js?t=1:3:1`, `webpack-internal:///(ssr)/./a.js:3:1`, `a.js?v=1:3:1`
+    String.raw`[\s(](?:(?:https?|webpack(?:-internal)?)://[^\s/]{0,260}/(?:\([\w-]{1,40}\)/)?)?(?<file>${FILE})(?:\?[\w=&]{1,80})?:(?<line>\d{1,7}):\d`,
     // `at a.pl line 2`, `In a.sh line 3:`
     String.raw`(?: on| at|^In) (?<file>[^\s:]{1,200}) line (?<line>\d{1,7})`,
     // `a.nim(3, 5)`, `#0 a.php(3)`
@@ -89,6 +91,9 @@ export function throwerOf(lines: readonly string[], error: Draft): Thrower | und
 /** Types of the errors that JavaScript itself, or an assertion, puts into words. */
 const BUILT_IN_TYPE = /^(?:(?:Type|Reference|Syntax|Range|URI|Assertion|Abort|Timeout)Error|DOMException)$/
 
+/** A frame of a browser that may be a library's: a file of a bundle, or one whose folder the console does not show. */
+const BUNDLED = /https?:\/\/[^/]{1,260}\/(?!src\/)|[ (][^\s/\\(]{1,200}:\d{1,7}\)?$/
+
 /**
  * Returns whether the project's own code threw an error, and so chose its words. Only the stacks of JavaScript and
  * Python show that: those of the JVM and .NET do not say which frames are a library's.
@@ -100,7 +105,9 @@ export function hasOwnWords(lines: readonly string[], { code, end, language, sta
   const isThrown =
     language === 'python'
       ? /^\s+raise \w/.test(own[innermost + 1] ?? '')
-      : /^(?:java|type)script$/.test(language ?? '') && !BUILT_IN_TYPE.test(type)
+      : /^(?:java|type)script$/.test(language ?? '') &&
+        !BUILT_IN_TYPE.test(type) &&
+        !BUNDLED.test(own[innermost] ?? '')
   return isThrown && placesIn(own.slice(innermost, innermost + 1)).some(({ file }) => !INSTALLED.test(file))
 }
 

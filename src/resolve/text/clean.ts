@@ -3,6 +3,7 @@ import { isWrapperLine } from '../parse/lines.ts'
 import { unwrapExport, unwrapRecords } from './records.ts'
 import { withReportsPrinted } from './reports.ts'
 import { withBodiesJoined } from './response-body.ts'
+import { withFramesOfChrome } from './browser-console.ts'
 import { withExceptionLast, withTypesInMessages } from './debug-page.ts'
 import { withPageAsText } from './error-page.ts'
 import { embeddedOutput } from './escaped.ts'
@@ -79,6 +80,7 @@ export function clean(text: string): CleanedText {
     withPageAsText,
     withoutFrame,
     withLineBreaks,
+    withFramesOfChrome,
     withTypesInMessages,
     withExceptionLast,
     withoutLongStatements,

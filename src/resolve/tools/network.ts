@@ -1,32 +1,14 @@
-import { WEIGHT } from '../occurrence.ts'
 import type { Tool } from '../parse/tool.ts'
 
 const OPENSSL_TERM = /certificate|(?:private|public) key|PKCS|X509|\bCRL\b|random state|or uri|^bad |^Mac /i
 
-/** HTTP clients, a browser, ssh, OpenSSL and web servers. */
+/** HTTP clients, ssh, OpenSSL and web servers. */
 export const network: readonly Tool[] = [
   {
     names: 'curl',
     standalone: 'curl',
     errors: [/(?:^|\s|\d)curl: \((?<code>\d{1,3})\) (?<message>.*)$/],
     wording: [[/^(option )(--?[\w-]{1,80})(: is unknown)/, "$1'$2'$3"]],
-  },
-  {
-    names: 'chrome',
-    weak: [
-      [
-        /(?<message>Access to \w{1,20} at '.{1,1600} has been blocked by CORS policy.*)/,
-        { by: 'generic', tool: '', weight: WEIGHT.vague },
-      ],
-      [
-        // A failed request in the console. It may be routine, or the consequence of a CORS error above it.
-        /^\s{0,20}(?:\S{1,200}:\d{1,7} {1,20})?(?<message>(?:GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS) https?:\S{1,800} (?:net::ERR_\w{1,60}.{0,80}|[45]\d\d(?: \([\w ]{1,40}\))?))$/,
-        (draft) => {
-          const weight = /ERR_FAILED|favicon/.test(draft.message) ? WEIGHT.minor : WEIGHT.keyword
-          return { ...draft, by: 'generic', tool: '', weight }
-        },
-      ],
-    ],
   },
   {
     names: 'wget',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { understand } from '../../../src/resolve/index.ts'
+import { updated } from '../../../src/resolve/search/confirmed-sample.ts'
 import { bandOf } from '../../support/shared-fix.ts'
 
 const messageOf = (text: string): string | undefined => understand({ text }).primary?.message
@@ -70,4 +71,108 @@ test("a fix is known only for the same one of Chrome's reasons", () => {
   const fix = { error: error('COMMON_NAME'), action: 'Issue the certificate again.' }
   assert.deepEqual([bandOf(fix, error('COMMON_NAME')), bandOf(fix, error('DATE'))], ['known', 'similar'])
   assert.match(understand({ text: fix.error }).primary?.template ?? '', /net::ERR_CERT_COMMON_NAME_INVALID/)
+})
+
+/** One uncaught error in `render` of a file, as each browser's console copies it. */
+const inChrome = (error: string, file = 'app.js'): string =>
+  `${file}:2 Uncaught ${error}\n    at render (${file}:2:45)\n    at ${file}:4:1`
+const inFirefox = (error: string, file = 'app.js'): string =>
+  `Uncaught ${error}\n    render http://localhost:5173/${file}?t=17:2\n    async* http://localhost:5173/${file}:4\n${file}:2:42`
+const inSafari = (error: string, file = 'app.js'): string =>
+  `[Error] ${error}\n\trender (${file}:2)\n\tforEach\n\tModule Code (${file}:4)`
+
+const isKnown = (error: string, asked: string): boolean => bandOf({ error, action: 'Do it.' }, asked) === 'known'
+
+/** Asserts that a fix for one text is known for the others of its fault, and for none of another fault. */
+function assertFaults(...faults: readonly (readonly string[])[]): void {
+  for (const fault of faults)
+    for (const shared of fault)
+      for (const other of faults)
+        for (const asked of other) assert.equal(isKnown(shared, asked), other === fault, `${shared}\n\n${asked}`)
+}
+
+test('a fix is known in another browser, but not for another name or file', () => {
+  const missing = (name: string, file?: string): string[] => [
+    inChrome(`TypeError: Cannot read properties of undefined (reading '${name}')`, file),
+    inFirefox(`TypeError: can't access property "${name}", order.items is undefined`, file),
+    inSafari(`TypeError: undefined is not an object (evaluating 'order.items.${name}')`, file),
+  ]
+  assertFaults(missing('discount'), missing('address'), missing('discount', 'cart.js'), [
+    inChrome('ReferenceError: process is not defined'),
+    inFirefox('ReferenceError: process is not defined'),
+    inSafari("ReferenceError: Can't find variable: process"),
+  ])
+})
+
+test('the message of another browser is shown as it was printed', () => {
+  assert.equal(messageOf(inSafari("ReferenceError: Can't find variable: total")), "Can't find variable: total")
+})
+
+test('the place of an error is read in each form of a stack', () => {
+  const error = 'TypeError: total is not a function'
+  for (const text of [
+    inFirefox(error),
+    inSafari(error),
+    `${error}\nrender@https://shop.example/src/app.js:2:5\nforEach@[native code]`,
+    `${error}\n    at render (webpack-internal:///(app-pages-browser)/./src/app.js:2:5)`,
+    `[Error] ${error} (app.js, line 2)`,
+    `${error} app.js:2:5`,
+  ]) {
+    const { detail, primary } = understand({ text })
+    assert.deepEqual(
+      [primary?.message, detail.thrower?.file, detail.thrower?.line],
+      ['total is not a function', 'app.js', 2],
+      text,
+    )
+  }
+})
+
+test("a frame of a bundle does not make a library's message the project's own", () => {
+  const thrownIn = (file: string): boolean =>
+    understand({ text: `Error: No route matches\n    at match (${file}:9:3)` }).detail.hasOwnWords
+  const files = ['http://localhost:5173/src/routes.ts', 'http://localhost:3000/static/js/bundle.js', 'history.ts']
+  assert.deepEqual(files.map(thrownIn), [true, false, false])
+})
+
+/** The console of each browser after a request that is blocked for a reason. */
+const blocked = (chrome: string, firefox: string, safari: string): string[] => [
+  `(index):1 Access to XMLHttpRequest at 'http://localhost:8000/a' from origin 'http://localhost:5173' has been blocked by CORS policy: ${chrome}\na:1 Failed to load resource: net::ERR_FAILED`,
+  `Cross-Origin Request Blocked: The Same Origin Policy disallows reading the remote resource at http://localhost:8000/a. (Reason: ${firefox}).\nUncaught TypeError: NetworkError when attempting to fetch resource.`,
+  `[Error] ${safari}\n[Error] Fetch API cannot load http://localhost:8000/a due to access control checks.\n${inSafari('Unhandled Promise Rejection: TypeError: Load failed')}`,
+]
+
+test('a fix for CORS is known in another browser, but only for the same reason', () => {
+  const header = (name: string): string[] =>
+    blocked(
+      `Request header field ${name} is not allowed by Access-Control-Allow-Headers in preflight response.`,
+      `header ‘${name}’ is not allowed according to header ‘Access-Control-Allow-Headers’ from CORS preflight response`,
+      `Request header field ${name} is not allowed by Access-Control-Allow-Headers.`,
+    )
+  assertFaults(
+    header('x-tenant'),
+    blocked(
+      "No 'Access-Control-Allow-Origin' header is present on the requested resource.",
+      'CORS header ‘Access-Control-Allow-Origin’ missing',
+      'Origin http://localhost:5173 is not allowed by Access-Control-Allow-Origin. Status code: 200',
+    ),
+    blocked(
+      "Response to preflight request doesn't pass access control check: It does not have HTTP ok status.",
+      'CORS preflight response did not succeed',
+      'Preflight response is not successful. Status code: 401',
+    ),
+  )
+})
+
+test('a message about CORS is read across the lines of a post', () => {
+  const lines = [
+    "Access to fetch at 'http://localhost:8000/cart' from origin 'http://localhost:3000'",
+    'has been blocked by CORS policy:',
+    "No 'Access-Control-Allow-Origin' header is present on the requested resource.",
+  ]
+  assert.equal(messageOf(lines.join('\n')), lines.join(' '))
+})
+
+test('an outcome that was stored in the words of Firefox keeps counting', () => {
+  const sample = { template: "can't access property <q>, cart is undefined", tool: '', fingerprints: [] }
+  assert.equal(updated(sample).template, 'Cannot read properties of undefined (reading <q>)')
 })
