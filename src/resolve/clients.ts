@@ -28,8 +28,8 @@ const PREFIXES = [
   // Knex, jOOQ and redis-py repeat the statement.
   /SQL \[.{1,1500}?\]; |Command # \d{1,6} \(.{1,400}?\) of pipeline caused error: /,
   new RegExp(`(?:error: )?${STATEMENT.source}`),
-  // Programs that run Git or a C compiler, and Selenium in Python
-  /fatal(?: error)?: |Message: (?=.{20})/,
+  // Programs that run Git or a C compiler, and Selenium
+  /fatal(?: error)?: |Message: (?=.{20})|javascript error: /,
   // MySQL
   /ER_[A-Z\d_]{3,60}: |\(\d{4}\) \(ER_\w{3,60}\) |\(conn=\d{1,10}\) /,
   new RegExp(String.raw`(?:(?:.{1,200}?: )?Error )?\d{4} \(${SQLSTATE}\): `),

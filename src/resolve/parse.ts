@@ -188,10 +188,11 @@ function draftAt(lines: string[], levels: Severity[], at: number, first: LineRea
   if (draft && isRoutine(lines[at] ?? '')) return { ...draft, by: 'generic', weight: WEIGHT.routine, end: at + 1 }
   const level = levels[at]
   if (level === 'warn' && draft) return { ...draft, weight: Math.min(draft.weight, WEIGHT.minor) }
-  if (level === 'error' && (draft === undefined || (draft.by === 'generic' && draft.weight < WEIGHT.logged)))
-    return loggedError(lines, at, draft)
+  if (level === 'error' && (draft === undefined || isUnlabelled(draft))) return loggedError(lines, at, draft)
   return draft
 }
+const isUnlabelled = ({ by, weight, wrapper }: Draft): boolean =>
+  by === 'generic' && weight < WEIGHT.logged && !wrapper
 const isQuiet = (line: string | undefined): boolean => QUIET_LINE.test(line ?? '')
 
 /** Lines above an error that its reader may need. */

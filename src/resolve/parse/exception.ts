@@ -6,7 +6,7 @@ import { BUN_PROPERTY, endOf, indent, shortType, typeAndCode } from './tool.ts'
 
 const TYPE = String.raw`(?:[\w$]+\.)*[\w$]*(?:Error|Exception|Rejection|Warning)|(?:[a-z_]\w*\.)+[A-Z][\w$]*`
 /** Prefixes before the type: `Uncaught `, `Exception in thread "main" `, `Caused by: `. */
-const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled (?:[Ee]xception[.:]|Promise Rejection:) |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |(?:Error|Failure|Cause|Suppressed|[Ss]tack|STACK)(?: [Tt]race| TRACE)?: (?=[\w.]{0,200}(?:Error|Exception)(?:: |$))|\[cause \d\]: |[Cc]aused by: |---> ){0,3})`
+const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled (?:[Ee]xception[.:]|Promise Rejection:) |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |(?:Error|Failure|Cause|Suppressed|[Ss]tack|STACK)(?: [Tt]race| TRACE)?: (?=[\w.]{0,200}(?:Error|Exception)(?:: |$))|(?:(?:Error: )?\w{1,20}\.\${0,2}eval\w{0,10}|DOMException): (?=\w{0,60}Error: )|\[cause \d\]: |[Cc]aused by: |---> ){0,3})`
 /** First line of an exception: `TypeError [ERR_INVALID_ARG_TYPE]: message`. */
 const HEAD = new RegExp(
   String.raw`^\s*${LEAD}(?<bracket>\[)?(?!driver(?:Adapter)?Error: )(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|(?::|;.{0,400}? columnNumber: \d{1,7};) (?<message>.*)|(?= \{$))`,
@@ -185,7 +185,7 @@ export const PRISMA_REASON =
 
 /** Lines that end the message: "Require stack:", diffs, source excerpts, links. */
 const MESSAGE_END =
-  /^$|^\[\d{4}-\d\d-\d\d|^[✖✘✗×❌⨯] |^Require stack:|^Warning Couldn't format source|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^[\^╭╷]|^,-\[|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^(?:At file|File|Plugin): |^This is most likely unintended|^Call log:$|^[\w./@-]{1,300}\.[a-z]{2,6}$/
+  /^$|^\[\d{4}-\d\d-\d\d|^[✖✘✗×❌⨯] |^Require stack:|^Warning Couldn't format source|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^[\^╭╷]|^,-\[|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^(?:At file|File|Plugin): |^This is most likely unintended|^Call log:$|^\(Session info: |^pptr:|^\S{1,100} \(<anonymous>\)$|^[\w./@-]{1,300}\.[a-z]{2,6}$/
 /** Carets that underline a line of source. */
 const CARETS = /^\^+$/
 /** Returns the informative part of a multi-line JavaScript message, at most four lines. */

@@ -24,6 +24,8 @@ const LIKELY_FRAME = new RegExp(
   [
     String.raw`^\s*(?:(?!at )(?<name>[\w$<>]{0,200})[ @])?(?<file>${SCRIPT})${POSITION}$`,
     `^${OF_SAFARI}$`,
+    // Vite: `> render src/app.js:2:5`
+    String.raw`^ ?> (?:(?<name>\S{1,200}) )?(?<file>(?:[\w.@-]{1,100}\/){0,20}${SCRIPT})${POSITION}$`,
     // A built-in function, a library whose frames Firefox counts, or the mark of an asynchronous call
     String.raw`^\s*[\w$]{0,80}@\[native code\]$|^\t[a-z]\w{1,80}$|^ {4}\w{3,20} \d{1,3}$|^\s+\(Async: .{1,60}\)$`,
   ].join('|'),

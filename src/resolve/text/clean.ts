@@ -4,6 +4,7 @@ import { unwrapExport, unwrapRecords } from './records.ts'
 import { withReportsPrinted } from './reports.ts'
 import { withBodiesJoined } from './response-body.ts'
 import { withFramesOfChrome } from './browser-console.ts'
+import { withoutRelay } from './console-relay.ts'
 import { withExceptionLast, withTypesInMessages } from './debug-page.ts'
 import { withPageAsText } from './error-page.ts'
 import { embeddedOutput } from './escaped.ts'
@@ -64,7 +65,7 @@ export function clean(text: string): CleanedText {
     const missing = countNewlines(input, gap.from, gap.to) - 1
     marked = { ...marked, origins: marked.origins.map((at) => (at > head ? at + missing : at)) }
   }
-  marked = withoutViewer(marked)
+  marked = withoutRelay(withoutViewer(marked))
   for (let round = 0; round < LAYERS_MAX; round++) {
     // Quoted text is indented as a whole, prefixes included.
     marked = withBodiesJoined(withReportsPrinted(dedent(marked)))
@@ -217,7 +218,7 @@ const HORIZONTAL_RULE = /^(.)\1{9}|(?:={5}|-{5}|_{5}|\*{5}|─{5}|━{5}|⎯{5}|
 const TABLE = /\S {3,}\S.* {3,}\S|\.{5}/
 /** Starts of lines that do not continue the row above. */
 const OWN_LINE =
-  /^(?:\s{2}|\t|$| ❯ | --> |!{5}|(?:file|https?):\/\/|section_(?:start|end):|LINE \d+: |(?:DETAIL|HINT): |[$>#+*=`~✖✗●|│┃▌▎╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL|exit status)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:|in)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
+  /^(?:\s{2}|\t|$| [❯>] | --> |!{5}|(?:file|https?):\/\/|section_(?:start|end):|LINE \d+: |(?:DETAIL|HINT): |[$>#+*=`~✖✗●|│┃▌▎╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL|exit status)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:|in)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
 
 /** The marks that underline a line of source code. */
 export const CARETS = /^\s*[~^]+$/

@@ -30,7 +30,12 @@ export const browsers: readonly Tool[] = [
         /^(?:[A-Z]{3,7} https?:\S{1,800}|Failed to load resource:) net::ERR_FAILED.{0,80}$/,
         /^(?:Fetch API|XMLHttpRequest) cannot load \S{1,800} (?:due to access control|Refused to connect) .*/,
       ),
-      ...logged({ weight: WEIGHT.minor }, /^GET https?:\S{1,800}favicon\S{0,200} (?:net::ERR_|[45]\d\d\b).{0,140}$/),
+      // A missing icon
+      ...logged(
+        { weight: WEIGHT.minor, wrapper: true },
+        /^GET https?:\S{1,800}favicon\S{0,200} (?:net::ERR_|[45]\d\d\b).{0,140}$/,
+        /(?<=favicon\.\w{3}:1 {1,20}Failed to load resource: ).*/,
+      ),
       // The reasons of CORS
       ...logged(
         { weight: WEIGHT.vague },

@@ -176,3 +176,41 @@ test('an outcome that was stored in the words of Firefox keeps counting', () => 
   const sample = { template: "can't access property <q>, cart is undefined", tool: '', fingerprints: [] }
   assert.equal(updated(sample).template, 'Cannot read properties of undefined (reading <q>)')
 })
+
+test('an exception is the same in the tools that pass the console on to an agent', () => {
+  const error = "TypeError: Failed to execute 'appendChild' on 'Node': parameter 1 is not of type 'Node'."
+  const { template, type } = understand({ text: inChrome(error) }).primary ?? {}
+  for (const text of [
+    `### Result\nTotal messages: 1 (Errors: 1, Warnings: 0)\n\n${error}\n    at render (http://localhost:5173/app.js:2:45)`,
+    `ID: 3\nMessage: error> Uncaught ${error}\n### Stack trace\nat render (app.js:2:45)\nat  (app.js:4:1)`,
+    `11:18:23 AM [vite] (client) [Unhandled error] ${error}\n > render src/app.js:2:45\n    2  |  list.appendChild(row)`,
+    `Error: page.evaluate: ${error}\n    at eval (eval at evaluate (:377:30), <anonymous>:1:69)\n    at /srv/app.js:2:3`,
+    `DOMException: ${error}\npptr:evaluate;file%3A%2F%2Fapp.js:1:61\n    at render (/srv/app.js:2:3)`,
+  ]) {
+    const { detail, primary } = understand({ text })
+    assert.deepEqual([primary?.type, primary?.template, detail.thrower?.file], [type, template, 'app.js'], text)
+  }
+  const message = 'total is not defined'
+  const selenium = `JavascriptError: javascript error: ${message}\n  (Session info: chrome=156.0.1)\n    at run (/srv/app.js:2:3)`
+  assert.equal(messageOf(selenium), message)
+})
+
+test('the cause is found in the list of an MCP server, beside logs and a missing icon', () => {
+  const cors =
+    "Access to fetch at 'http://localhost:8000/a' from origin 'http://localhost:3000' has been blocked by CORS policy: No 'Access-Control-Allow-Origin' header is present on the requested resource."
+  const ofPlaywright = [
+    'Total messages: 4 (Errors: 3, Warnings: 0)',
+    '[LOG] Loading the cart failed last time @ http://localhost:3000/src/main.ts:4',
+    `[ERROR] ${cors} @ http://localhost:3000/:0`,
+    '[ERROR] Failed to load resource: net::ERR_FAILED @ http://localhost:8000/a:0',
+    '[ERROR] Failed to load resource: the server responded with a status of 404 (Not Found) @ http://localhost:3000/favicon.ico:0',
+  ]
+  const ofDevTools = [
+    '## Console messages',
+    'Showing 1-3 of 3 (Page 1 of 1).',
+    'msgid=7 [issue] Ensure CORS response header values are valid (count: 1)',
+    `msgid=8 [error] ${cors} (0 args) [2 times]`,
+    'msgid=9 [error] Failed to load resource: net::ERR_FAILED (0 args)',
+  ]
+  for (const lines of [ofPlaywright, ofDevTools]) assert.equal(messageOf(lines.join('\n')), cors)
+})
