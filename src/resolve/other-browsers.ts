@@ -1,7 +1,7 @@
 import { prefilter } from '../common/index.ts'
 import type { Wording } from './parse/tool.ts'
 
-/** A message of Chrome and Node.js, and the messages of Firefox, Safari and Bun for the same fault. */
+/** A message of Chrome and Node.js, and those for the same fault in Firefox, Safari, Bun and React Native. */
 type Row = readonly [chrome: string, ...others: RegExp[]]
 
 const LANGUAGE: readonly Row[] = [
@@ -15,13 +15,18 @@ const LANGUAGE: readonly Row[] = [
   [
     "Cannot set properties of $<value> (setting '$<name>')",
     /^(?<value>undefined|null) is not an object \(evaluating '[^=]{1,300}?\.(?<name>[\w$]{1,200}) ?=[^=>].*/,
+    /^Cannot set property '(?<name>[^']{1,200})' of (?<value>undefined|null)$/,
   ],
   [
     'Cannot convert undefined or null to object',
     /^can't convert (?:undefined|null) to object$/,
     /^(?:undefined|null) is not an object \(evaluating 'Object\.keys\(.*/,
   ],
-  ['$<name> is not defined', /^Can't find variable: (?<name>[\w$]{1,200})$/],
+  [
+    '$<name> is not defined',
+    /^Can't find variable: (?<name>[\w$]{1,200})$/,
+    /^Property '(?<name>[\w$]{1,200})' doesn't exist$/,
+  ],
   [
     "Cannot access '$<name>' before initialization",
     /^can't access lexical declaration [`'](?<name>[\w$]{1,200})' before initialization$/,
@@ -30,11 +35,11 @@ const LANGUAGE: readonly Row[] = [
   // Functions and classes
   ['$<name> is not a function', /^(?<name>.{1,300}?) is not a function\. \(In '.*/],
   ['$<call>(...)$<rest>', /^(?<call>[\w$.]{1,200})\(.{1,300}\)(?<rest>\.[\w$.]{1,200} is not a function)$/],
-  ['$<name> is not a constructor', /^\w{1,20} is not a constructor \(evaluating 'new (?<name>[\w$.]{1,200}).*/],
+  ['$<name> is not a constructor', /^.{1,200} is not a constructor \(evaluating 'new (?<name>[\w$.]{1,200}).*/],
   [
     "Class constructor <q> cannot be invoked without 'new'",
     /^class constructors must be invoked with .new.$/,
-    /^Cannot call a class constructor without \|new\|$/,
+    /^Cannot call a class constructor (?:[\w$]{1,200} )?without \|new\|$/,
   ],
   [
     'Class extends value undefined is not a constructor or null',
@@ -65,13 +70,21 @@ const LANGUAGE: readonly Row[] = [
   ['Invalid time value', /^date value is not finite in DateTimeFormat.*/],
   ['URI malformed', /^malformed URI sequence$/, /^URI error$/],
   // JSON
-  ['Unexpected token < in JSON at position 0', /^JSON Parse error: Unrecognized token '<'$/],
-  ['Unexpected end of JSON input', /^JSON\.parse: unexpected end of data .*/, /^JSON Parse error: Unexpected EOF$/],
+  [
+    'Unexpected token < in JSON at position 0',
+    /^JSON Parse error: Unrecognized token '<'$/,
+    /^JSON Parse error: Unexpected (?:token|character): <$/,
+  ],
+  [
+    'Unexpected end of JSON input',
+    /^JSON\.parse: unexpected end of data .*/,
+    /^JSON Parse error: Unexpected (?:EOF|end of input)$/,
+  ],
   ['"undefined" is not valid JSON', /^JSON Parse error: Unexpected identifier "undefined"$/],
   ['"[object Object]" is not valid JSON', /^JSON Parse error: Unexpected identifier "object"$/],
   [
     'Converting circular structure to JSON',
-    /^cyclic object value$/,
+    /^cyclic object value$|^cyclical structure in JSON object$/,
     /^JSON\.stringify cannot serialize cyclic structures\.$/,
   ],
   [

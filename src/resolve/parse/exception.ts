@@ -6,7 +6,7 @@ import { BUN_PROPERTY, endOf, indent, shortType, typeAndCode } from './tool.ts'
 
 const TYPE = String.raw`(?:[\w$]+\.)*[\w$]*(?:Error|Exception|Rejection|Warning)|(?:[a-z_]\w*\.)+[A-Z][\w$]*`
 /** Prefixes before the type: `Uncaught `, `Exception in thread "main" `, `Caused by: `. */
-const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled (?:[Ee]xception[.:]|Promise Rejection:) |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |(?:Error|Failure|Cause|Suppressed|[Ss]tack|STACK)(?: [Tt]race| TRACE)?: (?=[\w.]{0,200}(?:Error|Exception)(?:: |$))|(?:(?:Error: )?\w{1,20}\.\${0,2}eval\w{0,10}|DOMException): (?=\w{0,60}Error: )|\[cause \d\]: |[Cc]aused by: |---> ){0,3})`
+const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled (?:[Ee]xception[.:]|Promise Rejection:) |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |(?:Error|Failure|Cause|Suppressed|[Ss]tack|STACK)(?: [Tt]race| TRACE)?: (?=[\w.]{0,200}(?:Error|Exception)(?:: |$))|(?:(?:Error: )?\w{1,20}\.\${0,2}eval\w{0,10}|DOMException): (?=\w{0,60}Error: )|ERROR {2}(?=\[\w{0,60}Error: )|\[cause \d\]: |[Cc]aused by: |---> ){0,3})`
 /** First line of an exception: `TypeError [ERR_INVALID_ARG_TYPE]: message`. */
 const HEAD = new RegExp(
   String.raw`^\s*${LEAD}(?<bracket>\[)?(?!driver(?:Adapter)?Error: )(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|(?::|;.{0,400}? columnNumber: \d{1,7};) (?<message>.*)|(?= \{$))`,
@@ -80,7 +80,8 @@ const repeatsOutput = (lines: readonly string[], { at, firstRow }: Head, stackEn
 function headAt(lines: readonly string[], at: number) {
   const line = lines[at] ?? ''
   const groups = (HEAD.exec(line) ?? (frameOf(lines[at + 1]) && LOOSE_HEAD.exec(line)))?.groups
-  if (!groups) return undefined
+  // Bun prints the constants of a DOMException below its message.
+  if (!groups || line === 'DOMException {') return undefined
   const { bracket, label, lead = '', message = '', type = '' } = groups
   // A bare type above carets is a line of source.
   if (BUNDLER_MESSAGE.test(message) || (message === '' && CARETS.test(lines[at + 1]?.trim() ?? ''))) return undefined

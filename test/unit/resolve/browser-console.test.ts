@@ -214,3 +214,12 @@ test('the cause is found in the list of an MCP server, beside logs and a missing
   ]
   for (const lines of [ofPlaywright, ofDevTools]) assert.equal(messageOf(lines.join('\n')), cors)
 })
+
+test('the errors of React Native and Bun are read like those of a browser', () => {
+  const { template, type } = understand({ text: inChrome('ReferenceError: styles is not defined') }).primary ?? {}
+  const { primary } = understand({ text: " ERROR  [ReferenceError: Property 'styles' doesn't exist]" })
+  assert.deepEqual([primary?.type, primary?.template], [type, template])
+  const message = 'The operation timed out.'
+  const ofBun = `TimeoutError: ${message}\nDOMException {\n  code: 23,\n  name: "TimeoutError",\n  INDEX_SIZE_ERR: 1,\n}`
+  assert.equal(messageOf(ofBun), message)
+})
