@@ -94,6 +94,8 @@ const SUFFIXES = [
   / \{(?:"\w{1,30}":[^{},]{1,200},){0,9}"stack":"\w{1,80}: .*/,
   / \{"(?:userId":\d{1,20},")?exception":"\[object\].*/,
   /, full error: \{.*| \(rediss?:\/\/\S{1,200}\)$| \(on \S{1,200}:27\d{3}\b.*/,
+  // React names the component, in the same line if a tool joins the arguments of `console.error`.
+  / The above error occurred in (?:the <|one of your ).*/,
   // Angular links to its page for the code.
   / Find more at https:\/\/\S{0,10}angular\.\S{1,100}/,
   // Less lists the paths that it tried.

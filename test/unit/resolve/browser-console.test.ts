@@ -182,6 +182,7 @@ test('an exception is the same in the tools that pass the console on to an agent
   const { template, type } = understand({ text: inChrome(error) }).primary ?? {}
   for (const text of [
     `### Result\nTotal messages: 1 (Errors: 1, Warnings: 0)\n\n${error}\n    at render (http://localhost:5173/app.js:2:45)`,
+    `app.js:2 Uncaught ${error}`,
     `ID: 3\nMessage: error> Uncaught ${error}\n### Stack trace\nat render (app.js:2:45)\nat  (app.js:4:1)`,
     `11:18:23 AM [vite] (client) [Unhandled error] ${error}\n > render src/app.js:2:45\n    2  |  list.appendChild(row)`,
     `Error: page.evaluate: ${error}\n    at eval (eval at evaluate (:377:30), <anonymous>:1:69)\n    at /srv/app.js:2:3`,
@@ -193,6 +194,8 @@ test('an exception is the same in the tools that pass the console on to an agent
   const message = 'total is not defined'
   const selenium = `JavascriptError: javascript error: ${message}\n  (Session info: chrome=156.0.1)\n    at run (/srv/app.js:2:3)`
   assert.equal(messageOf(selenium), message)
+  const ofReact = `msgid=9 [error] %o\n\n%s\n ReferenceError: ${message} The above error occurred in the <App> component. (4 args)`
+  assert.equal(messageOf(ofReact), message)
 })
 
 test('the cause is found in the list of an MCP server, beside logs and a missing icon', () => {
