@@ -1,6 +1,5 @@
 import { rememberingWeakly, sha256 } from '../common/index.ts'
 import type { Occurrence } from './occurrence.ts'
-import { inWordsOfChrome } from './other-browsers.ts'
 
 /** Version of the fingerprint scheme. Increase it with any change that alters the hashes of common errors. */
 export const FINGERPRINT_VERSION = 'f2'
@@ -39,7 +38,7 @@ function computeFingerprints(occurrence: Occurrence): ReadonlyMap<Level, string>
   const wording = normalised(template)
   // Some errors have only a type: `StackOverflowError`.
   if (template === '' && type.length >= TYPE_CHARS_MIN) out.set('template', hashed('template', [kind, '']))
-  if (message !== '') out.set('exact', hashed('exact', [kind, normalised(inWordsOfChrome(message)).slice(0, 4096)]))
+  if (message !== '') out.set('exact', hashed('exact', [kind, normalised(message).slice(0, 4096)]))
   if (hasContent(template)) {
     out.set('template', hashed('template', [kind, wording]))
     out.set('message', hashed('message', [wording]))

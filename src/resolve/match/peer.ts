@@ -1,3 +1,4 @@
+import { redactOutput } from '../../safety/index.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { PRODUCTS } from './words.ts'
 
@@ -38,13 +39,13 @@ export function productIn(text: string): string | undefined {
 
 /**
  * Returns a key for the client of a failed connection, which is the innermost library in its stack. All clients of one
- * database or broker have the same key, and so do all HTTP clients.
+ * database or broker have the same key, and so do all HTTP clients. For a request that CORS blocks, it is the site.
  */
 export function peerOf(
   lines: readonly string[],
   { end, language, message, start, type }: Occurrence,
 ): string | undefined {
-  if (!CONNECTION_FAILED.test(`${type}: ${message}`)) return undefined
+  if (!CONNECTION_FAILED.test(`${type}: ${message}`)) return blockedSite(message, lines[end])
   const above = (count: number, to: number): string[] => lines.slice(Math.max(0, to - count), to).reverse()
   const emitter = lines[end]?.startsWith("Emitted 'error' event") ? OUTER_LINES : 0
   const innermostFirst =
@@ -60,6 +61,17 @@ export function peerOf(
     }
   // A socket of Node.js whose client is not shown. It may be any, so its fix is only possible for a known client.
   return innermostFirst.some((line) => line.includes('.onStreamRead')) ? 'socket' : undefined
+}
+
+/** The host of a request that a browser has blocked, because its server does not allow the page's origin. */
+const BLOCKED_HOST =
+  /^(?:Access to \w{1,20} at '|Cross-Origin Request Blocked: .{1,100} resource at .?|(?:Fetch API|XMLHttpRequest) cannot load )https?:\/\/([^/:'\s]{1,253})/
+
+/** Returns the domain of that server, which the fix has to change. All servers without a public name count as one. */
+function blockedSite(message: string, below = ''): string | undefined {
+  // Safari names the request below the reason.
+  const host = BLOCKED_HOST.exec(below.endsWith(' access control checks.') ? redactOutput(below).text : message)?.[1]
+  return host && (/[\w-]{1,63}\.[a-z]{2,24}(?=\.?$)/.exec(host)?.[0] ?? 'localhost')
 }
 
 export const showsClient = (peer: string | undefined): boolean => peer !== undefined && peer !== 'socket'

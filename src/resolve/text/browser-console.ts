@@ -1,6 +1,6 @@
 import type { LinesWithLevels } from './log-level.ts'
 
-/* Stacks and places as the consoles of Firefox and Safari show them. */
+/* Stacks and places as Firefox, Safari and Vite show them. */
 
 const SCRIPT = String.raw`[\w.@-]{1,200}\.(?:[cm]?[jt]sx?|vue|svelte|html|wasm)`
 const ADDRESS = String.raw`(?:https?|webpack(?:-internal)?|file):\/\/[^\s/]{0,260}\/\S{0,600}?`

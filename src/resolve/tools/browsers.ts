@@ -24,15 +24,11 @@ export const browsers: readonly Tool[] = [
   {
     names: 'chrome',
     weak: [
-      // The consequences of a blocked request
+      // The consequences of a blocked request, and a missing icon
       ...logged(
         { weight: WEIGHT.minor, wrapper: true },
         /^(?:[A-Z]{3,7} https?:\S{1,800}|Failed to load resource:) net::ERR_FAILED.{0,80}$/,
         /^(?:Fetch API|XMLHttpRequest) cannot load \S{1,800} (?:due to access control|Refused to connect) .*/,
-      ),
-      // A missing icon
-      ...logged(
-        { weight: WEIGHT.minor, wrapper: true },
         /^GET https?:\S{1,800}favicon\S{0,200} (?:net::ERR_|[45]\d\d\b).{0,140}$/,
         /(?<=favicon\.\w{3}:1 {1,20}Failed to load resource: ).*/,
       ),

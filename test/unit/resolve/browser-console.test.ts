@@ -163,6 +163,18 @@ test('a fix for CORS is known in another browser, but only for the same reason',
   )
 })
 
+test('a fix for CORS is known only for the same site, and local servers count as one', () => {
+  const requests = (...urls: string[]): string[] =>
+    urls.map(
+      (url) =>
+        `Access to fetch at '${url}' from origin 'http://localhost:3000' has been blocked by CORS policy: No 'Access-Control-Allow-Origin' header is present on the requested resource.`,
+    )
+  assertFaults(
+    requests('http://localhost:8000/orders', 'http://127.0.0.1:8080/users', 'https://api.corp.internal/orders'),
+    requests('https://uploads.s3.amazonaws.com/a.png', 'https://uploads.s3.eu-west-1.amazonaws.com/b.png'),
+  )
+})
+
 test('a message about CORS is read across the lines of a post', () => {
   const lines = [
     "Access to fetch at 'http://localhost:8000/cart' from origin 'http://localhost:3000'",
