@@ -145,6 +145,8 @@ const ENCLOSING = [
   // SQLite in .NET and Java
   /^SQLite Error \d{1,5}: '(.+)'\.?$/,
   /^(?:\[SQLITE_\w{1,30}\] [^()]{1,100}|SQL error or missing database) \((.+)\)$/,
+  // Python's requests and urllib3, for a failed TLS handshake
+  /^HTTPSConnectionPool\(.{1,900}? \(Caused by SSLError\(\w{1,40}\(\d{1,2}, ['"](\[SSL: .+)['"]\)\)\)$/,
   // RabbitMQ in Go
   /^Exception \(\d{3}\) Reason: "(.+)"$/,
   // gRPC in Go, Python and .NET

@@ -397,7 +397,9 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
       isUpToDate: isUpToDate(given.output),
     }
     if (end === 'failed') {
-      const problem = understand({ text: given.output, exitCode: 1 }).primary?.message ?? ''
+      const { detail, primary } = understand({ text: given.output, exitCode: 1 })
+      if (detail.lacksCause) return []
+      const problem = primary?.message ?? ''
       const ran = failures.splitInlineFix(line, period, problem)
       if (!failures.again(ran, problem))
         failures.add({ ran, root: repositoryOf(ran.cwd), problem, editsBefore: edits.length })

@@ -25,7 +25,9 @@ export async function resolve(words: readonly string[], flags: Flags<'resolve'>)
     },
   })
   sayMessage(flags, answer)
-  show(flags, answer, () => answerForTerminal(answer, terminal(), words.join(' ')), searchText(answer))
+  // Several lines are the output of a program, and no question.
+  const typed = words.some((word) => word.trim().includes('\n')) ? '' : words.join(' ')
+  show(flags, answer, () => answerForTerminal(answer, terminal(), typed), searchText(answer))
   return answer.fixes.length > 0 ? 0 : EXIT_NOTHING_KNOWN
 }
 

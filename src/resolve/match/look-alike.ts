@@ -80,6 +80,7 @@ type Asked = Pick<Occurrence, 'message' | 'params' | 'template' | 'tool' | 'type
 type Test = (compared: Compared) => boolean
 
 const MARKS = [
+  noCause,
   otherNumber,
   otherService,
   otherSubject,
@@ -97,6 +98,11 @@ export function lookAlikeTest(detail: Detail): Test {
   const { message = '', params = [], template = '', tool = '', type } = detail.primary ?? {}
   const tests = MARKS.map((mark) => mark(detail, { message, params, template, tool, type }))
   return (compared) => tests.some((test) => test(compared))
+}
+
+/** The text lacks its cause, so any fix is a guess. */
+function noCause({ lacksCause }: Detail): Test {
+  return ({ shown }) => lacksCause && !shown.leadsToCause
 }
 
 /** Another version or error number, an amount above the limit that the fix sets, or too many for too few. */

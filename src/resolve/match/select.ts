@@ -159,6 +159,8 @@ export function selected(
   isTrusted: boolean,
 ): readonly ScoredCandidate[] {
   const all = judged(problem, candidates)
+  // The frames and totals of all errors of a tool have the same words.
+  if (problem.detail.lacksCause) return all.filter(({ best }) => best.isSameTemplate)
   const shown = longNotesLast(byWords(problem, all))
   const roots = isTrusted ? askedRoots(problem.detail) : []
   if (roots.length === 0) return shown

@@ -5,7 +5,7 @@ import { exception } from './exception.ts'
 import { STACK } from './frames.ts'
 import { generic, KEYWORD } from './generic.ts'
 import { type Reader, readersOf } from './tool.ts'
-import { traceback } from './traceback.ts'
+import { headless, isHeadless, traceback } from './traceback.ts'
 
 /* Decides which lines of a text are read, and by which readers. */
 
@@ -72,6 +72,7 @@ export function lineReaders(lines: readonly string[]): (at: number) => LineReade
   let total = 0
   return (at) => {
     const line = lines[at] ?? ''
+    if (isHeadless(line, at)) return headless
     // An exception may have any name.
     const stack = STACK.test(lines[at + 1] ?? '') && !STACK.test(line) ? 'stack' : undefined
     const kind = line.length > KIND_CHARS_MAX ? undefined : line.replaceAll(/\d+/g, '0')

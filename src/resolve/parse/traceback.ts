@@ -4,6 +4,7 @@ import { type Draft, WEIGHT } from '../occurrence.ts'
 import { endOf, indent, shortType } from './tool.ts'
 
 const HEAD = /Traceback \(most recent call last\)/
+const FRAME = /^\s*File "[^"]{1,300}", line \d{1,7}, in \S/
 /** Last line of a traceback: `package.SomeError: message`, the type alone, or Starlark's `Error in fail: message`. */
 const EXCEPTION = /^((?:[A-Za-z_]\w*\.){0,8}[A-Za-z_]\w*)(?:(?<=^Error) in \w+)?(?::\s(.*)|:?$)/
 /** A frame of Bazel's language Starlark; those of Python have no column. */
@@ -29,6 +30,20 @@ export function traceback(lines: readonly string[], at: number, depth = 0): Draf
   if (lines[link]?.startsWith('Original ')) return { ...found, end: last.end, cause: last }
   const frames = lines.slice(at, found.end).filter((line) => /^\s*File /.test(line))
   return causedBy(last, { ...found, isInternal: isInternal(found, frames) })
+}
+
+/** Lines at the start of a text in which a traceback may begin without its heading. */
+const HEADLESS_LINES = 8
+/** The name of an exception. After a mere dump of a stack, any word may follow. */
+const EXCEPTION_NAME = /(?:^e|E)rror$|^timeout$|Exception$|^[A-Z]\w*[a-z][A-Z]/
+
+/** Returns whether a line is a frame at the start of a text: `tail` has cut off what came before. */
+export const isHeadless = (line: string, at: number): boolean => at < HEADLESS_LINES && FRAME.test(line)
+
+/** Reads a traceback from its first remaining frame. */
+export function headless(lines: readonly string[], at: number): Draft | undefined {
+  const found = traceback(lines, at)
+  return EXCEPTION_NAME.test(found?.type ?? '') ? found : undefined
 }
 
 /** Reads one traceback of a chain. The cause of an `ExceptionGroup` is its first member. */
@@ -61,7 +76,7 @@ function exceptionBelow(lines: readonly string[], start: number) {
   const unboxed = (at: number): string => (lines[at] ?? '').replace(BOX, '')
   // IPython prints the type before "Traceback"; rich draws a box around the frames.
   const announcedType = /^\s*(\w{2,60})\s{2,}Traceback/.exec(lines[start] ?? '')?.[1] ?? ''
-  const headIndent = indent(unboxed(start))
+  const headIndent = Math.max(0, indent(unboxed(start)) - (FRAME.test(lines[start] ?? '') ? 2 : 0))
   let strayLines = 0
   for (let at = start + 1; at < Math.min(lines.length, start + SPAN_LINES_MAX); at++) {
     const line = unboxed(at)

@@ -70,8 +70,10 @@ export interface Shown {
   readonly peer?: string | undefined
   /** The sample also shows the exception that caused its error. */
   readonly hasCause?: true | undefined
-  /** The sample is one line, and says only that something failed: see `isClosingLine`. */
+  /** The sample says only that something failed: see `isClosingLine` and `lacksCause`. */
   readonly isClosingLine?: true | undefined
+  /** A built-in fix for an output without its error, which says where to find that. */
+  readonly leadsToCause?: true | undefined
   /** The sample if it is one short line: see `fragment.ts`. */
   readonly fragment?: string | undefined
   /** The error number in the message: `0x80070005`. */
@@ -79,7 +81,7 @@ export interface Shown {
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.91`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.92`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

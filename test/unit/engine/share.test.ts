@@ -9,6 +9,10 @@ test('a fix for an error that says too little is kept with a warning', () => {
     const { id, note } = share(error)
     assert.match(note ?? '', new RegExp(`^many errors have these words.*knowledge edit ${id} --error-file`), error)
   }
+  assert.match(
+    share('    at run (/srv/shop/a.js:3:1)\n    at main (/srv/shop/a.js:9:1)').note ?? '',
+    /^this output does not show the error/,
+  )
   for (const error of ['TypeError: fetchUser is not a function', 'uploading the ledger\npermission denied'])
     assert.equal(share(error).note, undefined, error)
 })

@@ -161,6 +161,20 @@ test('a file that was not there yet is no error to be fixed', () => {
   assert.deepEqual([fixesOf('ls dist'), fixesOf('node dist/a.js')], [0, 1])
 })
 
+test('a past failure whose output lacks its error has no fix', () => {
+  const ran = (command: string, output = '', hasFailed = false) => ({
+    cwd: '/shop',
+    command,
+    output,
+    hasFailed,
+    at: 0,
+  })
+  const fixesOf = (output: string): number =>
+    pastFixes([ran('cargo build', output, true), ran('cargo add serde'), ran('cargo build')]).length
+  const end = 'error: could not compile `shop` (bin "shop") due to 1 previous error'
+  assert.deepEqual([fixesOf(end), fixesOf(`error[E0432]: unresolved import \`serde\`\n${end}`)], [0, 1])
+})
+
 test('a past command counts as the same behind `cd` and before a pipe', () => {
   const ran = (command: string, output: string) => ({ cwd: '/home', command, output, hasFailed: false, at: 0 })
   const [fix] = pastFixes([

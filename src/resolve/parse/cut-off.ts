@@ -1,0 +1,97 @@
+import { anyOf } from '../../common/index.ts'
+import { type Occurrence, WEIGHT } from '../occurrence.ts'
+import { frameOf, isStack } from './frames.ts'
+import { isWrapperLine } from './lines.ts'
+import { isNoise } from './noise.ts'
+
+/* Recognises an output whose error was cut off, as by `tail`. What is left of it is the same for many errors. */
+
+/** The second line of a frame in Go. */
+const GO_FILE = /^\s+\S{1,300}\.(?:go|s):\d{1,7}(?: \+0x|$)/
+/** Frames of languages that `frames.ts` does not know. */
+const OTHER_FRAME = anyOf([
+  /^\s*(?:\+ Exception Group )?Traceback \(most recent call last\):$/,
+  /^goroutine \d{1,9} \[/,
+  GO_FILE,
+  // PHP, Dart, sanitizers and Rust
+  /^\s*#\d{1,3} +(?:\{main\}|0x[\da-f]|\S.{0,300}\()|^\s+thrown in \S|^\s+\d{1,3}: [\w<]\S{0,200}::|^\s+at \S{1,300}\.rs:\d/,
+  // Elixir and Julia
+  /^\s+\[\d{1,3}\] \S{1,200}\(|^\s+@ .{1,300}\.jl:\d|^in expression starting at /,
+  /^\s+(?:\([\w .-]{1,60}\) )?\S{1,300}\.(?:exs?|erl):\d{1,7}: \S{1,200}\/\d/,
+])
+
+/** Maven's level before a line, or a label. */
+const LABEL = /^\s*(?:\[[A-Z]{4,7}\] ?|ERROR |error: )?/
+
+/** Totals of failures, and the lines with which tools end after any error. */
+const FAILED = anyOf(
+  [
+    // Test runners and linters
+    /(?:Test (?:Suites|Files)|Tests):? {1,20}\d{1,7} failed|Errors {1,20}\d{1,7} errors?$|ℹ fail [1-9]|test result: FAILED/,
+    /(?:={1,200} )?[1-9]\d{0,6} (?:fail(?:ed|ing)?|errors?)(?:, \d[\w ,]{0,80}| in [\d.]{1,10}s| generated\.)?(?: ={1,200})?$/,
+    /FAILED \((?:failures|errors)=|FAIL(?:$|\t| {1,2}\S{1,300}$)|test failed, to rerun pass|✖ \d{1,7} problems? \(|Found [1-9]\d{0,6} errors?\b[^:]{0,80}$/,
+    // Compilers and build tools
+    /aborting due to |could not compile \S{1,200}(?: \(.{1,200}\))? due to |compilation terminated\.$|Failed to compile\.$/,
+    /Oops! Something went wrong! :\($|✗ Build failed in \d|> Build error occurred$/,
+    /gyp ERR! not ok|(?:FAILED: |ERROR: )?Build did NOT complete successfully|Target \S{1,200} failed to build$/,
+    /BUILD FAIL(?:URE|ED(?: in [\dms ]{1,20})?)$|FAILURE: Build failed with an exception\.$|> Build failed because of /,
+    /-- Configuring incomplete|CMake Generate step failed|ninja: build stopped: subcommand failed|Export encountered an error on /,
+    /Node\.js v[\d.]{5,12}$|\S{1,200} {1,80}: ok=\d{1,7} .{1,80} failed=[1-9]/,
+  ],
+  { before: LABEL },
+)
+
+/** Other totals, and advice after any failure. */
+const ENDING = anyOf(
+  [
+    /(?:Test (?:Suites|Files)|Tests|Snapshots|Time|Start at|Duration|Total time|Finished at):? {1,20}\d|ℹ [a-z_]{1,20} [\d.]{1,20}$/,
+    /Ran (?:all test suites|\d{1,7} tests? )|\d{1,7} (?:pass(?:ed|ing)?\b|expect\(\) calls)|\d.{1,60} potentially fixable with /,
+    /For more information about th|To see the full stack trace|Re-run Maven|(?:-> )?\[Help \d\]|Some errors have detailed/,
+    /note: .{0,30}run with `RUST_BACKTRACE|errors: \[Getter|PLAY RECAP \*|Error Context: /,
+    / ?RUN {1,2}v\d|Tests {1,20}no tests$|Prisma CLI Version|\[Context: \w{1,20}\]$|Validation Error Count: |ESLint: \d|\* Where:$|Build file '.{1,300}' line: \d/,
+  ],
+  { before: LABEL },
+)
+
+/** A runner's line that ends in a usual exit code. Others stand for a cause, such as 127 or 137. */
+const USUAL_EXIT = /\b(?:(?:code|status|Error)[ :(]{1,3}(?:[12]|101|255)|returned 1 exit status)\W{0,2}$/
+
+/** A line that cannot be the first of an output: a part of a source excerpt, or a note below one. */
+const EXCERPT = /^\s*(?:>? ?\d{0,7} ?[|│](?: |$)|[~^]{1,200}$|--> \S|= (?:help|note): |(?:help|note): )/
+/** A property of an error that says what it is, or the statement that raised it. */
+const TELLING = /\b(?:code|message|reason): ['"]|^\s+raise [\w.]{1,80}\(f?['"]/
+
+/** Longest text that is examined. */
+const LINES_MAX = 120
+
+/**
+ * Returns whether a text names no error, and either has only frames, totals and closing lines, or begins in the middle
+ * of an error and then reports a failure.
+ */
+export function lacksCause(lines: readonly string[], occurrences: readonly Occurrence[]): boolean {
+  if (lines.length > LINES_MAX) return false
+  const wrappers = occurrences.filter(({ weight }) => weight === WEIGHT.wrapper).map(({ start }) => lines[start])
+  const isClosing = (line: string): boolean =>
+    FAILED.test(line) || (USUAL_EXIT.test(line) && (wrappers.includes(line) || isWrapperLine(line)))
+  const isAfterError = (line: string, at: number): boolean =>
+    isClosing(line) || ENDING.test(line) || isInStack(lines, at)
+  const isGuess = ({ start, type, weight }: Occurrence): boolean =>
+    weight === WEIGHT.fallback || weight <= WEIGHT.wrapper || (!type && isAfterError(lines[start] ?? '', start))
+  if (!occurrences.every(isGuess) || lines.some((line) => TELLING.test(line))) return false
+
+  const first = lines.findIndex(hasWords)
+  const beginsMidway = isInStack(lines, first) || lines.slice(0, first + 1).some((line) => EXCERPT.test(line))
+  if (beginsMidway && lines.some(isClosing)) return true
+  return (
+    lines.some(isAfterError) && lines.every((line, at) => !hasWords(line) || isNoise(line) || isAfterError(line, at))
+  )
+}
+
+const hasWords = (line: string): boolean => /\p{L}/u.test(line.replace(LABEL, ''))
+
+/** Returns whether a line is a stack frame, or the line that Python prints below one and Go above. */
+function isInStack(lines: readonly string[], at: number): boolean {
+  const [above = '', line = '', below = ''] = [lines[at - 1], lines[at], lines[at + 1]]
+  const isBeside = (/^\s*File "/.test(above) && /^\s/.test(line)) || GO_FILE.test(below)
+  return isStack(line) || frameOf(line) !== undefined || OTHER_FRAME.test(line) || isBeside
+}
