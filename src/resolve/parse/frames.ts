@@ -13,13 +13,13 @@ const FRAMES: readonly (readonly [tool: string, language: string, frame: RegExp]
   [
     'java',
     'java',
-    /^\s*(?:at (?:[\w.@-]{1,80}\/)?[\w.$<>-]{1,300} ?\((?:[^()\s:]{1,120}(?::\d+)?|Native Method|Unknown Source)\)|\.{3} \d+ (?:more|common frames))/,
+    /^\s*(?:at (?:[\w.@-]{1,80}\/)?[\w.$<>-]{1,300} ?\((?:[^()\s:]{1,120}(?::\d+)?|Native Method|Unknown Source)\)|(?:\.{3}|…) \d+ (?:more|common frames))/,
   ],
   ['dotnet', 'csharp', /^\s+at \S{1,300}\.[^\s(]{1,200}\(.{0,400}\)(?: in .{1,300}:line \d{1,7})?\s*$/],
   ['vitest', 'javascript', /^\s*❯ \S/],
 ]
 /** A line in the stack of an exception of these runtimes. */
-export const STACK = /^\s*(?:at |❯ |\.{3} \d|Suppressed: |--- End of )/
+export const STACK = /^\s*(?:at |❯ |(?:\.{3}|…) \d|Suppressed: |--- End of )/
 
 /** Returns the runtime whose frame a line is. */
 export const frameOf = (line: string | undefined): (typeof FRAMES)[number] | undefined =>

@@ -8,7 +8,7 @@ import { withoutRelay } from './console-relay.ts'
 import { withExceptionLast, withTypesInMessages } from './debug-page.ts'
 import { withPageAsText } from './error-page.ts'
 import { embeddedOutput } from './escaped.ts'
-import { withLineBreaks } from './flattened.ts'
+import { withLineBreaks, withTracebackIndented } from './flattened.ts'
 import { FENCE, printedLines } from './pasted.ts'
 import { withoutFrame } from './frame.ts'
 import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LINES } from '../limits.ts'
@@ -80,6 +80,7 @@ export function clean(text: string): CleanedText {
     dedentHooks,
     withPageAsText,
     withoutFrame,
+    withTracebackIndented,
     withLineBreaks,
     withFramesOfChrome,
     withTypesInMessages,

@@ -2,7 +2,7 @@ import { anyOf } from '../../common/index.ts'
 import { LINE_CHARS_MAX } from '../limits.ts'
 import { flatMapLines, type LinesWithLevels } from './log-level.ts'
 
-/* Restores line breaks that became spaces, as in Markdown without a fence, or in a field of one line. */
+/* Restores the line breaks and indentation that Markdown without a fence, or a field of one line, has lost. */
 
 /** A stack frame of JavaScript or the JVM, with and without a function. */
 const FRAME =
@@ -55,3 +55,26 @@ const LINES_MAX = 8
 
 export const withLineBreaks = (text: LinesWithLevels): LinesWithLevels =>
   text.lines.length > LINES_MAX ? text : flatMapLines(text, linesOf)
+
+const UNINDENTED_FRAME = /^File "[^"]{1,300}", line \d/
+/** The last line of a traceback. A line of source may be a single word too. */
+const RAISED =
+  /^(?:\w{1,80}\.){0,8}(?:\w{0,80}(?:Error|Exception|Interrupt|Exit)(?:: |:?$)|[A-Z]\w{1,80}: \S|(?<=\.)(?:\w{0,20}error|timeout): )/
+/** Lines that Python prints below a frame at most: source, and carets below each line of it. */
+const SOURCE_LINES_MAX = 9
+
+/** Indents the frames of a Python traceback again, and the source below them. Only that tells source from the exception. */
+export function withTracebackIndented(text: LinesWithLevels): LinesWithLevels {
+  if (!text.lines.some((line) => UNINDENTED_FRAME.test(line))) return text
+  const lines = [...text.lines]
+  for (const [at, line] of text.lines.entries()) {
+    if (!UNINDENTED_FRAME.test(line)) continue
+    const below = text.lines.slice(at + 1, at + SOURCE_LINES_MAX + 2)
+    const count = below.findIndex((one) => UNINDENTED_FRAME.test(one) || RAISED.test(one))
+    if (count < 0 || below.slice(0, count).includes('')) continue
+    lines[at] = `  ${line}`
+    for (const [nth, source] of below.slice(0, count).entries())
+      lines[at + 1 + nth] = source.replace(/^(?=\S)/, '    ')
+  }
+  return { ...text, lines }
+}

@@ -10,7 +10,7 @@ import { INTRODUCTION, POST } from './personal.ts'
 /** Splits a text into the lines that the program printed. */
 export function printedLines(text: string): NumberedLines {
   const decoded = withoutLinks(withDiagnosticsPrinted(withoutStreamTags(failuresOfReport(text))))
-  const rows = withoutMarkdown(withPlainQuotes(withoutHtml(decoded)))
+  const rows = withoutMarkdown(withPlainQuotes(withoutHtml(withoutCell(decoded))))
     .replaceAll(STREAM, '')
     .split('\n')
   const lines: string[] = []
@@ -58,6 +58,12 @@ function withoutHtml(text: string): string {
   if (!HTML.test(once)) return text
   const bare = once.replaceAll(TAGS, '').replaceAll(LINE_BREAK, (_, end: string) => end || LINE_SEPARATOR)
   return STRUCTURED.test(bare) ? text : withoutEntities(bare)
+}
+
+/** Decodes a cell of a spreadsheet or a CSV file: it stands in quotes, and each of its own quotes is doubled. */
+function withoutCell(text: string): string {
+  const inner = text.startsWith('"') && text.includes('""') ? /^"([^]+)"\s{0,4}$/.exec(text)?.[1] : undefined
+  return inner === undefined || inner.replaceAll('""', '').includes('"') ? text : inner.replaceAll('""', '"')
 }
 
 /** Typographic quotes where programs print plain ones: in "can’t", in JSON, in a traceback, and in a panic. */

@@ -32,6 +32,7 @@ const FORMS: Readonly<Record<string, Form>> = {
   'backticks on each line': each((line) => line && `\`${line}\``),
   'a comment of a shell': each((line) => `# ${line}`),
   'a comment of JavaScript': each((line) => `// ${line}`),
+  'a cell of a spreadsheet': (text) => `"${text.replaceAll('"', '""')}"`,
   bold: (text) => `**${text}**`,
   'a block of Jira': (text) => `{code:java}\n${text}{code}`,
   'a quotation in a post': (text) => post(each((line) => `> ${line}`)(text)),
@@ -111,6 +112,7 @@ for (const [name, form] of Object.entries(FORMS))
 test('undoes the changes of an editor', () => {
   const changed = [
     TRACEBACK.replaceAll('\n', '\n\n'),
+    TRACEBACK.replaceAll(/^ +/gm, ''),
     TRACEBACK.replaceAll(/[_<>]/g, '\\$&'),
     TRACEBACK.replaceAll(/"(.*?)"/g, '“$1”').replace(/'(.*)'/, '‘$1’'),
   ]
@@ -272,6 +274,26 @@ test('CMake, javac and Terraform are read without their indentation, which a pos
     'Error: Invalid index\n\n  on main.tf line 4, in locals:\n   4:   first = var.names[0]\n\nElements of a set are identified only by their value.',
   ])
     assert.deepEqual(read(text.replaceAll(/^ +/gm, '')), read(text))
+})
+
+test('a word of source in a traceback without indentation is not its exception', () => {
+  const text = `Traceback (most recent call last):
+File "/srv/shop/cart.py", line 8, in total
+raise
+File "<string>", line 1, in <module>
+re.error: nothing to repeat at position 0`
+  assert.equal(read(text).message, 'nothing to repeat at position 0')
+})
+
+test('the cause of an exception is found after a forum has made an ellipsis of three dots', () => {
+  const text = `java.lang.IllegalStateException: cannot start
+\tat shop.Main.main(Main.java:9)
+Caused by: java.lang.RuntimeException: cannot load the cart
+\tat shop.Cart.load(Cart.java:4)
+\t... 1 more
+Caused by: java.io.FileNotFoundException: cart.json (No such file or directory)
+\t... 2 more`
+  assert.deepEqual(read(text.replaceAll('...', '…')), read(text))
 })
 
 test('a log past midnight, a table, a list of names and an address stay as they are', () => {
