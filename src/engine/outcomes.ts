@@ -111,8 +111,10 @@ interface Tried {
 }
 
 function triedItem({ trust }: RequestContext, { error, folded, item, of }: OutcomeInput): Tried {
-  const given = error === undefined ? undefined : sampleOf(understand({ text: error }))
-  if (error !== undefined && !given)
+  const problem = error === undefined ? undefined : understand({ text: error })
+  const given = problem && sampleOf(problem)
+  // The last lines of an output do not say what the item helped against, but the outcome counts.
+  if (problem && !given && (folded || !problem.detail.lacksCause))
     throw badInput(
       folded ? `the error of ${folded} is too vague to add to another item` : 'no error found in this text',
       folded
