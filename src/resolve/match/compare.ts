@@ -7,6 +7,7 @@ import { unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
 import { type Cause, haveSameCause } from './causes.ts'
+import { mayBeCoincidence } from './coincidence.ts'
 import { fragmentTest } from './fragment.ts'
 import { isClosingLine, isGeneric, leavesCauseOpen } from './generic.ts'
 import { isThrownElsewhere, lookAlikeTest } from './look-alike.ts'
@@ -80,6 +81,8 @@ export interface Comparison {
    * may give it, so this holds only for an item that matches by a short title: "npm install".
    */
   readonly isAboutOtherLine: boolean
+  /** The item is for another message, whose words the text may have by coincidence. */
+  readonly mayBeCoincidence: boolean
   /** The item was shared with only the closing line of a tool, and has few words of the error that says more. */
   readonly isForClosingLine: boolean
   /** The item was shared with a part of the asked error that identifies it: see `fragment.ts`. */
@@ -223,6 +226,11 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
     bound: meta.shown?.bound ?? [],
     isQuoted: match.isSample && question.repeats(variant.template),
     isAround: item.isAround,
+    mayBeCoincidence:
+      match.isSample &&
+      !match.isSame &&
+      !match.isSameTemplate &&
+      mayBeCoincidence(question.detail, variant, title, item.around),
     isAboutOtherLine: item.isAround && item.levels.size === 0 && (question.isClear || isByShortTitle),
     isForClosingLine: match.isForClosingLine && item.isAround,
     isFragment:

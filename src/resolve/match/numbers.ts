@@ -88,7 +88,8 @@ export function raisedLimit(detail: ErrorText, fix: string): number | undefined 
 const ERROR_NUMBER =
   /(?<!\b(?:at|to|from|addr|address|location|offset|pc|counter|pointer)[ :=]{1,3})\b0x[8c]0[\da-f]{6}\b|(?<=\b(?:error|(?:(?<![a-z] )|(?<=(?:error|exit|status|return|result|response|reason|ed with) ))code)[ :=]{1,2})(?:-?0x[\da-f]{3,8}|-\d{1,10}|\d{3,10})(?=$|\.(?!\d)|\)| ")/i
 /** An `errno` that all Unix systems share: 1 to 34, except EAGAIN (11). "Connection refused" is 111 or 61. */
-const ERRNO = /(?<=\b(?:errno|errcode|os error|got error)[ :=]{1,2})(?:[1-9]|10|1[2-9]|2\d|3[0-4])(?!\w|\.\d| times)/i
+const ERRNO =
+  /(?<=\b(?:errno|errcode|os error|got error)[ :=]{1,2}|\.sock' \()(?:[1-9]|10|1[2-9]|2\d|3[0-4])(?!\w|\.\d| times)/i
 
 /** Returns the error number in a message. The template has a placeholder for it, as for any other number. */
 export const errorNumber = ({ primary }: ErrorText): string | undefined =>
