@@ -13,9 +13,13 @@ const OTHER_FRAME = anyOf([
   /^\s*(?:\+ Exception Group )?Traceback \(most recent call last\):$/,
   /^goroutine \d{1,9} \[/,
   GO_FILE,
-  // PHP, Dart, sanitizers and Rust
-  /^\s*#\d{1,3} +(?:\{main\}|0x[\da-f]|\S.{0,300}\()|^\s+thrown in \S|^\s+\d{1,3}: [\w<]\S{0,200}::|^\s+at \S{1,300}\.rs:\d/,
-  // Elixir and Julia
+  // PHP
+  /^#\d{1,3} (?:\{main\}|\[internal function\]|\S{1,300}\(\d{1,7}\): )|^\s+thrown in \S/,
+  // Sanitizers and Dart
+  /^\s*#\d{1,3} {1,8}(?:0x[\da-f]|\S.{0,200} \((?:file|package|dart):)/,
+  // Rust
+  /^\s+\d{1,3}: [\w<]\S{0,200}::|^\s+at \S{1,300}\.rs:\d/,
+  // Julia and Elixir
   /^\s+\[\d{1,3}\] \S{1,200}\(|^\s+@ .{1,300}\.jl:\d|^in expression starting at /,
   /^\s+(?:\([\w .-]{1,60}\) )?\S{1,300}\.(?:exs?|erl):\d{1,7}: \S{1,200}\/\d/,
 ])
@@ -29,7 +33,8 @@ const FAILED = anyOf(
     // Test runners and linters
     /(?:Test (?:Suites|Files)|Tests):? {1,20}\d{1,7} failed|Errors {1,20}\d{1,7} errors?$|ℹ fail [1-9]|test result: FAILED/,
     /(?:={1,200} )?[1-9]\d{0,6} (?:fail(?:ed|ing)?|errors?)(?:, \d[\w ,]{0,80}| in [\d.]{1,10}s| generated\.)?(?: ={1,200})?$/,
-    /FAILED \((?:failures|errors)=|FAIL(?:$|\t| {1,2}\S{1,300}$)|test failed, to rerun pass|✖ \d{1,7} problems? \(|Found [1-9]\d{0,6} errors?\b[^:]{0,80}$/,
+    /FAILED \((?:failures|errors)=|FAIL(?:$|\t| {1,2}\S{1,300}$)|test failed, to rerun pass/,
+    /✖ \d{1,7} problems? \(|Found [1-9]\d{0,6} errors?\b[^:]{0,80}$/,
     // Compilers and build tools
     /aborting due to |could not compile \S{1,200}(?: \(.{1,200}\))? due to |compilation terminated\.$|Failed to compile\.$/,
     /Oops! Something went wrong! :\($|✗ Build failed in \d|> Build error occurred$/,
@@ -48,7 +53,8 @@ const ENDING = anyOf(
     /Ran (?:all test suites|\d{1,7} tests? )|\d{1,7} (?:pass(?:ed|ing)?\b|expect\(\) calls)|\d.{1,60} potentially fixable with /,
     /For more information about th|To see the full stack trace|Re-run Maven|(?:-> )?\[Help \d\]|Some errors have detailed/,
     /note: .{0,30}run with `RUST_BACKTRACE|errors: \[Getter|PLAY RECAP \*|Error Context: /,
-    / ?RUN {1,2}v\d|Tests {1,20}no tests$|Prisma CLI Version|\[Context: \w{1,20}\]$|Validation Error Count: |ESLint: \d|\* Where:$|Build file '.{1,300}' line: \d/,
+    /RUN {1,2}v\d|Tests {1,20}no tests$|Prisma CLI Version|\[Context: \w{1,20}\]$|Validation Error Count: /,
+    /ESLint: \d|\* Where:$|Build file '.{1,300}' line: \d/,
   ],
   { before: LABEL },
 )

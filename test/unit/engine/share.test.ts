@@ -111,3 +111,17 @@ test("a private fix with the id of a colleague's neither leads to an edit of tha
     /this would change the shared version/,
   )
 })
+
+test('an outcome counts although its output lacks the error', () => {
+  const world = simulate({ seed: 1, nodes: 1 }).run(200)
+  const { id } = world.wait('a', 'share', {
+    source: 'cli',
+    error: 'TypeError: total is not a function',
+    action: 'Export it',
+  })
+  const error = 'error: could not compile `shop` (bin "shop") due to 1 previous error'
+  assert.equal(
+    world.run(20).wait('a', 'outcome', { of: id, result: 'worked', verified: false, error }).result,
+    'worked',
+  )
+})

@@ -25,6 +25,7 @@ Node.js v24.24.0`,
 [ERROR] 
 [ERROR] For more information about the errors and possible solutions, please read the following articles:
 [ERROR] [Help 1] http://cwiki.apache.org/confluence/display/MAVEN/MojoExecutionException`,
+  php: '#0 /srv/shop/cart.php(9): total()\n#1 {main}\n  thrown in /srv/shop/cart.php on line 4',
   make: 'make[1]: *** [Makefile:8: cart.o] Error 1\nmake: *** [Makefile:3: all] Error 2',
   python: 'Traceback (most recent call last):\n  File "/srv/shop/a.py", line 3, in <module>\n    main()',
 }
@@ -51,6 +52,7 @@ test('a text that says why, however briefly, keeps its error', () => {
     `error[E0425]: cannot find value \`tax\` in this scope\n --> src/main.rs:2:5\n\n${CARGO}`,
     'the ledger is closed for this month\nmake: *** [Makefile:3: all] Error 1',
     'make: *** [Makefile:3: all] Error 137',
+    '#42 checkout is slow (sometimes)',
     "Program.cs(5,9): error CS0246: The type or namespace name 'Cart' could not be found (are you missing a reference?)",
     '  File "/srv/shop/a.py", line 3, in total\n    prices["tea"]\nKeyError: \'tea\'\n\nFAILED (errors=1)',
     "    at new URL (node:internal/url:1:1) {\n  code: 'ERR_INVALID_URL'\n}\n\nNode.js v24.24.0",
