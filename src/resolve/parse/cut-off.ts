@@ -54,7 +54,7 @@ const ENDING = anyOf(
     /For more information about th|To see the full stack trace|Re-run Maven|(?:-> )?\[Help \d\]|Some errors have detailed/,
     /note: .{0,30}run with `RUST_BACKTRACE|errors: \[Getter|PLAY RECAP \*|Error Context: /,
     /RUN {1,2}v\d|Tests {1,20}no tests$|Prisma CLI Version|\[Context: \w{1,20}\]$|Validation Error Count: /,
-    /ESLint: \d|\* Where:$|Build file '.{1,300}' line: \d/,
+    /warning: (?:\S{1,200} \(.{1,200}\) generated \d|build failed, waiting for other jobs)|ESLint: \d|\* Where:$|Build file '.{1,300}' line: \d/,
   ],
   { before: LABEL },
 )

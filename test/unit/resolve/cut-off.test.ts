@@ -19,6 +19,7 @@ const ENDS = {
 Node.js v24.24.0`,
   jest: `      at Object.getByRole (a.test.js:2:90)\n\n${JEST}`,
   cargo: `For more information about this error, try \`rustc --explain E0308\`.\n${CARGO}`,
+  'cargo with warnings': `warning: \`shop\` (bin "shop") generated 2 warnings\n${CARGO}; 2 warnings emitted`,
   excerpt: `1 | async fn load() {}\n  | ^^^^^ to use it, switch to a later edition\n  |\n\n${CARGO}`,
   go: 'main.total(...)\n\t/srv/shop/main.go:9\nmain.main()\n\t/srv/shop/main.go:14 +0x1d\nexit status 2',
   maven: `[ERROR] Re-run Maven using the -X switch to enable full debug logging.
