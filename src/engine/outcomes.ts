@@ -114,7 +114,7 @@ function triedItem({ trust }: RequestContext, { error, folded, item, of }: Outco
   const problem = error === undefined ? undefined : understand({ text: error })
   const given = problem && sampleOf(problem)
   // The last lines of an output do not say what the item helped against, but the outcome counts.
-  if (problem && !given && (folded || !problem.detail.lacksCause))
+  if (problem && !given && (folded || !problem.detail.lacksError))
     throw badInput(
       folded ? `the error of ${folded} is too vague to add to another item` : 'no error found in this text',
       folded

@@ -289,12 +289,12 @@ const UNCOMPARED =
   'the search index is not complete, so this may be a duplicate; check later: mcp-swarm knowledge alike'
 
 /** Returns a warning if the error of a new fix is too short to tell it from others. */
-function vagueNote({ detail: { context, lacksCause, primary } }: Problem, id: ItemId): string | undefined {
+function vagueNote({ detail: { context, lacksError, primary } }: Problem, id: ItemId): string | undefined {
   const isVague =
     !context.trim().includes('\n') && (primary === null || isStockPhrase(primary) || isClosingLine(primary))
   const next = `give the whole message: mcp-swarm knowledge edit ${id} --error-file FILE`
   if (isVague) return `many errors have these words, so this is at most a possible match for them; ${next}`
-  return lacksCause
+  return lacksError
     ? `this output does not show the error, so the fix is at most a possible match; ${next}`
     : undefined
 }

@@ -14,7 +14,7 @@ import { CONTEXT_LINES, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, 
 import { type Draft, type Occurrence, WEIGHT } from './occurrence.ts'
 import { inWordsOfChrome } from './other-browsers.ts'
 import { occurrenceOf, parse } from './parse.ts'
-import { lacksCause } from './parse/cut-off.ts'
+import { lacksError } from './parse/cut-off.ts'
 import { isStack } from './parse/frames.ts'
 import { isExit, isNoise } from './parse/noise.ts'
 import { hasOwnWords, type Thrower, throwerOf } from './parse/place.ts'
@@ -93,7 +93,7 @@ export interface Detail {
   /** The text also shows the exception that caused the primary error. */
   readonly hasCause: boolean
   /** The text shows that something failed, but not why: see `cut-off.ts`. */
-  readonly lacksCause: boolean
+  readonly lacksError: boolean
   /** The program that the failed command ran. */
   readonly program: Program
   /** The caller gave an exit code, so the text is the output of a program. */
@@ -204,7 +204,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
         return guesses()
       },
       hasCause: hasCause === true,
-      lacksCause: !input.report && lacksCause(lines, occurrences),
+      lacksError: !input.report && lacksError(lines, occurrences),
       program: programOf(input.command),
       hasExitCode: input.exitCode !== undefined,
       typed,
@@ -279,9 +279,9 @@ function read({ text = '', report, exitCode }: ProblemInput): {
   return { occurrences: chosen, lines: [...report.message.split('\n'), ...cleaned.lines], origins: [], environment }
 }
 
-/** Returns whether an error was found in the text. */
-export const isRecognised = ({ detail: { lacksCause, primary } }: Problem): boolean =>
-  primary !== null && !lacksCause && (primary.by !== 'whole' || primary.tool !== '')
+/** Returns whether an error was found in the text. A closing line alone is none. */
+export const isRecognised = ({ detail: { lacksError, primary } }: Problem): boolean =>
+  primary !== null && !lacksError && (primary.by !== 'whole' || primary.tool !== '')
 
 /** Returns whether output clearly shows a failure. For callers that do not know the exit code. */
 export function showsError(text: string): boolean {

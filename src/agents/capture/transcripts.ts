@@ -398,7 +398,7 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
     }
     if (end === 'failed') {
       const { detail, primary } = understand({ text: given.output, exitCode: 1 })
-      if (detail.lacksCause) return []
+      if (detail.lacksError) return []
       const problem = primary?.message ?? ''
       const ran = failures.splitInlineFix(line, period, problem)
       if (!failures.again(ran, problem))

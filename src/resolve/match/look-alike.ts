@@ -80,7 +80,7 @@ type Asked = Pick<Occurrence, 'message' | 'params' | 'template' | 'tool' | 'type
 type Test = (compared: Compared) => boolean
 
 const MARKS = [
-  noCause,
+  missingError,
   otherNumber,
   otherService,
   otherSubject,
@@ -100,9 +100,9 @@ export function lookAlikeTest(detail: Detail): Test {
   return (compared) => tests.some((test) => test(compared))
 }
 
-/** The text lacks its cause, so any fix is a guess. */
-function noCause({ lacksCause }: Detail): Test {
-  return ({ shown }) => lacksCause && !shown.leadsToCause
+/** The text does not show its error, so any fix is a guess. */
+function missingError({ lacksError }: Detail): Test {
+  return ({ shown }) => lacksError && !shown.leadsToError
 }
 
 /** Another version or error number, an amount above the limit that the fix sets, or too many for too few. */

@@ -103,12 +103,12 @@ const withoutTool = (code: string | undefined): string | undefined => code?.repl
 
 const OTHER_DETAILS = 'other details around the message'
 const OTHER_TEST = 'may be another test or assertion'
-const NO_CAUSE = 'this output does not show the error'
+const NO_ERROR = 'this output does not show the error'
 const NO_MENTION = 'no mention of '
 
 /** Says why an item is a look-alike although its message is the same. */
-function contextDifference({ bound }: Comparison, { assertion, excerpt, lacksCause }: Problem['detail']): string {
-  if (lacksCause) return NO_CAUSE
+function contextDifference({ bound }: Comparison, { assertion, excerpt, lacksError }: Problem['detail']): string {
+  if (lacksError) return NO_ERROR
   const lacking = bound.find((value) => !hasWord(excerpt.toLowerCase(), value))
   return lacking === undefined ? (assertion ? OTHER_TEST : OTHER_DETAILS) : NO_MENTION + lacking
 }
@@ -117,7 +117,7 @@ export const isForOtherTest = ({ differs }: Pick<Reasons, 'differs'>): boolean =
 
 /** Returns true for an entry of `differs` that is about the text around the message. */
 export const isAboutContext = (difference: string): boolean =>
-  [OTHER_DETAILS, OTHER_TEST, NO_CAUSE].includes(difference) || difference.startsWith(NO_MENTION)
+  [OTHER_DETAILS, OTHER_TEST, NO_ERROR].includes(difference) || difference.startsWith(NO_MENTION)
 
 /** Kinds of parameters, ordered by how often another value needs another fix. */
 const KINDS_BY_IMPORTANCE: readonly Param['kind'][] = [

@@ -87,14 +87,14 @@ const relevance = ({ best, candidate }: ScoredCandidate): number =>
 const LIBRARIES_BASE = 0.3
 
 function judge(comparison: Comparison): Pick<ScoredCandidate, 'confidence' | 'weights'> {
-  const { isAboutOtherLine, isLookAlike, isQuoted, isSample, isUntitled, features } = comparison
+  const { isAboutOtherLine, isLookAlike, isQuoted, isSample, isUntitled, mayBeCoincidence, features } = comparison
   const weights: Weights = isSample ? (isUntitled ? UNTITLED : SHOWN) : DESCRIBED
   let sum = 0
   for (const name in weights) sum += (weights[name as Feature] ?? 0) * features[name as Feature]
   const least = isQuoted && features.codeConflict + features.commandConflict === 0 ? QUOTED_CONFIDENCE : 0
   const confidence = Math.max((1 / (1 + Math.exp(-sum))) * (isLookAlike ? LOOK_ALIKE_FACTOR : 1), least)
   const mayBeKnown = isSample
-    ? !isAboutOtherLine && !comparison.mayBeCoincidence
+    ? !isAboutOtherLine && !mayBeCoincidence
     : features.template + features.exact + features.code > 0
   const limited = mayBeKnown ? confidence : Math.min(confidence, LEXICAL_MAX)
   return { weights, confidence: raised(limited * (comparison.isForClosingLine ? CLOSING_FACTOR : 1), comparison) }

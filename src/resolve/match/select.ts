@@ -160,7 +160,7 @@ export function selected(
 ): readonly ScoredCandidate[] {
   const all = judged(problem, candidates)
   // The frames and totals of all errors of a tool have the same words.
-  if (problem.detail.lacksCause) return all.filter(({ best }) => best.isSameTemplate)
+  if (problem.detail.lacksError) return all.filter(({ best }) => best.isSameTemplate)
   const shown = longNotesLast(byWords(problem, all))
   const roots = isTrusted ? askedRoots(problem.detail) : []
   if (roots.length === 0) return shown

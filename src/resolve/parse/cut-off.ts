@@ -74,7 +74,7 @@ const LINES_MAX = 120
  * Returns whether a text names no error, and either has only frames, totals and closing lines, or begins in the middle
  * of an error and then reports a failure.
  */
-export function lacksCause(lines: readonly string[], occurrences: readonly Occurrence[]): boolean {
+export function lacksError(lines: readonly string[], occurrences: readonly Occurrence[]): boolean {
   if (lines.length > LINES_MAX) return false
   const wrappers = occurrences.filter(({ weight }) => weight === WEIGHT.wrapper).map(({ start }) => lines[start])
   const isClosing = (line: string): boolean =>

@@ -33,7 +33,7 @@ const SAMPLE_LEVELS: readonly Level[] = ['template', 'message', 'code']
 /** Returns the anonymous form of a problem; undefined without an error, and for a vague one that says little. */
 export function sampleOf(problem: Problem): ConfirmedSample | undefined {
   const { primary } = problem.detail
-  if (primary === null || primary.template === '' || problem.detail.lacksCause) return undefined
+  if (primary === null || primary.template === '' || problem.detail.lacksError) return undefined
   if (isVague(primary) && !(isRecognised(problem) && isDistinctive(primary.template))) return undefined
   const { code, language, operation, params, template, tool, type } = primary
   const names = namesChecksum(params)

@@ -70,10 +70,10 @@ export interface Shown {
   readonly peer?: string | undefined
   /** The sample also shows the exception that caused its error. */
   readonly hasCause?: true | undefined
-  /** The sample says only that something failed: see `isClosingLine` and `lacksCause`. */
+  /** The sample says only that something failed: see `isClosingLine` and `lacksError`. */
   readonly isClosingLine?: true | undefined
   /** A built-in fix for an output without its error, which says where to find that. */
-  readonly leadsToCause?: true | undefined
+  readonly leadsToError?: true | undefined
   /** The sample if it is one short line: see `fragment.ts`. */
   readonly fragment?: string | undefined
   /** The error number in the message: `0x80070005`. */

@@ -58,7 +58,7 @@ test('a text that says why, however briefly, keeps its error', () => {
     '  File "/srv/shop/a.py", line 3, in total\n    prices["tea"]\nKeyError: \'tea\'\n\nFAILED (errors=1)',
     "    at new URL (node:internal/url:1:1) {\n  code: 'ERR_INVALID_URL'\n}\n\nNode.js v24.24.0",
   ])
-    assert.equal(understand({ text }).detail.lacksCause, false, text)
+    assert.equal(understand({ text }).detail.lacksError, false, text)
 })
 
 test('a traceback without its first lines is read like the whole one', () => {
