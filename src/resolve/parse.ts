@@ -9,10 +9,12 @@ import { mask } from './mask.ts'
 import { type Draft, type Occurrence, type Role, WEIGHT } from './occurrence.ts'
 import { isWeak, printedErrors } from './parse/documents.ts'
 import { fallback } from './parse/fallback.ts'
+import { LOGGED_FRAME } from './parse/frames.ts'
 import { isHeading, KEYWORD } from './parse/generic.ts'
 import { isRoutine, isSymptom } from './parse/noise.ts'
 import { languageOf, placeOf } from './parse/place.ts'
 import { withReason } from './parse/reason.ts'
+import { diffLines } from './text/diff.ts'
 import { PathAliases } from './text/path-aliases.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
@@ -46,7 +48,12 @@ export interface Parsed {
 export function parse(text: string, exitCode?: number): Parsed {
   const aliases = new PathAliases()
   const printed = withoutCommonLevel(clean(text))
-  const cleaned = { ...printed, lines: printed.lines.map((line) => aliases.applyToDrives(aliases.apply(line))) }
+  const inDiff = diffLines(printed.lines)
+  const toRead = (line: string, at: number): string =>
+    inDiff.has(at) ? '' : aliases.applyToDrives(aliases.apply(line))
+  const asRead = (line: string, at: number): string =>
+    inDiff.has(at) ? (printed.lines[at] ?? '') : aliases.undo(line)
+  const cleaned = { ...printed, lines: printed.lines.map(toRead) }
   const steps = failedSteps(cleaned.lines)
   const loud = scan(cleaned, steps)
   // A scheduler logs a job's output at a quiet level such as INFO, and only the job's failure as an error.
@@ -70,7 +77,7 @@ export function parse(text: string, exitCode?: number): Parsed {
     occurrences: chosen.map(({ draft, role }) =>
       occurrenceOf(named(located(withReason(draft, cleaned.lines), cleaned.lines)), role),
     ),
-    cleaned: { ...cleaned, lines: cleaned.lines.map((line) => aliases.undo(line)) },
+    cleaned: { ...cleaned, lines: cleaned.lines.map(asRead) },
     outer: chosen[0]?.outer && named(chosen[0].outer),
     hasCause: chosen[0]?.draft.cause !== undefined,
     count: counts.values().reduce((sum, times) => sum + times, 0),
@@ -211,7 +218,7 @@ function aboveWrapper(reader: LineReader, lines: readonly string[], at: number):
 
 /** Output that lacks its line break: progress dots, `Compiling... `, or a prompt. Two words or more follow it. */
 const UNFINISHED =
-  /^(?:\.[.FEsx]{1,200}\.| {0,4}[A-Z][\w ,./'-]{2,100}?(?:\.{3,200}(?!\.)|…|\?? ?[[(][Yy](?:es)?\/[Nn]o?[\])][?:]?)|(?:Enter|Password)\b[\w ]{0,60}:) ?(?= *\S{1,300} +\S)/
+  /^(?:\.[.FEsx]{1,200}\.|\S{1,200}\.py [.FEsx]{0,200}?(?=Fatal Python error)| {0,4}[A-Z][\w ,./'-]{2,100}?(?:\.{3,200}(?!\.)|…|\?? ?[[(][Yy](?:es)?\/[Nn]o?[\])][?:]?)|(?:Enter|Password)\b[\w ]{0,60}:) ?(?= *\S{1,300} +\S)/
 
 /** Reads a clear error that follows such output. The line stays whole: it says what the program was doing. */
 function afterUnfinished(lines: string[], at: number): Draft | undefined {
@@ -232,7 +239,7 @@ function afterUnfinished(lines: string[], at: number): Draft | undefined {
  */
 function loggedError(lines: string[], at: number, draft: Draft | undefined): Draft | undefined {
   const message = (draft?.message ?? lines[at] ?? '').trim()
-  if (message.length < 3 || /^\s/.test(lines[at] ?? '')) return draft
+  if (message.length < 3 || /^\s/.test(lines[at] ?? '') || LOGGED_FRAME.test(message)) return draft
   // A heading: the error follows below.
   if (isHeading(message) && (lines[at + 1] ?? '').trim() === '') return draft
   lines[at] = `ERROR ${lines[at] ?? ''}`

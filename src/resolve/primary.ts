@@ -39,9 +39,13 @@ const GENERAL_TYPE = /^(?:Error|(?:Runtime)?Exception)$/
 /** Penalty for an error outside the failed steps. */
 const ELSEWHERE_PENALTY = 60
 /** Penalty for an error in a failed step other than the first. */
-const LATER_STEP_PENALTY = 10
-/** Penalty per doubling of the distance to the end of the step, measured in units of `NEAR_LINES`. */
-const DISTANCE_PENALTY = 2
+const LATER_STEP_PENALTY = 25
+/** Penalty per doubling of the distance to a report of the failure, measured in units of `NEAR_LINES`. */
+const DISTANCE_PENALTY = 6
+/** Limit at which a clear error still ranks above the runner's closing line. */
+const DISTANCE_PENALTY_MAX = WEIGHT.weak - WEIGHT.wrapper
+/** Distance that costs nothing in a text without steps, which may be a post or an excerpt. Lines. */
+const FREE_LINES = 32
 /** Penalty for an error that did not fail the run. */
 const NOISE_PENALTY = 30
 const NEAR_LINES = 16
@@ -73,7 +77,7 @@ export function choose(
 ): Chosen[] {
   const all = drafts.flatMap((draft) => causeChain(draft))
   const lines = Math.max(run.lines?.length ?? 0, drafts.at(-1)?.end ?? 0, 1)
-  const positionScore = positionScorer(drafts, run.steps)
+  const positionScore = positionScorer(drafts, run)
   const scored = all.map((chosen) => {
     const { draft } = chosen
     let score = weigh(chosen, draft.start / lines, run)
@@ -83,7 +87,7 @@ export function choose(
     return { chosen, score }
   })
   const causes = scored.filter(({ chosen: { draft } }) => mayBeCause(draft))
-  for (const exit of scored.filter(({ chosen: { draft } }) => isExit(draft))) {
+  for (const exit of scored.filter(({ chosen: { draft } }) => isClosing(draft))) {
     const near = causes.filter(({ chosen: { draft } }) => areNear(draft, exit.chosen.draft))
     if (near.length > 0) exit.score = Math.min(exit.score, Math.max(...near.map(({ score }) => score)) - 1)
   }
@@ -117,6 +121,8 @@ export function choose(
 
 export const mayBeCause = (draft: Draft): boolean =>
   draft.weight >= WEIGHT.aside && !draft.wrapper && !isExit(draft) && !isSymptom(draft)
+/** Returns whether a draft is the end of a process, or another report of a failure that is no exception. */
+const isClosing = (draft: Draft): boolean => isExit(draft) || (draft.type === undefined && isSymptom(draft))
 const isClearError = (draft: Draft): boolean => draft.weight >= WEIGHT.weak && mayBeCause(draft)
 const areNear = (a: Draft, b: Draft): boolean => Math.max(a.start - b.end, b.start - a.end) < NEAR_LINES
 
@@ -233,21 +239,41 @@ function floodPenalty(count: number, { firstWins }: Draft): number {
   return Math.min(FLOOD_PENALTY_MAX, 1 + Math.log2(count / FLOOD_MIN))
 }
 
+const MARKS_MAX = 5000
+/** Marks with which test runners and build tools report that one test or target has failed. */
+const FAILURE_MARK =
+  /\bFAIL(?:ED|URE)?\b|<<< ERROR|^\s*(?:not ok |\d{1,4}\) |\[-\] |[✗✕✖×❌] |● (?!Console))|^_{3,200} .{1,300} _{3}|^ERROR: \w{1,200} \(/
+
 /**
- * Returns a function that scores a draft by its position: the cause is usually near the end of the first failed step.
- * Within a step, all errors read by tool rules count as one block and share its distance.
+ * Returns a function that scores a draft by its position. The cause is usually in the first failed step, and near its
+ * end or near the mark of a failed test. Errors that belong together share the best distance, so their order decides.
  */
-function positionScorer(drafts: readonly Draft[], steps: readonly Step[] = []): (draft: Draft) => number {
-  if (steps.length === 0) return () => 0
-  const blockOf = (draft: Draft): string =>
-    `${draft.by === 'generic' ? draft.start : draft.by} ${stepOf(draft, steps)?.exit ?? ''}`
-  const ends = new Map(drafts.map((draft) => [blockOf(draft), draft.end]))
-  return (draft) => {
-    const step = stepOf(draft, steps)
+function positionScorer(drafts: readonly Draft[], { lines = [], steps = [] }: Run): (draft: Draft) => number {
+  const marks = [...lines.keys()].filter((at) => FAILURE_MARK.test(lines[at] ?? '')).slice(-MARKS_MAX)
+  const [first = { start: 0, exit: lines.length }] = steps
+  const paragraphs = new Map<number, number>()
+  for (const { end, start } of drafts) paragraphs.set(end, paragraphs.get(start) ?? start)
+  const scoreOf = (draft: Draft): number => {
+    const step = steps.length === 0 ? first : stepOf(draft, steps)
     if (step === undefined) return -ELSEWHERE_PENALTY
-    const distance = Math.max(0, step.exit - (ends.get(blockOf(draft)) ?? draft.end))
-    return -DISTANCE_PENALTY * Math.log2(1 + distance / NEAR_LINES) - (step === steps[0] ? 0 : LATER_STEP_PENALTY)
+    const above = marks.findLast((at) => at < draft.start && at >= step.start) ?? -Infinity
+    const below = Math.min(marks.find((at) => at >= draft.start) ?? Infinity, step.exit)
+    // Further errors may be consequences. Only other output shows that the run went on.
+    const errorLines = drafts.reduce(
+      (sum, { end, start }) => sum + (start >= draft.end && end <= below ? end - start : 0),
+      0,
+    )
+    const distance =
+      Math.min(draft.start - above, below - draft.end - errorLines) - (steps.length === 0 ? FREE_LINES : 0)
+    const penalty = DISTANCE_PENALTY * Math.log2(1 + Math.max(0, distance) / NEAR_LINES)
+    return -Math.min(penalty, DISTANCE_PENALTY_MAX) - (step === first ? 0 : LATER_STEP_PENALTY)
   }
+  const groupOf = (draft: Draft): string =>
+    `${draft.firstWins ? (draft.language ?? draft.tool) : paragraphs.get(draft.end)} ${stepOf(draft, steps)?.exit}`
+  const best = new Map<string, number>()
+  for (const draft of drafts)
+    best.set(groupOf(draft), Math.max(best.get(groupOf(draft)) ?? -Infinity, scoreOf(draft)))
+  return (draft) => best.get(groupOf(draft)) ?? scoreOf(draft)
 }
 
 /** A step of a CI service or a test: its first line, and the line that reports its end. */
@@ -328,6 +354,9 @@ export function testNoise(lines: readonly string[]): readonly Step[] {
 const IGNORED_ABOVE = /^\+{1,8} (?:true|:)$|^g?make.{1,300} Error \d+ \(ignored\)$/
 /** Python's heading of an exception during cleanup. */
 const IGNORED_BELOW = /^Exception ignored /
+/** A warning in a log, and the exception that a program of the JVM has logged with it. */
+const WARNED = /\bWARN(?:ING)?\b/
+const JAVA_TYPE = /^(?:[a-z]\w{0,80}\.){2,20}[A-Z]/
 const RETRY = /\b(?:retrying|will retry|trying again|(?:unavailable|not ready).{1,40}(?:sleeping|waiting))\b/i
 const RECOVERED = /^(?!.*(?:\bnot?\b|n't|fail|error|until|waiting)).*\b(?:connected|succeeded|is (?:up|ready))\b/i
 /** Lines after a retry in which its success is looked for. */
@@ -355,6 +384,7 @@ export function survived(lines: readonly string[], drafts: readonly Draft[]): re
     if (at === passed) ranges.push({ start: step, exit: at })
     if (IGNORED_ABOVE.test(line)) ranges.push({ start: at - 2, exit: at })
     else if (IGNORED_BELOW.test(line)) ranges.push({ start: at - 1, exit: at + 2 })
+    else if (WARNED.test(line) && JAVA_TYPE.test(lines[at + 1] ?? '')) ranges.push({ start: at, exit: at + 2 })
     else if (RETRY.test(line)) retries = { start: retries?.start ?? at - RETRIED_LINES - 1, exit: at }
     else if (retries && RECOVERED.test(line)) {
       ranges.push({ start: retries.start, exit: at })

@@ -32,6 +32,8 @@ export const STEP =
   /^(?:Execution failed for task|Could not (?:resolve all |determine the dependencies of )|A problem occurred (?:evaluating|configuring) |A failure occurred while executing|Process '.{0,600}' finished with non-zero|Compilation (?:failed|error)|There were failing tests|Failed to execute goal .{1,400}: Compilation failure|Internal compiler error|Manifest merger failed with multiple|Multiple build operations failed|A build operation failed|There was a failure while executing)/
 /** Types that are more informative than their cause, which is therefore dropped. */
 const SELF_EXPLANATORY = /^(?:NoClassDefFoundError|UnsupportedClassVersionError)$/
+/** Labels of a warning that is printed with a stack, as those of React and Ember are. */
+const WARNING_TYPE = /^(?:Warning|DEPRECATION)$/
 /** Maven's own lines, between those of a test. */
 const MAVEN_LINE = /^\[(?:INFO|WARNING|ERROR)\]/
 /** Maximum number of message lines before the stack. */
@@ -63,7 +65,13 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
     type,
     code: properties.code ?? code,
     message: joinedMessage(head.firstRow, message.rows, frame?.[1]),
-    weight: isStep ? WEIGHT.wrapper : frame || cause || head.isCause ? WEIGHT.stack : WEIGHT.typed + 1,
+    weight: isStep
+      ? WEIGHT.wrapper
+      : WARNING_TYPE.test(head.type)
+        ? WEIGHT.minor
+        : frame || cause || head.isCause
+          ? WEIGHT.stack
+          : WEIGHT.typed + 1,
     start: at,
     end: Math.max(properties.end, cause?.end ?? 0),
     output: message.output,

@@ -37,5 +37,8 @@ export const CONSOLE_FRAME =
 export const isStack = (line = ''): boolean =>
   (/^\s/.test(line) && isFrame(line)) || CONSOLE_FRAME.test(line) || /^Node\.js v[\d.]+$/.test(line)
 
+/** A stack frame of Ruby or Go that was logged as a line of its own. */
+export const LOGGED_FRAME = /\.rb:\d{1,7}:in [`'][^'\n]{1,200}'$|\s{2}at \S{1,300} \(\S{1,200}\.(?:go|s):\d{1,7}\)$/
+
 /** A frame of JavaScript with its function and its place. */
 export const NAMED_FRAME = /^\s+at \S{1,200} \(.{1,300}:\d{1,7}\)$/

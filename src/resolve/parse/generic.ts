@@ -5,7 +5,7 @@ import { stringAfter, unescaped } from '../text/escaped.ts'
 import { PERSONAL } from '../text/personal.ts'
 import { bodyIn, isVague } from '../text/response-body.ts'
 import { STEP } from './exception.ts'
-import { NAMED_FRAME } from './frames.ts'
+import { LOGGED_FRAME, NAMED_FRAME } from './frames.ts'
 import { isNoise } from './noise.ts'
 import { endOf, shortType, typeAndCode } from './tool.ts'
 
@@ -39,7 +39,7 @@ const LABEL_ALONE =
 const TYPE_ALONE = /^(?!Prisma)(?:\s{0,8}Caused by: )?((?:\w{1,80}(?:\.|::)){0,8}[A-Z]\w{1,80}(?:Error|Exception)):$/
 /** A label and a message: `error: message`, `tool: FATAL out of memory`. */
 const LABELLED =
-  /^\s*(?:[-⨯] |mise |\[[A-Z]\w{1,19}\] (?=[Ee]rror: ))?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|Fatal Error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|Context|[Nn]umber|[Cc]lass|[Ii]d)\s*:)(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
+  /^\s*(?:[-⨯] |mise |\[[A-Z]\w{1,19}\] (?=[Ee]rror: ))?(?:[\w./@-]{1,80}: ){0,2}\[?(?!(?:[Ff]atal )?[Ee]rror [a-z])(?:fatal error|Fatal Error|fatal|error|FATAL|ERROR|Error|Fatal|ERR!|SEVERE|CRITICAL|FAILED|failure|E|ERR)\b\]?(?! (?:[Tt]ype|[Cc]ode|Context|Trace|[Nn]umber|[Cc]lass|[Ii]d)\s*:| = )(?: [Mm]essage)?(?:\s?[:!]| -|(?=\s))\s*(.*)$/
 /**
  * An R error or its cause, which names the call first: `Error in library(x) : message`. The heading of `dyn.load` is
  * kept, because the line below it is the same for every package.
@@ -81,6 +81,12 @@ const PROPERTY = /^\s*["']?(name|message|sqlMessage|reason|detail|code)["']?: ([
 /** Words and phrases that indicate a failure. */
 export const KEYWORD =
   /\b(?:cannot|can't|can not|could not|couldn't|unable to|failed|failure|not found|not permitted|denied|refused|invalid|no such|unknown|missing|unexpected|does not|doesn't|is not|are not|was not|not a|has no|already|timed? ?out|unsupported|too long|too low|no matching|too many|too large|not allowed|not recogni[sz]ed|must be|required|no space|killed|aborted|fault|mismatch|conflict|duplicate class|expired|ambiguous|rejected|corrupt|did you mean|undefined|unrecognized|illegal|exceeded|reset|unreachable|pending|is a directory|not yet|corrupted|incompatible|mismatched|requires|found issues|deny(?=\(\d))\b/i
+/** A name in which such a word may stand by chance: `x86_64-unknown-linux-gnu`, `--fail-on-missing`, `Api.Timeout`. */
+const COMPOUND = /\b\w{1,80}(?:[-./\\]\w{1,80}){1,20}|\btimeout[:=] ?\d/gi
+/** The totals of a test run: `Tests: 18, Failed: 1`. */
+const TOTALS =
+  /^(?=.{0,200}\b(?:Tests(?: run| [Pp]assed)?|Total|Passed|Skipped): {1,8}\d).{0,200}\b(?:Failed|Failures|Errors): {1,8}\d|^\s*(?:FAILED|Failed|Failures|Errors): {1,8}\d{1,6}(?: [Tt]ests?)?$/
+const SOME_FAILED = /(?:Failed|Failures|Errors): {1,8}[1-9]/i
 /** "Error" as the first word of a sentence rather than a label: `Error syncing pod`. */
 const SENTENCE = /^\s*(?:[Ff]atal )?[Ee]rror [a-z]/
 /** A compiler message after a location: `a.dart:3:1: Expected an identifier.`, `a.md:3 error No title`. */
@@ -131,6 +137,9 @@ function matching(pattern: RegExp, read: number | ((hit: RegExpExecArray, contex
 
 /** The forms of an error line. The first that fits decides. */
 const FORMS: readonly Form[] = [
+  matching(TOTALS, (_, { line }) =>
+    SOME_FAILED.test(line) ? { message: line.trim(), weight: WEIGHT.wrapper, wrapper: true } : 'no error',
+  ),
   // This reason weighs less than the line above, which says what failed and gets it appended (`withReason`).
   matching(CAUSED_BY, ([, cause = ''], { line }) => OS_ERROR.test(cause) && wholeLine(line, WEIGHT.keyword - 7)),
   matching(EXPO_CAUSE, WEIGHT.tool),
@@ -166,7 +175,7 @@ const FORMS: readonly Form[] = [
 export function generic(lines: readonly string[], at: number): Draft | undefined {
   // The failure comes first, so the line can be truncated; a policy or table row quoted after it can be any length.
   const line = (lines[at] ?? '').slice(0, LONG_LINE_CHARS)
-  if (isNoise(line) || SOURCE.test(line)) return undefined
+  if (isNoise(line) || SOURCE.test(line) || LOGGED_FRAME.test(line)) return undefined
   const above = (lines[at - 1] ?? '').slice(0, LONG_LINE_CHARS)
   const context = { line, above, next: (lines[at + 1] ?? '').trim(), lines, at }
   if (FIELD.test(line)) return objectAround(context)
@@ -251,6 +260,7 @@ function readByKeyword({ above, line }: Context): Reading {
   if (NAMED_FRAME.test(line)) return false
   // Some compilers speak in the first person too, so such a line is the error if there is no other.
   if (PERSONAL.test(line)) return wholeLine(line, WEIGHT.routine)
+  if (!SENTENCE.test(line) && !KEYWORD.test(line.replaceAll(COMPOUND, ''))) return wholeLine(line, WEIGHT.minor)
   if (FILE_REFUSED.test(line)) return wholeLine(line, WEIGHT.vague)
   const plain = ofProgram(line)
   if (plain) return { ...plain, weight: WEIGHT.vague }

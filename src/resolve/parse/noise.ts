@@ -18,7 +18,7 @@ const PASSING = anyOf(
     /[✓✔√✅•·]|ok \d|PASS\b|\[\s*OK|\d+ passing|(?:Expected Fail|Unexpected Pass|Fail|Timeout): {2,20}\d{1,6} *$/,
     /running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$/,
     /Scenario(?: Outline)?: |(?:Given|When|Then|And|But) .{1,300} # \S{1,200}:\d+$/,
-    /\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$/,
+    /\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$|\S.{0,300}?(?:\.{3} |: {2,200})(?:OK|ok|[Pp]assed|skipped)\b/,
     // Builds
     /checking (?!.*error: ).{1,200}\.\.\. |\[\d+\/\d+\]|Compiling|Finished|Running(?! error| as .{1,80} not )/,
     // Downloads and installations
@@ -52,7 +52,7 @@ const RUNNER_OUTPUT = anyOf(
     // CI services
     /Prepare all required actions|Cache (?:is )?not found|\[Pipeline\]|Run \S/,
     /Task {2,}:|Generating script|Starting Command|CircleCI received|Executing "|\/\/ stage/,
-    /Exited with|Started |Cleaning up project directory|info Visit https/,
+    /Exited with|Started |travis_(?:fold|time):|Cleaning up project directory|info Visit https/,
     // Build tools
     /Starting a Gradle Daemon|Calculating task graph |\d+ actionable tasks?|\* Try:|\* What went wrong/,
     /(?:> )?Run with --|> (?:Task :|Process )|[*>] Get more help|Use --(?:sandbox_debug|verbose_failures)/,
@@ -166,6 +166,7 @@ const SYMPTOM = anyOf(
     /\b(?:found|logged) \d+ (?:error|problem|issue|warning)|(?<![.:]|port )\b\d+ failed\b(?!:| to )/,
     /passed\W{1,3}\d.{1,60}\bfailed\W{1,3}\d|^Failed \d+\/\d|errors? (?:occurred(?!.{1,200}\. (?!Read |See ).{36})|generated|found)/,
     /^Failed tests:$|errors have been logged|tests did not pass|\d chart\(s\) failed|^\d+ compilation errors?/,
+    /^Failed \d+ (?:sub)?tests?\b|with \d+ failures?\b|" failed \d times\.$/,
     /tests unsuccessful|failures=\d+|\d (?:failure is|failures are) detected|Status: FAILURE/,
     // References to other output
     /^This error originates from|(?<=^\()Background on this error at: .*|see (?:root cause|the log) above.*/,

@@ -134,7 +134,7 @@ export const SHAPES: readonly Shape[] = [
   // failed: `[Redis] Error: Connection timeout`.
   shape('bracket', String.raw`^\[(?<source>[a-zA-Z@][\w@./: -]{0,60})\]:?(?:(?<=\/.{1,61}) {3}\| ?| |$)`, {
     not: new RegExp(
-      String.raw`^\[(?:[A-Z_]+|[a-z]+: .*|(?:plugin|vite):.*|${FFMPEG_TAG}|Err|error|warning|info|debug|fatal)\]|^\[[A-Z]\w{1,19}\] \w{0,40}[Ee]rror: [A-Za-z .]{1,80}$`,
+      String.raw`^\[(?:[A-Z_]+|[a-z]+: .*|(?:plugin|vite):.*|${FFMPEG_TAG}|Err|error|warn(?:ing)?|info|debug|fatal)\]|^\[[A-Z]\w{1,19}\] \w{0,40}[Ee]rror: [A-Za-z .]{1,80}$`,
     ),
   }),
   shape('bracket', String.raw`^\[(?<source>\d{1,3})\] `),

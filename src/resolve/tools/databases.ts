@@ -68,7 +68,7 @@ export const databases: readonly Tool[] = [
           return { ...draft, message: lines[reason] ?? '', end: reason + 1 }
         },
       ],
-      /^(?:\d+:\w .{10,30} [#*] |Warning: )?(?<message>(?:AUTH failed: |Could not connect to Redis at |Failed listening on port|(?<code>WRONGPASS|NOAUTH|WRONGTYPE|MISCONF|OOM) ).{0,400})/,
+      /^(?:\d+:\w .{10,30} [#*] |Warning: )?(?<message>(?:AUTH failed: |Could not connect to Redis at |Failed listening on port|(?<code>WRONGPASS|NOAUTH|WRONGTYPE|MISCONF|OOM(?= command)) ).{0,400})/,
     ],
   },
   {

@@ -149,7 +149,7 @@ export const jvm: readonly Tool[] = [
     wording: WORDING,
     aside: /, please define.*/g,
     errors: [
-      /^(?:Error: )?(?<message>(?:Could not find or load main class|Main method not found in class|Unable to access jarfile|no main manifest attribute|Unrecognized VM option|Unrecognized option:|Invalid (?:maximum|initial) heap size|Could not reserve enough space|JAVA_HOME(?!=)|The JAVA_HOME environment|Error opening zip file|Invalid or corrupt jarfile).*)$/,
+      /^(?:Error: )?(?<message>(?:Could not find or load main class|Main method not found in class|Unable to access jarfile|no main manifest attribute|Unrecognized VM option|Unrecognized option:|Invalid (?:maximum|initial) heap size|Could not reserve enough space|JAVA_HOME(?! ?[=:])|The JAVA_HOME environment|Error opening zip file|Invalid or corrupt jarfile).*)$/,
       [
         /^#? ?A fatal error has been detected by the Java Runtime Environment:$/,
         (draft, lines, at) => {

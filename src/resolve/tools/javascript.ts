@@ -42,6 +42,9 @@ const readModuleError: ContextReader = (draft, lines, at) => {
   const end = endOf(lines, inner ? row : at + 1, /^(?!ERROR(?:\[\w{1,80}\])? in |webpack \d)./, 40)
   return readLocationAbove({ ...draft, message, end }, lines, at)
 }
+/** Codes with which Yarn goes on: peer dependencies, deprecated packages, skipped build scripts, changed packages. */
+const YARN_WARNING = /^YN00(?:02|04|05|08|32|60|61|76|85|86)$/
+
 /** Reads the file name that ESLint prints above its list of problems. */
 const readFileHeading: ContextReader = (draft, lines, at) => {
   const head = lines.slice(Math.max(0, at - 300), at).findLast((line) => /^(?!\d{1,7}:\d)\S/.test(line))
@@ -375,7 +378,10 @@ export const javascript: readonly Tool[] = [
     wording: [[/^(\S{1,200})@unknown(?= can't)/, "'$1'"]],
     errors: [
       // These codes are headings and progress. The details of a failed request do not name the package.
-      /➤ (?<code>YN(?!0000|0007|0013|0050)\d{4}): (?![│ ]*(?:Request |Response |Package not found$))(?:[│└┌] )?(?<message>.*)$/,
+      [
+        /➤ (?<code>YN(?!0000|0007|0013|0050)\d{4}): (?![│ ]*(?:Request |Response |Package not found$))(?:[│└┌] )?(?<message>.*)$/,
+        (draft) => (YARN_WARNING.test(draft.code ?? '') ? { ...draft, weight: WEIGHT.warning } : draft),
+      ],
       /^(?:error |(?=\S{1,200}@\d\S{0,60}: The engine))(?<message>(?:Couldn't find|An unexpected error|Command "|Your lockfile|Error: |Incorrect integrity|Failed to|Received malformed|Package "|Workspaces can|Cannot find|No command|\S{1,200}@\S{1,80}: The engine|Integrity check|Extracting tar|Outdated lockfile|Unexpected |https?:|\/\S{1,300}: Command failed|Missing |Did you mean|Invalid |This module).{0,400})/,
     ],
   },

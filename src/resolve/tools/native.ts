@@ -79,6 +79,7 @@ export const native: readonly Tool[] = [
       // No other line reports the signal if make ran the program without a shell.
       /^(?:g|mingw32-)?make(?:\[\d+\])?: \*\*\* \[.*\] (?<message>Killed|Segmentation fault)/,
       /^(?:g|mingw32-)?make(?:\[\d+\])?: (?:\*\*\* \[(?<message>.*)\] (?:Error \d+.*|Interrupt|Terminated)|Target '.{1,200}' not remade.*|\*\*\* Waiting for unfinished jobs.*)$/,
+      /^\S{1,300}:\d{1,7}: (?<message>recipe for target '.{1,300}' failed)$/,
     ],
   },
   {

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import { endOf, type Tool } from '../parse/tool.ts'
+import { endOf, findBelow, type Tool } from '../parse/tool.ts'
 
 const FAILED_TESTS_MAX = 200
 
@@ -74,7 +74,14 @@ export const runners: readonly Tool[] = [
       // Ranks above the warnings that pre-commit prints around its hooks.
       [
         /^(?<message>\S.{0,200}?)\.{3,200}Failed$/,
-        (draft) => ({ ...draft, message: `hook failed: ${draft.message}`, weight: WEIGHT.fallback }),
+        (draft, lines, at) => ({
+          ...draft,
+          message: `hook failed: ${draft.message}`,
+          // A hook that corrects files has failed for that, whatever it prints.
+          ...(findBelow(lines, at + 1, /^- files were modified by this hook$/, 4)
+            ? { weight: WEIGHT.weak, wrapper: false }
+            : { weight: WEIGHT.fallback }),
+        }),
       ],
       /^(?<message>husky - [\w-]{1,40} (?:script failed|hook exited).*|\[FAILED\] .{1,300} \[FAILED\])$/,
       /^(?:\[[\w:-]{1,60}\] |mise )?ERROR (?<message>task failed|Version: \d.*|Run with --verbose .*)$/,

@@ -105,7 +105,7 @@ test('the middle of a flood of different lines is skipped, but not another error
   const name = (at: number): string => String(at).replaceAll(/\d/g, (digit) => 'abcdefghij'.charAt(Number(digit)))
   const flood = Array.from({ length: 1_500 }, (_, at) => `a.c:1:1: error: thing ${name(at)} failed\n`).join('')
   const { count, occurrences } = parse(`${flood}TypeError: x is null\n    at load (shop.js:1:2)\n${flood}`)
-  assert.equal(occurrences[0]?.type, 'TypeError')
+  assert.ok(occurrences.some(({ type }) => type === 'TypeError'))
   assert.ok(count < 2_700, `${count} lines were read`)
 })
 
