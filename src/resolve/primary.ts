@@ -82,7 +82,7 @@ export function choose(
     const { draft } = chosen
     let score = weigh(chosen, draft.start / lines, run)
     score -= floodPenalty(counts.get(repeatKey(draft)) ?? 1, draft)
-    score += positionScore(draft)
+    score += positionScore(chosen.outer ?? draft)
     if (isWithin(run.noise ?? [], draft)) score -= NOISE_PENALTY
     return { chosen, score }
   })
@@ -286,11 +286,12 @@ export interface Step {
 export const stepOf = ({ start }: Draft, steps: readonly Step[]): Step | undefined =>
   steps.find((step) => start >= step.start && start <= step.exit)
 
-/** Lines that CI services print before a step. */
-const START = /^(?:##\[group\]Run |##\[section\]Starting: |Post job cleanup|section_start:|travis_fold:start|\$ \S)/
-/** Lines that CI services print after a failed step. */
+/** Lines that CI services, Podman and Docker's old builder print before a step. */
+const START =
+  /^(?:##\[group\]Run |##\[section\]Starting: |Post job cleanup|section_start:|travis_fold:start|\$ \S|(?:Step|STEP) \d{1,4}\/\d{1,4} ?: )/
+/** Lines that they print after a failed step. */
 const EXIT =
-  /^(?:##\[error\]|(?:Error: )?Process completed with exit code [1-9]|ERROR: Job failed|Build step '.{1,80}' marked build as failure|The command .{1,600} exited with [1-9]|Exited with code )/
+  /^(?:##\[error\]|(?:Error: )?Process completed with exit code [1-9]|ERROR: Job failed|Build step '.{1,80}' marked build as failure|The command .{1,600} exited with [1-9]|Exited with code |The command '\/bin\/(?:ba)?sh |Error: building at STEP )/
 const CLEANUP = /^(?:Post job cleanup|Print service container logs)/
 const STEPS_MAX = 1000
 

@@ -22,8 +22,9 @@ const PASSING = anyOf(
     // Builds
     /checking (?!.*error: ).{1,200}\.\.\. |\[\d+\/\d+\]|Compiling|Finished|Running(?! error| as .{1,80} not )/,
     // Downloads and installations
-    /[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|(?:go: d|D)ownloading/,
-    /Requirement already satisfied: |Skipping task '/,
+    /[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Downloading|go: (?:downloading|extracting|finding) /,
+    /\S{1,200} is already the newest version|OK: \d{1,6} MiB in |\S{1,200}: Pulling from |Digest: sha256:|Status: Downloaded newer /,
+    /Requirement already (?:satisfied|up-to-date)|Skipping task '/,
     /(?:\S{1,200} {1,80}\| )?Progress: resolved \d|Packages: [+-]\d|[+-]{3,200}$|Lockfile is up to date|Scope: (?:all )?\d/,
     /\S{1,300}: Running \w{1,20} script[.,]|└─ (?:Done|Failed) in \d/,
     // Comments and lists
@@ -59,6 +60,7 @@ const RUNNER_OUTPUT = anyOf(
     /(?:make|ninja)(?:\[\d+\])?: (?:Entering|Leaving) directory|[Oo]pen(?:jdk|JDK) |Hint: run the command/,
     /\(\d+ failures?\)$/,
     // Docker
+    /Sending build context |Step \d{1,4}\/\d{1,4} : | ---> (?:Running in |Using cache|[\da-f]{12}$)|Removing intermediate container /,
     /\[\+\] (?:Building|Running) |Attaching to| => |#\d{1,4} \[/,
     / ?✘ Container \S{1,200} {1,300}Error {1,300}[\d.]{1,8}s {0,8}$/,
     // pytest's heading
@@ -98,6 +100,9 @@ const ROUTINE = [
   'no version information available',
   'from LD_PRELOAD cannot be preloaded',
   'invoke-rc\\.d: ',
+  'debconf: \\(',
+  "'/etc/ssl/certs/java/cacerts' for reading",
+  'gpg: (?:Good signature|key \\w+: .*(?:not changed|not checked))',
   'unable to re-open stdin',
   'Ignoring unknown extended header keyword',
   'Permanently added ',
@@ -199,7 +204,7 @@ export function isSymptom({ code, message }: Pick<Draft, 'code' | 'message'>): b
 
 /** Messages in which a shell or a program reports how a process ended. */
 export const EXITED =
-  /\b(?:(?:exit(?:ed)?(?: with)?(?: exit| error)?|return) (?:code|status):?|exited with|^exit) \d+\W{0,4}$|^(?:Command failed|failed process)(?::| with (?:exit|status))|^assertion failed: .*(?:Command::new|\.success\(\)$)|^system .* failed: \d+$|^(?:Aborted|Trace\/breakpoint trap)$/
+  /\b(?:(?:exit(?:ed)?(?: with)?(?: exit| error)?|return) (?:code|status):?|exited with|^exit) \d+\W{0,4}$|^(?:Command failed|failed process)(?::| with (?:exit|status))|^assertion failed: .*(?:Command::new|\.success\(\)$)|^system .* failed: \d+$|^`(?:make|\S{1,300}\/configure)\b.*' failed$|^(?:Aborted|Trace\/breakpoint trap)$/
 
 /** Returns whether a draft reports the end of a process, which ranks below whatever that process complained of. */
 export const isExit = ({ message, type }: Pick<Draft, 'message' | 'type'>): boolean =>

@@ -92,7 +92,9 @@ function exceptionBelow(lines: readonly string[], start: number) {
 /** Returns the index after the message of the exception in line `at`. Within a box it has one line. */
 function endOfMessage(lines: readonly string[], at: number, isIPython: boolean): number {
   if (/^\s*[|+]/.test(lines[at] ?? '')) return at + 1
-  const end = endOf(lines, at + 1, INDENTED, 5)
+  // pip indents a whole traceback, and goes on at the same depth.
+  const depth = indent(lines[at] ?? '')
+  const end = endOf(lines, at + 1, depth === 0 ? INDENTED : new RegExp(`^ {${depth}}${INDENTED.source.slice(1)}`), 5)
   // After a bare colon the message starts with a line break. Only IPython prints the colon without a message.
   if (end > at + 1 || isIPython || !/^\s*[\w.]+(?:Error|Exception):\s*$/.test(lines[at] ?? '')) return end
   const first = endOf(lines, end, /^\s*$/, 2)

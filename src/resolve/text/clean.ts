@@ -14,7 +14,7 @@ import { withoutFrame } from './frame.ts'
 import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LINES } from '../limits.ts'
 import { joinRows, type LinesWithLevels, picked, type Severity } from './log-level.ts'
 import { unwrapPowershell } from './powershell.ts'
-import { dedent, dedentHooks, peel, quiet } from './prefix.ts'
+import { dedent, dedentHooks, peel, quiet, withoutBuildSeconds } from './prefix.ts'
 import { withoutLongStatements } from './sql-statement.ts'
 import { translated } from './translated.ts'
 import { withoutViewer } from './viewer.ts'
@@ -78,6 +78,7 @@ export function clean(text: string): CleanedText {
   for (const step of [
     dedent,
     dedentHooks,
+    withoutBuildSeconds,
     withPageAsText,
     withoutFrame,
     withTracebackIndented,

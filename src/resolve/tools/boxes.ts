@@ -133,7 +133,7 @@ const readTerraformError: ContextReader = (draft, lines, at) => {
 const LABEL =
   /^(?:E\d{3}|\d{3}|notarget|notsup|ERESOLVE|enoent|peer|nospc|engine|network|audit|JSON\.parse|EINVALIDPACKAGENAME)\b\s*/
 const SKIP =
-  /^(?:errno|syscall|path|dest|file|cwd|command|code|signal|workspace|location|stack|host|port|hostname)\b|^A complete log|^\s*$|^Lifecycle script|^in workspace|^at location/
+  /^(?:errno|syscall|path|dest|file|cwd|command|code|signal|workspace|location|stack|host|port|hostname)\b|^A complete log|^\s*$|^Lifecycle script|^in workspace|^at location|^(?:Linux|Darwin|Windows_NT|System \w+) \d|^argv |^(?:node|npm) +-?v|^Please include the |^\S*(?:-debug(?:-\d+)?\.log)$/
 /** Other programs' errors that npm quotes, most specific first. */
 const QUOTED: readonly (readonly [tool: string, pattern: RegExp])[] = [
   ['gcc', /^\S{1,300}:\d+:\d+: (?:fatal )?error: (.{3,400})$/],

@@ -21,10 +21,23 @@ export const containers: readonly Tool[] = [
     runsOthers: 'build buildx run exec compose logs start attach',
     versions: { docker: /^Docker version <V>/ },
     family: 'docker',
+    wording: [
+      // BuildKit repeats the name of the image before each step.
+      [
+        /^(?:\S{1,300}: )?(?:failed to resolve source metadata for \S{1,300}: )?([\w./-]{1,300}:[\w.-]{1,128}): not found$/,
+        "manifest for '$1' not found",
+      ],
+      [/^(manifest for )([^\s']{1,300})( not found).*/, "$1'$2'$3"],
+      [/^(\S{1,300}): (?:failed to resolve source metadata for \S{1,300}: )?(pull access denied),.*/, "$2 for '$1'"],
+      [/^(pull access denied for )([^\s',]{1,300}),.*/, "$1'$2'"],
+    ],
     aside:
       /\.?\s*See 'docker [\w ]{0,40}--help'\.?$|^(?:failed to solve(?: with frontend [\w.:-]{1,60})?: |rpc error: code = \w{1,20} desc = ){1,4}| of ref [\w:-]{8,120}| on endpoint \S{1,120} \([0-9a-f]{8,64}\)|^failed to create (?:task|shim).{0,500}?: (?=exec: |error mounting |exec )|^(?:OCI runtime |unable to start container).{0,400}?(?=exec: ")|: unknown\.?$/g,
     wrappers: [
       /(?<message>(?:process "|The command '|executor failed running \[).{1,600}(?:did not complete successfully|returned a non-zero code|: exit code).{0,60})$/,
+      /^Error: (?<message>building at STEP ".{1,600}): while running runtime: exit status \d{1,3}$/,
+      // A RUN instruction may be of any length.
+      /(?<message>(?:process "|The command '|executor failed running \[)\/bin\/(?:ba)?sh .{600})/,
     ],
     errors: [
       [
@@ -49,6 +62,11 @@ export const containers: readonly Tool[] = [
       /^(?:ERROR: |failed to solve: )?(?<message>(?:Error: )?(?:[Dd]ockerfile parse error|(?:COPY|ADD) failed|unable to prepare context|failed to read dockerfile|failed to build: ).{1,400})/,
 
       /^(?<message>(?:toomanyrequests|denied): .{3,400})/,
+      [
+        /^standard_init_linux\.go:\d+: exec user process caused "(?<reason>.{3,200})"$/,
+        'exec user process caused: $<reason>',
+      ],
+      /^(?<message>manifest for \S{1,300} not found.{0,200}|pull access denied for .{1,400})/,
       /^(?:standard_init_linux\.go:\d+: )?(?<message>exec (?:user process caused:?|(?!error:)\S{1,200}:) .{3,200})/,
     ],
   },

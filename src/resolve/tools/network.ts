@@ -1,4 +1,4 @@
-import type { Tool } from '../parse/tool.ts'
+import { findAbove, type Tool } from '../parse/tool.ts'
 
 const OPENSSL_TERM = /certificate|(?:private|public) key|PKCS|X509|\bCRL\b|random state|or uri|^bad |^Mac /i
 
@@ -16,6 +16,16 @@ export const network: readonly Tool[] = [
     errors: [
       [/^(?<what>Connecting|Resolving) .{1,200}\.\.\. failed: (?<why>.{3,100}?)\.?$/, '$<what> failed: $<why>'],
       [/awaiting response\.\.\. (?<message>[45]\d\d .{2,60})/, 'HTTP $<message>'],
+      // With `-nv`, only the URL stands above. The time and the label may have been removed as a log's prefix.
+      [
+        /^(?:[\d-]{10} [\d:]{8} )?(?:ERROR )?(?<message>[45]\d\d: [A-Z][A-Za-z ]{2,60})\.$/,
+        (draft, lines, at) =>
+          findAbove(lines, at, /^https?:\S{1,2000}:$/, 1) && {
+            ...draft,
+            message: `HTTP ${draft.message.replace(':', '')}`,
+          },
+      ],
+      [/^wget: server returned error: HTTP\/[\d.]{1,3} (?<message>[45]\d\d .{2,60})/, 'HTTP $<message>'],
       /^wget: (?<message>(?!missing URL$|command not found).{3,300})/,
     ],
   },

@@ -148,6 +148,8 @@ export const shells: readonly Tool[] = [
         /^(?:zsh|\(eval\)):(?:\w{1,30}:)?(?:\d{1,7}:)? no such file or directory: (?<name>\S.{0,300})$/,
         '$<name>: No such file or directory',
       ],
+      // Bash names no line for the command of `-c`.
+      [/^\/bin\/(?:ba)?sh: (?<name>\S{1,300}): No such file or directory$/, '$<name>: No such file or directory'],
       // zsh puts the reason before the name; the template restores bash's order.
       [
         /^(?:(?:[\w./~-]{1,120}|\(eval\)):(?:\w{1,30}:)?(?:\d{1,6})?:? )?permission denied: (?<name>\S.{0,300})$/,
@@ -217,7 +219,7 @@ export const shells: readonly Tool[] = [
     names: 'systemd systemctl journalctl service',
     standalone: 'systemctl journalctl',
     errors: [
-      /(?:^|: )(?<message>(?:Failed at step [A-Z_]+ spawning|Failed to (?:execute(?= command| \S*\/)|locate executable|load environment files?)) .{1,300})/,
+      /(?:^|: )(?<message>(?:Failed at step [A-Z_]+ spawning|Failed to (?:execute(?= command| \/)|locate executable|load environment files?)) .{1,300})/,
       [
         /^(?:systemctl: |systemd\[\d+\]: )?(?<message>(?:Failed to (?:start|stop|restart|reload|enable|disable|mask|unmask|get |issue method|list |set |mount |listen |add )|Unit \S{1,120} (?:not found|could not be found|has a bad|is masked|not loaded)|System has not been booted|Unknown (?:command verb|operation)).{0,300})/,
         readSystemdMessage,

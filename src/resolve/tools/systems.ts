@@ -12,6 +12,9 @@ const readDpkgReason: ContextReader = (draft, lines, at) => {
   }
 }
 
+/** Lines of failed downloads above apt's closing line. */
+const FETCH_LINES_MAX = 40
+
 /** System package managers. */
 export const systems: readonly Tool[] = [
   {
@@ -24,10 +27,19 @@ export const systems: readonly Tool[] = [
         (draft, lines, at) =>
           findBelow(lines, at + 1, /^E: The repository .* is not signed/, 1) && { ...draft, end: at + 2 },
       ],
-      /^E: (?<message>(?!Sub-process |mkinitramfs failure|Unable to (?:correct problems|fetch some)|Some index files).{3,400})/,
-      /^(?<message>The following packages have unmet dependencies)/,
+      // Before apt 1.1, the reason for this error was a warning.
+      [
+        /^W: (?<message>Failed to fetch .{3,400})/,
+        (draft, lines, at) => findBelow(lines, at + 1, /^E: Some index files /, FETCH_LINES_MAX) && draft,
+      ],
+      /^E: (?<message>(?!Sub-process |mkinitramfs failure|Unable to (?:correct problems|fetch some)|Some (?:index )?files failed|Couldn't find any package by).{3,400})/,
+      /^(?<message>The following packages have unmet dependencies|Do you want to continue\? \[Y\/n\] Abort)/,
     ],
-    wrappers: [/^E: (?<message>(?:Sub-process \S{1,100} returned an error code|Unable to fetch some archives).*)/],
+    // It follows "Unable to locate package" if the name has a dot.
+    weak: [/^E: (?<message>Couldn't find any package by .{3,400})/],
+    wrappers: [
+      /^E: (?<message>(?:Sub-process \S{1,100} returned an error code|Unable to fetch some archives|Some (?:index )?files failed).*)/,
+    ],
     wording: [[/^(Unable to locate package |Invalid operation )(\S{1,200})$/, "$1'$2'"]],
   },
   {
@@ -61,10 +73,11 @@ export const systems: readonly Tool[] = [
     names: 'apk',
     errors: [
       [
-        /^ERROR: (?<message>unable to select packages):$/,
+        /^ERROR: (?<message>unable to select packages|unsatisfiable constraints):$/,
         (draft, lines, at) => {
           const [, name, reason = ''] = findBelow(lines, at + 1, /^ {2}(\S{1,200})( \(.{1,40}\))?:$/, 1) ?? []
-          return name ? { ...draft, message: `${draft.message}: '${name}'${reason}`, end: at + 2 } : draft
+          const message = `unable to select packages: '${name}'${reason.replace('missing', 'no such package')}`
+          return name ? { ...draft, message, end: at + 2 } : draft
         },
       ],
     ],
