@@ -20,8 +20,8 @@ const B = 0.75
 const WEIGHTS = { problem: 6, context: 2 } as const
 const HUNDREDTHS = 100
 
-/** Returns a fingerprint without its version, and with one letter for its level. This saves a twentieth of the pack. */
-export const keyOf = (fingerprint: string): string => fingerprint.replace(/^f\d+:([a-z])[a-z]*:/, '$1')
+/** Returns one letter for a fingerprint's level and 48 bits of its hash, which tell those of a pack apart. */
+export const keyOf = (fingerprint: string): string => fingerprint.replace(/^f\d+:([a-z])[a-z]*:(.{12}).*/, '$1$2')
 
 /** Builds the index. Solutions are left out: they share few words with their errors. */
 export function fixedIndexOf(documents: readonly SearchDocument[]): FixedIndex {
