@@ -18,16 +18,8 @@ import { diffLines } from './text/diff.ts'
 import { PathAliases } from './text/path-aliases.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
-import {
-  afterScript,
-  choose,
-  failedSteps,
-  passedFiles,
-  repeatKey,
-  type Step,
-  survived,
-  testNoise,
-} from './primary.ts'
+import { afterScript, failedSteps, passedFiles, type Step, survived, testNoise } from './parse/steps.ts'
+import { choose, repeatKey } from './primary.ts'
 import { redactOutput } from '../safety/index.ts'
 
 export interface Parsed {

@@ -1,7 +1,7 @@
 import { type Draft, type Role, WEIGHT } from './occurrence.ts'
-import { CASCADE, isExit, isSymptom, SPECIFIC } from './parse/noise.ts'
-import { endOf, findBelow } from './parse/tool.ts'
-import { passedAt } from './text/document-like.ts'
+import { CASCADE, isClearError, isClosing, isSymptom, mayBeCause, SPECIFIC } from './parse/noise.ts'
+import { CLEANUP, failureMarks, isWithin, LOGGED_LINES_MAX, type Step, stepOf } from './parse/steps.ts'
+import { findBelow } from './parse/tool.ts'
 
 export interface Chosen {
   readonly draft: Draft
@@ -119,11 +119,6 @@ export function choose(
   return [{ ...best.chosen, role: 'primary' }, ...rest.sort((a, b) => cascadesLast(a) - cascadesLast(b))]
 }
 
-export const mayBeCause = (draft: Draft): boolean =>
-  draft.weight >= WEIGHT.aside && !draft.wrapper && !isExit(draft) && !isSymptom(draft)
-/** Returns whether a draft is the end of a process, or another report of a failure that is no exception. */
-const isClosing = (draft: Draft): boolean => isExit(draft) || (draft.type === undefined && isSymptom(draft))
-const isClearError = (draft: Draft): boolean => draft.weight >= WEIGHT.weak && mayBeCause(draft)
 const areNear = (a: Draft, b: Draft): boolean => Math.max(a.start - b.end, b.start - a.end) < NEAR_LINES
 
 const isAssertion = ({ message, type }: Draft): boolean =>
@@ -239,17 +234,12 @@ function floodPenalty(count: number, { firstWins }: Draft): number {
   return Math.min(FLOOD_PENALTY_MAX, 1 + Math.log2(count / FLOOD_MIN))
 }
 
-const MARKS_MAX = 5000
-/** Marks with which test runners and build tools report that one test or target has failed. */
-const FAILURE_MARK =
-  /\bFAIL(?:ED|URE)?\b|<<< ERROR|^\s*(?:not ok |\d{1,4}\) |\[-\] |[✗✕✖×❌] |● (?!Console))|^_{3,200} .{1,300} _{3}|^ERROR: \w{1,200} \(/
-
 /**
  * Returns a function that scores a draft by its position. The cause is usually in the first failed step, and near its
  * end or near the mark of a failed test. Errors that belong together share the best distance, so their order decides.
  */
 function positionScorer(drafts: readonly Draft[], { lines = [], steps = [] }: Run): (draft: Draft) => number {
-  const marks = [...lines.keys()].filter((at) => FAILURE_MARK.test(lines[at] ?? '')).slice(-MARKS_MAX)
+  const marks = failureMarks(lines)
   const [first = { start: 0, exit: lines.length }] = steps
   const paragraphs = new Map<number, number>()
   for (const { end, start } of drafts) paragraphs.set(end, paragraphs.get(start) ?? start)
@@ -274,145 +264,4 @@ function positionScorer(drafts: readonly Draft[], { lines = [], steps = [] }: Ru
   for (const draft of drafts)
     best.set(groupOf(draft), Math.max(best.get(groupOf(draft)) ?? -Infinity, scoreOf(draft)))
   return (draft) => best.get(groupOf(draft)) ?? scoreOf(draft)
-}
-
-/** A step of a CI service or a test: its first line, and the line that reports its end. */
-export interface Step {
-  readonly start: number
-  readonly exit: number
-}
-
-/** Returns the step in which an error begins. */
-export const stepOf = ({ start }: Draft, steps: readonly Step[]): Step | undefined =>
-  steps.find((step) => start >= step.start && start <= step.exit)
-
-/** Lines that CI services, Podman and Docker's old builder print before a step. */
-const START =
-  /^(?:##\[group\]Run |##\[section\]Starting: |Post job cleanup|section_start:|travis_fold:start|\$ \S|(?:Step|STEP) \d{1,4}\/\d{1,4} ?: )/
-/** Lines that they print after a failed step. */
-const EXIT =
-  /^(?:##\[error\]|(?:Error: )?Process completed with exit code [1-9]|ERROR: Job failed|Build step '.{1,80}' marked build as failure|The command .{1,600} exited with [1-9]|Exited with code |The command '\/bin\/(?:ba)?sh |Error: building at STEP )/
-const CLEANUP = /^(?:Post job cleanup|Print service container logs)/
-const STEPS_MAX = 1000
-
-/** Returns the failed steps of a CI log; none for other texts. */
-export function failedSteps(lines: readonly string[]): readonly Step[] {
-  const steps: Step[] = []
-  let start = 0
-  for (const [at, line] of lines.entries()) {
-    if (START.test(line)) start = at
-    else if (EXIT.test(line)) {
-      steps.push({ start, exit: at })
-      start = at + 1
-      if (steps.length === STEPS_MAX) break
-    }
-  }
-  return steps
-}
-
-const SCRIPT_START = /^##\[group\]Run /
-const SCRIPT_LINES_MAX = 400
-
-/** Returns the line after the script that GitHub prints before a step, or `at`. */
-export function afterScript(lines: readonly string[], at: number): number {
-  if (!SCRIPT_START.test(lines[at] ?? '')) return at
-  const end = lines.slice(at, at + SCRIPT_LINES_MAX).indexOf('##[endgroup]')
-  return end === -1 ? at : at + end + 1
-}
-
-/** Lines with which Jest, pytest, Rust and Go begin the output of a test or of a file of tests, or end the last one. */
-const TEST_START =
-  /^(?: ?(?:PASS|FAIL) .{1,200}\.[cm]?[jt]sx?\b|Test Suites: |\S+\.py::\S|test \S.{0,200} \.\.\.|=== RUN )/
-const FILE_PASSED = /^ ?PASS /
-const TEST_PASSED = /^(?:PASSED\b|XFAIL\b|ok$|\s*--- PASS: )/
-/** Lines that end a test that did not pass, or after which the output of several tests is mixed. */
-const TEST_ENDED = /^(?:FAILED\b|ERROR +\[|\s*--- FAIL: |=== (?:PAUSE|CONT|NAME) )/
-/** Jest's heading of what a test logged, whether or not it passed. */
-const LOGGED = /^ {2,4}console\.(?:error|warn|log)\b/
-
-/** Vitest's heading of the same; the text ends with an empty line. */
-const VITEST_LOGGED = /^std(?:out|err) \| \S/
-const LOGGED_LINES_MAX = 40
-
-/** Returns the line ranges whose errors failed no test: the output of passing tests, and what tests logged. */
-export function testNoise(lines: readonly string[]): readonly Step[] {
-  const noise: Step[] = []
-  let start: number | undefined
-  for (const [at, line] of lines.entries()) {
-    if (noise.length >= STEPS_MAX) break
-    const isStart = TEST_START.test(line)
-    const hasPassed = isStart ? FILE_PASSED.test(lines[start ?? -1] ?? '') : TEST_PASSED.test(line)
-    if (start !== undefined && hasPassed && at > start + 1) noise.push({ start, exit: at })
-    if (isStart) start = at
-    else if (hasPassed || TEST_ENDED.test(line)) start = undefined
-    else if (LOGGED.test(line)) noise.push({ start: at, exit: at + 2 })
-    else if (VITEST_LOGGED.test(line)) noise.push({ start: at, exit: endOf(lines, at + 1, /./, LOGGED_LINES_MAX) })
-  }
-  return noise
-}
-
-/** Lines that say that the error above them is ignored: `|| true` in a traced script, and a `-` before a recipe. */
-const IGNORED_ABOVE = /^\+{1,8} (?:true|:)$|^g?make.{1,300} Error \d+ \(ignored\)$/
-/** Python's heading of an exception during cleanup. */
-const IGNORED_BELOW = /^Exception ignored /
-/** A warning in a log, and the exception that a program of the JVM has logged with it. */
-const WARNED = /\bWARN(?:ING)?\b/
-const JAVA_TYPE = /^(?:[a-z]\w{0,80}\.){2,20}[A-Z]/
-const RETRY = /\b(?:retrying|will retry|trying again|(?:unavailable|not ready).{1,40}(?:sleeping|waiting))\b/i
-const RECOVERED = /^(?!.*(?:\bnot?\b|n't|fail|error|until|waiting)).*\b(?:connected|succeeded|is (?:up|ready))\b/i
-/** Lines after a retry in which its success is looked for. */
-const RETRY_LINES_MAX = 40
-/** Lines between the start of an error and the line that says that it is retried. */
-const RETRIED_LINES = 3
-/** Lines above the summary of passing tests, where a runner complains of too little coverage. */
-const SUMMARY_LINES = 4
-/** Lines that separate two programs: the heading of a package's script, and the end of a crash or of a failed script. */
-const BOUNDARY = /^(?:> \S{1,100}@\S{0,40} \S|Node\.js v\d|npm (?:error|ERR!) |={3,80} test session starts )/
-
-/**
- * Returns the line ranges of errors that the run survived: ignored, retried with success, or logged by passing tests.
- * Returns none if no clear error lies outside them, since one of them is then the best explanation.
- */
-export function survived(lines: readonly string[], drafts: readonly Draft[]): readonly Step[] {
-  const ranges: Step[] = []
-  const passed = passedAt(lines) - SUMMARY_LINES
-  let step = -1
-  let retries: Step | undefined
-  for (const [at, line] of lines.entries()) {
-    if (ranges.length >= STEPS_MAX) break
-    if (retries && at > retries.exit + RETRY_LINES_MAX) retries = undefined
-    if (START.test(line) || EXIT.test(line) || BOUNDARY.test(line)) step = at
-    if (at === passed) ranges.push({ start: step, exit: at })
-    if (IGNORED_ABOVE.test(line)) ranges.push({ start: at - 2, exit: at })
-    else if (IGNORED_BELOW.test(line)) ranges.push({ start: at - 1, exit: at + 2 })
-    else if (WARNED.test(line) && JAVA_TYPE.test(lines[at + 1] ?? '')) ranges.push({ start: at, exit: at + 2 })
-    else if (RETRY.test(line)) retries = { start: retries?.start ?? at - RETRIED_LINES - 1, exit: at }
-    else if (retries && RECOVERED.test(line)) {
-      ranges.push({ start: retries.start, exit: at })
-      retries = undefined
-    }
-  }
-  return drafts.some((draft) => isClearError(draft) && !isWithin(ranges, draft)) ? ranges : []
-}
-
-const isWithin = (ranges: readonly Step[], draft: Draft): boolean =>
-  ranges.some(({ start, exit }) => draft.start > start && draft.start < exit)
-
-/** Bun's heading of a test file, and the first line of its summary. */
-const BUN_FILE = /^(?:::group::|##\[group\])?\S{1,300}[._](?:test|spec)\.[cm]?[jt]sx?:$/
-const BUN_SUMMARY = /^ \d+ pass$|^\d+ tests? (?:failed|skipped|todo):$/
-const BUN_FAILED = /^(?:\(fail\) |✗ |# Unhandled error |panic)/
-
-/** Returns the output of the test files that Bun ran without a failure. Their errors were expected by the tests. */
-export function passedFiles(lines: readonly string[]): readonly Step[] {
-  const passed: Step[] = []
-  let start: number | undefined
-  for (const [at, line] of lines.entries()) {
-    const isHeading = BUN_FILE.test(line)
-    if (start !== undefined && (isHeading || BUN_SUMMARY.test(line))) passed.push({ start, exit: at })
-    if (isHeading) start = at
-    else if (BUN_FAILED.test(line) || BUN_SUMMARY.test(line)) start = undefined
-    if (passed.length >= STEPS_MAX) break
-  }
-  return passed
 }

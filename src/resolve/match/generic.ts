@@ -9,7 +9,7 @@ import { DISTINCTIVE_WEIGHT_MIN, isDistinctive, isRare, REASON, templateWords, U
 
 /** Messages that say only that something failed: the cause is in the text around them. */
 export const VERDICT =
-  /^(?:killed|aborted|terminated|segmentation fault|.*double free.*|internal server error|http error <n>.*|deadlock detected|.*(?:exit(?:ed with)? (?:code|status):? (?:\d+|<n>: .*)|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|(?:logged|found|with) <n> errors?(?:\(s)?|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:|bad exit status from) .*)\W*$/i
+  /^(?:killed|aborted|terminated|segmentation fault|.*double free.*|internal server error|http error <n>.*|deadlock detected|.*(?:exit(?:ed with)? (?:code|status):? (?:\d+|<n>: .*)|non-zero code: <n>|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|(?:logged|found|with) <n> errors?(?:\(s)?|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:|bad exit status from) .*)\W*$/i
 /** Returns whether a template says what failed, but not why: "Failed to apply plugin <q>", "A request to the API failed". */
 export function lacksReason(template: string): boolean {
   const sentence = template.replaceAll(/ ?\([^()]*\)/g, '')

@@ -1,12 +1,12 @@
 import { anyOf } from '../../common/index.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
-import { afterScript, mayBeCause, type Step, stepOf } from '../primary.ts'
 import type { CleanedText } from '../text/clean.ts'
 import { documentKind, isCode } from '../text/document-like.ts'
 import { ANNOUNCING, PERSONAL } from '../text/personal.ts'
 import { HELP_LINES_MAX, HELP_START } from './documents.ts'
 import { ADVICE, EMBEDDED_LINES_MAX, ofProgram, printedObject, SOURCE } from './generic.ts'
-import { isExit, isNoise, isSymptom } from './noise.ts'
+import { isExit, isNoise, isSymptom, mayBeCause } from './noise.ts'
+import { afterScript, type Step, stepOf } from './steps.ts'
 
 /* Guesses the error of a text in which no line clearly names one. */
 

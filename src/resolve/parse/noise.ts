@@ -1,5 +1,5 @@
 import { anyOf } from '../../common/index.ts'
-import type { Draft } from '../occurrence.ts'
+import { type Draft, WEIGHT } from '../occurrence.ts'
 import { INTRODUCTION } from '../text/personal.ts'
 import { CONSOLE_FRAME } from './frames.ts'
 
@@ -210,3 +210,9 @@ export const EXITED =
 export const isExit = ({ message, type }: Pick<Draft, 'message' | 'type'>): boolean =>
   /CalledProcessError$|^ProcessFailedException$|^ErrorReturnCode_/.test(type ?? '') ||
   EXITED.test(type === 'exit' || type === 'SystemExit' ? `exit ${message}` : message)
+
+export const mayBeCause = (draft: Draft): boolean =>
+  draft.weight >= WEIGHT.aside && !draft.wrapper && !isExit(draft) && !isSymptom(draft)
+/** Returns whether a draft is the end of a process, or another report of a failure that is no exception. */
+export const isClosing = (draft: Draft): boolean => isExit(draft) || (draft.type === undefined && isSymptom(draft))
+export const isClearError = (draft: Draft): boolean => draft.weight >= WEIGHT.weak && mayBeCause(draft)
