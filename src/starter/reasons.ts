@@ -37,7 +37,7 @@ export const REASONS: readonly Reason[] = [
   },
   {
     fix: 'no-space',
-    says: /no space left on device/i,
+    says: /no space left on device|enough free space in /i,
     unless:
       /watch|notify|semaphore|semget|shm|shared memory|<\/torch_|cgroup|keyring|session key|mutex|VIDIOC_|v4l2/i,
     knownWith: ALWAYS,
@@ -60,6 +60,15 @@ export const REASONS: readonly Reason[] = [
     fix: 'node-enotfound',
     says: /name or service not known|temporary failure in name resolution|nodename nor servname|no such host\b/i,
     unless: /^sudo:/,
+  },
+  {
+    fix: 'ca-certificates-missing',
+    says: /error setting certificate (?:file|verify locations)|\bCAfile: none\b/,
+    knownWith: ALWAYS,
+  },
+  {
+    fix: 'bash-no-such-file',
+    says: /\bcan(?:no|')t (?:access|stat|remove|read) .{1,300}: No such file or directory/,
   },
   { fix: 'node-econnrefused-localhost', says: /connection refused/i },
   { fix: 'py-not-a-directory', says: /: (?:Is|Not) a directory\b/ },

@@ -23,7 +23,7 @@ const PASSING = anyOf(
     /checking (?!.*error: ).{1,200}\.\.\. |\[\d+\/\d+\]|Compiling|Finished|Running(?! error| as .{1,80} not )/,
     // Downloads and installations
     /[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Downloading|go: (?:downloading|extracting|finding) /,
-    /\S{1,200} is already the newest version|OK: \d{1,6} MiB in |\S{1,200}: Pulling from |Digest: sha256:|Status: Downloaded newer /,
+    /\S{1,200} is already the newest version|\(\d{1,4}\/\d{1,4}\) Installing |OK: \d{1,6} MiB in |\S{1,200}: Pulling from |Digest: sha256:|Status: Downloaded newer /,
     /Requirement already (?:satisfied|up-to-date)|Skipping task '/,
     /(?:\S{1,200} {1,80}\| )?Progress: resolved \d|Packages: [+-]\d|[+-]{3,200}$|Lockfile is up to date|Scope: (?:all )?\d/,
     /\S{1,300}: Running \w{1,20} script[.,]|└─ (?:Done|Failed) in \d/,

@@ -92,7 +92,7 @@ export const shells: readonly Tool[] = [
       'cat ls cp mv rm rmdir mkdir touch ln chmod chown head tail less grep rg sed awk sort cut tr wc diff tar unzip zip gzip ps kill df du mount ip ifconfig ping',
     errors: [
       [
-        /^(?:[\w.~-]{0,40}\/[\w./+-]{0,200}\/)?(?<tool>\[|[a-z][\w.+-]{0,20}): (?!The term ')(?<message>\S.{2,600})$/,
+        /^(?:[\w.~-]{0,40}\/[\w./+-]{0,200}\/)?(?<tool>\[|[a-z][\w.+-]{0,20}): (?!The term '|\d{1,6}: \S{1,200}: not found$)(?<message>\S.{2,600})$/,
         (draft) => {
           // Strips error numbers, jq's label and sed's position, which add nothing to the reason.
           const message = draft.message.replaceAll(
