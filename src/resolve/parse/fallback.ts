@@ -160,6 +160,9 @@ function introduced(lines: readonly string[]): Draft | undefined {
 /** A blank line, or a log level without a message. */
 const EMPTY = /^\s*(?:\[[A-Z]{3,8}\]\s*)?$/
 
+/** A line of the Dockerfile, which BuildKit prints below a failed step. */
+const DOCKERFILE = /^ {0,3}\d{1,4} \|(?: >>> | {5}|$)/
+
 /** Returns the numbers of the lines in a range that are neither blank, noise, nor a part of these drafts. */
 function contentRows(lines: readonly string[], from: number, to: number, drafts: readonly Draft[] = []): number[] {
   const taken = new Set(
@@ -168,7 +171,9 @@ function contentRows(lines: readonly string[], from: number, to: number, drafts:
   return lines
     .slice(from, to)
     .flatMap((line, at) =>
-      taken.has(from + at) || EMPTY.test(line) || isNoise(line) || line.startsWith('##[') ? [] : from + at,
+      taken.has(from + at) || EMPTY.test(line) || isNoise(line) || DOCKERFILE.test(line) || line.startsWith('##[')
+        ? []
+        : from + at,
     )
 }
 

@@ -24,7 +24,7 @@ const PASSING = anyOf(
     // Downloads and installations
     /[0-9a-f]{12}: [A-Z]|debconf: (?!DbDriver)|npm (?:warn|WARN|http)|Get:\d|Setting up|Unpacking|Downloading|go: (?:downloading|extracting|finding) /,
     /\S{1,200} is already the newest version|\(\d{1,4}\/\d{1,4}\) Installing |OK: \d{1,6} MiB in |\S{1,200}: Pulling from |Digest: sha256:|Status: Downloaded newer /,
-    /Requirement already (?:satisfied|up-to-date)|Skipping task '/,
+    /Requirement already (?:satisfied|up-to-date)|Skipping task '|[━╸╺]{4,200} {1,40}[\d.]{1,8}\//,
     /(?:\S{1,200} {1,80}\| )?Progress: resolved \d|Packages: [+-]\d|[+-]{3,200}$|Lockfile is up to date|Scope: (?:all )?\d/,
     /\S{1,300}: Running \w{1,20} script[.,]|└─ (?:Done|Failed) in \d/,
     // Comments and lists
@@ -61,7 +61,8 @@ const RUNNER_OUTPUT = anyOf(
     /\(\d+ failures?\)$/,
     // Docker
     /Sending build context |Step \d{1,4}\/\d{1,4} : | ---> (?:Running in |Using cache|[\da-f]{12}$)|Removing intermediate container /,
-    /\[\+\] (?:Building|Running) |Attaching to| => |#\d{1,4} \[/,
+    /\[\+\] (?:Building|Running) |Attaching to| => | > \[.{1,8000}:$|\S{0,200}[Dd]ockerfile\S{0,40}:\d{1,6}$/,
+    /(?:#\d{1,4} )?(?:DONE [\d.]{1,8}s$|CACHED$|building with "|transferring \w{1,12}: )|#\d{1,4} \[| ?\d{1,3} warnings? found \(use docker /,
     / ?✘ Container \S{1,200} {1,300}Error {1,300}[\d.]{1,8}s {0,8}$/,
     // pytest's heading
     /platform \w{1,20} -- Python |rootdir: |plugins: |asyncio: mode=/,

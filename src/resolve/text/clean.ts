@@ -4,6 +4,7 @@ import { unwrapExport, unwrapRecords } from './records.ts'
 import { withReportsPrinted } from './reports.ts'
 import { withBodiesJoined } from './response-body.ts'
 import { withFramesOfChrome } from './browser-console.ts'
+import { withoutBuildSeconds, withoutPassedSteps } from './buildkit.ts'
 import { withoutRelay } from './console-relay.ts'
 import { withExceptionLast, withTypesInMessages } from './debug-page.ts'
 import { withPageAsText } from './error-page.ts'
@@ -14,7 +15,7 @@ import { withoutFrame } from './frame.ts'
 import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LINES } from '../limits.ts'
 import { joinRows, type LinesWithLevels, picked, type Severity } from './log-level.ts'
 import { unwrapPowershell } from './powershell.ts'
-import { dedent, dedentHooks, peel, quiet, withoutBuildSeconds } from './prefix.ts'
+import { dedent, dedentHooks, peel, quiet } from './prefix.ts'
 import { withoutLongStatements } from './sql-statement.ts'
 import { translated } from './translated.ts'
 import { withoutViewer } from './viewer.ts'
@@ -68,7 +69,7 @@ export function clean(text: string): CleanedText {
   marked = withoutRelay(withoutViewer(marked))
   for (let round = 0; round < LAYERS_MAX; round++) {
     // Quoted text is indented as a whole, prefixes included.
-    marked = withBodiesJoined(withReportsPrinted(dedent(marked)))
+    marked = withBodiesJoined(withReportsPrinted(withoutPassedSteps(dedent(marked))))
     const records = (round === 0 ? unwrapExport(marked) : undefined) ?? unwrapRecords(marked)
     const peeled = records ?? peel(marked)
     if (peeled === undefined) break

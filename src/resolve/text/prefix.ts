@@ -193,19 +193,6 @@ export function dedentHooks(text: LinesWithLevels): LinesWithLevels {
   return { ...text, lines }
 }
 
-/** The heading above the last lines of a failed step, which BuildKit prints again with their seconds. */
-const STEP_SUMMARY = /^ > \[.{1,4000}:$/
-
-/** Removes those seconds. Elsewhere such a number may be a part of the output. */
-export function withoutBuildSeconds(text: LinesWithLevels): LinesWithLevels {
-  let isInSummary = false
-  const lines = text.lines.map((line, at) => {
-    if (text.lines[at - 1] === '------') isInSummary = STEP_SUMMARY.test(line)
-    return isInSummary ? line.replace(/^\d{1,5}\.\d{1,3}(?: |$)/, '') : line
-  })
-  return { ...text, lines }
-}
-
 /** Removes the indentation that all lines share, as in quoted text. */
 export function dedent(text: LinesWithLevels): LinesWithLevels {
   let common = Infinity

@@ -32,11 +32,11 @@ export const systems: readonly Tool[] = [
         /^W: (?<message>Failed to fetch .{3,400})/,
         (draft, lines, at) => findBelow(lines, at + 1, /^E: Some index files /, FETCH_LINES_MAX) && draft,
       ],
-      /^E: (?<message>(?!Sub-process |mkinitramfs failure|Unable to (?:correct problems|fetch some)|Some (?:index )?files failed|Couldn't find any package by).{3,400})/,
+      /^E: (?<message>(?!Sub-process |mkinitramfs failure|Unable to (?:correct problems|fetch some)|Some (?:index )?files failed|Couldn't find any package by|Unable to lock directory).{3,400})/,
       /^(?<message>The following packages have unmet dependencies|Do you want to continue\? \[Y\/n\] Abort)/,
     ],
-    // It follows "Unable to locate package" if the name has a dot.
-    weak: [/^E: (?<message>Couldn't find any package by .{3,400})/],
+    // These follow the reason: "Unable to locate package" for a name with a dot, or why a lock is refused.
+    weak: [/^E: (?<message>(?:Couldn't find any package by|Unable to lock directory) .{3,400})/],
     wrappers: [
       /^E: (?<message>(?:Sub-process \S{1,100} returned an error code|Unable to fetch some archives|Some (?:index )?files failed).*)/,
     ],

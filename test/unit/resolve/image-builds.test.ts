@@ -39,8 +39,30 @@ test('an error of a step that passed ranks below the last line of the step that 
     assert.equal(read(first, ...passed, second, failed, end).primary?.message, failed)
 })
 
+test('the output of a step of BuildKit that passed is not read, also between the lines of another', () => {
+  const harmless = "#4 0.512 rm: cannot remove '/tmp/cache': No such file or directory"
+  const end = ['#5 ERROR: process "/bin/sh -c b" did not complete successfully: exit code: 1', ...buildKit('b')]
+  const failed = 'error: the price list is too old'
+  assert.equal(templateOf(`#5 0.100 ${failed}`, harmless, '#4 DONE 0.6s', ...end), templateOf(failed))
+  assert.match(templateOf(harmless, '#4 DONE 0.6s', ...end) ?? '', /did not complete/)
+  // An earlier build has used the same number.
+  assert.equal(templateOf('#5 DONE 0.6s', `#5 0.100 ${failed}`, ...end), templateOf(failed))
+  assert.match(templateOf(harmless, '#4 DONE 0.6s') ?? '', /cannot remove/)
+})
+
+test('the lines of the Dockerfile are not the error of a step that printed nothing', () => {
+  const [rule = '', heading = '', ...rest] = buildKit('tox')
+  const excerpt = ['Dockerfile:2', '   1 |     FROM python', '   2 | >>> RUN tox', '   3 |']
+  assert.match(templateOf(rule, heading, rule, ...excerpt, ...rest) ?? '', /did not complete/)
+})
+
 /** An error, and the same as another version prints it or with the lines that follow it. */
 const SAME: readonly (readonly [usual: string, other: string])[] = [
+  [
+    'E: Could not get lock /var/lib/apt/lists/lock. It is held by process 7',
+    'E: Could not get lock /var/lib/apt/lists/lock. It is held by process 7\nE: Unable to lock directory /var/lib/apt/lists/',
+  ],
+  ['sh: 1: sudo: not found', '/tmp/nix/install: 149: sudo: not found'],
   [
     'E: Failed to fetch http://a.example/dists/old/Packages  404  Not Found',
     'W: Failed to fetch http://a.example/dists/old/Packages  404  Not Found\n\nE: Some index files failed to download.',
