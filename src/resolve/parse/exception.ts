@@ -57,6 +57,7 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
   const [tool, language] = frame ?? runtimeOf(head.type, cause)
   const { code, type } = typeAndCode(head.type, head.label)
   const isStep = STEP.test(head.firstRow) || repeatsOutput(lines, head, stackEnd)
+  const weight = frame || cause || head.isCause ? WEIGHT.stack : WEIGHT.typed + 1
   return {
     by: 'tool',
     tool,
@@ -65,13 +66,7 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
     type,
     code: properties.code ?? code,
     message: joinedMessage(head.firstRow, message.rows, frame?.[1]),
-    weight: isStep
-      ? WEIGHT.wrapper
-      : WARNING_TYPE.test(head.type)
-        ? WEIGHT.minor
-        : frame || cause || head.isCause
-          ? WEIGHT.stack
-          : WEIGHT.typed + 1,
+    weight: isStep ? WEIGHT.wrapper : WARNING_TYPE.test(head.type) ? WEIGHT.minor : weight,
     start: at,
     end: Math.max(properties.end, cause?.end ?? 0),
     output: message.output,
