@@ -18,7 +18,7 @@ import { diffLines } from './text/diff.ts'
 import { PathAliases } from './text/path-aliases.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
-import { afterScript, failedSteps, passedFiles, type Step, survived, testNoise } from './parse/steps.ts'
+import { afterScript, failedSteps, passedFiles, type Step, survived, harmlessOutput } from './parse/steps.ts'
 import { choose, repeatKey } from './primary.ts'
 import { redactOutput } from '../safety/index.ts'
 
@@ -58,7 +58,7 @@ export function parse(text: string, exitCode?: number): Parsed {
   const hasPassed = found.drafts.every(isWeak) && isPassed(cleaned.lines)
   const errors = hasPassed ? [] : printedErrors(text, cleaned, found.drafts, hasFailed)
   const drafts = errors.concat(fallback(cleaned, errors, { steps, hasFailed, hasPassed }) ?? [])
-  const noise = drafts.length > 1 ? [...testNoise(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
+  const noise = drafts.length > 1 ? [...harmlessOutput(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
   const chosen = choose(drafts, { exitCode, lines: cleaned.lines, steps, noise }, counts)
   const named = (draft: Draft): Draft => ({
     ...draft,

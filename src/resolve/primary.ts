@@ -1,6 +1,6 @@
 import { type Draft, type Role, WEIGHT } from './occurrence.ts'
 import { CASCADE, isClearError, isClosing, isSymptom, mayBeCause, SPECIFIC } from './parse/noise.ts'
-import { CLEANUP, failureMarks, isWithin, LOGGED_LINES_MAX, type Step, stepOf } from './parse/steps.ts'
+import { failureMarks, isWithin, LOGGED_LINES_MAX, type Step, stepOf } from './parse/steps.ts'
 import { findBelow } from './parse/tool.ts'
 
 export interface Chosen {
@@ -44,8 +44,9 @@ const LATER_STEP_PENALTY = 25
 const DISTANCE_PENALTY = 6
 /** Limit at which a clear error still ranks above the runner's closing line. */
 const DISTANCE_PENALTY_MAX = WEIGHT.weak - WEIGHT.wrapper
-/** Distance that costs nothing in a text without steps, which may be a post or an excerpt. Lines. */
+/** Distance that costs nothing, except in a long step: the text may be a post, an excerpt or one error. Lines. */
 const FREE_LINES = 32
+const LONG_STEP_LINES = 100
 /** Penalty for an error that did not fail the run. */
 const NOISE_PENALTY = 30
 const NEAR_LINES = 16
@@ -96,9 +97,10 @@ export function choose(
   if (first === undefined) return []
   const explains = explanationTest(first.chosen.draft, run.lines ?? [])
   const best = sorted.find(({ chosen }) => explains(chosen.draft)) ?? first
-  const cleanup =
-    run.lines?.findIndex((line, at) => at > (run.steps?.at(-1)?.exit ?? Infinity) && CLEANUP.test(line)) ?? -1
-  const isAfterRun = ({ start }: Draft): boolean => cleanup >= 0 && start > cleanup
+  // The run went on after these errors, or had failed before them. Their fixes would not help.
+  const isHarmless = (draft: Draft): boolean =>
+    isWithin(run.noise ?? [], draft) || (Boolean(run.steps?.length) && stepOf(draft, run.steps ?? []) === undefined)
+  const isCauseFound = !isHarmless(best.chosen.draft) && !best.chosen.draft.wrapper
   const seen = new Set<string>([repeatKey(best.chosen.draft)])
   const rest = sorted
     .filter((entry) => entry !== best)
@@ -106,8 +108,7 @@ export function choose(
       const key = repeatKey(draft)
       const isRepeat = seen.has(key)
       seen.add(key)
-      // The cleanup of a CI job prints the logs of its services, with errors that did not fail it.
-      if (isAfterRun(draft) && !isAfterRun(best.chosen.draft))
+      if (isHarmless(draft) && isCauseFound)
         return { draft: { ...draft, weight: Math.min(draft.weight, WEIGHT.aside) }, role: 'warning' }
       if (role !== 'other') return { draft, role }
       if (isRepeat || CASCADE.test(draft.message)) return { draft, role: 'cascade' }
@@ -253,8 +254,8 @@ function positionScorer(drafts: readonly Draft[], { lines = [], steps = [] }: Ru
       (sum, { end, start }) => sum + (start >= draft.end && end <= below ? end - start : 0),
       0,
     )
-    const distance =
-      Math.min(draft.start - above, below - draft.end - errorLines) - (steps.length === 0 ? FREE_LINES : 0)
+    const isLong = steps.length > 0 && step.exit - step.start > LONG_STEP_LINES
+    const distance = Math.min(draft.start - above, below - draft.end - errorLines) - (isLong ? 0 : FREE_LINES)
     const penalty = DISTANCE_PENALTY * Math.log2(1 + Math.max(0, distance) / NEAR_LINES)
     return -Math.min(penalty, DISTANCE_PENALTY_MAX) - (step === first ? 0 : LATER_STEP_PENALTY)
   }

@@ -2,6 +2,7 @@ import { anyOf } from '../../common/index.ts'
 import { redactOutput } from '../../safety/index.ts'
 import type { Occurrence, Param } from '../occurrence.ts'
 import { basename, placeInTest } from '../parse/place.ts'
+import { SUREFIRE_ROW } from '../tools/surefire.ts'
 import { isTestRunner } from '../tools/tests.ts'
 import { isGeneric } from './generic.ts'
 import { hashOf } from './words.ts'
@@ -74,9 +75,11 @@ const HEADING = anyOf([
   // Mocha, Jasmine, RSpec, PHPUnit, ExUnit and JUnit 4; Minitest has the name in the next line.
   /^\s*\d{1,4}\) (?!Failure:)(?<name>.{1,300})/,
   /^(?<name>[A-Z][\w:]{1,200}#test_.{1,300}?) \[/,
-  // Rust, Maven, .NET, GoogleTest and testthat
+  // Maven and its summary. Versions differ in where they name the class.
+  /^(?:\[ERROR\] )?(?:[\w$]{1,200}\.){0,20}(?<name>\w{1,200})(?:[^\w\s]\S{0,300})? +(?:-- )?Time elapsed: /,
+  SUREFIRE_ROW,
+  // Rust, .NET, GoogleTest and testthat
   /^thread '(?!main')(?<name>[^']{1,300})'/,
-  /^(?:\[ERROR\] )?(?<name>\S{1,300}) +(?:-- )?Time elapsed: /,
   /^\s*Failed (?<name>\S{1,300}) \[/,
   /^\[ RUN {6}\] (?<name>\S{1,300})/,
   /^── Failure \(.{1,300}?\): (?<name>[^─]{1,300})/,
@@ -134,11 +137,12 @@ export function assertionOf(lines: readonly string[], error: Occurrence): Assert
 }
 
 /** The summary of a run of tests: "1 of 3 tests failed", "2 passed, 1 failed". */
-const SUMMARY = /\btests?(?: command)? failed(?!: )|\d passed\b.{0,60}\d failed|failures=\d/i
+const SUMMARY =
+  /\btests?(?: command)? failed(?!: )|\d passed\b.{0,60}\d failed|failures=\d|^There \w{3,4} (?:failing tests|test failures)/i
 
-/** Returns whether an error may stand for any failed test: a summary, or a line that pytest has cut to 80 columns. */
+/** Returns whether an error may stand for any failed test: a summary, or a line that pytest or Maven has cut to 80 columns. */
 export const hidesTest = ({ message, tool }: Occurrence): boolean =>
-  SUMMARY.test(message) || (tool === 'pytest' && message.endsWith('...'))
+  SUMMARY.test(message) || (['pytest', 'java'].includes(tool) && message.endsWith('...'))
 
 export const showsTest = ({ file, test }: Assertion): boolean => (test ?? file) !== undefined
 

@@ -5,8 +5,9 @@ import { isFrame, STACK } from './frames.ts'
 /** Files of runtimes, standard libraries and test runners, which appear in the stacks of unrelated errors. */
 const RUNTIME =
   /^node:|^internal\/|^<|lib\/python[\d.]+\/(?!site-|dist-)|\/rustc\/|\/src\/(?:runtime|sync|testing|time)\/\w+\.go$|^_testmain|node_modules\/(?:jest-|@?vitest)|^ext:|^\.\/\w+\.jl$|\/std\/[\w/]+\.zig$|\/lib\/(?:system|pure)\/[\w/]+\.nim$|libsanitizer|libgfortran|^_ssl\.c$|kernel_require\.rb$|^(?:gen(?:_server|_statem)?|proc_lib|application_master|erl_eval)\.erl$|sysdeps|csu\//
-/** Frames that name a module of the runtime before their file: Julia, the JVM and Kotlin. */
-const RUNTIME_FRAME = /^\s+@ (?:Base|Core)\b|^\s*at (?:java\.base\/|(?:java|jdk|sun|kotlin)\.)/
+/** Frames that name a module of the runtime or of a test library before their file: Julia, the JVM and Kotlin. */
+const RUNTIME_FRAME =
+  /^\s+@ (?:Base|Core)\b|^\s*at (?:app\/\/)?(?:java\.base\/|(?:java|jdk|sun|kotlin|(?:org\.)?junit|org\.(?:testng|assertj|hamcrest))\.)/
 /** Files of installed packages. */
 const INSTALLED =
   /node_modules|site-packages|dist-packages|\/gems\/|\.cargo\/|\/go\/pkg\/|\/usr\/(?:lib|local\/lib)|\.p(?:xi|yx)$|\bvendor[/\\].*\.php$/
@@ -37,6 +38,9 @@ const PLACE = new RegExp(
 )
 /** Endings of host names: `db.internal:5432` looks like a file and a line. */
 const HOST = /^[^/\\]*\.(?:com|org|net|io|dev|app|cloud|internal|local|localhost|svc|lan|test|example)$/
+/** So does a test in Maven's summary: `CartTest.total:28`. */
+const TEST_METHOD =
+  /^(?:Test[A-Z][\w$>]*|[A-Z][\w$>]*(?:Tests?|IT)(?:\$\w+)?)\.(?!(?:[a-z]{1,3}|java|scala|swift|groovy)$)\w+$/
 const LINES_MAX = 200
 /** Number of lines around an error that are searched for its file. */
 const LINES_ABOVE = 8
@@ -62,7 +66,7 @@ const placesIn = (lines: readonly string[]): readonly Place[] =>
   lines.flatMap((line, at) => {
     if (RUNTIME_FRAME.test(line)) return []
     const { file, line: row } = PLACE.exec(line.slice(0, 600))?.groups ?? {}
-    if (file === undefined || RUNTIME.test(file) || HOST.test(file)) return []
+    if (file === undefined || [RUNTIME, HOST, TEST_METHOD].some((other) => other.test(file))) return []
     const frame = file.endsWith('.go') ? GO_ROUTINE.exec(lines[at - 1] ?? '') : ROUTINE.exec(line.slice(0, 600))
     return [{ file, line: Number(row), routine: frame?.groups?.['name'] }]
   })

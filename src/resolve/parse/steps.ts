@@ -1,3 +1,4 @@
+import { anyOf } from '../../common/index.ts'
 import type { Draft } from '../occurrence.ts'
 import { passedAt } from '../text/document-like.ts'
 import { isClearError } from './noise.ts'
@@ -22,7 +23,6 @@ const IMAGE_STEP = /^(?:Step|STEP) \d{1,4}\/\d{1,4} ?: /
 /** Lines that they print after a failed step. */
 const EXIT =
   /^(?:##\[error\]|(?:Error: )?Process completed with exit code [1-9]|ERROR: Job failed|Build step '.{1,80}' marked build as failure|The command .{1,600} exited with [1-9]|Exited with code |The command '\/bin\/(?:ba)?sh |Error: building at STEP )/
-export const CLEANUP = /^(?:Post job cleanup|Print service container logs)/
 const STEPS_MAX = 1000
 
 /** Returns the failed steps of a CI log; none for other texts. */
@@ -41,9 +41,9 @@ export function failedSteps(lines: readonly string[]): readonly Step[] {
   return steps
 }
 
-/** Marks with which test runners and build tools report that one test or target has failed. */
+/** Marks with which test runners and build tools report that one test, target or package has failed. */
 const FAILURE_MARK =
-  /\bFAIL(?:ED|URE)?\b|<<< ERROR|^\s*(?:not ok |\d{1,4}\) |\[-\] |[✗✕✖×❌] |● (?!Console))|^_{3,200} .{1,300} _{3}|^ERROR: \w{1,200} \(/
+  /\bFAIL(?:ED|URE)?\b|<<< ERROR|^\s*(?:not ok |\d{1,4}\) |\[-\] |[✗✕✖×❌] |● (?!Console))|^_{3,200} .{1,300} _{3}|^ERROR: \w{1,200} \(|^dpkg: error processing /
 const MARKS_MAX = 5000
 
 /** Returns the numbers of the last lines with such a mark. */
@@ -60,13 +60,55 @@ export function afterScript(lines: readonly string[], at: number): number {
   return end === -1 ? at : at + end + 1
 }
 
-/** Lines with which Jest, pytest, Rust and Go begin the output of a test or of a file of tests, or end the last one. */
-const TEST_START =
-  /^(?: ?(?:PASS|FAIL) .{1,200}\.[cm]?[jt]sx?\b|Test Suites: |\S+\.py::\S|test \S.{0,200} \.\.\.|=== RUN )/
-const FILE_PASSED = /^ ?PASS /
-const TEST_PASSED = /^(?:PASSED\b|XFAIL\b|ok$|\s*--- PASS: )/
-/** Lines that end a test that did not pass, or after which the output of several tests is mixed. */
-const TEST_ENDED = /^(?:FAILED\b|ERROR +\[|\s*--- FAIL: |=== (?:PAUSE|CONT|NAME) )/
+/** A kind of part in a run, by the lines that begin one, and those that end one that passed or that did not. */
+interface Part {
+  readonly start: RegExp
+  readonly passed: RegExp
+  readonly failed?: RegExp
+}
+const PACKAGE_STEP = /^(?:Setting up|Unpacking|Processing triggers for) \S{1,200} .{0,300}\.\.\.$/
+const PARTS: readonly Part[] = [
+  // A file of Jest, whose result comes first
+  {
+    start: /^ ?PASS .{1,200}\.[cm]?[jt]sx?\b/,
+    passed: /^(?: ?(?:PASS|FAIL) .{1,200}\.[cm]?[jt]sx?\b|Test Suites: )/,
+  },
+  // A test of pytest, Rust or Go. The output of parallel tests is mixed.
+  {
+    start: /^(?:\S+\.py::\S|test \S.{0,200} \.\.\.|=== RUN )/,
+    passed: /^(?:PASSED\b|XFAIL\b|ok$|\s*--- PASS: )/,
+    failed: /^(?:FAILED\b|ERROR +\[|\s*--- FAIL: |=== (?:PAUSE|CONT|NAME) )/,
+  },
+  // A class of Maven or Ant
+  {
+    start: /^(?:\[INFO\] )?Running [\w$.]{1,300}$/,
+    passed: /^(?:\[\w{4,7}\] )?Tests run: \d+, Failures: 0, (?:Errors|Aborted): 0/,
+    failed: /Tests run: \d/,
+  },
+  // A test of Gradle, whose output is indented
+  {
+    start: / > .{1,300} STANDARD_(?:OUT|ERROR)$/,
+    passed: /^(?!.* (?:FAILED|STANDARD_ERROR)$)\S/,
+    failed: / FAILED$/,
+  },
+  // The scripts of a Debian package
+  { start: PACKAGE_STEP, passed: PACKAGE_STEP, failed: anyOf([/^dpkg: error|^E: /, START, EXIT]) },
+]
+
+function passedParts(lines: readonly string[], part: Part): readonly Step[] {
+  const passed: Step[] = []
+  let start: number | undefined
+  for (const [at, line] of lines.entries()) {
+    if (passed.length >= STEPS_MAX) break
+    if (start !== undefined && part.passed.test(line)) {
+      if (at > start + 1) passed.push({ start, exit: at })
+      start = undefined
+    } else if (start !== undefined && part.failed?.test(line)) start = undefined
+    if (part.start.test(line)) start = at
+  }
+  return passed
+}
+
 /** Jest's heading of what a test logged, whether or not it passed. */
 const LOGGED = /^ {2,4}console\.(?:error|warn|log)\b/
 
@@ -74,21 +116,15 @@ const LOGGED = /^ {2,4}console\.(?:error|warn|log)\b/
 const VITEST_LOGGED = /^std(?:out|err) \| \S/
 export const LOGGED_LINES_MAX = 40
 
-/** Returns the line ranges whose errors failed no test: the output of passing tests, and what tests logged. */
-export function testNoise(lines: readonly string[]): readonly Step[] {
-  const noise: Step[] = []
-  let start: number | undefined
+/** Returns the line ranges whose errors failed nothing: the output of parts that passed, and what tests logged. */
+export function harmlessOutput(lines: readonly string[]): readonly Step[] {
+  const logged: Step[] = []
   for (const [at, line] of lines.entries()) {
-    if (noise.length >= STEPS_MAX) break
-    const isStart = TEST_START.test(line)
-    const hasPassed = isStart ? FILE_PASSED.test(lines[start ?? -1] ?? '') : TEST_PASSED.test(line)
-    if (start !== undefined && hasPassed && at > start + 1) noise.push({ start, exit: at })
-    if (isStart) start = at
-    else if (hasPassed || TEST_ENDED.test(line)) start = undefined
-    else if (LOGGED.test(line)) noise.push({ start: at, exit: at + 2 })
-    else if (VITEST_LOGGED.test(line)) noise.push({ start: at, exit: endOf(lines, at + 1, /./, LOGGED_LINES_MAX) })
+    if (logged.length >= STEPS_MAX) break
+    if (LOGGED.test(line)) logged.push({ start: at, exit: at + 2 })
+    else if (VITEST_LOGGED.test(line)) logged.push({ start: at, exit: endOf(lines, at + 1, /./, LOGGED_LINES_MAX) })
   }
-  return noise
+  return [...logged, ...PARTS.flatMap((part) => passedParts(lines, part))]
 }
 
 /** Lines that say that the error above them is ignored: `|| true` in a traced script, and a `-` before a recipe. */

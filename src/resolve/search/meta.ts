@@ -81,7 +81,7 @@ export interface Shown {
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.93`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.94`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

@@ -114,7 +114,7 @@ const readTerraformError: ContextReader = (draft, lines, at) => {
     !PERSONAL.test(paragraph) &&
     // A usage error of click has no explanation below it.
     !/^(?:Missing (?:option|argument)|Invalid value for) '/.test(draft.message) &&
-    /^(?:Failed to |Error |Unsupported |Invalid |Required |No (?!such )|Missing |Resource |Plugin |Provider |Saved plan|Cycle: |Reference |Duplicate |Argument |Unclosed |Could not |[a-z]+ing )/.test(
+    /^(?:Failed to |Error |Unsupported |Invalid |Required |No (?!such )|Missing |Resource |Plugin |Provider |Saved plan|Cycle: |Reference |Duplicate |Argument |Unclosed |Could not (?!find or load )|[a-z]+ing )/.test(
       draft.message,
     )
   if (!isTerraform && !isLikely) return undefined
@@ -171,7 +171,8 @@ const readNpmBlock: ContextReader = (draft, lines, at) => {
   const message = first.endsWith(':') && second.startsWith('- ') ? `${first}${second.slice(1)}` : first
   const found = { ...draft, message, end }
   // npm only repeats the exit code of the script it ran; the cause is in that script's output.
-  if (/^(?:\d{1,3}|ELIFECYCLE)$/.test(code ?? '') || (code === undefined && message === '')) {
+  const isOfScript = code === undefined && (message === '' || /^\S{1,200}@\S{0,40} \S{1,80}: `/.test(message))
+  if (isOfScript || /^(?:\d{1,3}|ELIFECYCLE)$/.test(code ?? '')) {
     const [quoted] = QUOTED.flatMap(([tool, pattern]) =>
       details
         .flatMap((line) => pattern.exec(line)?.[1] ?? [])

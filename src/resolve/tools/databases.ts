@@ -115,7 +115,9 @@ export const databases: readonly Tool[] = [
         // In `pg_dump | pg_restore`, the second error follows from the first.
         (draft) => (draft.tool === 'pg_dump' ? { ...draft, weight: WEIGHT.tool + 1 } : draft),
       ],
-      new RegExp(`${PSQL}(?:ERROR|FATAL|PANIC): {2}(?!Error installing )(?:(?<code>[0-9A-Z]{5}): )?(?<message>.*)$`),
+      new RegExp(
+        `${PSQL}(?:ERROR|FATAL|PANIC): {2}(?! |Error installing )(?:(?<code>[0-9A-Z]{5}): )?(?<message>.*)$`,
+      ),
       [
         /^(?:"root" execution of the PostgreSQL server is not permitted|(?:pg_ctl|initdb|postgres)(?:: error)?: cannot be run as root)/,
         'PostgreSQL cannot be run as root',

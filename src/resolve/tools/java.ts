@@ -12,6 +12,7 @@ import {
   type Tool,
   type Wording,
 } from '../parse/tool.ts'
+import { surefire } from './surefire.ts'
 
 const java = { family: 'java', language: 'java' } as const
 
@@ -71,6 +72,11 @@ export function withSymbol(message: string, lines: readonly string[], at: number
   return hit ? `${message}: ${hit[1]}` : message
 }
 
+/** Since 3.9.8, Maven prints the reason for a missing dependency below this line, and not at its end. */
+const UNRESOLVED = /(?:Could not (?:resolve|collect) dependencies for project \S{1,300}|could not be resolved:?)$/
+const ARTIFACT_REASON =
+  /^\[ERROR\]\s{1,12}(?:Caused by: )?((?:The following artifacts|Could not (?:find|transfer) artifact|Cannot access|\S{1,300} (?:was not found in|failed to transfer from)) .*?)(?: -> \[Help \d\])?$/
+
 /** Reads the message of a failed goal, also from the lines below it. */
 const readFailedGoal: ContextReader = (draft, lines, at) => {
   if (isFrame(draft.message) && draft.message.includes('(')) return { ...draft, weight: 0 }
@@ -92,6 +98,8 @@ const readFailedGoal: ContextReader = (draft, lines, at) => {
     message = `${message} ${line}`.trim()
   }
   if (message === '') return undefined
+  const row = UNRESOLVED.test(message) ? indexBelow(lines, at + 1, ARTIFACT_REASON, 6) : undefined
+  if (row !== undefined) message = `${message.replace(/:$/, '')}: ${ARTIFACT_REASON.exec(lines[row] ?? '')?.[1]}`
   const isSummary =
     /^(?:Compilation failure|There (?:are|were) test failures|Some Enforcer rules have failed|Failed to execute goal|Failed tests)/.test(
       message,
@@ -115,11 +123,11 @@ const readFailedGoal: ContextReader = (draft, lines, at) => {
         ? WEIGHT.fallback + 2
         : WEIGHT.tool - 1,
     wrapper: isSummary,
-    end: at + 1,
+    end: row === undefined ? at + 1 : endOf(lines, row + 1, ARTIFACT_REASON, 20),
   }
 }
 /** Summaries, headings and help. */
-const SUMMARY = String.raw`\[Help|To see the full|Re-run Maven|For more information|After correcting|-> \[Help|Some problems were|Error executing Maven\.$|\d+ problems? w\w+ encountered while|The build could not|\s+The project |\s*For project|COMPILATION ERROR|-{5,}|\s+Position: \d|SQL State |Error Code |Tests run:|Failures: ?$|Errors: ?$|There are test failures|Please refer to|See dump files|\s+mvn |BUILD |Crashed tests|\s*(?:location|symbol|required|found|reason):|T E S T S|Try downloading|\s*\d+\) `
+const SUMMARY = String.raw`\[Help|To see the full|Re-run Maven|For more information|After correcting|-> \[Help|Some problems were|Error executing Maven\.$|\d+ problems? w\w+ encountered while|The build could not|\s+The project |\s*For project|COMPILATION ERROR|-{5,}|\s+Position: \d|SQL State |Error Code |Tests run:|Failures: ?$|Errors: ?$|There are test failures|Please refer to|See dump files|\s+mvn |BUILD |Crashed tests|\s*(?:location|symbol|required|found|reason):|T E S T S|Try downloading|realm = |strategy = |urls\[\d|Number of foreign imports|import: Entry\[|\s*\d+\) `
 
 const SCALA_MESSAGE = /^(?:\[error\])? +\| *([^\s^].*)$/
 const SCALATEST_FAILURE =
@@ -246,6 +254,7 @@ export const jvm: readonly Tool[] = [
     ],
     wording: [[/^([Nn]ot found: (?:(?:value|type|object) )?)(\w{1,200})$/, "$1'$2'"]],
   },
+  surefire,
   {
     ...java,
     names: 'maven mvn',
@@ -260,11 +269,6 @@ export const jvm: readonly Tool[] = [
           message: withSymbol(draft.message, lines, at, 1),
           weight: WEIGHT.tool + 2,
         }),
-      ],
-      // Surefire's summary shortens the type of an exception: `CartTest.total:28 » NullPointer …`.
-      [
-        /^\[ERROR\] {1,4}[\w$>.]{1,300}(?::\d{1,7}(?:->\S{1,600})?)? » \w{1,80} (?<message>\S.{8,})$/,
-        { tool: 'java', weight: WEIGHT.typed - 4 },
       ],
       [
         new RegExp(
@@ -281,14 +285,21 @@ export const jvm: readonly Tool[] = [
       ],
     ],
     wording: [
-      // Maven chains its reasons. The last is the actionable one; the first only says what needed the artifact.
+      // Maven chains its reasons. The last is the actionable one; the others only say what needed the artifact.
       [
-        /^.{0,400}?(?:Could not resolve dependencies|or one of its dependencies could not be resolved|Non-resolvable (?:parent|import) POM|Failed to read artifact descriptor)\b.{0,600}?: (?=(?:The following artifacts|Cannot access|Could not find artifact|Could not transfer|Failed to collect|Failure to find|Failed to read))/,
+        /^(?=.{0,400}?(?:Could not (?:resolve|collect) dependencies|could not be resolved|Non-resolvable (?:parent|import) POM|Failed to read artifact descriptor)).{1,3000}: (?=Cannot access|Could not (?:find|transfer) artifact|Failure to (?:find|transfer)|\S{1,300} was not found in )/,
         '',
       ],
-      [/The following artifacts could not be resolved: .{1,600}?: (?=Cannot access|Could not|Failure to)/, ''],
+      // The second attempt has another message than the first.
+      [
+        /^(?:Failure to find )?(\S{1,300}) (?:was not found )?in (\S{1,300}) (?:during a previous attempt|was cached).{1,200} interval of (\S{1,80}) has elapsed or updates are forced/,
+        'Could not find artifact $1 in $3 ($2)',
+      ],
       [/(artifacts? |descriptor for |find |for )((?!\d)[\w.-]{1,160}(?::[\w.-]{1,120}){2,4})(?= |$|:|,)/g, "$1'$2'"],
-      [/(Cannot access |from\/to |transfer .{1,200} from )([\w.-]{1,80})(?= \()/, "$1'$2'"],
+      [
+        /(Cannot access |from\/to |transfer .{1,200} from |find artifact \S{1,400} in )([\w.-]{1,80})(?= \()/,
+        "$1'$2'",
+      ],
       [/ ?\(position: .*$| @ line \d+, column \d+\s*@?\s*$/, ''],
     ],
   },

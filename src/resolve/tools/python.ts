@@ -277,6 +277,8 @@ export const python: readonly Tool[] = [
         /^(?:(?:FAILED|ERROR) (?=\S)|(?=[^\s:]{1,300}\.py::))(?<file>[^\s:]{1,300}\.py)(?:::\S{1,300})? - (?:(?<type>(?:\w+\.){0,6}\w*(?:Error|Exception)|Failed): )?(?<message>.{3,400})/,
         restoreTruncated,
       ],
+      // A long name of a test leaves no room for its message.
+      [/^FAILED (?<message>[^\s:]{1,300}\.py::.{1,400})$/, { by: 'generic' }],
     ],
   },
   {

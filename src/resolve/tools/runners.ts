@@ -14,6 +14,8 @@ export const runners: readonly Tool[] = [
     names: 'tox',
     wrappers: [
       /^(?<message>[\w.-]{1,80}: exit -?\d+) \([\d.]+ seconds\) /,
+      /^ERROR: {3}(?<message>[\w.-]{1,80}: commands failed)$/,
+      /^ERROR: (?<message>InvocationError(?::| for command) .*)$/,
       /^ {2}(?<message>[\w.-]{1,80}: FAIL code -?\d+|evaluation failed) (?::\( )?\(/,
     ],
   },

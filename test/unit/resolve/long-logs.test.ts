@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { understand } from '../../../src/resolve/index.ts'
 import { parse } from '../../../src/resolve/parse.ts'
 import { diffLines } from '../../../src/resolve/text/diff.ts'
 
@@ -111,4 +112,48 @@ test("a crash of Python is read after pytest's progress", () => {
     causeOf('timeout: 600.0s', 'tests/test_cart.py ...Fatal Python error: Segmentation fault') ?? '',
     /Segm/,
   )
+})
+
+test('an error of a step that passed is a warning, and is not looked up', () => {
+  const earlier = ['##[group]Run ./prepare.sh', '##[endgroup]', ...thrown('java.io.IOException: no cache')]
+  const { detail, occurrences } = understand({ text: [...earlier, ...step('cannot open the price list')].join('\n') })
+  assert.equal(occurrences.find(({ message }) => message === 'no cache')?.role, 'warning')
+  assert.ok(detail.prints.values().every(({ at }) => at === 0))
+})
+
+test('what a test of Gradle logged counts only if that test failed', () => {
+  const logged = (name: string, message: string): readonly string[] => [
+    `CartTest > ${name}() STANDARD_ERROR`,
+    ...thrown(`    java.io.IOException: ${message}`),
+    '',
+  ]
+  const failed = ['CartTest > adds() FAILED', '    java.lang.AssertionError at CartTest.java:8', '']
+  assert.equal(
+    causeOf(logged('adds', 'no rate'), failed, logged('retries', 'on purpose'), '2 tests completed'),
+    'no rate',
+  )
+})
+
+test('the cause of a failed installation is in the script of the package that dpkg names', () => {
+  const rows = [
+    'Setting up shop-db (1.0) ...',
+    'chown: invalid user: shop',
+    'dpkg: error processing package shop-db (--configure):',
+    ' installed shop-db package post-installation script subprocess returned error exit status 1',
+    'Setting up sound (2.1) ...',
+    'FATAL: Could not load /lib/modules/modules.dep: No such file or directory',
+    'Processing triggers for man-db (2.11) ...',
+    'E: Sub-process /usr/bin/dpkg returned an error code (1)',
+  ]
+  assert.equal(causeOf(rows), 'invalid user: shop')
+})
+
+test('the closing lines of tox 3 and of an npm script without its code rank below the error above them', () => {
+  const npm = ['npm ERR! errno 1', 'npm ERR! shop@1.0.0 test: `check`', 'npm ERR! Exit status 1']
+  const tox = [
+    'ERROR: InvocationError for command /usr/bin/check (exited with code 1)',
+    'ERROR:   py39: commands failed',
+  ]
+  for (const closing of [npm, tox])
+    assert.equal(causeOf('error: the price list is empty', closing), 'the price list is empty')
 })
