@@ -55,6 +55,20 @@ function detailBelow(lines: readonly string[]): string | undefined {
   )
 }
 const EXAMPLE = /\b(?:like so|like this|as follows|for example|e\.g\.|for instance|following(?: [\w-]+){0,4}):$/i
+
+/** An exception as Gradle shortens it below a failed test. */
+const SHORT_EXCEPTION = /^\s+(?:Caused by: )?(?:\w{1,80}\.){1,20}(?:\w{1,200}\$)?(\w{1,200})(?: at \S{1,200})?$/
+
+/** Reads a failed test with the type of its root cause. If its exception has a message, that is read on its own. */
+const readFailedTest: ContextReader = (draft, lines, at) => {
+  const type = SHORT_EXCEPTION.exec(lines[endOf(lines, at + 1, SHORT_EXCEPTION, 20) - 1] ?? '')?.[1]
+  return {
+    ...draft,
+    message: `test failed${type ? ` with '${type}'` : ''}: ${draft.message}`,
+    end: /^\s+[\w.$]{1,300}: \S/.test(lines[at + 1] ?? '') ? at + 1 : draft.end,
+  }
+}
+
 /** Returns whether Maven wrote an `[ERROR]` line, a label that many loggers use. */
 const isMaven = (lines: readonly string[], at: number): boolean =>
   /\b(?:pom|goal|plugins?|artifacts?|dependenc(?:y|ies)|repository|lifecycle|reactor|maven|project)\b/i.test(
@@ -209,15 +223,7 @@ export const jvm: readonly Tool[] = [
     ],
     weak: [
       /^(?:Error: |Exception: )?(?<message>Gradle task \w{1,80} failed with exit code \d{1,4})$/,
-      // A failed test. If its exception has a message, that is read below.
-      [
-        /^[\w.$]{1,200} > (?<message>.{1,300}) FAILED$/,
-        (draft, lines, at) => ({
-          ...draft,
-          message: `test failed: ${draft.message}`,
-          end: /^\s+[\w.$]{1,300}: \S/.test(lines[at + 1] ?? '') ? at + 1 : draft.end,
-        }),
-      ],
+      [/^[\w.$]{1,200} > (?<message>.{1,300}) FAILED$/, readFailedTest],
     ],
     wording: [
       // The arguments differ in every build script.

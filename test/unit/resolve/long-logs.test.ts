@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { understand } from '../../../src/resolve/index.ts'
 import { parse } from '../../../src/resolve/parse.ts'
 import { diffLines } from '../../../src/resolve/text/diff.ts'
+import { bandOf } from '../../support/shared-fix.ts'
 
 type Rows = readonly (string | readonly string[])[]
 const causeOf = (...rows: Rows): string | undefined => parse(rows.flat().join('\n')).occurrences[0]?.message
@@ -156,4 +157,12 @@ test('the closing lines of tox 3 and of an npm script without its code rank belo
   ]
   for (const closing of [npm, tox])
     assert.equal(causeOf('error: the price list is empty', closing), 'the price list is empty')
+})
+
+test('a failed test of Gradle has the type of its root cause, so another cause is another problem', () => {
+  const failed = (cause: string): string =>
+    `ShopTests > contextLoads() FAILED\n    java.lang.IllegalStateException at Loader.java:180\n        Caused by: ${cause} at Net.java:-2`
+  const shared = { error: failed('java.net.ConnectException'), action: 'Start the database' }
+  assert.equal(bandOf(shared, failed('java.net.ConnectException')), 'known')
+  assert.notEqual(bandOf(shared, failed('java.io.FileNotFoundException')), 'known')
 })
