@@ -64,7 +64,7 @@ const readFailedTest: ContextReader = (draft, lines, at) => {
   const type = SHORT_EXCEPTION.exec(lines[endOf(lines, at + 1, SHORT_EXCEPTION, 20) - 1] ?? '')?.[1]
   return {
     ...draft,
-    message: `test failed${type ? ` with '${type}'` : ''}: ${draft.message}`,
+    message: `test failed: ${draft.message}${type ? ` threw '${type}'` : ''}`,
     end: /^\s+[\w.$]{1,300}: \S/.test(lines[at + 1] ?? '') ? at + 1 : draft.end,
   }
 }

@@ -95,7 +95,7 @@ const LOGS: readonly (readonly [title: string, text: string, message: string])[]
   [
     'the task of Gradle',
     'ScalesTest > weighs tea FAILED\n    org.opentest4j.AssertionFailedError at ScalesTest.kt:4\n\n> Task :test FAILED',
-    "test failed with 'AssertionFailedError': weighs tea",
+    "test failed: weighs tea threw 'AssertionFailedError'",
   ],
 ]
 
