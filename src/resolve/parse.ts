@@ -18,7 +18,7 @@ import { diffLines } from './text/diff.ts'
 import { PathAliases } from './text/path-aliases.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
-import { afterScript, failedSteps, passedFiles, type Step, survived, harmlessOutput } from './parse/steps.ts'
+import { afterScript, failedSteps, passedFiles, type Step, stepOf, survived, harmlessOutput } from './parse/steps.ts'
 import { choose, repeatKey } from './primary.ts'
 import { redactOutput } from '../safety/index.ts'
 
@@ -30,6 +30,8 @@ export interface Parsed {
   readonly outer: Draft | undefined
   /** The primary error has a cause, which it explains or repeats. */
   readonly hasCause: boolean
+  /** The first line of the first failed step, if the primary error is in it; else 0. */
+  readonly stepStart: number
   /** Occurrences found, also beyond OCCURRENCES_MAX. */
   readonly count: number
   /** Runtimes and tools whose versions the text names. */
@@ -72,6 +74,7 @@ export function parse(text: string, exitCode?: number): Parsed {
     cleaned: { ...cleaned, lines: cleaned.lines.map(asRead) },
     outer: chosen[0]?.outer && named(chosen[0].outer),
     hasCause: chosen[0]?.draft.cause !== undefined,
+    stepStart: (chosen[0] && stepOf(chosen[0].draft, steps.slice(0, 1))?.start) ?? 0,
     count: counts.values().reduce((sum, times) => sum + times, 0),
     environment: drafts.length === 0 ? [] : environmentOf(cleaned.lines),
   }

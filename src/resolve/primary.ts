@@ -100,7 +100,6 @@ export function choose(
   // The run went on after these errors, or had failed before them. Their fixes would not help.
   const isHarmless = (draft: Draft): boolean =>
     isWithin(run.noise ?? [], draft) || (Boolean(run.steps?.length) && stepOf(draft, run.steps ?? []) === undefined)
-  const isCauseFound = !isHarmless(best.chosen.draft) && !best.chosen.draft.wrapper
   const seen = new Set<string>([repeatKey(best.chosen.draft)])
   const rest = sorted
     .filter((entry) => entry !== best)
@@ -108,7 +107,7 @@ export function choose(
       const key = repeatKey(draft)
       const isRepeat = seen.has(key)
       seen.add(key)
-      if (isHarmless(draft) && isCauseFound)
+      if (isHarmless(draft) && !isHarmless(best.chosen.draft))
         return { draft: { ...draft, weight: Math.min(draft.weight, WEIGHT.aside) }, role: 'warning' }
       if (role !== 'other') return { draft, role }
       if (isRepeat || CASCADE.test(draft.message)) return { draft, role: 'cascade' }

@@ -132,12 +132,13 @@ const understandText = remembering((text) => understandUncached({ text }), {
 function understandUncached(input: ProblemInput, isGuess = false): Problem {
   const { text = '' } = input
   const described = isGuess || input.report ? undefined : describedError(text)
-  const { environment, occurrences, lines, origins, outer, hasCause } = read({ ...input, text: described ?? text })
+  const parsed = read({ ...input, text: described ?? text })
+  const { environment, occurrences, lines, origins, outer, hasCause, stepStart } = parsed
   const primary = occurrences[0] ?? null
   const vague = primary === null || isVague(primary)
   const assertion = primary === null ? undefined : assertionOf(lines, primary)
   // The writer's own words are stored and searched for too.
-  const near = described === undefined ? linesAround(lines, primary, vague) : [text.trim()]
+  const near = described === undefined ? linesAround(lines, primary, vague, stepStart) : [text.trim()]
   // The name of a test is searched for and stored, even if it stands far above its assertion.
   const heading = primary && assertion && fromHeading(lines, primary)[0]
   const around = heading && !near.includes(heading) ? [heading, ...near] : near
@@ -164,7 +165,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
         ],
   )
   const typed = isTyped(input) ? typedWords(context) : []
-  const ownLines = primary === null ? '' : linesAround(lines, primary, false, 0).join('\n')
+  const ownLines = primary === null ? '' : linesAround(lines, primary, false, 0, 0).join('\n')
   const cause = assertion ? undefined : causeOf(primary, ownLines)
   const words = [...causeTerms(cause), ...all, ...typed.flatMap(({ others }) => others.flat())]
   const terms = [...new Set(words)].slice(0, QUERY_TERMS_MAX)
@@ -269,12 +270,13 @@ function read({ text = '', report, exitCode }: ProblemInput): {
   environment: readonly Runtime[]
   outer?: Draft | undefined
   hasCause?: boolean
+  stepStart?: number
 } {
-  const { cleaned, environment, occurrences, outer, hasCause } = report
+  const { cleaned, environment, occurrences, ...rest } = report
     ? parse(joinLines(report.stack, text))
     : parse(text, exitCode)
   if (!report || (report.message.trim() === '' && report.type === undefined && report.code === undefined))
-    return { occurrences, lines: cleaned.lines, origins: cleaned.origins, environment, outer, hasCause }
+    return { occurrences, lines: cleaned.lines, origins: cleaned.origins, environment, ...rest }
   const chosen = choose([draftOf(report)]).map(({ draft, role }) => occurrenceOf(draft, role))
   return { occurrences: chosen, lines: [...report.message.split('\n'), ...cleaned.lines], origins: [], environment }
 }
@@ -301,15 +303,16 @@ const librariesIn = (text: string): readonly string[] => [
 ]
 const QUALIFIED_NAME = /(?<![\w./-])[a-z]\w{0,40}(?:[./][a-z]\w{1,40}){1,8}(?=[./][A-Za-z])/g
 
-/** Returns the lines around the primary error, or all of a short text that no tool's reader recognised. */
+/** Returns the lines around the primary error, or all of a short text that no tool's reader recognised, from `first` on. */
 function linesAround(
   lines: readonly string[],
   primary: Occurrence | null,
   vague: boolean,
+  first = 0,
   margin = CONTEXT_LINES,
 ): readonly string[] {
-  if (primary === null || (vague && lines.length <= 4 * CONTEXT_LINES)) return lines
-  const from = Math.max(0, primary.start - margin)
+  if (primary === null || (vague && lines.length <= 4 * CONTEXT_LINES)) return lines.slice(first)
+  const from = Math.max(first, primary.start - margin)
   const { end, start } = primary
   const to = end + margin
   if (end - start <= 3 * CONTEXT_LINES) return lines.slice(from, to)

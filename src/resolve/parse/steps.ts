@@ -87,7 +87,7 @@ const PARTS: readonly Part[] = [
   },
   // A test of Gradle, whose output is indented
   {
-    start: / > .{1,300} STANDARD_(?:OUT|ERROR)$/,
+    start: / STANDARD_(?:OUT|ERROR)$/,
     passed: /^(?!.* (?:FAILED|STANDARD_ERROR)$)\S/,
     failed: / FAILED$/,
   },

@@ -5,10 +5,14 @@ import { type ContextReader, endOf, findBelow, type Tool } from '../parse/tool.t
 
 /** The start of a row: Maven's label, an indent, or a heading that old versions print on the same line. */
 const START = String.raw`^(?:\[ERROR\] {1,4}| {2}|Failed tests: {3})(?:Run \d{1,3}: )?`
-/** A test and its calls up to the failed line: `CartTest.total:28->check:40`. An inherited one is `CartTest>BaseTest.total`. */
-const TEST = String.raw`(?:[\w$]{1,200}>)?(?<suite>[A-Z]\w{0,200})[\w$]{0,200}\.(?<name>\w{1,200})[^:»]{0,200}?(?:(?::\d{1,7}->[\w$.>]{1,200}){0,12}:(?<line>\d{1,7})(?: |$)| (?=»))`
+/** A class, perhaps with a nested one. */
+const SUITE = String.raw`(?<suite>[A-Z]\w{0,200})(?:\$[\w$]{1,200})?`
+/** The calls up to the failed line: `:28->check:40`. */
+const CALLS = String.raw`(?::\d{1,7}->[\w$.>]{1,200}){0,12}:(?<line>\d{1,7})`
+/** `CartTest.total(int)[1]` and its calls. An inherited test is `CartTest>BaseTest.total`. */
+const TEST = String.raw`(?:[\w$]{1,200}>)?${SUITE}\.(?<name>\w{1,200})(?:[^\w:»][^:»]{0,200}?)??(?:${CALLS}(?: |$)| (?=»))`
 /** The same before Surefire 2.13: `total(shop.CartTest)`. */
-const OLD_TEST = String.raw`(?<name>\w{1,200})[^()]{0,200}\((?:\w{1,80}\.){0,20}(?<suite>[A-Z]\w{0,200})[\w$]{0,200}\)(?:$|: ?)`
+const OLD_TEST = String.raw`(?<name>\w{1,200})(?:[^\w()][^()]{0,200})?\((?:\w{1,80}\.){0,20}${SUITE}\)(?:$|: ?)`
 /** A row of the summary, up to its message. */
 export const SUREFIRE_ROW = new RegExp(`${START}(?:${TEST}|${OLD_TEST})`)
 

@@ -115,11 +115,12 @@ test("a crash of Python is read after pytest's progress", () => {
   )
 })
 
-test('an error of a step that passed is a warning, and is not looked up', () => {
+test('an error of a step that passed is a warning, and is neither looked up nor searched for', () => {
   const earlier = ['##[group]Run ./prepare.sh', '##[endgroup]', ...thrown('java.io.IOException: no cache')]
   const { detail, occurrences } = understand({ text: [...earlier, ...step('cannot open the price list')].join('\n') })
   assert.equal(occurrences.find(({ message }) => message === 'no cache')?.role, 'warning')
   assert.ok(detail.prints.values().every(({ at }) => at === 0))
+  assert.doesNotMatch(detail.excerpt, /no cache/)
 })
 
 test('what a test of Gradle logged counts only if that test failed', () => {
