@@ -18,7 +18,16 @@ import { diffLines } from './text/diff.ts'
 import { PathAliases } from './text/path-aliases.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
-import { afterScript, failedSteps, passedFiles, type Step, stepOf, survived, harmlessOutput } from './parse/steps.ts'
+import {
+  afterScript,
+  failedSteps,
+  loggedByTests,
+  passedFiles,
+  passedOutput,
+  type Step,
+  stepOf,
+  survived,
+} from './parse/steps.ts'
 import { choose, repeatKey } from './primary.ts'
 import { redactOutput } from '../safety/index.ts'
 
@@ -60,8 +69,9 @@ export function parse(text: string, exitCode?: number): Parsed {
   const hasPassed = found.drafts.every(isWeak) && isPassed(cleaned.lines)
   const errors = hasPassed ? [] : printedErrors(text, cleaned, found.drafts, hasFailed)
   const drafts = errors.concat(fallback(cleaned, errors, { steps, hasFailed, hasPassed }) ?? [])
-  const noise = drafts.length > 1 ? [...harmlessOutput(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
-  const chosen = choose(drafts, { exitCode, lines: cleaned.lines, steps, noise }, counts)
+  const harmless = drafts.length > 1 ? [...passedOutput(cleaned.lines), ...survived(cleaned.lines, drafts)] : []
+  const logged = drafts.length > 1 ? loggedByTests(cleaned.lines) : []
+  const chosen = choose(drafts, { exitCode, lines: cleaned.lines, steps, harmless, logged }, counts)
   const named = (draft: Draft): Draft => ({
     ...draft,
     message: aliases.undo(draft.message),

@@ -16,7 +16,9 @@ export interface Run {
   readonly lines?: readonly string[]
   readonly steps?: readonly Step[]
   /** Line ranges whose errors did not fail the run, such as the output of passing tests. */
-  readonly noise?: readonly Step[]
+  readonly harmless?: readonly Step[]
+  /** Line ranges that tests logged, whether or not they passed. */
+  readonly logged?: readonly Step[]
 }
 
 /** Bonus for a root cause over the error that wraps it. */
@@ -47,7 +49,7 @@ const DISTANCE_PENALTY_MAX = WEIGHT.weak - WEIGHT.wrapper
 /** Distance that costs nothing, except in a long step: the text may be a post, an excerpt or one error. Lines. */
 const FREE_LINES = 32
 const LONG_STEP_LINES = 100
-/** Penalty for an error that did not fail the run. */
+/** Penalty for an error that did not fail the run, or that a test logged. */
 const NOISE_PENALTY = 30
 const NEAR_LINES = 16
 /** Length of the message prefix that `repeatKey` compares. */
@@ -76,6 +78,7 @@ export function choose(
   run: Run = {},
   counts: ReadonlyMap<string, number> = new Map(),
 ): Chosen[] {
+  const { harmless = [], logged = [], steps = [] } = run
   const all = drafts.flatMap((draft) => causeChain(draft))
   const lines = Math.max(run.lines?.length ?? 0, drafts.at(-1)?.end ?? 0, 1)
   const positionScore = positionScorer(drafts, run)
@@ -84,7 +87,7 @@ export function choose(
     let score = weigh(chosen, draft.start / lines, run)
     score -= floodPenalty(counts.get(repeatKey(draft)) ?? 1, draft)
     score += positionScore(chosen.outer ?? draft)
-    if (isWithin(run.noise ?? [], draft)) score -= NOISE_PENALTY
+    if (isWithin(harmless, draft) || isWithin(logged, draft)) score -= NOISE_PENALTY
     return { chosen, score }
   })
   const causes = scored.filter(({ chosen: { draft } }) => mayBeCause(draft))
@@ -99,7 +102,7 @@ export function choose(
   const best = sorted.find(({ chosen }) => explains(chosen.draft)) ?? first
   // The run went on after these errors, or had failed before them. Their fixes would not help.
   const isHarmless = (draft: Draft): boolean =>
-    isWithin(run.noise ?? [], draft) || (Boolean(run.steps?.length) && stepOf(draft, run.steps ?? []) === undefined)
+    isWithin(harmless, draft) || (steps.length > 0 && stepOf(draft, steps) === undefined)
   const seen = new Set<string>([repeatKey(best.chosen.draft)])
   const rest = sorted
     .filter((entry) => entry !== best)

@@ -138,7 +138,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
   const vague = primary === null || isVague(primary)
   const assertion = primary === null ? undefined : assertionOf(lines, primary)
   // The writer's own words are stored and searched for too.
-  const near = described === undefined ? linesAround(lines, primary, vague, stepStart) : [text.trim()]
+  const near = described === undefined ? linesAround(lines, primary, vague, { first: stepStart }) : [text.trim()]
   // The name of a test is searched for and stored, even if it stands far above its assertion.
   const heading = primary && assertion && fromHeading(lines, primary)[0]
   const around = heading && !near.includes(heading) ? [heading, ...near] : near
@@ -165,7 +165,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
         ],
   )
   const typed = isTyped(input) ? typedWords(context) : []
-  const ownLines = primary === null ? '' : linesAround(lines, primary, false, 0, 0).join('\n')
+  const ownLines = primary === null ? '' : linesAround(lines, primary, false, { margin: 0 }).join('\n')
   const cause = assertion ? undefined : causeOf(primary, ownLines)
   const words = [...causeTerms(cause), ...all, ...typed.flatMap(({ others }) => others.flat())]
   const terms = [...new Set(words)].slice(0, QUERY_TERMS_MAX)
@@ -308,8 +308,7 @@ function linesAround(
   lines: readonly string[],
   primary: Occurrence | null,
   vague: boolean,
-  first = 0,
-  margin = CONTEXT_LINES,
+  { first = 0, margin = CONTEXT_LINES },
 ): readonly string[] {
   if (primary === null || (vague && lines.length <= 4 * CONTEXT_LINES)) return lines.slice(first)
   const from = Math.max(first, primary.start - margin)

@@ -34,6 +34,7 @@ export const STEP =
 const SELF_EXPLANATORY = /^(?:NoClassDefFoundError|UnsupportedClassVersionError)$/
 /** Labels of a warning that is printed with a stack, as those of React and Ember are. */
 const WARNING_TYPE = /^(?:Warning|DEPRECATION)$/
+/** A type of Java's own library. */
 const JAVA_TYPE = /^javax?\./
 /** Maven's own lines, between those of a test. */
 const MAVEN_LINE = /^\[(?:INFO|WARNING|ERROR)\]/

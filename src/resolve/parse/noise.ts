@@ -175,7 +175,8 @@ const SYMPTOM = anyOf(
     /^Failed \d+ (?:sub)?tests?\b|with \d+ failures?\b|" failed \d times\.$/,
     /tests unsuccessful|failures=\d+|\d (?:failure is|failures are) detected|Status: FAILURE/,
     // References to other output
-    /^This error originates from|(?<=^\()Background on this error at: .*|see (?:root cause|the log) above.*|see the (?:compiler )?error output for details/,
+    /^This error originates from|(?<=^\()Background on this error at: .*|see (?:root cause|the log) above.*/,
+    /see the (?:compiler )?error output for details/,
     /(?:full|complete) log (?:file|of this run)(?:: \S+)?|^assumes that this means/,
     // Servers, their supervisors and their clients
     /waiting for file changes|(?:too many|no more|out of) retries|retrying in/,

@@ -109,6 +109,10 @@ function passedParts(lines: readonly string[], part: Part): readonly Step[] {
   return passed
 }
 
+/** Returns the line ranges of the tests and packages that passed. */
+export const passedOutput = (lines: readonly string[]): readonly Step[] =>
+  PARTS.flatMap((part) => passedParts(lines, part))
+
 /** Jest's heading of what a test logged, whether or not it passed. */
 const LOGGED = /^ {2,4}console\.(?:error|warn|log)\b/
 
@@ -116,15 +120,15 @@ const LOGGED = /^ {2,4}console\.(?:error|warn|log)\b/
 const VITEST_LOGGED = /^std(?:out|err) \| \S/
 export const LOGGED_LINES_MAX = 40
 
-/** Returns the line ranges whose errors failed nothing: the output of parts that passed, and what tests logged. */
-export function harmlessOutput(lines: readonly string[]): readonly Step[] {
+/** Returns the line ranges that tests logged. */
+export function loggedByTests(lines: readonly string[]): readonly Step[] {
   const logged: Step[] = []
   for (const [at, line] of lines.entries()) {
     if (logged.length >= STEPS_MAX) break
     if (LOGGED.test(line)) logged.push({ start: at, exit: at + 2 })
     else if (VITEST_LOGGED.test(line)) logged.push({ start: at, exit: endOf(lines, at + 1, /./, LOGGED_LINES_MAX) })
   }
-  return [...logged, ...PARTS.flatMap((part) => passedParts(lines, part))]
+  return logged
 }
 
 /** Lines that say that the error above them is ignored: `|| true` in a traced script, and a `-` before a recipe. */

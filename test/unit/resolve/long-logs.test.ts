@@ -167,3 +167,9 @@ test('a failed test of Gradle has the type of its root cause, so another cause i
   assert.equal(bandOf(shared, failed('java.net.ConnectException')), 'known')
   assert.notEqual(bandOf(shared, failed('java.io.FileNotFoundException')), 'known')
 })
+
+test('what a test of Jest logged is still looked up: it may explain a failed assertion', () => {
+  const text =
+    '  console.error\n    Error: connect ECONNREFUSED 127.0.0.1:5432\n\n  ● cart › adds\n\n    expect(received).toBe(expected)'
+  assert.equal(understand({ text }).occurrences.find(({ code }) => code === 'ECONNREFUSED')?.role, 'other')
+})
