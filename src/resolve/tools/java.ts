@@ -80,9 +80,14 @@ const isMaven = (lines: readonly string[], at: number): boolean =>
       /^\[(?:INFO|ERROR)\] (?:BUILD |-{10}|Building |Scanning for|Total time|\[Help|Failed to execute)/.test(line),
     )
 
-/** Appends the missing symbol, which javac prints in one of the next `max` lines. */
+const MISSING_SYMBOL = /^(?:\[ERROR\])?\s*symbol: +(\S.*)/
+const BAD_CLASS_FILE = /^(?:\[ERROR\])?\s*(class file (?:for|has wrong version) .*)/
+
+/** Appends the missing symbol, which javac prints in one of the next `max` lines, or why it cannot read a class. */
 export function withSymbol(message: string, lines: readonly string[], at: number, max: number): string {
-  const hit = message === 'cannot find symbol' && findBelow(lines, at + 1, /^(?:\[ERROR\])?\s*symbol: +(\S.*)/, max)
+  const hit = message.startsWith('cannot access ')
+    ? findBelow(lines, at + 1, BAD_CLASS_FILE, max + 1)
+    : message === 'cannot find symbol' && findBelow(lines, at + 1, MISSING_SYMBOL, max)
   return hit ? `${message}: ${hit[1]}` : message
 }
 
@@ -152,6 +157,7 @@ const WORDING: readonly Wording[] = [
   [/^(?:error: )?';' expected$/, 'expected semicolon'],
   [/(incompatible types: )([^':;\n]{1,160}?) (cannot be converted to )([^':;\n]{1,160})$/, "$1'$2' $3'$4'"],
   [/^(cannot find symbol: (?:variable|class|method|constructor|interface|package|static) )(.{1,200})$/, "$1'$2'"],
+  [/(^cannot access (?=\S{1,300}: class file)|class file for )([\w.$]{1,300})/g, "$1'$2'"],
   [/^(package |unreported exception |exception )([\w.$]{1,160})(?=[; ])/, "$1'$2'"],
   [/^([Uu]nresolved reference):? '?([^\s'.]{1,120})'?\.?$/, "$1: '$2'"],
   [/^(reference to )(\w{1,200})(?= is ambiguous)/, "$1'$2'"],

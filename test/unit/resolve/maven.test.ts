@@ -98,3 +98,12 @@ test('another reason below the same heading is another problem', () => {
   assert.notEqual(bandFor(belowHeading(notFound('money')), belowHeading(refused)), 'known')
   assert.notEqual(bandFor(belowHeading(notFound('money')), belowHeading(notFound('taxes'))), 'known')
 })
+
+test('a class that javac cannot read is another problem for each reason', () => {
+  const error = (reason: string): string => `[ERROR] /srv/shop/App.java:[3,32] cannot access shop.Cart\n${reason}`
+  const tooNew = error(
+    '  bad class file: /srv/lib/shop/Cart.class\n    class file has wrong version 61.0, should be 52.0',
+  )
+  assert.equal(bandFor(tooNew, tooNew), 'known')
+  assert.notEqual(bandFor(tooNew, error('  class file for shop.Cart not found')), 'known')
+})
