@@ -35,7 +35,7 @@ const SELF_EXPLANATORY = /^(?:NoClassDefFoundError|UnsupportedClassVersionError)
 /** Labels of a warning that is printed with a stack, as those of React and Ember are. */
 const WARNING_TYPE = /^(?:Warning|DEPRECATION)$/
 /** A type of Java's own library. */
-const JAVA_TYPE = /^javax?\./
+const JDK_TYPE = /^javax?\./
 /** Maven's own lines, between those of a test. */
 const MAVEN_LINE = /^\[(?:INFO|WARNING|ERROR)\]/
 /** Maximum number of message lines before the stack. */
@@ -96,7 +96,7 @@ function headAt(lines: readonly string[], at: number) {
   // Node.js prints an error without a stack in brackets, followed by its properties.
   const isStackless = lead.includes('[cause]') && message.endsWith('] {')
   const isCause = isStackless || /[Cc]aused by|--->/.test(lead) || CAUSE_ALONE.test(lines[at - 1] ?? '')
-  const needsNoStack = bracket !== undefined || line.endsWith('{') || lead.includes('thread') || JAVA_TYPE.test(type)
+  const needsNoStack = bracket !== undefined || line.endsWith('{') || lead.includes('thread') || JDK_TYPE.test(type)
   return { at, line, type, label, message, firstRow, isWarning, isCause, needsNoStack }
 }
 type Head = NonNullable<ReturnType<typeof headAt>>
@@ -123,7 +123,7 @@ function restOfMessage(lines: readonly string[], { at, isWarning, line, type }: 
   const rows: string[] = []
   let end = at + 1
   // The JVM prints a colon before every message.
-  if (isWarning || line.endsWith('{') || (JAVA_TYPE.test(type) && line.endsWith(type))) return { rows, end }
+  if (isWarning || line.endsWith('{') || (JDK_TYPE.test(type) && line.endsWith(type))) return { rows, end }
   for (; end < Math.min(lines.length, at + MESSAGE_LINES_MAX) && !frameOf(lines[end]); end++) {
     const cause = causeAt(lines, end, depth)
     if (cause) return { rows, end: cause.end, cause }

@@ -38,7 +38,7 @@ const PLACE = new RegExp(
 )
 /** Endings of host names: `db.internal:5432` looks like a file and a line. */
 const HOST = /^[^/\\]*\.(?:com|org|net|io|dev|app|cloud|internal|local|localhost|svc|lan|test|example)$/
-/** So does a test in Maven's summary: `CartTest.total:28`. */
+/** A test in Maven's summary: `CartTest.total:28` looks like a file and a line. */
 const TEST_METHOD =
   /^(?:Test[A-Z][\w$>]*|[A-Z][\w$>]*(?:Tests?|IT)(?:\$\w+)?)\.(?!(?:[a-z]{1,3}|java|scala|swift|groovy)$)\w+$/
 const LINES_MAX = 200
