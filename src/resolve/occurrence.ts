@@ -58,6 +58,8 @@ export interface Draft {
   readonly message: string
   readonly file?: string | undefined
   readonly line?: number | undefined
+  /** The function in that line, if no frame within the span names it. */
+  readonly routine?: string | undefined
   /** See `WEIGHT`. */
   readonly weight: number
   readonly wrapper?: boolean
@@ -68,7 +70,7 @@ export interface Draft {
   readonly end: number
   /** The lines within the span that quote the output of another program, which is read like a text of its own. */
   readonly output?: { readonly from: number; readonly to: number; readonly indent?: string } | undefined
-  /** A library raised this exception and caught it itself, as a part of its normal work. */
+  /** This exception was meant to be caught: a test raised it, or a library as a part of its normal work. */
   readonly isInternal?: boolean
   /** The cause, printed within the span. */
   readonly cause?: Draft | undefined

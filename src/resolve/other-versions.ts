@@ -50,6 +50,17 @@ export const OTHER_VERSIONS: readonly Wording[] = [
   [/^no member named ('\w{1,200}') in namespace ('[\w:]{1,200}')/, '$1 is not a member of $2'],
   [/^(too (?:few|many) arguments to function '\w{1,200}'); expected .*/, '$1'],
   [/^no template named ('\w{1,200}' in namespace '[\w:]{1,200}')/, '$1 does not name a template type'],
+  // Before version 3.3, Ruby printed the whole receiver of a missing method.
+  [/^(undefined [\w ]{6,24} \S{1,200} for )([A-Z][\w:]{0,200}):Class$/, '$1class $2'],
+  [/^(undefined [\w ]{6,24} \S{1,200} for )([A-Z][\w:]{0,200}):Module$/, '$1module $2'],
+  [
+    /^(undefined [\w ]{6,24} \S{1,200} for )#<(?!Class:)([A-Z]\w{0,80}(?:::\w{1,80}){0,8})[: >].*/,
+    '$1an instance of $2',
+  ],
+  [
+    /^(undefined [\w ]{6,24} \S{1,200} for )(?=[\d"[{:-]).{1,3000}?(?<!:):([A-Z][\w:]{1,200})$/,
+    '$1an instance of $2',
+  ],
   // Dart
   [/(isn't defined for the )class /, '$1type '],
   // Java, Go, Rust and PHP

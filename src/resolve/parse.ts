@@ -8,6 +8,7 @@ import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
 import { type Draft, type Occurrence, type Role, WEIGHT } from './occurrence.ts'
 import { isWeak, printedErrors } from './parse/documents.ts'
+import { isShuffled } from './parse/failed-tests.ts'
 import { fallback } from './parse/fallback.ts'
 import { LOGGED_FRAME } from './parse/frames.ts'
 import { isHeading, KEYWORD } from './parse/generic.ts'
@@ -18,16 +19,7 @@ import { diffLines } from './text/diff.ts'
 import { PathAliases } from './text/path-aliases.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
-import {
-  afterScript,
-  failedSteps,
-  loggedByTests,
-  passedFiles,
-  passedOutput,
-  type Step,
-  stepOf,
-  survived,
-} from './parse/steps.ts'
+import { afterScript, failedSteps, loggedByTests, passedOutput, type Step, stepOf, survived } from './parse/steps.ts'
 import { choose, repeatKey } from './primary.ts'
 import { redactOutput } from '../safety/index.ts'
 
@@ -131,9 +123,9 @@ function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>, steps: r
   const kept = new Map<string, Draft>()
   const counts = new Map<string, number>()
   const read = draftReader(lines, levels)
-  const skips = new Map(passedFiles(lines).map(({ start, exit }) => [start, exit]))
+  // The first repeats of a shuffled run differ each time, so any of them may be chosen.
+  const repeatsMax = isShuffled(lines) ? OCCURRENCES_MAX : REPEATS_MAX
   for (let at = 0; at < lines.length;) {
-    while (skips.has(at)) at = skips.get(at) as number
     at = afterScript(lines, at)
     const draft = read(at)
     at = Math.max(draft?.end ?? 0, at + 1)
@@ -141,8 +133,8 @@ function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>, steps: r
     const key = repeatKey(draft)
     const times = (counts.get(key) ?? 0) + 1
     counts.set(key, times)
-    const slot = `${Math.min(times, REPEATS_MAX)} ${key}`
-    if (times < REPEATS_MAX || steps.length > 0 || draft.message !== kept.get(`1 ${key}`)?.message) {
+    const slot = `${Math.min(times, repeatsMax)} ${key}`
+    if (times < repeatsMax || steps.length > 0 || draft.message !== kept.get(`1 ${key}`)?.message) {
       kept.delete(slot)
       kept.set(slot, draft)
     }
@@ -288,6 +280,7 @@ export function occurrenceOf(draft: Draft, role: Role): Occurrence {
     params,
     file: draft.file,
     line: draft.line,
+    routine: draft.routine,
     weight: draft.weight,
     role,
     start: draft.start,

@@ -1,4 +1,6 @@
 import { type Draft, type Role, WEIGHT } from './occurrence.ts'
+import { failedTests, isCommonAssertion, isShuffled } from './parse/failed-tests.ts'
+import { isThrownInTest } from './parse/place.ts'
 import { CASCADE, isClearError, isClosing, isSymptom, mayBeCause, SPECIFIC } from './parse/noise.ts'
 import { failureMarks, isWithin, LOGGED_LINES_MAX, type Step, stepOf } from './parse/steps.ts'
 import { findBelow } from './parse/tool.ts'
@@ -95,22 +97,22 @@ export function choose(
     const near = causes.filter(({ chosen: { draft } }) => areNear(draft, exit.chosen.draft))
     if (near.length > 0) exit.score = Math.min(exit.score, Math.max(...near.map(({ score }) => score)) - 1)
   }
-  const sorted = scored.toSorted((a, b) => b.score - a.score)
-  const [first] = sorted
+  const sorted = scored.toSorted((a, b) => b.score - a.score).map(({ chosen }) => chosen)
+  const first = amongFailedTests(sorted, run)
   if (first === undefined) return []
-  const explains = explanationTest(first.chosen.draft, run.lines ?? [])
-  const best = sorted.find(({ chosen }) => explains(chosen.draft)) ?? first
+  const explains = explanationTest(first.draft, run.lines ?? [])
+  const best = sorted.find(({ draft }) => explains(draft)) ?? first
   // The run went on after these errors, or had failed before them. Their fixes would not help.
   const isHarmless = (draft: Draft): boolean =>
     isWithin(harmless, draft) || (steps.length > 0 && stepOf(draft, steps) === undefined)
-  const seen = new Set<string>([repeatKey(best.chosen.draft)])
+  const seen = new Set<string>([repeatKey(best.draft)])
   const rest = sorted
     .filter((entry) => entry !== best)
-    .map(({ chosen: { draft, role } }): Chosen => {
+    .map(({ draft, role }): Chosen => {
       const key = repeatKey(draft)
       const isRepeat = seen.has(key)
       seen.add(key)
-      if (isHarmless(draft) && !isHarmless(best.chosen.draft))
+      if (isHarmless(draft) && !isHarmless(best.draft))
         return { draft: { ...draft, weight: Math.min(draft.weight, WEIGHT.aside) }, role: 'warning' }
       if (role !== 'other') return { draft, role }
       if (isRepeat || CASCADE.test(draft.message)) return { draft, role: 'cascade' }
@@ -119,16 +121,50 @@ export function choose(
     })
   // Repetitions would push other errors out of the first few.
   const cascadesLast = ({ role }: Chosen): number => Number(role === 'cascade')
-  return [{ ...best.chosen, role: 'primary' }, ...rest.sort((a, b) => cascadesLast(a) - cascadesLast(b))]
+  return [{ ...best, role: 'primary' }, ...rest.sort((a, b) => cascadesLast(a) - cascadesLast(b))]
+}
+
+/**
+ * Returns the best of the sorted errors. If several tests of its step failed, an exception from the tested code comes
+ * before an assertion, which only shows a consequence. If they ran in random order, their names decide among equals.
+ */
+function amongFailedTests(sorted: readonly Link[], run: Run): Link | undefined {
+  const { harmless = [], lines = [], logged = [], steps = [] } = run
+  const outerOf = ({ draft, outer }: Link): Draft => outer ?? draft
+  const [best] = sorted
+  // The best exception of a chain stands for all of it.
+  const errors = [...Map.groupBy(sorted, outerOf).values()].flatMap(([link]) =>
+    link && isClearError(link.draft) ? link : [],
+  )
+  if (best === undefined || errors.length < 2) return best
+  const names = failedTests(lines, errors.map(outerOf))
+  const isRival = (draft: Draft): boolean =>
+    names.has(draft) &&
+    draft.weight >= outerOf(best).weight &&
+    stepOf(draft, steps) === stepOf(outerOf(best), steps) &&
+    !isWithin(harmless, draft) &&
+    !isWithin(logged, draft)
+  const rivals = errors.filter((link) => isRival(outerOf(link)))
+  if (!rivals.includes(best)) return best
+  const explains = ({ draft }: Link): boolean =>
+    isException(draft) && (draft.code !== undefined || !isThrownInTest(lines, draft))
+  if (!isShuffled(lines)) return isException(best.draft) ? best : (rivals.find(explains) ?? best)
+  const keyOf = (link: Link): string => `${explains(link)} ${isException(link.draft)} ${names.get(outerOf(link))}`
+  return rivals.reduce((top, link) => (keyOf(link) > keyOf(top) ? link : top))
 }
 
 const areNear = (a: Draft, b: Draft): boolean => Math.max(a.start - b.end, b.start - a.end) < NEAR_LINES
 
 const isAssertion = ({ message, type }: Draft): boolean =>
-  /^(?:Failed )?(?:assert|expect)/i.test(message) || /assert/i.test(type ?? '')
+  /^(?:Failed )?(?:assert|expect)/i.test(message) ||
+  /assert/i.test(type ?? '') ||
+  isCommonAssertion(message, type, true)
 const isException = (draft: Draft): boolean => draft.type !== undefined && isClearError(draft) && !isAssertion(draft)
-/** The status of a server error and that of a success, unlike line numbers in a stack or a source excerpt. */
-const STATUSES = [/(?<![\w:.])500\b(?![:.]\d| \|)/, /(?<![\w:.])20[014]\b(?![:.]\d| \|)/]
+/** The status of a server error and another usual one, unlike line numbers in a stack or a source excerpt. */
+const STATUSES = [
+  /(?<![\w:.])500\b(?![:.]\d| \|)/,
+  /(?<![\w:.])(?:20[014]|30[1-4]|40[0134])\b(?![:.]\d| \|)|Internal Server Error/,
+]
 /** Lines of an assertion in which its values are looked for. */
 const ASSERTION_LINES = 10
 
@@ -145,7 +181,7 @@ const REQUEST_REASON =
 
 /**
  * Returns a test for the error behind a failed request in a browser, or behind a failed test: an exception, if an
- * assertion compares HTTP status 500 with a success; for a timeout in Mocha, the error of a socket that a failed test
+ * assertion compares HTTP status 500 with another; for a timeout in Mocha, the error of a socket that a failed test
  * logged.
  */
 function explanationTest(failure: Draft, lines: readonly string[]): (draft: Draft) => boolean {

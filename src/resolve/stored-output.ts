@@ -60,7 +60,8 @@ const withoutPrefixes = (text: string): string =>
  * Returns the text that is stored with an error, of at most `charsMax`. It is read again for the index, so the lines
  * around the error are left out if they would hide it: they are too long, or have another error.
  */
-export function storedExcerpt({ excerpt, ownLines, primary }: Detail, charsMax: number): string {
+export function storedExcerpt(detail: Detail, charsMax: number): string {
+  const { excerpt, ownLines } = detail
   const at = excerpt.indexOf(ownLines)
   const oneSided = at < 0 ? [] : [excerpt.slice(at), excerpt.slice(0, at + ownLines.length)]
   // Without Terraform's box, rows of equal length look as if a terminal had wrapped them.
@@ -68,10 +69,19 @@ export function storedExcerpt({ excerpt, ownLines, primary }: Detail, charsMax: 
   const [whole = '', ...shorter] = [excerpt, ...oneSided, ownLines, ownLines.slice(-charsMax), boxed].map((text) =>
     text.slice(0, charsMax),
   )
-  const withSame = (field: 'message' | 'template'): string | undefined =>
-    [whole, ...shorter].find((text) => understand({ text }).primary?.[field] === primary?.[field])
-  return withSame('message') ?? withSame('template') ?? whole
+  const withSame = (keyOf: (one: Detail) => string | undefined): string | undefined =>
+    [whole, ...shorter].find((text) => keyOf(understand({ text }).detail) === keyOf(detail))
+  return (
+    withSame(messageAndPlace) ??
+    withSame(({ primary }) => primary?.message) ??
+    withSame(({ primary }) => primary?.template) ??
+    whole
+  )
 }
+
+/** Returns what tells an error from the next one with its message, which may be that of another test. */
+const messageAndPlace = ({ assertion, primary, thrower }: Detail): string =>
+  JSON.stringify([primary?.message, assertion ?? thrower])
 
 /** Shortens a text whose error has this message to its end, or to the lines around the error if that is further up. */
 export function shortenedOutput(text: string, message: string, charsMax: number): string {

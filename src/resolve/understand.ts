@@ -3,7 +3,7 @@ import { redactOutput } from '../safety/index.ts'
 import { describedError } from './described.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
-import { type Assertion, assertionOf, fromHeading } from './match/assertion.ts'
+import { type Assertion, assertionOf, listedTests, listsTests, testOf } from './match/assertion.ts'
 import { type Cause, causeOf, causeTerms } from './match/causes.ts'
 import { isGeneric } from './match/generic.ts'
 import { notesOf } from './match/notes.ts'
@@ -15,6 +15,7 @@ import { type Draft, type Occurrence, WEIGHT } from './occurrence.ts'
 import { inWordsOfChrome } from './other-browsers.ts'
 import { occurrenceOf, parse } from './parse.ts'
 import { lacksError } from './parse/cut-off.ts'
+import { fromHeading } from './parse/failed-tests.ts'
 import { isStack } from './parse/frames.ts'
 import { isExit, isNoise } from './parse/noise.ts'
 import { hasOwnWords, type Thrower, throwerOf } from './parse/place.ts'
@@ -36,7 +37,10 @@ export interface ProblemInput {
 }
 
 /** An occurrence as callers see it. */
-export interface OccurrenceSummary extends Omit<Occurrence, 'by' | 'end' | 'start' | 'strong' | 'weight'> {
+export interface OccurrenceSummary extends Omit<
+  Occurrence,
+  'by' | 'end' | 'routine' | 'start' | 'strong' | 'weight'
+> {
   /** First and last line in the text as it was given, counted from 1. */
   readonly span: readonly [first: number, last: number]
   readonly fingerprints: readonly string[]
@@ -53,7 +57,28 @@ export interface Problem {
   readonly detail: Detail
 }
 
-export interface Detail {
+/** Facts from the lines of the primary error and those around it. */
+interface Facts {
+  /** The lines of the error itself. */
+  readonly ownLines: string
+  /** Words of the detail lines below the error. */
+  readonly notes: readonly string[]
+  readonly thrower?: Thrower | undefined
+  /** The project's own code threw the error, and chose its words. */
+  readonly hasOwnWords: boolean
+  /** Present if the error is a failed assertion of a test. */
+  readonly assertion?: Assertion | undefined
+  /** Hash of the failed test's name, if its runner ends with a list of such names. */
+  readonly test?: number | undefined
+  /** The same for all tests of that list, if the text does not say why they failed. */
+  readonly listedTests: readonly number[]
+  /** The common cause that the primary error states. */
+  readonly cause?: Cause | undefined
+  /** The client of a failed connection, see `peerOf`. */
+  readonly peer?: string | undefined
+}
+
+export interface Detail extends Facts {
   readonly primary: Occurrence | null
   /** The occurrence (0 is the primary) and the level of each fingerprint. */
   readonly prints: ReadonlyMap<string, { readonly at: number; readonly level: Level }>
@@ -61,8 +86,6 @@ export interface Detail {
   readonly vague: boolean
   /** The text around the primary error as it was printed; stored with a recorded error. */
   readonly excerpt: string
-  /** The lines of the error itself. */
-  readonly ownLines: string
   /** The excerpt without frames and noise, redacted. */
   readonly context: string
   /** Hashes of the words of the error, then of its context. */
@@ -73,19 +96,8 @@ export interface Detail {
   readonly vocabulary: ReadonlySet<number>
   /** Words of the libraries that the context names by their path: `com.fasterxml.jackson.core`. */
   readonly libraries: readonly number[]
-  /** Words of the detail lines below the error. */
-  readonly notes: readonly string[]
   /** The first sentences below the error. */
   readonly statements: readonly Statement[]
-  readonly thrower: Thrower | undefined
-  /** The project's own code threw the error, and chose its words. */
-  readonly hasOwnWords: boolean
-  /** Present if the error is a failed assertion of a test. */
-  readonly assertion: Assertion | undefined
-  /** The common cause that the primary error states. */
-  readonly cause: Cause | undefined
-  /** The client of a failed connection, see `peerOf`. */
-  readonly peer: string | undefined
   /** The last exception of a chain in Python, as a problem of its own: people often share only that line. */
   readonly outer: Problem | undefined
   /** Other readings of the primary error, in case its rows were wrapped, or a fix lacks its fields or is from another system. */
@@ -136,11 +148,11 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
   const { environment, occurrences, lines, origins, outer, hasCause, stepStart } = parsed
   const primary = occurrences[0] ?? null
   const vague = primary === null || isVague(primary)
-  const assertion = primary === null ? undefined : assertionOf(lines, primary)
+  const facts = primary === null ? NO_FACTS : factsOf(lines, primary)
   // The writer's own words are stored and searched for too.
   const near = described === undefined ? linesAround(lines, primary, vague, { first: stepStart }) : [text.trim()]
   // The name of a test is searched for and stored, even if it stands far above its assertion.
-  const heading = primary && assertion && fromHeading(lines, primary)[0]
+  const heading = primary && (facts.assertion ?? facts.test) && fromHeading(lines, primary)[0]
   const around = heading && !near.includes(heading) ? [heading, ...near] : near
   const context = contextOf(around, lines, occurrences)
   const prints = lookups(occurrences)
@@ -165,9 +177,7 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
         ],
   )
   const typed = isTyped(input) ? typedWords(context) : []
-  const ownLines = primary === null ? '' : linesAround(lines, primary, false, { margin: 0 }).join('\n')
-  const cause = assertion ? undefined : causeOf(primary, ownLines)
-  const words = [...causeTerms(cause), ...all, ...typed.flatMap(({ others }) => others.flat())]
+  const words = [...causeTerms(facts.cause), ...all, ...typed.flatMap(({ others }) => others.flat())]
   const terms = [...new Set(words)].slice(0, QUERY_TERMS_MAX)
   return {
     get query() {
@@ -187,19 +197,13 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
       prints,
       vague,
       excerpt,
-      ownLines,
+      ...facts,
       context,
       hashes: hashesOf(all.slice(0, 200)),
       message,
       vocabulary: new Set(hashesOf([...message, ...contextTerms])),
       libraries: hashesOf(librariesIn(context)),
-      notes: primary === null ? [] : notesOf(lines, primary),
       statements: statementsBelow(lines, occurrences),
-      thrower: primary === null ? undefined : throwerOf(lines, primary),
-      hasOwnWords: primary !== null && hasOwnWords(lines, primary),
-      assertion,
-      cause,
-      peer: primary === null ? undefined : peerOf(lines, primary),
       outer: outer?.language === 'python' ? understand({ report: { ...outer, cause: undefined } }) : undefined,
       get guesses() {
         return guesses()
@@ -210,6 +214,24 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
       hasExitCode: input.exitCode !== undefined,
       typed,
     },
+  }
+}
+
+const NO_FACTS: Facts = { ownLines: '', notes: [], hasOwnWords: false, listedTests: [] }
+
+function factsOf(lines: readonly string[], primary: Occurrence): Facts {
+  const ownLines = linesAround(lines, primary, false, { margin: 0 }).join('\n')
+  const assertion = assertionOf(lines, primary)
+  return {
+    ownLines,
+    notes: notesOf(lines, primary),
+    thrower: throwerOf(lines, primary),
+    hasOwnWords: hasOwnWords(lines, primary),
+    assertion,
+    test: listsTests(primary) ? testOf(lines, primary) : undefined,
+    listedTests: listedTests(lines, primary),
+    cause: assertion ? undefined : causeOf(primary, ownLines),
+    peer: peerOf(lines, primary),
   }
 }
 
@@ -342,6 +364,6 @@ function spanOf({ end, start }: Occurrence, origins: readonly number[]): readonl
 }
 
 function summary(one: Occurrence, origins: readonly number[]): OccurrenceSummary {
-  const { by: _by, end: _end, start: _start, strong: _strong, weight: _weight, ...shown } = one
+  const { by: _by, end: _end, routine: _routine, start: _start, strong: _strong, weight: _weight, ...shown } = one
   return { ...shown, span: spanOf(one, origins), fingerprints: [...fingerprints(one).values()] }
 }

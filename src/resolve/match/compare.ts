@@ -87,6 +87,8 @@ export interface Comparison {
   readonly isForClosingLine: boolean
   /** The item was shared with a part of the asked error that identifies it: see `fragment.ts`. */
   readonly isFragment: boolean
+  /** The text only lists the tests that failed, and the item is for one of them. */
+  readonly isForListedTest: boolean
   /** The item is for another error, and shares only the paths, frames or runner of a project. */
   readonly sharesOnlyContext: boolean
   /** The item is a long note that shares only words with the text: neither a fingerprint nor its title or a quote. */
@@ -192,6 +194,7 @@ function compareItem(question: Question, candidate: Candidate, rank: number, lea
     levels,
     secondaryLevels,
     hasFailed: meta.failed?.includes(question.hash) === true,
+    isForListedTest: detail.listedTests.some((test) => test === meta.shown?.test),
     around: shareIn(detail.hashes, words),
     libraries: shareIn(detail.libraries, words),
     isAround: sharedWeight < Math.min(SHARED_WEIGHT_MIN, weightOf(question.templateWords) / 2),
@@ -238,6 +241,7 @@ function compareVariant(question: Question, item: ItemMatch, variant: Variant): 
       !match.isSameTemplate &&
       !item.hasFailed &&
       question.hasFragment(meta.shown?.fragment, match.isLookAlike),
+    isForListedTest: item.isForListedTest,
     sharesOnlyContext: match.isSample && sharesOnlyContext(question, item, match),
     isLongNote: isLong && item.isByWords && match.alike < SIMILAR_TITLE_MIN,
     standsOut: item.standsOut,

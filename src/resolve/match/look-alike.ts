@@ -1,11 +1,12 @@
 import { clausesDiffer, lazily } from '../../common/index.ts'
 import type { Occurrence, Param } from '../occurrence.ts'
 import { related } from '../parse/all.ts'
+import { isCommonAssertion } from '../parse/failed-tests.ts'
 import { isExit } from '../parse/noise.ts'
 import type { Shown, Variant } from '../search/meta.ts'
 import { FOREIGN, FOREIGN_MISSING } from '../text/translated.ts'
 import type { Detail } from '../understand.ts'
-import { hidesTest, isCommonAssertion, isSameAssertion, showsTest } from './assertion.ts'
+import { hidesTest, isSameAssertion, showsTest } from './assertion.ts'
 import { isFault, isGeneric, isStockPhrase, lacksReason, REFUSAL, VERDICT } from './generic.ts'
 import {
   decidingParams,

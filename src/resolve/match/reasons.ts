@@ -46,6 +46,7 @@ export function reasonsFor({ best, candidate, confidence }: ScoredCandidate, { d
     [isExact || isSame, isExact || values.length === 0 ? 'same message' : OTHER_VALUES],
     [isConfirmed && !isExact, HELPED_BEFORE],
     causeReason(best),
+    [best.isForListedTest, 'same failed test'],
     [features.strongCode > 0, `same error code ${code}`],
     [features.code > 0 && !features.strongCode, `same failure ${code} of the call ${variant.operation}`],
     [Boolean(type) && variant.type === type, `same error type ${type}`],

@@ -103,9 +103,9 @@ function judge(comparison: Comparison): Pick<ScoredCandidate, 'confidence' | 'we
 /** Least confidence of a fix for the same common cause. */
 const CAUSE_MIN = 0.4
 
-/** Raises the confidence of a fix for the same cause, or for a fragment of the error. Several of them keep their order. */
-function raised(confidence: number, { byCause, isFragment }: Comparison): number {
-  if (byCause === undefined && !isFragment) return confidence
+/** Raises the confidence of a fix for the same cause or test, or for a fragment of the error. Several keep their order. */
+function raised(confidence: number, { byCause, isForListedTest, isFragment }: Comparison): number {
+  if (byCause === undefined && !isFragment && !isForListedTest) return confidence
   const [least, most] = byCause === 'known' || isFragment ? [KNOWN_MIN, 1] : [CAUSE_MIN, LEXICAL_MAX]
   return Math.max(confidence, least + (most - least) * confidence)
 }

@@ -51,7 +51,8 @@ const hasCloseMessage = ({ features, isLookAlike, isSample }: Comparison): boole
 function isShown({ best, candidate, confidence }: ScoredCandidate): boolean {
   const { isUnlike, levels, features } = best
   if (candidate.score <= 0 && levels.size === 0) return false
-  if (best.byCause || best.isFragment || (best.isForClosingLine && features.missing === 0)) return true
+  if (best.byCause || best.isFragment || best.isForListedTest) return true
+  if (best.isForClosingLine && features.missing === 0) return true
   if (best.sharesOnlyContext || (best.isLongNote && !best.standsOut)) return false
   if (confidence < CHANCE_CONFIDENCE_MIN && isChanceMatch(best)) return false
   if (confidence >= POSSIBLE_MIN || (hasCloseMessage(best) && confidence >= CLOSE_CONFIDENCE_MIN)) return true

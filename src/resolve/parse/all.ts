@@ -1,4 +1,5 @@
 import { prefilter } from '../../common/index.ts'
+import { beam } from '../tools/beam.ts'
 import { boxes } from '../tools/boxes.ts'
 import { browsers } from '../tools/browsers.ts'
 import { clouds } from '../tools/clouds.ts'
@@ -13,10 +14,12 @@ import { javascript } from '../tools/javascript.ts'
 import { media } from '../tools/media.ts'
 import { native } from '../tools/native.ts'
 import { network } from '../tools/network.ts'
+import { perl } from '../tools/perl.ts'
+import { php } from '../tools/php.ts'
 import { programs } from '../tools/programs.ts'
 import { python } from '../tools/python.ts'
+import { ruby } from '../tools/ruby.ts'
 import { runners } from '../tools/runners.ts'
-import { scripts } from '../tools/scripts.ts'
 import { shells } from '../tools/shells.ts'
 import { systems } from '../tools/systems.ts'
 import { tests } from '../tools/tests.ts'
@@ -33,7 +36,10 @@ export const TOOLS: readonly Tool[] = [
   ...compilers,
   ...python,
   ...compiled,
-  ...scripts,
+  ...php,
+  ...ruby,
+  ...beam,
+  ...perl,
   ...interpreters,
   ...databases,
   ...git,

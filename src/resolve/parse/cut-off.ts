@@ -1,8 +1,9 @@
 import { anyOf } from '../../common/index.ts'
 import { type Occurrence, WEIGHT } from '../occurrence.ts'
+import { namesFailedTest } from './failed-tests.ts'
 import { frameOf, isStack } from './frames.ts'
 import { isWrapperLine } from './lines.ts'
-import { isNoise } from './noise.ts'
+import { isNoise, isPassing } from './noise.ts'
 
 /* Recognises an output whose error was cut off, as by `tail`. What is left of it is the same for many errors. */
 
@@ -34,6 +35,7 @@ const FAILED = anyOf(
     /(?:Test (?:Suites|Files)|Tests):? {1,20}\d{1,7} failed|Errors {1,20}\d{1,7} errors?$|ℹ fail [1-9]|test result: FAILED/,
     /(?:={1,200} )?[1-9]\d{0,6} (?:fail(?:ed|ing)?|errors?)(?:, \d[\w ,]{0,80}| in [\d.]{1,10}s| generated\.)?(?: ={1,200})?$/,
     /FAILED \((?:failures|errors)=|FAIL(?:$|\t| {1,2}\S{1,300}$)|test failed, to rerun pass/,
+    /# fail {1,2}[1-9]|\d{1,7} (?:examples?|runs?, \d{1,9} assertions?), (?:[1-9]\d{0,6} failures?|0 failures, [1-9])|Result: FAIL$/,
     /✖ \d{1,7} problems? \(|Found [1-9]\d{0,6} errors?\b[^:]{0,80}$/,
     // Compilers and build tools
     /aborting due to |could not compile \S{1,200}(?: \(.{1,200}\))? due to |compilation terminated\.$|Failed to compile\.$/,
@@ -67,15 +69,18 @@ const EXCERPT = /^\s*(?:>? ?\d{0,7} ?[|│](?: |$)|[~^]{1,200}$|--> \S|= (?:help
 /** A property of an error that says what it is, or the statement that raised it. */
 const TELLING = /\b(?:code|message|reason): ['"]|^\s+raise [\w.]{1,80}\(f?['"]/
 
+/** Lines of passing tests from which a text is taken for the end of a long run. */
+const PASSING_LINES_MIN = 3
 /** Longest text that is examined. */
-const LINES_MAX = 120
+const LINES_MAX = 400
 
 /**
- * Returns whether a text names no error, and either has only frames, totals and closing lines, or begins in the middle
- * of an error and then reports a failure.
+ * Returns whether a text names no error, and either has only frames, totals and closing lines, or reports a failure
+ * after the middle of an error, or after tests that passed.
  */
 export function lacksError(lines: readonly string[], occurrences: readonly Occurrence[]): boolean {
   if (lines.length > LINES_MAX) return false
+  if (occurrences.every(({ tool }) => tool !== 'go') && lacksFailedTestOfGo(lines)) return true
   const wrappers = occurrences.filter(({ weight }) => weight === WEIGHT.wrapper).map(({ start }) => lines[start])
   const isClosing = (line: string): boolean =>
     FAILED.test(line) || (USUAL_EXIT.test(line) && (wrappers.includes(line) || isWrapperLine(line)))
@@ -88,10 +93,22 @@ export function lacksError(lines: readonly string[], occurrences: readonly Occur
   const first = lines.findIndex(hasWords)
   const beginsMidway = isInStack(lines, first) || lines.slice(0, first + 1).some((line) => EXCERPT.test(line))
   if (beginsMidway && lines.some(isClosing)) return true
-  return (
-    lines.some(isAfterError) && lines.every((line, at) => !hasWords(line) || isNoise(line) || isAfterError(line, at))
-  )
+  const others = lines.filter((line, at) => hasWords(line) && !isAfterError(line, at))
+  const { passing = [], unknown = [] } = Object.groupBy(others, (line) => (isPassing(line) ? 'passing' : 'unknown'))
+  // The headings of groups of tests may have any words.
+  const showsOnlyPasses =
+    passing.length > Math.max(PASSING_LINES_MIN, unknown.length) && !unknown.some(namesFailedTest)
+  if (showsOnlyPasses && lines.some((line) => FAILED.test(line))) return true
+  return lines.some(isAfterError) && others.every(isNoise)
 }
+
+/** Go ends a package with these lines after it has reported a failed test. Only tests that passed print below that report. */
+const GO_ENDING = /^FAIL\n(?:coverage: .*\n|exit status 1\n)?FAIL\t/m
+/** Lines from which a text is no excerpt that someone chose. */
+const GO_LINES_MIN = 10
+
+const lacksFailedTestOfGo = (lines: readonly string[]): boolean =>
+  lines.length >= GO_LINES_MIN && GO_ENDING.test(lines.join('\n')) && !lines.some((line) => line.includes('--- FAIL'))
 
 const hasWords = (line: string): boolean => /\p{L}/u.test(line.replace(LABEL, ''))
 

@@ -19,6 +19,10 @@ const PASSING = anyOf(
     /running \d|test result: ok|\* (?:test|doctest|property) .* \([\d.]+m?s\)|test \S+ \.\.\. ok$/,
     /Scenario(?: Outline)?: |(?:Given|When|Then|And|But) .{1,300} # \S{1,200}:\d+$/,
     /\S{1,4} \S.{2,300} {2}\d{1,5}\.\d\ds$|\S.{0,300}?(?:\.{3} |: {2,200})(?:OK|ok|[Pp]assed|skipped)\b/,
+    /=== (?:RUN|PAUSE|CONT|NAME) |--- (?:PASS|SKIP): |ok {2}\t|\? {3}\t|SKIPPED \[\d|\S{1,300}\.py::.{1,400} PASSED\b/,
+    /Start {1,4}\d{1,5}: \S|\d{1,5}\/\d{1,5} Test {1,4}#.{1,300}\. {2,4}Passed |Total Test time |\S{1,300}:\d{1,7}:\w{1,300}:PASS$/,
+    // Tables of coverage
+    /\S.{0,200}?(?:\| {1,12}[\d.]{1,6} ){4}\||\S{1,300}(?: {2,200}\d{1,7}){2,4} {1,20}[\d.]{1,6}%/,
     // Builds
     /checking (?!.*error: ).{1,200}\.\.\. |\[\d+\/\d+\]|Compiling|Finished|Running(?! error| as .{1,80} not )/,
     // Downloads and installations
@@ -32,6 +36,8 @@ const PASSING = anyOf(
   ],
   { before: /^\s*/ },
 )
+
+export const isPassing = (line: string): boolean => PASSING.test(line)
 
 /** Lines that package managers, CI services and prompts print around a program's output. */
 const RUNNER_OUTPUT = anyOf(

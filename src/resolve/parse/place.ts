@@ -1,6 +1,8 @@
+import { anyOf } from '../../common/index.ts'
 import { CONTEXT_LINES } from '../limits.ts'
 import type { Draft } from '../occurrence.ts'
 import { isFrame, STACK } from './frames.ts'
+import { endOf } from './tool.ts'
 
 /** Files of runtimes, standard libraries and test runners, which appear in the stacks of unrelated errors. */
 const RUNTIME =
@@ -10,7 +12,7 @@ const RUNTIME_FRAME =
   /^\s+@ (?:Base|Core)\b|^\s*at (?:app\/\/)?(?:java\.base\/|(?:java|jdk|sun|kotlin|(?:org\.)?junit|org\.(?:testng|assertj|hamcrest))\.)/
 /** Files of installed packages. */
 const INSTALLED =
-  /node_modules|site-packages|dist-packages|\/gems\/|\.cargo\/|\/go\/pkg\/|\/usr\/(?:lib|local\/lib)|\.p(?:xi|yx)$|\bvendor[/\\].*\.php$/
+  /node_modules|site-packages|dist-packages|\/gems\/|\.cargo\/|\/go\/pkg\/|\/usr\/(?:lib|local\/lib|share\/(?:php|perl))|\.p(?:xi|yx)$|\bvendor[/\\].*\.php$/
 const FILE = String.raw`(?:[A-Za-z]:)?[^\s:("'|,]{1,300}\.[A-Za-z]\w{0,7}`
 const PLACE = new RegExp(
   [
@@ -52,12 +54,19 @@ interface Place {
   /** The function, if the frame names one. */
   readonly routine?: string | undefined
 }
-/**
- * The function in a frame of Python, JavaScript, the JVM, .NET or Ruby. TAP leaves out the `at`. Short names are those of
- * minified code.
- */
-const ROUTINE =
-  /", line \d+, in (?<name>\w{3,200}|<module>)$|^\s*(?:at |(?=\S{1,300} \((?:file:|[A-Z]:)?[/\\]))(?:async |new )?(?:[^\s(]{0,300}\.)?(?<name>[\w$]{3,200}) ?\(|:in [`'](?:block in )?(?:[\w:]{1,200}[#.])?(?<name>\w{3,200})/
+/** The function in a stack frame. Short names are those of minified code. */
+const ROUTINE = anyOf([
+  // Python and pytest
+  /(?:", line \d+,|\.py:\d+:) in (?<name>\w{3,200}|<module>)$/,
+  // JavaScript, the JVM and .NET; TAP leaves out the `at`.
+  /^\s*(?:at |(?=\S{1,300} \((?:file:|[A-Z]:)?[/\\]))(?:async |new )?(?:[^\s(]{0,300}\.)?(?<name>[\w$]{3,200})(?: \[as \S{1,200}\])? ?\(/,
+  // Vitest
+  /^\s*❯ (?:\S{0,300}\.)?(?<name>[\w$]{3,200}) \S/,
+  // Ruby
+  /:in [`'](?:(?:block(?: \(\d{1,2} levels\))?|ensure|rescue) in ){0,3}(?:[\w:]{1,200}[#.])?(?<name>\w{3,200})[?!=]?'/,
+  // Elixir
+  /\.exs?:\d{1,7}: (?:anonymous fn\/\d in )?[\w.]{1,200}\.(?<name>\w{3,200})[?!]?\/\d/,
+])
 /** Go names the function in the line above its file. */
 const GO_ROUTINE = /^\S{1,300}\.(?<name>\w{3,200})\(/
 
@@ -87,7 +96,7 @@ export interface Thrower {
 /** Returns the place that threw an error; undefined if the text names none. */
 export function throwerOf(lines: readonly string[], error: Draft): Thrower | undefined {
   const innermost = placesWithin(lines, error).at(error.language === 'python' ? -1 : 0)
-  const { file, line, routine } = innermost ?? { ...error, routine: undefined }
+  const { file, line, routine } = innermost ?? error
   if (!file) return undefined
   return INSTALLED.test(file) ? { file: basename(file) } : { file: basename(file), line, routine }
 }
@@ -153,21 +162,30 @@ export function placeInTest(lines: readonly string[], error: Draft): Place | und
   )
 }
 
-/** Returns the location of an error in the user's own code. */
-export function placeOf(lines: readonly string[], { end, language, start }: Draft): Partial<Place> {
+/** The heading of pytest's next test, whose first frame follows directly in the short format. */
+const NEXT_TEST = /^(?!_{1,80} .{1,300} _{1,80}$)/
+
+/** Returns the innermost location of an error in the user's own code: within its lines, else below or above them. */
+function ownPlace(lines: readonly string[], { end, language, start }: Draft): Place | undefined {
   const userPlaces = (from: number, to: number): readonly Place[] =>
-    placesIn(lines.slice(from, to))
-      .filter(({ file }) => !INSTALLED.test(file))
-      // An absolute path is cut to the file name, to keep the project's location private.
-      .map(({ file, line }) => ({ file: /^(?:[A-Za-z]:)?[/\\]/.test(file) ? basename(file) : file, line }))
-  const within = userPlaces(start, Math.min(end, start + LINES_MAX))
+    placesIn(lines.slice(from, to)).filter(({ file }) => !INSTALLED.test(file))
   return (
-    within.at(language === 'python' ? -1 : 0) ??
-    userPlaces(end, end + LINES_BELOW)[0] ??
-    userPlaces(Math.max(0, start - LINES_ABOVE), start).at(-1) ??
-    {}
+    userPlaces(start, Math.min(end, start + LINES_MAX)).at(language === 'python' ? -1 : 0) ??
+    userPlaces(end, endOf(lines, end, NEXT_TEST, LINES_BELOW))[0] ??
+    userPlaces(Math.max(0, start - LINES_ABOVE), start).at(-1)
   )
 }
+
+/** Returns that location. An absolute path is cut to the file name, to keep the project's location private. */
+export function placeOf(lines: readonly string[], error: Draft): Partial<Place> {
+  const { file, line, routine = error.routine } = ownPlace(lines, error) ?? {}
+  if (file === undefined || line === undefined) return {}
+  return { file: /^(?:[A-Za-z]:)?[/\\]/.test(file) ? basename(file) : file, line, routine }
+}
+
+/** Returns whether an error comes from a test or its helper, and not from the code that it tests. */
+export const isThrownInTest = (lines: readonly string[], error: Draft): boolean =>
+  TEST_FILE.test(error.file ?? ownPlace(lines, error)?.file ?? '')
 
 /** Files that configure a whole project, and so fix an error wherever it is reported. */
 const SETTINGS = [

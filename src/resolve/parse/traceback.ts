@@ -115,8 +115,18 @@ const INTERNAL_FRAMES_MAX = 3
 /** A frame that Python prints only before version 3.12. */
 const COMPREHENSION = / in <(?:list|dict|set)comp>/
 
-/** Returns whether a library caught its own exception. `frames`: the lines with its files, from the catch to the raise. */
-export const isInternal = ({ message, type = '' }: Draft, frames: readonly string[]): boolean =>
+/** A frame in a module of tests. */
+const TEST_MODULE = /(?:^|[/\\"])(?:test_\w{1,200}|\w{1,200}_test)\.py\b/
+
+/**
+ * Returns whether an exception was meant to be caught: a test raised it to try a handler, or a library caught its own.
+ * `frames`: the lines with its files, from the catch to the raise.
+ */
+export const isInternal = (error: Draft, frames: readonly string[]): boolean =>
+  (error.type !== 'AssertionError' && TEST_MODULE.test(frames.at(-1) ?? '') && !LIBRARY.test(frames.at(-1) ?? '')) ||
+  isFailedLookup(error, frames)
+
+const isFailedLookup = ({ message, type = '' }: Draft, frames: readonly string[]): boolean =>
   LOOKUP.test(type) &&
   frames.length > 0 &&
   frames.filter((frame) => !COMPREHENSION.test(frame)).length <= INTERNAL_FRAMES_MAX &&

@@ -244,6 +244,7 @@ function shownOf(item: Item, detail: Detail): Shown {
     title: packWords(words, MESSAGE_WORDS_MAX),
     thrower: detail.thrower,
     assertion: detail.assertion,
+    test: detail.test,
     service: reportingService(detail),
     hasCause: detail.hasCause || undefined,
     isClosingLine: detail.lacksError || (isClosingLine(detail.primary) && isOneLine(detail.context)) || undefined,

@@ -46,6 +46,8 @@ export interface Shown {
   readonly statements?: readonly (readonly [place: string, words: string])[] | undefined
   readonly thrower?: Thrower | undefined
   readonly assertion?: Assertion | undefined
+  /** Hash of the name of the failed test: see `Detail`. */
+  readonly test?: number | undefined
   readonly cause?: Cause | undefined
   /**
    * Marks a fix that may apply only to the file that threw its error. `edit`: a patch of source code. `seen`:
@@ -81,7 +83,7 @@ export interface Shown {
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.94`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.95`
 
 const EMPTY: Meta = { v: 3, faces: [{ template: '', tool: '', params: [] }], words: '' }
 

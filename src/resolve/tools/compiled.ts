@@ -123,7 +123,7 @@ const readGoPanic: ContextReader = (draft, lines, at) => {
   const end = endOf(
     lines,
     at + 1,
-    /^(?:$|\s|goroutine |runtime stack:|\[signal |created by |\.\.\.|[\w./*()[\]][\w./*)[\]]*\(.*\)$)/,
+    /^(?:$|\s|goroutine |runtime stack:|\[signal |created by |\.\.\.|[\w./*()[\]][\w./*)[\]%~-]*\(.*\)$)/,
     SPAN_LINES_MAX,
   )
   const isDump = findBelow(lines, at + 1, /^(?:goroutine \d+ |runtime stack:|\[signal )/, 5) !== undefined
@@ -144,7 +144,7 @@ const isFromPassingTest = (lines: readonly string[], at: number): boolean => {
 
 /** Words of a failed check. Go prints these and the lines of `t.Log` in the same form. */
 const GO_FAILURE =
-  /^(?!warning)(?:.*\b(?:want(?:ed)?|got|expected|should|must|err(?:or)?|fail\w*|mismatch|not)\b|.* != )/i
+  /^(?!warning)(?:.*\b(?:want(?:ed)?|got|expect(?:ed|ing)|should|must|err(?:or)?|fail\w*|mismatch|not)\b|.* != )/i
 const TESTIFY_ERROR = /^\s+Error: +\t/
 /** Go's own reports rank above the errors of other programs that its tests print. */
 const GO_WEIGHT = WEIGHT.tool + 2

@@ -41,6 +41,10 @@ const readWrappedCode: ContextReader = (draft, lines, at) => {
 /** Lines of frames and source code that pytest prints between two chained exceptions. */
 const FRAME_LINES_MAX = 1000
 
+/** The first line of a function whose source pytest prints above an error. */
+const DEFINITION = /^ {4}(?:async )?def (\w{3,200})\(/
+const FUNCTION_LINES_MAX = 60
+
 /** Reads pytest's consecutive `E` lines as one error. Of chained exceptions, the first is the root cause. */
 function readPytestError(draft: Draft, lines: readonly string[], at: number, depth = 0): Draft {
   const end = endOf(lines, at, /^E(?: {2,}|$)/, 60)
@@ -48,13 +52,16 @@ function readPytestError(draft: Draft, lines: readonly string[], at: number, dep
   const head = (texts[0] ?? '').startsWith('File "')
     ? (texts.findLast((line) => /^\w+Error: /.test(line)) ?? '')
     : (texts[0] ?? '')
-  const { message = head, type } = TYPED.exec(head)?.groups ?? {}
+  // An exception without a message has no colon.
+  const { message = head, type } = TYPED.exec(head.replace(/^[\w.]{0,200}(?:Error|Exception)$/, '$&: '))?.groups ?? {}
+  const definition = lines.slice(Math.max(0, at - FUNCTION_LINES_MAX), at).findLast((line) => DEFINITION.test(line))
   const source = /^File "([^"\n]{1,300})", line (\d{1,7})/.exec(texts[0] ?? '')
   const found = {
     ...draft,
     type: type === undefined ? (/^assert\b/.test(head) ? 'AssertionError' : undefined) : shortType(type),
     message: message.endsWith(':') && head === texts[0] ? `${message} ${texts[1] ?? ''}`.trim() : message,
     ...placeIn(source),
+    routine: DEFINITION.exec(definition ?? '')?.[1],
     // `tail` has cut off the message, and left a part of its explanation.
     ...(/^[-+?]|^\d+ \|/.test(head) ? { weight: WEIGHT.aside } : {}),
     end,

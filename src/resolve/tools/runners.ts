@@ -44,6 +44,12 @@ export const runners: readonly Tool[] = [
   { names: 'lint-staged', wrappers: [/^✖ (?<message>Failed to run tasks for staged files)!$/] },
   {
     names: 'ctest',
+    weak: [
+      [
+        /^ *\d+\/\d+ Test +#\d+: (?<name>\S.{0,200}?) \.{3,200}(?<how>[\w ]{0,40})\*{3}(?:Exception: ?(?<why>[A-Za-z-]*)|(?<why>Timeout|Not Run))/,
+        "test '$<name>': $<how>$<why>",
+      ],
+    ],
     wrappers: [
       /^ *\d+\/\d+ Test +#\d+: (?<message>\S.{0,200}?) \.{3,200}\*{3}Failed /,
       [

@@ -1,5 +1,15 @@
+import { SPAN_LINES_MAX } from '../limits.ts'
 import type { Draft } from '../occurrence.ts'
-import { type ContextReader, endOf, findBelow, indent, nameOf, shortType, type Tool } from '../parse/tool.ts'
+import {
+  type ContextReader,
+  endOf,
+  findBelow,
+  indent,
+  indexBelow,
+  nameOf,
+  shortType,
+  type Tool,
+} from '../parse/tool.ts'
 
 /** Lines of one failure that are read. */
 const FAILURE_LINES_MAX = 40
@@ -38,13 +48,23 @@ const readGomega: ContextReader = (draft, lines, at) => {
   return asAssertion({ ...draft, end }, `${draft.message} ${joined(rows.slice(0, 3))}`)
 }
 
+/** Reads the block of tape. Its values may look like errors, and its stack is that of the assertion unless the code threw. */
+const readTape: ContextReader = (draft, lines, at) => {
+  // The frames below `Test.run` are those of the test before.
+  const end = endOf(lines, at + 2, /^(?! {2}\.{3}$|\s+at Test\.run )(?: |$)/, SPAN_LINES_MAX)
+  const stack = indexBelow(lines, at, /^ {4}stack: \|-$/, end - at)
+  const isThrown = stack !== undefined && !findBelow(lines, stack, /^\s+at Test\.assert /, end - stack)
+  return { ...asAssertion(draft), end, ...(isThrown && { output: { from: stack + 1, to: end } }) }
+}
+
 /** Reads `not ok` above a block of YAML. The block may have a clearer error, so it is not a part of this one. */
 const readTap: ContextReader = (draft, lines, at) => {
   if (lines[at + 1]?.trim() !== '---') return undefined
   const blockLines = endOf(lines, at + 2, /^(?!\s*\.{3}$)/, FAILURE_LINES_MAX) - at
-  const key = findBelow(lines, at, /^\s+(error|tapCaught|severity):/, blockLines)?.[1]
+  const key = findBelow(lines, at, /^\s+(error|tapCaught|severity|operator):/, blockLines)?.[1]
   // `node:test` and Vitest print the error in the block.
   if (key === 'error') return undefined
+  if (key === 'operator') return readTape(draft, lines, at)
   const line = { ...draft, end: at + 1 }
   // QUnit names the test here. node-tap names the assertion, or the error that was thrown.
   if (key === 'severity') return asAssertion(line, `test failed: ${draft.message}`)
@@ -101,6 +121,12 @@ export const tests: readonly Tool[] = [
     names: 'cmocka',
     language: 'c',
     errors: [[/^\[ {2}ERROR {3}\] --- (?<message>.+)$/, (draft, _, at) => ({ ...asAssertion(draft), end: at + 2 })]],
+  },
+  {
+    ...cpp,
+    names: 'unity-test',
+    language: 'c',
+    errors: [[new RegExp(`${PLACE}:\\w{1,300}:FAIL(?:: ?(?<message>.*))?$`), { type: 'assertion' }]],
   },
   {
     ...runner,
