@@ -296,6 +296,7 @@ export class Matcher {
       isForOtherLanguage ||
       isForOtherProduct(problem, this.#items.get(match.item)) ||
       this.#isForOtherException(problem, match, candidates) ||
+      isByValuesOfTest(problem, match, candidates) ||
       isForOtherMessage(problem, match, candidates)
     )
   }
@@ -410,6 +411,12 @@ function isForOtherMessage(problem: Problem, match: Match, candidates: readonly 
     ({ template, type = '' }) => shareInText(wordsOf(template || type), excerpt) < TEXT_SHARE_MIN,
   )
 }
+
+/** Returns whether a fix that is for no assertion matches a failed one: the compared values may have any words. */
+const isByValuesOfTest = ({ detail }: Problem, match: Match, candidates: readonly Candidate[]): boolean =>
+  detail.assertion !== undefined &&
+  isByWords(match) &&
+  !candidates.some(({ item, meta }) => item === match.item && unpackMeta(meta).shown?.assertion)
 
 /** Returns whether a match is weak, and rests only on words that it shares with the text. */
 const isByWords = ({ confidence, isQuoted, isStated, level }: Match): boolean =>
