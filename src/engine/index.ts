@@ -32,7 +32,7 @@ export type {
   VersionHead,
 } from './answers/index.ts'
 export { isComplaint } from '../resolve/guide/index.ts'
-export { BUILT_IN, type ErrorReport, isGeneric } from '../resolve/index.ts'
+export { BUILT_IN, type ErrorReport, hasManyCauses } from '../resolve/index.ts'
 export { isGone, type Member, ROLES } from '../cluster/membership/index.ts'
 export type { TransportReport } from '../network/index.ts'
 export { isDocumentKey, SWARM_SETTINGS } from '../cluster/leadership/index.ts'

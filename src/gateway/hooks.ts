@@ -27,7 +27,7 @@ import {
   textIn,
   withoutWrapping,
 } from '../agents/capture/index.ts'
-import { type Answer, type Ask, type Fix, isGeneric, problemOf } from '../engine/index.ts'
+import { type Answer, type Ask, type Fix, hasManyCauses, problemOf } from '../engine/index.ts'
 import { type CommandPlace, shellOf } from '../agents/runs/index.ts'
 import { projectHere, withoutOwnSecrets } from '../common/files/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
@@ -465,7 +465,7 @@ function outputOfFailure(event: Event): string | undefined {
 
 function againText(times: number, { fixes: [fix], problem }: Answer): string {
   // The built-in fix of a generic message only says where to look.
-  const hasFix = fix !== undefined && !(fix.starter && problem && isGeneric(problem))
+  const hasFix = fix !== undefined && !(fix.starter && problem && hasManyCauses(problem))
   const next = hasFix
     ? 'Apply the known fix; if you have already, ask the user.'
     : 'Call resolve_error for possible matches, or ask the user.'

@@ -16,7 +16,7 @@ import type { Capture } from '../agents/capture/index.ts'
 import type { Folders } from '../agents/folders/index.ts'
 import { KEY_CHARS, packagesHash, type Runs, type Upgrades, withoutPackages } from '../agents/runs/index.ts'
 import { count } from '../engine/answers/index.ts'
-import { type Answer, isGeneric } from '../engine/index.ts'
+import { type Answer, hasManyCauses } from '../engine/index.ts'
 import { CountedError, dayOf, type ErrorCounts, FORM_CHARS, formOf } from './error-counts.ts'
 import { KINDS, Tally, type Traffic } from './traffic.ts'
 
@@ -268,7 +268,8 @@ export class Reports {
     // A node that solved the error may have shared the fix that is shown as unconfirmed.
     const isAnswered = answer.fixes.some(({ band }) => band === 'unconfirmed')
     const hasShared = answer.fixes.some(({ starter }) => !starter)
-    const lease = isGeneric(problem) || isAnswered ? undefined : leaseOf(others, own?.reply?.metMs ?? 0, hasShared)
+    const lease =
+      hasManyCauses(problem) || isAnswered ? undefined : leaseOf(others, own?.reply?.metMs ?? 0, hasShared)
     return {
       ...answer,
       ...(verdict === 'nothing' && ages.length > 0 ? { elsewhere } : {}),

@@ -6,7 +6,7 @@ export { type Environment, type Fit, fitOf, isFromWindows, isInRange, isVersion,
 export { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder, type Embedding } from './search/embedder.ts'
 export { timeFacets } from './search/facets.ts'
 export { type Level, levelOf } from './fingerprint.ts'
-export { isClosingLine, isGeneric, isStockPhrase } from './match/generic.ts'
+export { hasManyCauses, isClosingLine, isGeneric, isStockPhrase } from './match/generic.ts'
 export { isDistinctive } from './match/words.ts'
 export { askedText, itemText } from './match/meaning-text.ts'
 export { DOCUMENT_VERSION, unpackMeta } from './search/meta.ts'
@@ -48,6 +48,7 @@ export type {
   SearchQuery,
 } from './search/search.ts'
 export {
+  failedTestOf,
   type OccurrenceSummary,
   isRecognised,
   type Problem,

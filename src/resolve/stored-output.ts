@@ -2,7 +2,7 @@ import { redact, redactDeep, type RedactedOutput, redactOutput, withoutKeys } fr
 import { clean, restored } from './text/clean.ts'
 import { outputOfResult } from './text/escaped.ts'
 import { QUIET_LINE } from './text/prefix.ts'
-import { type Detail, type ProblemInput, understand } from './understand.ts'
+import { type Detail, failedTestOf, type Problem, type ProblemInput, understand } from './understand.ts'
 
 /* Prepares terminal output for being stored or sent, so that it is read as the same error afterwards. */
 
@@ -83,16 +83,21 @@ export function storedExcerpt(detail: Detail, charsMax: number): string {
 const messageAndPlace = ({ assertion, primary, thrower }: Detail): string =>
   JSON.stringify([primary?.message, assertion ?? thrower])
 
-/** Shortens a text whose error has this message to its end, or to the lines around the error if that is further up. */
-export function shortenedOutput(text: string, message: string, charsMax: number): string {
+/**
+ * Shortens a text whose error has this message to its end, or to the lines around the error if that is further up.
+ * `test`: see `failedTestOf`.
+ */
+export function shortenedOutput(text: string, message: string, charsMax: number, test?: string): string {
+  const isSame = (part: Problem): boolean =>
+    part.primary?.message === message && (test === undefined || failedTestOf(part) === test)
   const end = text.slice(-charsMax)
-  if (end === text || understand({ text: end }).primary?.message === message) return end
+  if (end === text || isSame(understand({ text: end }))) return end
   // A key must be redacted while it is whole: the excerpt may begin inside it.
   const redacted = redactedOutput(text).text
   // Parsing all of a long log again takes as long as redacting it.
   const at = redacted.indexOf(message)
   const near =
     at < 0 ? undefined : understand({ text: redacted.slice(Math.max(0, at - charsMax / 2), at + charsMax / 2) })
-  const { detail } = near?.primary?.message === message ? near : understand({ text: redacted })
+  const { detail } = near && isSame(near) ? near : understand({ text: redacted })
   return detail.primary ? storedExcerpt(detail, charsMax) : end
 }

@@ -3,7 +3,7 @@ import { redactOutput } from '../safety/index.ts'
 import { describedError } from './described.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
-import { type Assertion, assertionOf, listedTests, listsTests, testOf } from './match/assertion.ts'
+import { type Assertion, assertionOf, listedTests, listsTests, showsTest, testOf } from './match/assertion.ts'
 import { type Cause, causeOf, causeTerms } from './match/causes.ts'
 import { isGeneric } from './match/generic.ts'
 import { notesOf } from './match/notes.ts'
@@ -306,6 +306,10 @@ function read({ text = '', report, exitCode }: ProblemInput): {
 /** Returns whether an error was found in the text. A closing line alone is none. */
 export const isRecognised = ({ detail: { lacksError, primary } }: Problem): boolean =>
   primary !== null && !lacksError && (primary.by !== 'whole' || primary.tool !== '')
+
+/** Returns a key for the test that failed an assertion, if the text shows it. It stays the same when lines move. */
+export const failedTestOf = ({ detail: { assertion } }: Problem): string | undefined =>
+  assertion && showsTest(assertion) ? `${assertion.file} ${assertion.test}` : undefined
 
 /** Returns whether output clearly shows a failure. For callers that do not know the exit code. */
 export function showsError(text: string): boolean {

@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { isWithin, projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
 import { type Clock, FIXES_MAX, type ItemId, RecentMap, type Visibility, warningAgainst } from '../../common/index.ts'
 import type { Answer, RequestMap, ItemView } from '../../engine/index.ts'
-import { shortenedOutput } from '../../resolve/index.ts'
+import { failedTestOf, hasManyCauses, shortenedOutput, understand } from '../../resolve/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 import {
   appliedOf,
@@ -196,7 +196,8 @@ export class Capture {
     const known = knownIn(answer)
     const [shown] = known
     if (before) before.shown = appliedOf(before.known, before.steps) ?? before.shown
-    if (before && this.#failures.again(ran, problem.message)) {
+    const test = hasManyCauses(problem) ? failedTestOf(understand({ text: output })) : undefined
+    if (before && this.#failures.again(ran, problem.message, test)) {
       before.againAt = this.#parts.clock.now()
       before.shell = ran.shell
       const isNew = (one: ShownFix): boolean => !before.known.some(({ item }) => item === one.item)
@@ -215,8 +216,9 @@ export class Capture {
       root,
       // Copied, because a slice of a string keeps the whole log in memory. A string alone would not be copied.
       ...structuredClone({
-        output: shortenedOutput(output, problem.message, OUTPUT_CHARS),
+        output: shortenedOutput(output, problem.message, OUTPUT_CHARS, test),
         problem: problem.message,
+        test,
       }),
       tree: undefined,
       installed: {},

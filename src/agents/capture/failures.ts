@@ -30,6 +30,8 @@ export interface Failure {
   readonly root: string
   /** The message of the error. */
   readonly problem: string
+  /** The test that failed with it: all tests may have one message. */
+  readonly test?: string | undefined
   readonly steps: Step[]
   /** Other errors of the same command before this one, each followed by steps; the oldest first. */
   readonly earlier: readonly this[]
@@ -42,6 +44,16 @@ const STEPS_MAX = 200
 const EARLIER_MAX = 2
 const THEN = /(?: &&|;)$/
 const UNINSTALLS = / (?:uninstall|remove) /
+
+/** Parts of a message that differ in every run: an address in memory, a time of day, and the id of a request. */
+const OF_ONE_RUN = /\b0x[\da-f]{10,16}\b|\d\d:\d\d:\d\d(?:[.,]\d{1,9})?|(?<=request[ _-]?id\W{1,4})[\w-]{8,64}/gi
+const lastingPart = (message: string): string => message.replaceAll(OF_ONE_RUN, '')
+
+type ErrorOf = Pick<Failure, 'problem' | 'test'>
+/** An output that `tail` has cut may not show its test. */
+const isSameError = (a: ErrorOf, b: ErrorOf): boolean =>
+  lastingPart(a.problem) === lastingPart(b.problem) &&
+  (a.test === undefined || b.test === undefined || a.test === b.test)
 
 /** Tracks the failing commands, each with the commands that ran since. */
 export class Failures<One extends Failure> {
@@ -56,9 +68,9 @@ export class Failures<One extends Failure> {
   }
 
   /** Records that a command failed with the same error as last time. Returns false for a new error. */
-  again(ran: Attempt, problem: string): boolean {
+  again(ran: Attempt, problem: string, test?: string): boolean {
     const failure = this.of(ran)
-    if (failure?.problem !== problem) return false
+    if (!failure || !isSameError(failure, { problem, test })) return false
     if (ran.isUnsandboxed) failure.isBeyondSandbox = true
     for (const step of failure.steps) step.isFailedAttempt = true
     return true
@@ -69,7 +81,7 @@ export class Failures<One extends Failure> {
     const before = this.of(failure.ran)
     const all = before?.steps.length ? [...before.earlier, { ...before, earlier: [] }] : []
     // An error that comes back was not fixed by the steps since.
-    const isBack = all.some(({ problem }) => problem === failure.problem)
+    const isBack = all.some((one) => isSameError(one, failure))
     const earlier = isBack ? [] : all.slice(-EARLIER_MAX)
     this.close(failure.ran)
     this.#open.set(keyOf(failure.ran), { ...failure, steps: [], earlier } as unknown as One)

@@ -3,7 +3,7 @@ import { isAbsolute, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { agentHomes, isWithin, newestLines, readText, relativePath } from '../../common/files/index.ts'
 import { type Fields, fields, HOUR_MS, isObject, objects, readJson, shellWord } from '../../common/index.ts'
-import { understand } from '../../resolve/index.ts'
+import { failedTestOf, understand } from '../../resolve/index.ts'
 import { type Cause, causeOf } from './cause.ts'
 import { type Attempt, type Failure, Failures, hasLeftSandbox, withLaterSteps } from './failures.ts'
 import {
@@ -397,12 +397,12 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
       isUpToDate: isUpToDate(given.output),
     }
     if (end === 'failed') {
-      const { detail, primary } = understand({ text: given.output, exitCode: 1 })
-      if (detail.lacksError) return []
-      const problem = primary?.message ?? ''
+      const read = understand({ text: given.output, exitCode: 1 })
+      if (read.detail.lacksError) return []
+      const [problem, test] = [read.primary?.message ?? '', failedTestOf(read)]
       const ran = failures.splitInlineFix(line, period, problem)
-      if (!failures.again(ran, problem))
-        failures.add({ ran, root: repositoryOf(ran.cwd), problem, editsBefore: edits.length })
+      if (!failures.again(ran, problem, test))
+        failures.add({ ran, root: repositoryOf(ran.cwd), problem, test, editsBefore: edits.length })
       return []
     }
     const ran = failures.splitInlineFix(line, period)

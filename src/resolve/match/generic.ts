@@ -2,6 +2,7 @@ import { anyOf } from '../../common/index.ts'
 import { mask } from '../mask.ts'
 import { type Occurrence, WEIGHT } from '../occurrence.ts'
 import { inWordsOfChrome } from '../other-browsers.ts'
+import { isCommonAssertion } from '../parse/failed-tests.ts'
 import { isSymptom } from '../parse/noise.ts'
 import { namesChecksum } from './names.ts'
 import { unreachedService } from './numbers.ts'
@@ -76,6 +77,10 @@ export function isGeneric({ message, tool, type }: ErrorFields): boolean {
   const isOwn = (!tool || type === 'Error') && !REASON.test(template) && templateWords(template).some(isRare)
   return !(isNamed || isOwn || isDistinctive(template))
 }
+
+/** Returns whether a message is generic, or is an assertion, which any test may fail with. */
+export const hasManyCauses = (error: ErrorFields): boolean =>
+  isGeneric(error) || isCommonAssertion(error.message, error.type ?? undefined, true)
 
 /** Phrases of countless errors, whose words the weights take for rare ones. */
 const STOCK =

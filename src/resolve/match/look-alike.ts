@@ -162,8 +162,8 @@ function otherCause(detail: Detail, error: Asked): Test {
   const target = isAboutTarget(error) ? targetOf(params) : undefined
   const isBareReason = REASON.test(template) && params.length === 0
   const isCommon = isCommonFault(detail, error)
-  const hasManyCauses = lazily(() => isGeneric(error))
-  const hasOtherPlace = otherPlaceTest(detail, error, isCommon, hasManyCauses)
+  const isGenericError = lazily(() => isGeneric(error))
+  const hasOtherPlace = otherPlaceTest(detail, error, isCommon, isGenericError)
   // Without a file, only the text around a fault or a generic message tells which problem it is.
   const needsContext = VERDICT.test(template) || (isCommon && thrower === undefined)
   const messageWords = new Set(hashesOf(detail.message))
@@ -183,7 +183,7 @@ function otherCause(detail: Detail, error: Asked): Test {
     ((isBareReason && !isExact) ||
       (target !== undefined && !isConfirmed && differ(target, targetOf(variant.params))) ||
       ((needsContext || VERDICT.test(variant.template)) && around < AROUND_MIN) ||
-      (shown.fix === 'seen' && (!hasContext || around < AROUND_MIN) && thrower === undefined && hasManyCauses()) ||
+      (shown.fix === 'seen' && (!hasContext || around < AROUND_MIN) && thrower === undefined && isGenericError()) ||
       (needsSameWords && !hasSameWords(words)) ||
       hasOtherPlace(shown))
 }
@@ -237,13 +237,13 @@ function otherPlaceTest(
   { excerpt, primary, thrower }: Detail,
   { message, params, template, type }: Asked,
   isCommon: boolean,
-  hasManyCauses: () => boolean,
+  isGenericError: () => boolean,
 ): (shown: Shown) => boolean {
   // A quoted expression, `left == right`, is no name.
   const isNameless = namesChecksum(params.filter(({ value }) => !value.includes(' '))) === undefined
   const isShort = weightOf(templateWords(template)) < SHARED_REASON_WEIGHT_MIN
   const needsLocation = (): boolean =>
-    isNameless && (isShort || UNEXPECTED.test(`${type}: ${message}`) || hasManyCauses())
+    isNameless && (isShort || UNEXPECTED.test(`${type}: ${message}`) || isGenericError())
   // The text shows the statement that spells the message out, so it is the same one after lines have moved.
   const isSpelledOut =
     isDistinctive(template) && excerpt.split('\n').some((line) => THROWS.test(line) && line.includes(message))

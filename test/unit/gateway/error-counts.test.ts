@@ -129,7 +129,12 @@ test('an answer without a fix says on how many other nodes the error was asked a
 test('no node is named as the one that solved a generic error', async () => {
   const { join, swarm } = reportingNodes()
   const [, ben] = [join('ana'), join('ben')]
-  for (const message of ['Killed', 'exit status 1', "Cannot read properties of undefined (reading 'id')"]) {
+  for (const message of [
+    'Killed',
+    'exit status 1',
+    "Cannot read properties of undefined (reading 'id')",
+    'Expected values to be strictly equal:',
+  ]) {
     ben.count(answer(message))
     ben.solved(formOf(answer(message).problem))
     const { elsewhere, lease } = (await swarm.get('ana')?.withElsewhere(unknown(message))) ?? {}

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { shortenedOutput, understand } from '../../../src/resolve/index.ts'
+import { failedTestOf, shortenedOutput, understand } from '../../../src/resolve/index.ts'
 
 test('an error far above the end is kept without secrets, even if an earlier line quotes its message', () => {
   const filler = 'Copying a file to the cache\n'.repeat(200)
@@ -26,4 +26,12 @@ test("two rows of equal length in Terraform's box are not joined when they are r
 ${'Copying a file to the cache\n'.repeat(200)}`
   const message = understand({ text }).primary?.message ?? ''
   assert.equal(understand({ text: shortenedOutput(text, message, 2_000) }).primary?.message, message)
+})
+
+test('the error of a long run stays that of its test, although the last test fails with the same message', () => {
+  const failure = (name: string): string => `--- FAIL: ${name} (0.00s)\n    cart_test.go:5: got 3, want 4\n`
+  const text = `${failure('TestAdds')}${'Copying a file to the cache\n'.repeat(200)}${failure('TestFills')}`
+  const test = failedTestOf(understand({ text }))
+  assert.notEqual(test, failedTestOf(understand({ text: text.slice(-2_000) })))
+  assert.equal(failedTestOf(understand({ text: shortenedOutput(text, 'got 3, want 4', 2_000, test) })), test)
 })

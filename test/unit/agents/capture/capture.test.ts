@@ -579,6 +579,21 @@ test('nothing is saved if a session of another agent ran a command in between', 
   assert.match((await keptAfter(undefined)) ?? '', /`make site`, `make keys`/, 'a person may help')
 })
 
+test('a fix has not failed if the next test fails with the same assertion', async (t) => {
+  const message = 'expect(received).toBe(expected)'
+  const outputOf = (name: string): string =>
+    `  ● ${name}\n\n    ${message}\n\n      at Object.toBe (cart.test.js:7:9)`
+  const resultsAfter = async (next: string): Promise<readonly unknown[]> => {
+    const { calls, capture, ran } = bench(t)
+    await capture.failed(ran('npm test'), outputOf('adds'), answer(message, KNOWN.fixes))
+    await capture.passed(ran('make schema'))
+    await capture.failed(ran('npm test'), outputOf(next), answer(message))
+    return calls.map(({ input }) => input['result'])
+  }
+  assert.deepEqual(await resultsAfter('adds'), ['failed'])
+  assert.deepEqual(await resultsAfter('removes'), [])
+})
+
 test('a fix that was shown and applied gets its outcome', async (t) => {
   const { calls, capture, ran } = bench(t)
   const results = (): readonly unknown[] => calls.map(({ input, kind }) => [kind, input['result']])

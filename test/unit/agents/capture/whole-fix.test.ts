@@ -38,6 +38,21 @@ const edit = (file: string, removed: readonly string[], added: readonly string[]
   at,
 })
 
+test('an error is the same again with another address, time or request, but not with another number', () => {
+  const ran = { command: 'make', cwd: ROOT }
+  for (const [problem, next, isSame] of [
+    ['no price in <Cart at 0x7f2266e36d88>', 'no price in <Cart at 0x7fbd1d020828>', true],
+    ['expired at 2026-05-01T10:00:01.5Z', 'expired at 2026-05-01T10:02:17.25Z', true],
+    ['denied (Request ID: 4f2a9c1b-77)', 'denied (Request ID: 9be01c3d-12)', true],
+    ['failed with 0xc000007b', 'failed with 0xc0000005', false],
+    ['cannot reach port 5432', 'cannot reach port 6379', false],
+  ] as const) {
+    const failures = new Failures<Failure>()
+    failures.add({ ran, root: ROOT, problem })
+    assert.equal(failures.again(ran, next), isSame, next)
+  }
+})
+
 test('a shared setting names the path of its file, and comes before the command that reads it', () => {
   const library = edit('tools/Makefile', [], ['LDLIBS = -lm'])
   assert.equal(actionAfter([], [library]), 'Add `LDLIBS = -lm` in tools/Makefile.')
