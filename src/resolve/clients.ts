@@ -58,7 +58,8 @@ const PREFIXES = [
   // A test that expected no error
   /(?:Received )?unexpected error: |[Ee]xpected (?:no|nil) error,? (?:but )?got:? (?=.{20})/,
   /ifError got unwanted exception: /,
-  // Lambda, Helm, Spring and PHP say what they were doing.
+  // Jest, Lambda, Helm, Spring and PHP say what they were doing.
+  /Jest: Got error running global\w{1,20} - .{1,400}?, reason: /,
   /Unable to import module '[\w.]{1,200}': (?!No module|attempted rel)/,
   /unable to build kubernetes objects from \w{1,20} manifest: |An error occurred while checking for chart dep.{1,120}?: /,
   /Error creating bean with name '[^']{1,200}'(?: defined in [\w ]{1,30} \[[^\]]{1,400}\])?: (?=.{20})/,

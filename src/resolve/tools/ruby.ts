@@ -8,7 +8,6 @@ import {
   indent,
   indexBelow,
   onlyAbove,
-  placeIn,
   shortType,
   type Tool,
 } from '../parse/tool.ts'
@@ -109,23 +108,23 @@ const readRspecFailure: ContextReader = (draft, lines, at) => {
 }
 
 /** Minitest's line with the name of a test, and the place of its failed assertion. */
-const MINITEST_NAME = /^[A-Z].{0,400}?#\w.{0,400}?(?: \[(.{1,400}):(\d{1,7})\])?:$/
+const MINITEST_NAME = /^[A-Z].{0,400}?#(?<test>\w.{0,400}?)(?: \[(?<file>.{1,400}):(?<line>\d{1,7})\])?:$/
 
 /** Reads the message below Minitest's name of a test: that of an assertion, a diff, or an exception. */
 const readMinitestFailure: ContextReader = (draft, lines, at) => {
-  const name = MINITEST_NAME.exec(lines[at + 1] ?? '')
-  if (!name) return undefined
+  const { file, line, test } = MINITEST_NAME.exec(lines[at + 1] ?? '')?.groups ?? {}
+  if (test === undefined) return undefined
   const first = { ...draft, firstWins: true }
-  const below = (pattern: RegExp, max: number): string | undefined => findBelow(lines, at + 3, pattern, max)?.[1]
+  const below = (pattern: RegExp): string | undefined => findBelow(lines, at + 3, pattern, 2)?.[1]
   // `assert_raises` got another exception.
-  const [type, text] = [below(/^Class: <([\w:]{1,200})>$/, 1), below(/^Message: <"(.*?)(?:\\n.*)?">$/, 2)]
+  const [type, text] = [below(/^Class: <([\w:]{1,200})>$/), below(/^Message: <"(.*?)(?:\\n.*)?">$/)]
   if (type !== undefined && text !== undefined)
     return { ...first, type: shortType(type), message: text, end: endOfStack(lines, at + 5) }
   const found = messageAt(lines, at + 2)
-  if (name[1] === undefined) return { ...first, ...found, end: endOfStack(lines, found.end) }
+  if (file === undefined) return { ...first, ...found, end: endOfStack(lines, found.end) }
   // The lines of a diff are not read, so they look empty.
-  const diff = found.message === '' && { type: 'assertion', message: 'expected and actual differ' }
-  return { ...first, ...found, ...diff, ...placeIn(name), end: endOf(lines, at + 2, /./, REPORT_LINES_MAX) }
+  const diff = found.message === '' && { type: 'assertion', message: `expected and actual differ in '${test}'` }
+  return { ...first, ...found, ...diff, file, line: Number(line), end: endOf(lines, at + 2, /./, REPORT_LINES_MAX) }
 }
 
 const language = { family: 'ruby', language: 'ruby' } as const

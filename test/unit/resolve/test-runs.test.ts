@@ -65,7 +65,7 @@ test("the reports of Ruby's test runners are read in all their forms", () => {
     assert.deepEqual(read(text), missing, text)
   assert.deepEqual(read(minitest('adds', 3, '--- expected\n+++ actual\n@@ -1 +1 @@\n-"tea"\n+"milk"')), {
     type: 'assertion',
-    message: 'expected and actual differ',
+    message: "expected and actual differ in 'test_adds'",
     place: 'test/cart_test.rb:3',
   })
 })
