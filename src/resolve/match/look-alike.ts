@@ -234,7 +234,7 @@ const THROWS = /\b(?:raise|throw new) [\w.]{1,80}\(/
 
 /** Returns a test for whether a fault, a patch or a captured command is for another place in the code. */
 function otherPlaceTest(
-  { excerpt, primary, thrower }: Detail,
+  { assertion, excerpt, primary, thrower }: Detail,
   { message, params, template, type }: Asked,
   isCommon: boolean,
   isGenericError: () => boolean,
@@ -242,16 +242,26 @@ function otherPlaceTest(
   // A quoted expression, `left == right`, is no name.
   const isNameless = namesChecksum(params.filter(({ value }) => !value.includes(' '))) === undefined
   const isShort = weightOf(templateWords(template)) < SHARED_REASON_WEIGHT_MIN
-  const needsLocation = (): boolean =>
-    isNameless && (isShort || UNEXPECTED.test(`${type}: ${message}`) || isGenericError())
+  const isUnexpected = UNEXPECTED.test(`${type}: ${message}`)
+  const needsLocation = (): boolean => isNameless && (isShort || isUnexpected || isGenericError())
   // The text shows the statement that spells the message out, so it is the same one after lines have moved.
   const isSpelledOut =
     isDistinctive(template) && excerpt.split('\n').some((line) => THROWS.test(line) && line.includes(message))
 
-  /** A captured fix is for one line: the next failed test in that file has the same message but another cause. */
-  const hasOtherLocation = ({ fix, line, thrower: theirs }: Shown): boolean =>
-    (theirs?.file !== thrower?.file || (fix !== undefined && line !== primary?.line && !isSpelledOut)) &&
-    (fix === 'edit' || isCommon || (fix === 'seen' && needsLocation()))
+  /** An exception is the same one after lines have moved if its function is the same, or else its names. */
+  const isSameException = (theirs: Shown['thrower']): boolean => {
+    if (type === undefined || assertion || isUnexpected || differ(theirs?.routine, thrower?.routine)) return false
+    return !isNameless || [theirs, thrower].every((one) => one?.routine !== undefined && one.routine !== '<module>')
+  }
+
+  /** Any other captured fix is for one line: the next failed test in that file has the same message but another cause. */
+  const hasOtherLocation = ({ fix, line, thrower: theirs }: Shown): boolean => {
+    const hasOtherLine = fix !== undefined && line !== primary?.line && !isSpelledOut && !isSameException(theirs)
+    return (
+      (theirs?.file !== thrower?.file || hasOtherLine) &&
+      (fix === 'edit' || isCommon || (fix === 'seen' && needsLocation()))
+    )
+  }
 
   /** Files such as `views.py` and `main.rs` have many places with the same fault, and many folders have such a file. */
   const hasOtherRoutine = ({ thrower: theirs }: Shown): boolean =>

@@ -1004,7 +1004,7 @@ test('a traceback that was stored without its end is found by its message', () =
 test("a captured fix for a project's own message is known after its line has moved", () => {
   const message = 'the tariff cache is stale'
   const thrown = (line: number, source: string): string =>
-    `Traceback (most recent call last):\n  File "app.py", line ${line}, in load\n    ${source}\nRuntimeError: ${message}`
+    `Traceback (most recent call last):\n  File "app.py", line ${line}, in <module>\n    ${source}\nRuntimeError: ${message}`
   const bandFor = (source: string): string | undefined =>
     matchOf(
       {

@@ -122,6 +122,18 @@ test('a common fault stays known after its lines have moved, but not in another 
   }
 })
 
+test('a patch stays known for an exception after lines have moved, but not in another function', () => {
+  const thrown = (routine: string, line: number): string =>
+    `TypeError: tax.rate is not a function\n    at ${routine} (lib/cart.js:${line}:9)`
+  const shared = {
+    error: thrown('total', 7),
+    action: 'Apply the patch.',
+    patch: '--- a/lib/cart.js\n+++ b/lib/cart.js\n-a\n+b\n',
+  }
+  assert.equal(bandOf(shared, thrown('total', 12)), 'known')
+  assert.equal(bandOf(shared, thrown('refund', 12)), 'similar')
+})
+
 test('an exception that a test raised to try a handler is not the cause of the failure in that handler', () => {
   const chain = (
     file: string,
