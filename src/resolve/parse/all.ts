@@ -3,11 +3,11 @@ import { beam } from '../tools/beam.ts'
 import { boxes } from '../tools/boxes.ts'
 import { browsers } from '../tools/browsers.ts'
 import { clouds } from '../tools/clouds.ts'
-import { compiled } from '../tools/compiled.ts'
 import { compilers } from '../tools/compilers.ts'
 import { containers } from '../tools/containers.ts'
 import { databases } from '../tools/databases.ts'
 import { git } from '../tools/git.ts'
+import { go } from '../tools/go.ts'
 import { interpreters } from '../tools/interpreters.ts'
 import { jvm } from '../tools/java.ts'
 import { javascript } from '../tools/javascript.ts'
@@ -20,6 +20,7 @@ import { programs } from '../tools/programs.ts'
 import { python } from '../tools/python.ts'
 import { ruby } from '../tools/ruby.ts'
 import { runners } from '../tools/runners.ts'
+import { rust } from '../tools/rust.ts'
 import { shells } from '../tools/shells.ts'
 import { systems } from '../tools/systems.ts'
 import { tests } from '../tools/tests.ts'
@@ -35,7 +36,8 @@ export const TOOLS: readonly Tool[] = [
   ...boxes,
   ...compilers,
   ...python,
-  ...compiled,
+  ...rust,
+  ...go,
   ...php,
   ...ruby,
   ...beam,
