@@ -7,18 +7,10 @@ import {
   REMEDY_NAMES,
   textOf,
   withoutMarkup,
-} from '../common/index.ts'
-import {
-  asPitfalls,
-  type Context,
-  contextsOf,
-  NO_CONTEXT,
-  pointerTo,
-  statusOf,
-  warningsOf,
-} from './markdown-context.ts'
-import { guideAt, type PageGuide } from './markdown-guides.ts'
-import { QUALIFIERS, type Section, sectionsOf, TROUBLESHOOTING, withoutRule } from './markdown-page.ts'
+} from '../../common/index.ts'
+import { asPitfalls, type Context, contextsOf, NO_CONTEXT, pointerTo, statusOf, warningsOf } from './context.ts'
+import { guideAt, type PageGuide } from './guides.ts'
+import { QUALIFIERS, type Section, sectionsOf, TROUBLESHOOTING, withoutRule } from './page.ts'
 
 /*
  * Converts a Markdown page to items. Each section that quotes an error, as on a troubleshooting page, becomes a fix: an answer

@@ -1,5 +1,5 @@
-import { CAUTION, ITEM_LIMITS, textOf } from '../common/index.ts'
-import { depthOf, type Section, withoutRule } from './markdown-page.ts'
+import { CAUTION, ITEM_LIMITS, textOf } from '../../common/index.ts'
+import { depthOf, type Section, withoutRule } from './page.ts'
 
 /*
  * A fix or a guide is shown without its page. This file reads what the page says about it elsewhere: warnings,

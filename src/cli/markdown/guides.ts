@@ -1,6 +1,6 @@
-import { type Block, ITEM_LIMITS, sha256, textOf } from '../common/index.ts'
-import { asPitfalls, type Context, pointerTo, PREREQUISITES, prerequisitesOf } from './markdown-context.ts'
-import { depthOf, type Section, withoutRule } from './markdown-page.ts'
+import { type Block, ITEM_LIMITS, sha256, textOf } from '../../common/index.ts'
+import { asPitfalls, type Context, pointerTo, PREREQUISITES, prerequisitesOf } from './context.ts'
+import { depthOf, type Section, withoutRule } from './page.ts'
 
 /* Converts the procedures of a Markdown page to guides. */
 
