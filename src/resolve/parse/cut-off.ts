@@ -28,6 +28,17 @@ const OTHER_FRAME = anyOf([
 /** Maven's level before a line, or a label. */
 const LABEL = /^\s*(?:\[[A-Z]{4,7}\] ?|ERROR |error: )?/
 
+const FAILURE_COUNT =
+  /\b[1-9]\d{0,6} (?:tests? )?(?:fail(?:ed|ing|ures?)|errors?)\b|\b(?:fail(?:ed|ures)?|errors)(?:: {1,8}|=| )[1-9]/i
+const TEST_COUNT =
+  /\b\d{1,9} (?:(?:sub|doc)?tests?|runs?|examples?|specs?|passed|skipped)\b|\b(?:tests(?: run)?|pass(?:ed)?|skipped)(?:: {1,8}|=| )\d/i
+const REASON = /(?:\b[a-z]{1,20} ){4}[a-z]|: [a-z]{1,20} [a-z]/i
+const TOTALS_CHARS_MAX = 200
+
+/** Returns whether a line has the totals of any test runner: a number of failures and one of tests, but no reason. */
+const isTestTotals = (line: string): boolean =>
+  line.length <= TOTALS_CHARS_MAX && FAILURE_COUNT.test(line) && TEST_COUNT.test(line) && !REASON.test(line)
+
 /** Totals of failures, and the lines with which tools end after any error. */
 const FAILED = anyOf(
   [
@@ -35,7 +46,7 @@ const FAILED = anyOf(
     /(?:Test (?:Suites|Files)|Tests):? {1,20}\d{1,7} failed|Errors {1,20}\d{1,7} errors?$|ℹ fail [1-9]|test result: FAILED/,
     /(?:={1,200} )?[1-9]\d{0,6} (?:fail(?:ed|ing)?|errors?)(?:, \d[\w ,]{0,80}| in [\d.]{1,10}s| generated\.)?(?: ={1,200})?$/,
     /FAILED \((?:failures|errors)=|FAIL(?:$|\t| {1,2}\S{1,300}$)|test failed, to rerun pass/,
-    /# fail {1,2}[1-9]|\d{1,7} (?:examples?|runs?, \d{1,9} assertions?), (?:[1-9]\d{0,6} failures?|0 failures, [1-9])|Result: FAIL$/,
+    /# fail {1,2}[1-9]|Result: FAIL$|(?:FAILURES|ERRORS)!+$/,
     /✖ \d{1,7} problems? \(|Found [1-9]\d{0,6} errors?\b[^:]{0,80}$/,
     // Compilers and build tools
     /aborting due to |could not compile \S{1,200}(?: \(.{1,200}\))? due to |compilation terminated\.$|Failed to compile\.$/,
@@ -53,6 +64,9 @@ const ENDING = anyOf(
   [
     /(?:Test (?:Suites|Files)|Tests|Snapshots|Time|Start at|Duration|Total time|Finished at):? {1,20}\d|ℹ [a-z_]{1,20} [\d.]{1,20}$/,
     /Ran (?:all test suites|\d{1,7} tests? )|\d{1,7} (?:pass(?:ed|ing)?\b|expect\(\) calls)|\d.{1,60} potentially fixable with /,
+    /Test Summary Report$|.{1,300}\(Wstat: \d|(?:Failed tests?|TODO passed|Non-zero \w{4} status|Parse errors): |Files=\d|Dubious, test /,
+    /File {1,200}\| % Stmts |-{4,200}(?:\|-{4,200}){5}$|Coverage report generated |(?:Line|Branch) Coverage: |Stopped processing SimpleCov/,
+    /Destroying test database |Randomized with seed |Finished in [\d.]{1,20}|Error: Test failures$|Execution halted$|(?:\d{1,6}\) )?(?:Failure|Error):$/,
     /For more information about th|To see the full stack trace|Re-run Maven|(?:-> )?\[Help \d\]|Some errors have detailed/,
     /note: .{0,30}run with `RUST_BACKTRACE|errors: \[Getter|PLAY RECAP \*|Error Context: /,
     /RUN {1,2}v\d|Tests {1,20}no tests$|Prisma CLI Version|\[Context: \w{1,20}\]$|Validation Error Count: /,
@@ -71,6 +85,8 @@ const TELLING = /\b(?:code|message|reason): ['"]|^\s+raise [\w.]{1,80}\(f?['"]/
 
 /** Lines of passing tests from which a text is taken for the end of a long run. */
 const PASSING_LINES_MIN = 3
+/** Lines beside the totals of tests that are too few to report a failure, if none of them complains. */
+const OTHER_LINES_MAX = 2
 /** Longest text that is examined. */
 const LINES_MAX = 400
 
@@ -83,7 +99,7 @@ export function lacksError(lines: readonly string[], occurrences: readonly Occur
   if (occurrences.every(({ tool }) => tool !== 'go') && lacksFailedTestOfGo(lines)) return true
   const wrappers = occurrences.filter(({ weight }) => weight === WEIGHT.wrapper).map(({ start }) => lines[start])
   const isClosing = (line: string): boolean =>
-    FAILED.test(line) || (USUAL_EXIT.test(line) && (wrappers.includes(line) || isWrapperLine(line)))
+    reportsFailure(line) || (USUAL_EXIT.test(line) && (wrappers.includes(line) || isWrapperLine(line)))
   const isAfterError = (line: string, at: number): boolean =>
     isClosing(line) || ENDING.test(line) || isInStack(lines, at)
   const isGuess = ({ start, type, weight }: Occurrence): boolean =>
@@ -95,10 +111,12 @@ export function lacksError(lines: readonly string[], occurrences: readonly Occur
   if (beginsMidway && lines.some(isClosing)) return true
   const others = lines.filter((line, at) => hasWords(line) && !isAfterError(line, at))
   const { passing = [], unknown = [] } = Object.groupBy(others, (line) => (isPassing(line) ? 'passing' : 'unknown'))
-  // The headings of groups of tests may have any words.
-  const showsOnlyPasses =
-    passing.length > Math.max(PASSING_LINES_MIN, unknown.length) && !unknown.some(namesFailedTest)
-  if (showsOnlyPasses && lines.some((line) => FAILED.test(line))) return true
+  // The headings of groups of tests, and a runner's last advice, may have any words.
+  const hasFewOthers =
+    passing.length > Math.max(PASSING_LINES_MIN, unknown.length)
+      ? lines.some(reportsFailure)
+      : unknown.length <= OTHER_LINES_MAX && lines.some(isTestTotals)
+  if (hasFewOthers && !unknown.some(namesFailedTest)) return true
   return lines.some(isAfterError) && others.every(isNoise)
 }
 
@@ -110,6 +128,7 @@ const GO_LINES_MIN = 10
 const lacksFailedTestOfGo = (lines: readonly string[]): boolean =>
   lines.length >= GO_LINES_MIN && GO_ENDING.test(lines.join('\n')) && !lines.some((line) => line.includes('--- FAIL'))
 
+const reportsFailure = (line: string): boolean => FAILED.test(line) || isTestTotals(line)
 const hasWords = (line: string): boolean => /\p{L}/u.test(line.replace(LABEL, ''))
 
 /** Returns whether a line is a stack frame, or the line that Python prints below one and Go above. */

@@ -165,6 +165,12 @@ test("an assertion of tape is identified by its own line, and one of Go's verbos
 const repeated = (line: (at: number) => string): string => Array.from({ length: 10 }, (_, at) => line(at)).join('\n')
 const JEST_TOTALS = 'Test Suites: 1 failed, 4 passed, 5 total\nTests:       1 failed, 20 passed, 21 total'
 const ENDS = {
+  "Django's last lines": "Ran 9 tests in 0.2s\n\nFAILED (errors=6)\nDestroying test database for alias 'default'...",
+  'the place of a test of PHPUnit':
+    '/srv/shop/tests/CartTest.php:21\n\nERRORS!\nTests: 90, Assertions: 120, Errors: 3.',
+  "Minitest's progress": '..F.\n\n58 runs, 127 assertions, 5 failures, 0 errors, 1 skips\n\nYou have skipped tests.',
+  "prove's summary":
+    't/cart.t (Wstat: 256 Tests: 24 Failed: 1)\n  Failed test:  15\nFiles=11, Tests=231\nResult: FAIL',
   'passing tests of Jest': `  Cart with coupons\n${repeated((at) => `    ✓ adds ${at} items`)}\n\n${JEST_TOTALS}`,
   'a table of coverage': `${repeated((at) => ` cart${at}.js |   85.71 |       50 |     100 |   85.71 | 12`)}\n${JEST_TOTALS}`,
   'passing tests of tape': `${repeated((at) => `ok ${at} adds`)}\n\n1..45\n# tests 45\n# pass  44\n# fail  1`,
@@ -172,13 +178,15 @@ const ENDS = {
 }
 
 for (const [name, text] of Object.entries(ENDS))
-  test(`${name} above the totals of a failed run: no error is found, and no fix is known`, () => {
+  test(`${name} with the totals of a failed run: no error is found, and no fix is known`, () => {
     assert.equal(isRecognised(understand({ text, exitCode: 1 })), false)
     assert.notEqual(bandFor(text, text), 'known')
   })
 
 test('an error between passing tests and the totals is found', () => {
   for (const text of [
+    '2 tests failed: connection refused',
+    'the ledger is not open\n3 tests, 1 failure',
     ENDS['passing tests of Jest'].replace('\n\n', '\nError: connect ECONNREFUSED 127.0.0.1:5432\n'),
     `${repeated(() => 'waiting')}\nError: unknown flag: --tea\nFAIL\tshop/cart\t0.1s\nFAIL`,
   ])
