@@ -74,7 +74,7 @@ const readRakeError: ContextReader = (draft, lines, at) => {
 
 /** A line of the report of one test, which ends before the next test or the totals. */
 const IN_REPORT =
-  /^(?!\s*\d{1,6}\) |(?:Failure|Error):$|Finished in |\d{1,7} (?:runs|examples?), |(?:bin\/)?rails test )/
+  /^(?!\s*(?:\d{1,6}\) |Failure\/Error:)|(?:Failure|Error):$|Finished in |\d{1,7} (?:runs|examples?), |(?:bin\/)?rails test )/
 const REPORT_LINES_MAX = 200
 
 /** Returns the end of the stack in the report of a test; `from` if there is none. */
