@@ -134,7 +134,7 @@ function amongFailedTests(sorted: readonly Link[], run: Run): Link | undefined {
   const [best] = sorted
   // The best exception of a chain stands for all of it.
   const errors = [...Map.groupBy(sorted, outerOf).values()].flatMap(([link]) =>
-    link && isClearError(link.draft) ? link : [],
+    link && isClearError(link.draft) && !CASCADE.test(link.draft.message) ? link : [],
   )
   if (best === undefined || errors.length < 2) return best
   const names = failedTests(lines, errors.map(outerOf))

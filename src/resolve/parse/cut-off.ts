@@ -39,14 +39,22 @@ const TOTALS_CHARS_MAX = 200
 const isTestTotals = (line: string): boolean =>
   line.length <= TOTALS_CHARS_MAX && FAILURE_COUNT.test(line) && TEST_COUNT.test(line) && !REASON.test(line)
 
-/** Totals of failures, and the lines with which tools end after any error. */
-const FAILED = anyOf(
+/** Other lines with which test runners end after any failure. */
+const TESTS_FAILED = anyOf(
   [
-    // Test runners and linters
     /(?:Test (?:Suites|Files)|Tests):? {1,20}\d{1,7} failed|Errors {1,20}\d{1,7} errors?$|ℹ fail [1-9]|test result: FAILED/,
     /(?:={1,200} )?[1-9]\d{0,6} (?:fail(?:ed|ing)?|errors?)(?:, \d[\w ,]{0,80}| in [\d.]{1,10}s| generated\.)?(?: ={1,200})?$/,
     /FAILED \((?:failures|errors)=|FAIL(?:$|\t| {1,2}\S{1,300}$)|test failed, to rerun pass/,
     /# fail {1,2}[1-9]|Result: FAIL$|(?:FAILURES|ERRORS)!+$/,
+  ],
+  { before: LABEL },
+)
+const endsFailedTests = (line: string): boolean => TESTS_FAILED.test(line) || isTestTotals(line)
+
+/** The same for other tools. */
+const FAILED = anyOf(
+  [
+    // Linters
     /✖ \d{1,7} problems? \(|Found [1-9]\d{0,6} errors?\b[^:]{0,80}$/,
     // Compilers and build tools
     /aborting due to |could not compile \S{1,200}(?: \(.{1,200}\))? due to |compilation terminated\.$|Failed to compile\.$/,
@@ -64,9 +72,11 @@ const ENDING = anyOf(
   [
     /(?:Test (?:Suites|Files)|Tests|Snapshots|Time|Start at|Duration|Total time|Finished at):? {1,20}\d|ℹ [a-z_]{1,20} [\d.]{1,20}$/,
     /Ran (?:all test suites|\d{1,7} tests? )|\d{1,7} (?:pass(?:ed|ing)?\b|expect\(\) calls)|\d.{1,60} potentially fixable with /,
-    /Test Summary Report$|.{1,300}\(Wstat: \d|(?:Failed tests?|TODO passed|Non-zero \w{4} status|Parse errors): |Files=\d|Dubious, test /,
+    // prove, tools for coverage, Django, RSpec, R and Minitest
+    /Test Summary Report$|.{1,300}\(Wstat: \d|(?:Failed tests?|TODO passed|Non-zero \w{4} status): {1,4}\d|Parse errors: \w{2,3} plan|Files=\d|Dubious, test /,
     /File {1,200}\| % Stmts |-{4,200}(?:\|-{4,200}){5}$|Coverage report generated |(?:Line|Branch) Coverage: |Stopped processing SimpleCov/,
     /Destroying test database |Randomized with seed |Finished in [\d.]{1,20}|Error: Test failures$|Execution halted$|(?:\d{1,6}\) )?(?:Failure|Error):$/,
+    // Build tools and others
     /For more information about th|To see the full stack trace|Re-run Maven|(?:-> )?\[Help \d\]|Some errors have detailed/,
     /note: .{0,30}run with `RUST_BACKTRACE|errors: \[Getter|PLAY RECAP \*|Error Context: /,
     /RUN {1,2}v\d|Tests {1,20}no tests$|Prisma CLI Version|\[Context: \w{1,20}\]$|Validation Error Count: /,
@@ -99,7 +109,9 @@ export function lacksError(lines: readonly string[], occurrences: readonly Occur
   if (occurrences.every(({ tool }) => tool !== 'go') && lacksFailedTestOfGo(lines)) return true
   const wrappers = occurrences.filter(({ weight }) => weight === WEIGHT.wrapper).map(({ start }) => lines[start])
   const isClosing = (line: string): boolean =>
-    reportsFailure(line) || (USUAL_EXIT.test(line) && (wrappers.includes(line) || isWrapperLine(line)))
+    endsFailedTests(line) ||
+    FAILED.test(line) ||
+    (USUAL_EXIT.test(line) && (wrappers.includes(line) || isWrapperLine(line)))
   const isAfterError = (line: string, at: number): boolean =>
     isClosing(line) || ENDING.test(line) || isInStack(lines, at)
   const isGuess = ({ start, type, weight }: Occurrence): boolean =>
@@ -114,7 +126,7 @@ export function lacksError(lines: readonly string[], occurrences: readonly Occur
   // The headings of groups of tests, and a runner's last advice, may have any words.
   const hasFewOthers =
     passing.length > Math.max(PASSING_LINES_MIN, unknown.length)
-      ? lines.some(reportsFailure)
+      ? lines.some(endsFailedTests)
       : unknown.length <= OTHER_LINES_MAX && lines.some(isTestTotals)
   if (hasFewOthers && !unknown.some(namesFailedTest)) return true
   return lines.some(isAfterError) && others.every(isNoise)
@@ -128,7 +140,6 @@ const GO_LINES_MIN = 10
 const lacksFailedTestOfGo = (lines: readonly string[]): boolean =>
   lines.length >= GO_LINES_MIN && GO_ENDING.test(lines.join('\n')) && !lines.some((line) => line.includes('--- FAIL'))
 
-const reportsFailure = (line: string): boolean => FAILED.test(line) || isTestTotals(line)
 const hasWords = (line: string): boolean => /\p{L}/u.test(line.replace(LABEL, ''))
 
 /** Returns whether a line is a stack frame, or the line that Python prints below one and Go above. */

@@ -48,6 +48,13 @@ test('the order of a shuffled run does not change its error, and a fix is not kn
   assert.notEqual(bandFor(shuffled(reports), shuffled(reports.slice(0, 2))), 'known')
 })
 
+test('the consequence of an earlier failure is not the error of a shuffled run', () => {
+  const thrown = (name: string, error: string): string =>
+    `Error:\nCartTest#test_${name}:\n${error}\n    lib/cart.rb:7:in \`total'`
+  const reports = [thrown('adds', 'KeyError: no price'), thrown('taxes', 'PG::Error: current transaction is aborted')]
+  assert.equal(read(shuffled(reports)).type, 'KeyError')
+})
+
 test("the reports of Ruby's test runners are read in all their forms", () => {
   const frame = "lib/cart.rb:7:in `total'"
   const missing = { type: 'NoMethodError', message: "undefined method `rat' for Tax:Class", place: 'lib/cart.rb:7' }
@@ -186,6 +193,8 @@ for (const [name, text] of Object.entries(ENDS))
 test('an error between passing tests and the totals is found', () => {
   for (const text of [
     '2 tests failed: connection refused',
+    'Failed tests:   adds(shop.CartTest): the ledger is not open\nTests run: 3, Failures: 1',
+    `${repeated((at) => `Compiling part${at}`)}\nthe ledger ends in May\nBUILD FAILED`,
     'the ledger is not open\n3 tests, 1 failure',
     ENDS['passing tests of Jest'].replace('\n\n', '\nError: connect ECONNREFUSED 127.0.0.1:5432\n'),
     `${repeated(() => 'waiting')}\nError: unknown flag: --tea\nFAIL\tshop/cart\t0.1s\nFAIL`,
