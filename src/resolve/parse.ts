@@ -19,7 +19,16 @@ import { diffLines } from './text/diff.ts'
 import { PathAliases } from './text/path-aliases.ts'
 import type { Severity } from './text/log-level.ts'
 import { peelAt, QUIET_LINE } from './text/prefix.ts'
-import { afterScript, failedSteps, loggedByTests, passedOutput, type Step, stepOf, survived } from './parse/steps.ts'
+import {
+  afterScript,
+  failedSteps,
+  loggedByTests,
+  passedFiles,
+  passedOutput,
+  type Step,
+  stepOf,
+  survived,
+} from './parse/steps.ts'
 import { choose, repeatKey } from './primary.ts'
 import { redactOutput } from '../safety/index.ts'
 
@@ -123,9 +132,11 @@ function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>, steps: r
   const kept = new Map<string, Draft>()
   const counts = new Map<string, number>()
   const read = draftReader(lines, levels)
+  const skips = new Map(passedFiles(lines).map(({ start, exit }) => [start, exit]))
   // The first repeats of a shuffled run differ each time, so any of them may be chosen.
   const repeatsMax = isShuffled(lines) ? OCCURRENCES_MAX : REPEATS_MAX
   for (let at = 0; at < lines.length;) {
+    while (skips.has(at)) at = skips.get(at) as number
     at = afterScript(lines, at)
     const draft = read(at)
     at = Math.max(draft?.end ?? 0, at + 1)

@@ -67,18 +67,11 @@ interface Part {
   readonly failed?: RegExp
 }
 const PACKAGE_STEP = /^(?:Setting up|Unpacking|Processing triggers for) \S{1,200} .{0,300}\.\.\.$/
-const BUN_FILE = /^(?:::group::|##\[group\])?\S{1,300}[._](?:test|spec)\.[cm]?[jt]sx?:$/
 const PARTS: readonly Part[] = [
   // A file of Jest, whose result comes first
   {
     start: /^ ?PASS .{1,200}\.[cm]?[jt]sx?\b/,
     passed: /^(?: ?(?:PASS|FAIL) .{1,200}\.[cm]?[jt]sx?\b|Test Suites: )/,
-  },
-  // A file of Bun, which ends at the next one or at the totals
-  {
-    start: BUN_FILE,
-    passed: anyOf([BUN_FILE, /^ \d+ pass$|^\d+ tests? (?:failed|skipped|todo):$/]),
-    failed: /^(?:\(fail\) |✗ |# Unhandled error |panic)/,
   },
   // A test of GoogleTest
   { start: /^\[ RUN {6}\] /, passed: /^\[ {7}OK \] /, failed: /^\[ {2}FAILED {2}\] / },
@@ -186,3 +179,22 @@ export function survived(lines: readonly string[], drafts: readonly Draft[]): re
 
 export const isWithin = (ranges: readonly Step[], draft: Draft): boolean =>
   ranges.some(({ start, exit }) => draft.start > start && draft.start < exit)
+
+/** Bun's heading of a test file, and the first line of its summary. */
+const BUN_FILE = /^(?:::group::|##\[group\])?\S{1,300}[._](?:test|spec)\.[cm]?[jt]sx?:$/
+const BUN_SUMMARY = /^ \d+ pass$|^\d+ tests? (?:failed|skipped|todo):$/
+const BUN_FAILED = /^(?:\(fail\) |✗ |# Unhandled error |panic)/
+
+/** Returns the output of the test files that Bun ran without a failure. Their errors were expected by the tests. */
+export function passedFiles(lines: readonly string[]): readonly Step[] {
+  const passed: Step[] = []
+  let start: number | undefined
+  for (const [at, line] of lines.entries()) {
+    const isHeading = BUN_FILE.test(line)
+    if (start !== undefined && (isHeading || BUN_SUMMARY.test(line))) passed.push({ start, exit: at })
+    if (isHeading) start = at
+    else if (BUN_FAILED.test(line) || BUN_SUMMARY.test(line)) start = undefined
+    if (passed.length >= STEPS_MAX) break
+  }
+  return passed
+}

@@ -44,10 +44,10 @@ export const isCode = (line: string): boolean =>
 
 /** Summaries of runs without failures. */
 const PASSED =
-  /^\s*(?:\d+ (?:examples?|tests?|doctests?)(?:, \d+ \w+)?, 0 failures|OK \(\d+ tests?|\d+ runs?, \d+ assertions?, 0 failures, 0 errors|ok\s{1,4}\S+\s+(?:[\d.]+s|\(cached\))|PASS$|test result: ok|Tests:\s+\d+ passed, \d+ total|(?:={3,60} )?\d+ passed(?:, \d{1,6} (?:skipped|warnings?|deselected|xfailed)){0,4} in [\d.]{1,12}s|[#ℹ] fail 0$|\[?(?:INFO\]? )?BUILD SUCCESS(?:FUL)?\b|Build succeeded\.|\*\* BUILD SUCCEEDED|(?:Results?: )?\d+ passed, 0 failed$|All tests (?:passed|successful)|Tests? Files?\s+\d+ passed|\d+ passing(?: \(|$)|Ran \d+ tests? in|nothing added to commit|\S.* working tree clean)/
+  /^\s*(?:\d+ (?:examples?|tests?|doctests?)(?:, \d+ \w+)?, 0 failures|OK \(\d+ tests?|\d+ runs?, \d+ assertions?, 0 failures, 0 errors|ok\s{1,4}\S+\s+(?:[\d.]+s|\(cached\))|PASS$|test result: ok|Tests:\s+\d+ passed, \d+ total|(?:={3,60} )?\d+ passed(?:, \d{1,6} (?:skipped|warnings?|deselected|xfailed)){0,4} in [\d.]{1,12}s|[#ℹ] fail 0$|0 fail$|\[?(?:INFO\]? )?BUILD SUCCESS(?:FUL)?\b|Build succeeded\.|\*\* BUILD SUCCEEDED|(?:Results?: )?\d+ passed, 0 failed$|All tests (?:passed|successful)|Tests? Files?\s+\d+ passed|\d+ passing(?: \(|$)|Ran \d+ tests? in|nothing added to commit|\S.* working tree clean)/
 /** Failure summaries, which can appear alongside those of passing tests or packages. */
 const FAILED =
-  /^(?:FAILED \(|(?:=+ )?[1-9]\d* failed\b|FAIL\b|test result: FAILED|\s*[1-9]\d* failing$|\s*Tests?(?: Files| Suites)?:?\s+[1-9]\d* failed)/
+  /^(?:FAILED \(|(?:=+ )?[1-9]\d* failed\b|FAIL\b|test result: FAILED|\s*[1-9]\d* fail(?:ing)?$|\s*Tests?(?: Files| Suites)?:?\s+[1-9]\d* failed)/
 const ENDING_LINES = 200
 
 /** Returns the last line in which a run reports success; -1 without one, or if it also reports a failure. */

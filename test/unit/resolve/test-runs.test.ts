@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { isRecognised, understand } from '../../../src/resolve/index.ts'
+import { isRecognised, showsError, understand } from '../../../src/resolve/index.ts'
 import { bandOf, matchOf } from '../../support/shared-fix.ts'
 
 /* Whole runs of a test suite, in which one fault fails many tests, and their last lines. */
@@ -167,6 +167,18 @@ test("an assertion of tape is identified by its own line, and one of Go's verbos
   const go = (name: string): string =>
     `=== RUN   ${name}\n    check_test.go:5: got 3, want 4\n--- FAIL: ${name} (0.00s)`
   assert.notEqual(bandFor(go('TestAdds'), go('TestFills')), 'known')
+})
+
+test('hundreds of errors that passing files logged neither hide a failed test nor fail a run', () => {
+  const logged = Array.from(
+    { length: 300 },
+    (_, at) => `TypeError: no price for ${'a'.repeat(at % 20)} ${'b'.repeat(at / 20)}\n    at a (a.js:1:1)`,
+  )
+  const passing = (file: string): string => `${file}:\n${logged.join('\n')}\n(pass) logs\n`
+  const failed = 'cart.test.js:\nerror: expect(received).toBe(expected)\n(fail) adds\n'
+  const run = `${passing('a.test.js')}\n${failed}\n${passing('z.test.js')}\n 2 pass\n 1 fail`
+  assert.equal(read(run).message, 'expect(received).toBe(expected)')
+  assert.equal(showsError(`${passing('a.test.js')}\n 1 pass\n 0 fail`), false)
 })
 
 const repeated = (line: (at: number) => string): string => Array.from({ length: 10 }, (_, at) => line(at)).join('\n')
