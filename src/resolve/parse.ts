@@ -151,7 +151,7 @@ function scan({ lines, levels }: Pick<CleanedText, 'levels' | 'lines'>, steps: r
     }
   }
   const drafts = [...kept.values()].flatMap((draft) => [draft, ...quotedBy(draft, lines, levels)])
-  return { drafts: shortlist(drafts, steps), counts }
+  return { drafts: shortlist(drafts, lines, steps), counts }
 }
 
 /** Returns the errors in the output of another program that an error quotes. */
@@ -258,12 +258,17 @@ function loggedError(lines: string[], at: number, draft: Draft | undefined): Dra
 /** Drafts at the end of a run that are kept whatever their weight: all heavier ones may come from passing tests. */
 const LAST_DRAFTS = 40
 
-/** Cuts a long list to its last drafts and its heaviest, in their order. Those in a failed step go before others. */
-function shortlist(drafts: Draft[], steps: readonly Step[]): Draft[] {
+/**
+ * Cuts a long list to its last drafts and its heaviest, in their order. Those in a failed step are kept first, and
+ * those of passing tests last.
+ */
+function shortlist(drafts: Draft[], lines: readonly string[], steps: readonly Step[]): Draft[] {
   if (drafts.length <= OCCURRENCES_MAX) return drafts
-  const isFailed = new Uint8Array((steps.at(-1)?.exit ?? 0) + 1)
+  const [isFailed, hasPassed] = [new Uint8Array(lines.length), new Uint8Array(lines.length)]
   for (const { start, exit } of steps) isFailed.fill(1, start, exit + 1)
-  const ranked = [drafts.filter(({ start }) => isFailed[start]), drafts].flatMap((some) => [
+  for (const { start, exit } of passedOutput(lines)) hasPassed.fill(1, start + 1, exit)
+  const suspects = drafts.filter(({ start }) => !hasPassed[start])
+  const ranked = [suspects.filter(({ start }) => isFailed[start]), suspects, drafts].flatMap((some) => [
     ...some.slice(-LAST_DRAFTS),
     ...some.toSorted((a, b) => b.weight - a.weight),
   ])

@@ -169,16 +169,18 @@ test("an assertion of tape is identified by its own line, and one of Go's verbos
   assert.notEqual(bandFor(go('TestAdds'), go('TestFills')), 'known')
 })
 
-test('hundreds of errors that passing files logged neither hide a failed test nor fail a run', () => {
+test('hundreds of errors that passing tests logged neither hide a failed test nor fail a run', () => {
   const logged = Array.from(
     { length: 300 },
     (_, at) => `TypeError: no price for ${'a'.repeat(at % 20)} ${'b'.repeat(at / 20)}\n    at a (a.js:1:1)`,
-  )
-  const passing = (file: string): string => `${file}:\n${logged.join('\n')}\n(pass) logs\n`
-  const failed = 'cart.test.js:\nerror: expect(received).toBe(expected)\n(fail) adds\n'
-  const run = `${passing('a.test.js')}\n${failed}\n${passing('z.test.js')}\n 2 pass\n 1 fail`
-  assert.equal(read(run).message, 'expect(received).toBe(expected)')
-  assert.equal(showsError(`${passing('a.test.js')}\n 1 pass\n 0 fail`), false)
+  ).join('\n')
+  const bun = `price.test.js:\n${logged}\n(pass) logs\n`
+  const runs = {
+    'expect(received).toBe(expected)': `cart.test.js:\nerror: expect(received).toBe(expected)\n(fail) adds\n\n${bun}\n 1 pass\n 1 fail`,
+    'got 4, want 3': `=== RUN   TestAdds\n    cart_test.go:5: got 4, want 3\n--- FAIL: TestAdds (0.00s)\n=== RUN   TestLogs\n${logged}\n--- PASS: TestLogs (0.00s)\nFAIL`,
+  }
+  for (const [message, run] of Object.entries(runs)) assert.equal(read(run).message, message)
+  assert.equal(showsError(`${bun}\n 1 pass\n 0 fail`), false)
 })
 
 const repeated = (line: (at: number) => string): string => Array.from({ length: 10 }, (_, at) => line(at)).join('\n')
