@@ -22,10 +22,14 @@ test('an exception from the tested code comes before the assertions that it fail
 })
 
 test('an exception that a passing test logged below the name of a failed one is not its report', () => {
-  const text = `  1) adds\nTypeError: tax.rate is not a function\n    at total (lib/cart.js:7:9)\n  ✔ survives a missing rate
-
-  1) Cart\n       adds:\n     Error: expected 3 to equal 4\n      at Context.<anonymous> (test/cart.js:20:5)`
-  assert.equal(read(text).message, 'expected 3 to equal 4')
+  const logged = 'TypeError: tax.rate is not a function\n    at total (lib/cart.js:7:9)\n'
+  const report = 'Error: expected 3 to equal 4\n      at Context.<anonymous> (test/cart.js:20:5)'
+  for (const text of [
+    `  1) adds\n${logged}  ✔ survives a missing rate\n\n  1) Cart\n       adds:\n     ${report}`,
+    `  1) adds\n${logged}retrying\n  ✔ survives a missing rate\n\n  1 passing\n  1 failing\n\n  1) adds:\n     ${report}`,
+    `✖ adds (1.6ms)\n${logged}retrying\n✔ survives a missing rate (1ms)\n\n✖ failing tests:\n\n✖ adds (1.6ms)\n  ${report}`,
+  ])
+    assert.equal(read(text).message, 'expected 3 to equal 4', text)
 })
 
 test('a logged exception explains a status 500 in the place of any other', () => {
