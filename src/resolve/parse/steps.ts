@@ -79,8 +79,11 @@ const PARTS: readonly Part[] = [
   {
     start: /^(?:\S+\.py::\S|test \S.{0,200} \.\.\.|=== RUN )/,
     passed: /^(?:PASSED\b|XFAIL\b|ok$|\s*--- PASS: )/,
-    failed: /^(?:FAILED\b|ERROR +\[|\s*--- FAIL: |=== (?:PAUSE|CONT|NAME) )/,
+    failed: /^(?:FAILED\b|ERROR +\[|={3,200} (?:FAILURES|ERRORS) =|\s*--- FAIL: |=== (?:PAUSE|CONT|NAME) )/,
   },
+  // The output of passing tests that pytest's `-rP` and Rust's `--show-output` add
+  { start: /^={3,200} PASSES ={3}/, passed: /^={3,200} (?!PASSES).{1,200} ={3}/ },
+  { start: /^successes:$/, passed: /^successes:$|^test result: /, failed: /^failures:$/ },
   // A class of Maven or Ant
   {
     start: /^(?:\[INFO\] )?Running [\w$.]{1,300}$/,
@@ -103,7 +106,8 @@ function passedParts(lines: readonly string[], part: Part): readonly Step[] {
   for (const [at, line] of lines.entries()) {
     if (passed.length >= STEPS_MAX) break
     if (start !== undefined && part.passed.test(line)) {
-      if (at > start + 1) passed.push({ start, exit: at })
+      // The output of a test may begin in the line with its name.
+      if (at > start + 1) passed.push({ start: start - 1, exit: at })
       start = undefined
     } else if (start !== undefined && part.failed?.test(line)) start = undefined
     if (part.start.test(line)) start = at

@@ -108,6 +108,15 @@ function lastBuildScriptLine(lines: readonly string[], at: number): Reason | und
 const CARGO_MESSAGE =
   /^(?:failed to (?:run custom|parse|select|load|get |download|fetch|verify|read|resolve|open|update)|no matching package|package `|the (?:lock file|package|manifest|option `)|feature |invalid (?:character|type|table|key)|could not (?:find `|execute|parse|load)|no (?:bin|example|test|targets?|override|matching|packages?) |cannot (?:find|specify|install|update)|toolchain '|component '|target '|found a virtual|manifest path|duplicate key|package ID|two packages|rustc \S+ is not supported|checksum for|cyclic package)/
 
+/** Lines that parallel tests may print between a panic and the result of its test. */
+const RESULT_LINES = 200
+
+/** Returns whether a test passed with this panic, which `--nocapture` shows. A test's thread has its name. */
+function isExpectedPanic(lines: readonly string[], at: number, end: number): boolean {
+  const thread = lines[at]?.split("'")[1]
+  return lines.slice(end, end + RESULT_LINES).includes(`test ${thread} - should panic ... ok`)
+}
+
 /** Rust, Cargo and rustup. */
 export const rust: readonly Tool[] = [
   {
@@ -121,9 +130,10 @@ export const rust: readonly Tool[] = [
         (draft, lines, at) => {
           const message = draft.message || (lines[at + 1] ?? '').trim()
           const from = draft.message ? at + 1 : at + 2
-          // A lock is poisoned by an earlier panic, which is the cause.
-          const weight = message.includes('PoisonError') ? WEIGHT.stack - 2 : WEIGHT.stack
           const end = endOf(lines, from, /^(?:\s*(?:left|right): |stack backtrace|\s+\d+: |\s+at |note: )/, 120)
+          // A lock is poisoned by an earlier panic, which is the cause.
+          const usual = message.includes('PoisonError') ? WEIGHT.stack - 2 : WEIGHT.stack
+          const weight = isExpectedPanic(lines, at, end) ? WEIGHT.minor : usual
           return { ...draft, tool: 'rust', type: 'panic', message, weight, firstWins: false, end }
         },
       ],

@@ -32,6 +32,28 @@ test('an exception that a passing test logged below the name of a failed one is 
     assert.equal(read(text).message, 'expected 3 to equal 4', text)
 })
 
+test('what passing tests of pytest and Rust printed is not the error of their run', () => {
+  const logged = `Traceback (most recent call last):\n  File "/srv/shop/lib.py", line 4, in price\nKeyError: 'tea'\n`
+  const report =
+    '=== FAILURES ===\n___ test_adds ___\n\n>   assert add(1, 2) == 3\nE   assert 4 == 3\n\ntest_cart.py:4: AssertionError\n'
+  const summary =
+    '=== short test summary info ===\nPASSED test_cart.py::test_logs\nFAILED test_cart.py::test_adds - assert...'
+  for (const text of [
+    `test_cart.py::test_adds FAILED\ntest_cart.py::test_logs ${logged}PASSED\n\n${report}`,
+    `test_cart.py::test_logs PASSED\n\n${report}=== PASSES ===\n___ test_logs ___\n${logged}${summary}`,
+  ])
+    assert.equal(read(text).message, 'assert 4 == 3', text)
+
+  const failed =
+    "thread 't::adds' panicked at src/lib.rs:5:16:\nassertion `left == right` failed\n  left: 4\n right: 3\n"
+  const expected = "thread 't::refuses' panicked at src/lib.rs:2:38:\nno price for tea\n"
+  for (const text of [
+    `${failed}${expected}test t::adds ... FAILED\ntest t::refuses - should panic ... ok`,
+    `successes:\n\n${expected}\nsuccesses:\n    t::refuses\n\nfailures:\n\n${failed}`,
+  ])
+    assert.equal(read(text).message, 'assertion `left == right` failed', text)
+})
+
 test('a logged exception explains a status 500 in the place of any other', () => {
   const text = `Traceback (most recent call last):\n  File "/srv/shop/views.py", line 9, in cart\n    prices["tea"]\nKeyError: 'tea'
 FAIL: test_redirects (shop.CartTest.test_redirects)
