@@ -1,5 +1,5 @@
 import { type Draft, type Role, WEIGHT } from './occurrence.ts'
-import { failedTests, isCommonAssertion, isShuffled } from './parse/failed-tests.ts'
+import { failedTests, isCommonAssertion, isShuffled, reportsAt } from './parse/failed-tests.ts'
 import { isThrownInTest } from './parse/place.ts'
 import { CASCADE, isClearError, isClosing, isSymptom, mayBeCause, SPECIFIC } from './parse/noise.ts'
 import { failureMarks, isWithin, LOGGED_LINES_MAX, type Step, stepOf } from './parse/steps.ts'
@@ -125,32 +125,38 @@ export function choose(
 }
 
 /**
- * Returns the best of the sorted errors. If several tests of its step failed, an exception from the tested code comes
- * before an assertion, which only shows a consequence. If they ran in random order, their names decide among equals.
+ * Returns the best of the sorted errors. A runner's final report comes before an exception that was printed while
+ * the tests ran: a passing one may print it in every run. If several tests of its step failed, an exception from the
+ * tested code comes before an assertion, which only shows a consequence. If they ran in random order, their names
+ * decide among equals.
  */
 function amongFailedTests(sorted: readonly Link[], run: Run): Link | undefined {
   const { harmless = [], lines = [], logged = [], steps = [] } = run
   const outerOf = ({ draft, outer }: Link): Draft => outer ?? draft
-  const [best] = sorted
+  const [top] = sorted
   // The best exception of a chain stands for all of it.
   const errors = [...Map.groupBy(sorted, outerOf).values()].flatMap(([link]) =>
     link && isClearError(link.draft) && !CASCADE.test(link.draft.message) ? link : [],
   )
-  if (best === undefined || errors.length < 2) return best
+  if (top === undefined || errors.length < 2) return top
   const names = failedTests(lines, errors.map(outerOf))
-  const isRival = (draft: Draft): boolean =>
+  const isReport = (draft: Draft): boolean =>
     names.has(draft) &&
-    draft.weight >= outerOf(best).weight &&
-    stepOf(draft, steps) === stepOf(outerOf(best), steps) &&
+    stepOf(draft, steps) === stepOf(outerOf(top), steps) &&
     !isWithin(harmless, draft) &&
     !isWithin(logged, draft)
-  const rivals = errors.filter((link) => isRival(outerOf(link)))
+  const reports = errors.filter((link) => isReport(outerOf(link)))
+  const [report = top] = reports
+  const isPrinted =
+    isException(top.draft) && report.draft.weight >= WEIGHT.tool && outerOf(top).start < reportsAt(lines)
+  const best = isPrinted ? report : top
+  const rivals = reports.filter((link) => outerOf(link).weight >= outerOf(best).weight)
   if (!rivals.includes(best)) return best
   const explains = ({ draft }: Link): boolean =>
     isException(draft) && (draft.code !== undefined || !isThrownInTest(lines, draft))
   if (!isShuffled(lines)) return isException(best.draft) ? best : (rivals.find(explains) ?? best)
   const keyOf = (link: Link): string => `${explains(link)} ${isException(link.draft)} ${names.get(outerOf(link))}`
-  return rivals.reduce((top, link) => (keyOf(link) > keyOf(top) ? link : top))
+  return rivals.reduce((first, link) => (keyOf(link) > keyOf(first) ? link : first))
 }
 
 const areNear = (a: Draft, b: Draft): boolean => Math.max(a.start - b.end, b.start - a.end) < NEAR_LINES

@@ -118,16 +118,20 @@ function nameIn(line: string): string | undefined {
 
 /** The mark of a test that passed. A heading above it is only a line of progress. */
 const PASSED = /^\s*[✓✔√] /
-/** The line with which Node.js and Mocha begin their reports. All headings above it are lines of progress. */
-const REPORTS = /^✖ failing tests:$|^ {2}\d{1,6} failing$/
+/** The line with which Node.js, Mocha, pytest, RSpec and Minitest begin their reports, after all tests have run. */
+const REPORTS =
+  /^(?:✖ failing tests:| {2}\d{1,6} failing|={3,200} (?:ERRORS|FAILURES) ={3,200}|Failures:|Finished in .{1,80} assertions\/s\.)$/
+
+/** Returns the number of that line, or -1. Any heading above it is a line of progress. */
+export const reportsAt = (lines: readonly string[]): number => lines.findIndex((line) => REPORTS.test(line))
 
 /** Returns the error that is reported for each failed test, with the test's name. Errors that it logged follow that one. */
 export function failedTests(lines: readonly string[], errors: readonly Draft[]): ReadonlyMap<Draft, string> {
   const failures = new Map<Draft, string>()
   const inOrder = errors.toSorted((a, b) => a.start - b.start)
-  const reportsAt = lines.findIndex((line) => REPORTS.test(line))
+  const first = reportsAt(lines) + 1
   for (const [nth, error] of inOrder.entries()) {
-    const from = Math.max(error.start - HEADING_LINES, reportsAt + 1, inOrder[nth - 1]?.end ?? 0)
+    const from = Math.max(error.start - HEADING_LINES, first, inOrder[nth - 1]?.end ?? 0)
     const above = lines.slice(from, Math.min(error.end, error.start + 2))
     const heading = above.findLast((line) => HEADING.test(line) || PASSED.test(line))
     const name = HEADING.exec(heading ?? '')?.groups?.['name']

@@ -54,6 +54,15 @@ test('what passing tests of pytest and Rust printed is not the error of their ru
     assert.equal(read(text).message, 'assertion `left == right` failed', text)
 })
 
+test('an exception above the final reports does not make all failures one, and its own fix is a possible match', () => {
+  const printed = 'lib/cart.rb:2:in `fetch\': key not found: "milk" (KeyError)\n\tfrom lib/cart.rb:2:in `price\''
+  const run = (name: string, line: number): string =>
+    `.${printed}\n.F\n\nFailures:\n\n  1) Cart ${name}\n     Failure/Error: expect(total).to eq 3\n\n       expected: 3\n            got: 4\n\n     # ./spec/cart_spec.rb:${line}\n\n3 examples, 1 failure`
+  assert.equal(bandFor(run('adds', 5), run('adds', 5)), 'known')
+  assert.notEqual(bandFor(run('adds', 5), run('ships', 9)), 'known')
+  assert.equal(bandFor(printed, run('adds', 5)), 'similar')
+})
+
 test('a logged exception explains a status 500 in the place of any other', () => {
   const text = `Traceback (most recent call last):\n  File "/srv/shop/views.py", line 9, in cart\n    prices["tea"]\nKeyError: 'tea'
 FAIL: test_redirects (shop.CartTest.test_redirects)
