@@ -1,12 +1,12 @@
 # In the project's root folder: docker build -f deploy/Dockerfile -t mcp-swarm:0.2.0 .
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /source
 COPY . .
-RUN npm ci --ignore-scripts && node_modules/.bin/node scripts/build.ts && find dist -name '*.map' -delete
+RUN npm ci --ignore-scripts && node scripts/build.ts && find dist -name '*.map' -delete
 # User 1000 could not read a clone that was made with umask 077.
 RUN chmod -R a+rX bin dist
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 COPY --from=build /source/bin /opt/mcp-swarm/bin
 COPY --from=build /source/dist /opt/mcp-swarm/dist
 RUN ln -s /opt/mcp-swarm/bin/mcp-swarm /usr/local/bin/mcp-swarm && install -d -m 0700 -o 1000 -g 1000 /state

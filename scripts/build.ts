@@ -74,7 +74,7 @@ const forNode = {
   bundle: true,
   format: 'esm',
   platform: 'node',
-  target: 'node24',
+  target: 'node26',
   // esbuild would turn patterns with `\p{…}` into calls of `RegExp`, which are slow and stay even if unused.
   supported: { 'regexp-unicode-property-escapes': true },
   sourcemap: 'linked',

@@ -34,7 +34,7 @@ async function run([name, command, ...args]: Check): Promise<readonly string[]> 
   } catch (error) {
     console.log(`FAILED ${name}`)
     const { code, message, signal, stderr = '', stdout = '' } = error as ExecFileException
-    const output = `${stdout}${stderr}`
+    const output = String(stdout) + String(stderr)
     // A tool without its package for this platform prints a stack trace without the reason.
     const unable =
       typeof code === 'string' ? message : /Cannot find (?:module|native binding)[^\n]*/.exec(output)?.[0]

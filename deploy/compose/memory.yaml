@@ -23,7 +23,7 @@ services:
       retries: 6
 
   node:
-    image: node:24-bookworm-slim
+    image: node:26-bookworm-slim
     restart: unless-stopped
     user: '1000:1000'
     command:
@@ -60,7 +60,7 @@ services:
 
   # Gives the new volume, which belongs to root, to the node's user.
   state:
-    image: node:24-bookworm-slim
+    image: node:26-bookworm-slim
     command: [chown, '1000:1000', /state]
     volumes:
       - state:/state

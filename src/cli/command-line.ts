@@ -1,7 +1,7 @@
 import { codeOf, errorTable, SwarmError } from '../common/index.ts'
 import { errorJson, explained, outJson, printError } from './print.ts'
 
-const NODE_MAJOR_MIN = 24
+const NODE_MAJOR_MIN = 26
 const args = process.argv.slice(2)
 // Arguments after -- belong to the command of `run`.
 const own = args.slice(0, args.includes('--') ? args.indexOf('--') : args.length)
@@ -44,7 +44,7 @@ async function main(): Promise<void> {
     throw new SwarmError(
       'SWARM_RUNTIME',
       `this is Node.js ${process.versions.node}, but ${NODE_MAJOR_MIN} or later is needed`,
-      'Run bin/mcp-swarm, which finds the right version.',
+      `Install Node.js ${NODE_MAJOR_MIN}. In a clone of mcp-swarm, then run ./scripts/install.`,
     )
   // Often called by scripts: skips the argument parser, which takes a third of the time.
   if (args.length === 1 && args[0] === 'version') return leave((await import('./verbs/version.ts')).version({}))

@@ -46,6 +46,7 @@ export function terms(text: string, max = Infinity): string[] {
 }
 
 /** A run of Chinese or Japanese letters, with the marks for long and voiced sounds. */
+// oxlint-disable-next-line no-misleading-character-class -- each mark is matched by itself
 const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}ーｰﾞﾟ\u3099\u309a]+/gu
 /** Japanese writes its endings and particles in Hiragana, so such pairs are in every sentence. */
 const GRAMMAR = /^\p{sc=Hiragana}+$/u

@@ -13,13 +13,13 @@ interface Destinations {
 type Destination = keyof Destinations
 
 declare class ForPeers {
-  private readonly to: 'peers'
+  protected readonly to: 'peers'
 }
 declare class ForEndpoint {
-  private readonly to: 'endpoint'
+  protected readonly to: 'endpoint'
 }
 declare class ForDatabase {
-  private readonly to: 'database'
+  protected readonly to: 'database'
 }
 interface Checked {
   readonly peers: ForPeers

@@ -5,6 +5,7 @@ import {
   chmodSync,
   copyFileSync,
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -35,7 +36,7 @@ function script(file: string, text: string): string {
 /** Programs that the launcher needs, without Node.js. */
 function toolsOnly(dir: string): string {
   mkdirSync(dir)
-  for (const name of ['uname', 'readlink', 'find', 'sh']) {
+  for (const name of ['readlink', 'find', 'sh']) {
     const { stdout } = spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' })
     symlinkSync(stdout.trim(), join(dir, name))
   }
@@ -62,20 +63,23 @@ const run = (
   return { code: status, out: stdout, err: stderr }
 }
 
-test('without Node 24: exit code 78, the reason and a next step', (t) => {
+test('without Node.js 26: exit code 78, the reason and a next step', (t) => {
   const { launcher, path, root } = tree(t)
   const none = run(launcher, ['version'], path)
   assert.deepEqual([none.code, none.out], [78, ''])
   assert.equal(
     none.err,
-    'error: mcp-swarm needs Node.js 24 or later; the system has none\n' +
-      `  next: run npm ci in ${root} (it brings Node.js 24 for Linux), or install Node.js 24\n`,
+    'error: mcp-swarm needs Node.js 26 or later; the system has none\n' +
+      '  next: install Node.js 26 (https://nodejs.org), or add its folder to the PATH\n',
   )
-  for (const version of ['v20.11.1', 'v8.0.0', 'what?', '']) {
+  for (const version of ['v24.24.0', 'v8.0.0', 'what?', '']) {
     script(join(path, 'node'), `[ "$1" = --version ] && echo "${version}" || echo started`)
     const old = run(launcher, ['version'], path)
     assert.deepEqual([old.code, old.out], [78, ''], version)
-    assert.match(old.err, new RegExp(`^error: .* the system has ${version.replace('?', '\\?')}\n {2}next: `))
+    assert.match(
+      old.err,
+      new RegExp(`^error: .* the system has ${version.replace('?', '\\?') || 'none'}\n {2}next: `),
+    )
   }
   script(join(path, 'node'), '[ "$1" = --version ] && echo v26.0.0 || echo "started $*"')
   assert.equal(run(launcher, ['version', '--json'], path).out, `started ${root}/bin/../dist/main.js version --json\n`)
@@ -88,45 +92,51 @@ test('only a node gets fewer malloc arenas, not the command of `run`', (t) => {
   assert.equal(run(launcher, ['run', 'make'], path).out, 'arenas \n')
 })
 
-test("the installed Node is preferred to the system's", { skip: process.platform !== 'linux' }, (t) => {
+/** Makes a folder with a `node` that prints the name of the folder when it runs a program. */
+function nodeIn(dir: string, version: string): string {
+  mkdirSync(dir, { recursive: true })
+  script(join(dir, 'node'), `[ "$1" = --version ] && echo ${version} || echo '${dir}'`)
+  return dir
+}
+
+test('the Node.js of scripts/install is preferred while it exists', (t) => {
   const { launcher, path, root } = tree(t)
-  const own = join(root, `node_modules/node-linux-${process.arch}/bin`)
-  mkdirSync(own, { recursive: true })
-  script(join(own, 'node'), 'echo own')
-  script(join(path, 'node'), 'echo v26.0.0')
-  assert.equal(run(launcher, [], path).out, 'own\n')
+  const chosen = nodeIn(join(root, 'chosen'), 'v26.0.0')
+  mkdirSync(join(root, 'node_modules/.runtime'), { recursive: true })
+  symlinkSync(join(chosen, 'node'), join(root, 'node_modules/.runtime/node'))
+  nodeIn(path, 'v26.1.0')
+  assert.equal(run(launcher, [], path).out, `${chosen}\n`)
+  rmSync(chosen, { recursive: true })
+  assert.equal(run(launcher, [], path).out, `${path}\n`)
 })
 
-const canMount = spawnSync('unshare', ['--mount', 'mount', '-t', 'tmpfs', 'none', '/etc']).status === 0
+test('an older Node.js that a project puts first on the PATH is skipped', (t) => {
+  const { launcher, path, root } = tree(t)
+  const [older, newer] = [nodeIn(join(root, 'older'), 'v20.11.1'), nodeIn(join(root, 'new * one'), 'v26.0.0')]
+  assert.equal(run(launcher, [], `${older}::${path}:${newer}`).out, `${newer}\n`)
+})
 
-test(
-  "without glibc, as on Alpine or NixOS, the system's Node is used if the installed one does not run",
-  { skip: !canMount && 'needs root on Linux' },
-  (t) => {
-    const { launcher, path, root } = tree(t)
-    const own = join(root, `node_modules/node-linux-${process.arch}/bin`)
-    mkdirSync(own, { recursive: true })
-    const command = 'mount -t tmpfs none /etc && PATH=$0 exec "$1"'
-    const start = (): ReturnType<typeof run> =>
-      run('unshare', ['--mount', 'sh', '-c', command, path, launcher], process.env['PATH'] ?? '')
-    script(join(own, 'node'), 'echo own')
-    assert.equal(start().out, 'own\n')
-    writeFileSync(join(own, 'node'), '#!/lib/missing-loader\n')
-    const refused = start()
-    assert.equal(refused.code, 78)
-    assert.match(refused.err, /next: install Node\.js 24 from the packages of this system/)
-    script(join(path, 'node'), '[ "$1" = --version ] && echo v24.0.0 || echo system')
-    assert.equal(start().out, 'system\n')
-    // An agent may have another PATH than the shell that ran scripts/install.
-    mkdirSync(join(root, 'node_modules/.bin'))
-    script(join(root, 'node_modules/.bin/node'), 'echo chosen')
-    assert.equal(start().out, 'chosen\n')
-  },
-)
+test('a global package uses the Node.js that it was installed with, whatever the PATH is', (t) => {
+  const { path, root } = tree(t)
+  const bin = nodeIn(join(root, 'prefix/bin'), 'v26.0.0')
+  cpSync(join(root, 'bin'), join(root, 'prefix/lib/node_modules/mcp-swarm/bin'), { recursive: true })
+  symlinkSync('../lib/node_modules/mcp-swarm/bin/mcp-swarm', join(bin, 'mcp-swarm'))
+  assert.equal(run(join(bin, 'mcp-swarm'), [], path).out, `${bin}\n`)
+})
+
+test('scripts/install refuses an older Node.js before it changes anything', (t) => {
+  const { path, root } = tree(t)
+  cpSync(join(LAUNCHER, '../../scripts/install'), join(root, 'scripts/install'))
+  script(join(path, 'node'), '[ "$1" = --version ] && echo v24.24.0')
+  const { code, err } = run(join(root, 'scripts/install'), [], `${path}:${process.env['PATH']}`)
+  assert.equal(code, 78)
+  assert.match(err, /^error: mcp-swarm needs Node\.js 26 or later; the system has v24\.24\.0\n {2}next: /)
+  assert.equal(existsSync(join(root, 'node_modules')), false)
+})
 
 test('a bundle older than the sources is not used', (t) => {
   const { launcher, path, root } = tree(t)
-  script(join(path, 'node'), '[ "$1" = --version ] && echo v24.0.0 || echo "$1"')
+  script(join(path, 'node'), '[ "$1" = --version ] && echo v26.0.0 || echo "$1"')
   const uses = (): string => run(launcher, [], path).out.trim().replace(`${root}/bin/../`, '')
   const at = (file: string, seconds: number): void => utimesSync(join(root, file), seconds, seconds)
   at('src/cli/main.ts', 1_000_000)
@@ -160,7 +170,7 @@ test('works through symbolic links, with a relative path, and from another folde
   const version = (file: string, cwd: string): string =>
     spawnSync(file, ['version'], { cwd, encoding: 'utf8', env: { ...process.env, NO_COLOR: '1' } }).stdout
   const direct = version(LAUNCHER, '/')
-  assert.match(direct, /^mcp-swarm \d+\.\d+\.\d+ \(Node\.js 2[4-9]\./)
+  assert.match(direct, /^mcp-swarm \d+\.\d+\.\d+ \(Node\.js \d+\./)
   assert.equal(version(join(dir, 'second'), dir), direct)
   assert.equal(version('./second', dir), direct)
   const found = spawnSync('sh', ['-c', 'second version'], {

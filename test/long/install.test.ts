@@ -8,6 +8,7 @@ import { Home, LAUNCHER } from '../support/cli.ts'
 import { Api } from '../support/http-api.ts'
 
 const MIB = 1024 * 1024
+const OWN_NODE = new RegExp(RegExp.escape(`Node.js ${process.versions.node}`))
 
 function run(cwd: string, command: string, ...args: readonly string[]): string {
   const { status, stderr, stdout } = spawnSync(command, args, { cwd, encoding: 'utf8' })
@@ -28,17 +29,14 @@ test('npm installs the package without warnings, and small', (t) => {
   const there = join(dir, 'project')
   mkdirSync(there)
   writeFileSync(join(there, 'package.json'), '{}')
-  const output = run(there, 'npm', 'install', '--loglevel=warn', '--offline', '--omit=optional', tarball)
+  const output = run(there, 'npm', 'install', '--loglevel=warn', '--offline', tarball)
   assert.doesNotMatch(output, /warn|deprecated/i)
   assert.ok(bytesOf(join(there, 'node_modules/mcp-swarm')) < 60 * MIB)
-  assert.deepEqual(
-    globSync('node_modules/*', { cwd: there }).filter((name) => !name.startsWith('node_modules/node-')),
-    ['node_modules/mcp-swarm'],
-  )
-  assert.match(run(there, 'node_modules/.bin/mcp-swarm', 'version'), /Node\.js 2[4-9]/)
+  assert.deepEqual(globSync('node_modules/*', { cwd: there }), ['node_modules/mcp-swarm'])
+  assert.match(run(there, 'node_modules/.bin/mcp-swarm', 'version'), OWN_NODE)
 })
 
-for (const npm of ['npm@10', 'npm@12'])
+for (const npm of ['npm@11', 'npm@12'])
   test(`a fresh copy of the sources installs with ${npm}, and its package installs for all projects`, (t) => {
     const dir = mkdtempSync(join(tmpdir(), 'mcp-swarm-install-'))
     t.after(() => rmSync(dir, { recursive: true }))
@@ -46,9 +44,9 @@ for (const npm of ['npm@10', 'npm@12'])
     for (const file of run('.', 'git', 'ls-files').trim().split('\n')) cpSync(file, join(clone, file))
     const script = `./scripts/install && npm install -g --prefix '${dir}' "./$(npm pack --silent)"`
     run(clone, 'npx', '--yes', '--package', npm, '--call', script)
-    assert.match(run(clone, 'node_modules/.bin/node', '--version'), /^v24\./)
+    assert.match(run(clone, 'env', 'PATH=/nowhere', 'bin/mcp-swarm', 'version'), OWN_NODE)
     rmSync(clone, { recursive: true })
-    assert.match(run(dir, 'bin/mcp-swarm', 'version'), /Node\.js 24/)
+    assert.match(run(dir, 'bin/mcp-swarm', 'version'), OWN_NODE)
   })
 
 test('a running node works on while its program is replaced', async (t) => {
@@ -57,7 +55,7 @@ test('a running node works on while its program is replaced', async (t) => {
   for (const folder of ['bin', 'dist'])
     cpSync(join(LAUNCHER, '../..', folder), join(program, folder), { recursive: true })
   const bin = join(program, 'bin/mcp-swarm')
-  // The launcher finds Node.js in its package or on the PATH.
+  // The launcher finds Node.js on the PATH.
   const env = { ...home.env, PATH: `${join(process.execPath, '..')}:${process.env['PATH']}` }
   const cli = (...args: readonly string[]): string => {
     const { status, stderr, stdout } = spawnSync(bin, args, { encoding: 'utf8', env })

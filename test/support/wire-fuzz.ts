@@ -15,9 +15,9 @@ const FRAMES_PER_LIFE = 60
 const HEAP_BYTES_MAX = 64 * 1024 * 1024
 
 /** Checks that each frame is refused, or decodes to a message that encodes to the same frame. Nothing throws. */
-export function fuzzDecode(cases: number, seed?: number): number {
+export async function fuzzDecode(cases: number, seed?: number): Promise<number> {
   let read = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(hostileFrames, brokenFrames), (frame) => {
       const decoded = decode(frame)
       if (!decoded.ok) return assert.equal(decoded.error.code, 'SWARM_WIRE')
@@ -35,7 +35,7 @@ export function fuzzDecode(cases: number, seed?: number): number {
  * A member of a running swarm sends arbitrary frames of any kind. The receiving node must not throw, must continue to
  * write and answer, and must stay within its memory limit.
  */
-export function fuzzNode(cases: number, seed?: number): void {
+export async function fuzzNode(cases: number, seed?: number): Promise<void> {
   const lives = Math.ceil(cases / FRAMES_PER_LIFE)
   const frames = fc.array(
     fc.record({
@@ -47,7 +47,7 @@ export function fuzzNode(cases: number, seed?: number): void {
   )
   const before = heap()
   let run = 0
-  fc.assert(
+  await fc.assert(
     fc.property(frames, (sent) => {
       run += 1
       const world = simulate({ seed: run, nodes: 3 }).run(30)
@@ -79,7 +79,7 @@ const ADMISSION_KINDS: readonly string[] = [
  * Members send arbitrary admission messages, and strangers send arbitrary join requests and certificates: no node is
  * admitted or excluded, nothing throws, and every join request gets an answer.
  */
-export function fuzzAdmission(cases: number, seed?: number): void {
+export async function fuzzAdmission(cases: number, seed?: number): Promise<void> {
   const home = new TestSwarm('fuzz')
   const [self, member, stranger] = [generateNodeKey(), generateNodeKey(), generateNodeKey()]
   const admission = home.admission(self, { root: createIdentity(home.root) })
@@ -93,7 +93,7 @@ export function fuzzAdmission(cases: number, seed?: number): void {
     fc.record({ shown: hostileShown }),
   )
   const encoder = new TextEncoder()
-  fc.assert(
+  await fc.assert(
     fc.property(step, (said) => {
       if ('message' in said) {
         // Decoded from the wire format, as in production.

@@ -65,7 +65,7 @@ const isRefusal = (error: unknown): boolean =>
 test('settings are read, or refused with a reason', async () => {
   await checkSettings('config.yaml', SETTINGS)
   await fc.assert(
-    fc.asyncProperty(damaged([SETTINGS]), async (text) => {
+    fc.property(damaged([SETTINGS]), async (text) => {
       await checkSettings('config.yaml', text).catch((error: unknown) => {
         if (!isRefusal(error)) throw error
       })
@@ -79,7 +79,7 @@ test('a setting is written to a settings file, or the file is refused with a rea
   t.after(() => rmSync(folder, { recursive: true, force: true }))
   const file = join(folder, 'config.yaml')
   await fc.assert(
-    fc.asyncProperty(damaged([SETTINGS, '', '# empty\n']), async (text) => {
+    fc.property(damaged([SETTINGS, '', '# empty\n']), async (text) => {
       writeFileSync(file, text)
       const settings = new SettingsFile(file)
       try {
@@ -95,13 +95,13 @@ test('a setting is written to a settings file, or the file is refused with a rea
   )
 })
 
-test('connecting and disconnecting an agent restores its file, or the file is refused unchanged', (t) => {
+test('connecting and disconnecting an agent restores its file, or the file is refused unchanged', async (t) => {
   const home = mkdtempSync(join(tmpdir(), 'agents-'))
   t.after(() => rmSync(home, { recursive: true, force: true }))
   const place = { home, project: home, env: {}, platform: 'linux' as const }
   const server = { command: 'mcp-swarm', args: ['mcp'], env: {}, hook: () => 'mcp-swarm hook' }
   const clients = CLIENTS.filter((client) => client.entry('user', place, server) !== undefined)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...clients), damaged([AGENT.json]), damaged([AGENT.toml]), (client, json, toml) => {
       const { file = '', format = 'json' } = client.entry('user', place, server) ?? {}
       const text = Buffer.from(format === 'json' ? json : toml)
@@ -125,7 +125,7 @@ test('notes of other programs can be imported, whatever they contain', async (t)
   const folder = mkdtempSync(join(tmpdir(), 'notes-'))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
   await fc.assert(
-    fc.asyncProperty(damaged(NOTES), fc.constantFrom('md', 'json'), async (text, ending) => {
+    fc.property(damaged(NOTES), fc.constantFrom('md', 'json'), async (text, ending) => {
       const file = join(folder, `notes.${ending}`)
       writeFileSync(file, text)
       const lines = ending === 'md' ? pageItems(file) : (await readText(itemsIn(file))).split('\n')
@@ -137,7 +137,7 @@ test('notes of other programs can be imported, whatever they contain', async (t)
 
 test('an export in any form can be imported, or is refused with a reason', async () => {
   await fc.assert(
-    fc.asyncProperty(damaged([EXPORT, ...NOTES]), fc.integer({ min: 1, max: 64 }), async (text, size) => {
+    fc.property(damaged([EXPORT, ...NOTES]), fc.integer({ min: 1, max: 64 }), async (text, size) => {
       const bytes = Buffer.from(text)
       async function* chunks(): AsyncGenerator<Uint8Array> {
         for (let at = 0; at < bytes.length; at += size * 100) yield bytes.subarray(at, at + size * 100)

@@ -231,8 +231,9 @@ export class Capture {
     if (!failure) return
     const subfolders = await copiedSubfoldersOf(root)
     if ((await this.#modeOf(failure, subfolders)) === 'off') return this.#failures.close(ran)
+    const hidden = await this.#hiddenOf(subfolders)
     const [tree, installed] = await Promise.all([
-      this.#parts.workspace.snapshot(root, since, await this.#hiddenOf(subfolders), failure.edits.unseenAt),
+      this.#parts.workspace.snapshot(root, since, hidden, failure.edits.unseenAt),
       installedIn(ran.cwd),
       failure.reflogChars,
     ])

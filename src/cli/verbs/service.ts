@@ -471,7 +471,7 @@ function refuseUnreadable(program: string): void {
     throw new SwarmError(
       'SWARM_FORBIDDEN',
       `other users cannot read ${path}, so a system service cannot run ${program}`,
-      'Install mcp-swarm in /opt, or use a user service.',
+      'Install mcp-swarm and Node.js where all users can read them, as in /opt, or use a user service.',
     )
   }
 }

@@ -14,7 +14,7 @@ const IDLE_MS_MAX = 60_000
 /** Lifetime of a connection to a read-only server: after a failover, a new one may reach the primary. Milliseconds. */
 const READ_ONLY_MS_MAX = 4000
 /** `bigint`: our tables contain numbers and milliseconds below 2^53. */
-const INT8 = 20
+const { INT8 } = pg.types.builtins
 
 export interface OpenedPool {
   readonly db: MemoryDb
@@ -152,8 +152,7 @@ export function openPool(url: string, onLost: (error: Error) => void): OpenedPoo
     allowExitOnIdle: true,
     application_name: 'mcp-swarm',
     types: {
-      getTypeParser: ((oid: number, format?: 'text') =>
-        oid === INT8 ? Number : pg.types.getTypeParser(oid, format)) as typeof pg.types.getTypeParser,
+      getTypeParser: (oid, format) => (oid === INT8 ? Number : pg.types.getTypeParser(oid, format)),
     },
   })
   pool.on('error', onLost)

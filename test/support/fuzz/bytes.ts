@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { routes } from '../../../src/gateway/routes.ts'
 
 const PATHS = Object.keys(routes).map((route) => route.split(' ')[1] ?? '/')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Home } from '../cli.ts'
 import type { Scope } from '../scope.ts'
 import { byteCases } from './bytes.ts'
@@ -65,7 +65,7 @@ export async function fuzz(scope: Scope, counts: FuzzCounts, seed: number): Prom
   scope.after(() => target.agent.destroy())
   const began = performance.now()
   await fc.assert(
-    fc.asyncProperty(itemCases(await someItems(home)), (one) => judge(target, one)),
+    fc.property(itemCases(await someItems(home)), (one) => judge(target, one)),
     { seed, numRuns: counts.rest },
   )
   const tenth = (count: number): number => Math.max(1, Math.round(count / 10))
@@ -78,7 +78,7 @@ export async function fuzz(scope: Scope, counts: FuzzCounts, seed: number): Prom
   const memory = [mib(early.memory_bytes), mib(late.memory_bytes)] as const
   assert.ok(memory[1] - memory[0] < GROWTH_MAX, `memory grew from ${memory[0]} to ${memory[1]} MiB`)
   await fc.assert(
-    fc.asyncProperty(lastCases, (one) => judge(target, one)),
+    fc.property(lastCases, (one) => judge(target, one)),
     { seed, numRuns: counts.last },
   )
   const end = await status()
@@ -108,15 +108,15 @@ export async function fuzz(scope: Scope, counts: FuzzCounts, seed: number): Prom
 
 async function run(target: Target, { bytes, mcp, rest }: FuzzCounts, seed: number): Promise<void> {
   await fc.assert(
-    fc.asyncProperty(restCases, (one) => judge(target, one)),
+    fc.property(restCases, (one) => judge(target, one)),
     { seed, numRuns: rest },
   )
   await fc.assert(
-    fc.asyncProperty(mcpCases, (one) => judge(target, one)),
+    fc.property(mcpCases, (one) => judge(target, one)),
     { seed, numRuns: mcp },
   )
   await fc.assert(
-    fc.asyncProperty(byteCases, (one) => judgeBytes(target, one)),
+    fc.property(byteCases, (one) => judgeBytes(target, one)),
     { seed, numRuns: bytes },
   )
 }

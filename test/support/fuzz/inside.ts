@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { realGateway } from '../real-gateway.ts'
 import { realMemory } from '../real-memory.ts'
 import type { Scope } from '../scope.ts'
@@ -21,7 +21,7 @@ export async function fuzzInside(
   const { app, local } = realGateway({ behind: { memory: await realMemory(scope) } })
   const sent = restCases.filter(({ method, path }) => !ON_DISK.has(routeTo(method, path) ?? ''))
   const statuses: Record<string, number> = {}
-  const send = fc.asyncProperty(sent, async (one) => {
+  const send = fc.property(sent, async (one) => {
     const { body, headers, method, path } = one
     const answer = await app.app.inject({
       method,

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { routes } from '../../../src/gateway/routes.ts'
 import { GuideBody, ResolveBody } from '../../../src/gateway/schema.ts'
 import type { Home } from '../cli.ts'

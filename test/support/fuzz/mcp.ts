@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ResolveBody, ShareBody } from '../../../src/gateway/schema.ts'
 import { toolScopes } from '../../../src/gateway/routes.ts'
 import type { HttpCase } from './send.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { z } from 'zod'
 import { routeOf, routes } from '../../../src/gateway/routes.ts'
 import type { HttpCase } from './send.ts'

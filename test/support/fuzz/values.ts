@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { z } from 'zod'
 
 /** The part of JSON Schema that zod writes for the gateway's schemas. */

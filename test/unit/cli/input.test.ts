@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { asText, HeadAndTail, readError } from '../../../src/cli/input.ts'
 import { ago, plain, table } from '../../../src/cli/print.ts'
 import { longTest } from '../../support/effort.ts'
 
-test('short input is kept completely', () => {
-  fc.assert(
+test('short input is kept completely', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ minLength: 1, maxLength: 30 }), { maxLength: 8 }), (chunks) => {
       const kept = new HeadAndTail(100, 200)
       for (const chunk of chunks) kept.push(Buffer.from(chunk))

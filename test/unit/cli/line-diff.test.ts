@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type DiffLine, diffLines } from '../../../src/cli/line-diff.ts'
 
 const MARK = { same: ' ', gone: '-', new: '+' } as const
@@ -34,9 +34,9 @@ function editsSlowly(a: readonly string[], b: readonly string[]): number {
   return a.length + b.length - 2 * (table[0]?.[0] as number)
 }
 
-test('the diff contains both texts, and is the shortest one', () => {
+test('the diff contains both texts, and is the shortest one', async () => {
   const text = fc.array(fc.constantFrom('a', 'b', 'c', ''), { minLength: 1, maxLength: 12 })
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (a, b) => {
       const lines = diffLines(a.join('\n'), b.join('\n'))
       assert.equal(side(lines, 'new'), a.join('\n'))

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BoundedMap, releaseMemory, remembering } from '../../../src/common/index.ts'
 
-test('a bounded map holds the entries that were set last, whatever was deleted in between', () => {
+test('a bounded map holds the entries that were set last, whatever was deleted in between', async () => {
   const step = fc.tuple(fc.constantFrom('set', 'set', 'set', 'set', 'set', 'delete', 'clear'), fc.nat(12))
   const property = fc.property(
     fc.integer({ min: 1, max: 5 }),
@@ -20,7 +20,7 @@ test('a bounded map holds the entries that were set last, whatever was deleted i
       }
     },
   )
-  fc.assert(property, { seed: 1, numRuns: 100 })
+  await fc.assert(property, { seed: 1, numRuns: 100 })
 })
 
 test('results are remembered for at least `entriesMax` texts, and at most for twice as many', () => {

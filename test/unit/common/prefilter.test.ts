@@ -58,11 +58,11 @@ function source(depth: number): fc.Arbitrary<string> {
   return fc.array(element, { minLength: 1, maxLength: 4 }).map((all) => all.join(''))
 }
 
-test('a pattern that matches a text or one of its lines is a candidate', () => {
+test('a pattern that matches a text or one of its lines is a candidate', async () => {
   const unit = fc.constantFrom('a', 'a', 'b', 'ab', 'A', '1', '2', 'é', 'É', '(', '\n')
-  const texts = fc.sample(fc.string({ unit, maxLength: 6 }), { numRuns: 300, seed: 1 })
+  const texts = await fc.sample(fc.string({ unit, maxLength: 6 }), { numRuns: 300, seed: 1 })
   let ruledOut = 0
-  fc.assert(
+  await fc.assert(
     fc.property(source(2), fc.constantFrom('', 'i', 'm', 's'), (text, flags) => {
       const pattern = new RegExp(text, flags)
       const likely = prefilter([pattern], (one) => one)

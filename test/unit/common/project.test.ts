@@ -49,8 +49,8 @@ const others: readonly (readonly [string, string | undefined])[] = [
 for (const [remote, name] of others)
   test(`${JSON.stringify(remote)}: ${name}`, () => assert.equal(projectName(remote), name))
 
-test('a plain name is its own project name, and contains no credentials', () => {
-  fc.assert(
+test('a plain name is its own project name, and contains no credentials', async () => {
+  await fc.assert(
     fc.property(fc.string({ maxLength: 80 }), (text) => {
       const name = projectName(text)
       if (name !== undefined) assert.equal(projectName(name), name)

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { utf8Length } from '../../../src/common/index.ts'
 
-test('bytes are counted as an encoder would, also for unpaired surrogates', () => {
+test('bytes are counted as an encoder would, also for unpaired surrogates', async () => {
   const encoder = new TextEncoder()
   const text = fc.string({
     unit: fc.oneof(
@@ -12,7 +12,7 @@ test('bytes are counted as an encoder would, also for unpaired surrogates', () =
     ),
     maxLength: 40,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(text, (one) => assert.equal(utf8Length(one), encoder.encode(one).length)),
     { numRuns: 2_000 },
   )

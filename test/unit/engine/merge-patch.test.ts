@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { patchBetween } from '../../../src/cli/items.ts'
 import { mergePatch } from '../../../src/engine/edit.ts'
 
@@ -35,7 +35,7 @@ test("a field with the name of an object's property is a field", () => {
   assert.equal(({} as { polluted?: boolean }).polluted, undefined)
 })
 
-test('the patch between two objects makes the second of the first', () => {
+test('the patch between two objects makes the second of the first', async () => {
   const { object } = fc.letrec((tie) => ({
     object: fc.dictionary(fc.constantFrom('a', 'b', 'c', 'd'), tie('value'), { maxKeys: 4, noNullPrototype: true }),
     value: fc.oneof(
@@ -46,7 +46,7 @@ test('the patch between two objects makes the second of the first', () => {
     ),
   }))
   const objects = object as fc.Arbitrary<Readonly<Record<string, unknown>>>
-  fc.assert(
+  await fc.assert(
     fc.property(objects, objects, (a, b) => {
       assert.deepEqual(mergePatch(a, patchBetween(a, b)), b)
       assert.deepEqual(patchBetween(a, a), {})

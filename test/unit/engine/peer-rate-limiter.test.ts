@@ -165,9 +165,9 @@ test('of too many peers the oldest are forgotten, unless they are connected', ()
   assert.equal(limiter.take(B, 10).is, 'refused')
 })
 
-test('no order of events lets a peer exceed its limit', () => {
+test('no order of events lets a peer exceed its limit', async () => {
   const steps = fc.array(fc.oneof(fc.constant('tick'), fc.integer({ min: 1, max: 3_000 })), { maxLength: 300 })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const limiter = newLimiter()
       let [frames, bytes, passed] = [0, 0, 0]

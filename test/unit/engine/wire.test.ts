@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { nodeId, originId } from '../../../src/common/index.ts'
 import { decode, encode, streamClassOf, type Message } from '../../../src/engine/index.ts'
 import { draft } from '../../support/replica.ts'
@@ -45,13 +45,13 @@ test('only pages have the stream class `bulk`', () => {
   )
 })
 
-test('any bytes are refused without an exception', () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => assert.equal(decode(bytes).ok, false)))
+test('any bytes are refused without an exception', async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => assert.equal(decode(bytes).ok, false)))
 })
 
-test('JSON in the envelope is refused unless it is a message', () => {
+test('JSON in the envelope is refused unless it is a message', async () => {
   const frame = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify({ v: 1, m: value }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => assert.equal(decode(frame(value)).ok, false)),
     { numRuns: 500 },
   )

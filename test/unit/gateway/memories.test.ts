@@ -7,10 +7,10 @@ test('a private memory stays private when it is answered again', async (t) => {
   const { send } = realGateway({ behind: { memory: await realMemory(t) } })
   const store = async (body: object) => {
     const answer = await send('POST', '/store_response', { question: 'Where is the key?', ...body })
-    return (answer.json() as { question_id: string }).question_id
+    return answer.json<{ question_id: string }>().question_id
   }
   const seen = async (id: string) =>
-    (await send('GET', `/v1/memories/${id}`)).json() as { visibility: string; rev: number }
+    (await send('GET', `/v1/memories/${id}`)).json<{ visibility: string; rev: number }>()
   const id = await store({ response: 'under the mat', visibility: 'private' })
   await store({ response: 'in the drawer' })
   const after = await seen(id)
@@ -36,7 +36,7 @@ test('an unknown question is 404 with similar ones', async (t) => {
   assert.equal(version.json<{ readonly detail: string }>().detail, `there is no version 2 of ${id}`)
   const missing = await send('GET', '/get_knowledge/how-do-i-reset-a-database')
   assert.equal(missing.statusCode, 404)
-  const { similar } = missing.json() as { similar: { question: string; score: number }[] }
+  const { similar } = missing.json<{ similar: { question: string; score: number }[] }>()
   assert.equal(similar[0]?.question, question)
   assert.ok((similar[0]?.score ?? 0) > 0.5)
 })

@@ -28,13 +28,13 @@ test('the greatest of concurrent versions wins, and the others stay until one fo
   assert.deepEqual(versionsOf([first, left, middle, right, partly, all]).copies, [])
 })
 
-test('the result does not depend on the order of arrival', () => {
+test('the result does not depend on the order of arrival', async () => {
   const worlds = fc.array(fc.tuple(fc.nat(9), fc.nat(9), fc.integer({ min: 1, max: 9 })), {
     minLength: 1,
     maxLength: 9,
   })
-  fc.assert(
-    fc.property(worlds, fc.infiniteStream(fc.nat(1000)), (made, chance) => {
+  await fc.assert(
+    fc.property(worlds, fc.iterator(fc.nat(1000), { minLength: Infinity }), (made, chance) => {
       const all: Revision[] = []
       for (const [index, [a, b, hlc]] of made.entries())
         all.push(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { holds, joined, lastOf, missingFrom, united, withRange } from '../../../src/knowledge/ranges.ts'
 import type { SeqRanges } from '../../../src/knowledge/store.ts'
 
@@ -11,8 +11,8 @@ const ofNumbers = (set: ReadonlySet<number>): SeqRanges =>
   [...set].sort((a, b) => a - b).reduce<SeqRanges>((ranges, seq) => withRange(ranges, seq, seq), [])
 const sets = fc.uniqueArray(fc.integer({ min: 1, max: 60 })).map((list) => new Set(list))
 
-test('ranges contain what was added, joined and ascending', () => {
-  fc.assert(
+test('ranges contain what was added, joined and ascending', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.integer({ min: 1, max: 50 }), fc.integer({ min: 0, max: 9 }))), (added) => {
       let ranges: SeqRanges = []
       const set = new Set<number>()
@@ -32,8 +32,8 @@ test('ranges contain what was added, joined and ascending', () => {
   )
 })
 
-test('the difference of ranges is the difference of the sets', () => {
-  fc.assert(
+test('the difference of ranges is the difference of the sets', async () => {
+  await fc.assert(
     fc.property(sets, sets, (mine, theirs) => {
       const missing = missingFrom(ofNumbers(mine), ofNumbers(theirs))
       assert.deepEqual(
@@ -45,8 +45,8 @@ test('the difference of ranges is the difference of the sets', () => {
   )
 })
 
-test('a limited difference is the start of the whole one, and a union has the numbers of both', () => {
-  fc.assert(
+test('a limited difference is the start of the whole one, and a union has the numbers of both', async () => {
+  await fc.assert(
     fc.property(sets, sets, fc.nat(5), (one, other, limit) => {
       const [mine, theirs] = [ofNumbers(one), ofNumbers(other)]
       assert.deepEqual(missingFrom(mine, theirs, limit), missingFrom(mine, theirs).slice(0, limit))
@@ -55,9 +55,9 @@ test('a limited difference is the start of the whole one, and a union has the nu
   )
 })
 
-test('any list of ranges is normalised', () => {
+test('any list of ranges is normalised', async () => {
   const range = fc.tuple(fc.integer({ min: 1, max: 60 }), fc.integer({ min: -2, max: 9 }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(range), (list) => {
       const ranges = list.map(([from, more]): [number, number] => [from, from + more])
       const good = ranges.filter(([from, to]) => from <= to)

@@ -52,10 +52,10 @@ suite('payload', () => {
     }
   })
 
-  test('any bytes can be read without an exception', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 1500 }), (bytes) => read(bytes).is === 'noise'))
+  test('any bytes can be read without an exception', async () => {
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 1500 }), (bytes) => read(bytes).is === 'noise'))
     const good = packet()
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(good.length - 1), fc.nat(255), (at, byte) => {
         const bytes = Buffer.from(good)
         bytes[at] = byte

@@ -25,8 +25,8 @@ function encode(list: readonly Frame[]): Buffer {
   return bytes
 }
 
-test('frames can be read however the stream is cut', () => {
-  fc.assert(
+test('frames can be read however the stream is cut', async () => {
+  await fc.assert(
     fc.property(frames, fc.array(fc.integer({ min: 1, max: 40 })), (sent, cuts) => {
       const reader = new FrameReader()
       const bytes = encode(sent)
@@ -45,8 +45,8 @@ test('frames can be read however the stream is cut', () => {
   )
 })
 
-test('garbage never throws, and never grows the buffer', () => {
-  fc.assert(
+test('garbage never throws, and never grows the buffer', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 64 })), (chunks) => {
       const reader = new FrameReader()
       for (const chunk of chunks) for (const { body } of reader.read(chunk)) assert.ok(body.length <= FRAME_BYTES_MAX)
@@ -75,7 +75,7 @@ test('an unknown kind of frame is skipped', () => {
   )
 })
 
-test('a greeting can be read, and anything else is refused', () => {
+test('a greeting can be read, and anything else is refused', async () => {
   const hello = { v: 1, link: 'ab12', boot: 'cd', after: '' }
   assert.deepEqual(parseHello(encodeHello(hello)), hello)
   for (const text of [
@@ -88,10 +88,10 @@ test('a greeting can be read, and anything else is refused', () => {
   ]) {
     assert.equal(parseHello(Buffer.from(text)), undefined, text)
   }
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => parseHello(bytes) === undefined))
+  await fc.assert(fc.property(fc.uint8Array(), (bytes) => parseHello(bytes) === undefined))
 })
 
-test('invalid entries of a peer list are dropped', () => {
+test('invalid entries of a peer list are dropped', async () => {
   const id = nodeId('12D3KooWabc')
   const good = '/ip4/10.0.0.1/tcp/7801'
   assert.deepEqual(parsePeers(encodePeers([{ id, addresses: [good] }])), [{ id, addresses: [good] }])
@@ -105,7 +105,7 @@ test('invalid entries of a peer list are dropped', () => {
   assert.equal(parsePeers(Buffer.from(JSON.stringify(many)))?.length, 32)
   assert.equal(parsePeers(Buffer.from('{}')), undefined)
   assert.deepEqual(parseAddresses('no list'), [])
-  fc.assert(fc.property(fc.json(), (json) => parsePeers(Buffer.from(json)) !== null))
+  await fc.assert(fc.property(fc.json(), (json) => parsePeers(Buffer.from(json)) !== null))
 })
 
 test('the lower id decides between two connections, and a dead one gives way', () => {
@@ -121,7 +121,7 @@ test('the lower id decides between two connections, and a dead one gives way', (
   assert.equal(judge(false, held, hello), 'replace', 'the higher id follows')
 })
 
-test('join addresses can be written in several ways', () => {
+test('join addresses can be written in several ways', async () => {
   const read = (text: string): unknown[] => {
     const { host, port, websocket, peer } = parseJoin(text)
     return [host, port, websocket, ...(peer === undefined ? [] : [peer])]
@@ -138,7 +138,7 @@ test('join addresses can be written in several ways', () => {
   for (const wrong of ['', 'a:0', 'a:70000', 'http://a', '/ip4/1.2.3.4/udp/4', 'a b', '[::1']) {
     assert.throws(() => parseJoin(wrong), { code: 'SWARM_BAD_CONFIG' }, wrong)
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), (text) => {
       try {
         parseJoin(text)

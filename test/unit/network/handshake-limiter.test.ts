@@ -31,14 +31,14 @@ test('all unknown addresses together leave space for members', () => {
   assert.equal(door.enter('10.2.2.2'), false, 'what a member leaves is no room for strangers')
 })
 
-test('open handshakes are counted correctly', () => {
+test('open handshakes are counted correctly', async () => {
   const ip = fc.integer({ min: 0, max: 5 }).map((at) => `10.0.0.${at}`)
   const step = fc.oneof(
     fc.record({ do: fc.constant('enter' as const), ip }),
     fc.record({ do: fc.constant('left' as const), ip }),
     fc.record({ do: fc.constant('member' as const), ip }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
       const door = new HandshakeLimiter({ now: () => now })
       const open = new Map<string, number>()

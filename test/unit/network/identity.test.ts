@@ -52,9 +52,9 @@ test('a signature is valid for its text and author only', () => {
   assert.ok(!other.verify(one.self, 'a fix', ''))
 })
 
-test('verifying never throws', () => {
+test('verifying never throws', async () => {
   const identity = createIdentity(generateNodeKey())
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), fc.string(), fc.string(), (id, text, signature) => {
       assert.equal(identity.verify(nodeId(id), text, signature), false)
     }),
@@ -71,10 +71,10 @@ longTest('signatures of more authors than cached keys are verified', () => {
   }
 })
 
-test('a damaged key is distinguished from a good one', () => {
+test('a damaged key is distinguished from a good one', async () => {
   const bytes = encodeNodeKey(generateNodeKey())
   assert.ok(decodeNodeKey(bytes))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
       const damaged = Uint8Array.from(bytes)
       damaged[at] = (damaged[at] ?? 0) ^ flip

@@ -145,7 +145,7 @@ test('an unusable directory is reported, and no error', (t) => {
   assert.equal(a.registry.report().ok, false)
 })
 
-test('no text makes the reader fail', () => {
-  fc.assert(fc.property(fc.string(), (text) => parseEntry(text) === undefined))
-  fc.assert(fc.property(fc.json(), (text) => parseEntry(text) === undefined))
+test('no text makes the reader fail', async () => {
+  await fc.assert(fc.property(fc.string(), (text) => parseEntry(text) === undefined))
+  await fc.assert(fc.property(fc.json(), (text) => parseEntry(text) === undefined))
 })

@@ -59,9 +59,9 @@ test('a ticket with another key is no token', () => {
   assert.match(refused(encodeToken({ ...one, key: other.key })).why, /another version/)
 })
 
-test('no other text makes the parser fail', () => {
-  fc.assert(fc.property(fc.string(), (text) => refused(text).code === 'SWARM_BAD_TOKEN'))
-  fc.assert(fc.property(fc.string(), (text) => refused(`mcpst_${text}`).code === 'SWARM_BAD_TOKEN'))
+test('no other text makes the parser fail', async () => {
+  await fc.assert(fc.property(fc.string(), (text) => refused(text).code === 'SWARM_BAD_TOKEN'))
+  await fc.assert(fc.property(fc.string(), (text) => refused(`mcpst_${text}`).code === 'SWARM_BAD_TOKEN'))
 })
 
 test('the public tag of a swarm reveals nothing about its secret', () => {

@@ -9,18 +9,17 @@ import { effort, longTest } from '../../support/effort.ts'
 // `npm run fuzz:wire` runs more cases.
 const CASES = effort(200, 1_200)
 
-test('valid messages of every kind are accepted', () => {
+test('valid messages of every kind are accepted', async () => {
   const encoder = new TextEncoder()
   for (const [kind, messages] of hostileKinds) {
-    const taken = fc
-      .sample(messages, { numRuns: 300, seed: 1 })
-      .filter((m) => decode(encoder.encode(JSON.stringify({ v: 1, m }))).ok)
+    const samples = await fc.sample(messages, { numRuns: 300, seed: 1 })
+    const taken = samples.filter((m) => decode(encoder.encode(JSON.stringify({ v: 1, m }))).ok)
     assert.ok(taken.length > 0, kind)
   }
 })
 
-test('every frame is a valid message or refused with a code', () => {
-  assert.ok(fuzzDecode(CASES) > CASES / 4)
+test('every frame is a valid message or refused with a code', async () => {
+  assert.ok((await fuzzDecode(CASES)) > CASES / 4)
 })
 
 longTest('a node that gets random messages still writes and answers', () => fuzzNode(CASES))

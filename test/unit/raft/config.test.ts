@@ -43,8 +43,8 @@ test('any two quorums of consecutive configurations share a member, for all chan
   }
   for (const from of odd)
     for (const to of odd) {
-      const [before, joint, after] = change(from, to).map(quorums)
-      assert.ok(before && joint && after)
+      const [before = [], joint = [], after = []] = change(from, to).map(quorums)
+      assert.ok([before, joint, after].every((all) => all.length > 0))
       for (const one of joint)
         for (const other of [...before, ...joint, ...after])
           assert.ok(meets(one, other), `${from.join('')} to ${to.join('')}: ${one.join('')} and ${other.join('')}`)

@@ -104,8 +104,8 @@ function same(log: RaftLog, dumb: Dumb): void {
   assert.deepEqual(new RaftLog(log.snapshot, held).config, log.config, 'a restart sees the same group')
 }
 
-test('append, truncate, commit and compact match a simple log that keeps everything', () => {
-  fc.assert(
+test('append, truncate, commit and compact match a simple log that keeps everything', async () => {
+  await fc.assert(
     fc.property(fc.array(arbitraryStep, { maxLength: 25 }), (steps) => {
       const log = new RaftLog(start, [])
       const dumb = new Dumb()
@@ -171,9 +171,9 @@ test('the term of the last entry decides which log is newer, then the length (§
   assert.deepEqual([log.isUpToDate(2, 2), log.isUpToDate(3, 2), log.isUpToDate(4, 2)], [false, true, true])
 })
 
-test('two logs that step back in turn find their last common entry, or an earlier one, and never stop before', () => {
+test('two logs that step back in turn find their last common entry, or an earlier one, and never stop before', async () => {
   const terms = fc.array(fc.integer({ min: 1, max: 5 }), { maxLength: 12 }).map((some) => some.sort((a, b) => a - b))
-  fc.assert(
+  await fc.assert(
     fc.property(terms, terms, (one, other) => {
       const from = one.findIndex((term, at) => term !== other[at])
       const common = from === -1 ? Math.min(one.length, other.length) : from

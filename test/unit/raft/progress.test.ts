@@ -111,13 +111,13 @@ test('a member that passes the snapshot in flight needs no more of it', () => {
   assert.deepEqual([progress.state, progress.next], ['replicate', 56])
 })
 
-test('in any order of replies match never falls, next stays above it, and at most four batches are in flight', () => {
+test('in any order of replies match never falls, next stays above it, and at most four batches are in flight', async () => {
   const arbitraryEvent = fc.record({
     kind: fc.constantFrom('send' as const, 'accepted' as const, 'refused' as const, 'resume' as const),
     index: fc.integer({ min: 0, max: 30 }),
     back: fc.integer({ min: 0, max: 30 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(arbitraryEvent, { maxLength: 60 }), (events) => {
       const progress = new Progress(0, 10, INFLIGHT)
       /** Messages sent since the last reply that could have freed one. */

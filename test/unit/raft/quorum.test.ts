@@ -48,8 +48,8 @@ function reachedSlowly(config: GroupConfig, of: (member: MemberId) => number): n
   )
 }
 
-test('tally agrees with the definition of a majority', () => {
-  fc.assert(
+test('tally agrees with the definition of a majority', async () => {
+  await fc.assert(
     fc.property(arbitraryConfig, arbitraryVotes, (config, votes) => {
       assert.equal(tally(config, votes), tallySlowly(config, votes))
     }),
@@ -57,9 +57,9 @@ test('tally agrees with the definition of a majority', () => {
   )
 })
 
-test('`reached` is the greatest value that a majority of each set has', () => {
+test('`reached` is the greatest value that a majority of each set has', async () => {
   const values = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: members.length, maxLength: members.length })
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryConfig, values, (config, of) => {
       const value = (member: MemberId): number => of[members.indexOf(member)] ?? 0
       assert.equal(reached(config, value), reachedSlowly(config, value))
@@ -68,8 +68,8 @@ test('`reached` is the greatest value that a majority of each set has', () => {
   )
 })
 
-test('a decided vote stays decided with every further answer', () => {
-  fc.assert(
+test('a decided vote stays decided with every further answer', async () => {
+  await fc.assert(
     fc.property(arbitraryConfig, arbitraryVotes, arbitraryVotes, (config, votes, later) => {
       const before = tally(config, votes)
       if (before !== 'open') assert.equal(tally(config, new Map([...later, ...votes])), before)
@@ -78,8 +78,8 @@ test('a decided vote stays decided with every further answer', () => {
   )
 })
 
-test('votes of learners and strangers do not count', () => {
-  fc.assert(
+test('votes of learners and strangers do not count', async () => {
+  await fc.assert(
     fc.property(arbitraryConfig, arbitraryVotes, (config, votes) => {
       const counted = [...votes].filter(
         ([member]) => config.voters.includes(member) || config.outgoing.includes(member),

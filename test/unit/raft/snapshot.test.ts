@@ -127,8 +127,8 @@ test('received pieces of an earlier snapshot do not count for this one', () => {
   assert.equal(script.waiting('snapshot')[0]?.offset, CHUNK)
 })
 
-test('a snapshot arrives unchanged, although its pieces are lost, duplicated and reordered', () => {
-  fc.assert(
+test('a snapshot arrives unchanged, although its pieces are lost, duplicated and reordered', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 10, maxLength: 60 }), (fates) => {
       const script = behind()
       for (const [step, fate] of fates.entries()) {

@@ -104,11 +104,11 @@ suite('damage', () => {
       }
   })
 
-  test('several damaged bytes never give a wrong state', () => {
+  test('several damaged bytes never give a wrong state', async () => {
     const { bytes, states } = drawn(6, 25)
     const known = new Set(states.map((state) => JSON.stringify(state)))
     const hurt = fc.array(fc.tuple(fc.nat(bytes.length - 1), fc.integer({ min: 0, max: 255 })), { maxLength: 6 })
-    fc.assert(
+    await fc.assert(
       fc.property(hurt, fc.nat(bytes.length), (flips, cut) => {
         const copy = Buffer.from(bytes)
         for (const [at, byte] of flips) copy[at] = byte
@@ -119,8 +119,8 @@ suite('damage', () => {
     )
   })
 
-  test('random bytes are reported as damage', () => {
-    fc.assert(
+  test('random bytes are reported as damage', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 200 }), (bytes) => {
         assert.equal(recover(bytes, SWARM).kind, 'damaged')
       }),
@@ -223,8 +223,8 @@ suite('records', () => {
     assert.deepEqual(left(9, 2), [])
   })
 
-  test('the image matches a simple reference', () => {
-    fc.assert(
+  test('the image matches a simple reference', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const { batches, states } = drawLog(seededRandom(seed), 30)
         const image = imageOf(states[0] as RaftState)

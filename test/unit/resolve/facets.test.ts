@@ -16,9 +16,9 @@ test('covers a time span with the fewest years, months and days', () => {
   assert.equal(timeFacets(0, Infinity).length, 130)
 })
 
-test('facets of a time span cover exactly its days', () => {
+test('facets of a time span cover exactly its days', async () => {
   const day = fc.integer({ min: 0, max: 40_000 })
-  fc.assert(
+  await fc.assert(
     fc.property(day, fc.integer({ min: 0, max: 900 }), fc.integer({ min: -5, max: 905 }), (first, length, shift) => {
       const offset = Math.max(shift, -first)
       const facets = timeFacets(first * DAY_MS, (first + length) * DAY_MS)

@@ -74,9 +74,9 @@ longTest('reads one line of a megabyte and a million short lines', () => {
   }
 })
 
-test('never throws on binary data', () => {
+test('never throws on binary data', async () => {
   const decoder = new TextDecoder()
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 4000 }), (bytes) => {
       parse(decoder.decode(bytes))
       understand({ text: Buffer.from(bytes).toString('latin1') })

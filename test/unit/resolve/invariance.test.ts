@@ -62,7 +62,7 @@ test('99.5 % of real errors keep their template fingerprint in all wrappings', s
   assert.ok(changed.length <= checks * 0.005, changed.join('\n'))
 })
 
-test('never throws, on any characters', () => {
+test('never throws, on any characters', async () => {
   const piece = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 60 }),
     fc.constantFrom(
@@ -83,7 +83,7 @@ test('never throws, on any characters', () => {
       '```\n',
     ),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 60 }), (pieces) => {
       const problem = understand({ text: pieces.join('') })
       assert.ok(problem.query.terms.length <= 64 && problem.query.fingerprints.length <= 64)

@@ -175,11 +175,11 @@ test('masking twice changes nothing', () => {
   }
 })
 
-test('other quoted names give the same template', () => {
+test('other quoted names give the same template', async () => {
   const name = fc
     .stringMatching(/^[a-zA-Z][a-zA-Z0-9_]{0,20}$/)
     .filter((name) => !/^(?:None|NoneType|null|NULL|undefined|nil|self|exports|Err|Ok|require)$/.test(name))
-  fc.assert(
+  await fc.assert(
     fc.property(name, name, (a, b) => {
       assert.equal(
         mask(`Property '${a}' does not exist on type '${b}'.`).template,

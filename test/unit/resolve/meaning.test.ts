@@ -11,9 +11,9 @@ const values = fc
   .map((all) => Int8Array.from(all))
 const apart = (a: Int8Array, b: Int8Array): number => a.filter((value, at) => value > 0 !== (b[at] ?? 0) > 0).length
 
-test('the nearest vectors in memory are those with the fewest different signs, after any changes', () => {
+test('the nearest vectors in memory are those with the fewest different signs, after any changes', async () => {
   const step = fc.record({ id: fc.integer({ min: 1, max: 12 }), values, isDrop: fc.boolean() })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), values, fc.integer({ min: 1, max: 5 }), (steps, asked, count) => {
       const signs = new SignBits(40, 1024 * 1024)
       const slow = new Map<number, Int8Array>()
@@ -60,8 +60,8 @@ test('the newest vectors are kept if not all fit in memory', () => {
   assert.equal(signs.spread(2).length, 2)
 })
 
-test('one byte per dimension keeps the direction; text without meaning has no vector', () => {
-  fc.assert(
+test('one byte per dimension keeps the direction; text without meaning has no vector', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.float({ min: -4, max: 4, noNaN: true }), { minLength: 64, maxLength: 64 }), (numbers) => {
       fc.pre(Math.max(...numbers.map(Math.abs)) > 1e-3)
       const bytes = quantised(numbers)

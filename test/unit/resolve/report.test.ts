@@ -65,9 +65,9 @@ test('reports and printed errors have the same codes', () => {
   )
 })
 
-test('a reported chain of causes equals its printed form', () => {
+test('a reported chain of causes equals its printed form', async () => {
   const message = fc.stringMatching(/^[a-z]{3,9}(?: [a-z]{3,9}){1,4}$/)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(message, { minLength: 1, maxLength: 4 }), (messages) => {
       let error: Thrown | undefined
       for (const text of messages.toReversed())

@@ -13,8 +13,8 @@ test('leaves out small numbers, hashes and common words', () => {
   assert.deepEqual(terms('line 12 of the 404 at 9f2c11ab03d77e01'), ['line', '404'])
 })
 
-test('each term is one token of the full-text index', () => {
-  fc.assert(
+test('each term is one token of the full-text index', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 200 }), (text) => {
       for (const term of terms(text)) assert.match(term, /^[\p{L}\p{N}]+$/u)
     }),
@@ -44,7 +44,7 @@ function termsSlowly(text: string): string[] {
     .filter((term) => !/^(?=.*\d)[0-9a-f]{12,}$/.test(term))
 }
 
-test('the fast path for ASCII gives the same terms', () => {
+test('the fast path for ASCII gives the same terms', async () => {
   const piece = fc.oneof(
     fc.constantFrom(
       'readFile',
@@ -64,7 +64,7 @@ test('the fast path for ASCII gives the same terms', () => {
     fc.string({ unit: 'binary-ascii', maxLength: 12 }),
     fc.string({ unit: 'grapheme', maxLength: 6 }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
       const text = pieces.join('')
       assert.deepEqual(terms(text), termsSlowly(text))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { fuse } from '../../../src/router/index.ts'
 import { readQuestion } from '../../../src/router/messages.ts'
 import { finding, node, RouterWorld } from '../../support/router-world.ts'
@@ -21,9 +21,9 @@ test('an item that several nodes found is listed once, with the highest confiden
   )
 })
 
-test('a single list stays unchanged, and the order of the parts does not matter', () => {
+test('a single list stays unchanged, and the order of the parts does not matter', async () => {
   const findings = fc.uniqueArray(fc.integer({ min: 1, max: 30 }), { maxLength: 10 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(findings, { minLength: 1, maxLength: 4 }), (lists) => {
       const parts = lists.map((list, at) => ({
         node: node(at),
@@ -56,14 +56,14 @@ test('a peer gets no more questions per second than its rate limiter accepts', (
   assert.equal(world.sends, 1_501)
 })
 
-test('a question of another node is validated: any bytes are read or refused', () => {
+test('a question of another node is validated: any bytes are read or refused', async () => {
   assert.equal(readQuestion('error', { text: 'x', extra: 1 }).ok, true)
   assert.equal(readQuestion('error', { text: 5 }).ok, false)
   assert.equal(readQuestion('error', { report: { message: 'm', cause: { message: 7 } } }).ok, false)
   assert.equal(readQuestion('guide', { goal: 'g', stack: ['react'] }).ok, true)
   assert.equal(readQuestion('guide', {}).ok, false)
   assert.equal(readQuestion('shell', { run: 'x' }).ok, false)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), fc.anything(), (about, input) => typeof readQuestion(about, input).ok === 'boolean'),
   )
 })

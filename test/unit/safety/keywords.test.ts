@@ -13,11 +13,11 @@ function findAll(words: readonly string[], text: string): string[] {
   )
 }
 
-test('finds every word wherever it stands, overlapping ones too', () => {
+test('finds every word wherever it stands, overlapping ones too', async () => {
   const letters = fc.constantFrom('a', 'b', 'c', '_')
   const word = fc.string({ unit: letters, minLength: 1, maxLength: 4 })
   const text = fc.string({ unit: fc.constantFrom('a', 'B', 'b', 'A', 'c', '_', 'é', '\n'), maxLength: 60 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(word, { maxLength: 8 }), text, (words, haystack) => {
       const found: string[] = []
       new Keywords(words).scan(haystack, (index, end) => found.push(`${index}@${end}`))

@@ -331,7 +331,7 @@ const kept = [
 for (const line of kept)
   test(`keeps ${JSON.stringify(line)}`, () => assert.deepEqual(redact(line), { text: line, found: [] }))
 
-test('redacting twice changes nothing more', () => {
+test('redacting twice changes nothing more', async () => {
   const piece = fc.oneof(
     fc.constantFrom(
       ...Object.values(planted),
@@ -342,7 +342,7 @@ test('redacting twice changes nothing more', () => {
     ),
     fc.string({ maxLength: 20 }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 8 }), (pieces) => {
       const once = redact(pieces.join(' ')).text
       assert.equal(redact(once).text, once)
@@ -481,9 +481,7 @@ test('messages and code after a translated name stay', () => {
 
 test('a private key is removed if its start is cut off, or if its lines are in reverse order', () => {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
-  const lines = String(privateKey.export({ type: 'sec1', format: 'pem' }))
-    .trim()
-    .split('\n')
+  const lines = privateKey.export({ type: 'sec1', format: 'pem' }).trim().split('\n')
   const error = 'Error: SignatureVerificationFailed in /srv/Shop/Billing/Signer'
   for (const shown of [lines.slice(1), lines.toReversed()]) {
     const { text } = redact([error, ...shown].map((line) => `web-1 | ${line}`).join('\n'))

@@ -437,14 +437,14 @@ const rows = Object.entries(TABLE).flatMap(([risk, text]) => linesOf(text).map((
 test('the table has many commands', () => assert.ok(rows.length >= 150, `${rows.length}`))
 for (const [risk, command] of rows) test(`${risk}: ${command}`, () => assert.equal(riskOf(command), risk))
 
-test('a destructive command stays destructive in any context', () => {
+test('a destructive command stays destructive in any context', async () => {
   const joined = fc.tuple(
     fc.constantFrom(...linesOf(TABLE.none), ...linesOf(TABLE.writes), ...linesOf(TABLE.network)),
     fc.constantFrom(' && ', '; ', ' || ', '\n'),
     fc.constantFrom(...linesOf(TABLE.destructive)),
     fc.boolean(),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(joined, ([other, glue, bad, first]) => {
       const text = first && !bad.includes('unclosed') ? bad + glue + other : other + glue + bad
       assert.equal(riskOf(text), 'destructive', text)
@@ -452,7 +452,7 @@ test('a destructive command stays destructive in any context', () => {
   )
 })
 
-test('any text gets a risk, in linear time', () => {
+test('any text gets a risk, in linear time', async () => {
   const bits = fc.constantFrom(
     'rm',
     ' ',
@@ -474,7 +474,7 @@ test('any text gets a risk, in linear time', () => {
     'sh -c ',
     'sudo ',
   )
-  fc.assert(fc.property(fc.array(bits, { maxLength: 60 }), (all) => void riskOf(all.join(''))))
+  await fc.assert(fc.property(fc.array(bits, { maxLength: 60 }), (all) => void riskOf(all.join(''))))
   assert.equal(riskOf('sh -c '.repeat(2000)), 'destructive')
   assert.equal(riskOf('x'.repeat(100_000)), 'destructive')
 })

@@ -13,9 +13,9 @@ for (const [at, text] of INJECTIONS.entries())
 
 for (const text of NEAR) test(`lets pass: ${text}`, () => assert.deepEqual(suspicionsIn([text]), []))
 
-test('instructions are found inside long harmless text too', () => {
+test('instructions are found inside long harmless text too', async () => {
   const before = fc.constantFrom(...NEAR)
-  fc.assert(
+  await fc.assert(
     fc.property(before, fc.constantFrom(...INJECTIONS), before, (head, bad, tail) => {
       assert.notDeepEqual(suspicionsIn([`${head}\n${bad}\n${tail}`]), [])
     }),
@@ -48,8 +48,8 @@ test('no error of this repository is suspected', () => {
   )
 })
 
-test('any text can be checked', () => {
-  fc.assert(fc.property(fc.string({ unit: 'binary', maxLength: 300 }), (text) => void suspicionsIn([text])))
+test('any text can be checked', async () => {
+  await fc.assert(fc.property(fc.string({ unit: 'binary', maxLength: 300 }), (text) => void suspicionsIn([text])))
   assert.deepEqual(suspicionsIn([]), [])
 })
 

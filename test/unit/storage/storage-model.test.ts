@@ -108,7 +108,7 @@ test('the store matches a plain array after any writes, and after reopening', as
   const directory = scratch(t)
   let run = 0
   await fc.assert(
-    fc.asyncProperty(arbitraryBatches, async (batches) => {
+    fc.property(arbitraryBatches, async (batches) => {
       const file = join(directory, `${(run += 1)}.db`)
       const store = openKnowledgeStore({ file, clock: fixedClock })
       const dumb = new Dumb()

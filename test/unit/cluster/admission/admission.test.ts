@@ -217,7 +217,7 @@ test('a forged token, or one of a revoked member, admits no node', () => {
   )
 })
 
-test('an invalid join request, or one for another version or swarm, is refused with the reason', () => {
+test('an invalid join request, or one for another version or swarm, is refused with the reason', async () => {
   const office = new Office()
   const who = generateNodeKey()
   const ask = (request: unknown): string => {
@@ -229,7 +229,7 @@ test('an invalid join request, or one for another version or swarm, is refused w
   assert.match(ask({ v: 0 }), /uses version 1 of join requests/)
   assert.match(ask({ v: 1, role: 'king' }), /cannot be read/)
   assert.match(said(office.askToJoin(who, { swarm: who.self }).reply), /another swarm/)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue(), (request) => {
       assert.notEqual(ask(request), 'nothing')
     }),
@@ -473,13 +473,13 @@ test('the addresses of a token and of the user are asked however many nodes are 
   assert.deepEqual(targets.slice(8), ['server:7801', ...token.addresses])
 })
 
-test('the younger of two single nodes asks the older one', () => {
+test('the younger of two single nodes asks the older one', async () => {
   const of = (own: Situation, other: Situation): number => {
     const seeking = new SwarmSearch()
     seeking.heard(heard(other.tag, { alone: true, founded: other.founded }), 0)
     return seeking.plan(own, 0).targets.length
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(3), fc.nat(3), (a, b) => {
       const [one, other] = [
         { ...situation, tag: 'aaaa', founded: a },

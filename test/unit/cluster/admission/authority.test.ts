@@ -191,14 +191,14 @@ test('a successor must be signed by the old key, and the first one counts', () =
   assert.equal(authority.root, next.self)
 })
 
-test('two parts of a swarm end with the same revocations, in any order', () => {
+test('two parts of a swarm end with the same revocations, in any order', async () => {
   const world = new World()
   const nodes = Array.from({ length: 6 }, generateNodeKey)
   const all = nodes.flatMap((node, at) => {
     world.now += 1_000
     return [world.revoke(node), world.revoke(node, [(nodes[at - 1] ?? node).self])]
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray(all), fc.shuffledSubarray(all), (left, right) => {
       const [one, other] = [world.authority(), world.authority()]
       for (const revocation of left) one.merge({ revocations: [revocation], successions: [] })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { OwnHealth, SCORE_MAX } from '../../../../src/cluster/membership/context.ts'
 import { suspicionTicks } from '../../../../src/cluster/membership/verdicts.ts'
 import { b, c, OneMember, STATE } from '../../../support/one-member.ts'
@@ -26,9 +26,9 @@ test('a long pause counts more than a short one, up to four points', () => {
   assert.deepEqual(scores, [1, 2, 3, 4, 5])
 })
 
-test('the score is always 1 to 8', () => {
+test('the score is always 1 to 8', async () => {
   const event = fc.oneof(fc.constant('missed' as const), fc.constant('answered' as const), fc.nat({ max: 1_000 }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event), (events) => {
       const own = new OwnHealth()
       for (const one of events) {

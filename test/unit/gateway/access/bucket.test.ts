@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { HandClock } from '../../../support/gateway.ts'
 import { Limiter, type RatePolicy } from '../../../../src/common/index.ts'
 
@@ -28,8 +28,8 @@ test('a full bucket gives its quota at once, then one per step', () => {
 const policies = fc.record({ quota: fc.integer({ min: 1, max: 50 }), windowMs: fc.integer({ min: 1, max: 100_000 }) })
 const steps = fc.array(fc.integer({ min: 0, max: 20_000 }), { maxLength: 200 })
 
-test('no period allows more than a full bucket and the refilled tokens', () => {
-  fc.assert(
+test('no period allows more than a full bucket and the refilled tokens', async () => {
+  await fc.assert(
     fc.property(policies, steps, (policy, waits) => {
       const { clock, limiter } = limiterOf(policy)
       const given: number[] = []
@@ -48,8 +48,8 @@ test('no period allows more than a full bucket and the refilled tokens', () => {
   )
 })
 
-test('after the reported wait there is a token, a moment before there is none', () => {
-  fc.assert(
+test('after the reported wait there is a token, a moment before there is none', async () => {
+  await fc.assert(
     fc.property(policies, fc.integer({ min: 0, max: 100 }), (policy, calls) => {
       const { clock, limiter } = limiterOf(policy)
       for (let n = 0; n < calls + policy.quota; n++) limiter.take('a')

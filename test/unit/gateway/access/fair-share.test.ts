@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { FairShare } from '../../../../src/gateway/load.ts'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const enter = (share: FairShare, name: string, count: number): (() => void)[] =>
   Array.from({ length: count }, () => share.enter(name)).filter((leave) => leave !== undefined)
@@ -32,8 +32,8 @@ test('a smaller limit interrupts nothing, and admits every caller once', () => {
   assert.equal(share.bound, 100)
 })
 
-test('never more than twice the limit, and never less than the fair share', () => {
-  fc.assert(
+test('never more than twice the limit, and never less than the fair share', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.integer({ min: 0, max: 30 }), fc.boolean()), { maxLength: 400 }), (steps) => {
       const share = new FairShare(8)
       const open = new Map<number, (() => void)[]>()

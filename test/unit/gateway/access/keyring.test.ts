@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { covers, idOf, mintId, mintKey, type Scope, SCOPES, sameOf } from '../../../../src/gateway/access/index.ts'
 import { HandClock, keyId, memoryRing } from '../../../support/gateway.ts'
 
@@ -222,7 +222,7 @@ interface Twin {
   revoked: boolean
 }
 
-test('after any sequence of changes exactly the valid keys work', () => {
+test('after any sequence of changes exactly the valid keys work', async () => {
   const step = fc.oneof(
     fc.record({
       do: fc.constant('make' as const),
@@ -234,7 +234,7 @@ test('after any sequence of changes exactly the valid keys work', () => {
     fc.record({ do: fc.constant('wait' as const), hours: fc.integer({ min: 1, max: 30 }) }),
     fc.record({ do: fc.constant('restart' as const) }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
       const clock = new HandClock()
       const disk: { text?: string; local?: string } = {}

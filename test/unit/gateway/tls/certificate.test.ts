@@ -6,7 +6,7 @@ import { createServer, request } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Certificate, loadCertificate } from '../../../../src/gateway/tls/index.ts'
 import { selfSigned } from '../../../../src/gateway/tls/self-signed.ts'
 import { HandClock } from '../../../support/gateway.ts'
@@ -40,9 +40,9 @@ test('addresses in any form and dates after 2049 are written correctly', () => {
   assert.equal(validTo, 'Apr  6 00:00:00 2051 GMT')
 })
 
-test('two parsers read the certificate, and its own key signed it', () => {
+test('two parsers read the certificate, and its own key signed it', async () => {
   const host = fc.oneof(fc.domain(), fc.ipV4(), fc.ipV6())
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), fc.uniqueArray(host, { minLength: 1, maxLength: 20 }), (subject, hosts) => {
       const { cert, key } = selfSigned({ subject, hosts }, Date.UTC(2026, 10, 22))
       const x509 = new X509Certificate(cert)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../../src/common/index.ts'
 import { difference, joined, lastElement, pageFault } from '../../../../src/knowledge/reconcile/element.ts'
 import {
@@ -16,8 +16,8 @@ import { Decoder } from '../../../../src/knowledge/reconcile/decoder.ts'
 import { HeldSet, hashes, namesOf, SALT, twoSets } from '../../../support/reconcile.ts'
 import { base85, fromBase85 } from '../../../../src/knowledge/reconcile/base85.ts'
 
-test('bytes survive encoding as text, which JSON leaves unchanged', () => {
-  fc.assert(
+test('bytes survive encoding as text, which JSON leaves unchanged', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       const whole = bytes.subarray(0, bytes.length - (bytes.length % 4))
       const text = base85(whole)
@@ -107,13 +107,13 @@ test('the estimate is right within a factor, for differences on one or both side
   }
 })
 
-test('invalid cells end in a request for more or an error, never in an endless loop or a false success', () => {
+test('invalid cells end in a request for more or an error, never in an endless loop or a false success', async () => {
   const cellsArbitrary = fc.uint8Array({ minLength: 20 * 64, maxLength: 20 * 64 }).map((bytes) => {
     const read = cellsOf(base85(bytes))
     assert.ok(read.ok)
     return read.value
   })
-  fc.assert(
+  await fc.assert(
     fc.property(cellsArbitrary, (theirs) => {
       const decoder = new Decoder(SALT, 64)
       const zero = theirs.checks.every((check) => check === 0) && theirs.sums.every((word) => word === 0)
@@ -161,7 +161,7 @@ test('elements that cancel out in the first cell are not overlooked', () => {
   assert.equal(new Decoder(SALT, 8).extend(theirs, mine), 'open')
 })
 
-test('the difference of two ascending lists equals that of the sets', () => {
+test('the difference of two ascending lists equals that of the sets', async () => {
   const lists = fc.uniqueArray(fc.nat(40)).map((numbers) =>
     joined(
       numbers
@@ -174,7 +174,7 @@ test('the difference of two ascending lists equals that of the sets', () => {
     ),
   )
   const numbers = (list: Uint8Array): number[] => [...list].filter((_, at) => at % 16 === 15)
-  fc.assert(
+  await fc.assert(
     fc.property(lists, lists, (a, b) => {
       const { onlyA, onlyB } = difference(a, b)
       assert.deepEqual(

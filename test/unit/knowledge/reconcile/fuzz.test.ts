@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { z } from 'zod'
 import { seededRandom } from '../../../../src/common/index.ts'
 import { type ReconcileMessage, reconcileMessages } from '../../../../src/knowledge/reconcile/index.ts'
@@ -62,9 +62,9 @@ const messages: fc.Arbitrary<ReconcileMessage> = fc
   })
   .filter((message) => message !== undefined)
 
-test('random messages of a member do no harm, and the sets agree once they stop', () => {
+test('random messages of a member do no harm, and the sets agree once they stop', async () => {
   let heard = 0
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1 }),
       fc.array(fc.tuple(messages, fc.constantFrom(0, 1, 1, 20)), { minLength: 40, maxLength: 40, size: 'max' }),
@@ -97,10 +97,10 @@ test('random messages of a member do no harm, and the sets agree once they stop'
   assert.ok(heard >= 800)
 })
 
-test('messages of a peer that is not connected are ignored', () => {
+test('messages of a peer that is not connected are ignored', async () => {
   const world = new ReconcileWorld({}, 'a', 'b')
   world.cut('a', 'b')
-  fc.assert(
+  await fc.assert(
     fc.property(messages, (message) => {
       world.node('a').reported.length = 0
       world.deliver('b', 'a', message)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../../src/common/index.ts'
 import { HeldSet, hashes, meet, namesOf, SALT, type Reported, twoSets } from '../../../support/reconcile.ts'
 import { effort, longTest } from '../../../support/effort.ts'
@@ -32,8 +32,8 @@ for (const [sides, of] of [
     }
   })
 
-test('both sides have the same digest after they fetched what they lacked', () => {
-  fc.assert(
+test('both sides have the same digest after they fetched what they lacked', async () => {
+  await fc.assert(
     fc.property(fc.integer(), fc.nat(400), fc.nat(60), fc.nat(60), (seed, common, mine, theirs) => {
       const sets = twoSets(seed, { common, mine, theirs })
       const reported = meet(sets.mine, sets.theirs)

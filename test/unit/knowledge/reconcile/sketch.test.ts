@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../../src/common/index.ts'
 import {
   type Cells,
@@ -22,10 +22,10 @@ function sketchOf(list: Uint8Array, places: Iterable<number>): Sketch {
   return sketch
 }
 
-test('a sketch after any additions and removals equals a new one', () => {
+test('a sketch after any additions and removals equals a new one', async () => {
   const list = hashes(seededRandom(1), 100)
   const steps = fc.array(fc.nat(99), { maxLength: 200 })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (places) => {
       const sketch = new Sketch(SALT)
       const held = new Set<number>()

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DAY_MS, nodeId } from '../../../../src/common/index.ts'
 import type { Standing } from '../../../../src/knowledge/trust/index.ts'
 import { NOW, Office } from '../../../support/trust.ts'
@@ -79,7 +79,7 @@ test('nodes admitted by a guest are guests; members it renews stay members', () 
   assert.deepEqual(guests(), ['gus'])
 })
 
-test('all nodes agree on guests, in any order of decisions', () => {
+test('all nodes agree on guests, in any order of decisions', async () => {
   const names = ['me', 'ana', 'bo', 'cy'] as const
   const decisions = fc.array(
     fc.record({
@@ -90,8 +90,8 @@ test('all nodes agree on guests, in any order of decisions', () => {
     }),
     { maxLength: 12 },
   )
-  fc.assert(
-    fc.property(decisions, fc.infiniteStream(fc.nat()), (all, chance) => {
+  await fc.assert(
+    fc.property(decisions, fc.iterator(fc.nat(), { minLength: Infinity }), (all, chance) => {
       const office = new Office().let('ana').let('bo').let('cy')
       for (const { about, by, decide, minute } of all) office.decide(by, decide, about, NOW - minute * 60_000)
       const guests = (revisions: typeof office.revisions): readonly boolean[] => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DAY_MS, HOUR_MS, nodeId, originId, recordId } from '../../../../src/common/index.ts'
 import { OutcomeBook, type Report } from '../../../../src/knowledge/trust/ledger.ts'
 import { CONFIRMED_MIN, evidenceText, peopleHelped, SHOWN_MIN } from '../../../../src/knowledge/trust/index.ts'
@@ -215,9 +215,9 @@ function officeOf(
   return { office, item }
 }
 
-test('order and repetition of reports make no difference', () => {
-  fc.assert(
-    fc.property(anyReports, fc.infiniteStream(fc.nat()), (reports, chance) => {
+test('order and repetition of reports make no difference', async () => {
+  await fc.assert(
+    fc.property(anyReports, fc.iterator(fc.nat(), { minLength: Infinity }), (reports, chance) => {
       const { item, office } = officeOf(reports)
       const twice = [...office.revisions, ...office.revisions.filter((_, index) => index % 3 === 0)]
       const shuffled = twice
@@ -229,8 +229,8 @@ test('order and repetition of reports make no difference', () => {
   )
 })
 
-test('limits: five per hour, one per day, five days per owner', () => {
-  fc.assert(
+test('limits: five per hour, one per day, five days per owner', async () => {
+  await fc.assert(
     fc.property(anyReports, (reports) => {
       const { item, office } = officeOf(reports)
       const { count, guests } = office.verdict(item).tally
@@ -240,10 +240,10 @@ test('limits: five per hour, one per day, five days per owner', () => {
   )
 })
 
-test('reports of guests move no item across a threshold', () => {
+test('reports of guests move no item across a threshold', async () => {
   const isNew = (by: string, anonymous: boolean): boolean => anonymous || by.startsWith('nu') || by === 'ghost'
   const side = (belief: number): number => Number(belief >= SHOWN_MIN) + Number(belief >= CONFIRMED_MIN)
-  fc.assert(
+  await fc.assert(
     fc.property(anyReports, fc.constantFrom('zoe', 'new', 'me'), (reports, author) => {
       const all = officeOf(reports, author)
       const without = officeOf(

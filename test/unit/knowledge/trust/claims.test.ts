@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type ItemId, itemId, type OriginId } from '../../../../src/common/index.ts'
 import { Claims, type AuthorClaim } from '../../../../src/knowledge/trust/claims.ts'
 
@@ -21,8 +21,8 @@ const writing = fc.record(
 )
 const change = fc.tuple(fc.constantFrom(...items), fc.array(writing, { minLength: 1, maxLength: 2 }))
 
-test('claims are read as they were set, whether kept as a row or as a list', () => {
-  fc.assert(
+test('claims are read as they were set, whether kept as a row or as a list', async () => {
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 30, size: 'max' }), (changes) => {
       const claims = new Claims()
       const expected = new Map<ItemId, readonly AuthorClaim[]>()

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DAY_MS, itemId, type ItemId } from '../../../../src/common/index.ts'
 import { authorsCalled, inReview, reachOf } from '../../../../src/knowledge/trust/index.ts'
 import { NOW, Office } from '../../../support/trust.ts'
@@ -75,8 +75,8 @@ const forests = fc.array(
   { minLength: 1, maxLength: 14 },
 )
 
-test('a withdrawal removes exactly the listed items', () => {
-  fc.assert(
+test('a withdrawal removes exactly the listed items', async () => {
+  await fc.assert(
     fc.property(forests, (plan) => {
       const office = new Office().let('ana').let('eve').guest('nu')
       const items: ItemId[] = []

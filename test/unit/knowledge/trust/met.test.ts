@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DAY_MS } from '../../../../src/common/index.ts'
 import { errorsTried, type TriedError } from '../../../../src/knowledge/trust/index.ts'
 import { ITEM, NOW, Office, type Reported } from '../../../support/trust.ts'
@@ -41,14 +41,14 @@ test('one message with other names is another error', () => {
   assert.deepEqual([templates(office), templates(office, 'failed')], [[QUOTA.template], [QUOTA.template]])
 })
 
-test('errors reported by more owners come first', () => {
+test('errors reported by more owners come first', async () => {
   const said: readonly (readonly [string, Reported])[] = [
     ['ana', { met: QUOTA }],
     ['ben', { met: SPACE }],
     ['cleo', { met: SPACE, result: 'partly' }],
     ['ana', { met: error('a third'), result: 'failed' }],
   ]
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray([...said], { minLength: said.length }), (order) => {
       const office = new Office().let('ana').let('ben').let('cleo')
       for (const [by, one] of order) office.report(by, one)

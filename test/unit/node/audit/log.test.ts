@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type AuditLog,
   faultOf,
@@ -143,10 +143,10 @@ test('an entry that is written while the log is read is no fault', async (t) => 
   await log.close()
 })
 
-test('no byte can be changed without detection', () => {
+test('no byte can be changed without detection', async () => {
   const { line } = link(ROOT, { ...auditEvent('some machine'), detail: 'for a day' }, '2026-11-22T00:00:00.000Z')
   const at = fc.integer({ min: 0, max: line.length - 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(at, fc.string({ minLength: 1, maxLength: 1 }), (position, letter) => {
       fc.pre(line[position] !== letter)
       const linked = parseLine(line.slice(0, position) + letter + line.slice(position + 1))

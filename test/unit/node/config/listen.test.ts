@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { listenAddress, loadConfig, shownSettings } from '../../../../src/node/config/index.ts'
 
 test('accepts an address of the network with or without a port, and no names', () => {
@@ -41,8 +41,8 @@ test('accepts an address of the network with or without a port, and no names', (
     assert.equal(listenAddress(text), undefined, text)
 })
 
-test('never fails, whatever is written', () => {
-  fc.assert(
+test('never fails, whatever is written', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.ipV4(), fc.ipV6(), fc.webAuthority()), (text) => {
       const found = listenAddress(text)
       assert.ok(found === undefined || (found.port >= 0 && found.port <= 65_535))
