@@ -386,7 +386,9 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     if (isOwner && event.cwd) for (const file of editedIn(fields(request.body))) capture.editing(event.cwd, file)
     if (isRepeated(event)) return reply.send({})
     const { hook_event_name: name, session_id: session } = event
-    const onDelivered = (run: () => void): void => void reply.raw.once('finish', run)
+    // Node.js 26.1 also emits `finish` after a write that failed.
+    const onDelivered = (run: () => void): void =>
+      void reply.raw.once('finish', () => request.socket.errored || run())
     const asked = { request, onDelivered, answered: new Set<string>() }
     const late = later.length > 0 ? sleep(CALL_MS_MAX) : undefined
     const outputs = [await handle(event, asked)]
