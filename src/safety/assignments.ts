@@ -7,7 +7,7 @@ import { FETCHED, isHarmless, type Secret } from './secret.ts'
 
 /**
  * Makes the letters of a pattern match in any case; it must have none in classes or escapes. The modifier `(?i:…)`
- * misses some matches in Node.js 24.
+ * misses some matches in Node.js 26.1.
  */
 export const anyCase = (source: string): string =>
   source.replaceAll(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`)

@@ -29,7 +29,7 @@ const LINES = GITLEAKS.trim()
   .map((line) => line.split('\t'))
 const RULES: readonly Rule[] = LINES.map(([, entropy, , source = '']) => ({
   entropyMin: Number(entropy),
-  // The flag `i` is added because the modifier `(?i:…)` alone misses some matches in Node.js 24.
+  // The flag `i` is added because the modifier `(?i:…)` alone misses some matches in Node.js 26.1.
   pattern: new RegExp(
     source.replaceAll(String.raw`\b`, BOUNDARY),
     source.startsWith('(?i:') && !source.includes('(?-i:') ? 'dgi' : 'dg',
