@@ -56,6 +56,16 @@ export class BoundedMap<Key, Value> extends Map<Key, Value> {
     else this.#oldest = undefined
     return this
   }
+
+  // The built-in methods do not call `set`, and would pass the limit.
+  override getOrInsert(key: Key, value: Value): Value {
+    return this.getOrInsertComputed(key, () => value)
+  }
+
+  override getOrInsertComputed(key: Key, compute: (key: Key) => Value): Value {
+    if (!this.has(key)) this.set(key, compute(key))
+    return this.get(key) as Value
+  }
 }
 
 /** An LRU map: reading an entry also protects it from eviction. */

@@ -28,8 +28,7 @@ export class ItemQueue {
 
   /** Runs `change` after all earlier changes to this item have finished. */
   *inTurn<Reply>(item: ItemId, change: () => Steps<Reply>): Steps<Reply> {
-    const queue = this.#queues.get(item) ?? []
-    this.#queues.set(item, queue)
+    const queue = this.#queues.getOrInsert(item, [])
     const turn = { start: () => {} }
     queue.push(turn)
     try {

@@ -54,8 +54,7 @@ export class IdempotencyCache {
       throw RUNNING
     }
     this.drop(holder, key)
-    const own = this.#holders.get(holder) ?? new Map<string, Entry>()
-    this.#holders.set(holder, own)
+    const own = this.#holders.getOrInsertComputed(holder, () => new Map())
     own.set(key, { fingerprint, since: now, kept: undefined })
     this.#entries += 1
     if (own.size > PER_HOLDER_MAX) this.#dropOldest(holder)

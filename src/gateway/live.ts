@@ -301,8 +301,7 @@ export class Live {
       client.topics.set(topic, entry.seq)
       const data = visibleData(client, entry)
       if (data === undefined) continue
-      const frame = frames.get(data) ?? this.#delta(topic, entry, data)
-      frames.set(data, frame)
+      const frame = frames.getOrInsertComputed(data, () => this.#delta(topic, entry, data))
       this.#send(client, frame)
     }
   }

@@ -223,9 +223,7 @@ export class Pulls {
     const taken = new Map<OriginId, SeqRanges>()
     const takenOf = (origin: OriginId): SeqRanges => {
       const fetched = (): SeqRanges => pulls.filter((one) => one.origin === origin).map(({ from, to }) => [from, to])
-      const ranges = taken.get(origin) ?? united(hereOrComing(origin), fetched())
-      taken.set(origin, ranges)
-      return ranges
+      return taken.getOrInsertComputed(origin, () => united(hereOrComing(origin), fetched()))
     }
     const started: ActivePull[] = []
     while (started.length < room && candidates.size > 0) {
@@ -281,7 +279,5 @@ function liveOf({ gone, have }: Peer, origin: OriginId): SeqRanges {
   const held = have.get(origin) ?? []
   const lost = gone.get(origin)
   if (!lost) return held
-  const live = lives.get(held) ?? missingFrom(lost, held)
-  lives.set(held, live)
-  return live
+  return lives.getOrInsertComputed(held, () => missingFrom(lost, held))
 }

@@ -586,8 +586,7 @@ export class Replica {
     for (const revision of revisions) {
       const { origin, seq } = revision
       if ((isPrivateOrigin(origin) && !withPrivate) || this.#isFlooding(origin)) continue
-      const held = known.get(origin) ?? this.#hereOrComing(origin)
-      known.set(origin, held)
+      const held = known.getOrInsertComputed(origin, () => this.#hereOrComing(origin))
       if (holds(held, seq) || taken.has(`${origin} ${seq}`)) {
         good += 1
         continue

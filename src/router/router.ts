@@ -497,9 +497,7 @@ export class Router {
   }
 
   #peerOf(id: NodeId): Peer {
-    const known = this.#peers.get(id) ?? new Peer()
-    this.#peers.set(id, known)
-    return known
+    return this.#peers.getOrInsertComputed(id, () => new Peer())
   }
 
   /* Questions of other nodes. */

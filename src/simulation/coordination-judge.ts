@@ -128,8 +128,7 @@ export class CoordinationJudge {
 
   /** Checks that a removed member never returns under the same id once it has lost its vote. */
   #checkRoster({ applied, lineage, state: { roster } }: GroupMember, index: number): void {
-    const members = this.#members.get(lineage) ?? new Map<string, { seen: number; removed: number | null }>()
-    this.#members.set(lineage, members)
+    const members = this.#members.getOrInsertComputed(lineage, () => new Map())
     for (const member of Object.keys(roster)) {
       const known = members.get(member)
       assert(

@@ -50,8 +50,7 @@ export class SimNetwork {
 
   /** Returns the transport for the next process of a node. */
   transport(self: NodeId): Transport {
-    const host: Host = this.#hosts.get(self) ?? { id: self, events: undefined, incarnation: 0 }
-    this.#hosts.set(self, host)
+    const host = this.#hosts.getOrInsertComputed(self, () => ({ id: self, events: undefined, incarnation: 0 }))
     return {
       self,
       start: (events) => {

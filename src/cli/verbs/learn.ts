@@ -52,11 +52,7 @@ async function* allPast(): AsyncGenerator<PastFix & { readonly agent: string }> 
 /** Returns a function that reads each folder once. */
 function cached<Result>(read: (folder: string) => Result): (folder: string) => Result {
   const results = new Map<string, Result>()
-  return (folder) => {
-    const result = results.get(folder) ?? read(folder)
-    results.set(folder, result)
-    return result
-  }
+  return (folder) => results.getOrInsertComputed(folder, () => read(folder))
 }
 
 /** Returns whether a known fix may be this one. A note is no fix, and a built-in fix does not know the project's settings. */

@@ -74,8 +74,6 @@ export class Claims {
 
   #positionOf({ deleted, name, origin, priority }: Writer): number {
     const key = `${origin} ${priority} ${deleted} ${name}`
-    const at = this.#writerAt.get(key) ?? this.#writers.push({ deleted, name, origin, priority }) - 1
-    this.#writerAt.set(key, at)
-    return at
+    return this.#writerAt.getOrInsertComputed(key, () => this.#writers.push({ deleted, name, origin, priority }) - 1)
   }
 }

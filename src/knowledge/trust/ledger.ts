@@ -64,10 +64,8 @@ export class OutcomeBook {
   readonly #items = new Map<ItemId, Map<NodeId, Hours>>()
 
   add(item: ItemId, report: Report): void {
-    const nodes = this.#items.get(item) ?? new Map<NodeId, Hours>()
-    this.#items.set(item, nodes)
-    const hours = nodes.get(report.node) ?? new Map<number, readonly Report[]>()
-    nodes.set(report.node, hours)
+    const nodes = this.#items.getOrInsertComputed(item, () => new Map())
+    const hours = nodes.getOrInsertComputed(report.node, () => new Map())
     const hour = report.folded ? FOLDS : Math.floor(report.at / HOUR_MS)
     const held = hours.get(hour) ?? []
     const others = held.filter(({ id }) => id !== report.id)
@@ -357,11 +355,9 @@ export class Ledger {
   }
 
   #noteWrite(node: NodeId, { hlc, item }: Claim): void {
-    const hours = this.#writes.get(node) ?? new Map<number, Set<ItemId>>()
-    this.#writes.set(node, hours)
+    const hours = this.#writes.getOrInsertComputed(node, () => new Map())
     const hour = hourOf(hlc)
-    const items = hours.get(hour) ?? new Set()
-    hours.set(hour, items)
+    const items = hours.getOrInsertComputed(hour, () => new Set())
     if (items.size < HOUR_WRITES_MAX) items.add(item)
     if (hours.size > WRITE_HOURS_MAX) hours.delete(Math.min(...hours.keys()))
   }
@@ -379,8 +375,7 @@ class Statements<One extends Withdrawal | DecisionRecord> {
   }
 
   add(key: string, one: One): void {
-    const held = this.#byNode.get(one.by) ?? new Map<string, One>()
-    this.#byNode.set(one.by, held)
+    const held = this.#byNode.getOrInsertComputed(one.by, () => new Map())
     const known = held.get(key)
     if (!known || compare(known, one) < 0) held.set(key, one)
     // Trimming sorts, so it waits for many statements or for a reader.

@@ -33,9 +33,7 @@ export function reachOf(ledger: Ledger, authors: Authors, author: string, now: n
     const [theirs, newest] = [newestOf(claims.filter(isTheirs)), newestOf(others)]
     if (theirs?.deleted === false && newest?.deleted === false && isNewer(newest, theirs)) edited.push(item)
     for (const source of others.flatMap(({ derived }) => derived)) {
-      const items = children.get(source) ?? []
-      children.set(source, items)
-      items.push(item)
+      children.getOrInsert(source, []).push(item)
     }
   }
   // The set grows during the loop.

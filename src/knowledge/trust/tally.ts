@@ -152,8 +152,7 @@ function principalsOf(
     const isAuthor = !anonymous && owner === writer && owner !== self
     const voter = anonymous ? 'guest' : voterOf(authors, node, now)
     const name = anonymous ? 'anonymous' : `${voter} ${owner}`
-    const principal = principals.get(name) ?? { voter, isAuthor, reports: [] }
-    principals.set(name, principal)
+    const principal = principals.getOrInsertComputed(name, () => ({ voter, isAuthor, reports: [] }))
     principal.reports.push(report)
   }
   return [...principals.values()]

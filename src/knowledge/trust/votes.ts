@@ -36,8 +36,7 @@ export function errorsTried(authors: Authors, item: ItemId, now: number, solutio
     // A corrected fix is still meant for the errors that it helped against.
     if (!met || (!vote.helped && vote.solution !== solution)) continue
     const key = errorKey(met)
-    const one = errors.get(key) ?? { met, votes: new Map() }
-    errors.set(key, one)
+    const one = errors.getOrInsertComputed(key, () => ({ met, votes: new Map() }))
     keepLast(one.votes, vote)
   }
   const judgedAs = (helped: boolean): readonly TriedError[] =>

@@ -12,8 +12,7 @@ export class Sources {
 
   /** Returns true when the source names the peer for the first time. */
   found(source: string, peer: NodeId): boolean {
-    const peers = this.#found.get(source) ?? new Set<NodeId>()
-    this.#found.set(source, peers)
+    const peers = this.#found.getOrInsertComputed(source, () => new Set())
     if (peers.has(peer) || peers.size >= FOUND_MAX) return false
     peers.add(peer)
     return true

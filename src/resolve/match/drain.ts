@@ -25,8 +25,7 @@ export function clusters<One>(all: Iterable<One>, templateOf: (one: One) => stri
   for (const one of all) {
     const words = templateOf(one).split(/\s+/, WORDS_MAX)
     const key = [words.length, ...words.slice(0, DEPTH).map((word) => (/[\d<]/.test(word) ? ANY : word))].join(' ')
-    const branch = branches.get(key) ?? []
-    branches.set(key, branch)
+    const branch = branches.getOrInsert(key, [])
     const scores = branch.map((cluster) => similarity(cluster.words, words))
     const best = branch[scores.indexOf(Math.max(SIMILARITY_MIN, ...scores))]
     if (best) {

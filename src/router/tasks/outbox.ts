@@ -32,9 +32,7 @@ export class Outbox {
   readonly #boxes = new Map<NodeId, Box>()
 
   to(peer: NodeId): Box {
-    const box = this.#boxes.get(peer) ?? new Box()
-    this.#boxes.set(peer, box)
-    return box
+    return this.#boxes.getOrInsertComputed(peer, () => new Box())
   }
 
   down(peer: NodeId): void {

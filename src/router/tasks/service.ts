@@ -244,8 +244,7 @@ export class TaskService extends Tasks {
   *#waitForChange(id: string, ticks: number, untilMs: number): Steps<void> {
     const left = Math.ceil((untilMs - this.parts.now()) / 100)
     yield (resume) => {
-      const waiting = this.#waiting.get(id) ?? new Set()
-      this.#waiting.set(id, waiting)
+      const waiting = this.#waiting.getOrInsertComputed(id, () => new Set())
       waiting.add({ until: this.#tick + Math.max(1, Math.min(ticks, left)), resume })
     }
   }

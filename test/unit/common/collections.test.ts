@@ -23,6 +23,13 @@ test('a bounded map holds the entries that were set last, whatever was deleted i
   await fc.assert(property, { seed: 1, numRuns: 100 })
 })
 
+test('a bounded map keeps its limit when it inserts a missing entry', () => {
+  const map = new BoundedMap<string, number>(2)
+  const values = [map.getOrInsert('a', 1), map.getOrInsert('a', 2), map.getOrInsertComputed('b', () => 3)]
+  assert.deepEqual([...values, map.getOrInsert('c', 4)], [1, 1, 3, 4])
+  assert.deepEqual([...map.keys()], ['b', 'c'])
+})
+
 test('results are remembered for at least `entriesMax` texts, and at most for twice as many', () => {
   const made: string[] = []
   const limits = { charsMax: 10, entriesMax: 2, totalMax: 1_000 }
