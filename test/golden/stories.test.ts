@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { simulate } from '../../src/simulation/index.ts'
 
@@ -6,7 +7,7 @@ import { simulate } from '../../src/simulation/index.ts'
  * run node --test --test-update-snapshots test/golden/stories.test.ts and read the diff.
  */
 
-const file = (name: string): string => new URL(`${name}.txt`, import.meta.url).pathname
+const file = (name: string): string => join(import.meta.dirname, `${name}.txt`)
 const asText = { serializers: [String] }
 
 test('a fix travels, a node is killed, and catches up', (t) => {

@@ -197,7 +197,7 @@ test('a silent server, a missing one and an invalid address are reported', async
 
 test('a process killed while it writes: confirmed memories are in the file', async (t) => {
   const file = join(scratch(t), 'memory.db')
-  const loop = new URL('../support/memory-write-loop.ts', import.meta.url).pathname
+  const loop = join(import.meta.dirname, '../support/memory-write-loop.ts')
   let acknowledged: number[] = []
   for (let round = 0; round < 3; round++) {
     const first = acknowledged.length === 0 ? 0 : Math.max(...acknowledged) + 100

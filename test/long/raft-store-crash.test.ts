@@ -12,7 +12,7 @@ import { smallDisk } from '../support/small-disk.ts'
 import { fixedClock, result, scratch, value } from '../support/storage.ts'
 
 const ROUNDS = Number(process.env['STORAGE_KILLS'] ?? 12)
-const loop = new URL('../support/raft-write-loop.ts', import.meta.url).pathname
+const loop = join(import.meta.dirname, '../support/raft-write-loop.ts')
 
 /** Kills the process once it has acknowledged `count` calls. Returns its last line. */
 async function killedAfter(directory: string, mode: string, count: number): Promise<readonly number[]> {

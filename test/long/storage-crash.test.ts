@@ -11,7 +11,7 @@ import { everything, fixedClock, ORIGIN, scratch } from '../support/storage.ts'
 import { besides } from '../support/storage-files.ts'
 
 const ROUNDS = Number(process.env['STORAGE_KILLS'] ?? 12)
-const loop = new URL('../support/storage-commit-loop.ts', import.meta.url).pathname
+const loop = join(import.meta.dirname, '../support/storage-commit-loop.ts')
 
 /** Kills the process once it has acknowledged `count` commits. Returns the greatest acknowledged number. */
 async function killedAfter(child: ChildProcess, count: number): Promise<number> {

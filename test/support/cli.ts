@@ -9,7 +9,7 @@ import { holderOf } from '../../src/common/files/index.ts'
 import { Api } from './http-api.ts'
 import type { Scope } from './scope.ts'
 
-export const LAUNCHER = new URL('../../bin/mcp-swarm', import.meta.url).pathname
+export const LAUNCHER = join(import.meta.dirname, '../../bin/mcp-swarm')
 
 export interface Finished {
   readonly code: number

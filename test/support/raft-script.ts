@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import type { Random } from '../../src/common/index.ts'
 import {
@@ -371,7 +372,7 @@ export class RaftScript {
   }
 
   expectTranscript(t: TestContext, name: string): void {
-    const file = new URL(`../golden/raft/${name}.txt`, import.meta.url).pathname
+    const file = join(import.meta.dirname, `../golden/raft/${name}.txt`)
     for (const { id, raft } of this.#members.values()) {
       const { commit, last, leader, role, term } = raft?.status ?? {}
       this.say(

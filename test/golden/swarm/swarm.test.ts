@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { effort } from '../../support/effort.ts'
 import { stories } from '../../support/swarm-stories.ts'
@@ -20,5 +21,5 @@ const LONG = [
 
 for (const [name, story] of Object.entries(stories).filter(([name]) => effort(!LONG.includes(name), true)))
   test(`a swarm's story: ${name}`, (t) => {
-    t.assert.fileSnapshot(story().text, new URL(`${name}.txt`, import.meta.url).pathname, { serializers: [String] })
+    t.assert.fileSnapshot(story().text, join(import.meta.dirname, `${name}.txt`), { serializers: [String] })
   })

@@ -65,7 +65,7 @@ test('the system unit has an exposure below 2', { skip: !analyzer && 'needs syst
 
 test('special characters of arguments reach the program unchanged', () => {
   const text = unitText({ ...service, args: ['start', '--state-dir', '/a "b/%h/$x\nUser=root'] })
-  assert.match(text, /^ExecStart=\S+ start --state-dir "\/a \\"b\/%%h\/\$\$x\\nUser=root"$/m)
+  assert.match(text, /^ExecStart=(?:\S+|"[^"]+") start --state-dir "\/a \\"b\/%%h\/\$\$x\\nUser=root"$/m)
 })
 
 /** Answers like systemd's manager, and records the calls. The real one needs root: see test/long/systemd.test.ts. */
@@ -100,7 +100,7 @@ test('install writes and starts the unit, status shows it, uninstall removes it'
   assert.match(done.stdout, /undo +mcp-swarm service uninstall/)
   assert.match(
     readFileSync(file, 'utf8'),
-    new RegExp(`^ExecStart=${LAUNCHER} start --state-dir ${home.dir} --role worker$`, 'm'),
+    new RegExp(`^ExecStart="?${RegExp.escape(LAUNCHER)}"? start --state-dir ${home.dir} --role worker$`, 'm'),
   )
   assert.match(calls(), /daemon-reload\n.*\n--user enable \S+\/mcp-swarm.service\n.*\n--user restart mcp-swarm\n$/)
   const { active, pid } = await home.json<{ active: string; pid: number }>(['service', 'status'], { env })
