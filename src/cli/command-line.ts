@@ -44,7 +44,7 @@ async function main(): Promise<void> {
     throw new SwarmError(
       'SWARM_RUNTIME',
       `this is Node.js ${process.versions.node}, but ${NODE_MAJOR_MIN} or later is needed`,
-      `Install Node.js ${NODE_MAJOR_MIN}. In a clone of mcp-swarm, then run ./scripts/install.`,
+      `Install Node.js ${NODE_MAJOR_MIN}, then run ./scripts/install if you use a clone of mcp-swarm.`,
     )
   // Often called by scripts: skips the argument parser, which takes a third of the time.
   if (args.length === 1 && args[0] === 'version') return leave((await import('./verbs/version.ts')).version({}))
