@@ -3,6 +3,8 @@
  *   npm run train -- [--untitled] [--write] FILE...
  * Each file has JSON lines: `id`, `family_id` (the problem), `family` (its title), `query` (the output), `fix`,
  * `accept` (other problems with an equally right fix), and `looks_like` (the id of another problem that reads alike).
+ * Each report is stored in turn, and the others are asked. The fit orders the candidates; its bias is then set so that as
+ * many right fixes are known as before, since that share is a choice and not a property of the data.
  * Prints the results of the current weights and of weights fitted to the other problems, then the new weights.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -44,9 +46,12 @@ const isUntitled = args.includes('--untitled')
 const TABLE = isUntitled ? 'UNTITLED' : 'SHOWN'
 const current: Weights = { SHOWN, UNTITLED }[TABLE]
 const names = Object.keys(current) as Feature[]
+const currentWeights = names.map((name) => current[name] ?? 0)
 /** Features that few reports show keep the values set by hand. */
 const isFitted = (name: Feature): boolean => !(name in RARE)
 const FOLDS = 5
+/** Reports of each problem that are stored in turn. Few problems have more. */
+const TURNS = 3
 /** Candidates of a question that are used for fitting. */
 const CHOICES_MAX = 5
 const ROUNDS = 800
@@ -68,17 +73,14 @@ const groups = Map.groupBy(
   reports.filter((one) => !one.looks_like),
   (one) => one.family_id,
 )
-const problems = [...groups.values()].flatMap(([first]) => first ?? [])
-const firstOf = new Map(problems.map(({ family_id, id }) => [family_id, id]))
 
 const promised = <T>(call: (done: Done<T>) => void): Promise<T> =>
   new Promise((resolve, reject) => call((answer) => (answer.ok ? resolve(answer.value) : reject(answer.error))))
 
-/**
- * Indexes the first report of each problem that `isKnown` selects as a fix, and returns the candidates for all other
- * reports.
- */
-async function questions(isKnown: (at: number) => boolean): Promise<readonly Question[]> {
+/** Indexes one report of each problem that `isKnown` selects as a fix, and returns the candidates for all other reports. */
+async function questions(turn: number, isKnown: (at: number) => boolean): Promise<readonly Question[]> {
+  const problems = [...groups.values()].flatMap((all) => all[turn % all.length] ?? [])
+  const storedOf = new Map(problems.map(({ family_id, id }) => [family_id, id]))
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-train-'))
   const index = openSearchIndex({ file: join(folder, 'search.db') })
   await index.open()
@@ -95,8 +97,8 @@ async function questions(isKnown: (at: number) => boolean): Promise<readonly Que
   const out: Question[] = []
   for (const { accept = [], family_id: problem, id, looks_like: like, query } of reports) {
     if (known.some((one) => one.id === id)) continue
-    const own = like === undefined ? firstOf.get(problem) : undefined
-    const right = new Set([own, ...accept.map((one) => firstOf.get(one) ?? one)])
+    const own = like === undefined ? storedOf.get(problem) : undefined
+    const right = new Set([own, ...accept.map((one) => storedOf.get(one) ?? one)])
     const asked = understand({ text: query })
     const found = await promised<readonly Candidate[]>((done) => index.find(asked.query, done))
     const choices = judged(asked, found)
@@ -118,12 +120,11 @@ const chance = (weights: Vector, values: Vector): number =>
 
 /** Logistic regression by Adagrad, in which rare features move as far as frequent ones. */
 function fitted(from: readonly Question[]): Vector {
-  const start = names.map((name) => current[name] ?? 0)
-  const weights = [...start]
+  const weights = [...currentWeights]
   const seen = names.map(() => 1e-8)
   const rows = from.flatMap(({ choices }) => choices)
   for (let round = 0; round < ROUNDS; round++) {
-    const slope = weights.map((weight, at) => REGULARISATION * (weight - (start[at] ?? 0)))
+    const slope = weights.map((weight, at) => REGULARISATION * (weight - (currentWeights[at] ?? 0)))
     for (const { isRight, values } of rows) {
       const error = (chance(weights, values) - Number(isRight)) / rows.length
       for (const [at, value] of values.entries()) slope[at] = (slope[at] ?? 0) + error * value
@@ -137,15 +138,32 @@ function fitted(from: readonly Question[]): Vector {
   return weights
 }
 
-/** Counts right fixes that come first, right ones called known, and wrong ones called known. */
-function scores(asked: readonly Question[], weightsFor: (problem: string) => Vector): string {
-  const best = asked.flatMap(({ choices, problem }) => {
+/** Returns the best candidate of each question. */
+const answers = (asked: readonly Question[], weightsFor: (problem: string) => Vector) =>
+  asked.flatMap(({ choices, problem }) => {
     const rated = choices.map(({ isLookAlike, isRight, values }) => ({
       isRight,
       chance: chance(weightsFor(problem), values) * (isLookAlike ? LOOK_ALIKE_FACTOR : 1),
     }))
     return rated.toSorted((a, b) => b.chance - a.chance)[0] ?? []
   })
+
+/** Steps in which the bias is changed, and its range, in logits. */
+const BIAS = { step: 0.02, least: -10, most: 10 }
+
+/** Returns the weights with the lowest bias at which as many right fixes are known as with the current ones. */
+function withBias(weights: Vector, asked: readonly Question[]): Vector {
+  const known = (of: Vector): number =>
+    answers(asked, () => of).filter((one) => one.isRight && one.chance >= KNOWN_MIN).length
+  const [wanted, at] = [known(currentWeights), names.indexOf('bias')]
+  let bias = BIAS.least
+  while (bias < BIAS.most && known(weights.with(at, bias)) < wanted) bias += BIAS.step
+  return weights.with(at, bias)
+}
+
+/** Counts right fixes that come first, right ones called known, and wrong ones called known. */
+function scores(asked: readonly Question[], weightsFor: (problem: string) => Vector): string {
+  const best = answers(asked, weightsFor)
   const answerable = asked.filter(({ choices }) => choices.some(({ isRight }) => isRight)).length
   const right = best.filter(({ isRight }) => isRight)
   const share = (count: number): string => `${((100 * count) / answerable).toFixed(1)} %`
@@ -154,19 +172,22 @@ function scores(asked: readonly Question[], weightsFor: (problem: string) => Vec
   return `right fix first ${share(right.length)}, and called known ${share(known)}; wrong ones called known: ${wrong}`
 }
 
-const asked = await questions(() => true)
-const unknown = [...(await questions((at) => at % 2 === 0)), ...(await questions((at) => at % 2 === 1))]
+const asked: Question[] = []
+const unknown: Question[] = []
+for (let turn = 0; turn < TURNS; turn++) {
+  asked.push(...(await questions(turn, () => true)))
+  for (const half of [0, 1]) unknown.push(...(await questions(turn, (at) => at % 2 === half)))
+}
 const all = [...asked, ...unknown]
+const fittedTo = (isUsed: (one: Question) => boolean): Vector =>
+  withBias(fitted(all.filter(isUsed)), asked.filter(isUsed))
 const foldOf = new Map([...new Set(all.map(({ problem }) => problem))].map((problem, at) => [problem, at % FOLDS]))
-const fits = Array.from({ length: FOLDS }, (_, fold) =>
-  fitted(all.filter(({ problem }) => foldOf.get(problem) !== fold)),
-)
-const currentWeights = names.map((name) => current[name] ?? 0)
+const fits = Array.from({ length: FOLDS }, (_, fold) => fittedTo(({ problem }) => foldOf.get(problem) !== fold))
 process.stderr.write(`current weights: ${scores(asked, () => currentWeights)}\n`)
 process.stderr.write(
   `fitted to the other problems: ${scores(asked, (problem) => fits[foldOf.get(problem) ?? 0] ?? currentWeights)}\n`,
 )
-const weights = fitted(all)
+const weights = fittedTo(() => true)
 const table = names
   .flatMap((name, at) => (isFitted(name) ? [`  ${name}: ${Number((weights[at] ?? 0).toFixed(2))},\n`] : []))
   .join('')
