@@ -28,6 +28,7 @@ import {
   byTemplate,
   differ,
   hashesOf,
+  idf,
   isDistinctive,
   isRare,
   REASON,
@@ -113,10 +114,12 @@ export function compared(problem: Problem, candidates: readonly Candidate[]): re
   const hasMessage = problem.detail.typed.length === 0 && weightOf(question.templateWords) >= SHARED_WEIGHT_MIN
   const closest = hasMessage ? Math.max(CLOSE_MIN, ...similarities) : undefined
   const byCause = causeMatches(question, candidates)
+  const covered = coverages(question.messageWords, candidates)
   return candidates.map((candidate, at) => {
     // The fix with the most similar message does not trail one that shares the paths and frames of the asker's program.
     const lead = Math.max(ahead[at] ?? 0, similarities[at] === closest ? 0 : -1)
-    const item = { ...compareItem(question, candidate, candidate.score / best, lead), byCause: byCause[at] }
+    const standing = { rank: candidate.score / best, lead, covered: covered[at] ?? 0 }
+    const item = { ...compareItem(question, candidate, standing), byCause: byCause[at] }
     return item.stored.meta.faces.map((variant) => compareVariant(question, item, variant))
   })
 }
@@ -129,6 +132,21 @@ function causeMatches({ detail, template }: Question, candidates: readonly Candi
   const same = candidates.map(({ meta }) => unpacked(meta).meta).map((one) => haveSameCause(detail, one.shown) && one)
   const hasOwn = same.some((one) => one && areSameTemplate(one.faces[0].template, template))
   return same.map((one) => (one ? (one.shown?.cause?.isInstalledByFix && !hasOwn ? 'known' : 'possible') : undefined))
+}
+
+/**
+ * Returns how much of the asked message each candidate has, as a share of the most that any has. BM25 also counts the
+ * paths and the runner around the message. Here a word weighs less the more candidates have it.
+ */
+function coverages(message: readonly number[], candidates: readonly Candidate[]): readonly number[] {
+  const items = candidates.map(({ meta }) => ({ words: unpacked(meta).words, sum: 0 }))
+  for (const word of message) {
+    const having = items.filter(({ words }) => words.has(word))
+    const weight = weightOf([word]) * idf(having.length, items.length)
+    for (const item of having) item.sum += weight
+  }
+  const most = Math.max(...items.map(({ sum }) => sum), 1e-9)
+  return items.map(({ sum }) => sum / most)
 }
 
 /** Returns the similarity of the asked message to that of a fix; 0 for an item without a sample. */
@@ -178,8 +196,11 @@ function isInformative(error: Occurrence): boolean {
 const isStatement = (error: Occurrence | null): boolean =>
   error !== null && error.weight > WEIGHT.minor && isDistinctive(error.template)
 
-/** Compares the words and fingerprints of a whole item. `rank` and `lead` relate its BM25 to the other candidates. */
-function compareItem(question: Question, candidate: Candidate, rank: number, lead: number) {
+/** An item among the other candidates. `rank` and `lead` relate its BM25 to theirs; for `covered`, see `coverages`. */
+type Standing = Readonly<Record<'covered' | 'lead' | 'rank', number>>
+
+/** Compares the words and fingerprints of a whole item. */
+function compareItem(question: Question, candidate: Candidate, { covered, lead, rank }: Standing) {
   const { detail, messageWords } = question
   const { meaning = 0 } = candidate
   const stored = unpacked(candidate.meta)
@@ -190,6 +211,7 @@ function compareItem(question: Question, candidate: Candidate, rank: number, lea
     stored,
     rank,
     lead,
+    covered,
     meaning,
     levels,
     secondaryLevels,
@@ -351,6 +373,10 @@ function featuresOf(question: Question, item: ItemMatch, variant: Variant, match
   // Among few items one always has the best score, so another error that the item solved counts only if it
   // resembles this one.
   const isOther = meta.shown !== undefined && !isSample && alike === 0 && !isSameTemplate
+  // The item's message may be a part of the asked one. For a vague error the lines around it decide.
+  const isInText =
+    stated >= STATED_MIN || (!hasNames(variant.params) && shareIn(templateWords(variant.template), vocabulary) === 1)
+  const isOtherMessage = !isInText && question.isClear && question.statesCause
   const lead = Math.max(item.lead, leastLead(match))
   const { code, codeConflict, strongCode } = codeFeatures(question, variant, match)
   return {
@@ -361,6 +387,8 @@ function featuresOf(question: Question, item: ItemMatch, variant: Variant, match
     title: isReworded && meta.shown?.isUntitled ? 1 : shareIn(title, vocabulary),
     ownTitle: meta.shown?.titled ?? 0,
     missing: isSame ? 0 : Math.log(1 + weightOf(message.filter((word) => !vocabulary.has(word)))),
+    // Squared, because the right fix often lacks a word that another candidate has.
+    uncovered: isOtherMessage ? (1 - item.covered) ** 2 : 0,
     around: item.around,
     same: Number(isSame),
     // Clients of one service wrap its message in types of their own.

@@ -11,11 +11,10 @@ import { unpackWords } from './words.ts'
 export const SIMILAR_MIN = 0.05
 /**
  * Below this confidence an item is shown only if it has enough of the question's words: its logit plus AROUND_WEIGHT
- * times their share must reach LOGIT_MIN. This hides a third of the matches for unknown problems, and no right match
- * in the training threads.
+ * times their share must reach LOGIT_MIN.
  */
-const POSSIBLE_MIN = 0.1
-const LOGIT_MIN = -0.1
+const POSSIBLE_MIN = 0.08
+const LOGIT_MIN = -0.4
 const AROUND_WEIGHT = 10
 /**
  * Confidence threshold for a fix that has few words of the message, and less than CHANCE_SHARE_MAX of the whole text.

@@ -13,7 +13,7 @@ export const RARE = {
   code: 0.9,
   meaning: 0.5,
   conflict: -2,
-  codeConflict: -6,
+  codeConflict: -4,
   commandConflict: -12,
 } as const satisfies Weights
 
@@ -26,6 +26,7 @@ export const SHOWN = {
   title: 5.04,
   ownTitle: -2.63,
   missing: -0.25,
+  uncovered: -3,
   ...RARE,
 } as const satisfies Weights
 
@@ -35,6 +36,7 @@ export const UNTITLED = {
   lead: 3.7,
   title: 1.3,
   missing: -0.3,
+  uncovered: -3,
   around: 2,
   same: 0.7,
   ...RARE,

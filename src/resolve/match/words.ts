@@ -57,8 +57,8 @@ const COMMON: readonly (readonly [texts: number, words: string])[] = [
   ],
 ]
 
-/** Returns the IDF for a document frequency (Robertson and Spärck Jones). */
-const idf = (texts: number): number => Math.log(1 + (TEXTS - texts + 0.5) / (texts + 0.5))
+/** Returns the IDF of a word that is in `texts` of `all` texts (Robertson and Spärck Jones). */
+export const idf = (texts: number, all = TEXTS): number => Math.log(1 + (all - texts + 0.5) / (texts + 0.5))
 const WEIGHTS = new Map(
   COMMON.flatMap(([texts, words]) => words.split(' ').map((word) => [hashOf(word), idf(texts)] as const)),
 )

@@ -181,7 +181,7 @@ It is required that your private key files are NOT accessible by others.`
   assert.ok((match?.confidence ?? 0) >= 0.3)
 })
 
-test('one line decides for a question of that line, and not for a log that has it too', () => {
+test('a fix with the words of a clear error comes before one that shares only the lines around it', () => {
   const line = 'error: the packages below could not be prepared for the release archive'
   const built = (words: string): string =>
     words.replaceAll(/\w+/g, 'compiled $& with warnings about old names').replaceAll('names ', 'names\n')
@@ -191,7 +191,9 @@ test('one line decides for a question of that line, and not for a log that has i
     maps: fix(`${maps}\nfatal: the disk of the map server is full`),
   })
   assert.equal(ask({ text: line })[0]?.item, 'keys')
-  assert.equal(ask({ text: `${maps}\n${line}` })[0]?.item, 'maps')
+  assert.equal(ask({ text: `${maps}\n${line}` })[0]?.item, 'keys')
+  // These words say only that something failed, so the lines around them decide.
+  assert.equal(ask({ text: `${maps}\nerror: the release archive failed with exit code 1` })[0]?.item, 'maps')
 })
 
 test('among items that barely match, one about the same library comes first', () => {
