@@ -1,4 +1,4 @@
-import { readJson } from '../common/index.ts'
+import { prefilter, readJson } from '../common/index.ts'
 import type { Secret } from './secret.ts'
 import { SECRETS } from './secrets.ts'
 import { serviceTokens } from './services.ts'
@@ -35,9 +35,7 @@ function applyRules(text: string, secrets: readonly Secret[], values?: string[])
     if (!PRIVATE_ONLY.has(kind)) values?.push(value)
   }
   const apply = (part: string, depth = 0): string => {
-    let out = part
-    if (HINT.test(out)) for (const secret of secrets) out = applyRule(out, secret, note)
-    out = redactServiceTokens(out, note)
+    const out = redactServiceTokens(applyLikely(part, secrets, note), note)
     if (depth === ESCAPE_DEPTH_MAX || !out.includes('\\"')) return out
     return out.replaceAll(STRING_CONTENT, (content) => applyInString(content, depth + 1))
   }
@@ -74,12 +72,21 @@ const STRING_CHARS_MIN = 10
 /** The characters `&'+<=>` as Gson, Go or .NET escape them in JSON, which may be nested in a string. */
 const ESCAPE = /\\{1,4}u00(2[67b]|3[cde])/gi
 
-/** A cheap pre-filter: matches any rule's hint. */
-const HINT = new RegExp(
-  SECRETS.flatMap(({ hints }) => hints)
-    .map((hint) => hint.replaceAll(/\W/g, String.raw`\$&`))
-    .join('|'),
+/** Returns the rules whose hints a text may have. */
+const likelySecrets = prefilter(
+  SECRETS,
+  ({ hints }) => new RegExp(hints.map((hint) => hint.replaceAll(/\W/g, String.raw`\$&`)).join('|')),
 )
+
+/** Applies rules in their order. A replacement may add the hint of a later rule. */
+function applyLikely(text: string, secrets: readonly Secret[], note: Note): string {
+  let [out, likely] = [text, likelySecrets(text)]
+  for (const secret of secrets) {
+    const next = likely.includes(secret) ? applyRule(out, secret, note) : out
+    if (next !== out) [out, likely] = [next, likelySecrets(next)]
+  }
+  return out
+}
 
 /** A colour code beside a token would hide its start. */
 // oxlint-disable-next-line no-control-regex -- control characters are what is looked for
