@@ -11,6 +11,11 @@ const FINGERPRINTS_MAX = 64
 const LIMIT_MAX = 100
 /** Postings that one query may score, those of the rarest terms first. It limits the latency for any input. */
 const POSTINGS_MAX = 12_000
+/** Documents that are scored if a query has many more postings. BM25 takes five times as long as reading a posting. */
+const SHORTLIST = 600
+const SHORTLIST_POSTINGS_MIN = 5_000
+/** Documents assumed for the weights of the shortlist. Counting them would take longer than the search. */
+const ASSUMED_DOCUMENTS = 100_000
 /** This many of the rarest terms are always used, or a query of common words would find nothing. */
 const TERMS_MIN = 3
 /** Documents that are scored for common terms alone, the newest. Fewer if fingerprints have filled the results. */
@@ -65,11 +70,17 @@ export function searchFinder(
       `SELECT doc FROM fp WHERE hash = +? AND ${isWanted('fp.doc')} ORDER BY doc DESC LIMIT ? + 0`,
     )
     .pluck()
-  // One pass over the postings scores the given documents (a JSON list) and the best others.
+  const having = db
+    .prepare<[string, Filter], string>(
+      `SELECT json_group_array(rowid) FROM fts WHERE fts MATCH ? AND ${isWanted('fts.rowid')}`,
+    )
+    .pluck()
+  // One pass over the postings scores the given documents (a JSON list) and the best others. `only` is a shortlist;
+  // without its `+`, SQLite would run the search again for each document in it.
   const bestOf = db
-    .prepare<[string, number, string, number, Filter], [id: number, score: number]>(
+    .prepare<[string, number, string, number, Filter & { only: string | null }], [id: number, score: number]>(
       `SELECT rowid, -bm25(fts, 6, 2, 2, 0) AS score FROM fts WHERE fts MATCH ? AND rowid > CAST(? AS INTEGER)
-       AND ${isWanted('fts.rowid')}
+       AND (@only IS NULL OR +rowid IN (SELECT value FROM json_each(@only))) AND ${isWanted('fts.rowid')}
        ORDER BY rowid IN (SELECT value FROM json_each(?)) DESC, score DESC, rowid DESC LIMIT ? + 0`,
     )
     .raw()
@@ -107,14 +118,17 @@ export function searchFinder(
     bounds: typeof WORDS_ONLY,
     filter: Filter,
   ): ReadonlyMap<number, number> {
-    const { common, rare } = rarestOf(terms, facets, bounds)
+    const { common, postings, rare } = rarestOf(terms, facets, bounds)
     const scores = new Map<number, number>()
     const matchOf = (groups: Groups): string => allOf([...groups, ...facets.map((group) => group.map(facetToken))])
-    const score = (groups: Groups, from = 0): void => {
-      const best = bestOf.all(matchOf(groups), from, JSON.stringify(named), named.length + limit, filter)
+    const score = (groups: Groups, from = 0, only: string | null = null): void => {
+      const best = bestOf.all(matchOf(groups), from, JSON.stringify(named), named.length + limit, { ...filter, only })
       for (const [id, value] of best) scores.set(id, Math.max(value, scores.get(id) ?? 0))
     }
-    if (rare.length > 0) score([rare])
+    if (rare.length > TERMS_MIN && postings >= SHORTLIST_POSTINGS_MIN) {
+      const lists = rare.map((term) => JSON.parse(having.get(matchOf([[term]]), filter) ?? '[]') as number[])
+      score([rare], 0, JSON.stringify([...named, ...shortlistOf(lists)]))
+    } else if (rare.length > 0) score([rare])
     // Common terms raise the documents that have a rare one too. On their own, they find only recent documents.
     if (rare.length > 0 && common.length > 0) score([rare, common])
     const recent = named.length < limit ? RECENT_MAX : SHARED_MAX
@@ -131,11 +145,11 @@ export function searchFinder(
     terms: readonly string[],
     facets: Groups,
     bounds: typeof WORDS_ONLY,
-  ): { readonly rare: readonly string[]; readonly common: readonly string[] } {
+  ): { readonly rare: readonly string[]; readonly common: readonly string[]; readonly postings: number } {
     // If few documents have the facets, few postings of any word are read.
     const sizes = facets.map(countOfAny)
     const read = POSTINGS_PER_MATCH * Math.min(Infinity, ...sizes)
-    if (read === 0) return { rare: [], common: [] }
+    if (read === 0) return { rare: [], common: [], postings: 0 }
     const tokens = [...new Set(terms.slice(0, TERMS_MAX).flatMap(tokensOf))]
     const counted = tokens
       .map((term) => ({ term, n: writer.frequencyOf(term) }))
@@ -144,15 +158,16 @@ export function searchFinder(
     const rare: string[] = []
     let postings = 0
     for (const { term, n } of counted) {
-      postings += Math.min(n, read)
-      if (postings > (rare.length < bounds.terms ? POSTINGS_MAX : bounds.postings)) break
+      const more = Math.min(n, read)
+      if (postings + more > (rare.length < bounds.terms ? POSTINGS_MAX : bounds.postings)) break
+      postings += more
       rare.push(term)
     }
     // BM25 gives no weight to a term of half of all documents, but reads all its postings.
     const needed = counted
       .slice(0, bounds.terms)
       .filter(({ n }, at) => at >= rare.length && (at === 0 || 2 * n < (documents.get() ?? 0)))
-    return { rare, common: needed.map(({ term }) => term) }
+    return { rare, common: needed.map(({ term }) => term), postings }
   }
 
   return (query) => {
@@ -195,6 +210,17 @@ export function searchFinder(
       shownOf.all(id).map((shown) => Object.assign(match, shown, spellings.size > 0 && { spellings })),
     )
   }
+}
+
+/** Returns the documents with the most and rarest terms, given those of each term. Equal ones are all kept. */
+function shortlistOf(lists: readonly (readonly number[])[]): readonly number[] {
+  const sums = new Map<number, number>()
+  for (const ids of lists) {
+    const weight = Math.log(1 + ASSUMED_DOCUMENTS / ids.length)
+    for (const id of ids) sums.set(id, (sums.get(id) ?? 0) + weight)
+  }
+  const least = Float64Array.from(sums.values()).sort().at(-SHORTLIST) ?? 0
+  return [...sums.keys()].filter((id) => (sums.get(id) ?? 0) >= least)
 }
 
 /** Share of the candidates that is reserved for the best scores. */

@@ -77,6 +77,22 @@ suite('search: ranking', () => {
     },
   )
 
+  test('among thousands of matches, the one with the most words is first, and a fingerprint gets its score', async (t) => {
+    const { search } = await opened(t)
+    const terms = ['aa', 'bb', 'cc', 'dd']
+    const pairs = Array.from({ length: 4_000 }, (_, n) =>
+      document(`pair${n}`, { problem: n % 4 === 0 ? 'aa bb' : n % 4 === 1 ? 'cc dd' : 'other' }),
+    )
+    const singles = Array.from({ length: 2_000 }, (_, n) => document(`single${n}`, { problem: terms[n % 4] ?? '' }))
+    const shared = Array.from({ length: 9 }, (_, n) => document(`same${n}`, { problem: 'aa', fingerprints: ['f'] }))
+    await indexed(search, [document('three', { problem: 'aa bb cc' }), ...shared, ...pairs, ...singles])
+    const candidates = await found(search, { terms, fingerprints: ['f'], limit: 20 })
+    assert.equal(candidates[shared.length]?.item, 'three')
+    assert.ok(candidates.every(({ score }) => score > 0))
+    const others = itemsOf(await found(search, { terms, except: pairs.map(({ item }) => item) }))
+    assert.deepEqual([others[0], others.length], ['three', 10])
+  })
+
   test('more fingerprints come before fewer, rare before common, and all before text', async (t) => {
     const { search } = await opened(t)
     await indexed(search, [
