@@ -18,10 +18,10 @@ import type { NodeData, Stored } from './stores.ts'
 import type { Admitted } from './swarm-entry.ts'
 
 /**
- * Timeout for a leadership transfer, which takes two round trips and two writes. After it the group holds an election.
- * Milliseconds.
+ * Timeout for a leadership transfer. It takes a few round trips and writes, but the successor's machine may be busy. After
+ * it the group holds an election, or the standby continues alone. Milliseconds.
  */
-const HAND_OVER_MS = 300
+const HAND_OVER_MS = 1_500
 const HAND_OVER_POLL_MS = 5
 const GOODBYE_MS = 20
 

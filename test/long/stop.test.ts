@@ -5,6 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Home, until } from '../support/cli.ts'
 import { openNetwork, whyNoNetwork } from '../support/netns.ts'
 
@@ -91,3 +92,25 @@ for (const signals of [['SIGTERM'], ['SIGINT', 'SIGTERM']] as const)
     // The timeout after a single signal is 5 s.
     await until('it has ended', () => node.signalCode !== null, signals.length > 1 ? 4_000 : 15_000)
   })
+
+/** Time for which a busy machine may not run a process. */
+const STALL_MS = 450
+
+test('the only voter waits for a slow standby before it stops', async (t) => {
+  const [server, laptop] = [new Home(t), new Home(t)]
+  const quiet = ['--no-beacon', '--no-mdns']
+  const voter = await server.start('server', ...quiet)
+  const { token } = await server.json<{ token: string }>(['token', 'new'])
+  const standby = await laptop.startWith({ MCP_SWARM_TOKEN: token }, 'laptop', ...quiet)
+  const view = (): Promise<{ generation: number; seat: string; state: string }> => laptop.ask('/v1/leader')
+  await until('it can take over', async () => (await view()).seat === 'standby')
+  const { generation } = await view()
+
+  process.kill(standby.node.pid, 'SIGSTOP')
+  process.kill(voter.node.pid, 'SIGTERM')
+  await sleep(STALL_MS)
+  process.kill(standby.node.pid, 'SIGCONT')
+
+  await until('it leads', async () => (await view()).state === 'leader')
+  assert.equal((await view()).generation, generation, 'it did not have to continue alone')
+})

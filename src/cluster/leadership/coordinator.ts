@@ -402,7 +402,9 @@ export class Coordinator {
   /** True when leadership has moved (if it can) and this node's requests are answered (if there is a leader). */
   get hasHandedOver(): boolean {
     const { leader } = this
-    if (this.#hasTransferTarget && (leader === null || leader === this.#member?.member)) return false
+    // Without peers, no successor is left to wait for: all nodes are stopping.
+    const hasSuccessor = this.#hasTransferTarget && this.#peers.count > 0
+    if (hasSuccessor && (leader === null || leader === this.#member?.member)) return false
     return leader === null || this.#requests.isEmpty
   }
 
