@@ -41,6 +41,8 @@ const RUNS: readonly (readonly string[])[] = [
 const adapter = (name: string): string => `"${process.execPath}" "${join(import.meta.dirname, name)}"`
 /** Fixes in the store of a team that has just begun. */
 const SMALL_STORE = 10
+/** Reports of each problem that are stored in turn. Few problems have more. */
+const TURNS = 3
 type Scores = Readonly<Record<string, number>>
 
 function evaluate(run: readonly string[], command: string): Scores | undefined {
@@ -89,6 +91,7 @@ for (const [items, queries] of [
   ['d1b_clippy_items', 'd1b_clippy_queries'],
 ] as const)
   await learnt(items, queries)
+await inTurn()
 await confirmed()
 await smallStores()
 await withMoreItems()
@@ -184,6 +187,27 @@ function fixesOf(rows: readonly Thread[]) {
     text: reports[0]?.fix,
     errors: reports.slice(0, 2).map(({ query }) => query),
   }))
+}
+
+/** Stores each report of a d7 problem in turn, and asks the others. evaluate.mjs only stores the first. */
+async function inTurn(): Promise<void> {
+  const rows = read<Thread>(`d7_threads.${split}`).filter((one) => !one.looks_like)
+  const problems = [...Map.groupBy(rows, (one) => one.family_id).values()]
+  const ranks: number[] = []
+  for (let turn = 0; turn < TURNS; turn++) {
+    const { call, end } = startAdapter()
+    const stored = problems.flatMap((all) => all[turn % all.length] ?? [])
+    await call({ op: 'import', items: fixesOf(stored) })
+    for (const { accept = [], family_id: problem, id, query } of rows.filter((one) => !stored.includes(one))) {
+      const { abstain, results = [] } = await call({ op: 'query', id, text: query, k: 3 })
+      ranks.push(abstain ? -1 : results.findIndex((one) => [problem, ...accept].includes(one.id)))
+    }
+    end()
+  }
+  const [first, shown] = [ranks.filter((rank) => rank === 0), ranks.filter((rank) => rank >= 0)]
+  process.stdout.write(
+    `d7, each report stored in turn: shown first for ${first.length} of ${ranks.length}, among three for ${shown.length}\n`,
+  )
 }
 
 /** Shares a fix for the first report of each d7 problem and confirms it for the second; asks the second and look-alikes. */
