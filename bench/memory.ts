@@ -11,7 +11,8 @@ import { bench, option, printFigures, progress, residentMiB } from './support.ts
 const rounds = option('rounds', 2)
 /** Nodes that run at the same time, each with its own swarm. */
 const SIDE_BY_SIDE = 3
-const IDLE_MS = 10_000
+/** A node collects its garbage after eight idle seconds, which begin late if its start was slow. */
+const IDLE_MS = 15_000
 const BRIDGE_IDLE_MS = 1_000
 
 /** Calls of an agent: the handshake, then one tool call. */
@@ -98,7 +99,7 @@ await bench(async (scope) => {
   })
   printFigures(
     'Memory',
-    'Resident memory (VmRSS) of one process. Anchor: a Node.js process that only waits. A node: the bundle, 10 s after its start, three side by side with a swarm each; then with 1,000 items shared into it, 10 s later; then after its first MCP call. A bridge: `mcp-swarm mcp` after a handshake and one tool call.',
+    `Resident memory (VmRSS) of one process. Anchor: a Node.js process that only waits. A node: the bundle, ${IDLE_MS / 1000} s after its start, three side by side with a swarm each; then with 1,000 items shared into it, as much later; then after its first MCP call. A bridge: \`mcp-swarm mcp\` after a handshake and one tool call.`,
     [
       figure('bare Node.js', into.bare),
       figure('node, idle', into.idle, 100),
