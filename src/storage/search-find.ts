@@ -2,7 +2,7 @@ import type { Database } from 'better-sqlite3'
 import { facet, fused, spellingsOf, termsIn } from '../common/index.ts'
 import type { Candidate, SearchQuery } from '../resolve/index.ts'
 import { ChecksumError } from './database-file.ts'
-import { allOf, facetToken, type SearchWriter, tokensOf } from './search-write.ts'
+import { allOf, facetToken, FOR_ONE_PROJECT, type SearchWriter, tokensOf } from './search-write.ts'
 import type { SearchVectors } from './search-vectors.ts'
 
 /** Limits of the port for a query. */
@@ -125,7 +125,8 @@ export function searchFinder(
       const best = bestOf.all(matchOf(groups), from, JSON.stringify(named), named.length + limit, { ...filter, only })
       for (const [id, value] of best) scores.set(id, Math.max(value, scores.get(id) ?? 0))
     }
-    if (rare.length > TERMS_MIN && postings >= SHORTLIST_POSTINGS_MIN) {
+    // If many documents are for one project, the filter leaves few to score, and a shortlist would only apply it twice.
+    if (rare.length > TERMS_MIN && postings >= Math.max(SHORTLIST_POSTINGS_MIN, writer.countOf(FOR_ONE_PROJECT))) {
       const lists = rare.map((term) => JSON.parse(having.get(matchOf([[term]]), filter) ?? '[]') as number[])
       score([rare], 0, JSON.stringify([...named, ...shortlistOf(lists)]))
     } else if (rare.length > 0) score([rare])

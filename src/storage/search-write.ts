@@ -55,7 +55,7 @@ const FEW_MAX = 64
 /** Frequencies cached until the next write: most words of an error occur in other errors too. */
 const ESTIMATES_MAX = 4_096
 
-const FOR_ONE_PROJECT = facet('visibility', 'project')
+export const FOR_ONE_PROJECT = facet('visibility', 'project')
 
 /** Updates documents, fingerprints, postings and document frequencies. Runs inside a transaction. */
 export function searchWriter(db: Database, vectors: SearchVectors) {
