@@ -46,6 +46,8 @@ interface Peer {
  */
 export class Pulls {
   readonly #peers = new Map<NodeId, Peer>()
+  /** The peers with pulls in progress. */
+  readonly #asked = new Map<NodeId, Peer>()
   /** Union of the ranges of all peers, and the origins for which it is outdated. */
   readonly #union = new Map<OriginId, SeqRanges>()
   readonly #changed = new Set<OriginId>()
@@ -95,6 +97,7 @@ export class Pulls {
   down(peer: NodeId): void {
     for (const origin of this.of(peer).keys()) this.#changed.add(origin)
     this.#peers.delete(peer)
+    this.#asked.delete(peer)
     this.lookAgain()
   }
 
@@ -108,7 +111,7 @@ export class Pulls {
     return this.#peers.get(peer)?.hasSentVector === true
   }
   isBusy(peer: NodeId): boolean {
-    return (this.#peers.get(peer)?.pulls.size ?? 0) > 0
+    return this.#asked.has(peer)
   }
 
   /** Makes the next call of `next` search for missing revisions. */
@@ -194,6 +197,7 @@ export class Pulls {
     const pull = known?.pulls.get(id) ?? known?.late.get(id)
     if (!known || !pull) return undefined
     known.pulls.delete(id)
+    if (known.pulls.size === 0) this.#asked.delete(peer)
     known.late.delete(id)
     known.answeredAt = tick
     this.lookAgain()
@@ -203,11 +207,12 @@ export class Pulls {
   /** Ends pulls that timed out, and returns their peers. */
   expire(tick: number): readonly NodeId[] {
     const late: NodeId[] = []
-    for (const [peer, known] of this.#peers) {
-      if (known.pulls.size === 0 || tick - known.answeredAt < PULL_TICKS_MAX) continue
+    for (const [peer, known] of this.#asked) {
+      if (tick - known.answeredAt < PULL_TICKS_MAX) continue
       if (known.pulls.values().every(({ since }) => tick - since < PULL_TICKS_MAX)) continue
       for (const [id, pull] of known.pulls) known.late.set(id, pull)
       known.pulls.clear()
+      this.#asked.delete(peer)
       for (const origin of known.have.keys()) this.forget(peer, origin)
       late.push(peer)
     }
@@ -218,28 +223,29 @@ export class Pulls {
   /** Returns at most `room` pulls of revisions that are neither here nor being fetched, each to the least busy peer. */
   next(tick: number, room: number, hereOrComing: (origin: OriginId) => SeqRanges): readonly ActivePull[] {
     if (!this.#mayBeMissing || room <= 0) return []
-    const candidates = new Map(this.countMissing() > 0 ? this.#peers : [])
-    const pulls: SeqRange[] = [...candidates.values()].flatMap((peer) => [...peer.pulls.values()])
+    const pulls: SeqRange[] = [...this.#asked.values()].flatMap((peer) => [...peer.pulls.values()])
     const taken = new Map<OriginId, SeqRanges>()
     const takenOf = (origin: OriginId): SeqRanges => {
       const fetched = (): SeqRanges => pulls.filter((one) => one.origin === origin).map(({ from, to }) => [from, to])
       return taken.getOrInsertComputed(origin, () => united(hereOrComing(origin), fetched()))
     }
+    this.countMissing()
+    // After gossip, what is missing is already being written, and no peer needs to be looked at.
+    const isWanted = (origin: OriginId): boolean =>
+      missingFrom(takenOf(origin), this.#union.get(origin) ?? [], 1).length > 0
     const started: ActivePull[] = []
-    while (started.length < room && candidates.size > 0) {
-      const [peer, known] = [...candidates].reduce((a, b) => (b[1].pulls.size < a[1].pulls.size ? b : a))
-      const gap = known.pulls.size < PULLS_PER_PEER ? gapOf(known, this.#missing.keys(), takenOf) : undefined
-      if (!gap) {
-        candidates.delete(peer)
-        continue
+    for (let busy = 0; busy < PULLS_PER_PEER && this.#missing.keys().some(isWanted); busy++)
+      for (const [peer, known] of this.#peers) {
+        const gap = known.pulls.size === busy ? gapOf(known, this.#missing.keys(), takenOf) : undefined
+        if (!gap) continue
+        taken.set(gap.origin, withRange(takenOf(gap.origin), gap.from, gap.to))
+        this.#id += 1
+        const pull = { id: this.#id, ...gap }
+        known.pulls.set(pull.id, { ...pull, since: tick })
+        this.#asked.set(peer, known)
+        if (started.push({ peer, pull }) === room) return started
       }
-      taken.set(gap.origin, withRange(takenOf(gap.origin), gap.from, gap.to))
-      this.#id += 1
-      const pull = { id: this.#id, ...gap }
-      known.pulls.set(pull.id, { ...pull, since: tick })
-      started.push({ peer, pull })
-    }
-    this.#mayBeMissing = candidates.size > 0
+    this.#mayBeMissing = false
     return started
   }
 }

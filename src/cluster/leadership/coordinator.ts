@@ -10,7 +10,7 @@ import {
   STAMPS_PER_MS,
 } from '../../common/index.ts'
 import type { MemberId, RaftFound, RaftRole, RaftState, Timing } from '../../raft/index.ts'
-import { Absences } from './absences.ts'
+import { Absences, COUNT_S } from './absences.ts'
 import { LeaderRequests } from './leader-requests.ts'
 import type { Command, Legacy } from './commands.ts'
 import { entriesFor } from './decisions.ts'
@@ -224,7 +224,6 @@ export class Coordinator {
     if (this.#tick % SECOND === 0) this.#ranAt = this.#parts.uptime()
     this.#stepMember()
     this.#duties?.tick()
-    // An observer scans all peers to find the leader, so this is done only every tenth tick.
     if (this.#tick % 10 === 0) this.#observeLeader(this.leader)
     this.#leaving?.tick(this.#member, this.leader)
     this.#dropFormer()
@@ -249,8 +248,10 @@ export class Coordinator {
   #dropAbsent(): void {
     const local = this.#member
     if (!local || local.state.frozen || this.leader === null) return
-    for (const member of this.#absences.overdue(local.state, (one) => one === local.member || this.#isReachable(one)))
-      this.#duties?.propose(`drop ${serialOf(member)}`, { do: 'drop', member })
+    const isHere = (member: MemberId): boolean => member === local.member || this.#isReachable(member)
+    if (this.#tick % (COUNT_S * SECOND) === 0)
+      for (const member of this.#absences.overdue(local.state, isHere))
+        this.#duties?.propose(`drop ${serialOf(member)}`, { do: 'drop', member })
     for (const node of this.#absences.removedWorkers(local.state, (one) => this.#peers.isUp(one)))
       this.#out.push({ do: 'forget', node, addresses: true })
   }

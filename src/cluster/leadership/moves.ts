@@ -105,7 +105,7 @@ export class JoinProcess {
   tick(peers: Peers, local: GroupMember | null): Next | null {
     if (this.#ticks++ % JOIN_EVERY !== 0) return null
     const lineage = this.#lineage
-    const there = peers.places.filter(({ place }) => place.lineage.id === lineage && place.leader !== null)
+    const there = peers.withLeader.filter(({ place }) => place.lineage.id === lineage)
     const to = there.find(({ place }) => place.leader === place.member) ?? there[0]
     if (!to) return null
     const { name, role, self, topics } = this.#self
@@ -362,7 +362,7 @@ export function memberMove(self: Self, local: GroupMember, peers: Peers, leaderl
     if (leaderless >= ORPHAN_AFTER || (leaderless > 0 && isChild)) return { kind: 'join', place, dormant: true }
   }
   // The group dropped this member after a long absence or a removal: it returns as a new member.
-  const own = peers.places.find(({ place }) => place.lineage.id === local.lineage && place.leader !== null)
+  const own = peers.withLeader.find(({ place }) => place.lineage.id === local.lineage)
   if (!(local.member in local.state.roster) && own && local.kind === 'observer')
     return { kind: 'join', place: own.place, dormant: false }
   if (live || leaderless === 0 || PRIORITY[self.role] === 0) return null

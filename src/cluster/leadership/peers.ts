@@ -20,18 +20,18 @@ export class Peers {
   readonly #peers = new Map<NodeId, Presence | null>()
   /** Disconnected peers whose host refused a connection, which means that their process is dead. */
   readonly #refused = new BoundedMap<NodeId, true>(REFUSED_MAX)
-  /** Cached, because it is read many times a second and changes only with presence messages. */
+  /** Cached, because they are read many times a second and change only with presence messages. */
   #places: readonly Sighting[] | null = null
+  #withLeader: readonly Sighting[] | null = null
 
   up(node: NodeId): void {
-    this.#peers.set(node, null)
-    this.#places = null
+    this.#set(node, null)
     this.#refused.delete(node)
   }
 
   down(node: NodeId): void {
+    this.#set(node, null)
     this.#peers.delete(node)
-    this.#places = null
   }
 
   refused(node: NodeId): void {
@@ -42,9 +42,14 @@ export class Peers {
   heard(node: NodeId, presence: Presence): boolean {
     if (!this.#peers.has(node)) return false
     const known = JSON.stringify(this.#peers.get(node))
-    this.#peers.set(node, presence)
-    this.#places = null
+    this.#set(node, presence)
     return known !== JSON.stringify(presence)
+  }
+
+  #set(node: NodeId, presence: Presence | null): void {
+    if (this.placeOf(node)?.leader || presence?.place?.leader) this.#withLeader = null
+    this.#places = null
+    this.#peers.set(node, presence)
   }
 
   isUp(node: NodeId): boolean {
@@ -66,6 +71,10 @@ export class Peers {
     this.#places ??= this.presences.flatMap(([node, { place, role }]) => (place ? [{ node, role, place }] : []))
     return this.#places
   }
+  /** The peers that name a leader. Observers never do, so these are few in a swarm of any size. */
+  get withLeader(): readonly Sighting[] {
+    return (this.#withLeader ??= this.places.filter(({ place }) => place.leader !== null))
+  }
   /** Returns the name in the node's presence message. */
   nameOf(node: NodeId): string | null {
     return this.#peers.get(node)?.name ?? null
@@ -86,8 +95,8 @@ export class Peers {
   /** Returns the peer report with the highest term that names a leader of this history. */
   newestOf(lineage: HistoryId): GroupPosition | null {
     let best: GroupPosition | null = null
-    for (const { place } of this.places)
-      if (place.lineage.id === lineage && place.leader !== null && place.term >= (best?.term ?? 0)) best = place
+    for (const { place } of this.withLeader)
+      if (place.lineage.id === lineage && place.term >= (best?.term ?? 0)) best = place
     return best
   }
 
@@ -97,9 +106,9 @@ export class Peers {
    */
   bestLive(own: HistoryId | null): Sighting | null {
     let best: Sighting | null = null
-    for (const sighting of this.places) {
+    for (const sighting of this.withLeader) {
       const { place } = sighting
-      if (place.lineage.id === own || place.frozen || place.leader === null) continue
+      if (place.lineage.id === own || place.frozen) continue
       const better = best === null ? 1 : compareRanks(rankOf(place), rankOf(best.place))
       if (better > 0 || (better === 0 && place.leader === place.member)) best = sighting
     }

@@ -1,4 +1,4 @@
-import type { AuditEvent, NodeId } from '../../common/index.ts'
+import { type AuditEvent, type NodeId, unreachable } from '../../common/index.ts'
 import type { Role } from '../membership/index.ts'
 import { type Command, isDocumentKey, isReadable, type Legacy, type Setting } from './commands.ts'
 import { nodeOfMember, serialOf } from './cluster-history.ts'
@@ -80,6 +80,7 @@ export function changeBy(
   { lineage, roster }: SwarmState,
   index: number,
 ): { readonly by: NodeId; readonly auditEvent: AuditEvent } | null {
+  if (command.do !== 'set' && command.do !== 'drain' && command.do !== 'drop') return null
   const entry = `entry ${lineage.id.slice(0, 8)}-${index}`
   const by = command.do === 'set' ? command.by : Object.values(roster).find(({ node }) => isKeyOf(node, key))?.node
   if (by === undefined) return null
@@ -102,7 +103,7 @@ export function changeBy(
     case 'drop':
       return change('member-removed', nodeOfMember(command.member), entry)
     default:
-      return null
+      return unreachable(command)
   }
 }
 

@@ -31,8 +31,7 @@ class ClockWatch {
 
   /** Lag of this clock behind the majority; 0 when it is close, or when there is no majority. */
   get behindMs(): number {
-    // This is read at every tick, and usually all clocks agree.
-    if (!this.#context.peers.values().some(({ offsetMs }) => Math.abs(offsetMs ?? 0) > CLOCK_SKEW_MS_MAX)) return 0
+    if (this.#areWithin(CLOCK_SKEW_MS_MAX)) return 0
     const most = this.#majorityOffset ?? 0
     return Math.abs(most) > CLOCK_SKEW_MS_MAX ? most : 0
   }
@@ -60,6 +59,12 @@ class ClockWatch {
     return near.length * 2 > all.length ? middle : null
   }
 
+  /** Returns whether no peer's clock is further from this one. That is the usual case, which needs no sorting. */
+  #areWithin(ms: number): boolean {
+    for (const { offsetMs } of this.#context.peers.values()) if (Math.abs(offsetMs ?? 0) > ms) return false
+    return true
+  }
+
   get #offsets(): readonly number[] {
     return this.#measured.map(({ offsetMs }) => offsetMs).sort((a, b) => a - b)
   }
@@ -71,6 +76,7 @@ class ClockWatch {
   }
 
   check(): void {
+    if (this.#reported === '' && this.#areWithin(CLOCK_SKEW_MS_MAX / 2)) return
     const offset = this.offsetMs ?? 0
     const isOwn = Math.abs(offset) > CLOCK_SKEW_MS_MAX
     const others = this.#measured.filter(({ offsetMs }) => Math.abs(offsetMs - offset) > CLOCK_SKEW_MS_MAX)

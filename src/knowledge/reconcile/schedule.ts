@@ -98,8 +98,10 @@ export class Schedule {
 
   /** Returns the session to start now with one of the `free` peers. */
   next(free: (peer: NodeId) => boolean): Plan | undefined {
-    const due = [...this.#peers].filter(([id, peer]) => this.#isDue(id, peer) && free(id))
-    const [first] = due.sort(([, a], [, b]) => a.ended - b.ended)
+    let first: readonly [NodeId, Peer] | undefined
+    this.#peers.forEach((peer, id) => {
+      if (this.#isDue(id, peer) && peer.ended < (first?.[1].ended ?? Infinity) && free(id)) first = [id, peer]
+    })
     if (!first) return undefined
     const [peer, { bucket, way }] = first
     return { peer, by: bucket > 0 && way === 0 ? 'buckets' : (METHODS[way] ?? 'list'), bucket }

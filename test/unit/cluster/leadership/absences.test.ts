@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Absences } from '../../../../src/cluster/leadership/absences.ts'
+import { Absences, COUNT_S } from '../../../../src/cluster/leadership/absences.ts'
 import type { SwarmState } from '../../../../src/cluster/leadership/state.ts'
 
 const stateOf = (roles: Readonly<Record<string, string>>): SwarmState =>
@@ -13,8 +13,8 @@ const stateOf = (roles: Readonly<Record<string, string>>): SwarmState =>
 test('a worker is overdue after an hour without a break, unless it is drained', () => {
   const absences = new Absences()
   const state = stateOf({ laptop: 'auto', gone: 'worker', back: 'worker', drained: 'worker' })
-  for (let second = 1; second < 3_600; second++)
-    assert.equal(absences.overdue(state, (member) => member === 'back' && second === 10).length, 0)
+  for (let second = COUNT_S; second < 3_600; second += COUNT_S)
+    assert.equal(absences.overdue(state, (member) => member === 'back' && second === COUNT_S).length, 0)
   assert.deepEqual(
     absences.overdue(state, () => false),
     ['gone'],
