@@ -1,19 +1,23 @@
 /**
  * Counts what the nodes of a large swarm send: `node bench/scale.ts [--nodes 100]`. Production engines, all connected to
  * each other, run with a simulated network, disks and clocks, so the counts do not depend on this computer. The cost of
- * the transport (encryption, keep-alives, discovery) is not included; `node bench/many.ts` has it.
+ * the transport (encryption, keep-alives, discovery) is not included; `node bench/many.ts` has it. A thousand nodes
+ * need `node --max-old-space-size=14000`, and most of an hour.
  */
+import assert from 'node:assert/strict'
 import { simulate, type World } from '../src/simulation/index.ts'
 import { bench, digits, option, printSection, progress } from './support.ts'
 
 const largest = option('nodes', 100)
-const SIZES = [10, 30, 100, 300, 1_000].filter((size) => size < largest)
+const SIZES = [10, 30, 100].filter((size) => size < largest)
 const SEED = 1
 /** Virtual seconds. */
 const SETTLE_S = 60
 /** A multiple of the intervals of idle nodes, so that their messages cancel out. */
 const WORK_S = 24
 const ITEMS = 100
+/** The largest swarm in which every node shares a fix. The memory of that run grows with the cube of the nodes. */
+const WRITERS_MAX = 100
 
 interface Traffic {
   readonly frames: number
@@ -57,21 +61,24 @@ function measure(nodes: number): readonly (readonly string[])[] {
   const counter = new Counter()
   const world = simulate({ seed: SEED, nodes, tap: counter.tap })
   world.run(SETTLE_S * 10)
+  const before = process.cpuUsage()
   const atRest = counter.during(world, () => {})
+  const cpuMs = process.cpuUsage(before).user / 1000 / WORK_S / nodes
   const rest = { frames: atRest.all.frames / WORK_S, bytes: atRest.all.bytes / WORK_S }
   const write = counter.during(world, () => void world.share('a', fix(0)), rest)
   const crashed = world.names[1] ?? ''
   world.crash(crashed)
   for (let at = 1; at <= ITEMS; at++) world.share('a', fix(at))
-  world.run(SETTLE_S * 10)
+  world.run(WORK_S * 10)
   const repair = counter.during(world, () => void world.restart(crashed), rest)
+  assert(world.replicasEqual(), 'the node that returned lacks items')
+  const leads = (name: string): boolean => world.node(name).engine?.groupMember?.isLeading === true
+  const leader = world.names.find(leads) ?? ''
+  const election = counter.during(world, () => void world.crash(leader), rest)
+  assert(world.names.some(leads), 'no new leader')
+  world.retire(leader)
   const join = counter.during(world, () => void world.grow('auto'), rest)
-  // Each node that writes adds an entry to the version vectors of all.
-  for (const [at, name] of world.names.entries()) world.share(name, fix(ITEMS + 1 + at))
-  world.run(WORK_S * 10)
-  const before = process.cpuUsage()
-  world.run(WORK_S * 10)
-  const cpuMs = process.cpuUsage(before).user / 1000 / WORK_S / nodes
+  assert(world.replicasEqual(), 'the new node lacks items')
   const row = (what: string, { bytes, frames }: Traffic): readonly string[] => [
     String(nodes),
     what,
@@ -79,14 +86,21 @@ function measure(nodes: number): readonly (readonly string[])[] {
     `${digits(bytes / 1024)} KiB`,
   ]
   const share = ({ bytes, frames }: Traffic, by: number): Traffic => ({ frames: frames / by, bytes: bytes / by })
-  return [
+  const rows = [
+    [String(nodes), 'at rest, processor of each node, per second', '', `${digits(cpuMs)} ms`],
     row('at rest, each node, per second', share(rest, nodes)),
     row('at rest, busiest node, per second', share(atRest.most, WORK_S)),
     row('a fix is shared, all nodes together', write.all),
     row(`a node returns and lacks ${ITEMS} items, all together`, repair.all),
+    row('the leader is killed, all together', election.all),
     row('a node joins, all together', join.all),
-    [String(nodes), 'at rest when all have shared: processor of each node, per second', '', `${digits(cpuMs)} ms`],
   ]
+  if (nodes > WRITERS_MAX) return rows
+  // Each node that writes adds an entry to the version vectors, which all exchange with a new node.
+  for (const [at, name] of world.names.entries()) world.share(name, fix(ITEMS + 1 + at))
+  world.run(WORK_S * 10)
+  const later = counter.during(world, () => void world.grow('auto'), rest)
+  return [...rows, row('a node joins after all have shared, all together', later.all)]
 }
 
 await bench(async () => {

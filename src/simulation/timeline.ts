@@ -1,8 +1,16 @@
+interface Planned {
+  readonly at: number
+  readonly runs: (() => void)[]
+  /** The number of callbacks that have run. */
+  done: number
+}
+
 /** Virtual time. Callbacks run in time order, then in the order in which they were scheduled. */
 export class Timeline {
   #now = 0
-  /** Sorted in descending order, so that the next callback is last. */
-  readonly #planned: { readonly at: number; readonly run: () => void }[] = []
+  /** One entry for each time, which a million connections share. Sorted in descending order: the next one is last. */
+  readonly #planned: Planned[] = []
+  readonly #byTime = new Map<number, Planned>()
 
   /** Milliseconds since the start of the simulation. */
   get now(): number {
@@ -11,9 +19,13 @@ export class Timeline {
 
   /** Schedules a callback, and returns a function that cancels it. */
   after(ms: number, run: () => void): () => void {
-    const planned = { at: this.#now + Math.max(0, ms), run }
-    this.#planned.splice(this.#planned.findLastIndex(({ at }) => at > planned.at) + 1, 0, planned)
-    return () => void (planned.run = () => {})
+    const { runs } = this.#byTime.getOrInsertComputed(this.#now + Math.max(0, ms), (at) => {
+      const planned = { at, runs: [], done: 0 }
+      this.#planned.splice(this.#planned.findLastIndex((one) => one.at > at) + 1, 0, planned)
+      return planned
+    })
+    const index = runs.push(run) - 1
+    return () => void (runs[index] = () => {})
   }
 
   /** Runs the next callback due by `until`. If there is none, advances the time to `until` and returns false. */
@@ -24,8 +36,12 @@ export class Timeline {
       return false
     }
     this.#now = first.at
-    this.#planned.pop()
-    first.run()
+    const run = first.runs[first.done++]
+    if (first.done === first.runs.length) {
+      this.#planned.pop()
+      this.#byTime.delete(first.at)
+    }
+    run?.()
     return true
   }
 }
