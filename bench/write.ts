@@ -58,6 +58,7 @@ async function open(directory: string): Promise<Node> {
       onIndexed: () => {},
       heads: (items) => waitFor((done) => store.heads(items, done)),
       isHeld: () => false,
+      pause: setImmediate,
       tried: () => ({ helped: [], failed: [] }),
     }),
   }

@@ -196,6 +196,7 @@ export class Engine {
       heads,
       search: parts.search,
       row: parts.indexedRow,
+      pause: parts.pause,
       isHeld: () => this.#replica.missing > INDEX_PAUSE_MISSING,
       onError: (text) => this.#note('warn', `the search index is incomplete: ${text}`),
       tried: (item) => this.#trust.tried(item),

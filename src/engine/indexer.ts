@@ -7,8 +7,10 @@ import { runSteps } from './request-runner.ts'
 
 /** Revisions per batch. */
 const BATCH = 64
-/** Documents built without yielding (a few milliseconds) and written in one transaction. */
+/** Documents written in one transaction. */
 const SLICE = 16
+/** Documents built between two pauses. Each takes about a millisecond, and a question waits for several pauses. */
+const AT_ONCE = 2
 /** Pause after a failed pass, ticks of 100 ms. */
 const RETRY_TICKS = 50
 /** Interval for checking that the index has lost nothing. Ticks. */
@@ -35,6 +37,8 @@ export interface IndexerParts {
   readonly onError: (text: string) => void
   /** Pauses indexing while true, leaving the CPU to the store. */
   readonly isHeld: () => boolean
+  /** Calls `resume` after the event loop has sent and read what was waiting. Absent where work takes no time. */
+  readonly pause?: ((resume: () => void) => void) | undefined
   /** Errors that an item was tried against. */
   readonly tried: (item: ItemId) => TriedErrors
   /** Called after items were indexed. */
@@ -143,7 +147,7 @@ export class Indexer {
 
   /** Indexes batch after batch until nothing is new. The index's row advances with the last slice of each batch. */
   *#follow(): Steps<void> {
-    const { heads: readHeads, isHeld, onIndexed, search, store, tried } = this.#parts
+    const { heads: readHeads, isHeld, onIndexed, search, store } = this.#parts
     while (!isHeld()) {
       this.#again = false
       /** The first row of each item in this batch. */
@@ -167,7 +171,7 @@ export class Indexer {
       let written: (() => Steps<void>) | undefined
       for (let at = 0; at === 0 || at < heads.length; at += SLICE) {
         // Built while the index writes the previous slice.
-        const { documents, gone } = split(heads.slice(at, at + SLICE), since, tried)
+        const { documents, gone } = yield* split(heads.slice(at, at + SLICE), since, this.#parts)
         const row = at + SLICE >= heads.length ? last : this.#row
         if (written) yield* written()
         written = started<void>((done) => search.index(documents, gone, row, done))
@@ -205,17 +209,15 @@ function subjectOf({ body, deleted, item }: Revision): ItemId | undefined {
   return record?.kind === 'outcome' && record.met ? record.item : undefined
 }
 
-function split(
+function* split(
   heads: readonly StoredRevision[],
   since: ReadonlyMap<string, number>,
-  tried: IndexerParts['tried'],
-): {
-  readonly documents: SearchDocument[]
-  readonly gone: ItemId[]
-} {
+  { pause, tried }: IndexerParts,
+): Steps<{ readonly documents: SearchDocument[]; readonly gone: ItemId[] }> {
   const documents: SearchDocument[] = []
   const gone: ItemId[] = []
-  for (const { row, revision } of heads) {
+  for (const [at, { row, revision }] of heads.entries()) {
+    if (pause && at % AT_ONCE === 1) yield pause
     if (!isItemId(revision.item)) continue
     const document = documentOf(revision, revision.item, row, tried(revision.item))
     // Only a new version sets an item's position in lists; an outcome does not move it.

@@ -83,6 +83,8 @@ export interface EngineParts {
   readonly modules?: readonly string[]
   /** Answers a peer's call to a module. `done` must be called once, and may be called asynchronously. */
   readonly serve?: (call: ModuleCall) => void
+  /** Calls `resume` in the next turn of the event loop. Absent in simulations, where work takes no time. */
+  readonly pause?: (resume: () => void) => void
   /** Called before an input that needs the elapsed time delivered first: see `Ticker`. */
   readonly catchUp?: () => void
   /** Called after each input, which may change `beatMs` and `idleTicks`. */

@@ -95,6 +95,7 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
       serve: (asked) => (asked.module === 'memory' ? memoryServed(asked) : reportServed(asked)),
       modules: [...names, reportModule(key.self)],
       questions: config.questions,
+      pause: setImmediate,
       catchUp: () => ticker?.catchUp(),
       reschedule: () => ticker?.reschedule(),
       onEvent,

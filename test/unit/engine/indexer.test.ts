@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { failed, itemId, type Result, SwarmError } from '../../../src/common/index.ts'
+import { failed, itemId, type Result, seededRandom, SwarmError } from '../../../src/common/index.ts'
 import { Indexer, type IndexerParts, withoutGaps } from '../../../src/engine/indexer.ts'
+import { revisionAt } from '../../../bench/texts.ts'
 import { steps } from '../../support/node-context.ts'
 import { indexLagOf } from '../../../src/engine/catch-up.ts'
 
@@ -52,6 +53,34 @@ const idle: IndexerParts = {
   tried: () => ({ helped: [], failed: [] }),
   onIndexed: () => {},
 }
+
+test('a backlog is indexed in short steps, and a single item without a pause', () => {
+  const random = seededRandom(1)
+  const all = Array.from({ length: 41 }, (_, at) => ({ revision: revisionAt(random, at), row: at + 1 }))
+  let stored = all.slice(0, 40)
+  const paused: (() => void)[] = []
+  let built = 0
+  const indexer = new Indexer({
+    ...idle,
+    store: { after: (row, _max, done) => done({ ok: true, value: stored.slice(row) }) },
+    heads: (items) => steps(stored.filter(({ revision }) => items.some((item) => item === revision.item))),
+    search: {
+      index: (_documents, _gone, _row, done) => done({ ok: true, value: undefined }),
+    } as IndexerParts['search'],
+    tried: (item) => ((built += 1), idle.tried(item)),
+    pause: (resume) => void paused.push(resume),
+  })
+  for (let step: (() => void) | undefined = () => indexer.kick(); step; step = paused.pop()) {
+    const before = built
+    step()
+    assert.ok(built - before <= 2, `${built - before} documents without a pause`)
+  }
+  assert.deepEqual([built, indexer.row], [40, 40])
+  stored = all
+  indexer.kick()
+  assert.equal(indexer.row, 41)
+})
+
 const FAILURE = failed(new SwarmError('SWARM_DISK_FULL', 'the disk is full'))
 
 test('a failure is over when the index works again, even if there is nothing to index', () => {
