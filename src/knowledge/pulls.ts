@@ -48,9 +48,11 @@ export class Pulls {
   readonly #peers = new Map<NodeId, Peer>()
   /** The peers with pulls in progress. */
   readonly #asked = new Map<NodeId, Peer>()
-  /** Union of the ranges of all peers, and the origins for which it is outdated. */
+  /** Union of the ranges of all peers, and the origins for which it may have too many. It never has too few. */
   readonly #union = new Map<OriginId, SeqRanges>()
   readonly #changed = new Set<OriginId>()
+  /** The origins of the union, so that the vectors of all peers share one string for each. */
+  readonly #origins = new Map<OriginId, OriginId>()
   /** True when a peer may hold something that is neither here nor being fetched. */
   #mayBeMissing = false
   #id = 0
@@ -80,6 +82,12 @@ export class Pulls {
     }
     this.#uncounted.clear()
     return this.#missingInAll
+  }
+
+  /** The origins of which connected peers have revisions that this node lacks. */
+  get incomplete(): IteratorObject<OriginId> {
+    this.countMissing()
+    return this.#missing.keys()
   }
 
   up(peer: NodeId): void {
@@ -125,10 +133,10 @@ export class Pulls {
     const before = new Map([...known.have.keys()].map((origin) => [origin, liveOf(known, origin)]))
     known.have.clear()
     known.gone.clear()
-    for (const [origin, ranges] of have) known.have.set(origin, joined(ranges))
     for (const [origin, ranges] of gone) known.gone.set(origin, joined(ranges))
-    for (const origin of new Set([...before.keys(), ...known.have.keys()]))
-      if (!isSame(before.get(origin) ?? [], liveOf(known, origin))) this.#changed.add(origin)
+    for (const [origin, ranges] of new Map(have)) this.#setRanges(known, origin, joined(ranges))
+    for (const [origin, ranges] of before)
+      if (missingFrom(liveOf(known, origin), ranges, 1).length > 0) this.#changed.add(origin)
     known.hasSentVector = true
     known.covered = undefined
     this.lookAgain()
@@ -138,11 +146,22 @@ export class Pulls {
     const known = this.#peers.get(peer)
     const before = known?.have.get(origin) ?? []
     if (!known || before.some(([first, last]) => first <= from && to <= last)) return
-    known.have.set(origin, withRange(before, from, to))
     const added = missingFrom(known.gone.get(origin) ?? [], missingFrom(before, [[from, to]]))
-    if (added.length > 0) this.#union.set(origin, united(this.#union.get(origin) ?? [], added))
-    this.#uncounted.add(origin)
+    this.#setRanges(known, origin, withRange(before, from, to), added)
     this.lookAgain()
+  }
+
+  /** Sets a peer's ranges of an origin. `added`: the live ones that are new, if not all. Equal vectors share their memory. */
+  #setRanges(peer: Peer, origin: OriginId, ranges: SeqRanges, added?: SeqRanges): void {
+    const gone = peer.gone.get(origin)
+    const before = this.#union.get(origin) ?? []
+    const more = missingFrom(before, added ?? missingFrom(gone ?? [], ranges))
+    const union = united(before, more)
+    if (more.length > 0) {
+      this.#union.set(this.#origins.getOrInsert(origin, origin), union)
+      this.#uncounted.add(origin)
+    }
+    peer.have.set(this.#origins.get(origin) ?? origin, !gone && isSame(ranges, union) ? union : ranges)
   }
 
   /** Adds a whole vector. Adding the same one again costs nothing: every heartbeat does so. */
@@ -177,9 +196,15 @@ export class Pulls {
   /** Union of what connected peers hold. */
   union(): ReadonlyMap<OriginId, SeqRanges> {
     for (const origin of this.#changed) {
-      const ranges = [...this.#peers.values()].map((peer) => liveOf(peer, origin)).reduce(unionOf, [])
+      const before = this.#union.get(origin) ?? []
+      let ranges: SeqRanges = []
+      // Mostly the first peer has it all.
+      const isUnchanged = this.#peers
+        .values()
+        .some((peer) => isSame((ranges = unionOf(ranges, liveOf(peer, origin))), before))
+      if (isUnchanged) continue
       if (ranges.length > 0) this.#union.set(origin, ranges)
-      else this.#union.delete(origin)
+      else for (const map of [this.#union, this.#origins]) map.delete(origin)
       this.#uncounted.add(origin)
     }
     this.#changed.clear()
@@ -229,12 +254,11 @@ export class Pulls {
       const fetched = (): SeqRanges => pulls.filter((one) => one.origin === origin).map(({ from, to }) => [from, to])
       return taken.getOrInsertComputed(origin, () => united(hereOrComing(origin), fetched()))
     }
-    this.countMissing()
     // After gossip, what is missing is already being written, and no peer needs to be looked at.
     const isWanted = (origin: OriginId): boolean =>
       missingFrom(takenOf(origin), this.#union.get(origin) ?? [], 1).length > 0
     const started: ActivePull[] = []
-    for (let busy = 0; busy < PULLS_PER_PEER && this.#missing.keys().some(isWanted); busy++)
+    for (let busy = 0; busy < PULLS_PER_PEER && this.incomplete.some(isWanted); busy++)
       for (const [peer, known] of this.#peers) {
         const gap = known.pulls.size === busy ? gapOf(known, this.#missing.keys(), takenOf) : undefined
         if (!gap) continue

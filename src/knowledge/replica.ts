@@ -229,7 +229,7 @@ export class Replica {
   #lagOf(peer: NodeId): Lag {
     const theirs = this.#pulls.of(peer)
     let behind = 0
-    for (const origin of theirs.keys())
+    for (const origin of this.#pulls.incomplete)
       behind += countOf(missingFrom(this.#here(origin), this.#pulls.live(peer, origin)))
     const ahead = this.#holdings.advertised.have.reduce(
       (sum, [origin, mine]) => sum + countOf(missingFrom(theirs.get(origin) ?? [], mine)),

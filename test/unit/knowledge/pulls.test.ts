@@ -15,7 +15,7 @@ test('the union is what the connected peers hold, after any changes', () => {
   const range = (from = 1 + random.below(20)): [number, number] => [from, from + random.below(5)]
   const numbers = () => origins.flatMap((origin) => (random.below(2) === 0 ? [] : [[origin, [range()]] as const]))
   const pulls = new Pulls(() => [])
-  for (let step = 0; step < 2_000; step++) {
+  for (let step = 0; step < 6_000; step++) {
     const peer = pick(nodes)
     pick([
       () => pulls.up(peer),
@@ -26,6 +26,8 @@ test('the union is what the connected peers hold, after any changes', () => {
       () => pulls.next(0, 2, () => []),
       () => pulls.expire(1_000),
     ])()
+    // The union is brought up to date only when it is read.
+    if (random.below(3) > 0) continue
     for (const origin of origins) {
       const held = joined(nodes.flatMap((one) => pulls.live(one, origin)))
       assert.deepEqual(pulls.union().get(origin) ?? [], held, `step ${step}`)
@@ -49,4 +51,8 @@ test('a node looks at each origin once, however many peers hold it, and after a 
   assert.deepEqual([pulls.next(0, 32, here), here.mock.callCount()], [[], nodes.length])
   pulls.addHave(nodeId('n7'), originOf(nodeId('n7')), 1, 6)
   assert.deepEqual([pulls.next(0, 32, here).length, here.mock.callCount()], [1, nodes.length + 2])
+  pulls.down(nodeId('n8'))
+  assert.deepEqual([pulls.countMissing(), here.mock.callCount()], [1, nodes.length + 2], 'after a peer has left')
+  const [one, other] = ['n1', 'n2'].map((peer) => pulls.of(nodeId(peer)).get(originOf(nodeId('n3'))))
+  assert.ok(one && one === other, 'equal ranges share their memory')
 })
