@@ -2,7 +2,7 @@
  * Counts what the nodes of a large swarm send: `node bench/scale.ts [--nodes 100]`. Production engines, all connected to
  * each other, run with a simulated network, disks and clocks, so the counts do not depend on this computer. The cost of
  * the transport (encryption, keep-alives, discovery) is not included; `node bench/many.ts` has it. A thousand nodes
- * need `node --max-old-space-size=14000`, and most of an hour.
+ * need `node --max-old-space-size=10000`, and most of an hour.
  */
 import assert from 'node:assert/strict'
 import { simulate, type World } from '../src/simulation/index.ts'
@@ -16,6 +16,8 @@ const SETTLE_S = 60
 /** A multiple of the intervals of idle nodes, so that their messages cancel out. */
 const WORK_S = 24
 const ITEMS = 100
+/** Time until the leader's heartbeats are rare again after a request. Ticks of 100 ms. */
+const CALM_TICKS = 50
 /** The largest swarm in which every node shares a fix. The memory of that run grows with the cube of the nodes. */
 const WRITERS_MAX = 100
 
@@ -76,9 +78,12 @@ function measure(nodes: number): readonly (readonly string[])[] {
   const leader = world.names.find(leads) ?? ''
   const election = counter.during(world, () => void world.crash(leader), rest)
   assert(world.names.some(leads), 'no new leader')
-  world.retire(leader)
+  // A swarm of a thousand has no room for one more.
+  world.retire(leader).wait(world.names.find(leads) ?? '', 'remove-node', { node: leader })
+  world.run(CALM_TICKS)
   const join = counter.during(world, () => void world.grow('auto'), rest)
   assert(world.replicasEqual(), 'the new node lacks items')
+  assert(world.status(world.names.at(-1) ?? '').coordination.leader, 'the new node is no member')
   const row = (what: string, { bytes, frames }: Traffic): readonly string[] => [
     String(nodes),
     what,
