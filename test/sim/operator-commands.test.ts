@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { newMember } from '../../src/cluster/leadership/cluster-history.ts'
+import { ROSTER_MAX } from '../../src/cluster/leadership/state.ts'
+import { nodeId } from '../../src/common/index.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 import { effort, longTest } from '../support/effort.ts'
 
@@ -179,4 +182,18 @@ test('a drained node continues without the only voter, although a former voter w
   world.run(20).crash(leader).restart(third)
   world.runUntil(() => view(world, third).leader !== null, { ticksMax: 400 })
   assert.equal(world.wait(third, 'setting', { key: 'x.last', local: false }).value, 1)
+})
+
+test('a node that finds the swarm full says so, and joins when a member is removed', () => {
+  const world = simulate({ seed: 1, nodes: 1 }).run(50)
+  for (let at = 1; at < ROSTER_MAX; at++) {
+    const node = nodeId(`gone${at}`)
+    const enrolled = { member: newMember(node, world.random), node, name: node, role: 'worker' } as const
+    world.node('a').engine?.groupMember?.propose(node, { do: 'enrol', ...enrolled, topics: [], floor: 0 })
+    if (at % 100 === 0) world.run(5)
+  }
+  const late = world.run(20).grow('auto')
+  assert.match(view(world.run(100), late).reason ?? '', /1000 members, the maximum.*nodes remove/)
+  world.wait('a', 'remove-node', { node: 'gone1' })
+  world.runUntil(() => view(world, late).leader?.id === 'a', SOON)
 })

@@ -4,7 +4,7 @@ import { PRIORITY } from './autopilot.ts'
 import type { Peers } from './peers.ts'
 import type { GroupMember } from './group-member.ts'
 import { FORK_AFTER } from './moves.ts'
-import { settingOf } from './state.ts'
+import { ROSTER_MAX, settingOf } from './state.ts'
 
 interface RoleChange {
   readonly role: RaftRole
@@ -84,6 +84,8 @@ export class Elections {
 
 /** Returns why a node belongs to no group. `awaited`: the last voter or standby that it saw. */
 export const whyNotMember = (role: Role, isJoining: boolean, peers: Peers, awaited: string | null): string => {
+  if (peers.presences.some(([, { full }]) => full))
+    return `the swarm has ${ROSTER_MAX} members, the maximum: on one of them, remove a stopped node with \`mcp-swarm nodes remove NAME\``
   if (isJoining) return 'joining the swarm'
   if (peers.places.length > 0) return 'this part of the swarm has no leader yet'
   if (PRIORITY[role] === 0) return 'a worker does not found a swarm: it waits for a node with another role'

@@ -94,6 +94,8 @@ const Presence = z.object({
   wake: flag,
   /** True when the sender is a voter that was removed from the roster, and is not leaving. */
   returned: flag,
+  /** True when the sender leads, and its roster has no room for another node. */
+  full: flag,
   /** Null: not in a history yet. */
   place: z
     .strictObject({

@@ -3,6 +3,7 @@ import type { GroupConfig, MemberId, RaftRole } from '../../raft/index.ts'
 import { compareRanks, type HistoryId, nodeOfMember, rankOf } from './cluster-history.ts'
 import type { GroupPosition, Presence } from './messages.ts'
 import type { GroupMember } from './group-member.ts'
+import { ROSTER_MAX } from './state.ts'
 import type { Role } from '../membership/index.ts'
 
 interface Sighting {
@@ -173,6 +174,7 @@ export const presenceOf = (
   topics: [...topics],
   talents: [],
   ...(sleeps ? { sleeps } : {}),
+  ...(local?.isLeading && Object.keys(local.state.roster).length >= ROSTER_MAX ? { full: true } : {}),
   place: local && placeOf(local),
 })
 
@@ -180,11 +182,11 @@ export const presenceOf = (
  * Returns the part of a presence whose change is broadcast. Omits fields that change with every log entry and, for
  * observers, with every election.
  */
-function newsOf({ place, returned, sleeps }: Presence): string {
+function newsOf({ full, place, returned, sleeps }: Presence): string {
   if (place === null) return 'no place'
   const { absorbed, frozen, lineage, member, seat } = place
   if (seat === 'observer') return JSON.stringify([lineage.id, member, frozen, absorbed, sleeps])
-  return JSON.stringify({ ...place, last: null, applied: null, returned, sleeps })
+  return JSON.stringify({ ...place, last: null, applied: null, full, returned, sleeps })
 }
 
 export const isInConfig = ({ learners, outgoing, voters }: GroupConfig, member: MemberId): boolean =>
