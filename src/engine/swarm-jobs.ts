@@ -186,8 +186,8 @@ const WAIT_TICKS = 10
 export class SwarmJobs {
   readonly #node: RequestContext
   readonly #parts: SwarmJobsParts
-  /** Peers whose digest differs from this node's, with the second at which it began to differ. */
-  readonly #differs = new Map<NodeId, number>()
+  /** Peers whose digest differs from this node's, with the seconds of the first and the last such digest. */
+  readonly #differs = new Map<NodeId, { readonly first: number; readonly last: number }>()
   /** The last result of `audit` in the log. */
   #logged = ALL_SAME
   /** Null while another node has the job. */
@@ -242,7 +242,7 @@ export class SwarmJobs {
   /** A peer reported the digest of what it holds. */
   heard(peer: NodeId, digest: string): void {
     if (digest === this.#parts.replica.digest) this.#differs.delete(peer)
-    else if (!this.#differs.has(peer)) this.#differs.set(peer, this.#second)
+    else this.#differs.set(peer, { first: this.#differs.get(peer)?.first ?? this.#second, last: this.#second })
   }
 
   gone(peer: NodeId): void {
@@ -261,9 +261,9 @@ export class SwarmJobs {
     return this.#results.digest?.digest.day !== dayBefore(this.#parts.now())
   }
 
-  /** Names the peers whose knowledge has differed from this node's for a long time. */
+  /** Names the peers whose digests have differed for a long time. In a large swarm the next one may take minutes. */
   get #audit(): string {
-    const late = [...this.#differs].filter(([, since]) => this.#second - since >= DIFFERS_S)
+    const late = [...this.#differs].filter(([, { first, last }]) => last - first >= DIFFERS_S)
     const names = late.map(([peer]) => this.#node.nameOf(peer)).sort(naturalOrder)
     return late.length === 0 ? ALL_SAME : `different items for ${DIFFERS_S} s or more: ${names.join(', ')}`
   }
