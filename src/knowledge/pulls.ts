@@ -198,11 +198,12 @@ export class Pulls {
     for (const origin of this.#changed) {
       const before = this.#union.get(origin) ?? []
       let ranges: SeqRanges = []
-      // Mostly the first peer has it all.
-      const isUnchanged = this.#peers
-        .values()
-        .some((peer) => isSame((ranges = unionOf(ranges, liveOf(peer, origin))), before))
-      if (isUnchanged) continue
+      for (const peer of this.#peers.values()) {
+        ranges = unionOf(ranges, liveOf(peer, origin))
+        // Mostly the first peer has it all.
+        if (isSame(ranges, before)) break
+      }
+      if (isSame(ranges, before)) continue
       if (ranges.length > 0) this.#union.set(origin, ranges)
       else for (const map of [this.#union, this.#origins]) map.delete(origin)
       this.#uncounted.add(origin)
