@@ -1,5 +1,5 @@
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs'
-import { delimiter, dirname, join, resolve } from 'node:path'
+import { delimiter, dirname, join, resolve, sep } from 'node:path'
 import { expandHome, readText } from '../common/files/index.ts'
 
 /** True in the executable that `npm run build:binary` makes. */
@@ -46,10 +46,11 @@ export function settingsVariable(): Readonly<Record<string, string>> {
   return file ? { MCP_SWARM_CONFIG: resolve(expandHome(file)) } : folder ? { XDG_CONFIG_HOME: resolve(folder) } : {}
 }
 
-/** Returns the file of a program on the PATH. On Windows `npm` is `npm.cmd`, and a path is completed in the same way. */
+/** Returns the file of a program on the PATH, or at a path. On Windows `npm` is `npm.cmd`, and a path is completed too. */
 export function which(program: string, mode: number = constants.X_OK): string | undefined {
   const isWindows = process.platform === 'win32'
-  const folders = isWindows && /[\\/]/.test(program) ? [''] : (process.env['PATH'] ?? '').split(delimiter)
+  const isPath = program.includes('/') || program.includes(sep)
+  const folders = isPath ? [''] : (process.env['PATH'] ?? '').split(delimiter)
   const endings = isWindows && !/\.(?:bat|cmd|exe)$/i.test(program) ? ['.exe', '.bat', '.cmd'] : ['']
   for (const file of folders.flatMap((dir) => endings.map((ending) => join(dir, program + ending)))) {
     try {

@@ -4,8 +4,10 @@ import { constants } from 'node:os'
 import type { Duplex } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { readText } from '../common/files/index.ts'
+import { quote, throughShell } from './environment.ts'
 import { which } from './launcher.ts'
 import { say } from './print.ts'
+import { usersEnvironment } from './windows.ts'
 
 /* Runs a command in a pseudo-terminal of `script` (util-linux), so that colours and prompts work although its output is read. */
 
@@ -18,17 +20,15 @@ export interface Started {
 /** Time for the last output of a suspended command, and for a signal that comes with SIGCONT. Milliseconds. */
 const SETTLE_MS = 100
 
-const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`
-
 /**
  * Returns a bash script that runs a command as a job: the kernel lets Ctrl-Z suspend only a job of a shell. It writes
  * the job's process group to descriptor 3, then an empty line for each suspension, which lasts until it reads one. Ctrl-Z
- * would end a loop, hence the recursion. It allows for an exported TMOUT or SHELLOPTS (`set -e`).
+ * would end a loop, hence the recursion.
  */
 const asJob = (command: string): string =>
   [
     'trap : TERM; exec 4>&2 2>/dev/null',
-    '_follow() { [ "$(jobs -s)" ] || exit $1; echo >&3; TMOUT= read -u 3; fg >/dev/null || _follow $?; }',
+    '_follow() { [ "$(jobs -s)" ] || exit $1; echo >&3; read -u 3; fg >/dev/null || _follow $?; }',
     `(echo $BASHPID >&3; set +m; exec 2>&4 3>&- 4>&-; ${command}) || _follow $?`,
   ].join('; ')
 
@@ -58,12 +58,9 @@ const stty = (argument: string): string =>
  * read quotes differently, and their start-up files would change PATH.
  */
 export function spawnAtTerminal(script: string, words: readonly string[]): Started {
-  const { BASH_ENV: startup, SHELL: own = '/bin/sh', ...env } = process.env
+  const { env, line: command } = throughShell(words, usersEnvironment())
   const bash = which('bash')
-  const command = `SHELL=${[own, ...words].map(quote).join(' ')}`
-  // Only the inner bash runs the file of BASH_ENV.
-  const prefix = startup === undefined ? '' : `BASH_ENV=${quote(startup)} `
-  const line = prefix + (bash ? `exec ${quote(bash)} -mc ${quote(asJob(command))} bash` : command)
+  const line = bash ? `exec ${quote(bash)} -mc ${quote(asJob(command))} bash` : command
   const normalMode = stty('-g')
   const child = spawn(script, ['-qefc', line, '/dev/null'], {
     stdio: ['inherit', 'pipe', 'inherit', bash ? 'pipe' : 'ignore'],

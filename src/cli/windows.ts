@@ -11,10 +11,11 @@ export function ignoreProgramsHere(): void {
   process.env[NOT_HERE] ??= OUR_VALUE
 }
 
-/** Undoes `ignoreProgramsHere` in the environment of a command that the user typed. */
+/** Returns the environment for a command that the user typed: without our note of `nohup`, and that of `ignoreProgramsHere`. */
 export function usersEnvironment(): NodeJS.ProcessEnv {
-  const { [NOT_HERE]: value, ...others } = process.env
-  return value === OUR_VALUE ? others : process.env
+  const { _MCP_SWARM_NOHUP: _note, ...env } = process.env
+  if (env[NOT_HERE] === OUR_VALUE) delete env[NOT_HERE]
+  return env
 }
 
 /** Returns the arguments of `cmd.exe` for a batch file such as `npm.cmd`, which no other program can run. */

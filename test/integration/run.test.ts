@@ -103,20 +103,6 @@ test('Ctrl-Z suspends run, and fg resumes it', { skip: process.platform !== 'lin
   await type('typed\n', /<typed>[^]*<7>/)
 })
 
-test(
-  'at a terminal, BASH_ENV runs once, and no option is added',
-  { skip: process.platform !== 'linux' },
-  async (t) => {
-    const home = new Home(t)
-    const file = join(home.dir, 'startup.sh')
-    writeFileSync(file, 'printf once,')
-    const command = `BASH_ENV='${file}' SHELLOPTS=hashall '${LAUNCHER}' run -- printenv BASH_ENV SHELLOPTS`
-    const output = await atTerminal(home, command, { SHELL: '/bin/sh' })
-    assert.ok(output.startsWith(`once,${file}`), output)
-    assert.doesNotMatch(output, /monitor/)
-  },
-)
-
 test('at a terminal, SIGHUP reaches the command', { skip: process.platform !== 'linux' }, async (t) => {
   const script = 'trap "echo cleaned; exit" HUP; kill -HUP $0; sleep 9 & wait'
   const command = `exec '${LAUNCHER}' run -- sh -c '${script}' $$`

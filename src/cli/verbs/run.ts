@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, decodeConsole, shellWord } from '../../common/index.ts'
 import { answeringNode, call, environmentHeader, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
+import { canStart, restoreEnvironment, throughShell } from '../environment.ts'
 import { HeadAndTail } from '../input.ts'
 import { ignoresHangup, which } from '../launcher.ts'
 import { isOutputMerged, openPipes, outputEnded, type Pipe, spawnPiped } from '../pipes.ts'
@@ -30,8 +31,6 @@ const NOT_FOUND = 127
 const NOT_EXECUTABLE = 126
 /** Time to wait for remaining output after the command has exited. Milliseconds. */
 const LATE_OUTPUT_MS = 500
-/** Starts a command that ignores SIGHUP. `nohup` itself would take away its input. */
-const IGNORE_HANGUP = ['/bin/sh', '-c', 'trap "" HUP; unset _MCP_SWARM_NOHUP; exec "$@"', 'sh']
 /** Messages that a shell prints when a signal kills a program, by exit code. */
 const CRASHES: Readonly<Record<number, string>> = {
   132: 'Illegal instruction',
@@ -136,11 +135,14 @@ export async function runBare(
   words: readonly string[],
   flags: Flags<'run'>,
 ): Promise<{ readonly code: number; readonly isStopped: boolean; readonly printed: () => string }> {
+  restoreEnvironment()
   const [command = ''] = words
   const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
   const printed = (): string => decodeConsole(kept.end().bytes)
   const isAtTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY && !isInBackground()
-  const script = isAtTerminal && flags.pty !== false && process.platform === 'linux' ? which('script') : undefined
+  const wantsTerminal = isAtTerminal && flags.pty !== false && process.platform === 'linux'
+  // A command that cannot start is started directly, so that the reason is reported in one wording.
+  const script = wantsTerminal && canStart(command) ? which('script') : undefined
   const pipes = script ? [] : await openPipes(isOutputMerged())
   const signals = forwardSignals((signal) => started.kill(signal))
   const notStarted = (error: Error): number => {
@@ -202,14 +204,15 @@ export async function runBare(
 }
 
 function spawnWithPipes(words: readonly string[], pipes: readonly Pipe[]): Started {
-  const env = process.stdout.isTTY ? colourful(usersEnvironment()) : usersEnvironment()
   const batch = batchArgs(words)
-  const wrapper = ignoresHangup() && exists(words[0] ?? '') ? IGNORE_HANGUP : []
-  const [program = '', ...args] = batch ? ['cmd.exe', ...batch] : [...wrapper, ...words]
+  const shell = ignoresHangup() && canStart(words[0] ?? '') ? throughShell(words, usersEnvironment()) : undefined
+  // The shell makes the command ignore SIGHUP. `nohup` itself would take away its input.
+  const command = shell ? ['/bin/sh', '-c', `trap '' HUP; ${shell.line}`] : words
+  const [program = '', ...args] = batch ? ['cmd.exe', ...batch] : command
   const child = spawnPiped(program, args, {
     stdin: 'inherit',
     pipes,
-    env,
+    env: shell?.env ?? usersEnvironment(),
     windowsVerbatimArguments: batch !== undefined,
   })
   return { child, kill: (signal) => child.kill(signal) }
@@ -277,19 +280,6 @@ async function printFix({ code, command, output: text }: CommandResult, flags: F
   } catch (error) {
     if (isTimeout(error)) throw error
     note(error)
-  }
-}
-
-/** Returns an environment in which programs use colours although they write to a pipe. */
-function colourful(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  if (env['NO_COLOR']) return env
-  return {
-    FORCE_COLOR: '1',
-    CLICOLOR_FORCE: '1',
-    CARGO_TERM_COLOR: 'always',
-    PY_COLORS: '1',
-    COLUMNS: String(process.stdout.columns),
-    ...env,
   }
 }
 
