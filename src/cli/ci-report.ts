@@ -12,7 +12,7 @@ import {
   unreachable,
 } from './client.ts'
 import type { Flags } from './commands.ts'
-import { plain, wrongUsage } from './print.ts'
+import { inert, plain, wrongUsage } from './print.ts'
 
 /* Shared by `ci` and `forecast`: requests to a local or remote node, and annotations for GitHub and GitLab. */
 
@@ -108,7 +108,7 @@ export function annotate(
 ): void {
   if (!process.env['GITHUB_ACTIONS']) return
   const escaped = (value: string): string =>
-    plain(value).replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A')
+    inert(plain(value)).replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A')
   const property = (value: string): string => escaped(value).replaceAll(':', '%3A').replaceAll(',', '%2C')
   const place = file === undefined ? '' : `file=${property(file)},line=${line ?? 1},`
   const name = property(title.slice(0, 100))

@@ -28,16 +28,36 @@ export const terminal = (stream: NodeJS.WriteStream = process.stdout): Terminal 
   paint: (style, text) => paint(style, text, stream),
 })
 
-export const out = (text: string): void => void process.stdout.write(`${text}\n`)
-export const say = (text: string): void => void process.stderr.write(`${text}\n`)
+/** Variables that build servers set. Most set the first. */
+const BUILD_VARIABLES = ['CI', 'GITHUB_ACTIONS', 'TF_BUILD', 'TEAMCITY_VERSION']
+/** Start of a command that a runner finds anywhere in a line: `##[` (GitHub, Azure), `##vso[` (Azure), `##teamcity[`. */
+const HASH_COMMAND = /##(?=\w*\[)/g
+/** First colon of a command of GitHub's runner, `::name::value`, which may be indented. */
+const COLON_COMMAND = /^[^\S\r\n]*:(?=:.*::)/gm
+
+/** Returns whether a runner may read the output. A container in a build may lack the variables, so `ci` counts too. */
+const isInBuild = (): boolean => process.argv[2] === 'ci' || BUILD_VARIABLES.some((name) => process.env[name])
+
+/**
+ * Puts a space into anything that the runner of a build would execute, since a fix may have any text. An invisible
+ * character would not do: .NET ignores those when it compares.
+ */
+export const inert = (text: string): string =>
+  isInBuild() ? text.replaceAll(HASH_COMMAND, '## ').replaceAll(COLON_COMMAND, '$& ') : text
+
+export const out = (text: string): void => void process.stdout.write(`${inert(text)}\n`)
+export const say = (text: string): void => void process.stderr.write(`${inert(text)}\n`)
 /** The latest warnings of this process, which a command compares with those of the node that it starts. */
 export const warned = new RecentMap<string, true>(20)
 export function warn(text: string): void {
   warned.set(text, true)
   say(`${paint('yellow', '!', process.stderr)} ${text}`)
 }
-export const outJson = (value: unknown): void =>
-  out(JSON.stringify(value, null, process.stdout.isTTY ? 2 : undefined))
+export const outJson = (value: unknown): void => out(jsonText(value, process.stdout.isTTY ? 2 : undefined))
+
+/** Returns JSON in which a runner finds no command. An escape keeps the value, unlike the space of `inert`. */
+const jsonText = (value: unknown, indent?: number): string =>
+  JSON.stringify(value, null, indent).replaceAll(HASH_COMMAND, String.raw`#\u0023`)
 
 /** `plain`: text from other machines must not control this terminal. */
 export { ago, counted, joinLines, joinParagraphs, type Part, plain }
