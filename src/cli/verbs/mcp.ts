@@ -4,12 +4,26 @@ import type { Common } from '../client.ts'
 import { linesOf, parsed, printFailure, printMessage } from '../rpc-lines.ts'
 import { VERSION } from '../version.ts'
 
+/** Interval for checking that the client still runs. Milliseconds. */
+const PARENT_CHECK_MS = 1_000
+
+/**
+ * Ends this process after its parent. The end of the input is not enough: another child of a killed client may keep the
+ * pipe open.
+ */
+function endWithParent(): void {
+  const parent = process.ppid
+  // The system gives an orphan another parent.
+  setInterval(() => process.ppid === parent || process.exit(0), PARENT_CHECK_MS).unref()
+}
+
 /**
  * Serves MCP over standard input and output. Clients give up on a server that is slow at first, so requests whose
  * answer is the same on every node are answered before the code that finds or starts a node is loaded. List requests
  * go to the node, because its modules decide what it offers.
  */
 export async function mcp(flags: Common): Promise<number> {
+  endWithParent()
   let bridge: Promise<Bridge> | undefined
   const client: Client = { info: undefined, hasRoots: false }
   const load = (): Promise<Bridge> =>
