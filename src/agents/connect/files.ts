@@ -1,5 +1,7 @@
 import {
+  accessSync,
   chmodSync,
+  constants,
   existsSync,
   lstatSync,
   mkdirSync,
@@ -13,6 +15,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, sep } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { codeOf, decodeText, sha256, SwarmError } from '../../common/index.ts'
 import {
   fileReason,
@@ -133,14 +136,78 @@ export function connecting(client: Client, scope: Scope, place: Place, server: S
 
 export const isChanged = ({ after, before }: Change): boolean => after !== before
 
+/** Longest time for which a file that another program keeps writing is tried. Milliseconds. */
+const BUSY_MS_MAX = 5_000
+/** Readings of settings that are not valid, since their agent may be half-way through writing them. */
+const READINGS_MAX = 3
+/** Time in which a write that an agent has begun is complete. Milliseconds. */
+const WRITE_MS = 50
+/** Time for which an empty file may be one that a program has emptied to write it in place. Milliseconds. */
+const EMPTY_MS = 1_000
+
+const isJustEmptied = ({ before, file }: Change): boolean =>
+  before === '' && Math.abs(Date.now() - (statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0)) < EMPTY_MS
+
+/** Another program has written a file since its change was planned. */
+class ChangedMeanwhile extends SwarmError {
+  constructor(file: string) {
+    super('SWARM_CONFLICT', `another program keeps writing ${file}`, 'Close the agent, and try again.')
+  }
+}
+
+/**
+ * Calls `write` with each change of a plan. A running agent writes these files too, so a file is planned again if it has changed
+ * before our write, or if the agent undoes that write with content that it had read earlier.
+ */
+export async function carryOut(plan: () => readonly Change[], write: (change: Change) => void): Promise<void> {
+  const written = new Map<string, string | undefined>()
+  const isLeft = (change: Change): boolean =>
+    !written.has(change.file) ||
+    (change.before !== written.get(change.file) && (isChanged(change) || isJustEmptied(change)))
+  const until = performance.now() + BUSY_MS_MAX
+  for (let pauseMs = 0; ; await sleep(pauseMs)) {
+    const left = (await planned(plan)).filter(isLeft)
+    if (left[0] && performance.now() > until) throw new ChangedMeanwhile(left[0].file)
+    try {
+      for (const change of left) {
+        if (isJustEmptied(change)) throw new ChangedMeanwhile(change.file)
+        write(change)
+        written.set(change.file, change.after)
+      }
+      if (!left.some(isChanged)) return
+      pauseMs = WRITE_MS
+    } catch (error) {
+      if (!(error instanceof ChangedMeanwhile)) throw error
+      pauseMs = 1
+    }
+  }
+}
+
+async function planned(plan: () => readonly Change[]): Promise<readonly Change[]> {
+  for (let reading = 1; ; reading++) {
+    try {
+      return plan()
+    } catch (error) {
+      if (reading === READINGS_MAX) throw error
+      await sleep(WRITE_MS)
+    }
+  }
+}
+
 /** The files written by `connect`, recorded in the state directory. */
 export class Connections {
   readonly #file: string
   #written: readonly WrittenFile[]
+  #isSaved = false
 
-  constructor(stateDir: string) {
+  constructor(stateDir: string, written?: readonly WrittenFile[]) {
     this.#file = statePaths({}, stateDir).connections
-    this.#written = recordedIn(this.#file)
+    this.#written = written ?? recordedIn(this.#file)
+  }
+
+  /** Returns a copy that keeps the records which `release` removes from this one. */
+  snapshot(): Connections {
+    return new Connections(dirname(this.#file), this.#written)
   }
 
   get clients(): readonly string[] {
@@ -156,12 +223,12 @@ export class Connections {
     const { after = '', client, file } = change
     if (!isChanged(change)) return this.#share(change)
     const known = this.#written.find((one) => one.file === file)
-    const bytes = existsSync(file) ? readFileSync(file) : undefined
+    const bytes = change.before === undefined ? undefined : Buffer.from(change.before)
     const isOurs = known !== undefined && bytes !== undefined && known.sha256 === sha256(bytes)
     const before = isOurs ? known.before : (bytes?.toString('base64') ?? null)
     // Throws if the record cannot be written, before a change that `disconnect` would not know.
-    this.#keep(this.#written)
-    const created = replace(file, after)
+    if (!this.#isSaved) this.#keep(this.#written)
+    const created = replace({ ...change, after })
     const folder = this.#written.find((one) => one.folder && file.startsWith(one.folder + sep))?.folder ?? created
     const clients = [...new Set([...(known?.clients ?? []), client])]
     const others = this.#written.filter((one) => one !== known)
@@ -180,7 +247,7 @@ export class Connections {
         const change = { client: client.id, file, before: text }
         // Another client reads it too.
         if (clients.length > 1 || text === undefined) return { ...change, after: text }
-        if (sha256(readFileSync(file)) === written)
+        if (sha256(text) === written)
           return { ...change, after: before === null ? undefined : Buffer.from(before, 'base64').toString('utf8') }
         return { ...change, after: cleaned(text, file, client, place) }
       })
@@ -210,8 +277,8 @@ export class Connections {
 
   /** Applies a change from `disconnecting`, unless `isDryRun`, and removes its record. Call `save` afterwards. */
   release(change: Change, isDryRun = false): void {
-    const { after, client, file } = change
-    if (isChanged(change) && !isDryRun) replace(file, after)
+    const { client, file } = change
+    if (isChanged(change) && !isDryRun) replace(change)
     const folder = this.#written.find((one) => one.file === file)?.folder
     if (folder !== undefined && !isDryRun) removeEmptyFolders(file, folder)
     this.#written = this.#written.flatMap((one) => {
@@ -244,6 +311,7 @@ export class Connections {
     this.#written = written
     // The saved settings may contain API keys.
     replaceSecret(this.#file, JSON.stringify({ v: 1, written }), DESCRIPTION)
+    this.#isSaved = true
   }
 }
 
@@ -309,13 +377,39 @@ export function textOf(file: string): string | undefined {
 
 const realFile = (file: string): string => (existsSync(file) ? realpathSync(file) : file)
 
+/** Returns a text that changes with each write of a file. */
+function versionOf(file: string): string {
+  const found = statSync(file, { bigint: true, throwIfNoEntry: false })
+  return `${found?.ino} ${found?.size} ${found?.mtimeNs}`
+}
+
+/** Throws unless a file still has the content that its change was planned for. */
+function refuseChanged({ before, file }: Change): void {
+  const version = versionOf(file)
+  const isSame = existsSync(file)
+    ? before !== undefined && readFileSync(file).equals(Buffer.from(before))
+    : before === undefined
+  // Reading a large file takes long enough for another write.
+  if (!isSame || versionOf(file) !== version) throw new ChangedMeanwhile(file)
+}
+
+/** Throws for a file that the user has protected. A rename would replace it all the same, and root may write any file. */
+function refuseReadOnly(file: string): void {
+  if (!existsSync(file)) return
+  if ((statSync(file).mode & 0o222) === 0) throw new Error('it is read-only')
+  accessSync(file, constants.W_OK)
+}
+
 /**
  * Replaces a file, atomically if possible, or deletes it if there is no text. Links and file modes are preserved. Returns
  * the topmost folder that it created.
  */
-function replace(file: string, text: string | undefined): string | undefined {
+function replace(change: Change): string | undefined {
+  const { after: text, file } = change
   try {
+    refuseReadOnly(file)
     if (text === undefined) {
+      refuseChanged(change)
       unlinkSync(file)
       return undefined
     }
@@ -327,15 +421,18 @@ function replace(file: string, text: string | undefined): string | undefined {
       writeFileSync(draft, text, { mode: mode ?? (text.startsWith('#!') ? 0o755 : 0o644), flush: true })
       // The umask applies to new files only.
       if (mode !== undefined) chmodSync(draft, mode & 0o777)
+      refuseChanged(change)
       renameSync(draft, real)
     } catch (error) {
       tryRemove(draft)
       // Containers often get the agent's settings as a mount of one file, which cannot be replaced.
       if (codeOf(error) !== 'EBUSY') throw error
+      refuseChanged(change)
       overwrite(real, text)
     }
     return created
   } catch (error) {
+    if (error instanceof ChangedMeanwhile) throw error
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
       `${file} cannot be written: ${fileReason(error)}`,

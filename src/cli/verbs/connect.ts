@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path'
 import { lockFile, stateHome } from '../../common/files/index.ts'
 import { asSwarmError, shellWord, SwarmError } from '../../common/index.ts'
 import {
+  carryOut,
   type Change,
   type Client,
   CLIENTS,
@@ -77,6 +78,11 @@ function serverHere(flags: Flags<'connect'>): Server {
 const lockRecord = (flags: Common): Promise<Disposable | undefined> =>
   lockFile(join(stateOf(flags).root, 'connections'))
 
+/** Lists a change, unless it repeats one that an agent has undone. */
+function addOnce(done: Change[], change: Change): void {
+  if (!done.some(({ client, file }) => client === change.client && file === change.file)) done.push(change)
+}
+
 export async function connect(names: readonly string[], flags: Flags<'connect'>): Promise<number> {
   const place = placeHere()
   const found = CLIENTS.filter((client) => isInstalled(client, place))
@@ -90,17 +96,17 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
   const connections = new Connections(stateOf(flags).root)
   const done: Change[] = []
   let exit = 0
+  const write = (change: Change): void => {
+    if (change.error) return void (exit = printError(change.error, flags.verbose))
+    if (!flags.dryRun) connections.apply(change)
+    addOnce(done, change)
+  }
   for (const client of clients) {
     try {
       // A file that several clients read is changed once.
-      for (const change of connecting(client, flags.scope, place, server)) {
-        if (change.error) {
-          exit = printError(change.error, flags.verbose)
-          continue
-        }
-        if (!flags.dryRun) connections.apply(change)
-        done.push(change)
-      }
+      const plan = (): readonly Change[] => connecting(client, flags.scope, place, server)
+      if (flags.dryRun) plan().forEach(write)
+      else await carryOut(plan, write)
     } catch (error) {
       exit = printError(error, flags.verbose)
     }
@@ -215,12 +221,16 @@ export async function disconnect(names: readonly string[], flags: Flags<'disconn
   const clients = clientsNamed(names.length > 0 ? names : connections.clients)
   const done: Change[] = []
   let exit = 0
+  const write = (change: Change): void => {
+    connections.release(change, flags.dryRun === true)
+    addOnce(done, change)
+  }
   for (const client of clients) {
     try {
-      for (const change of connections.disconnecting(client, place)) {
-        connections.release(change, flags.dryRun === true)
-        done.push(change)
-      }
+      const recorded = connections.snapshot()
+      const plan = (): readonly Change[] => recorded.disconnecting(client, place)
+      if (flags.dryRun) plan().forEach(write)
+      else await carryOut(plan, write)
     } catch (error) {
       exit = printError(error, flags.verbose)
     }
