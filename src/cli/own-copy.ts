@@ -23,6 +23,7 @@ import {
   tryRemove,
 } from '../common/files/index.ts'
 import { readJson } from '../common/index.ts'
+import { isCopy, refuseForeignFolder } from './own-files.ts'
 
 /*
  * A node runs from a copy of its program in the state directory, so that an update can replace the installed files
@@ -103,6 +104,7 @@ function isShared(root: string): boolean {
 }
 
 function removeUnused(folder: string): void {
+  if (!isCopy(folder)) return
   const isUnfinished = /\.\d+$/.test(folder)
   const users = isUnfinished ? [folder.slice(folder.lastIndexOf('.') + 1)] : namesIn(join(folder, USERS))
   if (!users.some((pid) => isRunning(Number(pid)))) rmSync(folder, { recursive: true, force: true })
@@ -144,9 +146,12 @@ export function stateDirOf(args: readonly string[]): string | undefined {
   return typeof dir === 'string' ? dir : undefined
 }
 
-/** Folder of all copies in a state directory. */
-export const programsIn = (stateDir: string | undefined): string =>
-  join(statePaths(process.env, stateDir).root, 'program')
+/** Returns the folder of all copies in a state directory. Throws SWARM_STATE_DIR if the user has other files there. */
+export function programsIn(stateDir: string | undefined): string {
+  const { root } = statePaths(process.env, stateDir)
+  refuseForeignFolder(root)
+  return join(root, 'program')
+}
 
 /** Prefers a hard link, which takes no space but works only for the user's own files on the same file system. */
 function linkOrCopy(from: string, to: string): void {

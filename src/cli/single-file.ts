@@ -24,9 +24,9 @@ function unpack(): string | undefined {
   const manifest = JSON.parse(getAsset('build.json', 'utf8')) as Manifest
   const put = (file: string, to: string): void =>
     writeFileSync(to, new Uint8Array(getRawAsset(file)), { flush: true })
-  const usual = programsIn(stateDirOf(args))
+  const usual = (): string => programsIn(stateDirOf(args))
   const reasons: string[] = []
-  for (const parent of [() => usual, temporary]) {
+  for (const parent of [usual, temporary]) {
     try {
       const folder = makeCopy(parent(), manifest, put)
       for (const reason of reasons) console.error(`! ${reason}; the program runs from ${folder}`)

@@ -8,6 +8,7 @@ import type { Flags } from '../commands.ts'
 import { FINAL_EXITS, LAUNCHD_VARIABLE } from '../exit.ts'
 import { cacheWarning, launcherHere, settingsVariable } from '../launcher.ts'
 import { writeAtomically } from '../line-files.ts'
+import { refuseForeignFolder } from '../own-files.ts'
 import { type Detail, details, paint, show, warn, wrongUsage } from '../print.ts'
 import {
   inScope,
@@ -309,6 +310,7 @@ export async function serviceInstall(flags: Flags<'service install'>): Promise<n
   const unit = unitNamed(flags.system ? 'system' : 'user', flags)
   if (process.platform === 'win32')
     throw new SwarmError('SWARM_NOT_FOUND', 'there is no service for Windows', 'Use `mcp-swarm start --detach`.')
+  if (unit.scope === 'user' && !flags.print) refuseForeignFolder(stateOf(flags).root)
   const sources = await serviceSources(unit)
   const cached = cacheWarning(launcherHere() ?? '')
   if (cached) warn(cached)

@@ -21,6 +21,7 @@ import type { Flags } from '../commands.ts'
 import { flagText } from '../flags.ts'
 import { keepHeapSmall } from '../heap.ts'
 import { ignoresHangup } from '../launcher.ts'
+import { refuseForeignFolder } from '../own-files.ts'
 import { counted, dim, out, paint, plain, printError, say, show, warn, warned, wrongUsage } from '../print.ts'
 import {
   installAgain,
@@ -80,6 +81,7 @@ export async function start(flags: Flags<'start'>): Promise<number> {
   const { config } = loaded
   for (const text of [...misspelt(process.env), ...unreadFiles(process.env)]) warn(text)
   const state = stateOf(flags)
+  refuseForeignFolder(state.root)
   const name = config.name ?? defaultName(state)
   const local = { name, paths: nodePaths(state, name), holder: undefined }
   if (!holderOf(local.paths.lock)) refuseSudo(local)

@@ -16,17 +16,10 @@ import {
 import { call, flagsFor, hiddenNodes, knownNodes, type LocalNode, startCommand, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { launcherHere, ownCommand } from '../launcher.ts'
-import { counted, joinLines, paint, say, show, warn, wrongUsage } from '../print.ts'
+import { type Content, filesIn, refuseForeignFolder } from '../own-files.ts'
+import { counted, joinLines, paint, type Part, say, show, warn, wrongUsage } from '../print.ts'
 import { serviceFlags, serviceFolder, type Unit, unitsNamed } from '../units.ts'
 import { forgetStart } from './stop.ts'
-
-/** Files that nodes and commands create in a state directory. Other files there belong to the user. */
-const OWN =
-  /^(?:(?:connections\.(?:json|lock)|swarm\.json|swarm\.key|mcp-swarm.*\.log)(?:\..*)?|nodes|registry|program|elsewhere)$/
-
-/** `dev` is a common name: it is ours only if it is the state directory of `mcp-swarm dev`. */
-const isOwn = (root: string, name: string): boolean =>
-  OWN.test(name) || (name === 'dev' && existsSync(join(root, name, 'swarm.json')))
 
 const realPath = (path: string): string => (existsSync(path) ? realpathSync(path) : path)
 
@@ -40,15 +33,17 @@ function otherState(root: string, units: readonly Unit[]): string | undefined {
 }
 
 /** `other`: another state directory, whose nodes still need the settings. */
-function ownFiles(root: string, other: string | undefined): readonly string[] {
-  const entries = namesIn(root).filter((name) => isOwn(root, name))
-  const config = other ? [] : [join(process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'mcp-swarm')]
+function filesHere(root: string, other: string | undefined): Content {
+  const settings = other ? undefined : join(process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'mcp-swarm')
   const temporary = temporaryFolder()
   // Nodes with other state directories may have their sockets there.
   const isShared = namesIn(temporary).some((name) => name.endsWith('.sock'))
-  const files = [...entries.map((name) => join(root, name)), ...config, ...(isShared ? [] : [temporary])]
-  return files.filter((file) => existsSync(file))
+  return filesIn({ state: root, settings, temporary: isShared ? undefined : temporary })
 }
+
+const foreignText = (foreign: readonly string[]): Part =>
+  foreign.length > 0 &&
+  joinLines('These stay, because mcp-swarm did not make them:', ...foreign.map((file) => `  ${file}`))
 
 /** Longest wait until another node has this one's changes; nodes report what they hold about once a second. */
 const HANDOVER = { tries: 10, pauseMs: 500 }
@@ -90,7 +85,7 @@ async function unsentOnDisk(node: LocalNode): Promise<string | undefined> {
   }
 }
 
-/** Removes everything except the program itself. Without `--yes` it only lists what would be removed, and returns 1. */
+/** Removes all that mcp-swarm made, except the program. Without `--yes` it only lists what would be removed, and returns 1. */
 export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
   const state = stateOf(flags)
   // The variable may have been set for this command only. Without the flag, the next one would remove the default nodes.
@@ -100,7 +95,9 @@ export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
       'uninstall removes all nodes of this machine, so it takes no --name',
       `To take one out of the swarm: mcp-swarm stop --leave --name ${flags.name}${place}`,
     )
-  const known = knownNodes(state)
+  refuseForeignFolder(state.root)
+  const { foreign: unknown } = filesIn({ state: state.root })
+  const known = knownNodes(state).filter(({ paths }) => !unknown.includes(paths.dir))
   for (const { name, paths } of known) refuseOtherMachine(paths.lock, name)
   const nodes = known.map(({ name }) => name)
   for (const node of flags.force ? [] : known) {
@@ -121,10 +118,12 @@ export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
       `Unless ${name} was stopped with --leave, it stays a member; on another machine run: mcp-swarm nodes remove ${name}`,
   )
   if (!flags.yes) {
-    show(flags, { schema: 1, done: false, nodes, files: ownFiles(state.root, other) }, ({ files }) =>
+    const { foreign, own: files } = filesHere(state.root, other)
+    show(flags, { schema: 1, done: false, nodes, files, foreign }, () =>
       joinLines(
         `This would disconnect your agents, remove your service, stop and remove ${nodes.join(', ') || 'no node'}, and delete for good:`,
         ...files.map((file) => `  ${file}`),
+        foreignText(foreign),
         kept,
         `Knowledge that no other node has is lost; to keep it: mcp-swarm backup FILE${place}`,
         `A backup lacks the keys that project items need; to keep all, stop the nodes and copy ${state.root}`,
@@ -143,7 +142,7 @@ export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
     say(obstacle)
     return 1
   }
-  const files = ownFiles(state.root, other)
+  const { foreign, own: files } = filesHere(state.root, other)
   for (const file of files)
     await rm(file, { recursive: true, force: true }).catch((error: NodeJS.ErrnoException) => {
       const why = `${error.path ?? file} cannot be removed: ${fileReason(error)}`
@@ -160,10 +159,11 @@ export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
     warn(`a service is left, and may start a new node: ${command}`)
   }
   const all = `all files of mcp-swarm${left.length > 0 ? '' : ', its service,'} and the settings of your agents`
-  return show(flags, { schema: 1, done: true, nodes, files }, () =>
+  return show(flags, { schema: 1, done: true, nodes, files, foreign }, () =>
     joinLines(
       `${paint('green', '✓')} removed ${kept ? `the nodes in ${state.root}` : all}`,
       kept || `  the program is left: npm uninstall -g mcp-swarm, or remove ${launcherHere() ?? 'its folder'}`,
+      foreignText(foreign),
       ...stillMembers,
     ),
   )

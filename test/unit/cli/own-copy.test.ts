@@ -8,6 +8,7 @@ import { addonName, makeCopy, type FileWriter } from '../../../src/cli/own-copy.
 
 const put: FileWriter = (file, to) => writeFileSync(to, `content of ${file}`)
 const files = ['chunk.js', 'main.js', 'prebuilds/other-x64.node', 'web/index.html']
+const [USED, UNUSED] = ['0123456789abcdef', 'fedcba9876543210']
 
 test('a copy has the files of its build, and is made once', (t) => {
   const parent = join(mkdtempSync(join(tmpdir(), 'mcp-swarm-copy-')), 'program')
@@ -20,17 +21,18 @@ test('a copy has the files of its build, and is made once', (t) => {
   assert.equal(makeCopy(parent, { build: 'one', files }, never), copy)
 })
 
-test('copies that no process uses are removed with the next update', (t) => {
+test('copies that no process uses are removed with the next update, and nothing else', (t) => {
   const parent = mkdtempSync(join(tmpdir(), 'mcp-swarm-copy-'))
   t.after(() => rmSync(parent, { recursive: true }))
   const ended = String(spawnSync(process.execPath, ['-e', '']).pid)
-  for (const [build, pid] of Object.entries({ unused: ended, used: String(process.pid) })) {
+  for (const [build, pid] of Object.entries({ [UNUSED]: ended, [USED]: String(process.pid) })) {
     mkdirSync(join(parent, build, 'used-by'), { recursive: true })
     writeFileSync(join(parent, build, 'used-by', pid), '')
   }
-  mkdirSync(join(parent, `unfinished.${ended}`))
+  for (const folder of [`${UNUSED}.${ended}`, 'mine', `release.${ended}`]) mkdirSync(join(parent, folder))
+  writeFileSync(join(parent, 'mine/main.js'), '')
   makeCopy(parent, { build: 'new', files }, put)
-  assert.deepEqual(readdirSync(parent).sort(), ['new', 'used'])
+  assert.deepEqual(readdirSync(parent).sort(), [USED, 'mine', 'new', `release.${ended}`])
 })
 
 test('a failed copy leaves nothing', (t) => {
@@ -53,8 +55,8 @@ test('with musl, a copy is tested with the module for musl', () => {
 test('no copy is removed while another machine runs a node in the state directory', (t) => {
   const root = mkdtempSync(join(tmpdir(), 'mcp-swarm-copy-'))
   t.after(() => rmSync(root, { recursive: true }))
-  for (const folder of ['program/theirs', 'nodes/atlas']) mkdirSync(join(root, folder), { recursive: true })
+  for (const folder of [`program/${USED}/used-by`, 'nodes/atlas']) mkdirSync(join(root, folder), { recursive: true })
   writeFileSync(join(root, 'nodes/atlas/lock'), JSON.stringify({ pid: 1, host: 'far-away', boot: 'another' }))
   makeCopy(join(root, 'program'), { build: 'new', files }, put)
-  assert.deepEqual(readdirSync(join(root, 'program')).sort(), ['new', 'theirs'])
+  assert.deepEqual(readdirSync(join(root, 'program')).sort(), [USED, 'new'])
 })
