@@ -155,6 +155,7 @@ export class Capture {
 
   /** Records the edits since the last command, before this one can write the same files. */
   async starting(given: Command): Promise<void> {
+    using _snapshots = this.#holdSnapshots()
     const { clock, workspace } = this.#parts
     const [now, line] = [clock.now(), withoutLinks(given)]
     const failures = this.#watching(line).filter((one) => one.edits.starting(now) && mayHideEdit(one, line))
@@ -170,6 +171,12 @@ export class Capture {
       if (isWithin(root, path)) edits.editing(relativePath(root, path))
   }
 
+  /** Every method that reads a snapshot or may close a failure needs this hold; its end releases the snapshots. */
+  #holdSnapshots(): Disposable {
+    const { clock, workspace } = this.#parts
+    return workspace.hold(clock.now(), () => this.#failures.all().flatMap((one) => [one, ...one.earlier]))
+  }
+
   #ended(line: Command): void {
     const now = this.#parts.clock.now()
     for (const { edits } of this.#watching(line)) edits.ended(now)
@@ -183,6 +190,7 @@ export class Capture {
   }
 
   async failed(given: CommandRun, output: string, answer: Answer): Promise<void> {
+    using _snapshots = this.#holdSnapshots()
     const since = this.#parts.clock.now()
     this.#ended(given)
     const line = withoutLinks(given)
@@ -261,12 +269,14 @@ export class Capture {
 
   /** Records a command that may be part of the fix for other, failing commands. */
   stepped(ran: CommandRun): void {
+    using _snapshots = this.#holdSnapshots()
     this.#ended(ran)
     this.#failures.stepped(withoutLinks(ran), this.#periodOf(ran))
   }
 
   /** Records a success. Returns the captured fix, if any. */
   async passed(given: CommandRun): Promise<Captured | undefined> {
+    using _snapshots = this.#holdSnapshots()
     const line = withoutLinks(given)
     const project = this.#projectOf(line.cwd)
     if (project !== undefined) this.#parts.history.passed(project, withoutKeys(line.command))

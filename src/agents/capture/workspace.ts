@@ -8,7 +8,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { lstat, stat } from 'node:fs/promises'
+import { lstat, rm, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, join, parse, relative, resolve, sep } from 'node:path'
 import { isWithin, readText, relativePath, runGit, upFrom } from '../../common/files/index.ts'
@@ -31,7 +31,7 @@ const NAMES_BYTES_MAX = 16 * 1024 * 1024
 const FILE_BYTES_MAX = 4 * 1024 * 1024
 /** Limit for the new and changed files of one snapshot. Projects that have more are not captured. */
 const SNAPSHOT_BYTES_MAX = 256 * 1024 * 1024
-/** Time after its last snapshot for which a project is kept: agents make a new folder for each task. Milliseconds. */
+/** Time after its last snapshot for which a project is kept, because some failed commands never run again. Milliseconds. */
 const KEPT_MS = 4 * DAY_MS
 /**
  * Files left out of snapshots: generated files, secrets, and files that editors, agents, servers and other version
@@ -213,10 +213,26 @@ interface Selection {
   readonly mayBeEdit: (file: ChangedFile) => boolean
 }
 
+/** The snapshots of one project. */
+interface Snapshots {
+  /** When the last one was asked for, milliseconds since 1970. */
+  readonly at: number
+  /** The last one. It settles after all earlier work on the repository, because Git locks its index. */
+  readonly tree: Promise<string | undefined>
+  /** Those that were taken and not released. */
+  readonly trees: Set<string>
+}
+
+/** A failure that needs its snapshot. */
+interface SnapshotUser {
+  readonly root: string
+  readonly tree: string | undefined
+}
+
 export class Workspace {
   readonly #folder: string
-  /** The last snapshot of each project: when it was asked for, milliseconds since 1970, and its result. */
-  readonly #last = new Map<string, { readonly at: number; readonly tree: Promise<string | undefined> }>()
+  readonly #last = new Map<string, Snapshots>()
+  #holds = 0
 
   /** `folder` holds the snapshots. It is emptied, because they are useless after a restart. */
   constructor(folder: string) {
@@ -240,17 +256,51 @@ export class Workspace {
     hidden: readonly string[] = [],
     lateAt?: number[],
   ): Promise<string | undefined> {
-    // Snapshots run one at a time, because Git locks its index.
-    const tree = Promise.resolve(this.#last.get(root)?.tree).then((last) =>
-      this.#snapshot(root, hidden, last, lateAt && ((at) => at > now && lateAt.push(at))).catch(() => undefined),
-    )
-    this.#last.set(root, { at: now, tree })
-    for (const [other, { at }] of this.#last) {
-      if (now - at <= KEPT_MS) continue
-      this.#last.delete(other)
-      rmSync(this.#repositoryOf(other), { recursive: true, force: true })
-    }
+    const { tree: before, trees = new Set<string>() } = this.#last.get(root) ?? {}
+    const tree = Promise.resolve(before)
+      .then(async (last) => {
+        const taken = await this.#snapshot(root, hidden, last, lateAt && ((at) => at > now && lateAt.push(at)))
+        trees.add(taken)
+        return taken
+      })
+      .catch(() => undefined)
+    this.#last.set(root, { at: now, tree, trees })
     return tree
+  }
+
+  /**
+   * Keeps all snapshots while a command is handled, which may compare those of a failure that it has closed. When the last
+   * hold ends, only the snapshots of `users` stay.
+   */
+  hold(now: number, users: () => readonly SnapshotUser[]): Disposable {
+    this.#holds += 1
+    return {
+      [Symbol.dispose]: () => {
+        if (--this.#holds > 0) return
+        const byRoot = Map.groupBy(users(), ({ root }) => root)
+        for (const [root, all] of this.#last) {
+          const used = new Set(now - all.at > KEPT_MS ? [] : byRoot.get(root)?.map(({ tree }) => tree))
+          const kept = all.trees.intersection(used)
+          if (kept.size === 0 || kept.size < all.trees.size) this.#release(root, all, kept)
+        }
+      },
+    }
+  }
+
+  /** Removes the files of all snapshots but `kept`, in the background. What fails stays until the next release or start. */
+  #release(root: string, { at, tree: before }: Snapshots, kept: Set<string>): void {
+    const isUnused = kept.size === 0
+    const tree: Snapshots['tree'] = before.then(async (last) => {
+      if (!isUnused) {
+        // The next snapshot starts from the last one.
+        await this.#git(root, 'prune', '--expire=now', ...kept, ...(last ? [last] : [])).catch(() => {})
+        return last
+      }
+      await rm(this.#repositoryOf(root), { recursive: true, force: true }).catch(() => {})
+      if (this.#last.get(root)?.tree === tree) this.#last.delete(root)
+      return undefined
+    })
+    this.#last.set(root, { at, tree, trees: kept })
   }
 
   /** Returns the files that differ from the last snapshot. It copies nothing, because a command waits for it. */

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { randomBytes } from 'node:crypto'
+import { globSync, mkdirSync, mkdtempSync, readFileSync, statSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { WARNINGS } from '../../../../src/common/index.ts'
+import { DAY_MS, WARNINGS } from '../../../../src/common/index.ts'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import {
@@ -15,6 +16,7 @@ import {
 } from '../../../../src/agents/capture/index.ts'
 import { openJournal } from '../../../../src/common/files/index.ts'
 import type { Answer } from '../../../../src/engine/index.ts'
+import { until } from '../../../support/cli.ts'
 import { HandClock } from '../../../support/gateway.ts'
 import { longTest } from '../../../support/effort.ts'
 import { scratch } from '../../../support/storage.ts'
@@ -97,6 +99,44 @@ test('commands between a failure and its success are kept as a verified fix', as
   assert.deepEqual(calls.at(-1)?.input['verified'], true)
   assert.equal(await capture.passed(ran('npm test')), undefined, 'once')
   assert.match((await open().briefing(cwd)) ?? '', /`npm test` failed \(it is broken\); fixed by: `npm run generate`/)
+})
+
+/** Returns the files of the snapshots that are beside a project. */
+const snapshotFiles = (cwd: string, pattern = '*'): readonly string[] => globSync(join(cwd, '../git', pattern))
+
+test('snapshots end with their failure, whether it passes, is replaced by another form or is never run again', async (t) => {
+  const { capture, clock, cwd, ran, write } = bench(t)
+  write('a.js', 'start()\n')
+  for (const [output, end] of [
+    ['Error', () => capture.passed(ran('make all'))],
+    ['usage: make', () => capture.passed(ran('make all now'))],
+    ['Error', () => (clock.pass(5 * DAY_MS), capture.passed(ran('ls')))],
+  ] as const) {
+    await capture.failed(ran('make all'), output, answer())
+    assert.equal(snapshotFiles(cwd).length, 1)
+    await end()
+    await until('the snapshots are removed', async () => snapshotFiles(cwd).length === 0)
+  }
+})
+
+test('an open failure keeps its own snapshot, and not those of the failures that ended since', async (t) => {
+  const { capture, cwd, ran, shared, write } = bench(t)
+  const large = (): number =>
+    snapshotFiles(cwd, '*/objects/??/*').filter(
+      (file) => Number(statSync(file, { throwIfNoEntry: false })?.size) > 20_000,
+    ).length
+  write('a.js', 'start()\n')
+  await capture.failed(ran('npm test'), 'Error', answer())
+  write('a.js', 'begin()\n')
+  for (const error of ['first', 'second', 'third']) {
+    write('data.txt', randomBytes(50_000).toString('hex'))
+    await capture.failed(ran('make'), error, answer(error))
+  }
+  await until('one version of the data is left', async () => large() === 1)
+  rmSync(join(cwd, 'data.txt'))
+  // The end of the second command must not release what the first one compares.
+  await Promise.all([capture.passed(ran('npm test')), capture.passed(ran('ls'))])
+  assert.match(JSON.stringify(shared()), /-start\(\).*\+begin\(\)/)
 })
 
 longTest('a formatter that writes the edited file is not taken for the fix', async (t) => {

@@ -76,6 +76,9 @@ longTest('nothing of a subfolder in which capture is off is copied or shared', a
     await capture.passed(ran('make schema'))
     return (await capture.passed(ran('make'))) !== undefined
   }
+  // An open failure keeps the repository of the snapshots.
+  const open = { command: 'npm test', cwd: join(root, 'web'), agent: 'test' }
+  await capture.failed(open, 'Error', { problem: { message: 'Error' }, fixes: [] } as never)
   assert.equal(await isKept('.', 'Error'), false)
   assert.equal(await isKept('web', 'Error in ../acme/tariff.js'), false)
   assert.equal(await isKept('web', 'Error in ../data/client/a.csv'), false)

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { globSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { Workspace } from '../../../../src/agents/capture/index.ts'
-import { DAY_MS } from '../../../../src/common/index.ts'
 import { longTest } from '../../../support/effort.ts'
 
 /** Makes a repository whose index has `a.txt` and `.vscode/settings.json`. */
@@ -67,16 +66,12 @@ test('large files are not copied, and edits beside them are found', async (t) =>
   assert.ok(Math.max(...sizes) < 10_000)
 })
 
-test('files that the repository has are not copied, and the snapshots of a project that is not used are removed', async (t) => {
-  const { folder, git, root, snapshots, workspace, write } = project(t)
+test('files that the repository has are not copied', async (t) => {
+  const { git, root, snapshots, workspace, write } = project(t)
   for (let n = 0; n < 20; n++) write(`${n}.txt`, `${n}\n`)
   git('add', '--all')
   await workspace.snapshot(root, 0)
   assert.ok(globSync('*/objects/??/*', { cwd: snapshots }).length < 5)
-  const [first] = readdirSync(snapshots)
-  mkdirSync(join(folder, 'other'))
-  await workspace.snapshot(join(folder, 'other'), 5 * DAY_MS)
-  assert.ok(first && !readdirSync(snapshots).includes(first))
 })
 
 longTest('changes are found in repositories whose index cannot be used', async (t) => {
