@@ -79,6 +79,7 @@ const AUDIT_TEXTS: Readonly<Record<string, string>> = {
   'author-blocked': 'blocked %',
   'author-unblocked': 'unblocked %',
   'folder-shared': 'shared the folder %',
+  'folder-deletion-confirmed': 'confirmed the deletion of many files in the folder %',
   'folder-unshared': 'stopped sharing the folder %',
   'backup-made': 'made a backup: %',
   'backup-restored': 'restored the backup %',

@@ -490,6 +490,17 @@ export const COMMANDS = [
   sub('folders remove', 'stop sharing a folder; its files stay', 'folders.foldersRemove', {
     '<path>': 'path or name',
   }),
+  sub(
+    'folders confirm',
+    'delete on your other machines the many files that were deleted here',
+    'folders.foldersConfirm',
+    {
+      '<path>': 'path or name',
+    },
+  ),
+  sub('folders restore', 'get back the files whose deletion waits for a confirmation', 'folders.foldersRestore', {
+    '<path>': 'path or name',
+  }),
   sub('folders key', 'print the key that your other machines need', 'folders.foldersKey'),
   memoryCommand('memory', 'manage past questions and answers (module memory)', 'memory.memoryStatus'),
   sub('memory status', 'show the state of the memory', 'memory.memoryStatus'),

@@ -218,7 +218,7 @@ repaired with a known fix: 4, usually 40 s; without: 3, usually 11 min
 time saved: 41 min
 without a known fix: 1 error, 41 min lost
 your fixes helped 3 people this week, most of all "Cannot find module 'left-pad'"`,
-  doctor: `Checks Node.js, configuration, files, disk, network, clock, leader and memory, secrets in stored items and memories, the settings of your agents, and the project of this folder. Exit code 10: problems were found.`,
+  doctor: `Checks Node.js, configuration, files, disk, network, clock, leader and memory, secrets in stored items and memories, the settings of your agents, shared folders, and the project of this folder. Exit code 10: problems were found.`,
   keys: `Keys are for agents and programs. Commands on this machine need none.`,
   'keys new': `Only the key goes to standard output. --same accepts a key of another node, so that one key works on both.
 $ mcp-swarm keys new --label "build server" --scope read --ttl 90d`,
@@ -295,15 +295,19 @@ $ mcp-swarm personality edit mentor`,
   'personality new': `Starts with a copy of neutral.
 $ mcp-swarm personality new captain`,
   'personality delete': `$ mcp-swarm personality delete captain`,
-  folders: `Nothing is shared until you add it. Changes and deletions reach your other machines within seconds while they are connected, directly and encrypted with your key: other members cannot read them. If two machines change a file at once, the older text stays as a copy beside it. The last 500 files that another machine replaced or deleted are kept in "replaced" in the node's folder.
+  folders: `Nothing is shared until you add it. Changes and deletions reach your other machines within seconds while they are connected, directly and encrypted with your key: other members cannot read them. If two machines change a file at once, the older text stays as a copy beside it. Files that another machine replaced or deleted are kept for 30 days in "replaced" in the node's folder. The deletion of many files waits for "folders confirm". Settings, hooks and credentials of agents are never synchronised.
 
 Limits: 500 files per folder, 256 KiB per file; symbolic links and the swap files of editors are skipped. Permissions are not copied: a new file is for you only, and not executable. With "questions: local" nothing is shared.
 $ mcp-swarm folders
 .claude/CLAUDE.md  1 file, equal on laptop
   /home/you/.claude/CLAUDE.md`,
-  'folders add': `Add the folder on each machine. The first machine needs no key; the others need its key once. They get its files, and keep a copy of each of their own files that differed. Files that seem to contain a secret are named, and copied like all others.
+  'folders add': `Add the folder on each machine. The first machine needs no key; the others need its key once. They get its files, and keep a copy of each of their own files that differed. Files that seem to contain a secret are named, and copied like all others. Of an agent's own folder, such as ~/.claude, only memories and instructions are shared; a file of settings, hooks or credentials is refused.
 $ mcp-swarm folders add ~/.claude/CLAUDE.md
 $ ssh desktop mcp-swarm folders key | mcp-swarm folders add ~/.claude/CLAUDE.md --key -`,
+  'folders confirm': `A deletion waits if more than 10 files of a folder are deleted within 10 minutes, or more than 2 and none is left. Moved files do not count. Run this on the machine where they were deleted; until then the others keep them. Exit code 6: no deletion waits.
+$ mcp-swarm folders confirm ~/.claude/memory`,
+  'folders restore': `Run this on the machine where the files were deleted. They come from your other machines, as soon as one is connected. Exit code 6: no deletion waits.
+$ mcp-swarm folders restore ~/.claude/memory`,
   'folders remove': `$ mcp-swarm folders remove ~/.claude/CLAUDE.md`,
   'folders key': `Anyone who has this key and is a member of the swarm can read and change the shared files.`,
   memory: `Nodes started with --with memory store questions and answers. Other nodes forward memory commands to them, except status and migrate.`,

@@ -32,6 +32,7 @@ export const auditActions = {
   'author-blocked': 'an author was blocked',
   'author-unblocked': 'an author was unblocked',
   'folder-shared': "a folder was shared with the owner's other machines",
+  'folder-deletion-confirmed': 'the deletion of many files of a shared folder was confirmed',
   'folder-unshared': 'sharing of a folder was stopped',
   'backup-made': 'the knowledge was backed up',
   'backup-restored': 'a backup was restored',

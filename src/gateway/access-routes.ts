@@ -98,6 +98,12 @@ export function mountAccess(mount: Mount, parts: ListenerParts): void {
     void reply.code(201)
     return folder
   })
+  mount('POST /v1/folders/:name/confirm', async ({ params, request: { caller } }) => {
+    const folder = await folders.confirm(params.name)
+    const detail = `${folder.deleted} files`
+    await audit.record({ action: 'folder-deletion-confirmed', actor: caller.actor, subject: folder.name, detail })
+    return folder
+  })
   mount('DELETE /v1/folders/:name', async ({ params, request }) => {
     await folders.remove(params.name)
     await audit.record({ action: 'folder-unshared', actor: request.caller.actor, subject: params.name })

@@ -98,7 +98,7 @@ export interface GatewayParts {
   readonly traffic: Traffic
   readonly reports: Pick<Reports, 'all' | 'stages' | 'withElsewhere'>
   readonly comparison: Pick<Comparison, 'compare' | 'forecast' | 'record' | 'solved' | 'withDifferences'>
-  readonly folders: Pick<Folders, 'add' | 'key' | 'list' | 'remove'>
+  readonly folders: Pick<Folders, 'add' | 'confirm' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
   readonly capture: Pick<
     Capture,

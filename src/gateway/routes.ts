@@ -132,6 +132,7 @@ export const routes = {
   'POST /v1/review/:id': { scope: 'admin', body: input.ReviewBody },
   'GET /v1/folders': { scope: 'admin' },
   'POST /v1/folders': { scope: 'admin', body: input.FolderBody },
+  'POST /v1/folders/:name/confirm': { scope: 'admin' },
   'DELETE /v1/folders/:name': { scope: 'admin' },
   'GET /v1/keys': { scope: 'admin' },
   'POST /v1/keys': { scope: 'admin', body: input.NewKeyBody },

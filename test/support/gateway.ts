@@ -149,6 +149,7 @@ export function gatewayBench({
     folders: {
       key: '',
       list: () => [],
+      confirm: async (name) => ({ name, path: '/', files: 0, machines: [], secrets: [], problems: [], deleted: 1 }),
       add: async ({ name, path }) => ({ name, path, files: 0, machines: [], secrets: [], problems: [] }),
       remove: async () => {},
     },

@@ -15,6 +15,7 @@ import {
 import { basename, dirname, join } from 'node:path'
 import { syncDirectory } from '../../common/files/index.ts'
 import { orUndefined, sha256 } from '../../common/index.ts'
+import type { IsAgentSetting } from './agent-settings.ts'
 
 /* Reads and writes the files of a shared folder. */
 
@@ -45,6 +46,7 @@ export const readNames = (folder: string): readonly string[] | undefined => orUn
 
 const UNREADABLE = 'it cannot be read'
 const UNMOUNTED = 'its disk is not mounted. If the disk is gone for good, run `mcp-swarm folders remove` and `add`'
+export const AGENT_SETTING = 'the settings, hooks and credentials of agents stay on their machine'
 const TOO_MANY = `the folder has more than ${FILES_MAX} files`
 
 /** Returns whether a file can be read. An unreadable one must not look deleted. */
@@ -92,7 +94,7 @@ export interface Listing {
 }
 
 /** Lists the regular files. Links are left out, because they could lead anywhere. */
-export function listFiles(root: string, knownMounts: readonly string[]): Listing {
+export function listFiles(root: string, knownMounts: readonly string[], isSetting: IsAgentSetting): Listing {
   const found = statOf(root)
   const mounts = new Set(knownMounts)
   const files = new Map<string, string>()
@@ -105,11 +107,18 @@ export function listFiles(root: string, knownMounts: readonly string[]): Listing
   }
   const walk = (folder: string, depth: number): void => {
     if (isMountPoint(absolutePath(root, folder))) mounts.add(folder)
-    const names = readNames(absolutePath(root, folder))
-    if (!names) skipped.set(folder, UNREADABLE)
-    for (const name of names?.toSorted() ?? []) {
+    const absolute = absolutePath(root, folder)
+    const entries = orUndefined(() => readdirSync(absolute, { withFileTypes: true }))
+    if (!entries) skipped.set(folder, UNREADABLE)
+    for (const entry of entries?.toSorted((a, b) => (a.name < b.name ? -1 : 1)) ?? []) {
+      const { name } = entry
       const path = folder === ROOT_PATH ? name : `${folder}/${name}`
       if (SKIPPED.test(name)) continue
+      // Checked before the file is examined, because the folder of an agent has thousands.
+      if (!entry.isSymbolicLink() && isSetting(`${absolute}/${name}${entry.isDirectory() ? '/' : ''}`)) {
+        skipped.set(path, AGENT_SETTING)
+        continue
+      }
       // The rest is not looked at, because the folder is listed every two seconds.
       if (files.size >= FILES_MAX) {
         skipped.set(path, TOO_MANY)
@@ -126,6 +135,7 @@ export function listFiles(root: string, knownMounts: readonly string[]): Listing
     }
   }
   if (found?.isDirectory()) walk(ROOT_PATH, 1)
+  else if (found && isSetting(root)) skipped.set(ROOT_PATH, AGENT_SETTING)
   else if (found) take(ROOT_PATH, found)
   else if (!isAbsent(root)) skipped.set(ROOT_PATH, UNREADABLE)
   if (found?.isFile() && isMountPoint(dirname(root))) mounts.add(PARENT_PATH)
@@ -225,23 +235,4 @@ export function removeEmptied(root: string, path: string): boolean {
   if (entries.some((entry) => !entry.isDirectory() && entry.name !== '.DS_Store')) return false
   rmSync(folder, { recursive: true })
   return true
-}
-
-/** Number of replaced or deleted files that are saved, across all folders; the oldest go first. A whole folder fits. */
-const REPLACED_MAX = FILES_MAX
-/** A file name has 255 bytes; a time takes 25. */
-const NAME = { bytesMax: 200, shortChars: 64 }
-
-/** Saves a file's content before a change from another machine replaces or deletes it. Returns the path of the copy. */
-export function keepReplaced(folder: string, path: string, content: Uint8Array, at: number): string {
-  mkdirSync(folder, { recursive: true, mode: 0o700 })
-  const stamp = new Date(at).toISOString().replaceAll(':', '-')
-  const name = path.replaceAll('/', '_')
-  const file = join(
-    folder,
-    `${stamp} ${Buffer.byteLength(name) > NAME.bytesMax ? name.slice(-NAME.shortChars) : name}`,
-  )
-  writeContent(file, ROOT_PATH, content)
-  for (const old of readdirSync(folder).toSorted().slice(0, -REPLACED_MAX)) rmSync(join(folder, old), { force: true })
-  return file
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
-import { realpathSync, rmSync } from 'node:fs'
+import { realpathSync, rmSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { basename, dirname, isAbsolute, join } from 'node:path'
+import { basename, dirname, extname, isAbsolute, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
 import {
@@ -13,11 +13,14 @@ import {
   decodeConsole,
   messageOf,
   orUndefined,
+  shellWord,
   SwarmError,
 } from '../../common/index.ts'
 import { isWithin, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
 import { holdsSecret, redact } from '../../safety/index.ts'
+import { agentSettings, type IsAgentSetting } from './agent-settings.ts'
 import {
+  AGENT_SETTING,
   createdAt,
   FILE_BYTES_MAX,
   folded,
@@ -26,7 +29,6 @@ import {
   isInside,
   isSkipped,
   ROOT_PATH,
-  keepReplaced,
   type Listing,
   listFiles,
   absolutePath,
@@ -40,6 +42,7 @@ import {
   writeContent,
 } from './disk.ts'
 import { Answer, ENTRIES_MAX, Question } from './messages.ts'
+import { Replaced } from './replaced.ts'
 import { isKey, newKey, seal, unseal } from './seal.ts'
 import {
   contentDigest,
@@ -59,9 +62,16 @@ const PULL_MS = 30_000
 const NO_KEY_RETRY_MS = 300_000
 /** Lifetime of a tombstone. A machine that was offline for longer brings deleted files back. Milliseconds. */
 const TOMBSTONE_MS = 180 * DAY_MS
+/**
+ * Most files of a folder whose deletion is sent without a confirmation, and the same if none would be left. Deletions
+ * within `windowMs` count together, because a program may delete slowly.
+ */
+const UNCONFIRMED = { filesMax: 10, lastFilesMax: 2, windowMs: 600_000 }
 const FOLDERS_MAX = 20
 /** Files that are named for each reason why they are not shared. */
 const NAMED_MAX = 20
+/** Settings of agents that are named; their folders have hundreds of such files. */
+const NAMED_SETTINGS_MAX = 5
 const STATE_BYTES_MAX = 32 * 1024 * 1024
 /** Size limit of the base64 contents in one reply; the peer requests the rest next. */
 const ANSWER_CHARS_MAX = 400_000
@@ -74,6 +84,7 @@ const sharedFolder = (
   files = new Map<string, Version>(),
   mounts: readonly string[] = [],
   created?: number,
+  held: readonly string[] = [],
 ) => ({
   name,
   path,
@@ -84,8 +95,12 @@ const sharedFolder = (
   secrets: new Set<string>(),
   /** Paths whose files a new folder lacked. Until they are fetched, a file there is a template or old, and loses. */
   awaited: new Set<string>(),
-  /** Other machines by id, with the `contentDigest` of their files. */
-  machines: new Map<string, { readonly name: string; readonly content: string }>(),
+  /** Deleted files that wait for a confirmation. They keep their versions, and other machines keep the files. */
+  held: new Set(held),
+  /** Times of the recent deletions that were sent without a confirmation. */
+  deletedAt: [] as readonly number[],
+  /** Other machines by id, with the `contentDigest` of their files and the number of their held deletions. */
+  machines: new Map<string, { readonly name: string; readonly content: string; readonly waiting: number }>(),
   /** True if the folder had files and has disappeared. */
   isMissing: false,
   /** Messages about files of other machines that cannot be written, by path. */
@@ -123,6 +138,12 @@ export const FolderView = z.object({
   files: z.int().min(0),
   machines: z.array(z.string()).describe('Other machines that share it and were reached.'),
   differing: z.array(z.string()).optional().describe('Those of `machines` that had other files when last reached.'),
+  waiting: z
+    .int()
+    .min(0)
+    .optional()
+    .describe('Files that were deleted here, and stay elsewhere until that is confirmed.'),
+  waiting_on: z.array(z.string()).optional().describe('Those of `machines` on which such a deletion waits.'),
   secrets: z.array(z.string()).describe('Files that seem to contain secrets; they are copied too.'),
   problems: z.array(z.string()).describe('Files that are not shared, and other problems.'),
 })
@@ -145,14 +166,15 @@ export function readFolders(stateFile: string): {
         files: Record<string, Version>
         mounts?: string[]
         created?: number
+        held?: string[]
         incoming?: Entries
       }[]
     }
-    for (const { created, files, incoming = [], mounts, name, path } of folders) {
+    for (const { created, files, held, incoming = [], mounts, name, path } of folders) {
       const written = incoming.filter(([file, { hash }]) => hash !== null && hashOfFile(path, file) === hash)
-      const versions = new Map(sharedOf([...Object.entries(files), ...written]))
+      const versions = new Map(sharedOf(path, [...Object.entries(files), ...written]))
       forgetSecondSpellings(path, versions)
-      shared.set(name, sharedFolder(name, path, versions, mounts, created))
+      shared.set(name, sharedFolder(name, path, versions, mounts, created, held))
     }
     return { key, shared }
   } catch {
@@ -164,6 +186,7 @@ export function readFolders(stateFile: string): {
 export class Folders {
   readonly #parts: FoldersParts
   readonly #folders: Map<string, SharedFolder>
+  readonly #replaced: Replaced
   /** When each peer was asked, and whether it may have the key. */
   readonly #peers = new Map<string, { readonly at: number; readonly hasKey: boolean }>()
   /** Folders with changes, made or fetched here, that the peers have not been notified of. */
@@ -178,6 +201,7 @@ export class Folders {
 
   constructor(parts: FoldersParts) {
     this.#parts = parts
+    this.#replaced = new Replaced(parts.replaced)
     const { key, shared } = readFolders(parts.file)
     this.#key = key
     this.#folders = shared
@@ -211,7 +235,10 @@ export class Folders {
     return this.#parts.isSharing ? views : views.map((view) => ({ ...view, problems: [NOT_SHARING] }))
   }
 
-  /** Shares a folder or a file. `key` is the key of the user's other machines. */
+  /**
+   * Shares a folder or a file. `key` is the key of the user's other machines. A folder whose deletions wait may be added
+   * again, and then gets those files back.
+   */
   async add(given: {
     readonly name: string
     readonly path: string
@@ -233,7 +260,11 @@ export class Folders {
         'Remove them first (mcp-swarm folders remove PATH), or use the key of this machine on the other one.',
       )
     const path = checkedPath(given.path)
+    const known = this.#folders.get(name)
+    if (known?.path === path && known.held.size > 0)
+      return this.#settle(known, (file) => this.#fetchAgain(known, file))
     this.#refuseShared(name, path)
+    refuseAgentSetting(given.path, path)
     if (overlap(folded(path), folded(realpathSync(this.#parts.nodes))))
       throw badInput(
         `${path} has files of mcp-swarm itself, whose keys and databases belong to one machine`,
@@ -271,10 +302,45 @@ export class Folders {
         )
   }
 
+  #named(name: string): SharedFolder {
+    const folder = this.#folders.get(name)
+    if (folder) return folder
+    throw new SwarmError('SWARM_NOT_FOUND', `no folder is shared as "${name}"`, 'See `mcp-swarm folders`.')
+  }
+
+  /** Sends the deletions that wait for a confirmation. */
+  async confirm(name: string): Promise<FolderView & { readonly deleted: number }> {
+    const folder = this.#named(name)
+    const deleted = folder.held.size
+    if (deleted === 0)
+      throw new SwarmError('SWARM_CONFLICT', `no deletion waits in ${folder.path}`, 'See `mcp-swarm folders`.')
+    const view = await this.#settle(folder, (path) => {
+      // The user may have put it back since the last scan.
+      if (this.#scanFile(folder, path) === 'gone') this.#record(folder, path, null)
+    })
+    return { ...view, deleted }
+  }
+
+  /** Applies the user's decision to each held deletion. */
+  async #settle(folder: SharedFolder, decide: (path: string) => void): Promise<FolderView> {
+    for (const path of folder.held) decide(path)
+    folder.held.clear()
+    folder.deletedAt = []
+    this.#changed.add(folder)
+    if (this.#parts.isSharing) await this.look()
+    return viewOf(folder)
+  }
+
+  /** Forgets the version of a file, so that the next pull gets the file from another machine. */
+  #fetchAgain(folder: SharedFolder, path: string): void {
+    folder.files.delete(path)
+    folder.awaited.add(path)
+    this.#peers.clear()
+  }
+
   /** Stops sharing. The files stay on all machines. */
   async remove(name: string): Promise<void> {
-    if (!this.#folders.has(name))
-      throw new SwarmError('SWARM_NOT_FOUND', `no folder is shared as "${name}"`, 'See `mcp-swarm folders`.')
+    this.#named(name)
     await this.#rounds.settled
     this.#save([...this.#folders.values()].filter((one) => one.name !== name))
     this.#folders.delete(name)
@@ -298,8 +364,10 @@ export class Folders {
         this.#peers.delete(from)
         void this.look()
         return reply({})
-      case 'list':
-        return reply(question.digest === digestOf(folder.files) ? {} : { files: [...folder.files] })
+      case 'list': {
+        const files = withoutHeld(folder)
+        return reply({ waiting: folder.held.size, ...(question.digest !== digestOf(files) && { files: [...files] }) })
+      }
       case 'get':
         return reply({ contents: this.#contentsOf(folder, question.files) })
     }
@@ -324,6 +392,7 @@ export class Folders {
   }
 
   async #exchange(): Promise<void> {
+    await this.#replaced.sweep(this.#parts.clock.now())
     for (const folder of this.#folders.values()) this.#scan(folder)
     const changed = [...this.#folders.values()].filter((folder) => this.#changed.delete(folder))
     this.#isUnsaved ||= changed.length > 0
@@ -348,7 +417,7 @@ export class Folders {
 
   /** Records local changes with the timestamp `at`. */
   #scan(folder: SharedFolder, at = this.#parts.clock.now()): void {
-    const listing = listFiles(folder.path, folder.listing.mounts)
+    const listing = listFiles(folder.path, folder.listing.mounts, settingsHere())
     const hasNewMount = listing.mounts.length > folder.listing.mounts.length
     this.#isUnsaved ||= hasNewMount
     const hadFiles = [...folder.files].some(([path, { hash }]) => hash !== null && path !== ROOT_PATH)
@@ -366,22 +435,49 @@ export class Folders {
     if (wasMissing || hasNewMount || isReplaced) {
       for (const [path, { hash }] of folder.files) {
         const isStale = isReplaced ? hashOfFile(folder.path, path) !== hash : hash && !listing.files?.has(path)
-        if (!isStale || isSkipped(listing, path)) continue
-        folder.files.delete(path)
-        folder.awaited.add(path)
+        if (isStale && !isSkipped(listing, path)) this.#fetchAgain(folder, path)
       }
       this.#peers.clear()
     }
     const here = listing.files ?? new Map<string, string>()
+    const added = [...here.keys()].filter((path) => !folder.files.get(path)?.hash)
     for (const [path, mark] of here) if (isReplaced || before?.get(path) !== mark) this.#scanFile(folder, path, at)
-    for (const [path, { hash }] of folder.files) {
-      if (hash !== null && !here.has(path) && !isSkipped(listing, path)) this.#scanFile(folder, path, at)
-    }
+    this.#scanDeletions(folder, added, at)
     this.#dropTombstones(folder)
     // Without files it may not exist yet, and those that arrive create it.
     const kept = folder.files.values().some(({ hash }) => hash !== null) ? created : undefined
     this.#isUnsaved ||= kept !== folder.created
     folder.created = kept
+  }
+
+  /** Records the files that are gone, or holds their deletion if they are many. `added`: the new files of this scan. */
+  #scanDeletions(folder: SharedFolder, added: readonly string[], at: number): void {
+    const { files, held, listing } = folder
+    const addedByHash = Map.groupBy(added, (path) => files.get(path)?.hash)
+    const gone: string[] = []
+    for (const [path, { hash }] of files) {
+      if (hash === null || listing.files?.has(path)) continue
+      if (isSkipped(listing, path)) {
+        if (held.has(path)) gone.push(path)
+      } else if (this.#scanFile(folder, path, at) === 'gone') {
+        // A file that was moved is not lost.
+        if (addedByHash.get(hash)?.pop() === undefined) gone.push(path)
+        else this.#record(folder, path, null, at)
+      }
+    }
+    const now = this.#parts.clock.now()
+    const recent = folder.deletedAt.filter((time) => now - time < UNCONFIRMED.windowMs)
+    const max = listing.files?.size ? UNCONFIRMED.filesMax : UNCONFIRMED.lastFilesMax
+    const isHeld = gone.some((path) => held.has(path)) || recent.length + gone.length > max
+    folder.held = new Set(isHeld ? gone : [])
+    folder.deletedAt = isHeld ? recent : [...recent, ...gone.map(() => now)]
+    if (!isHeld) for (const path of gone) this.#record(folder, path, null, at)
+    if (folder.held.symmetricDifference(held).size > 0) this.#changed.add(folder)
+    if (held.size === 0 && folder.held.size > 0)
+      this.#parts.remark(
+        'warn',
+        `many files of ${folder.path} were deleted; your other machines keep them until you run: mcp-swarm folders confirm ${shellWord(folder.path)}`,
+      )
   }
 
   /** Forgets deletions that are too old, and the oldest of those that do not fit into the list for other machines. */
@@ -392,21 +488,28 @@ export class Folders {
       if (at < since || files.size > ENTRIES_MAX) files.delete(path)
   }
 
-  #scanFile(folder: SharedFolder, path: string, at = this.#parts.clock.now()): void {
-    const { remark, self } = this.#parts
+  /** Records the content of a file. It only reports a deletion, which may need a confirmation. */
+  #scanFile(folder: SharedFolder, path: string, at?: number): 'gone' | undefined {
+    const { remark } = this.#parts
     const isOtherFile = !folder.listing.files?.has(path) && otherSpelling(folder.path, path) !== undefined
     const content = isOtherFile ? undefined : readContent(folder.path, path)
-    if (!content && !isOtherFile && skipUnreadable(folder.listing, folder.path, path)) return
-    const hash = content ? hashOf(content) : null
-    const known = folder.files.get(path)
+    if (!content && !isOtherFile && skipUnreadable(folder.listing, folder.path, path)) return undefined
     const { secrets } = folder
     const file = absolutePath(folder.path, path)
     if (content && holdsSecret(redact(decodeConsole(content)).found)) {
       if (!secrets.has(path)) remark('warn', `${file} seems to contain a secret; it is copied to your other machines`)
       secrets.add(path)
     } else secrets.delete(path)
+    if (!content) return 'gone'
+    this.#record(folder, path, hashOf(content), at)
+    return undefined
+  }
+
+  #record(folder: SharedFolder, path: string, hash: string | null, at = this.#parts.clock.now()): void {
+    const known = folder.files.get(path)
     if ((known?.hash ?? null) === hash) return
-    folder.files.set(path, nextVersion(known, { hash, at: !known && folder.awaited.has(path) ? 0 : at, node: self }))
+    const node = this.#parts.self
+    folder.files.set(path, nextVersion(known, { hash, at: !known && folder.awaited.has(path) ? 0 : at, node }))
     this.#changed.add(folder)
   }
 
@@ -418,9 +521,10 @@ export class Folders {
     const { machines } = folder
     const own = contentDigest(folder.files)
     const reply = await this.#ask(id, { ask: 'list', name: folder.name, digest: digestOf(folder.files) })
+    const listed = reply?.files && sharedOf(folder.path, reply.files)
     if (!reply || reply.isUnknown) machines.delete(id)
-    else machines.set(id, { name: peer, content: reply.files ? contentDigest(sharedOf(reply.files)) : own })
-    const theirs = sharedOf(reply?.files ?? []).filter(
+    else machines.set(id, { name: peer, content: listed ? contentDigest(listed) : own, waiting: reply.waiting ?? 0 })
+    const theirs = (listed ?? []).filter(
       ([path, { at, hash }]) =>
         hash !== null || folder.files.has(path) || this.#parts.clock.now() - at < TOMBSTONE_MS,
     )
@@ -442,8 +546,9 @@ export class Folders {
     if (theirs.length > 0) this.#scan(folder)
     const { isMissing, listing } = folder
     if (!isMissing && contents.size > 0) this.#saveIncoming(folder, wanted)
+    const place = this.#replaced.placeFor(folder.name, this.#parts.clock.now())
     for (const [path, version] of isMissing ? [] : theirs) {
-      if (!isSkipped(listing, path)) this.#merge(folder, path, version, contents.get(path))
+      if (!isSkipped(listing, path)) this.#merge(folder, path, version, contents.get(path), place)
       // Each write waits for the disk, and hundreds must not block the node.
       await setImmediate()
     }
@@ -462,7 +567,8 @@ export class Folders {
     this.#isUnsaved = true
   }
 
-  #merge(folder: SharedFolder, path: string, theirs: Version, content: Buffer | undefined): void {
+  /** Applies the version of another machine. `place` is the folder for the text that it replaces. */
+  #merge(folder: SharedFolder, path: string, theirs: Version, content: Buffer | undefined, place: string): void {
     folder.unwritten.delete(path)
     if (folder.files.get(path)?.id === theirs.id) return
     // The file may have changed since it was listed.
@@ -475,7 +581,7 @@ export class Folders {
     if (isNew && theirs.hash !== null && (!content || hashOf(content) !== theirs.hash)) return
     let saved: string | undefined
     try {
-      if (isNew && mine?.hash) saved = this.#keepOld(folder, path, mine, isCopied)
+      if (isNew && mine?.hash) saved = this.#keepOld(folder, path, mine, isCopied ? undefined : place)
       // The other machine has replaced a shared subfolder with a file.
       if (content && folder.files.keys().some((one) => one.startsWith(`${path}/`))) removeEmptied(folder.path, path)
       if (isNew && content && theirs.hash !== null) writeContent(folder.path, path, content)
@@ -485,23 +591,29 @@ export class Folders {
           'info',
           `${absolutePath(folder.path, path)} was deleted by ${theirs.node}; its text is in ${saved}`,
         )
-      if (isNew) folder.secrets.delete(path)
+      if (isNew) for (const marked of [folder.secrets, folder.held]) marked.delete(path)
       folder.files.set(path, theirs)
       this.#changed.add(folder)
       this.#isUnsaved = true
     } catch (error) {
-      // Each retry would save the same text again, and push out those of other files.
+      // Each retry would save the same text again.
       if (saved !== undefined) rmSync(saved, { force: true })
+      removeEmptied(place, ROOT_PATH)
       folder.unwritten.set(path, `${shownPath(folder.path, path)} cannot be written: ${messageOf(error)}`)
     }
   }
 
-  /** Keeps the text that a merge replaces: as a conflict copy, or else as a backup, whose path it returns. */
-  #keepOld({ path: root }: SharedFolder, path: string, mine: Version, isCopied: boolean): string | undefined {
+  /** Keeps the text that a merge replaces: as a backup in `backups`, whose path it returns, or else as a conflict copy. */
+  #keepOld(
+    { path: root }: SharedFolder,
+    path: string,
+    mine: Version,
+    backups: string | undefined,
+  ): string | undefined {
     const old = readContent(root, path)
     // The conflict copy of a single shared file goes next to it, and is not synchronised.
     const [place, name] = path === ROOT_PATH ? [dirname(root), basename(root)] : [root, path]
-    if (!old || !isCopied) return old && keepReplaced(this.#parts.replaced, name, old, this.#parts.clock.now())
+    if (!old || backups) return old && backups && this.#replaced.keep(backups, name, old)
     const copy = copyName(name, mine)
     writeContent(place, copy, old)
     this.#parts.remark('warn', conflictText(absolutePath(root, path), mine.node, copy))
@@ -535,12 +647,13 @@ export class Folders {
 
   /** A folder is added or removed only after this has succeeded. */
   #save(all = [...this.#folders.values()], incoming?: ReadonlyMap<string, Entries>): void {
-    const folders = all.map(({ created, files, listing: { mounts }, name, path }) => ({
+    const folders = all.map(({ created, files, held, listing: { mounts }, name, path }) => ({
       name,
       path,
       mounts,
       created,
       files: Object.fromEntries(files),
+      held: [...held],
       incoming: incoming?.get(name),
     }))
     replaceSecret(
@@ -552,8 +665,28 @@ export class Folders {
   }
 }
 
-/** Drops paths that lead out of the folder, and files that only earlier releases share. */
-const sharedOf = (files: Entries) => files.filter(([path]) => isInside(path))
+const settingsHere = (): IsAgentSetting => agentSettings(homedir(), process.env)
+
+/** Drops paths that lead out of the folder, and settings of agents, whoever lists them. */
+function sharedOf(root: string, files: Entries): Entries {
+  const isSetting = settingsHere()
+  return files.filter(([path]) => isInside(path) && !isSetting(absolutePath(root, path)))
+}
+
+/** Throws SWARM_BAD_INPUT if nothing of a path may be shared. `real` is the same path with its links resolved. */
+function refuseAgentSetting(given: string, real: string): void {
+  const isFolder = orUndefined(() => statSync(real).isDirectory()) ?? extname(real) === ''
+  const isSetting = settingsHere()
+  if ([given, real].some((path) => isSetting(isFolder ? `${path}/` : path)))
+    throw badInput(
+      `${given} cannot be shared: ${AGENT_SETTING}`,
+      'Share memories and instructions, such as ~/.claude/CLAUDE.md. Set up each machine with `mcp-swarm connect`.',
+    )
+}
+
+/** Returns the versions of the files that are as their versions say. */
+const withoutHeld = ({ files, held }: SharedFolder): ReadonlyMap<string, Version> =>
+  new Map(files.entries().filter(([path]) => !held.has(path)))
 
 /** Forgets a name that was recorded for a file besides its own. It would count as deleted, also where it is the only one. */
 function forgetSecondSpellings(root: string, files: Map<string, Version>): void {
@@ -562,7 +695,9 @@ function forgetSecondSpellings(root: string, files: Map<string, Version>): void 
     for (const path of same) if (same.length > 1 && otherSpelling(root, path) !== undefined) files.delete(path)
 }
 
-function viewOf({ files, isMissing, listing, machines, name, path, secrets, unwritten }: SharedFolder): FolderView {
+function viewOf(folder: SharedFolder): FolderView {
+  const { held, isMissing, listing, machines, name, path, secrets, unwritten } = folder
+  const files = withoutHeld(folder)
   const own = isMissing ? undefined : contentDigest(files)
   return {
     name,
@@ -570,6 +705,8 @@ function viewOf({ files, isMissing, listing, machines, name, path, secrets, unwr
     files: [...files.values()].filter(({ hash }) => hash !== null).length,
     machines: [...machines.values()].map((one) => one.name),
     differing: [...machines.values()].filter(({ content }) => content !== own).map((one) => one.name),
+    waiting: held.size,
+    waiting_on: [...machines.values()].filter(({ waiting }) => waiting > 0).map((one) => one.name),
     secrets: [...secrets].map((file) => shownPath(path, file)),
     problems: [
       ...(isMissing
@@ -602,10 +739,15 @@ const copiesBeside = (file: string): readonly string[] =>
 
 /** Describes the files that are not shared. */
 const skippedIn = (root: string, { skipped }: Listing): readonly string[] =>
-  [...Map.groupBy(skipped, ([, why]) => why)].flatMap(([why, files]) => [
-    ...files.slice(0, NAMED_MAX).map(([file]) => `${shownPath(root, file)} is not shared: ${why}`),
-    ...(files.length > NAMED_MAX ? [`and ${files.length - NAMED_MAX} more: ${why}`] : []),
-  ])
+  [...Map.groupBy(skipped, ([, why]) => why)].flatMap(([why, files]) => {
+    const max = why === AGENT_SETTING ? NAMED_SETTINGS_MAX : NAMED_MAX
+    // Files at the top come first: they are the ones that a user knows.
+    const named = files.toSorted(([a], [b]) => Number(a.includes('/')) - Number(b.includes('/'))).slice(0, max)
+    return [
+      ...named.map(([file]) => `${shownPath(root, file)} is not shared: ${why}`),
+      ...(files.length > max ? [`and ${files.length - max} more: ${why}`] : []),
+    ]
+  })
 
 /** Returns true if one path is the other, or lies inside it. */
 const overlap = (a: string, b: string): boolean => isWithin(a, b) || isWithin(b, a)

@@ -29,6 +29,8 @@ export const Answer = z.object({
     .array(z.tuple([path, Version]))
     .max(ENTRIES_MAX)
     .optional(),
+  /** Number of files whose deletion waits for a confirmation on that machine. */
+  waiting: z.int().min(0).optional(),
   contents: z.array(z.tuple([path, z.string()])).optional(),
 })
 export type Answer = z.output<typeof Answer>

@@ -3,8 +3,8 @@ import { homedir } from 'node:os'
 import { basename, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expandHome, isWithin, relativePath } from '../../common/files/index.ts'
-import { shellWord } from '../../common/index.ts'
-import { call, type Common, type Reply, runningNode } from '../client.ts'
+import { shellWord, SwarmError } from '../../common/index.ts'
+import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readInput } from '../input.ts'
 import { counted, dim, paint, plain, show, wrongUsage } from '../print.ts'
@@ -50,18 +50,76 @@ async function keyIn(file: string): Promise<string> {
   )
 }
 
-export async function foldersRemove(given: string, flags: Common): Promise<number> {
-  const node = await runningNode(flags)
+type Folder = Reply<'POST /v1/folders'>
+
+/** Returns the shared folder with this name or path. Throws SWARM_NOT_FOUND. */
+async function folderOf(node: LocalNode, given: string): Promise<Folder> {
   const { folders: all } = await call(node, 'GET /v1/folders')
   const path = resolve(expandHome(given))
   // The node has the path with its links resolved.
   const paths = existsSync(path) ? [path, realpathSync(path)] : [path]
-  const name = all.find((one) => one.name === given || paths.includes(one.path))?.name ?? given
+  const found = all.find((one) => one.name === given || paths.includes(one.path))
+  if (found) return found
+  throw new SwarmError('SWARM_NOT_FOUND', `no folder is shared as "${given}"`, 'See `mcp-swarm folders`.')
+}
+
+export async function foldersConfirm(given: string, flags: Common): Promise<number> {
+  const node = await runningNode(flags)
+  const { name } = await withDeletion(node, given)
+  const reply = await call(node, 'POST /v1/folders/:name/confirm', { params: { name } })
+  return show(
+    flags,
+    reply,
+    ({ deleted }) =>
+      `your other machines delete ${counted(deleted, 'file')} of ${plain(name)}, and keep copies for 30 days in "replaced" in the folder of their node`,
+  )
+}
+
+export async function foldersRestore(given: string, flags: Common): Promise<number> {
+  const node = await runningNode(flags)
+  const { files, name, path, waiting = 0 } = await withDeletion(node, given)
+  const folder = await call(node, 'POST /v1/folders', { body: { name, path } })
+  const missing = files + waiting - folder.files
+  return show(flags, folder, folderText, [
+    missing > 0 && `${counted(missing, 'file')} will arrive when a machine that has them is connected`,
+  ])
+}
+
+/** Returns a folder in which a deletion waits. Throws SWARM_CONFLICT for another one. */
+async function withDeletion(node: LocalNode, given: string): Promise<Folder> {
+  const folder = await folderOf(node, given)
+  if (folder.waiting) return folder
+  throw new SwarmError(
+    'SWARM_CONFLICT',
+    `no deletion waits in ${folder.path} on this machine`,
+    waitingDeletions(folder)[0]?.next ??
+      'For 30 days, each machine keeps the files that others deleted in "replaced" in the folder of its node.',
+  )
+}
+
+/** Describes the deletions in a folder that wait for a confirmation, here and on other machines. */
+export function waitingDeletions({ name, path, waiting = 0, waiting_on: others = [] }: Folder) {
+  const decide = (folder: string): string =>
+    `to delete them everywhere: mcp-swarm folders confirm ${plain(shellWord(folder))}; to get them back: mcp-swarm folders restore ${plain(shellWord(folder))}`
+  return [
+    ...(waiting > 0
+      ? [{ why: `the deletion of ${counted(waiting, 'file')} waits for your confirmation`, next: decide(path) }]
+      : []),
+    ...others.map((other) => ({
+      why: `a deletion on ${plain(other)} waits for your confirmation`,
+      next: `on ${plain(other)}, ${decide(name)}`,
+    })),
+  ]
+}
+
+export async function foldersRemove(given: string, flags: Common): Promise<number> {
+  const node = await runningNode(flags)
+  const { name } = await folderOf(node, given)
   const reply = await call(node, 'DELETE /v1/folders/:name', { params: { name } })
   return show(flags, reply, () => `${plain(name)} is not shared any more; its files stay on all machines`)
 }
 
-function folderText(folder: Reply<'POST /v1/folders'>): string {
+function folderText(folder: Folder): string {
   const { differing = [], files, machines, name, path, problems, secrets } = folder
   const on = (how: string, names: readonly string[]) => (names.length > 0 ? [`${how} on ${names.join(', ')}`] : [])
   const equal = machines.filter((one) => !differing.includes(one))
@@ -70,6 +128,7 @@ function folderText(folder: Reply<'POST /v1/folders'>): string {
   return [
     `${paint('bold', plain(name))}  ${counted(files, 'file')}, ${plain(others)}`,
     dim(`  ${plain(path)}`),
+    ...waitingDeletions(folder).map(({ next, why }) => `${paint('yellow', `  ! ${why}`)}\n    → ${next}`),
     ...secrets.map((file) => paint('yellow', `  ! ${plain(file)} seems to contain a secret; it is copied too`)),
     ...problems.map((problem) => paint('yellow', `  ! ${plain(problem)}`)),
   ].join('\n')

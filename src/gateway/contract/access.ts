@@ -16,10 +16,19 @@ export const accessContracts = {
     folders: z.array(FolderView),
     key: z.string().nullable().describe('For other machines; only on the unix socket.'),
   }),
-  'POST /v1/folders': returns("Share a folder or file with the owner's other machines.", FolderView, {
-    statuses: [201],
-    errors: ['SWARM_CONFLICT'],
-  }),
+  'POST /v1/folders': returns(
+    "Share a folder or file with the owner's other machines. A folder whose deletions wait gets those files back.",
+    FolderView,
+    {
+      statuses: [201],
+      errors: ['SWARM_CONFLICT'],
+    },
+  ),
+  'POST /v1/folders/:name/confirm': returns(
+    'Delete the files on the other machines whose deletion waits for a confirmation.',
+    FolderView.extend({ deleted: count }),
+    { params: { name: 'Name of the folder.' }, errors: ['SWARM_NOT_FOUND', 'SWARM_CONFLICT'] },
+  ),
   'DELETE /v1/folders/:name': returns(
     'Stop sharing a folder; its files stay.',
     { folders: z.array(FolderView) },

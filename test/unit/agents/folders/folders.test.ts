@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import fs, {
   chmodSync,
   existsSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -11,6 +12,7 @@ import fs, {
   rmSync,
   statSync,
   symlinkSync,
+  truncateSync,
   writeFileSync,
 } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
@@ -19,6 +21,7 @@ import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { Folders } from '../../../../src/agents/folders/index.ts'
 import { newKey, seal, unseal } from '../../../../src/agents/folders/seal.ts'
+import { DAY_MS } from '../../../../src/common/index.ts'
 import { redact } from '../../../../src/safety/index.ts'
 import { HandClock } from '../../../support/gateway.ts'
 import { caseInsensitiveDisk, smallDisk } from '../../../support/small-disk.ts'
@@ -30,8 +33,8 @@ interface Machine {
   file(name: string): string
   read(name: string): string | undefined
   write(name: string, text: string): void
-  /** Checks as often as a running node does within half a minute. */
-  look(): Promise<void>
+  /** Checks as often as a running node does within half a minute, after `ms` have passed. */
+  look(ms?: number): Promise<void>
   restart(): Promise<void>
 }
 
@@ -87,8 +90,8 @@ function machines(t: TestContext, names: readonly string[]): readonly Machine[] 
         mkdirSync(dirname(file(path)), { recursive: true })
         writeFileSync(file(path), text)
       },
-      look: async () => {
-        clock.pass(31_000)
+      look: async (ms = 31_000) => {
+        clock.pass(ms)
         await folders.look()
       },
     }
@@ -214,6 +217,145 @@ async function sharing(t: TestContext): Promise<readonly [Machine, Machine]> {
   await ana.look()
   return [ana, ben]
 }
+
+const notes = (count: number): readonly string[] => Array.from({ length: count }, (_, at) => `notes/${at}.md`)
+const countOn = (one: Machine): number => globSync('**/*.md', { cwd: one.file('.') }).length
+const replacedOn = (one: Machine): readonly string[] =>
+  globSync(one.file('../replaced/*/**')).filter((file) => statSync(file).isFile())
+
+/** Returns two machines that share these files, each with its name as its text. */
+async function sharingAll(t: TestContext, files: readonly string[]): Promise<readonly [Machine, Machine]> {
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  for (const name of files) ana.write(name, name)
+  await ana.folders.add({ name: 'memory', path: ana.file('.') })
+  await ben.folders.add({ name: 'memory', path: ben.file('.'), key: ana.folders.key })
+  await ana.look()
+  return [ana, ben]
+}
+
+test('the deletion of many files waits through a restart until it is confirmed, while other changes travel', async (t) => {
+  const [ana, ben] = await sharingAll(t, [...notes(12), 'a.md'])
+  await assert.rejects(ana.folders.confirm('memory'), { code: 'SWARM_CONFLICT' })
+  rmSync(ana.file('notes'), { recursive: true })
+  await ana.look()
+  ana.write('a.md', 'edited')
+  ana.write('notes/0.md', 'put back')
+  ben.write('notes/1.md', 'still in use')
+  await ana.restart()
+  for (const one of [ben, ana, ben]) await one.look(DAY_MS)
+  assert.deepEqual([countOn(ben), ben.read('a.md'), ana.read('notes/1.md')], [13, 'edited', 'still in use'])
+  const [here, there] = [ana, ben].map((one) => one.folders.list()[0])
+  assert.deepEqual([here?.files, here?.waiting, there?.waiting_on, there?.differing], [3, 10, ['laptop'], ['laptop']])
+
+  assert.equal((await ana.folders.confirm('memory')).deleted, 10)
+  rmSync(ana.file('a.md'))
+  for (const one of [ana, ben]) await one.look()
+  assert.deepEqual([countOn(ben), ben.folders.list()[0]?.waiting_on], [2, []])
+})
+
+test('a slow deletion and an emptied small folder wait too, and their files can be fetched again', async (t) => {
+  const [ana, ben] = await sharingAll(t, notes(16))
+  for (const name of notes(14)) {
+    rmSync(ana.file(name))
+    await ana.look()
+  }
+  await ben.look()
+  assert.deepEqual([countOn(ben), replacedOn(ben).length], [6, 10])
+  const restore = () => ana.folders.add({ name: 'memory', path: ana.file('.') })
+  assert.equal((await restore()).files, 6)
+
+  rmSync(ana.file('notes'), { recursive: true })
+  await ana.look(DAY_MS)
+  await restore()
+  for (const one of [ben, ana]) await one.look()
+  assert.deepEqual([countOn(ana), countOn(ben), ana.folders.list()[0]?.waiting], [6, 6, 0])
+  await assert.rejects(restore(), /is shared already/)
+})
+
+test('many files that are moved need no confirmation', async (t) => {
+  const [ana, ben] = await sharingAll(t, notes(12))
+  renameSync(ana.file('notes'), ana.file('archive'))
+  for (const one of [ana, ben]) await one.look()
+  assert.deepEqual([countOn(ben), ben.read('archive/0.md')], [12, 'notes/0.md'])
+})
+
+test('replaced files are kept for 30 days, however many there are and whatever their names', async (t) => {
+  const files = [...notes(260), 'notes_0.md']
+  const [ana, ben] = await sharingAll(t, files)
+  for (const name of files) ana.write(name, 'second')
+  for (const one of [ana, ben]) await one.look()
+  rmSync(ana.file('notes'), { recursive: true })
+  await ana.look(2 * DAY_MS)
+  await ana.folders.confirm('memory')
+  await ben.look()
+  const earlier = ben.file('../replaced/2020-01-01T00-00-00.000Z of an earlier release.md')
+  writeFileSync(earlier, 'text')
+  await ben.look(27 * DAY_MS)
+  assert.equal(replacedOn(ben).filter((file) => file !== earlier).length, 521)
+  await ben.look(2 * DAY_MS)
+  assert.deepEqual([replacedOn(ben).filter((file) => file !== earlier).length, existsSync(earlier)], [260, true])
+})
+
+test('when there is no room for replaced files, a change waits and no copy is removed', async (t) => {
+  const [ana, ben] = await sharing(t)
+  ana.write('a.md', 'second')
+  for (const one of [ana, ben]) await one.look()
+  const [copy = ''] = replacedOn(ben)
+  truncateSync(copy, 1024 ** 3)
+  ana.write('a.md', 'third')
+  for (const one of [ana, ben]) await one.look(DAY_MS)
+  assert.deepEqual([ben.read('a.md'), replacedOn(ben)], ['second', [copy]])
+  assert.match(String(ben.folders.list()[0]?.problems), /replaced has no room/)
+  rmSync(copy)
+  await ben.look()
+  assert.equal(ben.read('a.md'), 'third')
+})
+
+test('settings, hooks and credentials of an agent are neither sent nor accepted, nor shared by name', async (t) => {
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  const own = ['settings.json', '.credentials.json', 'hooks/README.md', 'statusline.sh']
+  const shared = ['CLAUDE.md', 'projects/shop/memory/facts.txt']
+  // The laptop's folder has an ordinary name, so the laptop offers everything.
+  for (const name of [...own, ...shared]) ana.write(name, 'of the laptop')
+  for (const name of ['settings.json', 'settings.local.json']) ben.write(`.claude/${name}`, 'of the desktop')
+  await ana.folders.add({ name: 'claude', path: ana.file('.') })
+  const { problems } = await ben.folders.add({ name: 'claude', path: ben.file('.claude'), key: ana.folders.key })
+  assert.match(String(problems), /^settings\.json is not shared: the settings/)
+  assert.deepEqual(
+    [...own, ...shared].map((name) => ben.read(`.claude/${name}`)),
+    ['of the desktop', undefined, undefined, undefined, 'of the laptop', 'of the laptop'],
+  )
+  rmSync(ana.file('settings.json'))
+  for (const one of [ana, ben, ana]) await one.look()
+  assert.deepEqual(
+    [ben.read('.claude/settings.json'), ana.read('settings.local.json')],
+    ['of the desktop', undefined],
+  )
+
+  ben.write('dotfiles/codex.toml', '')
+  ben.write('.codex/hooks/check.sh', '')
+  symlinkSync(ben.file('dotfiles/codex.toml'), ben.file('.codex/config.toml'))
+  for (const path of ['.codex/config.toml', '.codex/auth.json', '.codex/hooks', '.mcp.json'])
+    await assert.rejects(ben.folders.add({ name: 'more', path: ben.file(path) }), /stay on their machine/, path)
+})
+
+test('settings that an earlier release shared are not offered, and not deleted elsewhere', async (t) => {
+  const [ana, ben] = await sharingAll(t, ['settings.json', 'a.md'])
+  await ana.folders.stop()
+  const state = ana.file('../folders.json')
+  const { folders, key } = JSON.parse(readFileSync(state, 'utf8'))
+  renameSync(ana.file('.'), ana.file('../.claude'))
+  writeFileSync(state, JSON.stringify({ key, folders: [{ ...folders[0], path: ana.file('../.claude') }] }))
+  await ana.restart()
+  const asked = seal(key, { id: '1', name: 'memory', ask: 'get', files: ['settings.json', 'a.md'] })
+  assert.deepEqual(unseal(key, ana.folders.answer('desktop', asked) ?? ''), {
+    re: '1',
+    contents: [['a.md', btoa('a.md')]],
+  })
+  rmSync(ana.file('../.claude/settings.json'))
+  for (const one of [ana, ben]) await one.look()
+  assert.equal(ben.read('settings.json'), 'settings.json')
+})
 
 test('a missing folder deletes nothing when a file changes elsewhere, and is filled when it is created again', async (t) => {
   const [ana, ben] = await sharing(t)
@@ -361,6 +503,7 @@ longTest('a folder stays in sync after more deletions than its list holds', asyn
     await ana.look()
     rmSync(ana.file('scratch'), { recursive: true })
     await ana.look()
+    await ana.folders.confirm('memory')
   }
   ana.write('notes.md', 'use tabs')
   await ana.look()
@@ -468,9 +611,10 @@ longTest(
     network.isDown = true
     for (const name of readdirSync(ben.file('.'))) rmSync(ben.file(name), { recursive: true })
     for (const one of [ben, ana]) await one.folders.look()
+    await ben.folders.confirm('memory')
     network.isDown = false
     await ana.folders.look()
-    assert.deepEqual([ana.folders.list()[0]?.files, readdirSync(ana.file('../replaced')).length], [0, 251])
+    assert.deepEqual([ana.folders.list()[0]?.files, replacedOn(ana).length], [0, 251])
   },
 )
 
@@ -539,7 +683,7 @@ test('a single shared file is named in its warning, in the log and in `replaced`
   rmSync(ben.file('rules.md'))
   for (const one of [ben, ana]) await one.look()
   assert.deepEqual(ana.folders.list()[0]?.secrets, [])
-  const saved = /rules\.md was deleted by desktop; its text is in (.* rules\.md)$/.exec(ana.said.join())?.[1]
+  const saved = /rules\.md was deleted by desktop; its text is in (.*rules\.md)$/.exec(ana.said.join())?.[1]
   assert.ok(saved && existsSync(saved))
 })
 
