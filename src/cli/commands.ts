@@ -258,6 +258,7 @@ export const COMMANDS = [
   nodeCommand('doctor', 'find problems, and say how to solve them', 'doctor.doctor', {
     '--secrets':
       'search all stored items and memories for secrets, however long it takes, and name all that have one',
+    '--acknowledge': 'stop reporting the damage that the node has repaired so far',
   }),
   nodeCommand('keys', 'manage API keys', 'keys.keysList'),
   sub('keys list', 'list API keys', 'keys.keysList'),

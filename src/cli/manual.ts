@@ -218,7 +218,7 @@ repaired with a known fix: 4, usually 40 s; without: 3, usually 11 min
 time saved: 41 min
 without a known fix: 1 error, 41 min lost
 your fixes helped 3 people this week, most of all "Cannot find module 'left-pad'"`,
-  doctor: `Checks Node.js, configuration, files, disk, network, clock, leader and memory, secrets in stored items and memories, the settings of your agents, shared folders, and the project of this folder. Exit code 10: problems were found.`,
+  doctor: `Checks Node.js, configuration, files, disk, network, clock, leader and memory, secrets in stored items and memories, the settings of your agents, shared folders, and the project of this folder. Damage that a start has repaired stays a problem, with the loss and the newest backup, until you run it with --acknowledge. Exit code 10: problems were found.`,
   keys: `Keys are for agents and programs. Commands on this machine need none.`,
   'keys new': `Only the key goes to standard output. --same accepts a key of another node, so that one key works on both.
 $ mcp-swarm keys new --label "build server" --scope read --ttl 90d`,

@@ -1,10 +1,11 @@
-import { statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { readReason, unfinished } from '../common/files/index.ts'
+import { readReason, tryRemove, unfinished } from '../common/files/index.ts'
 import { asSwarmError, SwarmError } from '../common/index.ts'
 import { systemTimers } from '../network/index.ts'
 import { openKnowledgeStore, openRaftStore, openRequestStore, openSearchIndex } from '../storage/index.ts'
 import type { NodeContext, StartContext } from './context.ts'
+import { countLost, newestBackup, recordDamage } from './damage.ts'
 import { identityIfThere } from './state-dir.ts'
 
 /** Opens the databases, and the Raft log of the swarm `tag`. */
@@ -13,13 +14,12 @@ export async function openData(context: StartContext, tag: string) {
   const { tasks, indexed, search, store, stored } = await openStores(context, onStop)
   const logs = watchLogs(context)
   onStop(logs.start())
-  if (stored.repaired) remark('warn', stored.repaired)
-  if (tasks.repaired) remark('warn', tasks.repaired)
+  if (tasks.repaired) recordDamage(context, tasks.repaired)
   if (indexed.rebuilt && stored.row > 0) remark('info', indexed.rebuilt)
 
   const onLoss = (why: string): void =>
-    remark(
-      'warn',
+    recordDamage(
+      context,
       `${why}, so changes to the swarm's settings and personalities may be lost unless another node has them. Check them with \`mcp-swarm config list --swarm\` and \`mcp-swarm personality\`, and repeat the missing ones.`,
     )
   const raft = opened(openRaftStore({ directory: join(paths.raft, tag), swarm: tag, clock, onLoss }))
@@ -40,7 +40,8 @@ export type Stored = Opened['stored']
  * Opens the knowledge store and its index, both at once if possible. The index refers to row numbers of one file:
  * when the knowledge was lost, repaired or restored, it is rebuilt.
  */
-export async function openStores({ clock, paths }: NodeContext, onStop: (close: () => unknown) => void) {
+export async function openStores(context: NodeContext, onStop: (close: () => unknown) => void) {
+  const { clock, paths } = context
   const requests = openRequestStore({ file: paths.requests, clock })
   onStop(() => requests.close())
   const store = openKnowledgeStore({ file: paths.knowledge, clock })
@@ -54,13 +55,27 @@ export async function openStores({ clock, paths }: NodeContext, onStop: (close: 
     throw unfinished(thrown, paths.dir, 'the node did not start')
   }
   const before = identityIfThere(paths.knowledge)
-  const opening = store.open()
+  const wasDeleted = before === undefined && existsSync(paths.origin)
+  const repairing = store.open()
   const early = before === undefined ? undefined : openIndex(before)
+  // Recorded even if the start fails afterwards, because the next one finds a healthy store.
+  const opening = repairing.then(async (state) => {
+    const what =
+      state.repaired ?? (wasDeleted ? `${paths.knowledge} was missing, and a new one was created.` : undefined)
+    if (what === undefined) return state
+    const saved = new Set(state.claims.map(({ item }) => item))
+    const lost = await early?.then(({ search }) => countLost(search, saved)).catch(() => 0)
+    const loss = lost ? `At least ${lost} ${lost === 1 ? 'item was' : 'items were'} lost` : 'Items may have been lost'
+    recordDamage(context, `${what} ${loss}; ${state.items} remained.`, await newestBackup(paths))
+    return state
+  })
   const [stored, index, found] = await Promise.all([opening, early, requests.open()]).catch(notStarted)
   const tasks = { store: requests, ...found }
   const now = identityIfThere(paths.knowledge) ?? ''
-  if (index && now === before) return { store, stored, tasks, ...index }
+  if (index && now === before && !stored.repaired) return { store, stored, tasks, ...index }
   await index?.search.close()
+  // A file that was emptied keeps its identity, so the index would not notice that its rows are gone.
+  if (now === before) for (const end of ['-wal', '-shm', '']) tryRemove(paths.search + end)
   return { store, stored, tasks, ...(await openIndex(now).catch(notStarted)) }
 }
 

@@ -46,9 +46,13 @@ test('a damaged knowledge.db: readable items are saved, and the peer returns the
     const { code, stderr } = await home.cli(['start', '--detach', '--name', 'alpha'])
     assert.equal(code, 0, `${how}: ${stderr}`)
     const [, kept] =
-      /(?:\d+) revisions were saved from it, and the damaged file is kept as (\S+?)\.?\n/.exec(stderr) ?? []
+      /(?:\d+) revisions were saved from it, and the damaged file is kept as (\S+)\. /.exec(stderr) ?? []
     assert.ok(kept !== undefined && existsSync(kept), `${how}: ${stderr}`)
     assert.match((await home.cli(['logs', '--name', 'alpha'])).stdout, /knowledge\.db was damaged/)
+    assert.match(
+      (await home.cli(['doctor', '--name', 'alpha'])).stdout,
+      new RegExp(`✗ damage .*${RegExp.escape(kept)}`),
+    )
     await until(`${how}: alpha has all again`, async () => (await itemsOf(home, 'alpha')) === ITEMS)
     assert.equal((await home.status('alpha')).node.id, node.id)
   }

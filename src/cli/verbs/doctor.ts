@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { accessSync, constants, existsSync, globSync, lstatSync, realpathSync, statfsSync } from 'node:fs'
+import { accessSync, constants, existsSync, globSync, lstatSync, realpathSync, rmSync, statfsSync } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { CLIENTS, Connections, inspect, isInstalled, placeHere } from '../../agents/connect/index.ts'
@@ -10,6 +10,7 @@ import {
   nodeFlags,
   PROJECT_SETTING,
   readText,
+  stateError,
   type StatePaths,
   userId,
 } from '../../common/files/index.ts'
@@ -20,6 +21,7 @@ import {
   membershipWarning,
   messageOf,
   projectName,
+  readJson,
   shellWord,
 } from '../../common/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../../memory/embeddings/index.ts'
@@ -43,6 +45,7 @@ import { launcherHere, which } from '../launcher.ts'
 import { ago, counted, paint, plain, show, table } from '../print.ts'
 import { installAgain, programOf } from '../units.ts'
 import { configHere, nodeToStart, savedSettings, startObstacle } from './config.ts'
+import { waitingDeletions } from './folders.ts'
 import { called, recoverText } from './leader.ts'
 import { latencyOf, mebibytes, memoryOf, type MemoryStatus, vectorsOf } from './memory.ts'
 import { waitingRestores } from './start.ts'
@@ -90,6 +93,8 @@ export async function doctor(flags: Flags<'doctor'>): Promise<number> {
     ...owners(node),
     ...(await keyFiles(node, stateOf(flags))),
     ...(await running(node, stateOf(flags))),
+    ...damage(node, flags.acknowledge),
+    ...unrepaired(node),
     ...restores(node, stateOf(flags)),
     ...(node.holder ? await secretChecks(node, flags.secrets) : []),
     ...serviceChecks(node),
@@ -236,6 +241,35 @@ const lostFiles = ({ paths }: LocalNode, state: StatePaths): readonly Check[] =>
     [paths.knowledge]: 'mcp-swarm backup FILE, then mcp-swarm restart and mcp-swarm restore FILE',
   }).flatMap(([file, next]) => (existsSync(file) ? [] : problem('files', `${file} is missing`, next)))
 
+/** Reports the losses that the node has recorded (`node/damage.ts`). Acknowledging names them for the last time. */
+function damage({ paths }: LocalNode, isAcknowledged = false): readonly Check[] {
+  const file = join(paths.dir, 'damage.jsonl')
+  const lines = readText(file).match(/.+/g) ?? []
+  try {
+    if (isAcknowledged && lines.length > 0) rmSync(file)
+  } catch (error) {
+    throw stateError(file, error)
+  }
+  return lines.map((line) => {
+    const { at = 'at a start', backup, what = 'a file was damaged; see mcp-swarm logs' } = Object(readJson(line))
+    if (isAcknowledged) return ok('damage', `acknowledged: ${at}: ${what}`)
+    const restore =
+      backup && existsSync(backup)
+        ? `mcp-swarm restore ${plain(shellWord(backup))}`
+        : 'mcp-swarm restore FILE (no backup from before the damage was found on this machine)'
+    const first = backup === undefined ? '' : `other nodes send the shared items again. For the rest: ${restore}; `
+    return problem('damage', `${at}: ${what}`, `${first}afterwards: mcp-swarm doctor --acknowledge`)
+  })
+}
+
+/** Reports damage that was found while the file was in use, and is not repaired yet. */
+function unrepaired(node: LocalNode): readonly Check[] {
+  const { knowledge } = node.paths
+  if (!existsSync(`${knowledge}.suspect`)) return []
+  const start = node.holder ? 'mcp-swarm restart' : startCommand(node)
+  return [problem('damage', `${knowledge} is damaged`, `the next start saves what is readable: ${start}`)]
+}
+
 /** Warns of backups that were given to `restore`, and are not restored yet. */
 function restores(node: LocalNode, state: StatePaths): readonly Check[] {
   const own = node.holder
@@ -270,6 +304,7 @@ async function running(node: LocalNode, state: StatePaths): Promise<readonly Che
       // An older node lacks these routes, and the line "configuration" reports an invalid file.
       ...(await changedSettings(node).catch(() => [])),
       ...(await personality(node).catch(() => [])),
+      ...(await sharedFolders(node).catch(() => [])),
       ...aboutApi.map(({ name, next, why }) => warning(name, why, next)),
       ...(trouble
         ? [
@@ -301,6 +336,15 @@ async function changedSettings(node: LocalNode): Promise<readonly Check[]> {
   })
   if (changed.length === 0) return []
   return [warning('settings', `changed since the node started: ${changed.join(', ')}`, 'mcp-swarm restart')]
+}
+
+async function sharedFolders(node: LocalNode): Promise<readonly Check[]> {
+  // The request would create a key for a node that has none.
+  if (!existsSync(node.paths.folders)) return []
+  const { folders } = await call(node, 'GET /v1/folders')
+  return folders.flatMap((one) =>
+    waitingDeletions(one).map(({ next, why }) => warning('folders', `${one.name}: ${why}`, next)),
+  )
 }
 
 async function personality(node: LocalNode): Promise<readonly Check[]> {
