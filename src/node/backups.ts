@@ -1,11 +1,11 @@
-import { existsSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { basename, isAbsolute, join, sep } from 'node:path'
 import { asSwarmError, HOUR_MS, iso, isPrivateOrigin, type NodeId, shellWord, SwarmError } from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { allIds, formerKeyFile } from './membership.ts'
 import type { Engine } from '../engine/index.ts'
-import { makeDirectory, namesIn, type NodePaths, stateError, unfinished } from '../common/files/index.ts'
+import { makeDirectory, namesIn, type NodePaths, readText, stateError, unfinished } from '../common/files/index.ts'
 import {
   type BackupFacts,
   type BackupPort,
@@ -197,10 +197,14 @@ async function restoreFile(
   const backup = await readBackup(file)
   try {
     const { manifest } = backup
-    if (manifest.swarm !== swarm && !anySwarm && !isFresh()) throw ofAnotherSwarm(file, manifest.swarm, swarm)
+    const isForeign = manifest.swarm !== swarm
+    const isRepeated = wasFirstBackup(manifest, swarm, paths)
+    const isFirst = isRepeated || (isForeign && isFresh())
+    if (isForeign && !isFirst && !anySwarm) throw ofAnotherSwarm(file, manifest.swarm, swarm)
+    if (isFirst && !isRepeated) noteFirstBackup(manifest, swarm, paths)
     const { at, authors, node } = manifest
     // Otherwise all authors are guests here, and their edits of each other's items are ignored.
-    const adopted = manifest.swarm !== swarm && authors !== undefined && isFresh() && isFounder()
+    const adopted = isFirst && authors !== undefined && isFounder()
     if (adopted) await engine.ask('adopt', authors)
     const isOwn = withPrivate || isOwnBackup(manifest, paths)
     const sum = { added: 0, known: 0, refused: 0, refused_private: 0 }
@@ -224,6 +228,22 @@ async function restoreFile(
     await backup.close()
   }
 }
+
+const firstBackupFile = ({ dir }: NodePaths): string => join(dir, 'restore.first')
+
+/** Records the backup of another swarm that an empty node accepts: after an interruption the node is not empty. */
+function noteFirstBackup({ digest }: Manifest, swarm: string, paths: NodePaths): void {
+  const file = firstBackupFile(paths)
+  try {
+    writeFileSync(file, `${swarm} ${digest}`, { mode: 0o600, flush: true })
+  } catch (thrown) {
+    throw stateError(file, thrown)
+  }
+}
+
+/** Returns true if this node, in its present swarm, accepted the backup while it was empty. */
+export const wasFirstBackup = ({ digest }: Manifest, swarm: string, paths: NodePaths): boolean =>
+  readText(firstBackupFile(paths)) === `${swarm} ${digest}`
 
 /**
  * Returns true if this node made the backup. An equal name does not count: many machines are called "ubuntu". Private

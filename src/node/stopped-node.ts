@@ -17,7 +17,7 @@ import { memoryUrl } from './memory.ts'
 import { holdsSecret, redactDeep, redactOutput } from '../safety/index.ts'
 import { type Manifest, readBackup, storedTexts } from '../storage/index.ts'
 import { swarmTag } from '../network/index.ts'
-import { isOwnBackup, ofAnotherSwarm } from './backups.ts'
+import { isOwnBackup, ofAnotherSwarm, wasFirstBackup } from './backups.ts'
 import { allIds, currentSwarm } from './membership.ts'
 
 interface MoveOptions {
@@ -106,8 +106,9 @@ export async function restoreLater(
   const { close, manifest } = await readBackup(file)
   await close()
   const swarm = currentSwarm(state)
-  if (swarm !== undefined && !anySwarm && manifest.swarm !== swarmTag(swarm))
-    throw ofAnotherSwarm(file, manifest.swarm, swarmTag(swarm))
+  const tag = swarm === undefined ? manifest.swarm : swarmTag(swarm)
+  if (manifest.swarm !== tag && !anySwarm && !wasFirstBackup(manifest, tag, paths))
+    throw ofAnotherSwarm(file, manifest.swarm, tag)
   const hasPrivate = manifest.heads.some(([origin]) => isPrivateOrigin(origin as OriginId))
   const refusesPrivate = hasPrivate && !withPrivate && !isOwnBackup(manifest, paths)
   const replacesOther = existsSync(paths.restore) && !(await isCopyOf(paths.restore, manifest))
