@@ -379,6 +379,7 @@ export const COMMANDS = [
     '--expected <version>': 'fail if the current version is another one',
   }),
   sub('knowledge delete <id>', 'delete an item on every node', 'edit.knowledgeDelete', {
+    '--erase': 'also remove its texts from every node; nothing brings them back',
     '--yes': 'do not ask',
     '--expected <version>': 'fail if the current version is another one',
   }),

@@ -333,7 +333,7 @@ function textOf(
 }
 
 /** liveItem returns the item in a version. Throws for a deletion, and for a version that this release cannot read. */
-function liveItem(revision: Revision): Item {
+export function liveItem(revision: Revision): Item {
   if (revision.deleted)
     throw new SwarmError(
       'SWARM_NOT_FOUND',
@@ -359,7 +359,7 @@ function keptCommandsNote(old: Item | undefined, { solution }: Item): string | n
     : null
 }
 
-const stale = (present: string, expected: string): SwarmError =>
+export const stale = (present: string, expected: string): SwarmError =>
   new SwarmError(
     'SWARM_CONFLICT',
     `the current version is ${present}, not ${expected}: the item was changed meanwhile`,

@@ -37,6 +37,7 @@ import { type Effect, ItemQueue, type RequestContext, type Restored, type Restor
 import { PeerRateLimiter } from './peer-rate-limiter.ts'
 import { Backlog } from './catch-up.ts'
 import { Collisions } from './collisions.ts'
+import { Eraser } from './eraser.ts'
 import { repairFolds } from './folds.ts'
 import { guideForPeer } from './guide.ts'
 import { decideGuest, writeCard } from './outcomes.ts'
@@ -122,6 +123,7 @@ export class Engine {
   readonly #commits = new Map<number, Done<CommitReport>>()
   readonly #collisions: Collisions
   readonly #indexer: Indexer
+  readonly #eraser: Eraser
   readonly #embeddings: EmbeddingIndexer
   readonly #coordinator: Coordinator
   readonly #jobs: SwarmJobs
@@ -181,6 +183,7 @@ export class Engine {
       versions: (item) => this.#trust.ledger.claims(item),
       watch: this.#reconciler,
       mayGovern: (node) => this.#trust.authors.mayGovern(node, this.#trust.now),
+      isErased: (revision) => this.#trust.isErased(revision),
     })
     this.#trust = new TrustService({
       self: identity.self,
@@ -271,6 +274,15 @@ export class Engine {
       request: (request, done) => this.request(request as Request, done),
     })
     this.#context = this.#createContext()
+    this.#eraser = new Eraser(this.#context, {
+      ports: parts,
+      indexer: this.#indexer,
+      removed: this.#queued((result) => {
+        if (result.ok) this.#replica.removed(result.value, 'sure')
+        this.#version += 1
+        this.#excludedConflicts.isOutdated = true
+      }),
+    })
     this.#jobs = new SwarmJobs(this.#context, {
       replica: this.#replica,
       peers: () => parts.transport.peers(),
@@ -554,6 +566,8 @@ export class Engine {
       this.#hasNewDeletion = false
       this.#run(repairFolds(this.#context))
     }
+    const erasing = this.#eraser.tick()
+    if (erasing) this.#run(erasing)
     if (this.#ticks >= this.#testWriteTick) this.#testWrite()
     this.#indexer.tick()
     this.#embeddings.tick()
@@ -657,11 +671,12 @@ export class Engine {
 
   #createContext(): RequestContext {
     const { admission, clock, identity, name, random, search, sharing = SWARM_WIDE, store } = this.#parts
+    const trust = this.#trust
     return {
       self: identity.self,
       name,
       clock,
-      trust: this.#trust,
+      trust,
       scopes: new Scopes(sharing),
       answers: new AnswerCache(clock, () => this.#version),
       changes: new ItemQueue(),
@@ -683,7 +698,8 @@ export class Engine {
       heads: (items) => this.#trust.heads(store, items),
       versions: function* (item) {
         const stored = yield* waitFor<readonly StoredRevision[]>((done) => store.versions([item], done))
-        return stored.map(({ revision }) => revision)
+        // An erasure counts at once, although the store removes its versions a moment later.
+        return stored.map(({ revision }) => revision).filter((one) => !trust.isErased(one))
       },
       conflicts: (after, limit) => waitFor((done) => store.conflicts(after, limit, done)),
       tombstones: (hlc, row, limit) => waitFor((done) => store.tombstones(hlc, row, limit, done)),
@@ -751,6 +767,7 @@ export class Engine {
     this.#version += 1
     if (result.ok) for (const { row } of result.value.stored) this.#storedRow = Math.max(this.#storedRow, row)
     this.#trust.learn(stored)
+    this.#eraser.stored(stored)
     this.#hasNewDeletion ||= stored.some(({ deleted }) => deleted)
     const before = this.#replica.conflicts
     this.#perform(this.#replica.committed(token, result))
@@ -1063,6 +1080,7 @@ const WRITING: ReadonlySet<string> = new Set<Request['kind']>([
   'widen',
   'edit',
   'delete',
+  'erase',
   'restore-version',
   'merge',
   'dismiss',

@@ -118,6 +118,11 @@ export class Indexer {
     if (items.length > 0) this.kick()
   }
 
+  /** Returns true while one of these items waits to be reindexed. */
+  isRenewing(items: readonly ItemId[]): boolean {
+    return items.some((item) => this.#stale.has(item) || this.#renewing.includes(item))
+  }
+
   /** Starts indexing new revisions, unless a pass is running. */
   kick(): void {
     this.#again = true
@@ -167,6 +172,9 @@ export class Indexer {
         last = arrived.at(-1)?.row ?? last
       }
       const heads = yield* readHeads(items)
+      const held = new Set<string>(heads.map(({ revision }) => revision.item))
+      // An erasure may leave an item without any version.
+      const erased = this.#renewing.filter((item) => !held.has(item))
       const indexed: ItemId[] = []
       let written: (() => Steps<void>) | undefined
       for (let at = 0; at === 0 || at < heads.length; at += SLICE) {
@@ -174,7 +182,7 @@ export class Indexer {
         const { documents, gone } = yield* split(heads.slice(at, at + SLICE), since, this.#parts)
         const row = at + SLICE >= heads.length ? last : this.#row
         if (written) yield* written()
-        written = started<void>((done) => search.index(documents, gone, row, done))
+        written = started<void>((done) => search.index(documents, [...gone, ...erased.splice(0)], row, done))
         indexed.push(...documents.map(({ item }) => item))
       }
       if (written) yield* written()

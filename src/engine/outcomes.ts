@@ -10,6 +10,7 @@ import {
   SwarmError,
 } from '../common/index.ts'
 import {
+  type Draft,
   MetRecord,
   type Outcome,
   type OutcomeResult,
@@ -203,11 +204,15 @@ export function* writeCard(node: RequestContext, stored: readonly Revision[]): S
 }
 
 /** writeRecord writes a record, and returns its id when it is on the disk. */
-export function* writeRecord(node: RequestContext, record: SwarmRecord): Steps<RecordId> {
+export function* writeRecord(
+  node: RequestContext,
+  record: SwarmRecord,
+  where?: Pick<Draft, 'isPrivate'>,
+): Steps<RecordId> {
   const id = node.trust.newRecordId(record.kind)
   const body = JSON.stringify(record)
   if (!readRecord(id, body)) throw badInput('a field is too long or invalid', 'See docs/api.md.')
-  yield* node.record({ item: id, body, deleted: false })
+  yield* node.record({ item: id, body, deleted: false, ...where })
   return id
 }
 

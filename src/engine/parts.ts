@@ -4,6 +4,7 @@ import {
   type Clock,
   type Done,
   type Identity,
+  type ItemId,
   type OriginId,
   type Random,
   type Result,
@@ -11,7 +12,7 @@ import {
 } from '../common/index.ts'
 import type { CoordinatorParts } from '../cluster/leadership/index.ts'
 import type { StoredTask, TaskKind, TaskStore } from '../router/tasks/index.ts'
-import type { KnowledgeStore } from '../knowledge/index.ts'
+import type { KnowledgeStore, Scrubbable } from '../knowledge/index.ts'
 import type { Role } from '../cluster/membership/index.ts'
 import type { RaftFound, RaftStore, Timing } from '../raft/index.ts'
 import type { Embedder, SearchIndex } from '../resolve/index.ts'
@@ -19,6 +20,11 @@ import type { Transport } from '../network/index.ts'
 import type { ModuleCall } from '../router/index.ts'
 import type { TrustParts } from './trust-service.ts'
 import type { SharingSettings } from './scopes.ts'
+
+interface StoredAnswers extends Scrubbable {
+  /** Returns the ids of the tasks whose answer names one of these items. */
+  naming(items: readonly ItemId[], done: Done<readonly string[]>): void
+}
 
 /** Ports, opened files and settings of an engine. */
 export interface EngineParts {
@@ -34,11 +40,13 @@ export interface EngineParts {
   readonly random: Random
   readonly transport: Transport
   readonly store: KnowledgeStore
-  readonly search: SearchIndex
+  readonly search: SearchIndex & Scrubbable
   /** Computes embeddings. Without it, texts are compared by character n-grams. */
   readonly embedder?: Embedder
   /** The store of durable tasks, and what it contained. */
-  readonly tasks: { readonly store: TaskStore; readonly found: readonly StoredTask[] }
+  readonly tasks: { readonly store: TaskStore & StoredAnswers; readonly found: readonly StoredTask[] }
+  /** Deletes the answers that the module `memory` remembered from these items. */
+  readonly eraseMemories?: ((items: readonly ItemId[], done: Done<void>) => void) | undefined
   /** Post-processes this node's answer to a durable task. */
   readonly finishTask?: (kind: TaskKind, input: unknown, reply: unknown) => unknown
   /** Called when this node has worked on a durable task for `ms` milliseconds. */

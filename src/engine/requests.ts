@@ -13,6 +13,7 @@ import {
 } from './admitting.ts'
 import { catchUp, withLagHint } from './catch-up.ts'
 import { deleteItem, dismissVersion, editItem, mergeVersions, restoreVersion } from './edit.ts'
+import { eraseItem } from './erase.ts'
 import { getItem, itemHistory, itemVersion, listConflicts } from './versions.ts'
 import { cancelTask, getTask, listTasks, postTask } from './task-requests.ts'
 import { explain, resolve } from './resolve.ts'
@@ -47,6 +48,7 @@ const handlers = {
   widen: publish,
   edit: editItem,
   delete: deleteItem,
+  erase: eraseItem,
   'restore-version': restoreVersion,
   merge: mergeVersions,
   dismiss: dismissVersion,

@@ -303,6 +303,11 @@ export class TrustService {
     return this.authors.isExcluded(this.authors.of(version), this.now)
   }
 
+  /** Returns true for a version or an outcome that an erasure covers. */
+  isErased(revision: Revision): boolean {
+    return this.authors.isErased(revision, this.now)
+  }
+
   /** Returns true if several nodes wrote versions of an item. */
   isContested(item: ItemId): boolean {
     return this.ledger.claims(item).length > 1

@@ -235,6 +235,12 @@ export const noItem = (): SwarmError =>
 export function* missingItem(node: RequestContext, id: ItemId): Steps<SwarmError> {
   const [head] = yield* node.heads([id])
   if (!head?.revision.deleted) return noItem()
+  if (node.trust.ledger.erasures.of(id).some(({ until }) => until === head.revision.hlc))
+    return new SwarmError(
+      'SWARM_NOT_FOUND',
+      'the item was erased',
+      `See who did that: mcp-swarm knowledge history ${id}`,
+    )
   const into = foldedInto(head.revision, node.trust)
   return new SwarmError(
     'SWARM_NOT_FOUND',

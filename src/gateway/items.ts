@@ -95,6 +95,16 @@ export function mountItems(mount: Mount, parts: GatewayParts, personalities: Per
     const input = await writing(call)
     return call.audited({ action: 'item-deleted', subject: input.id }, () => ask('delete', input), effectOf())
   })
+  mount('POST /v1/items/:id/erase', async (call) => {
+    const { keep_private: keepPrivate, wait } = call.body
+    const { expected, id } = await writing(call)
+    const detail = keepPrivate ? 'erased, with a private copy' : 'erased'
+    return call.audited(
+      { action: 'item-deleted', subject: id, detail },
+      () => ask('erase', { id, expected, keepPrivate, wait }),
+      (reply) => (reply.changed ? detail : 'nothing changed'),
+    )
+  })
   mount('POST /v1/items/:id/restore', async (call) => {
     const input = { ...(await writing(call)), ...call.body }
     const detail = `version ${input.version} restored`

@@ -118,6 +118,7 @@ export const routes = {
   'POST /v1/items/:id/dismiss': { scope: 'contribute', query: input.WritingQuery, body: input.VersionBody },
   // Deletes for everyone: the owner decides, not an agent.
   'DELETE /v1/items/:id': { scope: 'admin', query: input.WritingQuery },
+  'POST /v1/items/:id/erase': { scope: 'admin', query: input.WritingQuery, body: input.EraseBody, optional: true },
   // Publishes a private or project item: the owner decides, not an agent.
   'POST /v1/items/:id/publish': { scope: 'admin', body: input.WidenBody, optional: true },
   'POST /v1/outcomes': { scope: 'contribute', query: input.OutcomeQuery, body: input.OutcomeBody },

@@ -156,6 +156,11 @@ export const GuideBody = z
     path: ['goal'],
   })
 
+export const EraseBody = z.strictObject({
+  keep_private: z.boolean().default(false).describe('This node keeps the last text as a private item.'),
+  wait: z.boolean().default(true).describe('Answer when the connected nodes have erased it, or after 5 s.'),
+})
+
 export const WidenBody = z.strictObject({
   visibility: z.enum(['project', 'swarm']).default('swarm').describe('Who can see it from now on.'),
   project,

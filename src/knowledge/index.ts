@@ -56,6 +56,7 @@ export {
   type GivenPage,
   type KnowledgeStore,
   type Numbers,
+  type Scrubbable,
   type SeqRanges,
   type SideTableEntry,
   type StoredRevision,

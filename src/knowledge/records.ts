@@ -100,13 +100,14 @@ const WithdrawalRecord = z.looseObject({
 /**
  * `block`, `unblock`, `accept` and `reject` apply to the nodes of their owner only. The others apply to every node, if
  * a member that may admit wrote them: `trust` and `guest`, `keep` for the work of a revoked node, and `adopt` for that
- * of a lost swarm's member. Released versions ignore unknown values.
+ * of a lost swarm's member. `erase` and `erased` are explained in `trust/erasures.ts`. Released versions ignore unknown
+ * values.
  */
 const DecisionRecord = z.looseObject({
   v: z.literal(1),
   kind: z.literal('decision'),
-  decide: z.enum(['block', 'unblock', 'accept', 'reject', 'trust', 'guest', 'keep', 'adopt']),
-  /** An author to block, an item to accept or reject, the id of a guests' token, or else a node. */
+  decide: z.enum(['block', 'unblock', 'accept', 'reject', 'trust', 'guest', 'keep', 'adopt', 'erase', 'erased']),
+  /** An author to block, an item to accept, reject or erase, the id of a guests' token, or else a node. */
   about: line(OWNER_MAX),
   /**
    * Id of the token with which the node joined; a token for guests makes it a guest. Not named `token`, because a
@@ -119,9 +120,14 @@ const DecisionRecord = z.looseObject({
   claim: line(40).optional(),
   /**
    * The work that is kept: the last number of each origin. A date would not do, because the author chooses it. `adopt`
-   * has none for a node that the lost swarm had revoked.
+   * has none for a node that the lost swarm had revoked. For `erase` these are the numbers of the item's versions, for
+   * `erased` those of the erasures that were applied.
    */
   written: z.record(z.string(), z.int()).optional(),
+  /** Stamp before which the revisions of an item are erased. */
+  until: z.int().nonnegative().optional(),
+  /** Ids of the erased versions. */
+  versions: z.array(line(16)).optional(),
 })
 
 export const SwarmRecord = z.discriminatedUnion('kind', [OutcomeRecord, CardRecord, WithdrawalRecord, DecisionRecord])

@@ -76,6 +76,8 @@ export interface ReplicaParts extends HoldingsParts {
   readonly clock: Clock
   /** Returns whether a node is a full member: no guest, worker or gateway. */
   readonly mayGovern: (node: NodeId) => boolean
+  /** Returns whether an erasure covers a revision. Default: none does. */
+  readonly isErased?: (revision: Revision) => boolean
 }
 
 /** Difference between this node and a peer, in revisions. */
@@ -105,6 +107,7 @@ export class Replica {
   readonly #clock: HybridClock
   readonly #holdings: Holdings
   readonly #mayGovern: (node: NodeId) => boolean
+  readonly #isErased: (revision: Revision) => boolean
   readonly #pulls = new Pulls((origin) => this.#here(origin))
   /** A flood from one origin must not slow down the others. */
   readonly #gossipLimiter = new Limiter(GOSSIP_LIMIT, { now: () => this.#tick * TICK_MS })
@@ -147,6 +150,7 @@ export class Replica {
     this.#lost = new Set(lostIn(sideTable))
     this.#origin = origin
     this.#mayGovern = parts.mayGovern
+    this.#isErased = parts.isErased ?? (() => false)
     this.#clock = new HybridClock(clock, state.hlcMax, floorIn(sideTable))
     this.#items = state.items
     this.#conflicts = state.conflicts
@@ -254,7 +258,7 @@ export class Replica {
 
   /**
    * Accepts revisions that reconciliation found, even under known sequence numbers: the store detects an origin that
-   * signed two revisions with one number. Revisions that were collected here stay deleted.
+   * signed two revisions with one number. Revisions that were collected or erased here stay deleted.
    */
   take(from: NodeId, revisions: readonly Revision[]): readonly ReplicaEffect[] {
     const fresh: (readonly [Revision, string])[] = []
@@ -262,7 +266,7 @@ export class Replica {
     for (const revision of revisions) {
       const { hlc, origin, seq } = revision
       if (isPrivateOrigin(origin) || this.#isFlooding(origin)) continue
-      if (hlc <= this.#gc.agreed && this.#holdings.isGone('sure', origin, seq)) continue
+      if (this.#holdings.isGone('sure', origin, seq) && (hlc <= this.#gc.agreed || this.#isErased(revision))) continue
       // Only the author can tell that a report was wrong; any other peer may have missed the deletion.
       const isFinal = this.#isStale(from) || nodeOf(origin) !== from
       if (hlc <= watermark && isFinal && this.#holdings.isGone('reported', origin, seq)) continue
@@ -304,7 +308,7 @@ export class Replica {
 
   /** Writes a new revision. A `settle` effect reports that it is on disk, or why not. */
   record(request: number, draft: Draft): readonly ReplicaEffect[] {
-    const isPrivate = draft.isPrivate === true || this.#holdings.namesPrivate(draft.item, draft.body)
+    const isPrivate = draft.isPrivate ?? this.#holdings.namesPrivate(draft.item, draft.body)
     const writes = isPrivate ? this.#privateWrites : this.#writes
     writes.add(request, draft)
     return this.#evaluate()
@@ -464,14 +468,19 @@ export class Replica {
   collected(result: Result<Collected>): readonly ReplicaEffect[] {
     const { effects, how } = this.#gc.collected(result)
     if (result.ok) {
-      this.#holdings.forget(result.value.removed, how)
-      this.#items = result.value.items
-      this.#conflicts = result.value.conflicts
+      this.removed(result.value, how)
       const remove = this.#contradictions.settled(this.#gc.agreed)
       if (remove.length > 0) this.#effects.push({ do: 'side-table', put: [], remove })
     }
     this.#effects.push(...effects)
     return this.#evaluate()
+  }
+
+  /** Notes revisions that the store has collected or erased. Their numbers stay known, so they are not fetched again. */
+  removed({ conflicts, items, removed }: Collected, how: 'sure' | 'reported'): void {
+    this.#holdings.forget(removed, how)
+    this.#items = items
+    this.#conflicts = conflicts
   }
 
   /** Called after `renew-origin`: later writes belong to this origin. */

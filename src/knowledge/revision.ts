@@ -116,7 +116,7 @@ export interface Draft {
   readonly item: SubjectId
   readonly body: string
   readonly deleted: boolean
-  /** True when it stays on this node. */
+  /** True when it stays on this node. By default a record does if it names a private item. */
   readonly isPrivate?: boolean
   /** The versions it replaces: see `following`. Missing for the first. */
   readonly follows?: readonly string[]

@@ -102,12 +102,18 @@ export interface CommitReport {
   readonly conflicts: number
 }
 
+/** A database whose files can be cleared of what was removed from it. */
+export interface Scrubbable {
+  /** Answers when the texts of removed rows are neither in the file nor in its write-ahead log. */
+  scrub(done: Done<void>): void
+}
+
 /**
  * Stores revisions. Every call is answered through `done` exactly once, after it returned, in the order of the calls.
  * Expected failures: SWARM_DISK_FULL, SWARM_STORE_IO, SWARM_STORE_CORRUPT. Two errors may be reported out of order:
  * SWARM_OVERLOADED when too many calls wait, SWARM_STOPPING before `open` and after `close`.
  */
-export interface KnowledgeStore {
+export interface KnowledgeStore extends Scrubbable {
   open(): Promise<StoreState>
   /** Stores all or none; success means synced to disk. A revision that is already held is no error. */
   commit(revisions: readonly Revision[], done: Done<CommitReport>): void
@@ -122,6 +128,8 @@ export interface KnowledgeStore {
   heads(items: readonly SubjectId[], done: Done<readonly StoredRevision[]>): void
   /** Returns all stored versions of these items, newest (`isNewer`) first, with tombstones; at most 256 of each. */
   versions(items: readonly SubjectId[], done: Done<readonly StoredRevision[]>): void
+  /** Returns the versions of these items and their outcomes after `row`, ascending; only an empty page is the end. */
+  about(items: readonly ItemId[], row: number, done: Done<readonly StoredRevision[]>): void
   /** Returns items with concurrent versions (`versionsOf`), by id, after `after`; at most `limit`. */
   conflicts(after: string, limit: number, done: Done<readonly ItemId[]>): void
   /** Returns tombstones before this stamp and row, newest first; at most `limit`. */
@@ -149,6 +157,8 @@ export interface KnowledgeStore {
    * numbers are `gone.reported`. Current versions that `keeper` wrote stay, unless they are tombstones.
    */
   drop(numbers: Numbers, horizon: number, keeper: NodeId | null, done: Done<Collected>): void
+  /** Removes the revisions in these rows. Their numbers are `gone.sure` afterwards. */
+  erase(rows: readonly number[], done: Done<Collected>): void
   /** Marks numbers as `gone.reported`, so that they are not fetched; revisions that are held stay. */
   markGone(numbers: Numbers, done: Done<void>): void
   /** Clears `gone.reported`, so that those numbers are fetched again. */

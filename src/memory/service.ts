@@ -265,6 +265,12 @@ export class MemoryService {
     }
   }
 
+  /** Deletes the answers that were remembered from these items. Rejects while the store is down, or writes wait for it. */
+  async erase(items: readonly string[]): Promise<void> {
+    if (this.#parts.outbox.size > 0) throw down('questions wait to be stored')
+    await this.#useStore((store) => store.erase(items, this.#parts.clock.now()))
+  }
+
   async #answer(op: MemoryOp, asker: Asker): Promise<MemoryReplies[MemoryOp['op']]> {
     const audience = audienceOf('projects' in op ? op.projects : [], asker, this.#parts)
     const { pause } = this.#parts

@@ -131,6 +131,8 @@ export interface MemoryStore {
   pin(questionId: string, audience: Audience, pinned: boolean): Promise<boolean>
   /** Replaces the memory by a tombstone, without texts and vectors of any version. Returns false when there is none. */
   forget(questionId: string, audience: Audience, at: number): Promise<boolean>
+  /** Deletes the answers that nodes remembered from these items, as `forget` does, and clears the files of their texts. */
+  erase(items: readonly string[], at: number): Promise<void>
   /**
    * Deletes memories according to the retention settings, at most 1,000 at once, and returns how many. A server also
    * expires the memories of authors that have been absent for a day, if they are beyond the author's last age limit too.

@@ -78,7 +78,16 @@ export const withExclusion = (status: NodeStatus, { exclusion }: SwarmEntry): No
     : status
 
 /** Requests that write for the whole swarm, and whose reply has a note for the author. */
-const WRITES = new Set<keyof RequestMap>(['share', 'widen', 'edit', 'delete', 'restore-version', 'merge', 'outcome'])
+const WRITES = new Set<keyof RequestMap>([
+  'share',
+  'widen',
+  'edit',
+  'delete',
+  'erase',
+  'restore-version',
+  'merge',
+  'outcome',
+])
 /** Requests that an excluded node would confirm as its own leader, without any effect on the swarm. */
 const DECISIONS = new Set<keyof RequestMap>(['write-setting', 'drain-node', 'remove-node', 'set-guest'])
 

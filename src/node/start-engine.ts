@@ -76,6 +76,7 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
       random,
       transport,
       ...(embedder ? { embedder } : {}),
+      eraseMemories: memory && ((items, done) => void answered(memory.erase(items), done)),
       finishTask: (kind, input, reply) => {
         const answer = orBuiltIn(starter, kind, input, reply)
         if (kind === 'resolve') errors.count(answer as Answer)

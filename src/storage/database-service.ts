@@ -22,6 +22,9 @@ export const callMethod = <Of extends object>(
   { args, method }: { readonly method: keyof Of; readonly args: readonly unknown[] },
 ): unknown => (methods[method] as (...args: readonly unknown[]) => unknown)(...args)
 
+/** The method `scrub` of a database without a full-text table. `databaseService` does the work, after the transaction. */
+export const scrub = (): void => {}
+
 /** Serves the methods of one open database to another thread. Each batch of calls is one transaction. */
 export function databaseService<Of extends Methods>(
   db: Database,
@@ -45,7 +48,9 @@ export function databaseService<Of extends Methods>(
     if (words && calls.some(words.areDeletedBy)) eraser?.schedule()
     const run = (): readonly WireResult[] => calls.map((call) => ({ ok: true, value: callMethod(methods, call) }))
     try {
-      return calls.some(isWrite) ? writing(run) : reading(run)
+      const results = calls.some(isWrite) ? writing(run) : reading(run)
+      if (calls.some(({ method }) => method === 'scrub')) checkpoint?.empty()
+      return results
     } catch (thrown) {
       // SQLite itself ends the transaction when the disk is full.
       if (db.inTransaction) db.exec('ROLLBACK')
@@ -108,14 +113,15 @@ export class IdleCheckpoint {
 
   wrote(): void {
     if (this.#timer) this.#timer.refresh()
-    else this.#timer = setTimeout(() => this.#empty(), IDLE_MS).unref()
+    else this.#timer = setTimeout(() => this.empty(), IDLE_MS).unref()
   }
 
   stop(): void {
     clearTimeout(this.#timer)
   }
 
-  #empty(): void {
+  /** Truncates the WAL at once. */
+  empty(): void {
     try {
       if (!this.#db.inTransaction) execAtOnce(this.#db, 'PRAGMA wal_checkpoint(TRUNCATE)')
       if (!sizeOf(this.#log)) return
@@ -135,6 +141,10 @@ const ERASE_MS = 1_000
 const REST_FACTOR = 100
 /** Longest time for which closing waits for a rewrite. Milliseconds. */
 const FINISH_MS_MAX = 3_000
+
+/** Removes the words of deleted rows in one step, for an erasure. Other calls wait meanwhile. */
+export const mergeWords = (db: Database, table: string): void =>
+  void db.exec(`INSERT INTO ${table} (${table}) VALUES ('optimize')`)
 
 /**
  * Removes the words of deleted rows from the file. FTS5 only marks a row as deleted, and keeps its words until it merges

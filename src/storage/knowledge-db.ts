@@ -83,6 +83,7 @@ export const knowledgeCalls = (
 ): Omit<KnowledgeStore, 'close' | 'open'> => ({
   ...portOf(call, ['range', 'after', 'heads', 'versions', 'conflicts', 'elements', 'keyedSum', 'given', 'lacking']),
   ...portOf(call, ['tombstones', 'collect', 'drop', 'markGone', 'unmarkGone', 'writeSideTable']),
+  ...portOf(call, ['about', 'erase', 'scrub']),
   commit: (revisions, done) =>
     call('commit', [revisions], (answer) => done(answer.ok ? ok(reportOf(answer.value, revisions)) : answer)),
   sum: (until, done) => {

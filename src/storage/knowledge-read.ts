@@ -69,7 +69,19 @@ export function knowledgeReads(db: Database) {
     "SELECT * FROM revisions WHERE row > ? AND row <= ? AND item NOT GLOB 'k_*' ORDER BY row LIMIT ?",
   )
 
+  // Outcomes have no index by item, so this reads all records.
+  const about = db.prepare<[{ items: string; after: number }], RevisionRow>(
+    `SELECT * FROM revisions WHERE row IN (
+       SELECT row FROM revisions WHERE item IN (SELECT value FROM json_each(@items)) AND +row > @after
+       UNION ALL
+       SELECT row FROM revisions WHERE row > @after AND item NOT GLOB 'k_*' AND +item GLOB 'o_*'
+         AND CASE WHEN json_valid(body) THEN body ->> 'item' END IN (SELECT value FROM json_each(@items)))
+     ORDER BY row`,
+  )
+
   return {
+    about: (items: readonly string[], after: number): readonly StoredRevision[] =>
+      fitting(about.iterate({ items: JSON.stringify(items), after }), ANSWER_BYTES_MAX),
     records: (after: number, until: number, limit: number): readonly StoredRevision[] =>
       fitting(records.iterate(after, until, limit), ANSWER_BYTES_MAX),
     claims: (after: number, until: number, limit: number): readonly ClaimRow[] => claims.all(after, until, limit),

@@ -7,7 +7,7 @@ import { knowledgeReads, openedState } from './knowledge-read.ts'
 import { finishRepair, hasBrokenLog, repair } from './repair.ts'
 
 import { type Call, type FileOptions, type Service, type WireError, wireError } from './worker.ts'
-import { databaseService } from './database-service.ts'
+import { databaseService, scrub } from './database-service.ts'
 import { knowledgeWrites } from './knowledge-write.ts'
 import { SwarmError } from '../common/index.ts'
 
@@ -76,7 +76,7 @@ function check(file: string, size: number): string | undefined {
 function knowledgeHandler(db: Database.Database) {
   const { abandon, begin, end, methods } = knowledgeWrites(db)
   return {
-    methods: { ...knowledgeReads(db), ...methods, ...copying(db) },
+    methods: { ...knowledgeReads(db), ...methods, ...copying(db), scrub },
     writes: Object.keys(methods) as (keyof typeof methods)[],
     begin,
     end,

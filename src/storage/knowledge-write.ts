@@ -51,6 +51,7 @@ export function knowledgeWrites(db: Database) {
     )
     .pluck()
   const setCopies = db.prepare('UPDATE heads SET copies = ? WHERE item = ?')
+  const inRow = db.prepare<[number], RevisionRow>('SELECT * FROM revisions WHERE row = ?')
   const deleteRow = db.prepare('DELETE FROM revisions WHERE row = ?')
   const deleteHash = db.prepare('DELETE FROM versions WHERE hash = ?')
   const deleteHead = db.prepare('DELETE FROM heads WHERE item = ?')
@@ -256,6 +257,11 @@ export function knowledgeWrites(db: Database) {
           for (const one of tombstones) removed.push(...removeRows(deletedBy(one), 0))
         }
       return collected(removed, removed.length >= ITEMS_PER_TURN)
+    },
+
+    erase(rows: readonly number[]): Collected {
+      const found = rows.flatMap((row) => inRow.all(row))
+      return collected(removeRows(found, 1), false)
     },
 
     markGone(numbers: Numbers): void {

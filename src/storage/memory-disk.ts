@@ -1,12 +1,12 @@
 import { failed, type SwarmError } from '../common/index.ts'
 import type { KnowledgeStore, StoredRevision, StoreState } from '../knowledge/index.ts'
-import type { StoredTask, TaskStore } from '../router/tasks/index.ts'
+import type { StoredTask } from '../router/tasks/index.ts'
 import { connectMemory } from './connection.ts'
 import { claimReader, knowledgeCalls, revisionOf } from './knowledge-db.ts'
 import { knowledgeReads, openedState } from './knowledge-read.ts'
 import { knowledgeLayout } from './knowledge-schema.ts'
 import { type KnowledgeMethods, knowledgeService } from './knowledge-service.ts'
-import { taskCalls } from './requests-db.ts'
+import { type RequestStore, taskCalls } from './requests-db.ts'
 import { requestsLayout, requestsService, storedTasks, type TaskMethods } from './requests-service.ts'
 import { type Call, type MethodCaller, type Methods, resultOf, type Service } from './worker.ts'
 
@@ -39,7 +39,7 @@ export class MemoryDisk {
     return { state, store: { ...knowledgeCalls(call, 1), open: () => Promise.resolve(state), close } }
   }
 
-  openTasks(defer: Defer): { readonly store: TaskStore; readonly found: readonly StoredTask[] } {
+  openTasks(defer: Defer): { readonly store: RequestStore; readonly found: readonly StoredTask[] } {
     const call = callerOf<TaskMethods>(requestsService(this.#tasks, MEMORY), defer)
     const found = storedTasks(this.#tasks)
     return { found, store: { ...taskCalls(call), open: () => Promise.resolve({ tasks: found }), close } }

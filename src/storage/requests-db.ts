@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
-import { asSwarmError, type Clock, failed } from '../common/index.ts'
+import { asSwarmError, type Clock, type Done, failed } from '../common/index.ts'
+import type { Scrubbable } from '../knowledge/index.ts'
 import type { StoredTasks, TaskStore } from '../router/tasks/index.ts'
 import type { TaskMethods } from './requests-service.ts'
 import {
@@ -12,6 +13,11 @@ import {
   workerEntry,
 } from './worker.ts'
 
+export interface RequestStore extends TaskStore, Scrubbable {
+  /** Returns the ids of the tasks whose answer names one of these items. */
+  naming(items: readonly string[], done: Done<readonly string[]>): void
+}
+
 export interface RequestsDbOptions {
   readonly file: string
   readonly clock: Clock
@@ -22,7 +28,7 @@ export interface RequestsDbOptions {
  * share one. The thread starts with the first task, so a node without tasks has no file and no cost. `open` rejects
  * with SWARM_STATE_DIR, SWARM_DISK_FULL, SWARM_STORE_IO.
  */
-export function openRequestStore({ clock, file }: RequestsDbOptions): TaskStore {
+export function openRequestStore({ clock, file }: RequestsDbOptions): RequestStore {
   const start = (): WorkerClient<FileOptions, Call<TaskMethods>> =>
     new WorkerClient({ entry: workerEntry('requests-worker'), name: 'the store of requests' })
   let worker = start()
@@ -58,5 +64,5 @@ export function openRequestStore({ clock, file }: RequestsDbOptions): TaskStore 
 }
 
 /** Builds the store's methods on a caller, which may serve them in a worker or in this thread. */
-export const taskCalls = (call: MethodCaller<TaskMethods>): Omit<TaskStore, 'close' | 'open'> =>
-  portOf(call, ['put', 'remove', 'texts'])
+export const taskCalls = (call: MethodCaller<TaskMethods>): Omit<RequestStore, 'close' | 'open'> =>
+  portOf(call, ['put', 'remove', 'texts', 'naming', 'scrub'])

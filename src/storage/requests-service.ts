@@ -1,7 +1,7 @@
 import type { Layout } from './connection.ts'
 import type { Database } from 'better-sqlite3'
 import type { StoredTask, TaskRow, TaskTexts } from '../router/tasks/index.ts'
-import { databaseService } from './database-service.ts'
+import { databaseService, scrub } from './database-service.ts'
 import type { Call, Service } from './worker.ts'
 
 /** `input`: the question, until it is answered; `answer`: the result. All three columns are JSON text. */
@@ -35,7 +35,14 @@ function taskMethods(db: Database) {
       answer = CASE WHEN @setsAnswer THEN @answer ELSE answer END`)
   const remove = db.prepare<[string]>('DELETE FROM errands WHERE id = ?')
   const texts = db.prepare<[string], TaskTexts>('SELECT input, answer FROM errands WHERE id = ?')
+  const naming = db
+    .prepare<[string], string>(
+      'SELECT id FROM errands WHERE EXISTS (SELECT 1 FROM json_each(?) AS item WHERE instr(answer, item.value))',
+    )
+    .pluck()
   return {
+    scrub,
+    naming: (items: readonly string[]): readonly string[] => naming.all(JSON.stringify(items)),
     put: (rows: readonly TaskRow[]): void => {
       for (const { answer, id, input, meta } of rows)
         put.run({

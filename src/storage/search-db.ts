@@ -1,4 +1,5 @@
 import { failed, ok, SwarmError } from '../common/index.ts'
+import type { Scrubbable } from '../knowledge/index.ts'
 import { DOCUMENT_VERSION, type SearchIndex } from '../resolve/index.ts'
 import { connectMemory } from './connection.ts'
 import { callMethod } from './database-service.ts'
@@ -18,7 +19,7 @@ export interface SearchDbOptions {
  * earlier `index` calls; bulk indexing should keep one call of a few dozen documents in flight. `open` rejects with
  * SWARM_STATE_DIR (also for a database of another program, which is left unchanged), SWARM_DISK_FULL, SWARM_STORE_IO.
  */
-export function openSearchIndex({ file, of = '' }: SearchDbOptions): SearchIndex {
+export function openSearchIndex({ file, of = '' }: SearchDbOptions): SearchIndex & Scrubbable {
   const worker = new WorkerClient<SearchOptions, Call<SearchMethods>>({
     entry: workerEntry('search-worker'),
     name: 'the search index',
@@ -36,7 +37,7 @@ export function openSearchIndex({ file, of = '' }: SearchDbOptions): SearchIndex
  * Opens a search index in memory and in this thread: for the simulation and tests.
  * `defer` runs each call: it decides when a call is answered.
  */
-export function openMemorySearch({ defer }: { readonly defer: Defer }): SearchIndex {
+export function openMemorySearch({ defer }: { readonly defer: Defer }): SearchIndex & Scrubbable {
   const db = connectMemory(searchLayout)
   const { methods } = searchHandler(db)
   const answer = db.transaction((method: keyof SearchMethods, args: readonly unknown[]): unknown =>
@@ -59,5 +60,7 @@ export function openMemorySearch({ defer }: { readonly defer: Defer }): SearchIn
 }
 
 /** Builds the index's methods on a caller, which may serve them in a worker or in this thread. */
-const searchCalls = (call: MethodCaller<SearchMethods>): Omit<SearchIndex, 'close' | 'open' | 'mayVanish'> =>
-  portOf(call, ['index', 'find', 'browse', 'lacking', 'keep', 'standing'])
+const searchCalls = (
+  call: MethodCaller<SearchMethods>,
+): Omit<SearchIndex & Scrubbable, 'close' | 'open' | 'mayVanish'> =>
+  portOf(call, ['index', 'find', 'browse', 'lacking', 'keep', 'standing', 'scrub'])

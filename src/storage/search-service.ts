@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import type { Database } from 'better-sqlite3'
 import { connected, faultIn, type Layout, readHeader } from './connection.ts'
 import { openOrReplace, sizeOf, Unusable } from './database-file.ts'
-import { databaseService } from './database-service.ts'
+import { databaseService, mergeWords } from './database-service.ts'
 import { searchBrowser } from './search-browse.ts'
 import { searchFinder } from './search-find.ts'
 import { numberOf, searchVectors } from './search-vectors.ts'
@@ -110,9 +110,10 @@ export function searchHandler(db: Database) {
       lacking: vectors.lacking,
       keep: vectors.keep,
       standing: writer.row,
+      scrub: () => mergeWords(db, 'fts'),
     },
     // `lacking` writes when the wanted vector space changes.
-    writes: ['index', 'keep', 'lacking'] as const,
+    writes: ['index', 'keep', 'lacking', 'scrub'] as const,
     abandon: (): void => {
       vectors.abandon()
       writer.abandon()

@@ -47,6 +47,25 @@ export function memoryContract(name: string, place: (t: TestContext) => Promise<
       assert.equal(await store.get('q_unknown', asks()), undefined)
     })
 
+    it('erases the versions that were remembered from an item, and no others', async (store) => {
+      const answer = (question: string, item: string, source = 'request') =>
+        draft({ question, response: `Do it\n(${item})`, source } as Parameters<typeof draft>[0])
+      const drafts = [
+        answer('only', 'k_a'),
+        answer('replaced', 'k_a'),
+        answer('replaced', 'k_b'),
+        answer('own', 'k_a', 'api'),
+      ]
+      for (const one of drafts) await store.put(one)
+      await store.erase(['k_a', 'k_c'], AT + 1)
+      const { versions } = await store.walk(null, 10)
+      assert.deepEqual(versions.map(({ question, response }) => `${question}: ${response}`).sort(), [
+        ': ',
+        'own: Do it\n(k_a)',
+        'replaced: Do it\n(k_b)',
+      ])
+    })
+
     it('accepts texts with invalid characters, and finds them', async (store) => {
       const given = draft({ question: 'nul \0 and half \ud800 a character', response: '\0' })
       await store.put(given)

@@ -1,5 +1,5 @@
-import { authored, type Fields, isWhole, SwarmError } from '../../common/index.ts'
-import type { Common, Reply } from '../client.ts'
+import { asSwarmError, authored, type Fields, isWhole, SwarmError } from '../../common/index.ts'
+import { call, type Common, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { givenError, readInput } from '../input.ts'
 import {
@@ -15,6 +15,7 @@ import {
 } from '../items.ts'
 import { cannotCombine, plain, say, show, wrongUsage } from '../print.ts'
 import { answerTo, editText, isAtTerminal, requireTerminal } from '../text-editor.ts'
+import { getHistory } from './versions.ts'
 
 const EXAMPLE = 'Use the format of `mcp-swarm knowledge get`, or the fields to change: {"title": "…"}.'
 
@@ -149,6 +150,7 @@ function withoutUndefined(fields: Fields): Fields | undefined {
 }
 
 export async function knowledgeDelete(id: string, flags: Flags<'knowledge delete'>): Promise<number> {
+  if (flags.erase) return knowledgeErase(id, flags)
   const shown = flags.yes ? undefined : await getItem(id, flags)
   if (shown && !(await confirmDeletion(shown, flags))) {
     show(flags, { schema: 1, id, changed: false }, () => 'nothing was deleted')
@@ -166,8 +168,45 @@ export async function knowledgeDelete(id: string, flags: Flags<'knowledge delete
   ])
 }
 
-async function confirmDeletion({ scope, title }: Reply<'GET /v1/items/:id'>, flags: Common): Promise<boolean> {
-  const what = `delete "${plain(title).slice(0, 100)}"${scope?.visibility === 'private' ? '' : ' on every node'}`
+const confirmDeletion = ({ scope, title }: Reply<'GET /v1/items/:id'>, flags: Common): Promise<boolean> =>
+  confirm(`delete ${quoted(title)}${scope?.visibility === 'private' ? '' : ' on every node'}`, flags)
+
+async function knowledgeErase(id: string, flags: Flags<'knowledge delete'>): Promise<number> {
+  if (!flags.yes && !(await confirmErasure(id, flags))) {
+    show(flags, { schema: 1, id, changed: false }, () => 'nothing was erased')
+    return 1
+  }
+  const reply = await call(flags, 'POST /v1/items/:id/erase', { params: { id }, expected: flags.expected })
+  const { changed, note, pending } = reply
+  const names = (connected: boolean): string =>
+    pending.flatMap((one) => (one.connected === connected ? plain(one.name ?? one.id) : [])).join(', ')
+  const [offline, connected] = [names(false), names(true)]
+  const text = [
+    changed ? `erased ${id}` : `${id} was erased already`,
+    offline && `  not yet on ${offline}: offline nodes erase it when they return`,
+    connected && `  not yet on ${connected}: busy, or of an earlier release that erases it after an upgrade`,
+    pending.length === 0 && '  no node has its texts',
+  ]
+  return show(flags, reply, () => text.filter(Boolean).join('\n'), [
+    note !== null && `  ${plain(note)}`,
+    pending.length > 0 && '  run this command again to see the present state',
+  ])
+}
+
+async function confirmErasure(id: string, flags: Common): Promise<boolean> {
+  // An item without versions may still have outcomes.
+  const history = await getHistory(id, flags).catch((error: unknown) => {
+    if (asSwarmError(error).code !== 'SWARM_NOT_FOUND') throw error
+  })
+  const texts = history?.versions.filter(({ change: what }) => what !== 'deleted') ?? []
+  const title = texts[0]?.title
+  const where = texts.length > 0 && texts.every((one) => one.private) ? '' : ' on every node'
+  return confirm(`erase ${title ? quoted(title) : plain(id)} for good${where}, with its versions and outcomes`, flags)
+}
+
+const quoted = (title: string): string => `"${plain(title).slice(0, 100)}"`
+
+async function confirm(what: string, flags: Common): Promise<boolean> {
   if (!isAtTerminal() || flags.json) throw wrongUsage(`this would ${what}`, 'Confirm with --yes.')
   return /^y(?:es)?$/i.test((await answerTo(`${what}? [y/N] `))?.trim() ?? '')
 }

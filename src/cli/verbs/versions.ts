@@ -155,6 +155,8 @@ function withContext(lines: readonly DiffLine[]): readonly string[] {
 /** Writes the text of an earlier version again, replacing all current ones. It also undoes a deletion. */
 export async function knowledgeRestore(id: string, name: string | undefined, flags: Common): Promise<number> {
   const history = await getHistory(id, flags)
+  if (history.versions.every(({ change: what }) => what === 'deleted'))
+    throw new SwarmError('SWARM_NOT_FOUND', 'the item was erased: no text is left to restore', 'Share it again.')
   const version = name === undefined ? history.last_text : versionCalled(history, name)
   if (version === undefined)
     throw wrongUsage(

@@ -337,6 +337,19 @@ export const Named = z.object({ id: nodeId, name: z.string().nullable() })
 export type Named = DeepReadonly<z.output<typeof Named>>
 const ConnectedMember = Named.extend({ connected: z.boolean() })
 
+export const Erased = z.object({
+  id: itemId,
+  /** False if there was nothing left to erase. */
+  changed: z.boolean(),
+  /** True if this node has a private copy. */
+  kept: z.boolean(),
+  /** Nodes that have not erased it yet, this one included. */
+  pending: z.array(ConnectedMember),
+  /** A note for the caller; null for most erasures. */
+  note: z.string().nullable(),
+})
+export type Erased = DeepReadonly<z.output<typeof Erased>>
+
 /** The leadership as a node knows it. */
 export const LeaderView = z.object({
   leader: Named.nullable(),

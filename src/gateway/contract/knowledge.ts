@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { behind, ItemTrust, Reported, stalled, unindexed } from '../../engine/answers/index.ts'
+import { behind, Erased, ItemTrust, Reported, stalled, unindexed } from '../../engine/answers/index.ts'
 import { NDJSON } from '../http.ts'
 import {
   type Contract,
@@ -111,6 +111,10 @@ export const knowledgeContracts = {
   }),
   'PATCH /v1/items/:id': { ...change, summary: 'Change an item with a JSON merge patch.' },
   'DELETE /v1/items/:id': { ...change, summary: 'Delete an item on every node.' },
+  'POST /v1/items/:id/erase': returns('Delete an item, and remove its texts from every node.', Erased.shape, {
+    takes: ['If-Match'],
+    errors: ['SWARM_CONFLICT'],
+  }),
   'POST /v1/items/:id/restore': { ...change, summary: 'Restore an earlier version.' },
   'POST /v1/items/:id/merge': { ...change, summary: 'Resolve a conflict between versions.' },
   'POST /v1/items/:id/dismiss': { ...change, summary: 'Drop one conflicting version.' },

@@ -1,5 +1,6 @@
 import { isNodeId, isPrivateOrigin, type ItemId, type NodeId, nodeOf, type OriginId } from '../../common/index.ts'
-import { millisOf } from '../index.ts'
+import { millisOf, type Revision } from '../index.ts'
+import { erases, type Erasure } from './erasures.ts'
 import type { DecisionRecord, Ledger, Position, Report, Withdrawal, Written } from './ledger.ts'
 import { ADMITTED_SLACK_MS, AHEAD_MS_MAX, type AuthorFact, type AuthorFacts, type Standing } from './policy.ts'
 
@@ -122,6 +123,20 @@ export class Authors {
   mayGovern(node: NodeId, now: number): boolean {
     const { mayAdmit, standing } = this.fact(node, now)
     return mayAdmit && standing !== 'revoked' && !this.isGuest(node, now)
+  }
+
+  /** True when an erasure covers the revisions of other nodes. It outlasts a later revocation of its author. */
+  isByMember({ by, hlc }: Erasure, now: number): boolean {
+    const { mayAdmit, revoked = Infinity } = this.fact(by, now)
+    return mayAdmit && millisOf(hlc) < revoked && !this.isGuest(by, now)
+  }
+
+  /** True when an erasure covers a revision. Blocks have no effect on that, because all nodes must remove the same. */
+  isErased(revision: Revision, now: number): boolean {
+    const { ledger, self } = this.#parts
+    return ledger.erasures
+      .about(revision)
+      .some((one) => erases(one, revision, { isSelf: this.of(one) === self, isMember: this.isByMember(one, now) }))
   }
 
   /** True when a node is blocked, withdrawn, or revoked and not kept, so that its items and reports are ignored. */

@@ -1,5 +1,6 @@
 export { Authors } from './authors.ts'
 export { claimId } from './claims.ts'
+export { type Erasure, lastNumbers } from './erasures.ts'
 export { evidenceText, ITEM_STATES, type ItemState, Judge, newestOf, type Verdict } from './judge.ts'
 export { Ledger, type Withdrawal, type Written } from './ledger.ts'
 export { type AuthorFact, type AuthorFacts, CONFIRMED_MIN, SHOWN_MIN, type Standing } from './policy.ts'

@@ -22,6 +22,7 @@ import {
   type Revision,
 } from '../index.ts'
 import { Claims, type AuthorClaim, type WriterTest } from './claims.ts'
+import { ErasureBook } from './erasures.ts'
 
 /** The position of a revision among those of its author. */
 export type Position = Pick<Revision, 'origin' | 'seq'>
@@ -75,6 +76,10 @@ export class OutcomeBook {
     hours.set(hour, hour === FOLDS ? all.slice(-MET_MAX) : all.slice(0, REPORTS_PER_HOUR))
     // Removes whole hours, the oldest first, so that the rest does not depend on the order of arrival.
     if (hours.size > HOURS_MAX) hours.delete(Math.min(...hours.keys()))
+  }
+
+  delete(item: ItemId): void {
+    this.#items.delete(item)
   }
 
   /** Returns the number of nodes that reported on an item. */
@@ -142,6 +147,7 @@ const WRITE_HOURS_MAX = 240
  */
 export class Ledger {
   readonly outcomes = new OutcomeBook()
+  readonly erasures = new ErasureBook()
   readonly #claims = new Claims()
   /** Items that several nodes wrote, by the origins of their versions. */
   readonly #contested = new Map<OriginId, Set<ItemId>>()
@@ -216,6 +222,16 @@ export class Ledger {
       this.#version += 1
       return left.length > 0 ? [item] : []
     })
+  }
+
+  /** Replaces the versions and outcomes of these items by those that an erasure has left. */
+  replace(items: readonly ItemId[], left: readonly Revision[]): void {
+    for (const item of items) {
+      this.#claims.set(item, [])
+      this.outcomes.delete(item)
+    }
+    this.#version += 1
+    for (const revision of left) this.add(revision)
   }
 
   /** The newest version by each node that wrote one. */
@@ -304,6 +320,12 @@ export class Ledger {
       }
       case 'decision': {
         const { about, claim, decide, since = millisOf(hlc), ticket, written } = record
+        if (decide === 'erased') return this.erasures.addApplied(node, written ?? {})
+        if (decide === 'erase') {
+          const { until = 0, versions = [] } = record
+          if (!isItemId(about)) return
+          return this.erasures.add({ ...stamp, by: node, item: about, until, versions, written: written ?? {} })
+        }
         const decided = { ...stamp, by: node, decide, about, ticket, since, claim, written }
         if (decide === 'trust' && ticket !== undefined) return this.#joins.add(id, decided)
         if (decide === 'trust' || decide === 'guest') return this.#admissions.add(id, decided)

@@ -6,7 +6,7 @@ export type MemoryMethods = Omit<MemoryStore, 'close'>
 export type MemoryCall = Call<MemoryMethods>
 
 const READS = ['get', 'history', 'search', 'list', 'without', 'walk', 'facts'] as const
-const WRITES = ['put', 'pin', 'forget', 'prune', 'keepVectors', 'dropSpace', 'take'] as const
+const WRITES = ['put', 'pin', 'forget', 'erase', 'prune', 'keepVectors', 'dropSpace', 'take'] as const
 
 export const isWrite = ({ method }: MemoryCall): boolean => WRITES.some((one) => one === method)
 

@@ -4,7 +4,7 @@ import { SwarmError } from '../../common/index.ts'
 import type { MemoryFacts } from '../../memory/index.ts'
 import { connect, disconnect, execAtOnce, type Layout } from '../connection.ts'
 import { explain, isDamage, isLocked, makeParentDirectory, replacementCheck, sizeOf } from '../database-file.ts'
-import { callMethod, IdleCheckpoint, wordEraser } from '../database-service.ts'
+import { callMethod, IdleCheckpoint, mergeWords, wordEraser } from '../database-service.ts'
 import { type Service, wireError, type WireResult } from '../worker.ts'
 import { isWrite, type MemoryCall, type MemoryMethods } from './calls.ts'
 import { sqliteDialect } from './sqlite-dialect.ts'
@@ -90,9 +90,11 @@ export function liteService(
 
   /** Answers each call, in order. If the batch fails, each is tried alone: a bad call does not affect others. */
   async function answer(calls: readonly MemoryCall[]): Promise<readonly WireResult[]> {
+    const isErasing = calls.some(({ method }) => method === 'erase')
     const all = async (): Promise<readonly WireResult[]> => {
       const results: WireResult[] = []
       for (const call of calls) results.push({ ok: true, value: await callMethod(methods, call) })
+      if (isErasing) mergeWords(lite, 'memory_words')
       return results
     }
     try {
@@ -101,6 +103,7 @@ export function liteService(
       const results = await inTransaction(lite, all, !isLockedOut)
       isLockedOut = false
       checkpoint.wrote()
+      if (isErasing) checkpoint.empty()
       if (calls.some(({ method }) => method === 'forget')) eraser.schedule()
       return results
     } catch (thrown) {

@@ -88,7 +88,7 @@ function repeatedBy(draft: Draft, row: NewVersion, head: Version, known: readonl
   return known.find(({ content, rev }) => content === row.content && (rev === head.rev || isLate))
 }
 
-type Writes = Pick<MemoryStore, 'put' | 'pin' | 'forget' | 'prune' | 'keepVectors' | 'dropSpace' | 'take'>
+type Writes = Pick<MemoryStore, 'put' | 'pin' | 'forget' | 'erase' | 'prune' | 'keepVectors' | 'dropSpace' | 'take'>
 
 /** The write operations of the memory store; for SQLite the caller holds the transaction. */
 export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
@@ -167,6 +167,19 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
         await forgetHeads(within, dialect, heads, at)
         return heads.length > 0
       }),
+
+    async erase(items, at) {
+      // A remembered answer has the id of its item in parentheses.
+      const names = items.map((item) => sql`response LIKE ${`%(${item})%`}`)
+      const those = sql`FROM memory_versions WHERE source = 'request' AND (${sql.join(names, sql` OR `)})`
+      const found = await rowsOf(db, sql<VersionRow>`SELECT DISTINCT question_id ${those}`)
+      if (found.length === 0) return
+      const questions = found.map((one) => one.question_id)
+      await dialect.withLocks(questions, async (within) => {
+        await deleteVersions(within, dialect, await idsOf(within, sql`SELECT id ${those} AND newest = 0`))
+        await forgetHeads(within, dialect, await idsOf(within, sql`SELECT id ${those}`), at)
+      })
+    },
 
     async prune({ ageMsMax, authors, countMax }, now) {
       const those = authors ? sql`${IS_CURRENT} AND node IN (${sql.join(authors)})` : IS_CURRENT
