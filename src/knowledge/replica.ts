@@ -386,8 +386,9 @@ export class Replica {
     if (digest === this.digest) this.#pulls.addAll(peer, this.#holdings.advertised.have)
     const interval = Math.max(EXCHANGE_TICKS, this.#holdings.advertised.have.length / ORIGINS_PER_TICK)
     const quiet = this.#tick - (this.#exchanged.get(peer) ?? 0) >= interval
-    if (digest !== this.digest && quiet && this.#pulls.knows(peer) && !this.#pulls.isBusy(peer))
-      this.#sendHeads(peer, true)
+    // Without the peer's vector, which may have been lost, this node never counts as caught up.
+    const isDue = digest !== this.digest || !this.#pulls.hasSentVector(peer)
+    if (isDue && quiet && this.#pulls.knows(peer) && !this.#pulls.isBusy(peer)) this.#sendHeads(peer, true)
     return this.#evaluate()
   }
 
