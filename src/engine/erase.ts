@@ -25,7 +25,7 @@ const WAIT_TICKS_MAX = 50
 export function* eraseItem(node: RequestContext, input: EraseInput): Steps<Erased> {
   const { id, wait = false } = input
   const changed = yield* changing(node, id, () => write(node, input))
-  for (let tick = 0; wait && tick < WAIT_TICKS_MAX && pendingNodes(node, id).some((one) => one.connected); tick++)
+  for (let left = wait ? WAIT_TICKS_MAX : 0; left > 0 && pendingNodes(node, id).some((one) => one.connected); left--)
     yield* node.pause(1)
   const present = node.trust.present(id)
   const kept = present !== undefined && !present.deleted && isPrivate(present)

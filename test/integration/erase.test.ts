@@ -54,7 +54,7 @@ test('erasing items on two nodes', async (t) => {
       return (await post<Erased>('alpha', `/v1/items/${id}/erase`, {})).pending.length === 0
     })
     assert.deepEqual(filesWith(/zebra/), [])
-    assert.match((await home.cli([...erase, '--yes'])).stdout, /was erased already\n {2}no node has its texts/)
+    assert.match((await home.cli([...erase, '--yes'])).stdout, /was erased already\n {2}every node has erased it/)
     assert.match(await refusal(home, ['knowledge', 'restore', id, '--name', 'beta']), /was erased/)
     await post('beta', '/v1/restore', { file: backup })
     await inSync(home)

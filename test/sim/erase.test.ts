@@ -6,7 +6,7 @@ import { newRecordId } from '../../src/knowledge/index.ts'
 import { drawFaults } from '../../src/simulation/faults.ts'
 import { simulate, type World } from '../../src/simulation/index.ts'
 import { effort } from '../support/effort.ts'
-import { collected, KEEP_S, known, remove, swarm } from './horizon.ts'
+import { collected, known, remove, swarm } from './horizon.ts'
 import { restoreOwn } from './unchecked.ts'
 
 const ERROR = 'Error: ENOSPC: no space left on device, write\n    at writeSync (/home/ana/app/src/log.js:12:3)'
@@ -35,7 +35,8 @@ function sharedFix(world: World, name = 'a'): ItemId {
   return id
 }
 
-for (let seed = 1; seed <= effort(6, 60); seed++)
+// Seeds 12 and 24 lose the first version vector of a peer that holds the same.
+for (const seed of new Set([12, 24, ...Array.from({ length: effort(4, 60) }, (_, at) => at + 1)]))
   test(`an erasure reaches every node through lost frames, failing disks and crashes, seed ${seed}`, () => {
     const random = seededRandom(seed)
     const world = simulate({ seed, nodes: 4, faults: drawFaults(random) })
@@ -69,7 +70,8 @@ for (let seed = 1; seed <= effort(6, 60); seed++)
       assert.deepEqual([items, missing, sync.conflicts, known(world, name, id)], [1, 0, 0, false], name)
     }
 
-    world.wait('a', 'write-setting', { key: 'deletes.keep', value: KEEP_S, expect: null, idempotencyKey: null })
+    // Deletions must be kept for longer than the clocks differ.
+    world.wait('a', 'write-setting', { key: 'deletes.keep', value: 90, expect: null, idempotencyKey: null })
     const hasTombstone = (name: string) => world.node(name).disk.rows.some(({ revision }) => revision.item === id)
     world.runUntil((now) => !now.names.some(hasTombstone) && now.replicasEqual(), { ticksMax: 3_000 })
   })

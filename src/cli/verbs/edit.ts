@@ -185,7 +185,7 @@ async function knowledgeErase(id: string, flags: Flags<'knowledge delete'>): Pro
     changed ? `erased ${id}` : `${id} was erased already`,
     offline && `  not yet on ${offline}: offline nodes erase it when they return`,
     connected && `  not yet on ${connected}: busy, or of an earlier release that erases it after an upgrade`,
-    pending.length === 0 && '  no node has its texts',
+    pending.length === 0 && '  every node has erased it',
   ]
   return show(flags, reply, () => text.filter(Boolean).join('\n'), [
     note !== null && `  ${plain(note)}`,

@@ -1,7 +1,8 @@
 import { isNodeId, isPrivateOrigin, type ItemId, type NodeId, nodeOf, type OriginId } from '../../common/index.ts'
 import { millisOf, type Revision } from '../index.ts'
+import type { Position, Written } from './claims.ts'
 import { erases, type Erasure } from './erasures.ts'
-import type { DecisionRecord, Ledger, Position, Report, Withdrawal, Written } from './ledger.ts'
+import type { DecisionRecord, Ledger, Report, Withdrawal } from './ledger.ts'
 import { ADMITTED_SLACK_MS, AHEAD_MS_MAX, type AuthorFact, type AuthorFacts, type Standing } from './policy.ts'
 
 export interface AuthorsParts {

@@ -1,5 +1,11 @@
 import { type ItemId, shortHash } from '../../common/index.ts'
-import type { Claim } from '../index.ts'
+import type { Claim, Revision } from '../index.ts'
+
+/** The position of a revision among those of its author. */
+export type Position = Pick<Revision, 'origin' | 'seq'>
+
+/** The work of a node: the last sequence number of each of its origins. */
+export type Written = Readonly<Record<string, number>>
 
 /** The newest version of an item by one node. */
 export interface AuthorClaim extends Claim {

@@ -9,7 +9,7 @@ import {
   readJson,
 } from '../../common/index.ts'
 import { readRecord, type Revision } from '../index.ts'
-import type { Position, Written } from './ledger.ts'
+import type { Position, Written } from './claims.ts'
 
 /*
  * An erasure is the decision `erase`: every node removes the revisions that it covers. It has no text, and stays for ever.

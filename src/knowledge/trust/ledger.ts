@@ -21,14 +21,8 @@ import {
   readRecord,
   type Revision,
 } from '../index.ts'
-import { Claims, type AuthorClaim, type WriterTest } from './claims.ts'
+import { Claims, type AuthorClaim, type Position, type WriterTest, type Written } from './claims.ts'
 import { ErasureBook } from './erasures.ts'
-
-/** The position of a revision among those of its author. */
-export type Position = Pick<Revision, 'origin' | 'seq'>
-
-/** The work of a node: the last sequence number of each of its origins. */
-export type Written = Readonly<Record<string, number>>
 
 /** One counted report. */
 export interface Report extends Position {

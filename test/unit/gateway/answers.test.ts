@@ -126,6 +126,7 @@ test('real answers match the contract of every route', async (t) => {
   await send('POST /v1/items/:id/publish', `/v1/items/${secret['id']}/publish`, {})
   await send('DELETE /v1/items/:id', `/v1/items/${secret['id']}`)
   await send('GET /v1/items/:id', `/v1/items/${secret['id']}`)
+  await send('POST /v1/items/:id/erase', `/v1/items/${secret['id']}/erase`, {})
 
   // Two nodes without a connection edit the same item: a conflict, settled twice.
   bench.world.cut(['a'])
