@@ -1,6 +1,6 @@
 /**
  * Writes documents that are generated from the code: docs/config.md, config/default.yaml, docs/item.schema.json,
- * docs/schema, docs/errors.md, docs/cli.md, docs/mcp-swarm.1, docs/openapi.json.
+ * docs/schema, docs/errors.md, docs/cli.md, docs/mcp-swarm.1, docs/openapi.json, src/shape/vocabulary.json.
  * With `--check` it only compares, and exits with 1 when a file is out of date.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -11,6 +11,7 @@ import { VERSION } from '../src/cli/version.ts'
 import { openapi } from '../src/gateway/contract/openapi.ts'
 import { cliPage } from './cli-page.ts'
 import { manPage } from './man-page.ts'
+import { vocabularyJson } from './vocabulary.ts'
 import { itemJsonSchema, kindJsonSchemas } from '../src/knowledge/index.ts'
 
 const ROOT = new URL('../', import.meta.url)
@@ -214,6 +215,7 @@ function generated(): ReadonlyMap<string, string> {
     ['docs/cli.md', cliPage(WRITTEN)],
     ['docs/mcp-swarm.1', manPage()],
     ['docs/openapi.json', `${JSON.stringify(openapi(VERSION), null, 2)}\n`],
+    ['src/shape/vocabulary.json', vocabularyJson()],
   ])
 }
 

@@ -21,6 +21,7 @@ import {
   toDocument,
   understand,
 } from '../src/resolve/index.ts'
+import { NO_REPOSITORY, shapeOfItem } from '../src/shape/index.ts'
 import { packOf, readEntries, Starter } from '../src/starter/index.ts'
 import { openSearchIndex } from '../src/storage/index.ts'
 
@@ -54,8 +55,10 @@ const MISFIT_MAX = KNOWN_MIN - 0.01
 const starter = process.argv.includes('--starter')
   ? new Starter(packOf(readEntries(join(import.meta.dirname, '../knowledge'))))
   : undefined
+/** With --shapes a fix is stored as colleagues get it from a capture, in a project whose files have none of its words. */
+const isShape = process.argv.includes('--shapes')
 /** With --captured a fix is also ranked as commands that no person has reviewed. */
-const isCaptured = process.argv.includes('--captured')
+const isCaptured = isShape || process.argv.includes('--captured')
 /** With --untitled a fix has the title that a node gives it, as most shared and captured ones have. */
 const isUntitled = isCaptured || process.argv.includes('--untitled')
 const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-eval-'))
@@ -76,9 +79,9 @@ function toItem({
 }: Given): readonly [Item, readonly ConfirmedSample[]] {
   const isFix = errors.length > 0 && codes === undefined
   const met = (isFix ? errors.slice(1) : errors).flatMap((text) => sampleOf(understand({ text })) ?? [])
-  const shared = isFix
-    ? draftItem({ error: errors[0], action: id, source: 'cli' }, { node: 'judge', at: 0 }).item
-    : null
+  const shape = isShape ? shapeOfItem({ error: errors[0] }, NO_REPOSITORY).error : undefined
+  const error = isShape ? { error: shape?.sample ?? '', content: { error: { ...shape } } } : { error: errors[0] }
+  const shared = isFix ? draftItem({ ...error, action: id, source: 'cli' }, { node: 'judge', at: 0 }).item : null
   const made = shared && isUntitled ? shared.title : title
   const item = Item.parse({
     v: 1,

@@ -26,14 +26,19 @@ const RUNS: readonly (readonly string[])[] = [
   ['d2', '--field', 'raw_noid'],
   ['d4'],
   ['d4', '--distractors'],
+  ['d4', '--captured'],
+  ['d4', '--shapes'],
   ['d4log'],
   ['d6'],
   ['d7'],
   ['d7', '--crowd'],
   ['d7', '--untitled'],
   ['d7', '--captured'],
+  ['d7', '--shapes'],
   ['d7new'],
   ['d8'],
+  ['d8', '--captured'],
+  ['d8', '--shapes'],
   // A new installation with the built-in fixes alone.
   ['d4starter'],
   ['d7starter'],
@@ -75,7 +80,7 @@ for (const run of RUNS)
     ['ours', adapter('eval-adapter.ts')],
   ] as const) {
     const isStarter = run[0]?.endsWith('starter') === true
-    const own = isStarter ? '--starter' : run.find((word) => word === '--untitled' || word === '--captured')
+    const own = isStarter ? '--starter' : run.find((word) => ['--untitled', '--captured', '--shapes'].includes(word))
     const words = run.filter((word) => word !== own)
     const scores = own === undefined ? evaluate(run, command) : by === 'ours' && evaluate(words, `${command} ${own}`)
     if (scores)

@@ -46,6 +46,9 @@ const ItemError = z.looseObject({
   code: short(MAX.codeMax).optional(),
   message: z.string().max(MAX.messageMax).optional(),
   fingerprints: texts(MAX.fingerprintMax, MAX.fingerprintEntriesMax),
+  checksum: short(MAX.codeMax)
+    .optional()
+    .describe('Stands for the values and lines that were left out of the sample.'),
 })
 
 /** Values that differ between occurrences can be written as slots. */

@@ -32,7 +32,7 @@ export function mask(message: string, tool = ''): Masked {
   }
   const text = reworded(aliases.apply(message.slice(0, MESSAGE_CHARS_MAX)).replaceAll(/\s+/g, ' ').trim(), tool)
   const template = text.replaceAll(ALL, (hit: string, ...rest: unknown[]) => {
-    const rule = RULES[rest.findIndex((group, at) => at < RULES.length && group !== undefined)]?.[0] ?? 'keep'
+    const rule = ruleOf(rest)
     const before = text.slice(Math.max(0, Number(rest[RULES.length]) - 24), Number(rest[RULES.length]))
     return replaced(rule, hit, before, add)
   })
@@ -44,6 +44,19 @@ export function mask(message: string, tool = ''): Masked {
     params,
   }
 }
+
+const ruleOf = (groups: readonly unknown[]): string =>
+  RULES[groups.findIndex((group, at) => at < RULES.length && group !== undefined)]?.[0] ?? 'keep'
+
+/** A part of a text that varies between occurrences, with the name of its rule in `mask-rules.ts`. */
+export interface VariablePart {
+  readonly rule: string
+  readonly text: string
+  readonly at: number
+}
+
+export const variablePartsOf = (text: string): readonly VariablePart[] =>
+  Array.from(text.matchAll(ALL), (hit) => ({ rule: ruleOf(hit.slice(1)), text: hit[0], at: hit.index }))
 
 /** A number of this length without a unit usually identifies something, such as an account or an order. */
 const LONG_NUMBER = /^\d{7,20},?$/
@@ -103,9 +116,9 @@ const PATH_LIKE = new RegExp(
   String.raw`^(?:~|\.{1,2})?[\\/]|^[A-Za-z]:[\\/]|^(?:~|\.{1,2})$|^${NO_PACKAGE}[^\s]{1,300}\.(?:${EXTENSIONS}|so(?:\.\d{1,6}){1,4})$`,
 )
 
-function kindOf(value: string): Param['kind'] {
-  if (/^[a-z][a-z0-9+.-]*:\/\//.test(value)) return 'url'
-  if (PATH_LIKE.test(value)) return 'path'
+export function kindOf(value: string): Param['kind'] {
+  if (value === '<url>' || /^[a-z][a-z0-9+.-]*:\/\//.test(value)) return 'url'
+  if (value === '<path>' || PATH_LIKE.test(value)) return 'path'
   return 'name'
 }
 

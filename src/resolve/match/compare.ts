@@ -3,10 +3,11 @@ import { codeKeyOf, type Level } from '../fingerprint.ts'
 import { type Occurrence, type Param, WEIGHT } from '../occurrence.ts'
 import { related } from '../parse/all.ts'
 import { sampleHash } from '../search/confirmed-sample.ts'
-import { unpackMeta, type Variant } from '../search/meta.ts'
+import { type Meta, unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail, Problem } from '../understand.ts'
 import { type Cause, haveSameCause } from './causes.ts'
+import { checksumsOf, haveSameMessage } from './checksums.ts'
 import { mayBeCoincidence } from './coincidence.ts'
 import { fragmentTest } from './fragment.ts'
 import { isClosingLine, isGeneric, leavesCauseOpen } from './generic.ts'
@@ -150,9 +151,10 @@ function coverages(message: readonly number[], candidates: readonly Candidate[])
 }
 
 /** Returns the similarity of the asked message to that of a fix; 0 for an item without a sample. */
-const similarityToSample = (question: Question, { meta: { faces, shown } }: ReturnType<typeof unpacked>): number =>
+const similarityToSample = (question: Question, { meta: { faces, shown } }: Unpacked): number =>
   shown ? similarity(question.templateWords, templateWords(faces[0].template)) : 0
 
+type Unpacked = ReturnType<typeof unpacked>
 type Question = ReturnType<typeof questionOf>
 type ItemMatch = ReturnType<typeof compareItem> & Pick<Comparison, 'byCause'>
 type MessageMatch = ReturnType<typeof compareMessage>
@@ -169,6 +171,7 @@ function questionOf(detail: Detail) {
     template,
     names,
     hash: sampleHash({ template, names }),
+    checksums: lazily(() => ({ all: checksumsOf(detail) })),
     codeKey: primary === null ? undefined : codeKeyOf(primary),
     templateWords: templateWords(template),
     messageWords: hashesOf(detail.message),
@@ -203,12 +206,15 @@ type Standing = Readonly<Record<'covered' | 'lead' | 'rank', number>>
 function compareItem(question: Question, candidate: Candidate, { covered, lead, rank }: Standing) {
   const { detail, messageWords } = question
   const { meaning = 0 } = candidate
-  const stored = unpacked(candidate.meta)
+  const restored = withValues(question, unpacked(candidate.meta))
+  const stored = restored ?? unpacked(candidate.meta)
   const { isLong, meta, words } = stored
-  const { levels, secondaryLevels } = hitLevels(detail, candidate)
+  const fingerprints = restored ? [...detail.prints].flatMap(([print, { at }]) => (at === 0 ? print : [])) : []
+  const { levels, secondaryLevels } = hitLevels(detail, [...candidate.fingerprints, ...fingerprints])
   const sharedWeight = weightOf(messageWords.filter((word) => words.has(word)))
   return {
     stored,
+    isWholeRepeat: restored?.isWhole === true,
     rank,
     lead,
     covered,
@@ -223,6 +229,21 @@ function compareItem(question: Question, candidate: Candidate, { covered, lead, 
     isByWords: levels.size + secondaryLevels.size === 0 && meaning < MEANING_MIN,
     standsOut: isLong && (shareIn(messageWords, words) >= STANDS_OUT_SHARE || lead >= STANDS_OUT_LEAD),
   }
+}
+
+/** Returns an item with the asked error in the place of its own, if that is the shape of this error. */
+function withValues({ checksums, detail, messageWords, params, template }: Question, stored: Unpacked) {
+  const { faces, shown } = stored.meta
+  const [own, ...others] = faces
+  if (shown?.checksum === undefined || !haveSameMessage(shown.checksum, checksums().all)) return undefined
+  if (shareIn(stored.message, detail.vocabulary) < 1) return undefined
+  const isWhole = shown.checksum === checksums().all
+  const { code, operation, strong, type } = detail.primary ?? {}
+  const meta: Meta = {
+    ...stored.meta,
+    faces: [{ ...own, code, operation, params, strong, template, type }, ...others],
+  }
+  return { ...stored, meta, isWhole, words: stored.words.union(new Set(isWhole ? detail.hashes : messageWords)) }
 }
 
 function compareVariant(question: Question, item: ItemMatch, variant: Variant): Comparison {
@@ -293,7 +314,8 @@ function sharesOnlyContext(
 }
 
 /** Decides whether a variant is the asked error (`isSame`), even with the same values (`isExact`), or a look-alike. */
-function compareMessage(question: Question, { around, hasFailed, levels, stored }: ItemMatch, variant: Variant) {
+function compareMessage(question: Question, item: ItemMatch, variant: Variant) {
+  const { around, hasFailed, isWholeRepeat, levels, stored } = item
   const { message, meta, words } = stored
   const [own, shown] = [meta.faces[0], meta.shown]
   const isSample = variant === own && shown !== undefined
@@ -307,7 +329,8 @@ function compareMessage(question: Question, { around, hasFailed, levels, stored 
     hasFailed ||
     isForClosingLine ||
     (shown
-      ? question.looksAlike({ variant, own, shown, words, around, isExact, isConfirmed, isRenamed })
+      ? !(isWholeRepeat && isSample) &&
+        question.looksAlike({ variant, own, shown, words, around, isExact, isConfirmed, isRenamed })
       : variant === own && isSameTemplate && isOtherSubject(question, variant))
   const hasSameValues =
     isSample && isSameTemplate && !isLookAlike && haveSameValues(question.params, variant.params, variant.template)
@@ -523,7 +546,10 @@ function leads({ detail: { prints } }: Problem, candidates: readonly Candidate[]
   })
 }
 
-function hitLevels({ prints }: Detail, { fingerprints }: Candidate): Pick<Comparison, 'levels' | 'secondaryLevels'> {
+function hitLevels(
+  { prints }: Detail,
+  fingerprints: readonly string[],
+): Pick<Comparison, 'levels' | 'secondaryLevels'> {
   const levels = new Set<Level>()
   const secondaryLevels = new Set<Level>()
   for (const print of fingerprints) {

@@ -235,10 +235,14 @@ function shownOf(item: Item, detail: Detail): Shown {
   const start = title.replace(/…$/, '').replace(`${detail.primary?.type}: `, '')
   const texts = [error?.message, detail.primary?.message || detail.primary?.type, error?.sample?.trimStart()]
   const isUntitled = texts.some((text) => text?.startsWith(start))
-  const words = hashesOf(distinctTerms(title))
+  // The placeholders of a shape are in no question.
+  const said = (text: string): readonly string[] =>
+    distinctTerms(error?.checksum ? text.replaceAll(/<[a-z]+>/g, ' ') : text)
+  const words = hashesOf(said(title))
+  const own = error?.checksum ? said(joined([error.message, error.type, error.code])) : detail.message
   const statements = detail.statements.map((one) => [one.place, packWords(one.words, MESSAGE_WORDS_MAX)] as const)
   return {
-    message: packWords(hashesOf(isUntitled ? detail.message : lastingWords(detail)), MESSAGE_WORDS_MAX),
+    message: packWords(hashesOf(isUntitled || error?.checksum ? own : lastingWords(detail)), MESSAGE_WORDS_MAX),
     notes: packWords(hashesOf(detail.notes), MESSAGE_WORDS_MAX),
     statements: statements.length > 0 ? statements : undefined,
     title: packWords(words, MESSAGE_WORDS_MAX),
@@ -251,6 +255,7 @@ function shownOf(item: Item, detail: Detail): Shown {
     leadsToError: (detail.lacksError && item.provenance.node === BUILT_IN) || undefined,
     fragment: isClosingLine(detail.primary) || item.provenance.node === BUILT_IN ? undefined : fragmentOf(detail),
     number: errorNumber(detail),
+    checksum: error?.checksum,
     fix,
     line: fix && detail.primary?.line,
     titled: Math.round(shareIn(words, detail.vocabulary) * 100) / 100,

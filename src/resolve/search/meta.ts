@@ -80,6 +80,8 @@ export interface Shown {
   readonly fragment?: string | undefined
   /** The error number in the message: `0x80070005`. */
   readonly number?: string | undefined
+  /** Present if the sample is the shape of an error: see `match/checksums.ts`. */
+  readonly checksum?: string | undefined
 }
 
 /** Version of the documents: an index with another one is rebuilt. */

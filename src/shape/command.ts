@@ -1,0 +1,90 @@
+import { type Filter, VALUE } from './filter.ts'
+import { isTechnicalName, isUsualArgument } from './words.ts'
+
+/* Reduces a shell line to its programs, subcommands, names of options, packages, and what the project has anyway. */
+
+/** A redirection, a word with its quotes and placeholders, or an operator. */
+const TOKEN = /\d?>&\d|(?:<[a-z-]+>|'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s;&|()<>])+|\S/gs
+const ENDS_COMMAND = /^[;&|(]$/
+/** Words after which another program follows. */
+const RUNNER = /^(?:sudo|env|time|export|xargs|exec|dlx|npx|bunx|pnpx|uvx|then|do)$/
+const SHELL = /^(?:ba|da|z)?sh$/
+const INSTALLER =
+  /^(?:npm|pnpm|yarn|bun|pip[\d.]*|pipx|uv|poetry|pdm|pipenv|conda|(?:micro)?mamba|apt(?:-get)?|dnf|yum|apk|brew|choco|winget|cargo|rustup|gem|bundle|go|composer|dotnet|nvm|fnm|asdf|mise)$/
+const INSTALLS = /^(?:(?:re|un)?install|add|i|get|require|remove|update|upgrade|rebuild)$/
+/** A package with its extras and version. */
+const PACKAGE =
+  /^@?[A-Za-z][\w.+/-]*(?:\[[\w,-]+\])?(?:[@:=<>~^!]+(?:[\d.,*<>=^~x]+(?:-?[a-z]+[.\d]*)?|latest|next))?$/
+/** Options of installers that take no value. After any other, a word is its value. */
+const SWITCH = /^(?:-[DEPSUgqy]+|--(?:save\S*|dev|global|yes|user|upgrade|quiet|force|locked|no-\S+|\S+=.*))$/
+/** Values that say nothing about anyone: symbols, a switch, a mode, a version or a variable. */
+const NEUTRAL = /^(?:\W*|\d|true|false|[augo]?[+-][rwx]+|v?\d{1,2}(?:\.\d{1,3}){1,2}|\$\{?\w+\}?|<[a-z-]+>)$/
+/** The name of an option or variable before its value. Short options may be joined, or have their value attached. */
+const NAMED = /^(--[\w-]+(?:=|$)|-?[\w.-]+=|-[A-Za-z]{1,3}$|-[A-Za-z])(.*)$/s
+const SUBCOMMAND = /^[a-z]+(?:[:-][a-z]+)*$/
+const SUBCOMMANDS_MAX = 2
+
+/** One command of a line, as far as it was read. */
+interface Command {
+  /** Empty until the program was read. */
+  program: string
+  readonly words: string[]
+}
+
+const unquoted = (word: string): string => word.replaceAll(/^(["'])(.*)\1$/gs, '$2')
+
+export function shapeOfCommand(line: string, filter: Filter): string {
+  let command: Command = { program: '', words: [] }
+  // The lines after the first may be the text of a file.
+  const [first = '', ...more] = line.split('\n')
+  const shape = first.replaceAll(TOKEN, (token) => {
+    if (ENDS_COMMAND.test(token) || RUNNER.test(token) || (token === '-m' && command.program.startsWith('python'))) {
+      command = { program: '', words: [] }
+      return token
+    }
+    if (/^(?:\d?>&\d|[<>)])$/.test(token)) return token
+    const word = shapeOfWord(token, command, filter)
+    if (command.program !== '') command.words.push(token)
+    else if (!NAMED.test(token)) command = { program: word.replace(/.*\//, ''), words: [] }
+    else command.words.push(token)
+    return word
+  })
+  return more.length === 0 ? shape : `${shape} ${filter.remove(more.join('\n'))}`
+}
+
+function shapeOfWord(token: string, command: Command, filter: Filter): string {
+  const { program, words } = command
+  if (isPackage(unquoted(token), command) || isSubcommand(token, command)) return token
+  if (SHELL.test(program) && /^-\w*c$/.test(words.at(-1) ?? '') && unquoted(token) !== token)
+    return token.charAt(0) + shapeOfCommand(unquoted(token), filter) + token.charAt(0)
+  const [, name, value = ''] = NAMED.exec(token) ?? []
+  if (name === undefined && program === '') return filter.path(token) ?? programIn(token, filter)
+  if (name === undefined) return shapeOfValue(token, program, filter)
+  // An option of one dash may be a word: `-classpath`.
+  return /^-[a-z-]{4,}$/.test(token) && isTechnicalName(token) ? token : name + shapeOfValue(value, program, filter)
+}
+
+/** Returns the name of a program without its folder, which may be the user's. */
+function programIn(word: string, filter: Filter): string {
+  const name = /^(?:\.\/)?[\w.+@-]+$|^@[\w./@-]+$/.test(word) ? word : /\/([\w.+-]+)$/.exec(word)?.[1]
+  return name === word ? word : filter.remove(word, name ?? VALUE)
+}
+
+function shapeOfValue(word: string, program: string, filter: Filter): string {
+  const value = unquoted(word)
+  if (NEUTRAL.test(value) || /^--[a-z-]+$/.test(value) || isUsualArgument(program, value)) return word
+  const isTracked = filter.tracks(value.replace(/^(?:\.\.?\/)+/, '').replace(/\/$/, ''))
+  return isTracked ? word : filter.remove(value)
+}
+
+function isPackage(word: string, { program, words }: Command): boolean {
+  const last = words.at(-1) ?? ''
+  const isInstalling = INSTALLER.test(program) && words.some((one) => INSTALLS.test(one))
+  return isInstalling && PACKAGE.test(word) && (!last.startsWith('-') || SWITCH.test(last))
+}
+
+/** The subcommands of a project's own script are in its file, so only those of other programs need this rule. */
+const isSubcommand = (word: string, { program, words }: Command): boolean =>
+  /^[\w-]+$/.test(program) &&
+  words.length < SUBCOMMANDS_MAX &&
+  [...words, word].every((one) => SUBCOMMAND.test(one) && isTechnicalName(one))

@@ -1,0 +1,83 @@
+import { understand } from '../resolve/index.ts'
+import { shapeOfCommand } from './command.ts'
+import { type ErrorShape, shapeOfError } from './error.ts'
+import { Filter, NO_REPOSITORY, type Repository, VALUE } from './filter.ts'
+import { shapeOfMessage } from './message.ts'
+import { isBasic, isTechnicalName } from './words.ts'
+
+/** The fields of an item that are not prose. */
+export interface Shapeable {
+  /** The output of the failed command. */
+  readonly error?: string | undefined
+  readonly commands?: readonly { readonly run: string }[] | undefined
+  readonly verify?: string | { readonly run: string } | undefined
+  readonly patch?: string | undefined
+}
+
+export interface ItemShape<Item> {
+  /** The item without its error and its patch. */
+  readonly fields: Omit<Item, 'error' | 'patch'>
+  readonly error: ErrorShape | undefined
+}
+
+/** Fields that are not text for a reader, and must keep their form. */
+const FIXED = /^(?:kind|risk|source|visibility|project|receipt|item|result|id|slug|applies|installed|derived_from)$/
+/** A shorter value is in any text by chance. */
+const VALUE_CHARS_MIN = 3
+/** Part of a failure that is searched for values: its start and its end. Characters. */
+const FAILURE_CHARS = 32 * 1024
+const LINE_CHARS_MAX = 2_000
+
+/**
+ * Returns what may leave the machine of an item. `failures`: outputs that the author of its prose has read, whose values
+ * it may repeat.
+ */
+export function shapeOfItem<Item extends Shapeable>(
+  { error: output, patch: _patch, ...item }: Item,
+  repository: Repository,
+  failures: readonly string[] = [],
+): ItemShape<Item> {
+  const filter = new Filter(repository)
+  const error = output === undefined ? undefined : shapeOfError(understand({ text: output }), filter)
+  const { commands = [], verify } = item
+  const lines = [...commands, verify ?? ''].map((one) => (typeof one === 'string' ? one : one.run))
+  const shapes = new Map(lines.map((line) => [line, shapeOfCommand(line, filter)]))
+  const [prose, allowed] = [JSON.stringify(item), [error?.sample, ...shapes.values()].join('\n')]
+  const repeated = valuesIn(failures).filter((value) => prose.includes(JSON.stringify(value).slice(1, -1)))
+  const values = [...filter.removed, ...repeated.filter((value) => !repository.tracks(value))]
+    .flatMap((value) => [value, ...privateWordsOf(value, repository)])
+    .filter((value) => value.length >= VALUE_CHARS_MIN && !isBasic(value) && !patternOf([value]).test(allowed))
+  const withoutValues = (text: string): string =>
+    values.length > 0 ? text.replaceAll(patternOf(values), VALUE) : text
+  const inProse = (text: string): string =>
+    shapes.get(text) ?? withoutValues(text.replaceAll(/(?<=`)[^`]+(?=`)/g, (code) => shapes.get(code) ?? code))
+  return { fields: mapTexts(item, inProse) as ItemShape<Item>['fields'], error }
+}
+
+/** Returns the values in all lines of some outputs. */
+function valuesIn(outputs: readonly string[]): readonly string[] {
+  const filter = new Filter(NO_REPOSITORY)
+  const lines = outputs.flatMap((text) =>
+    `${text.slice(0, FAILURE_CHARS)}\n${text.slice(-FAILURE_CHARS)}`.split('\n'),
+  )
+  for (const line of new Set(lines)) shapeOfMessage(line.slice(0, LINE_CHARS_MAX), filter)
+  return [...filter.removed].flatMap((value) => [value, ...privateWordsOf(value, NO_REPOSITORY)])
+}
+
+/** Returns the words of a value that may be repeated alone: the name in an object, the customer in a path. */
+const privateWordsOf = (value: string, { tracks }: Repository): readonly string[] =>
+  (value.match(/[\p{L}\p{N}]+/gu) ?? []).filter((word) => !isTechnicalName(word) && !tracks(word))
+
+/** Matches the values as whole words in any case, the longest first. */
+function patternOf(values: readonly string[]): RegExp {
+  const all = values.toSorted((a, b) => b.length - a.length).map((value) => RegExp.escape(value))
+  return new RegExp(String.raw`(?<![\p{L}\p{N}])(?:${all.join('|')})(?![\p{L}\p{N}])`, 'giu')
+}
+
+function mapTexts(value: unknown, change: (text: string) => string): unknown {
+  if (typeof value === 'string') return change(value)
+  if (Array.isArray(value)) return value.map((one) => mapTexts(one, change))
+  if (typeof value !== 'object' || value === null) return value
+  const entries = Object.entries(value).map(([key, one]) => [key, FIXED.test(key) ? one : mapTexts(one, change)])
+  return Object.fromEntries(entries)
+}
