@@ -78,6 +78,8 @@ const AUDIT_TEXTS: Readonly<Record<string, string>> = {
   'item-reviewed': 'reviewed item %',
   'author-blocked': 'blocked %',
   'author-unblocked': 'unblocked %',
+  'project-shared': 'shared the project %',
+  'project-kept': 'kept the project % on this machine',
   'folder-shared': 'shared the folder %',
   'folder-deletion-confirmed': 'confirmed the deletion of many files in the folder %',
   'folder-unshared': 'stopped sharing the folder %',

@@ -30,7 +30,8 @@ import {
   pickNode,
   type Problem,
   projectHeader,
-  visibilityHeader,
+  placeHeaders,
+  projectFlags,
   serviceOf,
   stateOf,
   textOf,
@@ -76,7 +77,10 @@ export interface Client {
 export class Bridge {
   readonly #client: Client
   readonly #folder = new OpenFolder()
+  readonly #given: Common
   #flags: Common
+  /** The node that the project file of the agent's folder names. */
+  #projectName: string | undefined
   #node: Promise<LocalNode>
   #isRecovering = false
   readonly #agent = keepAlive()
@@ -90,11 +94,12 @@ export class Bridge {
   #exit = 0
 
   constructor(flags: Common, client: Client) {
+    this.#given = flags
     this.#flags = flags
     this.#client = client
     const starting = Promise.withResolvers<void>()
     this.#starting = starting.promise
-    this.#node = nodeFor(flags, starting.resolve)
+    this.#node = this.#nodeHere(starting.resolve)
     // Printed at once for the log; each message is answered with the error too.
     this.#node.catch((error: unknown) => (this.#exit = printError(error, flags.verbose)))
   }
@@ -129,6 +134,14 @@ export class Bridge {
     await this.#node.catch(() => undefined)
     this.#agent.destroy()
     return this.#exit
+  }
+
+  /** Returns the node for the agent's folder. Its project file comes before the flags, which `connect` wrote for all folders. */
+  async #nodeHere(onStart = (): void => {}): Promise<LocalNode> {
+    const named = projectFlags(this.#given)
+    this.#projectName = named?.name
+    this.#flags = { ...this.#given, ...named }
+    return nodeFor(this.#flags, onStart)
   }
 
   /** Finds or starts the node again if it was killed or did not start. A node that the user stopped stays stopped. */
@@ -226,8 +239,10 @@ export class Bridge {
 
   async #postOnce(body: string, message: RpcMessage, signal?: AbortSignal): Promise<IncomingMessage> {
     const headers = headersOf(message)
-    const node = await this.#node
     const project = await this.#folder.enter()
+    // An editor names its folder only after the start.
+    if (projectFlags(this.#given)?.name !== this.#projectName) this.#node = this.#nodeHere()
+    const node = await this.#node
     const { name } = (this.#client.info ?? {}) as { readonly name?: unknown }
     return httpCall({
       socketPath: node.paths.socket,
@@ -236,11 +251,10 @@ export class Bridge {
       headers: {
         ...headers,
         'mcp-swarm-session': this.#session,
-        'mcp-swarm-folder': encodeURIComponent(process.cwd()),
+        ...placeHeaders(),
         ...(typeof name === 'string' && /^[ -~]{1,100}$/.test(name) ? { 'mcp-swarm-agent': name } : {}),
         ...environmentHeader(),
         ...projectHeader(project),
-        ...visibilityHeader(),
       },
       body: message.method === 'tools/call' ? withoutSecrets(body) : body,
       silenceMsMax: CALL_MS_MAX,

@@ -2,29 +2,33 @@ import { once } from 'node:events'
 import { accessSync, constants, existsSync } from 'node:fs'
 import type { Agent, IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import { Readable } from 'node:stream'
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
 import {
   codeOf,
   type ErrorCode,
   errorTable,
+  narrowingHeaders,
   NODE_NAME,
   NODE_NAME_RULE,
   SwarmError,
-  VISIBILITIES,
 } from '../common/index.ts'
 import {
+  currentFolder,
   hasHiddenHolder,
   type Holder,
   holderOf,
   isOfOtherContainer,
   namesIn,
   nodeFlags,
+  nodeOfProject,
   type NodePaths,
   nodePaths,
   otherMachineOf,
+  PROJECT_NODES,
   projectHere,
+  projectSettingsOf,
   readText,
   runsInOtherContainer,
   stateDirFlag,
@@ -115,6 +119,21 @@ export function validName(name: string): string {
     `"${name}" is not a valid name: ${NODE_NAME_RULE}`,
     'Use the name that you gave to `mcp-swarm start --name`.',
   )
+}
+
+/** Returns the flags that select the node which a project file names for a folder; none without such a file. */
+export const projectFlags = (common: Common, folder = currentFolder()): Common | undefined =>
+  folder === undefined ? undefined : nodeOfProject(folder, stateOf(common).root)
+
+/** Returns the flags that a typed command lacks to reach the node of its folder, or such a node that it names elsewhere. */
+export function implicitFlags(common: Common): Common | undefined {
+  const { name, stateDir } = common
+  if (name === undefined) return { ...projectFlags(common), ...(stateDir !== undefined && { stateDir }) }
+  const state = stateOf(common)
+  const own = join(state.root, PROJECT_NODES, validName(name))
+  const isOwn =
+    existsSync(own) || (stateDir === undefined && projectSettingsOf([currentFolder() ?? '/']).name === name)
+  return isOwn && !existsSync(nodePaths(state, name).identity) ? { stateDir: own } : undefined
 }
 
 /** Returns the node that a command refers to: the named one, the default one, or the only one. */
@@ -362,8 +381,7 @@ async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Pro
     hangs: () => isSuspended(node),
     body: lines ?? JSON.stringify(body),
     headers: {
-      ...folderHeader(),
-      ...visibilityHeader(),
+      ...placeHeaders(),
       ...headers,
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...(expected === undefined ? {} : { 'if-match': `"${expected}"` }),
@@ -383,20 +401,11 @@ async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Pro
 /** The refusal of an unknown path, also in the words of release 0.1.0. */
 const NO_ROUTE = /^there is no (?:address \/\S+|\/\S+ here)$/
 
-/** Tells the node in which folder to read lockfiles. Empty if the current folder was deleted. */
-function folderHeader(): Readonly<Record<string, string>> {
-  try {
-    return { 'mcp-swarm-folder': encodeURIComponent(process.cwd()) }
-  } catch {
-    return {}
-  }
-}
-
-/** Passes MCP_SWARM_SHARE_VISIBILITY on, because the node may have been started without it. */
-export function visibilityHeader(): Readonly<Record<string, string>> {
-  const visibility = VISIBILITIES.find((one) => one === process.env['MCP_SWARM_SHARE_VISIBILITY'])
-  return visibility ? { 'mcp-swarm-visibility': visibility } : {}
-}
+/** Tells the node of this machine the folder of a request, and the variables that narrow what it may share. */
+export const placeHeaders = (folder = currentFolder()): Readonly<Record<string, string>> => ({
+  ...(folder !== undefined && { 'mcp-swarm-folder': encodeURIComponent(folder) }),
+  ...narrowingHeaders(process.env),
+})
 
 function pathOf(pattern: string, { params = {}, query = {} }: CallOptions): string {
   const given = new URLSearchParams()

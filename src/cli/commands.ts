@@ -484,6 +484,26 @@ export const COMMANDS = [
     { '[author]': 'name or id of a node, or the owner of several' },
   ),
   knowledgeCommand('unblock', 'unblock an author', 'trust.unblock', { '<author>': 'the author, as it was blocked' }),
+  knowledgeCommand(
+    'project',
+    'show whether the errors and fixes of this repository reach the team',
+    'project.project',
+  ),
+  sub('project list', 'list your repositories, and which are team projects', 'project.projectList'),
+  sub(
+    'project share',
+    'make this repository a team project, and share the fixes that waited',
+    'project.projectShare',
+  ),
+  sub('project keep', 'keep everything of this repository on this machine', 'project.projectKeep'),
+  sub(
+    'project withdraw',
+    'erase from other nodes your captured fixes that would not be shared today',
+    'project.projectWithdraw',
+    {
+      '--yes': 'do not ask',
+    },
+  ),
   memoryCommand('folders', "synchronise agents' memories and instructions across your machines", 'folders.folders'),
   sub('folders add <path>', 'share a folder or file with your other machines', 'folders.foldersAdd', {
     '--as <name>': 'its name on all machines (default: the path in your home directory)',

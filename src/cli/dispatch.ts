@@ -28,6 +28,7 @@ const FILES = {
   migration: () => import('./verbs/memory-migrate.ts'),
   nodes: () => import('./verbs/nodes.ts'),
   personality: () => import('./verbs/personality.ts'),
+  project: () => import('./verbs/project.ts'),
   resolve: () => import('./verbs/resolve.ts'),
   run: () => import('./verbs/run.ts'),
   service: () => import('./verbs/service.ts'),

@@ -43,13 +43,13 @@ $ mcp-swarm guide k_d4v6rgefcb76ryp2 --check --allow writes
 Start a Fastify API with tests: 3 of 5 steps done`,
   explain: `Shows the errors found in the text, their fingerprints, and every item that was compared, with the parts of its confidence. Lists the three best matching built-in fixes too. Exit code 4: no error in the text.
 $ mcp-swarm explain build.log`,
-  run: `The exit code is that of the command: 126 if it cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command runs in a pseudo-terminal, unless it is started with &. Ctrl-Z and fg work there; bg needs --no-pty. The command does not inherit descriptor 3, which make uses for parallel jobs, and where sh is dash, no exported functions of bash.
+  run: `The exit code is that of the command: 126 if it cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command runs in a pseudo-terminal, unless it is started with &. Ctrl-Z and fg work there; bg needs --no-pty. The command does not inherit descriptor 3, which make uses for parallel jobs. It gets your environment unchanged; NODE_OPTIONS applies only to it.
 
 If the same command succeeds later, what made the difference is saved as a fix: commands that succeeded in between, edited files, an added option that configures the build (--features, -tags), or a runner before the command (uv run, bundle exec). Nothing is saved if the cause is unclear. This needs git; set capture to ask or off to change it.
 
-Commands, plain settings and the dependencies in build files are shared like other items. A variable is shared only if it is an on/off switch or belongs to a build tool, such as NODE_OPTIONS. Other edits, up to 30 lines, stay on this machine until "knowledge publish". Ignored files, logs and the settings of editors and agents do not count as edits.
+In a team project (see "project"), commands, plain settings and the dependencies in build files are shared, without the output and the values. Elsewhere the fix stays on this machine. Other edits, up to 30 lines, stay on this machine until "knowledge publish". Ignored files, logs and the settings of editors and agents do not count as edits.
 
-Each project keeps 50 private captured fixes; older ones are deleted unless they helped again, or were edited or published. Shared ones stay.
+Each project keeps 50 captured edits of source code; older ones are deleted unless they helped again, or were edited or published.
 
 Put the flags of run before the command.
 $ mcp-swarm run -- npm test
@@ -58,7 +58,7 @@ $ mcp-swarm run -- npm test
 ✗ npm test exited 1
 ✓ known fix  Cannot find module 'left-pad'
   npm install left-pad`,
-  compare: `Does not run the command. It compares the last failure and the last success of the command on each connected machine, as "run" and the hooks of agents recorded them: system, versions of runtimes and of the lockfile's packages, hashes of configuration files, and names of environment variables, never their values. Machines that fail with another error are left out. Other machines do not answer a guest.
+  compare: `Does not run the command. It compares the last failure and the last success of the command on each connected machine, as "run" and the hooks of agents recorded them: system, versions of runtimes and of the lockfile's packages, hashes of configuration files, and names of environment variables, never their values. Machines that fail with another error are left out. Other machines are asked only in a team project, and do not answer a guest.
 
 A difference is named as the cause only if it explains the outcomes better than chance. Otherwise, as with only two machines, up to five that fit every run are listed as possible causes. If the runs that fail and those that pass have different commits, it says so, and a variable needs more evidence. Nothing is recorded with "capture: off", and "questions: local" compares this machine's own runs only.
 
@@ -66,7 +66,7 @@ Exit code 4: no cause is named.
 $ mcp-swarm compare -- npm test
 npm test fails on 2 machines and passes on 3
   fails on 2 machines with node 24.3.0, passes on 3 machines with node 24.2.0; this machine has 24.3.0`,
-  forecast: `Compares lockfiles: the working tree with the last commit, two revisions (main...HEAD), or two files. For each changed package it shows whether commands failed right after the same upgrade on the connected machines, as "run" and the hooks of agents recorded it, and fixes for the new version. Indirect dependencies count too; a Git dependency of Mix counts if its tag is a version. A failure after the code was edited counts only if its message names the package, and one that goes away without a recorded change does not count. Members that are offline are named. Other machines do not answer a guest.
+  forecast: `Compares lockfiles: the working tree with the last commit, two revisions (main...HEAD), or two files. For each changed package it shows whether commands failed right after the same upgrade on the connected machines, as "run" and the hooks of agents recorded it, and fixes for the new version. Indirect dependencies count too; a Git dependency of Mix counts if its tag is a version. A failure after the code was edited counts only if its message names the package, and one that goes away without a recorded change does not count. Members that are offline are named. Other machines are asked only in a team project, and do not answer a guest.
 
 On GitHub the result also appears as an annotation of the lockfile. The exit code is 0 whatever is found.
 
@@ -76,9 +76,9 @@ $ mcp-swarm forecast
 4 packages changed
 ! react 18.3.1 → 19.0.0 broke 3 of 4 projects here
     known fix: Replace ReactDOM.render by createRoot (k_yvw2vwkqqwz2kkru)`,
-  ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine. If no node answers, it uses the built-in fixes. If Git is missing or refuses the checkout, the project is read from the variables of GitHub, Gitea, GitLab, Jenkins, Azure Pipelines, CircleCI, Buildkite or Bitbucket. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1. If the command succeeds later on this machine and on the same branch, the known fix is reported as working, provided that it was the only one and that a tracked file has a new line that it asks for: its command, a package that it installs, code that it quotes, a line that its patch adds. If it names only a file, any new line there counts.
+  ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Text of a fix that a runner would execute, such as ::add-mask:: or ##vso[, is printed with a space in it. Without --node it uses the node on this machine. If no node answers, it uses the built-in fixes. If Git is missing or refuses the checkout, the project is read from the variables of GitHub, Gitea, GitLab, Jenkins, Azure Pipelines, CircleCI, Buildkite or Bitbucket. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1. If the command succeeds later on this machine and on the same branch, the known fix is reported as working, provided that it was the only one and that a tracked file has a new line that it asks for: its command, a package that it installs, code that it quotes, a line that its patch adds. If it names only a file, any new line there counts.
 $ SWARM_API_KEY=… mcp-swarm ci --node https://192.0.2.10:7743 -- npm test`,
-  learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. In the Git history of this folder it finds commits that say that they fix an error, quote it, and change a manifest or a configuration, unless that change was undone within two weeks; in a partial clone, only those whose files are already downloaded. Secrets are removed. Folders with "capture: off" are skipped, and so are those without a project if "share.visibility" is "project". A fix from a folder that no longer exists is kept private. A fix that was deleted is not saved again until the deletion is removed for good ("deletes.keep").
+  learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. In the Git history of this folder it finds commits that say that they fix an error, quote it, and change a manifest or a configuration, unless that change was undone within two weeks; in a partial clone, only those whose files are already downloaded. Secrets are removed, and only the fixes of team projects are shared. Folders with "capture: off" are skipped, and so are those without a project if "share.visibility" is "project". A fix from a folder that no longer exists is kept private. A fix that was deleted is not saved again until the deletion is removed for good ("deletes.keep").
 $ mcp-swarm learn
 1 fix found in past sessions of agents
   1  npm test: Cannot find module '../generated/prices'
@@ -111,6 +111,8 @@ Earlier outcomes stop counting when you change the commands or the patch of an i
 Exit code 6: the item was changed meanwhile.
 $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base image" --tag debian`,
   'knowledge delete': `Nodes that are offline delete it when they return. "knowledge restore" brings it back, so its text stays in "knowledge history": for a day ("deletes.keep") if only one node wrote and deleted it, otherwise for good. A guest's deletion of another node's item is a proposal.
+
+With --erase every node also overwrites the item's versions and outcomes, and nothing brings them back. Offline nodes do so when they return; run the command again to see which are left.
 $ mcp-swarm knowledge delete k_hgiypcu65rixvxuc --yes`,
   'knowledge fold': `For a duplicate, and for an outdated fix that another one replaces. The first item is deleted. Its error is added, with those that were folded into it or that it is reported to solve; an item is found by up to 12 such errors. A pitfall is folded only into a pitfall. Both must be visible to the whole swarm, and the second must be a known fix wherever the first is. If separated nodes fold items into each other, the earliest fold is undone when they meet, and the item that stays gets all errors; for a guest's item, the log asks you to restore it.
 $ mcp-swarm knowledge fold k_rnhpqzeyvlcrnb7x --into k_hgiypcu65rixvxuc`,
@@ -209,7 +211,7 @@ A known error is answered in 3.1 ms, 99 of 100 in 7.4 ms.
 8 callers get 912 answers a second, each in 8.2 ms.
 A setting is confirmed by the swarm in 4.9 ms.
 ben is 0.6 ms away.`,
-  report: `A repair is a command that failed and then succeeded, under "run" or an agent's hooks. It counts if the only change was a known fix (its commands, its patch or the lines that it quotes), or if a new fix was saved. The time saved is the difference of the two usual (median) times, for each repair with a known fix. LOST is the time between failures that are at most 15 minutes apart, and up to 15 minutes from the last one to the success. KNOWN FIX: a question got a known fix that is still offered.
+  report: `Other nodes add the errors and repairs of their team projects. A repair is a command that failed and then succeeded, under "run" or an agent's hooks. It counts if the only change was a known fix (its commands, its patch or the lines that it quotes), or if a new fix was saved. The time saved is the difference of the two usual (median) times, for each repair with a known fix. LOST is the time between failures that are at most 15 minutes apart, and up to 15 minutes from the last one to the success. KNOWN FIX: a question got a known fix that is still offered.
 $ mcp-swarm report
 ASKED     BEFORE  LOST    KNOWN FIX  NODES  ERROR
 5 rising  1       12 min  yes        2      node: Cannot find module 'left-pad'
@@ -295,6 +297,15 @@ $ mcp-swarm personality edit mentor`,
   'personality new': `Starts with a copy of neutral.
 $ mcp-swarm personality new captain`,
   'personality delete': `$ mcp-swarm personality delete captain`,
+  project: `Only a team project's errors and captured fixes reach the swarm, and without their values. A repository is one if two people of the swarm have worked in it, if you share it, or if it matches the swarm setting "projects". Everything works on this machine in any other folder too, and the team's knowledge answers there.
+$ mcp-swarm project`,
+  'project list': `$ mcp-swarm project list`,
+  'project share': `It applies to all clones of the repository on this machine. A project file with "questions: local" still keeps it here.
+$ mcp-swarm project share`,
+  'project keep': `It stays here even if colleagues work in it, until you run "project share". What you type with "share" or "import" is still shared.
+$ mcp-swarm project keep`,
+  'project withdraw': `Lists the fixes that this node captured outside a team project, or with the output and the values of their command, and asks before it erases them. The private copies have no outcomes. Exit code 1: a fix could not be erased, or you said no.
+$ mcp-swarm project withdraw`,
   folders: `Nothing is shared until you add it. Changes and deletions reach your other machines within seconds while they are connected, directly and encrypted with your key: other members cannot read them. If two machines change a file at once, the older text stays as a copy beside it. Files that another machine replaced or deleted are kept for 30 days in "replaced" in the node's folder. The deletion of many files waits for "folders confirm". Settings, hooks and credentials of agents are never synchronised.
 
 Limits: 500 files per folder, 256 KiB per file; symbolic links and the swap files of editors are skipped. Permissions are not copied: a new file is for you only, and not executable. With "questions: local" nothing is shared.
@@ -327,11 +338,11 @@ $ mcp-swarm memory import memories.ndjson`,
   'memory migrate': `Copies all versions and compares them. The old store is not changed. Then change the setting that the command names, and start the node. Other users of the machine can see a password in --to.
 $ mcp-swarm stop
 $ mcp-swarm memory migrate --to-file /etc/mcp-swarm/memory.url`,
-  mcp: `Agents start this command; "connect" adds it to their settings. Starts a node in the background if none runs.`,
-  connect: `Adds the MCP server, a few lines of instructions and hooks to the agents' settings; everything else stays. The hooks show the known fix after a failed command, and save what fixes it. Without arguments it lists the agents on this machine, and those that are connected in this folder.
+  mcp: `Agents start this command; "connect" adds it to their settings. Starts a node in the background if none runs. It ends with its input, or with the program that started it.`,
+  connect: `Adds the MCP server, a few lines of instructions and hooks to the agents' settings; everything else stays. A read-only file is reported and stays. The hooks show the known fix after a failed command, and save what fixes it. Without arguments it lists the agents on this machine, and those that are connected in this folder.
 $ mcp-swarm connect --all`,
   disconnect: `Restores the agents' settings files, and removes the empty folders that "connect" created.`,
-  hook: `"connect" uses this command in the agents' hooks if curl is not installed, and while an agent starts the node. It prints nothing if no node answers within 300 ms. After the agent's first command it waits for that node, until 10 s after its start.
+  hook: `"connect" uses this command in the agents' hooks if curl is not installed, or the node does not run yet. It prints nothing if no node answers within 300 ms. After the agent's first command it waits for that node, until 10 s after its start.
 $ mcp-swarm hook < event.json`,
   dev: `The nodes form a swarm of their own. They use your settings, except the token, admission, ports, addresses, discovery and a database of memories that a file names. Ctrl-C stops all of them.
 $ mcp-swarm dev --nodes 3`,

@@ -56,7 +56,7 @@ export function warn(text: string): void {
 export const outJson = (value: unknown): void => out(jsonText(value, process.stdout.isTTY ? 2 : undefined))
 
 /** Returns JSON in which a runner finds no command. An escape keeps the value, unlike the space of `inert`. */
-const jsonText = (value: unknown, indent?: number): string =>
+export const jsonText = (value: unknown, indent?: number): string =>
   JSON.stringify(value, null, indent).replaceAll(HASH_COMMAND, String.raw`#\u0023`)
 
 /** `plain`: text from other machines must not control this terminal. */

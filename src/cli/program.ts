@@ -1,6 +1,7 @@
 import type { EventEmitter } from 'node:events'
 import { type Argument, Command, type CommanderError, Help, Option } from 'commander'
 import { COMMANDS, type CommandRow } from './commands.ts'
+import { implicitFlags } from './client.ts'
 import { dispatch, type VerbName } from './dispatch.ts'
 import { COMMON_OPTIONS, inFlagTerms } from './flags.ts'
 import { manualOf } from './manual.ts'
@@ -68,6 +69,7 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow<
         command.registeredArguments.some((one, at) => /^(?:file|path)$/.test(one.name()) && command.args[at] === '')
       )
         throw wrongUsage('the path is empty', UNSET_VARIABLE)
+      if (!FOR_ALL_FOLDERS.test(verb)) Object.assign(command.opts(), implicitFlags(command.opts()))
       process.exitCode = await dispatch(verb, given).catch((error: unknown) => {
         throw inFlagTerms(error, command)
       })
@@ -78,6 +80,9 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow<
     return `${text}\nExample:\n${example.replaceAll(/^/gm, '  ')}`
   })
 }
+
+/** Commands that do not use the node of the current folder's project, or that learn their folder from an agent. */
+const FOR_ALL_FOLDERS = /^(?:completion|connect|dev|hook|mcp|simulate|uninstall|version)\./
 
 /** Gives a subcommand the flags that stand before it, as in `token --guest new`. Commander would drop them. */
 function passFlagsOn(parent: Command, subcommand: Command): void {

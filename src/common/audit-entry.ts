@@ -31,6 +31,8 @@ export const auditActions = {
   'item-reviewed': 'an item that waited for review was accepted or rejected',
   'author-blocked': 'an author was blocked',
   'author-unblocked': 'an author was unblocked',
+  'project-shared': 'a project was made a team project',
+  'project-kept': 'a project was kept on this machine',
   'folder-shared': "a folder was shared with the owner's other machines",
   'folder-deletion-confirmed': 'the deletion of many files of a shared folder was confirmed',
   'folder-unshared': 'sharing of a folder was stopped',

@@ -61,3 +61,6 @@ export const TEST_AGENT = 'mcp-swarm test'
 
 /** Returns false for questions that no user is waiting on. Reports and the memory leave them out. */
 export const isUserQuestion = (agent: string | undefined): boolean => agent !== LEARN_AGENT && agent !== TEST_AGENT
+
+/** Returns true for the commands that send the output of a program without a person having chosen it. */
+export const isAutomatic = (agent = ''): boolean => /^mcp-swarm (?:run|ci|learn)$/.test(agent)

@@ -1,4 +1,5 @@
 export * from './audit-entry.ts'
+export * from './caller-variables.ts'
 export * from './checksums.ts'
 export * from './coalescer.ts'
 export * from './collections.ts'

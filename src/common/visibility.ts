@@ -4,3 +4,7 @@ export type Visibility = (typeof VISIBILITIES)[number]
 
 /** Orders visibilities: greater for a wider audience. */
 export const reach = (visibility: string): number => VISIBILITIES.indexOf(visibility as Visibility)
+
+/** Returns the visibility with the smallest audience. */
+export const narrowest = (all: readonly Visibility[]): Visibility =>
+  VISIBILITIES.find((one) => all.includes(one)) ?? 'swarm'

@@ -33,7 +33,7 @@ export class AnswerCache {
   }
 
   *once(input: ResolveInput, make: () => Steps<MadeAnswer>): Steps<MadeAnswer> {
-    const { agent: _agent, trace: _trace, via: _via, ...question } = input
+    const { agent: _agent, origin: _origin, trace: _trace, via: _via, ...question } = input
     if ((question.text?.length ?? 0) > CHARS_MAX || question.report !== undefined) return yield* make()
     const key = JSON.stringify([this.#version(), question])
     const at = this.#clock.now()

@@ -9,6 +9,7 @@ import {
   type NodeId,
   ok,
   PAGE_BYTES_MAX,
+  readJson,
   type Result,
   type Steps,
   SwarmError,
@@ -27,7 +28,7 @@ import {
 } from '../knowledge/index.ts'
 import type { PeopleHelped } from '../knowledge/trust/index.ts'
 import type { StoredAdmission } from '../cluster/admission/index.ts'
-import { Coordinator, type GroupMember, nodeOfMember } from '../cluster/leadership/index.ts'
+import { Coordinator, type GroupMember, nodeOfMember, patternsIn } from '../cluster/leadership/index.ts'
 import { isGone, type Member, Members, type Role } from '../cluster/membership/index.ts'
 import { type NodeView, Router } from '../router/index.ts'
 import { decode, type Decoded, encode, isFor, isRoutine, streamClassOf } from './wire.ts'
@@ -390,6 +391,11 @@ export class Engine {
   /** This node's membership in the Raft group. */
   get groupMember(): GroupMember | null {
     return this.#coordinator.groupMember
+  }
+
+  /** Returns the swarm setting `projects`, as this node last saw it. */
+  teamPatterns(): readonly string[] {
+    return patternsIn(readJson(this.#coordinator.state?.settings['projects']?.value ?? '[]')) ?? []
   }
 
   /** Returns the time at which a node became a guest, in milliseconds since 1970; undefined if it is not one. */

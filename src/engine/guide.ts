@@ -104,13 +104,13 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
 
   const query = goalQuery(goal)
   if (query.terms.length === 0) return withLag(NO_GUIDE, node)
-  const { env: { os } = {}, stack, trace } = input
+  const { env: { os } = {}, isLocal = false, stack, trace } = input
+  const asked = { goal: input.goal ?? '', stack, projects: audience.projects, trace }
   const lookUp = {
     about: 'guide',
-    input: () =>
-      outbound('peers', 'swarm', { goal: input.goal ?? '', stack, projects: audience.projects, trace }).value,
+    input: isLocal ? null : () => outbound('peers', 'swarm', asked).value,
     topic: stack?.map((one) => one.toLowerCase()).find((one) => TOPIC.test(one)),
-    key: JSON.stringify(['guide', goal, audience, os]),
+    key: JSON.stringify(['guide', goal, audience, os, isLocal]),
   }
   const { by, matches } = yield* node.lookUp(lookUp, () => findGuides(node, goal, query, audience, os))
   const { guides, heads } = yield* readGuides(node, matches, audience)

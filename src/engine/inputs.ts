@@ -16,6 +16,8 @@ interface Question {
   readonly folder?: string | undefined
   /** True if the answer may be stored on other nodes, so it must not contain private items. */
   readonly forOthers?: boolean | undefined
+  /** Do not ask other nodes. */
+  readonly isLocal?: boolean | undefined
   /** Id of the request, for the logs of the nodes that are asked. */
   readonly trace?: string | undefined
   /** Interface and agent that asked; stored with the receipt. */
@@ -37,8 +39,8 @@ export interface ResolveInput extends Question {
   readonly limit?: number | undefined
   /** Show only known fixes. */
   readonly strict?: boolean | undefined
-  /** Do not ask other nodes. */
-  readonly isLocal?: boolean | undefined
+  /** The project whose standing decides whether peers learn that this error occurred: see `ErrorCounts`. */
+  readonly origin?: string | undefined
 }
 
 /** Input for a new item. The node adds version, provenance and the fields of the error. */

@@ -25,6 +25,7 @@ import type { GuestDecision } from '../cluster/admission/index.ts'
 import { claimId, inReview, type Written } from '../knowledge/trust/index.ts'
 import { type ConfirmedSample, sampleOf, understand } from '../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
+import { withoutValues } from '../shape/index.ts'
 import { type ItemView, judgedView, readItem } from './item-view.ts'
 import type { RequestContext } from './request-context.ts'
 import { missingItem } from './versions.ts'
@@ -41,6 +42,10 @@ export interface OutcomeInput {
   readonly verified: boolean
   /** The item was tried by an unknown person, not by this node's owner. */
   readonly anonymous?: boolean | undefined
+  /** No person typed it, so the error is left out if its template has a value. */
+  readonly isAutomatic?: boolean | undefined
+  /** It counts only on this node. */
+  readonly isPrivate?: boolean | undefined
   readonly agent?: string | undefined
   readonly note?: string | undefined
   readonly env?: Outcome['env']
@@ -58,8 +63,9 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
   const { trust } = node
   const { isPossible, item, met, question, solution } = triedItem(node, input)
   // An error that does not fit a record is left out; the outcome counts without it.
-  const error =
-    input.error === undefined || (yield* isSwarmWide(node, item)) ? MetRecord.safeParse(met).data : undefined
+  const hasValue = input.isAutomatic && met && withoutValues(met.template) !== met.template
+  const mayName = !hasValue && (input.error === undefined || (yield* isSwarmWide(node, item)))
+  const error = mayName ? MetRecord.safeParse(met).data : undefined
   // The record goes to the whole swarm, unless the item is private (`Replica.record`).
   const { agent, env, note } = redactDeep({ agent: input.agent, env: input.env, note: input.note }).value
   const { anonymous = false, result, verified } = input
@@ -67,7 +73,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
   const isForOther = isPossible && result === 'failed'
   const claim = trust.present(item)
   if (!claim || claim.deleted) throw yield* missingItem(node, item)
-  const id = yield* writeRecord(node, {
+  const record: Outcome = {
     v: 1,
     kind: 'outcome',
     item,
@@ -83,7 +89,8 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     met: error,
     ...(isPossible && question ? { question } : {}),
     ...(error && input.folded && !anonymous ? yield* foldFields(node, input.folded) : {}),
-  })
+  }
+  const id = yield* writeRecord(node, record, input.isPrivate ? { isPrivate: true } : {})
   return { id, item, result, trust: trustOf(trust.verdict(item)), ...(isForOther && { note: ONLY_POSSIBLE }) }
 }
 

@@ -136,7 +136,16 @@ function errorLookUp(input: ResolveInput, problem: Problem, { others, projects }
     about: 'error',
     input: isSmall && !isLocal ? lazily(question) : null,
     topic: tool && TOPIC.test(tool) ? tool : undefined,
-    key: JSON.stringify(['error', problem.query, problem.detail.excerpt, command, exitCode, projects, others]),
+    key: JSON.stringify([
+      'error',
+      problem.query,
+      problem.detail.excerpt,
+      command,
+      exitCode,
+      projects,
+      others,
+      isLocal,
+    ]),
   }
 }
 

@@ -132,11 +132,11 @@ function* write(node: RequestContext, read: Contribution): Steps<WriteResult<Sha
 }
 
 /**
- * Returns true for a fix that `learn` or capture has found, which must not undo a deletion. Private patches are
+ * Returns true for a fix that `learn` or capture has found, which must not undo a deletion. Patches are
  * exempt, because capture itself deletes unused ones and may need them again.
  */
 const isInferred = (item: Item): boolean =>
-  item.provenance.source === 'import' || (item.provenance.source === 'capture' && visibilityOf(item) !== 'private')
+  item.provenance.source === 'import' || (item.provenance.source === 'capture' && item.solution?.patch === undefined)
 
 const isRenamed = (present: Item, item: Item): boolean =>
   NAMED.has(present.kind) && newItemId({ ...present, scope: item.scope }) !== newItemId(item)

@@ -1,6 +1,6 @@
 import { iso, naturalOrder, readJson } from '../common/index.ts'
 import type { ReplyOf } from './contract/all.ts'
-import { dayOf } from './error-counts.ts'
+import { dayOf, sharedMessage } from './error-counts.ts'
 import type { GatewayParts } from './parts.ts'
 import type { NodeReport } from './reports.ts'
 import type { Mount } from './routes.ts'
@@ -117,7 +117,7 @@ export function nodesOf(
 /** `since`: the first day of the period. Earlier days form the comparison period. */
 export function errorsOf(all: readonly NodeReport<'week'>[], since: number): readonly object[] {
   const found = all.flatMap(({ name, reply }) => (reply?.errors ?? []).map((one) => ({ ...one, name })))
-  return [...Map.groupBy(found, ({ message }) => message).values()]
+  return [...Map.groupBy(found, ({ message }) => sharedMessage(message)).values()]
     .flatMap((same) => {
       // A message that was typed alone names no tool; it belongs to the tool that printed it, if only one did.
       const byTool = Map.groupBy(same, ({ tool }) => tool)

@@ -8,10 +8,19 @@ import fastify, {
   type FastifyRequest,
   type FastifyServerFactory,
 } from 'fastify'
-import { badInput, decodeConsole, sha256, isObject, SwarmError } from '../common/index.ts'
+import {
+  badInput,
+  decodeConsole,
+  HOOK_MEDIA_TYPE,
+  isObject,
+  narrowingHeaders,
+  readHookBody,
+  sha256,
+  SwarmError,
+} from '../common/index.ts'
 import { guard, type ListenerKind } from './auth-hooks.ts'
 import { fromFastify, logFault, refuseGarbage, sendProblem, trackRequests } from './problem.ts'
-import { requestIdIn, MERGE_PATCH } from './http.ts'
+import { MERGE_PATCH, requestIdIn } from './http.ts'
 import { liveSocketOptions, mountLive } from './live-routes.ts'
 import type { ListenerParts } from './parts.ts'
 import { mountActivity } from './activity.ts'
@@ -22,6 +31,7 @@ import { mountMemories } from './memories.ts'
 import { mountNode } from './node.ts'
 import { mountPages } from './pages.ts'
 import { mountPersonality, Personalities } from './personality.ts'
+import { mountProjects, noteWork } from './projects.ts'
 import { mountQuestions } from './questions.ts'
 import { mountTasks } from './tasks.ts'
 import { mounting, routeOf } from './routes.ts'
@@ -85,6 +95,13 @@ export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: Fast
       return body === '' ? done(null) : parseJson(request, body, done)
     },
   )
+  if (kind === 'socket')
+    app.addContentTypeParser<Buffer>(HOOK_MEDIA_TYPE, { parseAs: 'buffer' }, (request, bytes, done) => {
+      const { event, variables } = readHookBody(bytes.toString())
+      request.environment = variables
+      Object.assign(request.headers, narrowingHeaders(variables))
+      return parseJson(request, event, done)
+    })
   app.setErrorHandler((error, request, reply) => {
     const thrown = error instanceof SwarmError ? error : fromFastify(error as FastifyError)
     // Parts of the program are loaded from the state directory too, so almost anything can fail without it.
@@ -114,6 +131,7 @@ export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: Fast
     trackRequests(app, parts)
     guard(app, kind, parts)
     app.addHook('preValidation', (request, _reply, done) => done(strayParameter(request) ?? strayField(request)))
+    if (kind === 'socket') app.addHook('onResponse', (request) => noteWork(parts, request))
     mountLive(app, parts)
   })
   mountAll(app, parts)
@@ -139,6 +157,7 @@ function mountAll(app: FastifyInstance, parts: ListenerParts): void {
   mountHooks(mount, parts)
   mountItems(mount, parts, personalities)
   mountEvidence(mount, parts, personalities)
+  mountProjects(mount, parts)
   mountBulk(mount, parts)
   mountPersonality(mount, parts, personalities)
   mountMemories(mount, parts)

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { covers } from './access/index.ts'
-import { sha256, SwarmError } from '../common/index.ts'
+import { sha256, HOOK_MEDIA_TYPE, SwarmError } from '../common/index.ts'
 import { BODY_MS, type Caller, cookieIn, headerIn, MERGE_PATCH, NDJSON, OWNER, SESSION_HEADER } from './http.ts'
 import type { ListenerParts } from './parts.ts'
 import { costOf, routeOf, takesLines } from './routes.ts'
@@ -122,6 +122,7 @@ function wrongType(request: FastifyRequest): Refusal {
     ?.toLowerCase()
   const wanted = takesLines(method, urlOf(request)) ? NDJSON : 'application/json'
   if (type === wanted || (wanted === NDJSON && type === 'application/ndjson')) return undefined
+  if (type === HOOK_MEDIA_TYPE && urlOf(request) === '/v1/hooks') return undefined
   if (type === MERGE_PATCH && method === 'PATCH' && urlOf(request) === '/v1/items/:id') return undefined
   return new SwarmError(
     'SWARM_MEDIA_TYPE',

@@ -50,7 +50,7 @@ const FOREIGN_FACT = /^(?:system|runtime|package|file|variable) [@\w./:+<>-]{1,2
 interface ComparisonParts {
   readonly runs: Pick<Runs, 'add' | 'of'>
   readonly upgrades: Pick<Upgrades, 'add'>
-  readonly reports: Pick<Reports, 'all'>
+  readonly reports: Pick<Reports, 'about'>
   readonly clock: { now(): number }
   /** Called if a command passes that failed before. */
   readonly solved: (error: string) => void
@@ -126,9 +126,10 @@ export class Comparison {
             item: fix,
             command,
             clears,
+            origin: place.origin,
           })
       }
-      runs.add(command, { at, error: failure ? errorOf(failure.problem) : null, facts, commit })
+      runs.add(command, { at, error: failure ? errorOf(failure.problem) : null, facts, commit, origin: place.origin })
     })
     this.#recorded = done.catch(() => {})
     return { read: files, done }
@@ -142,9 +143,10 @@ export class Comparison {
   /** Returns how these package changes affected projects on all machines. `language`: that of the packages. */
   async forecast(
     changes: Changes,
+    origin: string | undefined,
     language?: string,
   ): Promise<{ readonly packages: readonly Forecast[]; readonly missing: readonly string[] }> {
-    const all = await this.#parts.reports.all('upgrades', { packages: Object.keys(changes) })
+    const all = await this.#parts.reports.about(origin, 'upgrades', { packages: Object.keys(changes) })
     const upgrades = all
       .flatMap(({ reply }) => reply?.upgrades ?? [])
       .filter((one) => !language || !one.language || one.language === language)
@@ -166,7 +168,7 @@ export class Comparison {
       packagesAround(place.cwd),
     ])
     const packages = packagesHash(here)
-    const all = await reports.all('runs', { key, packages }, msMax)
+    const all = await reports.about(place.origin, 'runs', { key, packages }, msMax)
     const own: readonly Run[] =
       problem === undefined
         ? runs.of(key)

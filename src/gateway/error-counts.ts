@@ -4,6 +4,7 @@ import { ASK_AGENT, BoundedMap, type Clock, DAY_MS, isUserQuestion, type ItemId,
 import { count } from '../engine/answers/index.ts'
 import { type Answer, type Ask, isComplaint, isKnownFix, overriding, type ResolveInput } from '../engine/index.ts'
 import { redact } from '../safety/index.ts'
+import { withoutValues } from '../shape/index.ts'
 
 /* How often this node was asked about each error, by day. */
 
@@ -28,6 +29,9 @@ const WORKING_MS_MAX = 30 * 60_000
 
 /** Length of the hash of an error: 100 bits. */
 export const FORM_CHARS = 20
+
+/** The origin of a question that came with an API key, and so counts like one of a team project. */
+export const BY_KEY = '*'
 
 /** Maximum number of journal lines; each question adds one. */
 export const ERROR_LINES_MAX = 20_000
@@ -62,6 +66,8 @@ interface Line {
   readonly items?: readonly ItemId[]
   /** True when a private item answered it. */
   readonly isPrivate?: true
+  /** The project in which it occurred, or `BY_KEY`. Without one, peers never learn of it. */
+  readonly origin?: string | undefined
 }
 
 type ErrorCount = {
@@ -73,6 +79,8 @@ type ErrorCount = {
   last: number
   /** True while only private items have answered the error; its message may then reveal such an item. */
   isPrivate: boolean
+  /** That of the last question. */
+  origin?: Line['origin']
   /** True until the command passes. */
   isOpen: boolean
   /** When the error was first seen, as long as it keeps recurring without a known fix. Milliseconds since 1970. */
@@ -80,6 +88,8 @@ type ErrorCount = {
   /** When the command passed again without a known fix. */
   solved?: number | undefined
 } & Pick<CountedError, 'message' | 'tool'>
+
+export type IsShared = (origin: Line['origin']) => boolean
 
 type Answered = Pick<Answer, 'problem' | 'verdict'> & {
   readonly fixes?: readonly Pick<Answer['fixes'][number], 'band' | 'id' | 'solution' | 'starter' | 'visibility'>[]
@@ -109,7 +119,7 @@ export class ErrorCounts {
   }
 
   /** Counts an answered question, unless no error was found in it. */
-  count({ fixes = [], problem, verdict }: Answered): void {
+  count({ fixes = [], problem, verdict }: Answered, origin?: string): void {
     if (problem === null || problem.message.trim() === '') return
     const known = fixes.filter(isKnownFix)
     const line: Line = {
@@ -117,24 +127,25 @@ export class ErrorCounts {
       tool: problem.tool ?? '',
       message: normalise(problem.message),
       known: known.length > 0,
+      origin,
       ...(known.length > 0 && !known.some(({ starter }) => starter) ? { items: known.map(({ id }) => id) } : {}),
       ...(verdict === 'known' && fixes[0]?.visibility === 'private' ? { isPrivate: true } : {}),
     }
     if (this.#add(line)) this.#journal.append(JSON.stringify(line))
   }
 
-  /** Errors since a day. The most frequent ones since the day `current` come first. */
-  since(day: number, max: number, forOthers = false, current = day): readonly CountedError[] {
+  /** Errors since a day. The most frequent ones since the day `current` come first. A peer gets those for which `isShared` holds, without values. */
+  since(day: number, max: number, isShared?: IsShared, current = day): readonly CountedError[] {
     const countOf = ({ days }: CountedError, from: number): number =>
       Object.entries(days).reduce((sum, [at, count]) => sum + (Number(at) >= from ? count : 0), 0)
     return [...this.#errors.values()]
       .map((one) => ({ one, asked: countOf(one, day), lately: countOf(one, current) }))
-      .filter(({ asked, one }) => asked > 0 && !(forOthers && one.isPrivate))
+      .filter(({ asked, one }) => asked > 0 && (!isShared || (!one.isPrivate && isShared(one.origin))))
       .toSorted((a, b) => b.lately - a.lately || b.asked - a.asked)
       .slice(0, max)
       .map(({ one: { days, items, known, lost, message, tool } }) => {
         const isGone = items !== undefined && !items.some((item) => this.#isConfirmed(item))
-        return { days, known: isGone ? 0 : known, lost, message, tool }
+        return { days, known: isGone ? 0 : known, lost, message: isShared ? sharedMessage(message) : message, tool }
       })
   }
 
@@ -147,8 +158,9 @@ export class ErrorCounts {
   /**
    * Returns what peers may know about an error: milliseconds since each event, or null if it did not happen recently.
    */
-  about(form: string) {
-    const one = this.#errors.get(form)
+  about(form: string, isShared?: IsShared) {
+    const found = this.#errors.get(form)
+    const one = !isShared || isShared(found?.origin) ? found : undefined
     const since = (at = -Infinity, msMax = DAY_MS): number | null => {
       const ms = Math.max(0, this.#clock.now() - at)
       return ms < msMax ? ms : null
@@ -175,7 +187,7 @@ export class ErrorCounts {
   }
 
   /** Returns false for a repeated question. */
-  #add({ at, isPrivate, items, known, message, tool }: Line): boolean {
+  #add({ at, isPrivate, items, known, message, origin, tool }: Line): boolean {
     const form = shortHash(`${tool}\n${message}`, FORM_CHARS)
     const one: ErrorCount = this.#errors.get(form) ?? {
       tool,
@@ -187,7 +199,8 @@ export class ErrorCounts {
       isPrivate: true,
       isOpen: false,
     }
-    if (at - one.last < REPEAT_MS) return false
+    if (at - one.last < REPEAT_MS && one.origin === origin) return false
+    one.origin = origin
     const day = dayOf(at)
     const oldest = dayOf(this.#clock.now()) - DAYS_KEPT
     const recent = (days: Record<string, number>): Record<string, number> =>
@@ -209,6 +222,9 @@ export class ErrorCounts {
     return true
   }
 }
+
+/** Returns a counted message as peers get it. */
+export const sharedMessage = (message: string): string => withoutValues(message).slice(0, MESSAGE_CHARS)
 
 /** Adds the time since the last failure to the lost time. */
 function addLostTime(one: ErrorCount, at: number): void {
@@ -245,7 +261,7 @@ export const countingErrors = (ask: Ask, errors: ErrorCounts): Ask =>
   overriding(ask, {
     async resolve(input) {
       const answer = await ask('resolve', input)
-      if (isFailure(input, answer)) errors.count(answer)
+      if (isFailure(input, answer)) errors.count(answer, input.origin)
       return answer
     },
   })

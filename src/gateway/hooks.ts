@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
-import { fields, joinLines, RecentMap, sha256, TEST_AGENT, type Visibility } from '../common/index.ts'
+import { fields, joinLines, RecentMap, sha256, TEST_AGENT } from '../common/index.ts'
 import {
   type BareCommand,
   bareCommand,
@@ -31,8 +31,10 @@ import { type Answer, type Ask, type Fix, hasManyCauses, problemOf } from '../en
 import { type CommandPlace, shellOf } from '../agents/runs/index.ts'
 import { projectHere, withoutOwnSecrets } from '../common/files/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
-import { callerVisibility, OWNER, placeOf, readBody } from './http.ts'
+import { callerVisibility, folderOf, OWNER, placeOf, readBody } from './http.ts'
+import { passOn } from './hook-delivery.ts'
 import type { GatewayParts } from './parts.ts'
+import { originOf, placeIn } from './projects.ts'
 import { aboutUnknown } from './questions.ts'
 import type { Mount } from './routes.ts'
 import { HookBody } from './schema.ts'
@@ -123,7 +125,10 @@ interface HookCall extends Omit<HookRequest, 'request'> {
   /** The event's folder; undefined unless the node's owner sent it. */
   readonly folder: string | undefined
   readonly place: CommandPlace | undefined
-  readonly visibility: Visibility
+  /** The project whose standing decides whether peers learn of the event. */
+  readonly origin: Promise<string | undefined>
+  /** What the caller's variables allow. */
+  readonly limits: Pick<CommandRun, 'isKept' | 'mode' | 'visibility'>
 }
 
 /** The event before a command. */
@@ -175,7 +180,9 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     return before !== undefined && clock.now() - before < REPEATED_MS_MAX
   }
 
-  const lookUp = async ({ command, event, folder }: HookCall, { isSure, output }: Failure, ran?: CommandRun) => {
+  const lookUp = async (call: HookCall, { isSure, output }: Failure, ran?: CommandRun) => {
+    const { command, event, folder, isOwner: isLocal } = call
+    if (folder !== undefined) parts.boundary.failed(ran?.cwd ?? folder, output)
     // With an exit code, any output counts as an error. Output of trivial commands such as `git` is just a result, and
     // needs no fix.
     const hasFailed = isSure && !isTrivial(command ?? '')
@@ -184,7 +191,14 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     const env = folder === undefined ? undefined : await environmentOf(folder, output)
     // `run` has asked about its failure already, for its user.
     const asking = event.hook_event_name === RUN || event['agent'] === TEST_AGENT ? askAgain : ask
-    const asked = { ...question, env, folder: ran?.cwd ?? folder, project: (ran ?? event).project }
+    const asked = {
+      ...question,
+      env,
+      folder: ran?.cwd ?? folder,
+      project: (ran ?? event).project,
+      isLocal,
+      origin: await call.origin,
+    }
     const answer = await asking('resolve', asked)
     // The receipt of the first answer has one item, so an agent needs to name none in its report.
     const all = answer.more > 0 ? await askAgain('resolve', { ...asked, limit: KNOWN_MAX }) : answer
@@ -196,7 +210,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
   /** Counts a failure, and returns the part of its answer that the agent has not seen. */
   const unseenIn = async (
     { all, answer, key }: Awaited<ReturnType<typeof lookUp>>,
-    { answered, command, event, onDelivered, place }: HookCall,
+    { answered, command, event, onDelivered, origin, place }: HookCall,
   ): Promise<HookOutput> => {
     if (answered.has(key)) return NOTHING
     const { failures, shown } = contextOf(event)
@@ -211,7 +225,9 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     for (const one of [key, fix?.id, after?.id]) if (one) answered.add(one)
     const isStuck = times >= STUCK_AFTER && !shown.get(key)
     const compared =
-      times === 1 && event.hook_event_name !== RUN ? await aboutUnknown(parts, answer, place, true) : answer
+      times === 1 && event.hook_event_name !== RUN
+        ? await aboutUnknown(parts, answer, { origin: await origin, place }, true)
+        : answer
     onDelivered(() => {
       for (const one of [fix, after]) if (one) shown.set(one.id, true)
       if (isStuck) shown.set(key, true)
@@ -353,9 +369,12 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
   }
 
   /** Resolves when the next command may change the project's files. */
-  const record = async ({ place }: HookCall, end: Parameters<typeof comparison.record>[1]): Promise<void> => {
-    if (!place) return
-    const { done, read } = comparison.record(place, end)
+  const record = async (
+    { limits, origin, place }: HookCall,
+    end: Parameters<typeof comparison.record>[1],
+  ): Promise<void> => {
+    if (!place || limits.mode === 'off') return
+    const { done, read } = comparison.record({ ...place, origin: await origin }, end)
     void done.catch(logError)
     await read.catch(() => {})
   }
@@ -373,16 +392,24 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     if (isOwner && AFTER.test(given.hook_event_name))
       Object.assign(given, endInSession(given), mayShowFailure && (await savedOutput(given)))
     // Most hooks post with curl, which removes nothing.
-    const event = folder === undefined ? given : withoutOwnSecrets(given, folder).value
+    const event = isOwner ? withoutOwnSecrets(given, folder, request.environment).value : given
     const command = commandOf(event)
-    const [place, visibility] = [placeOf(request, command, event.cwd), callerVisibility(request)]
-    return handleEvent({ event, command, folder, isOwner, place, visibility, ...shared })
+    const place = placeOf(request, command, event.cwd)
+    const where = placeIn(request, folder && bareCommand({ command: command ?? '', cwd: folder }).cwd)
+    const origin = originOf(parts, request, where).catch(logError)
+    const mode = (['off', 'ask'] as const).find((one) => one === request.headers['mcp-swarm-capture'])
+    const limits = { isKept: where.isKept, mode, visibility: callerVisibility(request) }
+    return handleEvent({ event, command, folder, isOwner, limits, origin, place, ...shared })
   }
 
   mount('POST /v1/hooks', async ({ query: { client }, reply, request }) => {
     const [first, ...later] = hookEvents(request.body)
     const event = readBody(HookBody, first)
     const isOwner = request.caller === OWNER
+    const folder = isOwner && event.cwd && bareCommand({ command: commandOf(event) ?? '', cwd: event.cwd }).cwd
+    // `run`, which sends its folder in a header, has chosen its node already.
+    const other = folder && folderOf(request) === undefined && parts.otherNodeOf(folder)
+    if (other) return reply.send(await passOn(request, other))
     if (isOwner && event.cwd) for (const file of editedIn(fields(request.body))) capture.editing(event.cwd, file)
     if (isRepeated(event)) return reply.send({})
     const { hook_event_name: name, session_id: session } = event
@@ -427,7 +454,7 @@ function bareOf({ command, event }: HookCall, start?: Start): BareCommand | unde
 
 /** Returns a command as capture needs it; false unless it is the owner's and its fix may be captured. */
 function watchedOf(
-  { command, event, folder, place, visibility }: HookCall,
+  { command, event, folder, limits, place }: HookCall,
   bare?: BareCommand,
   startedAt?: number,
 ): CommandRun | false {
@@ -436,7 +463,7 @@ function watchedOf(
     command: bare?.command ?? command,
     cwd: bare?.cwd ?? folder,
     startedAt,
-    visibility,
+    ...limits,
     shell: place && shellOf(place),
     agent: event.hook_event_name === RUN ? 'mcp-swarm run' : 'hook',
     // Subagents have the session id of their parent.

@@ -6,14 +6,15 @@ import {
   isItemId,
   issueText,
   type ItemId,
+  narrowest,
   orUndefined,
-  reach,
   shortHash,
   SwarmError,
+  type Variables,
   VISIBILITIES,
   type Visibility,
 } from '../common/index.ts'
-import { refuseWiderThanProject } from '../common/files/index.ts'
+import { projectSettingsOf } from '../common/files/index.ts'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { IncomingHttpHeaders } from 'node:http'
 import type { CommandPlace } from '../agents/runs/index.ts'
@@ -202,6 +203,8 @@ export interface Caller extends Principal {
 declare module 'fastify' {
   interface FastifyRequest {
     caller: Caller
+    /** The variables of the agent whose hook sent the request. */
+    environment?: Variables
   }
 }
 
@@ -278,15 +281,17 @@ export const projectIn = (headers: IncomingHttpHeaders): string | undefined =>
 export const callerVisibility = ({ headers }: Pick<FastifyRequest, 'headers'>): Visibility =>
   VISIBILITIES.find((one) => one === headers['mcp-swarm-visibility']) ?? 'swarm'
 
-/** Returns the visibility of what a caller saves without one: the narrower of its own and the node's. */
+/** Returns the visibility of what a caller saves without one: the narrowest of its own, its project's and the node's. */
 export function defaultVisibility(
   request: Pick<FastifyRequest, 'caller' | 'headers'>,
   ofNode: Visibility,
 ): Visibility {
-  const [own, folder] = [callerVisibility(request), folderOf(request)]
-  const used = reach(own) < reach(ofNode) ? own : ofNode
-  if (folder !== undefined) refuseWiderThanProject(folder, used)
-  return used
+  const folder = folderOf(request)
+  return narrowest([
+    callerVisibility(request),
+    ofNode,
+    projectSettingsOf(folder === undefined ? [] : [folder]).visibility,
+  ])
 }
 
 /** `00-TRACE-PARENT-FLAGS` of W3C Trace Context. */

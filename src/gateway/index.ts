@@ -1,7 +1,7 @@
 export { retryOnOverload } from './bulk.ts'
 export { Comparison } from './comparison.ts'
 export type { ProblemDocument, ReplyOf } from './contract/all.ts'
-export { countingErrors, ERROR_LINES_MAX, ErrorCounts } from './error-counts.ts'
+export { BY_KEY, countingErrors, ERROR_LINES_MAX, ErrorCounts } from './error-counts.ts'
 export { warmUp } from './hooks.ts'
 export { Live, tablesOf } from './live.ts'
 export type {

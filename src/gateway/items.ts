@@ -8,22 +8,35 @@ import {
   fieldDiffs,
   type Fields,
   iso,
+  isAutomatic,
   isRecordId,
   type ItemId,
   momentOf,
+  narrowest,
   type RecordId,
   SwarmError,
 } from '../common/index.ts'
-import type { Ask, ListInput, NewItem, OutcomeInput, PurgeView, Shared, VersionHead } from '../engine/index.ts'
+import type {
+  Ask,
+  ListInput,
+  NewItem,
+  OutcomeInput,
+  PurgeView,
+  Reported,
+  Shared,
+  VersionHead,
+} from '../engine/index.ts'
 import { withoutKeys } from '../safety/index.ts'
 import { covers } from './access/index.ts'
 import {
   type Caller,
+  callerVisibility,
   defaultVisibility,
   expectedOf,
   folderOf,
   nextOf,
   openCursor,
+  OWNER,
   readId,
   readItemId,
   tagged,
@@ -32,6 +45,7 @@ import {
   versionsIn,
 } from './http.ts'
 import type { GatewayParts } from './parts.ts'
+import { placeIn } from './projects.ts'
 import type { Call, Mount } from './routes.ts'
 import type { OutcomeBody } from './schema.ts'
 import type { Personalities } from './personality.ts'
@@ -177,18 +191,30 @@ export const withMoments = <Query extends Partial<Record<'since' | 'until', stri
 
 /** Saves an item, for REST and MCP. The packages in the caller's folder say which versions it applies to. */
 export async function shareItem(
-  { ask, memory }: GatewayParts,
+  { ask, boundary, memory }: GatewayParts,
   request: FastifyRequest,
   item: NewItem,
 ): Promise<Shared> {
   const folder = folderOf(request)
   const { visibility = defaultVisibility(request, memory.visibility) } = item
-  return ask('share', {
-    ...item,
-    visibility,
-    installed: folder === undefined ? undefined : await installedIn(folder),
-  })
+  const whole = { ...item, visibility, installed: folder === undefined ? undefined : await installedIn(folder) }
+  const isTyped = item.source !== 'agent' && request.headers['mcp-swarm-automatic'] === undefined
+  if (request.caller !== OWNER || isTyped) return ask('share', whole)
+  const narrowed = { ...whole, visibility: narrowest([visibility, callerVisibility(request)]) }
+  const { waits, ...saved } = await boundary.save(narrowed, placeIn(request))
+  return waits ? { ...saved, note: WAITS } : saved
 }
+
+const WAITS = 'this is not a team project; if the user runs `mcp-swarm project share` here, the team gets it.'
+
+/** Records an outcome, for REST and MCP. */
+export const reportOutcome = (
+  { ask, boundary }: GatewayParts,
+  request: FastifyRequest,
+  outcome: OutcomeInput,
+  isTyped = !isAutomatic(outcome.agent),
+): Promise<Reported> =>
+  request.caller !== OWNER || isTyped ? ask('outcome', outcome) : boundary.report(outcome, placeIn(request))
 
 const headView = <Head extends VersionHead>(head: Head): Omit<Head, 'at'> & { readonly at: string } => ({
   ...head,
@@ -204,9 +230,10 @@ function versionOf(text: string): string {
 }
 
 /** Mounts the routes for outcomes, and for untrusted authors and items. */
-export function mountEvidence(mount: Mount, { ask }: GatewayParts, personalities: Personalities): void {
+export function mountEvidence(mount: Mount, parts: GatewayParts, personalities: Personalities): void {
+  const { ask } = parts
   mount('POST /v1/outcomes', async ({ body, query, reply, request }) => {
-    const reported = await ask('outcome', { ...outcomeInput(body, request.caller), ...query })
+    const reported = await reportOutcome(parts, request, { ...outcomeInput(body, request.caller), ...query })
     void reply.code(201)
     return personalities.withMessage(reported, { agent: body.agent }, 'done')
   })

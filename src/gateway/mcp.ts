@@ -36,7 +36,7 @@ import {
   proseOf,
   withinBudget,
 } from '../engine/index.ts'
-import type { MemoryView } from '../memory/index.ts'
+import type { GivenMemory, MemoryView } from '../memory/index.ts'
 import { occasionOf } from '../personality/index.ts'
 import {
   answerForAgent,
@@ -49,8 +49,8 @@ import {
 } from '../render/index.ts'
 import { inbound } from '../safety/index.ts'
 import { covers } from './access/index.ts'
-import { folderOf, headerIn, projectIn, SESSION_HEADER } from './http.ts'
-import { outcomeInput, shareItem } from './items.ts'
+import { folderOf, headerIn, OWNER, projectIn, SESSION_HEADER } from './http.ts'
+import { outcomeInput, reportOutcome, shareItem } from './items.ts'
 import type { Cost, Limits } from './limits.ts'
 import {
   instructionsFor,
@@ -76,6 +76,7 @@ import {
   resolveInput,
   suggestedItems,
 } from './questions.ts'
+import { placeIn } from './projects.ts'
 import { type ToolName, toolScopes } from './routes.ts'
 import {
   ForgetInput,
@@ -316,7 +317,7 @@ function createServer(
     }
   })
   offer('report_outcome', async (given) => {
-    const reported = await ask('outcome', outcomeInput(given, caller))
+    const reported = await reportOutcome(parts, request, outcomeInput(given, caller), false)
     const text = await personalities.prefixed(
       reportedForAgent(reported),
       { agent: given.agent ?? agent, project },
@@ -351,7 +352,8 @@ function createServer(
       return { structuredContent: { memories }, text: memoriesText(hits, SHORT_CHARS) }
     })
     offer('remember', async (given) => {
-      const kept = await givenOf(memory, request, { ...given, project: given.project ?? project }, 'mcp')
+      const asked = await givenOf(memory, request, { ...given, project: given.project ?? project }, 'mcp')
+      const kept = caller === OWNER ? await withinBoundary(parts, request, asked) : asked
       const stored = await memory.ask({ op: 'store', memory: kept })
       const how =
         stored.is === 'same' ? 'Known already as' : stored.is === 'queued' ? 'Waits to be kept as' : 'Kept as'
@@ -389,6 +391,20 @@ function createServer(
       },
     )
   return server
+}
+
+/** Returns an agent's memory as others may get it: only from a team project, and without the values of its failures. */
+async function withinBoundary(
+  { boundary }: GatewayParts,
+  request: FastifyRequest,
+  memory: GivenMemory,
+): Promise<GivenMemory> {
+  const place = placeIn(request)
+  if (memory.visibility === 'private' || !(await boundary.isTeam(place)))
+    return { ...memory, visibility: 'private', inherits: false }
+  const { context, question, response } = memory
+  const { fields } = await boundary.withoutValues({ question, response, ...(context && { context }) }, place)
+  return { ...memory, ...fields }
 }
 
 /** Screens and renders memories, each response cut after `charsMax`. */

@@ -2,6 +2,7 @@ import type { McpServer, ServerEventBus } from '@modelcontextprotocol/server'
 import type { z } from 'zod'
 import type { Keyring, Sessions } from './access/index.ts'
 import type { AuditEvent, AuditFilter, AuditPage, Clock, LogLevel, Visibility } from '../common/index.ts'
+import type { Boundary, Exposed, Projects } from '../agents/projects/index.ts'
 import type { Folders } from '../agents/folders/index.ts'
 import type { Capture } from '../agents/capture/index.ts'
 import type { MemoryOp, MemoryReplies, MemoryStatus } from '../memory/index.ts'
@@ -104,6 +105,15 @@ export interface GatewayParts {
     Capture,
     'briefing' | 'editing' | 'failed' | 'keep' | 'passed' | 'repeats' | 'starting' | 'stepped' | 'warning'
   >
+  readonly boundary: Pick<
+    Boundary,
+    'failed' | 'isTeam' | 'projectOf' | 'release' | 'report' | 'save' | 'waitingIn' | 'withoutValues'
+  >
+  readonly projects: Pick<Projects, 'decide' | 'list' | 'nameOf' | 'view' | 'visit'>
+  /** Returns the captured fixes of this node that other nodes should not have. */
+  readonly exposed: () => Promise<readonly Exposed[]>
+  /** Returns the socket of another node of this machine, if a project file names that for the folder. */
+  readonly otherNodeOf: (folder: string) => string | undefined
   /** Returns why the fixes of commands in a folder are not captured. */
   readonly whyCaptureOff: (folder: string) => Promise<string | undefined>
   /** Returns why the node's folder cannot be read; undefined if it can. */

@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { bareCommand, environmentOf } from '../agents/capture/index.ts'
 import type { Changes, CommandPlace, Forecast } from '../agents/runs/index.ts'
-import { badInput, isItemId, pastedId, isBinary, SwarmError, tokenBound } from '../common/index.ts'
+import { badInput, isAutomatic, isItemId, pastedId, isBinary, SwarmError, tokenBound } from '../common/index.ts'
 import {
   type Answer,
   type Ask,
@@ -24,6 +24,7 @@ import { withOffline } from './activity.ts'
 import { folderOf, OWNER, placeOf, projectIn, SCHEMA } from './http.ts'
 import { HOOK_MS_MAX } from './comparison.ts'
 import type { GatewayParts } from './parts.ts'
+import { isKept, originOf, placeIn } from './projects.ts'
 import type { Mount } from './routes.ts'
 import type { GuideBody, ResolveBody } from './schema.ts'
 import type { Personalities } from './personality.ts'
@@ -47,8 +48,8 @@ export function mountQuestions(mount: Mount, parts: GatewayParts, personalities:
   mount('POST /v1/compare', async ({ body: { command }, request }) => {
     const place = placeOf(request, command)
     if (place) {
-      const compared = await comparison.compare(place)
-      return { command, ...compared, missing: withOffline(compared.missing, await parts.facts()) }
+      const compared = await comparison.compare({ ...place, origin: await originOf(parts, request) })
+      return { command, ...compared, ...(await unasked(parts, request, compared.missing)) }
     }
     if (request.caller === OWNER)
       throw badInput(
@@ -61,10 +62,18 @@ export function mountQuestions(mount: Mount, parts: GatewayParts, personalities:
       'Run `mcp-swarm compare -- COMMAND` on the machine of the node.',
     )
   })
-  mount('POST /v1/forecast', ({ body: { language, packages }, request }) => {
+  mount('POST /v1/forecast', async ({ body: { language, packages }, request }) => {
     const changes = Object.entries(packages).map(([name, { from, to }]) => [name, [from, to]] as const)
-    return forecast(parts, Object.fromEntries(changes), parts.memory.projects(projectIn(request.headers)), language)
+    const [origin, projects] = [await originOf(parts, request), parts.memory.projects(projectIn(request.headers))]
+    const { missing, ...found } = await forecast(parts, Object.fromEntries(changes), { language, origin, projects })
+    return { ...found, ...(await unasked(parts, request, missing)) }
   })
+}
+
+/** Returns the fields that say which nodes have not contributed to an answer about a project. */
+async function unasked({ boundary, facts }: GatewayParts, request: FastifyRequest, missing: readonly string[]) {
+  const isAsked = request.caller !== OWNER || (await boundary.isTeam({ ...placeIn(request), isTyped: true }))
+  return isAsked ? { missing: withOffline(missing, await facts()) } : { missing: [], local: true }
 }
 
 /** Answers a question about an error, for REST and MCP. */
@@ -73,9 +82,19 @@ export async function resolveError(
   request: FastifyRequest,
   input: ResolveInput,
 ): Promise<Answer> {
-  const answer = await parts.ask('resolve', await withEnvironment({ ...input, trace: request.id }, request))
-  return aboutUnknown(parts, answer, placeOf(request, input.command))
+  const asked = await withEnvironment({ ...input, trace: request.id }, request)
+  const where = { ...placeIn(request, asked.folder), isTyped: isTyped(input) }
+  const [origin, isLocal] = await Promise.all([originOf(parts, request, where), staysHere(parts, request, input)])
+  if (asked.folder !== undefined && input.via === 'mcp') parts.boundary.failed(asked.folder, input.text ?? '')
+  const answer = await parts.ask('resolve', { ...asked, origin, isLocal })
+  return aboutUnknown(parts, answer, { origin, place: placeOf(request, input.command) })
 }
+
+const isTyped = ({ agent, via }: GuideInput): boolean => via !== 'mcp' && !isAutomatic(agent)
+
+/** Returns whether only this node may see a question: no person has typed it, or its project is kept. */
+const staysHere = async (parts: GatewayParts, request: FastifyRequest, input: GuideInput): Promise<boolean> =>
+  request.caller === OWNER && (!isTyped(input) || (await isKept(parts, request)))
 
 /** Answers a goal, for REST and MCP. A caller that names its folder runs on this machine's system. */
 export async function findGuide(
@@ -85,7 +104,14 @@ export async function findGuide(
 ): Promise<GuideAnswer> {
   const folder = folderOf(request)
   const os = input.env?.os ?? (folder === undefined ? undefined : process.platform)
-  const answer = await parts.ask('guide', { ...input, ...(os && { env: { os } }), folder, trace: request.id })
+  const isLocal = await staysHere(parts, request, input)
+  const answer = await parts.ask('guide', {
+    ...input,
+    ...(os && { env: { os } }),
+    folder,
+    isLocal,
+    trace: request.id,
+  })
   return withPage(parts, input, answer)
 }
 
@@ -109,13 +135,13 @@ async function withPage({ askAgain }: GatewayParts, input: GuideInput, answer: G
 export async function aboutUnknown(
   { comparison, reports }: Pick<GatewayParts, 'comparison' | 'reports'>,
   answer: Answer,
-  place: CommandPlace | undefined,
+  { origin, place }: { readonly origin: string | undefined; readonly place: CommandPlace | undefined },
   isHook = false,
 ): Promise<Answer> {
   if (answer.verdict === 'known' && !place) return answer
   const [elsewhere, compared] = await Promise.all([
-    reports.withElsewhere(answer, isHook ? HOOK_MS_MAX : undefined),
-    comparison.withDifferences(answer, place, isHook),
+    reports.withElsewhere(answer, origin, isHook ? HOOK_MS_MAX : undefined),
+    comparison.withDifferences(answer, place && { ...place, origin }, isHook),
   ])
   return { ...elsewhere, ...compared }
 }
@@ -238,11 +264,14 @@ const needsNoWarning = ({ suspicious, trust }: ItemView): boolean =>
 
 /** Returns how package upgrades affected projects, with known fixes. `projects`: keys of the caller's project. */
 async function forecast(
-  { ask, comparison, facts }: GatewayParts,
+  { ask, comparison }: GatewayParts,
   changes: Changes,
-  projects: readonly string[],
-  language: string | undefined,
-): Promise<object> {
+  {
+    language,
+    origin,
+    projects,
+  }: Record<'language' | 'origin', string | undefined> & { readonly projects: readonly string[] },
+) {
   // `list` fails for a package that no item names.
   const list = (version: string): Promise<readonly ItemView[]> =>
     Array.fromAsync(suggestedItems(ask, { kind: 'fix', package: [version] }, projects)).catch(() => [])
@@ -259,7 +288,7 @@ async function forecast(
     const found = items.filter(isItemId).map((id) => ask('get', id).catch(() => undefined))
     return (await Promise.all(found)).flatMap((item) => (item && isSuggested(item, projects) ? [item] : []))
   }
-  const { missing, packages: broken } = await comparison.forecast(changes, language)
+  const { missing, packages: broken } = await comparison.forecast(changes, origin, language)
   const byName = new Map<string, Pick<Forecast, 'broke' | 'items' | 'of'>>(broken.map((one) => [one.name, one]))
   const names = [...new Set([...byName.keys(), ...Object.keys(changes).slice(0, SEARCHED_MAX)])]
   const found = await Promise.all(
@@ -275,6 +304,6 @@ async function forecast(
   )
   return {
     packages: found.filter(({ broke, fixes }) => broke + fixes.length > 0),
-    missing: withOffline(missing, await facts()),
+    missing,
   }
 }

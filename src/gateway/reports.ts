@@ -14,10 +14,11 @@ import {
 } from '../common/index.ts'
 import type { Capture } from '../agents/capture/index.ts'
 import type { Folders } from '../agents/folders/index.ts'
+import { type Colleagues, Workers } from '../agents/projects/index.ts'
 import { KEY_CHARS, packagesHash, type Runs, type Upgrades, withoutPackages } from '../agents/runs/index.ts'
 import { count } from '../engine/answers/index.ts'
 import { type Answer, hasManyCauses } from '../engine/index.ts'
-import { CountedError, dayOf, type ErrorCounts, FORM_CHARS, formOf } from './error-counts.ts'
+import { BY_KEY, CountedError, dayOf, type ErrorCounts, FORM_CHARS, formOf, type IsShared } from './error-counts.ts'
 import { KINDS, Tally, type Traffic } from './traffic.ts'
 
 /*
@@ -124,6 +125,8 @@ const REPORTS = {
         .max(UPGRADES_MAX),
     }),
   },
+  /** Keyed hashes of the projects in which this node's user has worked. */
+  workers: { input: Workers, reply: Workers },
   stage: { input: z.object({}), reply: z.object({ stage: z.string().max(40) }) },
 } as const
 export type ReportName = keyof typeof REPORTS
@@ -133,6 +136,7 @@ const UNSHARED: { readonly [Name in ReportName]?: Report<Name> } = {
   folders: { box: null },
   runs: { runs: [] },
   upgrades: { upgrades: [] },
+  workers: { workers: [] },
 }
 export type ReportInput<Name extends ReportName> = z.output<(typeof REPORTS)[Name]['input']>
 export type Report<Name extends ReportName> = z.output<(typeof REPORTS)[Name]['reply']>
@@ -152,6 +156,9 @@ interface ReportParts {
   readonly runs: Pick<Runs, 'of'>
   readonly upgrades: Pick<Upgrades, 'of'>
   readonly folders: Pick<Folders, 'answer'>
+  readonly colleagues: Pick<Colleagues, 'answer'>
+  /** Takes the name of a project, or the folder of its clone. */
+  readonly isTeam: (project: string) => boolean
   /** The newest lines of this node's log. */
   readonly log: (lines: number, level: LogLevel) => readonly string[]
   readonly stage: () => string
@@ -187,27 +194,49 @@ export class Reports {
 
   /** Returns this node's report. */
   own<Name extends ReportName>(name: Name, input: ReportInput<Name>, asker = this.#parts.self.id): Report<Name> {
+    const isShared = asker === this.#parts.self.id ? undefined : this.#sharedOrigins()
     const made: { readonly [Each in ReportName]: (input: ReportInput<Each>) => Report<Each> } = {
       activity: ({ minutes, step }) => ({ steps: this.#steps(minutes, step) }),
-      week: ({ days }) => this.#week(days, asker !== this.#parts.self.id),
+      week: ({ days }) => this.#week(days, isShared),
       log: ({ level, lines }) => {
         const all = this.#parts.log(lines, level).map(shortLine)
         return { lines: asker === this.#parts.self.id ? all : withinFrame(all) }
       },
-      asked: ({ form }) => this.#parts.errors.about(form),
+      asked: ({ form }) => this.#parts.errors.about(form, isShared),
       runs: ({ key, packages }) => ({
-        runs: this.#parts.runs.of(key).map(({ commit, error, facts: all }) => {
-          const hasSamePackages = packagesHash(all) === packages
-          return { commit, error, hasSamePackages, facts: hasSamePackages ? withoutPackages(all) : all }
-        }),
+        runs: this.#parts.runs
+          .of(key)
+          .filter(({ origin }) => isShared?.(origin) ?? true)
+          .map(({ commit, error, facts: all }) => {
+            const hasSamePackages = packagesHash(all) === packages
+            return { commit, error, hasSamePackages, facts: hasSamePackages ? withoutPackages(all) : all }
+          }),
       }),
       upgrades: ({ packages }) => ({
-        upgrades: [...this.#parts.upgrades.of(new Set(packages))].slice(-UPGRADES_MAX),
+        upgrades: [...this.#parts.upgrades.of(new Set(packages), isShared)].slice(-UPGRADES_MAX),
       }),
       folders: ({ box }) => ({ box: this.#parts.folders.answer(asker, box) }),
+      workers: (theirs) => this.#parts.colleagues.answer(asker, theirs) ?? refuse(),
       stage: () => ({ stage: this.#parts.stage() }),
     }
     return made[name](input)
+  }
+
+  /** Returns a test for the places whose errors and runs peers may learn of. It looks at each project once. */
+  #sharedOrigins(): IsShared {
+    const verdicts = new Map<string, boolean>([[BY_KEY, true]])
+    return (origin) => origin !== undefined && verdicts.getOrInsertComputed(origin, this.#parts.isTeam)
+  }
+
+  /** Like `all`, for a question about one project. Other nodes are asked only if that is a team project. */
+  async about<Name extends ReportName>(
+    origin: string | undefined,
+    ...[name, input, msMax]: [Name, ReportInput<Name>, (number | undefined)?]
+  ): Promise<readonly NodeReport<Name>[]> {
+    const { id: node, name: nodeName } = this.#parts.self
+    return this.#sharedOrigins()(origin)
+      ? this.all(name, input, msMax)
+      : [{ node, name: nodeName, reply: this.own(name, input) }]
   }
 
   /** Answers another node. A guest gets neither the log, nor runs and upgrades. */
@@ -259,9 +288,9 @@ export class Reports {
    * If an answer has no known fix, adds which node solved the error or is working on it; if it has no fix at all, also
    * how many other nodes saw it. No node is named for a generic message, which may have had a different cause there.
    */
-  async withElsewhere(answer: Answer, msMax = ELSEWHERE_MS_MAX): Promise<Answer> {
+  async withElsewhere(answer: Answer, origin: string | undefined, msMax = ELSEWHERE_MS_MAX): Promise<Answer> {
     const { problem, verdict } = answer
-    if (verdict === 'known' || !problem || !this.#parts.isSharing) return answer
+    if (verdict === 'known' || !problem || !this.#parts.isSharing || !this.#sharedOrigins()(origin)) return answer
     const [own, ...others] = await this.#askAbout(formOf(problem), msMax)
     const ages = others.flatMap(({ reply }) => reply?.agoMs ?? [])
     const elsewhere = { nodes: ages.length, ago_s: Math.round(Math.min(...ages) / 1_000) }
@@ -313,17 +342,21 @@ export class Reports {
     })
   }
 
-  #week(days: number, forOthers: boolean): Report<'week'> {
+  #week(days: number, isShared: IsShared | undefined): Report<'week'> {
     const { capture, clock, errors } = this.#parts
     const today = dayOf(clock.now())
     // Includes the previous period, which shows whether an error is rising.
-    const counted = errors.since(today - 2 * days + 1, ERRORS_MAX, forOthers, today - days + 1)
-    const { known, own } = capture.repairs(clock.now() - days * DAY_MS)
+    const counted = errors.since(today - 2 * days + 1, ERRORS_MAX, isShared, today - days + 1)
+    const { known, own } = capture.repairs(clock.now() - days * DAY_MS, isShared)
     return {
       errors: counted.map((one) => ({ ...one, days: { ...one.days }, lost: { ...one.lost } })),
       repairs: { known: known.slice(-REPAIRS_MAX), own: own.slice(-REPAIRS_MAX) },
     }
   }
+}
+
+function refuse(): never {
+  throw new Error('the node that asks is not known as a member')
 }
 
 /** Returns the newest lines that fit into one reply. */

@@ -131,6 +131,12 @@ export const routes = {
   'POST /v1/blocks': { scope: 'admin', body: input.BlockBody },
   'GET /v1/review': { scope: 'admin' },
   'POST /v1/review/:id': { scope: 'admin', body: input.ReviewBody },
+  // Names of projects and folders are the owner's.
+  'GET /v1/projects': { scope: 'admin' },
+  'GET /v1/project': { scope: 'admin', query: input.ProjectQuery },
+  'PUT /v1/project': { scope: 'admin', body: input.ProjectBody },
+  'GET /v1/projects/exposed': { scope: 'admin' },
+  'POST /v1/projects/withdraw': { scope: 'admin', waits: true },
   'GET /v1/folders': { scope: 'admin' },
   'POST /v1/folders': { scope: 'admin', body: input.FolderBody },
   'POST /v1/folders/:name/confirm': { scope: 'admin' },

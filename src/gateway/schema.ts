@@ -161,6 +161,15 @@ export const EraseBody = z.strictObject({
   wait: z.boolean().default(true).describe('Answer when the connected nodes have erased it, or after 5 s.'),
 })
 
+export const ProjectQuery = z.strictObject({ project })
+
+export const ProjectBody = z.strictObject({
+  decision: z
+    .enum(['share', 'keep'])
+    .describe('`share` makes it a team project, `keep` keeps everything of it on this machine.'),
+  project,
+})
+
 export const WidenBody = z.strictObject({
   visibility: z.enum(['project', 'swarm']).default('swarm').describe('Who can see it from now on.'),
   project,

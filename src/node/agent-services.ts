@@ -8,28 +8,34 @@ import { Comparison, Reports } from '../gateway/index.ts'
 import { isRecorded, modeOf, whyOff } from './capture.ts'
 import { journalOf, type StartContext } from './context.ts'
 import { isAtLeast, reportPeers } from './gateway-ports.ts'
+import { openProjects } from './projects.ts'
 import type { Core } from './start-engine.ts'
 
 /** Longest wait for an answer about shared folders. Milliseconds. */
 const FOLDER_MS_MAX = 5_000
 
+const INVALID_FILE = 'capture is off in a project whose settings are not valid: run `mcp-swarm doctor` there'
+
 /** Opens the parts that record commands and their fixes, and that compare them with other machines. */
 export async function openAgentServices(
   context: StartContext,
-  { ask, engine, errors, load, self, traffic }: Core & { ask: Ask; self: NodeId },
+  { ask, engine, errors, load, self, sharing, tag, traffic }: Core & { ask: Ask; self: NodeId; tag: string },
 ) {
   const { clock, config, name, onStop, paths, remark, state } = context
   const journal = journalOf(context)
   const history = new History(
     await journal(paths.history, HISTORY_MAX, 'failed and successful commands', redactedHistoryLine),
   )
+  const team = await openProjects(context, { ask, engine, history, reports: () => reports, self, sharing, tag })
   const capture = new Capture({
     ask,
+    boundary: team.boundary,
     clock,
     workspace: new Workspace(paths.workspaces),
     history,
     visibility: config.share.visibility,
-    modeOf: (folder) => modeOf(folder, (text) => remark('warn', text)),
+    // Members read this log, so it does not name the folder.
+    modeOf: (folder) => modeOf(folder, () => remark('warn', INVALID_FILE)),
   })
   const environments = 'the environments of commands'
   const runs = new Runs(clock, await journal(paths.runs, RUN_LINES_MAX, environments))
@@ -58,6 +64,8 @@ export async function openAgentServices(
     runs,
     upgrades,
     folders,
+    colleagues: team.colleagues,
+    isTeam: (project) => team.projects.isTeam(project),
     log: (lines, level) => newestLines(paths.log, lines, isAtLeast(level)),
     stage: () => (load.isEnding ? 'draining' : engine.status().stage),
     look: () => void engine.accept({ kind: 'look' }),
@@ -73,5 +81,7 @@ export async function openAgentServices(
     isRecorded,
   })
   const whyCaptureOff = async (folder: string) => (await whyOff(folder))?.why
-  return { capture, comparison, folders, reports, whyCaptureOff }
+  team.start()
+  const { boundary, exposed, otherNodeOf, projects } = team
+  return { boundary, capture, exposed, otherNodeOf, projects, comparison, folders, reports, whyCaptureOff }
 }

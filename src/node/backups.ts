@@ -229,11 +229,9 @@ async function restoreFile(
   }
 }
 
-const firstBackupFile = ({ dir }: NodePaths): string => join(dir, 'restore.first')
-
 /** Records the backup of another swarm that an empty node accepts: after an interruption the node is not empty. */
 function noteFirstBackup({ digest }: Manifest, swarm: string, paths: NodePaths): void {
-  const file = firstBackupFile(paths)
+  const file = paths.restoreFirst
   try {
     writeFileSync(file, `${swarm} ${digest}`, { mode: 0o600, flush: true })
   } catch (thrown) {
@@ -243,7 +241,7 @@ function noteFirstBackup({ digest }: Manifest, swarm: string, paths: NodePaths):
 
 /** Returns true if this node, in its present swarm, accepted the backup while it was empty. */
 export const wasFirstBackup = ({ digest }: Manifest, swarm: string, paths: NodePaths): boolean =>
-  readText(firstBackupFile(paths)) === `${swarm} ${digest}`
+  readText(paths.restoreFirst) === `${swarm} ${digest}`
 
 /**
  * Returns true if this node made the backup. An equal name does not count: many machines are called "ubuntu". Private

@@ -1,27 +1,18 @@
-import { existsSync, realpathSync } from 'node:fs'
-import { join, relative } from 'node:path'
-import {
-  type CaptureMode,
-  copiedSubfoldersOf,
-  foldersOf,
-  mainFolderOf,
-  repositoryOf,
-  subfoldersOf,
-} from '../agents/capture/index.ts'
-import { hasProjectFile, upFrom } from '../common/files/index.ts'
+import { type CaptureMode, copiedSubfoldersOf, foldersOf, subfoldersOf } from '../agents/capture/index.ts'
+import { projectFoldersOf, repositoryOf } from '../common/files/index.ts'
 import { asSwarmError } from '../common/index.ts'
 import { loadConfig, readSources } from './config/index.ts'
 
 /** Ordered from the least to the most that is kept. */
 const MODES: readonly CaptureMode[] = ['off', 'ask', 'on']
 
-/** Returns the capture mode for a folder. Unreadable settings disable capture, and `warn` gets the reason. */
-export async function modeOf(folder: string, warn?: (text: string) => void): Promise<CaptureMode> {
+/** Returns the capture mode for a folder. Unreadable settings disable capture, and `warn` is called. */
+export async function modeOf(folder: string, warn?: () => void): Promise<CaptureMode> {
   try {
     const settings = await settingsOf(folder)
     return MODES.find((mode) => settings.some(({ config }) => config.capture === mode)) ?? 'off'
-  } catch (error) {
-    warn?.(`capture is off in ${folder}: ${asSwarmError(error).message}`)
+  } catch {
+    warn?.()
     return 'off'
   }
 }
@@ -62,14 +53,7 @@ export async function whyOff(folder: string): Promise<{ readonly why: string; re
  */
 async function settingsOf(folder: string): Promise<readonly ReturnType<typeof loadConfig>[]> {
   const settings = []
-  const real = existsSync(folder) ? realpathSync(folder) : folder
-  const root = repositoryOf(real)
-  // A worktree lacks a project file that is not committed.
-  const inMain = join(mainFolderOf(root), relative(root, real))
-  for (const one of new Set([
-    folder,
-    ...[folder, real, inMain].flatMap((folder) => upFrom(folder)).filter(hasProjectFile),
-  ])) {
+  for (const one of new Set([folder, ...projectFoldersOf(folder)])) {
     const sources = await readSources({}, process.env, one)
     const own = sources.filter(({ origin }) => origin !== 'project')
     const project = sources.filter(({ origin }) => origin === 'project')

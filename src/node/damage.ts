@@ -19,7 +19,7 @@ const PAGE_ITEMS = 1_000
 /** Logs a loss and records it. `backup` is null if the loss needs one and none was found. */
 export function recordDamage(context: NodeContext, what: string, backup?: string | null): void {
   const { clock, paths, remark } = context
-  const file = join(paths.dir, 'damage.jsonl')
+  const file = paths.damage
   remark('warn', what)
   trying(context, () => {
     try {

@@ -4,7 +4,7 @@ import { uptime } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type NodeId, type Random, readJson } from '../common/index.ts'
 import { type Answer, Engine, type EngineParts, SHOWN_MAX, shownIn, Ticker } from '../engine/index.ts'
-import { ERROR_LINES_MAX, ErrorCounts, Load, type Reports, Traffic } from '../gateway/index.ts'
+import { BY_KEY, ERROR_LINES_MAX, ErrorCounts, Load, type Reports, Traffic } from '../gateway/index.ts'
 import { createIdentity, encodeGroupKey, systemTimers } from '../network/index.ts'
 import { timings } from '../raft/index.ts'
 import { orBuiltIn } from '../starter/index.ts'
@@ -79,7 +79,7 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
       eraseMemories: memory && ((items, done) => void answered(memory.erase(items), done)),
       finishTask: (kind, input, reply) => {
         const answer = orBuiltIn(starter, kind, input, reply)
-        if (kind === 'resolve') errors.count(answer as Answer)
+        if (kind === 'resolve') errors.count(answer as Answer, BY_KEY)
         return answer
       },
       countTask(kind, ms, result) {

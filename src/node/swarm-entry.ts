@@ -9,7 +9,7 @@ import {
   targetsOfRound,
   words,
 } from '../cluster/admission/index.ts'
-import { nodeFlags } from '../common/files/index.ts'
+import { isProjectNode, nodeFlags } from '../common/files/index.ts'
 import { asSwarmError, messageOf, type NodeId } from '../common/index.ts'
 import { createIdentity, encodeGroupKey, type NodeKey, swarmTag, type UnknownSwarm } from '../network/index.ts'
 import type { NodeContext } from './context.ts'
@@ -217,7 +217,10 @@ export class SwarmEntry {
   }
 
   async #askOtherSwarm(admission: Admission, node: EntryNode, round: number): Promise<boolean> {
-    const { clock, config, token } = this.#parts
+    const { clock, config, state, token } = this.#parts
+    const isNamed = token !== null || config.admission === 'open' || config.discovery.bootstrap.length > 0
+    // The swarm on this network is probably that of the user's other team.
+    if (!isNamed && isProjectNode(state.root)) return false
     const plan = this.#search.plan(
       {
         tag: swarmTag(admission.authority.swarm),
@@ -238,7 +241,6 @@ export class SwarmEntry {
     else if (plan.targets.length === 0)
       this.client.setWaiting({ waits: plan.waits, words: null, answer: null }, 'warn')
     else this.client.setWaiting({ words: null, answer: null, ...this.waiting, waits: plan.waits })
-    const isNamed = token !== null || config.admission === 'open' || config.discovery.bootstrap.length > 0
     this.#isAskingDiscovered = !isNamed && plan.targets.length > 0
     if (plan.targets.length === 0 || this.#answering > 0) return false
     // The requests of the start may still run, and two lone nodes must not both admit this one.

@@ -127,7 +127,7 @@ test('run saves what made a failed command succeed', async (t) => {
   assert.equal((await home.cli(['run', '--', ...step], { cwd })).stderr, '')
   assert.match(
     (await run('test.js')).stderr,
-    /kept what fixed `node test\.js`: `node generate\.js --as=a:b 'one; word'`\. Undo: mcp-swarm knowledge/,
+    /kept what fixed `node test\.js`: `node generate\.js --as=a:b 'one; word'`\. Kept on this machine\. Undo: mcp-swarm knowledge/,
   )
   writeFileSync(join(cwd, 'other.js'), "require('./prices')")
   rmSync(join(cwd, 'prices.js'))

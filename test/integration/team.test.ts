@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
-import { execFile } from 'node:child_process'
+import { execFile, execFileSync } from 'node:child_process'
 import { cpSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
 import type { Answer, RequestMap, Fix } from '../../src/engine/index.ts'
@@ -123,7 +124,17 @@ test('three machines of a team form one swarm', { skip }, async (t) => {
   await t.test('status tells members that a guest proposes a deletion, which changes no number', async () => {
     await done(ana, ['nodes', 'guest', 'cem'])
     await until('cem knows', async () => (await done(cem, ['nodes'])).includes('guest'))
-    assert.match((await cem.cli(['compare', 'make'])).stderr, /do not answer a guest; .*mcp-swarm nodes trust cem/)
+    const cwd = join(cem.dir, 'shop')
+    execFileSync('git', ['init', '-q', cwd])
+    assert.match(
+      (await cem.cli(['compare', 'make'], { cwd })).stderr,
+      /not asked, because this is not a team project/,
+    )
+    await cem.cli(['project', 'share'], { cwd })
+    assert.match(
+      (await cem.cli(['compare', 'make'], { cwd })).stderr,
+      /do not answer a guest; .*mcp-swarm nodes trust cem/,
+    )
     assert.match(await done(cem, ['knowledge', 'delete', id, '--yes']), /proposed to delete/)
     await until('ana is told', async () =>
       /151 items[^]*1 item with versions to choose from: mcp-swarm knowledge conflicts/.test(

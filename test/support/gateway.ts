@@ -10,6 +10,7 @@ import { Traffic } from '../../src/gateway/traffic.ts'
 import type { MemoryPort } from '../../src/gateway/parts.ts'
 import type { GatewayParts } from '../../src/gateway/parts.ts'
 import { Load } from '../../src/gateway/load.ts'
+import { openBoundary } from './boundary.ts'
 
 /** A memory whose server cannot be reached. */
 export const NO_MEMORY: MemoryPort = {
@@ -154,6 +155,16 @@ export function gatewayBench({
       remove: async () => {},
     },
     memory: NO_MEMORY,
+    boundary: openBoundary((kind, input) => parts.ask(kind, input)),
+    projects: {
+      decide: () => {},
+      list: () => [],
+      nameOf: async () => undefined,
+      view: (name) => ({ name, folder: null, team: true, reason: 'shared', why: 'you shared it' }),
+      visit: async () => undefined,
+    },
+    exposed: async () => [],
+    otherNodeOf: () => undefined,
     whyCaptureOff: async () => undefined,
     capture: {
       briefing: async () => undefined,

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
-import { isWithin, projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
+import { isWithin, mainFolderOf, projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
 import { type Clock, FIXES_MAX, type ItemId, RecentMap, type Visibility, warningAgainst } from '../../common/index.ts'
-import type { Answer, RequestMap, ItemView } from '../../engine/index.ts'
+import type { Answer, ItemView, NewItem, OutcomeInput, RequestMap, Shared } from '../../engine/index.ts'
 import { failedTestOf, hasManyCauses, shortenedOutput, understand } from '../../resolve/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 import {
@@ -45,15 +45,7 @@ import {
 } from './steps.ts'
 import { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
 import { hasUserStep } from './transcripts.ts'
-import {
-  type ChangedFile,
-  hasSwitched,
-  mainFolderOf,
-  realFolderOf,
-  reflogOf,
-  withoutLinks,
-  type Workspace,
-} from './workspace.ts'
+import { type ChangedFile, hasSwitched, realFolderOf, reflogOf, withoutLinks, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
 export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished' | 'isUpToDate'> {
@@ -64,6 +56,9 @@ export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished' | 'isUp
   readonly project?: string | undefined
   /** The default visibility that the command's own variables set. */
   readonly visibility?: Visibility
+  /** Its variables keep everything on this machine, or limit capture. */
+  readonly isKept?: boolean | undefined
+  readonly mode?: CaptureMode | undefined
   /** Names of its variables, and `PATH=…`. Hooks of agents do not send them. */
   readonly shell?: ReadonlySet<string> | undefined
   /** Path of the agent's record of the session. */
@@ -80,8 +75,18 @@ export interface Captured {
 
 export type CaptureMode = 'off' | 'ask' | 'on'
 
+/** The folders whose project files apply to a fix or an outcome, that of its command first. */
+interface Place extends Pick<CommandRun, 'isKept'> {
+  readonly folders: readonly string[]
+}
+
 interface Parts {
-  readonly ask: <Kind extends 'delete' | 'get' | 'outcome' | 'resolve' | 'share'>(
+  /** Decides what leaves this machine: see `src/agents/projects`. */
+  readonly boundary: {
+    save(item: NewItem, place: Place): Promise<Shared & { readonly waits?: true }>
+    report(outcome: OutcomeInput, place: Place): Promise<unknown>
+  }
+  readonly ask: <Kind extends 'delete' | 'get' | 'resolve'>(
     kind: Kind,
     input: RequestMap[Kind]['input'],
   ) => Promise<RequestMap[Kind]['reply']>
@@ -121,9 +126,11 @@ interface Failure extends OpenFailure {
 }
 
 const DELETED_BEFORE = 'Not saved: someone has deleted this fix before. To save it anyway, use `mcp-swarm share`.'
-const LIMITED: Partial<Record<Visibility, string>> = {
-  private: ' (on this machine only)',
-  project: ' (for this project only)',
+const WHERE: Readonly<Record<Visibility | 'waits', string>> = {
+  waits: 'Kept on this machine; `mcp-swarm project share` shares the fixes of this project.',
+  private: 'Kept on this machine.',
+  project: 'Shared with the team, for this project only.',
+  swarm: 'Shared with the team.',
 }
 const OUTPUT_CHARS = 64 * 1024
 /** Most entries in the briefing of a session, and most items that are read for it. */
@@ -147,7 +154,7 @@ const MISSING_PROGRAM =
 export class Capture {
   readonly #parts: Parts
   readonly #failures = new Failures<Failure>()
-  readonly #drafts = new RecentMap<string, { readonly failure: Failure; readonly cause: Cause }>(20)
+  readonly #drafts = new RecentMap<string, () => Promise<Captured | undefined>>(20)
 
   constructor(parts: Parts) {
     this.#parts = parts
@@ -197,7 +204,7 @@ export class Capture {
     const { problem } = answer
     const root = this.#parts.workspace.rootOf(line.cwd)
     if (root === undefined || problem === null) return
-    if ((await this.#parts.modeOf(line.cwd)) === 'off') return
+    if (line.mode === 'off' || (await this.#parts.modeOf(line.cwd)) === 'off') return
     const unedited = this.#failures.splitInlineEdit(line, problem.message)
     const ran = this.#failures.splitInlineFix(unedited, this.#periodOf(line), problem.message)
     const before = this.#failures.of(ran)
@@ -257,7 +264,7 @@ export class Capture {
   /** Returns the strictest setting that applies to a failure and its fix. */
   async #modeOf({ output, ran, root }: Failure, subfolders: readonly string[], cause?: Cause): Promise<CaptureMode> {
     const folders = foldersOf({ ...ran, output }, { root, subfolders }, cause)
-    const modes = await Promise.all(folders.map((folder) => this.#parts.modeOf(folder)))
+    const modes = [ran.mode, ...(await Promise.all(folders.map((folder) => this.#parts.modeOf(folder))))]
     return modes.includes('off') ? 'off' : modes.includes('ask') ? 'ask' : 'on'
   }
 
@@ -302,15 +309,15 @@ export class Capture {
     if (mode === 'off') return undefined
     if (cause && mode === 'ask') {
       const draft = `d${success.to.toString(36)}`
-      this.#drafts.set(draft, { failure, cause })
+      this.#drafts.set(draft, () => this.#keep(failure, cause, subfolders))
       return { text: `Save what fixed \`${failure.ran.command}\` (${causeInWords(cause)})?`, draft }
     }
-    const all = cause ? [await this.#keep(failure, cause)] : []
+    const all = cause ? [await this.#keep(failure, cause, subfolders)] : []
     for (const one of withLaterSteps(failure)) {
       const before = await this.#causeOf(one, success)
       // It is unclear which of several errors an edit was for.
       if (before?.files.length === 0 && (await this.#modeOf(one, subfolders, before)) === 'on')
-        all.push(await this.#keep(one, before))
+        all.push(await this.#keep(one, before, subfolders))
     }
     const kept = all.filter((one) => one !== undefined)
     return kept[0] && { ...kept[0], text: kept.map(({ text }) => text).join('\n') }
@@ -382,9 +389,9 @@ export class Capture {
 
   /** Keeps a fix that a person confirmed. */
   async keep(draft: string): Promise<Captured | undefined> {
-    const found = this.#drafts.get(draft)
+    const save = this.#drafts.get(draft)
     this.#drafts.delete(draft)
-    return found && ((await this.#keep(found.failure, found.cause)) ?? { text: DELETED_BEFORE })
+    return save && ((await save()) ?? { text: DELETED_BEFORE })
   }
 
   /** Returns a warning if exactly this command failed here before, with the form of it that worked. */
@@ -426,8 +433,8 @@ export class Capture {
   }
 
   /** Returns how long verified repairs took; see `History`. */
-  repairs(since: number): ReturnType<History['repairs']> {
-    return this.#parts.history.repairs(since)
+  repairs(...asked: Parameters<History['repairs']>): ReturnType<History['repairs']> {
+    return this.#parts.history.repairs(...asked)
   }
 
   #past(cwd: string): readonly PastFailure[] {
@@ -441,27 +448,30 @@ export class Capture {
   }
 
   /** Saves a fix, unless someone has deleted the same one before. */
-  async #keep(failure: Failure, cause: Cause): Promise<Captured | undefined> {
+  async #keep(failure: Failure, cause: Cause, subfolders: readonly string[]): Promise<Captured | undefined> {
     const { installed, narrowest, output, ran, root } = failure
     const fix = fixOf(cause, { command: inAnyClone(ran, root), output })
-    const { duplicate, id, kept, visibility } = await this.#parts.ask('share', {
+    const { boundary } = this.#parts
+    const place = { folders: foldersOf({ ...ran, output }, { root, subfolders }, cause), isKept: ran.isKept }
+    const item: NewItem = {
       visibility: narrowestOf([narrowest, ran.visibility, this.#parts.visibility]),
       ...withoutOwnSecrets(fix, ran.cwd).value,
       installed,
       project: ran.project,
       source: 'capture',
       agent: ran.agent,
-    })
+    }
+    const { duplicate, id, kept, visibility, waits } = await boundary.save(item, place)
     if (kept) return undefined
-    await this.#parts.ask('outcome', { of: id, result: 'worked', verified: true, agent: ran.agent })
+    await boundary.report({ of: id, result: 'worked', verified: true, agent: ran.agent }, place)
     const isPatch = fix.visibility === 'private'
     const took = this.#tookFor(failure)
     this.#remember(failure, { fixed: causeInWords(cause), item: id, isCaptured: true, isPatch, took })
     if (isPatch) await this.#forgetLeast(root, id)
-    const undo = duplicate ? '' : ` Undo: mcp-swarm knowledge delete ${id} --yes`
+    const undo = duplicate ? '' : ` Undo: mcp-swarm knowledge delete ${id} --erase`
     return {
       item: id,
-      text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}${LIMITED[fix.visibility ?? visibility] ?? ''}.${undo}`,
+      text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}. ${WHERE[waits ? 'waits' : visibility]}${undo}`,
     }
   }
 
@@ -474,13 +484,9 @@ export class Capture {
     // The user may have reported since that it failed, and the success may be due to a later step.
     const item = result === 'worked' && (await this.#parts.ask('get', shown.item).catch(() => undefined))
     if (item && !item.trust.confirmed && !shown.isDoubted) return
-    await this.#parts.ask('outcome', {
-      of: shown.receipt,
-      item: shown.item,
-      result,
-      verified: true,
-      agent: failure.ran.agent,
-    })
+    const { agent, cwd, isKept } = failure.ran
+    const outcome = { of: shown.receipt, item: shown.item, result, verified: true, agent }
+    await this.#parts.boundary.report(outcome, { folders: [cwd], isKept })
     if (result === 'worked')
       this.#remember(failure, {
         fixed: edit ? causeInWords(edit) : shown.commands.map(quoted).join(', '),

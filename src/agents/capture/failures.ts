@@ -1,3 +1,4 @@
+import { mainFolderOf, repositoryOf } from '../../common/files/index.ts'
 import { join, sep } from 'node:path'
 import { isVariantOf } from './other-call.ts'
 import { bareCommand } from './shell-line.ts'
@@ -14,7 +15,6 @@ import {
   TEMPORARY,
   VARIABLE,
 } from './steps.ts'
-import { mainFolderOf, repositoryOf } from './workspace.ts'
 
 export interface Attempt extends Command {
   /** True if the agent asked to run it outside its sandbox. */

@@ -41,8 +41,11 @@ export class History {
   }
 
   /** Returns how long verified repairs took since a moment, with a known fix and without one. Milliseconds. */
-  repairs(since: number): { readonly known: readonly number[]; readonly own: readonly number[] } {
-    const recent = this.#past.filter(({ at, took }) => at >= since && took !== undefined)
+  repairs(
+    since: number,
+    isShown = (_root: string): boolean => true,
+  ): { readonly known: readonly number[]; readonly own: readonly number[] } {
+    const recent = this.#past.filter(({ at, root, took }) => at >= since && took !== undefined && isShown(root))
     const those = (isOwn: boolean): readonly number[] =>
       recent.filter(({ isCaptured = false }) => isCaptured === isOwn).map(({ took = 0 }) => took)
     return { known: those(false), own: those(true) }
@@ -63,6 +66,18 @@ export class History {
     this.#take(line)
     this.#past = this.#past.slice(-HISTORY_MAX)
     this.#journal.append(line)
+  }
+
+  /** Returns the project in which an item was captured. */
+  rootOf(item: ItemId): string | undefined {
+    return this.#past.find((one) => one.item === item && one.isCaptured)?.root
+  }
+
+  /** Records that another item has taken the place of one. */
+  replace(item: ItemId, by: ItemId, at: number): void {
+    const entries = this.#past.filter((one) => one.item === item)
+    this.drop(item)
+    for (const one of entries) this.add({ ...one, item: by, at })
   }
 
   /** Forgets a deleted item. */

@@ -3,7 +3,7 @@ export { Capture, type CaptureMode, type Captured, type CommandRun, isOtherFix }
 export { causeInWords, fixOf } from './cause.ts'
 export { gitFixes } from './git-fixes.ts'
 export { History, HISTORY_MAX, redactedHistoryLine } from './history.ts'
-export { commitOf, isEditedSince, mainFolderOf, repositoryOf, Workspace } from './workspace.ts'
+export { commitOf, isEditedSince, isProject, Workspace } from './workspace.ts'
 export {
   editedIn,
   endInSession,

@@ -2,11 +2,11 @@ import { type Dirent, existsSync, readdirSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import { PROJECT_FILE } from '../../common/files/index.ts'
+import { mainFolderOf, PROJECT_FILE } from '../../common/files/index.ts'
 import { orUndefined } from '../../common/index.ts'
 import type { Cause } from './cause.ts'
 import type { Command } from './steps.ts'
-import { git, isProject, mainFolderOf, namesOf, SKIPPED } from './workspace.ts'
+import { git, isProject, namesOf, SKIPPED } from './workspace.ts'
 
 /* A subfolder may have a stricter setting `capture` than its project. Finds the folders whose setting applies to a fix. */
 

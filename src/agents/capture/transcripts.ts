@@ -1,7 +1,7 @@
 import { globSync, statSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { agentHomes, isWithin, newestLines, readText, relativePath } from '../../common/files/index.ts'
+import { agentHomes, isWithin, newestLines, readText, relativePath, repositoryOf } from '../../common/files/index.ts'
 import { type Fields, fields, HOUR_MS, isObject, objects, readJson, shellWord } from '../../common/index.ts'
 import { failedTestOf, understand } from '../../resolve/index.ts'
 import { type Cause, causeOf } from './cause.ts'
@@ -17,7 +17,7 @@ import {
 } from './hook-forms.ts'
 import { type BareCommand, bareCommand, endByOutput, isLooking, isUpToDate, mentionsFailure } from './shell-line.ts'
 import { isEditing } from './steps.ts'
-import { type FileChange, repositoryOf } from './workspace.ts'
+import type { FileChange } from './workspace.ts'
 
 /* Reads the session transcripts of coding agents on this machine as lists of commands and edits. */
 

@@ -11,7 +11,7 @@ import {
 import { lstat, rm, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, join, parse, relative, resolve, sep } from 'node:path'
-import { isWithin, readText, relativePath, runGit, upFrom } from '../../common/files/index.ts'
+import { isWithin, readText, relativePath, repositoryOf, runGit, upFrom } from '../../common/files/index.ts'
 import { DAY_MS, readJson, shortHash } from '../../common/index.ts'
 import { type Command, GENERATED, inAnyClone } from './steps.ts'
 
@@ -129,9 +129,6 @@ function codeOfNotebook(text: string): string {
   return JSON.stringify([metadata?.kernelspec?.name, code])
 }
 
-/** Returns the repository around a folder, else the folder. */
-export const repositoryOf = (cwd: string): string => upFrom(cwd).find((one) => existsSync(join(one, '.git'))) ?? cwd
-
 /** Returns false for a missing folder, and for the home directory or above. */
 export const isProject = (root: string): boolean => existsSync(root) && !isWithin(root, homedir())
 
@@ -148,12 +145,6 @@ export function realFolderOf(folder: string): string {
 export function withoutLinks<Line extends Command>(line: Line): Line {
   const cwd = realFolderOf(line.cwd)
   return cwd === line.cwd ? line : { ...line, cwd, command: inAnyClone(line, repositoryOf(line.cwd)) }
-}
-
-/** Returns the repository that a worktree was made from; any other folder as it is. */
-export function mainFolderOf(root: string): string {
-  const main = /^gitdir: (.+)\/\.git\/worktrees\/[^/]+$/m.exec(readText(join(root, '.git')))?.[1]
-  return main === undefined ? root : resolve(root, main)
 }
 
 /** Returns the folder in which Git keeps the state of a working tree. */

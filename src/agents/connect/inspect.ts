@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { readText } from '../../common/files/index.ts'
-import { asSwarmError, orUndefined, shellWord } from '../../common/index.ts'
+import { asSwarmError, HOOK_MEDIA_TYPE, orUndefined, shellWord } from '../../common/index.ts'
 import { type Client, entryTarget, hookTargets, type Place, readByCodex, type Scope } from './clients.ts'
 import { entryIn, hasFormatOf, hasHook, serverOf } from './entry.ts'
 import { textOf } from './files.ts'
@@ -94,9 +94,8 @@ function whyBroken(file: string, text: string, command: string | undefined, avai
   if (wrong) return `${file} starts ${command}, which ${wrong}`
   if (!hasHook(text)) return undefined
   if (isForOtherSocket(text, available.sockets)) return `the hooks in ${file} call a node that does not run`
-  // The hooks of an earlier release do nothing without curl.
-  const lacksCurl = /\bcurl -[qs]/.test(text) && !text.includes('command -v curl') && available.faultOf('curl')
-  return lacksCurl ? `the hooks in ${file} need curl, which is not installed` : undefined
+  const lacksVariables = text.includes('--unix-socket') && !text.includes(HOOK_MEDIA_TYPE)
+  return lacksVariables ? `the hooks in ${file} do not remove the secrets in the agent's variables` : undefined
 }
 
 /** Returns whether the hooks call none of these sockets. The command appears verbatim in a script, and escaped in JSON. */

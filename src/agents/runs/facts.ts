@@ -4,8 +4,8 @@ import { homedir, release } from 'node:os'
 import { basename, join } from 'node:path'
 import { promisify } from 'node:util'
 import { RecentMap, shortHash } from '../../common/index.ts'
-import { projectHere, relativePath } from '../../common/files/index.ts'
-import { bareCommand, commitOf, installedIn, isTrivial, repositoryOf, type Versions } from '../capture/index.ts'
+import { projectHere, relativePath, repositoryOf } from '../../common/files/index.ts'
+import { bareCommand, commitOf, installedIn, isTrivial, type Versions } from '../capture/index.ts'
 import type { Facts, Observed } from './differences.ts'
 
 /* Reads the environment in which a command ran: versions, hashes of configuration files, and names of variables. */
@@ -18,6 +18,8 @@ export interface CommandPlace {
   readonly path: string
   /** Names of its environment variables. */
   readonly variables: readonly string[]
+  /** The project whose standing decides whether peers learn of it. */
+  readonly origin?: string | undefined
 }
 
 /** Time limit of `--version`; some version managers download the runtime first. Milliseconds. */

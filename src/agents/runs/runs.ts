@@ -11,6 +11,8 @@ export interface Run {
   readonly facts: Facts
   /** Hash of the commit that was checked out, if it is known. */
   readonly commit?: string | undefined
+  /** See `CommandPlace`. */
+  readonly origin?: string | undefined
 }
 
 /** Commands that are remembered; the least recently used one is forgotten first. */
@@ -43,7 +45,11 @@ export class Runs {
   add(key: string, run: Run): void {
     // A new commit alone is not written: each would add all packages again.
     const isKnown = this.of(key).some(
-      (one) => one.error === run.error && run.at - one.at < DAY_MS && isSameEnvironment(one.facts, run.facts),
+      (one) =>
+        one.error === run.error &&
+        one.origin === run.origin &&
+        run.at - one.at < DAY_MS &&
+        isSameEnvironment(one.facts, run.facts),
     )
     const wasNewest = this.of(key)[0]?.error === run.error
     this.#take(key, run)

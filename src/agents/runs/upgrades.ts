@@ -25,6 +25,8 @@ export interface Upgrade {
 interface Recorded extends Upgrade {
   /** Hash of the command. */
   readonly command?: string | undefined
+  /** See `CommandPlace`. */
+  readonly origin?: string | undefined
   /** True if the command passed after its failure although nothing had changed, so that had another cause. */
   readonly clears?: true | undefined
 }
@@ -59,6 +61,7 @@ export class Upgrades {
     const isKnown = this.#upgrades.some(
       (one) =>
         one.project === upgrade.project &&
+        one.origin === upgrade.origin &&
         one.hasPassed === upgrade.hasPassed &&
         (one.hasPassed || one.command === upgrade.command) &&
         one.item === upgrade.item &&
@@ -80,16 +83,18 @@ export class Upgrades {
   }
 
   /** Returns the upgrades of these packages, without the other packages that changed. */
-  of(names: ReadonlySet<string>): readonly Upgrade[] {
+  of(names: ReadonlySet<string>, isShown: (origin?: string) => boolean = () => true): readonly Upgrade[] {
     const spellings = Map.groupBy(names, pythonName)
-    return this.#upgrades.flatMap(({ clears: _clears, command: _command, ...upgrade }) => {
+    return this.#upgrades.flatMap(({ clears: _clears, command: _command, origin, ...upgrade }) => {
       const packages = Object.entries(upgrade.packages).flatMap(([name, change]) =>
         (spellings.get(pythonName(name)) ?? [])
           .filter((asked) => asked === name || upgrade.language === 'python')
           .map((asked) => [asked, change] as const),
       )
       const isOld = this.#clock.now() - upgrade.at > AGE_MS_MAX
-      return packages.length === 0 || isOld ? [] : [{ ...upgrade, packages: Object.fromEntries(packages) }]
+      return packages.length === 0 || isOld || !isShown(origin)
+        ? []
+        : [{ ...upgrade, packages: Object.fromEntries(packages) }]
     })
   }
 }

@@ -2,6 +2,7 @@ import { shellWord } from '../../common/index.ts'
 import { call, type Common, environmentHeader } from '../client.ts'
 import { counted, paint, plain, show } from '../print.ts'
 import { unansweredText } from './nodes.ts'
+import { NOT_ASKED } from './project.ts'
 import { EXIT_NOTHING_KNOWN } from './resolve.ts'
 
 const LITERAL = /'[^']*'|"[^"$`]*"|\\./g
@@ -24,7 +25,7 @@ export async function compare(words: readonly string[], flags: Common): Promise<
   const off = recorded && fails + passes === 0 && (await (await import('../../node/index.ts')).whyOff(process.cwd()))
   const title = paint('bold', plain(command))
   const hint = (how: string): string => `${how}: ${plain(runText(command))}`
-  const where = isLocal ? 'this machine' : `any machine${missing.length > 0 ? ' that answered' : ''}`
+  const where = isLocal || reply.local ? 'this machine' : `any machine${missing.length > 0 ? ' that answered' : ''}`
   const text = (): string => {
     if (!recorded) return `${title} cannot be compared: commands such as ls, git and curl are not recorded`
     if (fails + passes === 0)
@@ -50,6 +51,7 @@ export async function compare(words: readonly string[], flags: Common): Promise<
     ...(isLocal
       ? ['other machines were not asked, because the setting questions is local']
       : await unansweredText(flags, missing)),
+    !isLocal && reply.local && NOT_ASKED,
   ])
   return differences.length > 0 ? 0 : EXIT_NOTHING_KNOWN
 }

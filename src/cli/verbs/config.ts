@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { nodeFlags, readReason, readText, stateDirFlag } from '../../common/files/index.ts'
+import { isProjectNode, nodeFlags, readReason, readText, stateDirFlag } from '../../common/files/index.ts'
 import { asSwarmError, decodeConsole, nearest, readJson, SwarmError } from '../../common/index.ts'
 import {
   checkSettings,
@@ -11,6 +11,7 @@ import {
   leafKeys,
   loadConfig,
   type LoadedConfig,
+  PROJECT_NODE_SOURCE,
   readSources,
   type Settings,
   SettingsFile,
@@ -26,8 +27,10 @@ import { ageText, columns, plain, say, show, warn, withNext, wrongUsage } from '
 import { editText, requireTerminal } from '../text-editor.ts'
 
 /** Returns the settings that a node started in this folder would have. */
-export const configHere = async (given: Settings = {}): Promise<LoadedConfig> =>
-  loadConfig(await readSources(given, process.env, process.cwd()))
+export async function configHere(given: Settings = {}, flags?: Common): Promise<LoadedConfig> {
+  const sources = await readSources(given, process.env, process.cwd())
+  return loadConfig(flags && isProjectNode(stateOf(flags).root) ? [...sources, PROJECT_NODE_SOURCE] : sources)
+}
 
 /** Like `pickNode`, but for a node that does not exist yet it uses the name in the settings, as `start` does. */
 export async function nodeToStart(flags: Common): Promise<LocalNode> {
@@ -58,7 +61,7 @@ export async function configList(flags: Flags<'config list'>): Promise<number> {
 
 /** Returns the running node's settings, which may come from flags; if none runs, those of the next start. */
 async function ownSettings(flags: Common): Promise<readonly ShownSetting[]> {
-  const loaded = await configHere({ name: flags.name })
+  const loaded = await configHere({ name: flags.name }, flags)
   const node = pickNode(flags)
   return (node.holder && (await runningSettings(node))) ?? shownSettings(loaded)
 }

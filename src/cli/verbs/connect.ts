@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { lockFile, stateHome } from '../../common/files/index.ts'
-import { asSwarmError, shellWord, SwarmError } from '../../common/index.ts'
+import { asSwarmError, HOOK_MEDIA_TYPE, shellWord, SwarmError } from '../../common/index.ts'
 import {
   carryOut,
   type Change,
@@ -30,7 +30,7 @@ import { details, joinLines, out, outJson, paint, plain, printError, say, show, 
 
 /**
  * Returns the hook command. It uses curl if possible: Node.js starts 70 ms slower, and the agent waits for the hook. But
- * only `mcp-swarm hook` can wait for a node that is starting.
+ * only `mcp-swarm hook` can wait for a node that is starting, or find the node of a project while this one is stopped.
  */
 function hookHere(launcher: string, flags: Common): HookCommand {
   const { name, paths } = pickNode(flags)
@@ -39,7 +39,9 @@ function hookHere(launcher: string, flags: Common): HookCommand {
   // The socket belongs to one machine, and the settings in a shared home directory to all.
   const usesCurl = hasCurl && !knownNodes(stateOf(flags)).some(runsElsewhere)
   // -q: without the user's .curlrc, which may add to the output.
-  const curl = `curl -q -sf -m 0.3 --unix-socket ${shellWord(paths.socket)} -H 'content-type: application/json' --data-binary @-`
+  const socket = shellWord(paths.socket)
+  // The node removes the secrets among the agent's variables from the event. As arguments, other users could read them.
+  const curl = `{ env -0; cat; } | curl -q -sf -m 0.3 --unix-socket ${socket} -H 'content-type: ${HOOK_MEDIA_TYPE}' --data-binary @-`
   // Like the socket, these flags select the node whatever variables the agent has.
   const node = ['--state-dir', stateOf(flags).root, ...nameArgs(usesCurl ? { name } : flags)]
   const command: HookCommand = (form) => {
@@ -49,7 +51,7 @@ function hookHere(launcher: string, flags: Common): HookCommand {
     const url = form === undefined ? 'http://localhost/v1/hooks' : `'http://localhost/v1/hooks?client=${form}'`
     // The agent may lack curl, as in a container that mounts the settings.
     return usesCurl
-      ? `test -e ${shellWord(paths.starting)} || ! command -v curl >/dev/null && ${own} || ${curl} ${url}`
+      ? `test -e ${shellWord(paths.starting)} || ! test -S ${socket} || ! command -v curl >/dev/null && ${own} || ${curl} ${url}`
       : own
   }
   // Agents show an error at each command if a hook fails, as it does when the program is gone.

@@ -6,6 +6,7 @@ import { CLIENTS, Connections, inspect, isInstalled, placeHere } from '../../age
 import {
   cloneHere,
   fileReason,
+  isProjectNode,
   makeDirectory,
   nodeFlags,
   PROJECT_SETTING,
@@ -97,6 +98,7 @@ export async function doctor(flags: Flags<'doctor'>): Promise<number> {
     ...unrepaired(node),
     ...restores(node, stateOf(flags)),
     ...(node.holder ? await secretChecks(node, flags.secrets) : []),
+    ...(node.holder ? await exposedChecks(node) : []),
     ...serviceChecks(node),
     ...agentChecks(node, flags),
     ...(await projectChecks()),
@@ -243,7 +245,7 @@ const lostFiles = ({ paths }: LocalNode, state: StatePaths): readonly Check[] =>
 
 /** Reports the losses that the node has recorded (`node/damage.ts`). Acknowledging names them for the last time. */
 function damage({ paths }: LocalNode, isAcknowledged = false): readonly Check[] {
-  const file = join(paths.dir, 'damage.jsonl')
+  const file = paths.damage
   const lines = readText(file).match(/.+/g) ?? []
   try {
     if (isAcknowledged && lines.length > 0) rmSync(file)
@@ -680,6 +682,26 @@ export function connections({
   ]
 }
 
+/** Captured fixes that `doctor` names one by one. */
+const EXPOSED_SHOWN_MAX = 5
+
+/** Warns of captured fixes that other nodes have, although they would stay on this machine today. */
+async function exposedChecks(node: LocalNode): Promise<readonly Check[]> {
+  // Another check reports a node that does not answer.
+  const { items = [] } = (await call(node, 'GET /v1/projects/exposed').catch(() => undefined)) ?? {}
+  if (items.length === 0) return []
+  const named = items.slice(0, EXPOSED_SHOWN_MAX).map(({ id, why }) => `${id} (${why})`)
+  const more = items.length > named.length ? ` and ${items.length - named.length} more` : ''
+  const detail = `the swarm has ${counted(items.length, 'captured fix', 'captured fixes')} of yours that would not be shared today: ${named.join(', ')}${more}`
+  return [
+    warning(
+      'captured fixes',
+      detail,
+      'erase them from the other nodes, and keep private copies: mcp-swarm project withdraw',
+    ),
+  ]
+}
+
 /* Checks about the user's agents and the project in this folder. The node works without them, so they only warn. */
 
 const SSH_MS_MAX = 2_000
@@ -708,7 +730,12 @@ function agentChecks(node: LocalNode, flags: Common): readonly Check[] {
   const state = stateOf(flags)
   const place = placeHere()
   const available = {
-    sockets: [node, ...knownNodes(state).filter(({ holder }) => holder)].map(({ paths }) => paths.socket),
+    // The hooks reach the node of a project through the user's own.
+    sockets: [
+      node,
+      ...knownNodes(state).filter(({ holder }) => holder),
+      ...(isProjectNode(state.root) ? knownNodes(stateOf({})) : []),
+    ].map(({ paths }) => paths.socket),
     faultOf: programFault,
   }
   let connections: Connections

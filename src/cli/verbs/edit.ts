@@ -206,7 +206,7 @@ async function confirmErasure(id: string, flags: Common): Promise<boolean> {
 
 const quoted = (title: string): string => `"${plain(title).slice(0, 100)}"`
 
-async function confirm(what: string, flags: Common): Promise<boolean> {
+export async function confirm(what: string, flags: Common): Promise<boolean> {
   if (!isAtTerminal() || flags.json) throw wrongUsage(`this would ${what}`, 'Confirm with --yes.')
   return /^y(?:es)?$/i.test((await answerTo(`${what}? [y/N] `))?.trim() ?? '')
 }

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, posix } from 'node:path'
-import { byVersion, type Locked, lockedPackages, lockfileNames, repositoryOf } from '../../agents/capture/index.ts'
+import { byVersion, type Locked, lockedPackages, lockfileNames } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
-import { projectHere, readText } from '../../common/files/index.ts'
+import { projectHere, readText, repositoryOf } from '../../common/files/index.ts'
 import { asSwarmError, codeOf, decodeConsole, orUndefined, SwarmError } from '../../common/index.ts'
 import { annotate, postTo, reportIssues } from '../ci-report.ts'
 import { projectHeader, type Reply } from '../client.ts'
@@ -11,8 +11,9 @@ import type { Flags } from '../commands.ts'
 import { sayLag } from '../lag.ts'
 import { counted, joinLines, missingText, paint, plain, say, show, wrongUsage } from '../print.ts'
 import { unansweredText } from './nodes.ts'
+import { NOT_ASKED } from './project.ts'
 
-type Forecast = Pick<Reply<'POST /v1/forecast'>, 'missing' | 'packages'>
+type Forecast = Pick<Reply<'POST /v1/forecast'>, 'local' | 'missing' | 'packages'>
 type Upgrade = Forecast['packages'][number]
 
 /** A lockfile before and after the change; line numbers refer to `after`. */
@@ -62,7 +63,7 @@ export async function forecast(
   if (flags.node === undefined && count > 0) await sayLag(flags)
   const unanswered =
     flags.node === undefined ? await unansweredText(flags, reply.missing) : missingText(reply.missing)
-  show(flags, { ...reply, changed: count }, () => text, unanswered)
+  show(flags, { ...reply, changed: count }, () => text, reply.local ? [NOT_ASKED] : unanswered)
   const issues = found.map(({ fixes, ...one }) => ({ ...one, texts: [one.text, ...fixes.map(fixText)] }))
   // GitHub reads both streams, and standard output must stay valid JSON.
   const stream = flags.json ? process.stderr : process.stdout

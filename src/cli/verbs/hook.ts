@@ -1,9 +1,9 @@
 import { existsSync, rmSync, statSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type NodePaths, withoutOwnSecrets } from '../../common/files/index.ts'
-import { readJson } from '../../common/index.ts'
-import { environmentHeader, httpCall, pickNode, type Problem, textOf } from '../client.ts'
+import type { NodePaths } from '../../common/files/index.ts'
+import { fields, HOOK_MEDIA_TYPE, hookBody, readJson } from '../../common/index.ts'
+import { environmentHeader, httpCall, pickNode, type Problem, projectFlags, textOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { out, plain, say } from '../print.ts'
 
@@ -21,20 +21,18 @@ const AFTER_COMMAND = /"(?:PostToolUse|AfterTool)/i
  */
 export async function hook({ client, ...flags }: Flags<'hook'>): Promise<number> {
   try {
-    const { paths } = pickNode(flags)
-    const given = await text(process.stdin)
-    // The node needs the paths of edited files and of saved output.
-    const { value: event, variables } = withoutOwnSecrets(readJson(given), undefined, { keepsHome: true })
-    const body = variables.length > 0 ? JSON.stringify(event) : given
+    const event = await text(process.stdin)
+    const { cwd } = fields(readJson(event))
+    const { paths } = pickNode(projectFlags(flags, typeof cwd === 'string' ? cwd : undefined) ?? flags)
     // With an environment the node records the run. If curl takes over, it would never learn that a failure has ended.
     const environment = existsSync(paths.starting) ? {} : environmentHeader()
-    const timeoutMs = AFTER_COMMAND.test(body) && (await waitForStart(paths)) ? FIRST_TIMEOUT_MS : TIMEOUT_MS
+    const timeoutMs = AFTER_COMMAND.test(event) && (await waitForStart(paths)) ? FIRST_TIMEOUT_MS : TIMEOUT_MS
     const reply = await httpCall({
       socketPath: paths.socket,
       method: 'POST',
       path: `/v1/hooks${client === undefined ? '' : `?client=${encodeURIComponent(client)}`}`,
-      headers: { 'content-type': 'application/json', ...environment },
-      body,
+      headers: { 'content-type': HOOK_MEDIA_TYPE, ...environment },
+      body: hookBody(process.env, event),
       silenceMsMax: timeoutMs,
       signal: AbortSignal.timeout(timeoutMs),
     })

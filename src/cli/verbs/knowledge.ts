@@ -13,6 +13,7 @@ import {
   counted,
   dim,
   joinLines,
+  jsonText,
   out,
   paint,
   plain,
@@ -109,7 +110,7 @@ async function printPages(pages: AsyncGenerator<Page>): Promise<void> {
   for await (const page of pages) {
     if (!last) process.stdout.write(`{"schema":${page.schema},"items":[`)
     for (const item of page.items) {
-      process.stdout.write(`${before}${JSON.stringify(item, null, indent)}`)
+      process.stdout.write(`${before}${jsonText(item, indent)}`)
       before = indent === undefined ? ',' : ',\n'
     }
     last = page

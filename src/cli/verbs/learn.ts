@@ -9,16 +9,21 @@ import {
   narrowestIn,
   type PastFix,
   pastFixes,
-  repositoryOf,
   subfoldersOf,
   transcripts,
 } from '../../agents/capture/index.ts'
-import { projectHere, unfinished, withoutOwnSecrets } from '../../common/files/index.ts'
+import {
+  projectHere,
+  projectSettingsOf,
+  repositoryOf,
+  unfinished,
+  withoutOwnSecrets,
+} from '../../common/files/index.ts'
 import { asSwarmError, FIXES_MAX, LEARN_AGENT, messageOf, oneLine } from '../../common/index.ts'
 import type { Fix } from '../../engine/index.ts'
 import { modeOf } from '../../node/index.ts'
 import { firstLine } from '../../render/index.ts'
-import { call, runningNode } from '../client.ts'
+import { call, type LocalNode, placeHeaders, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { counted, out, plain, say, show } from '../print.ts'
 import { answerTo, isAtTerminal } from '../text-editor.ts'
@@ -39,8 +44,9 @@ const PATCHES = 'changes of source code, which stay on this machine:'
 /** Such a folder may have had `capture: off`. */
 const DELETED =
   'from folders that no longer exist, kept private; to share one later: mcp-swarm knowledge publish <id>'
+const KEPT = 'from folders with `questions: local`, which stay on this machine:'
 /** Most fixes are patches. The few that colleagues get are listed first. */
-const ORDER = ['', DELETED, PATCHES]
+const ORDER = ['', KEPT, DELETED, PATCHES]
 
 /** Yields the fixes in past agent sessions and in this project's Git history. */
 async function* allPast(): AsyncGenerator<PastFix & { readonly agent: string }> {
@@ -85,6 +91,7 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
     const body = { error: output, command: command.slice(0, 4_000) || undefined, ...asked }
     const { fixes: shown, problem } = await call(node, 'POST /v1/resolve', {
       body: withoutOwnSecrets(body, cwd).value,
+      headers: placeHeaders(cwd),
     })
     const words = causeInWords(cause)
     // A failure that occurs in several sessions is listed once.
@@ -93,8 +100,9 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
     seen.add(key)
     // A fix for everyone would reveal an error that a user has kept private.
     if (narrowestIn(shown) || shown.some((fix) => covers(fix, cause))) continue
+    const isKept = projectSettingsOf(folders).keptBy !== undefined
     const fix = fixOf(cause, failure)
-    const whyPrivate = fix.visibility === 'private' ? PATCHES : existsSync(cwd) ? '' : DELETED
+    const whyPrivate = fix.visibility === 'private' ? PATCHES : isKept ? KEPT : existsSync(cwd) ? '' : DELETED
     const earlier = unknown.get(key)
     if (earlier && whyPrivate === DELETED) continue
     const first = { agent, command, problem: problem.message, folders: new Map(), fix, words, whyPrivate }
@@ -106,14 +114,38 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
   const known = seen.size - found.length
   if (!flags.json) printFound(found, known)
   const wanted = flags.yes ? found : isAtTerminal() && !flags.json ? await chosen(found) : []
+  const kept = await save(node, wanted, skipped)
+  for (const line of skipped) say(`skipped ${plain(line)}`)
+  const shown = found.map(({ agent, command, problem, words }) => ({ agent, command, problem, fix: words }))
+  return show(flags, { schema: 1, found: shown, known, kept }, () => {
+    if (kept.length > 0) return `kept ${fixes(kept.length)}: ${kept.join(', ')}`
+    if (wanted.length > 0) return 'nothing was saved'
+    return found.length > 0 ? 'nothing was saved; to save all: mcp-swarm learn --yes' : ''
+  })
+}
+
+/** Returns the ids of the new items, and adds to `skipped` why others were not saved. */
+async function save(
+  node: LocalNode,
+  wanted: readonly LearnedFix[],
+  skipped: Set<string>,
+): Promise<readonly string[]> {
   const kept: string[] = []
+  const unshared = new Set<string>()
   // With `share.visibility: project` each project gets an item. Otherwise the node answers with the same id.
   for (const { agent, fix, folders, whyPrivate } of wanted)
     for (const [project, cwd] of folders) {
       const item = whyPrivate ? { ...fix, visibility: 'private' } : fix
       const body = { ...withoutOwnSecrets(item, cwd).value, source: 'import', agent, project }
       try {
-        const { duplicate, id, kept: staysDeleted } = await call(node, 'POST /v1/items', { body })
+        const headers = { ...placeHeaders(cwd), 'mcp-swarm-automatic': '1' }
+        const {
+          duplicate,
+          id,
+          kept: staysDeleted,
+          visibility,
+        } = await call(node, 'POST /v1/items', { body, headers })
+        if (visibility === 'private' && !whyPrivate) unshared.add(cwd)
         if (staysDeleted) skipped.add(`${id}: it was deleted; see \`mcp-swarm knowledge history ${id}\``)
         else if (!duplicate) kept.push(id)
         else if (!kept.includes(id)) skipped.add(`${id}: it is saved already`)
@@ -124,13 +156,9 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
         skipped.add(`${cwd}: ${why}`)
       }
     }
-  for (const line of skipped) say(`skipped ${plain(line)}`)
-  const shown = found.map(({ agent, command, problem, words }) => ({ agent, command, problem, fix: words }))
-  return show(flags, { schema: 1, found: shown, known, kept }, () => {
-    if (kept.length > 0) return `kept ${fixes(kept.length)}: ${kept.join(', ')}`
-    if (wanted.length > 0) return 'nothing was saved'
-    return found.length > 0 ? 'nothing was saved; to save all: mcp-swarm learn --yes' : ''
-  })
+  for (const folder of unshared)
+    say(`the fixes of ${plain(folder)} stay on this machine: see \`mcp-swarm project\` there`)
+  return kept
 }
 
 const COMMAND_CHARS = 60

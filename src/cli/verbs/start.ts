@@ -77,7 +77,7 @@ const DECIDING = ['with', 'api.listen', 'swarm.hosts', 'discovery.bootstrap']
 const SEARCH_MS_MAX = 3_000
 
 export async function start(flags: Flags<'start'>): Promise<number> {
-  const loaded = await configHere(settingsOf(flags))
+  const loaded = await configHere(settingsOf(flags), flags)
   const { config } = loaded
   for (const text of [...misspelt(process.env), ...unreadFiles(process.env)]) warn(text)
   const state = stateOf(flags)

@@ -8,6 +8,7 @@ import { messageOf, shellWord, SwarmError } from '../../common/index.ts'
 import {
   fileReason,
   namesIn,
+  PROJECT_NODES,
   refuseOtherMachine,
   stateHome,
   type StatePaths,
@@ -28,7 +29,14 @@ const isOther = (root: string, folder: string): boolean => realPath(folder) !== 
 /** Returns another state directory of this user that has nodes, such as the one above that of `mcp-swarm dev`. */
 function otherState(root: string, units: readonly Unit[]): string | undefined {
   const ofServices = units.flatMap((unit) => (unit.scope === 'user' && serviceFolder(unit)) || [])
-  const folders = [stateOf({}).root, join(stateHome(process.env), 'mcp-swarm'), dirname(root), ...ofServices]
+  const ofProjects = namesIn(join(root, PROJECT_NODES)).map((name) => join(root, PROJECT_NODES, name))
+  const folders = [
+    stateOf({}).root,
+    join(stateHome(process.env), 'mcp-swarm'),
+    dirname(root),
+    ...ofServices,
+    ...ofProjects,
+  ]
   return folders.find((folder) => existsSync(join(folder, 'swarm.json')) && isOther(root, folder))
 }
 

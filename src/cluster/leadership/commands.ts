@@ -1,4 +1,14 @@
-import { failed, nearest, NODE_NAME, ok, type Result, SwarmError, TOPIC, utf8Length } from '../../common/index.ts'
+import {
+  failed,
+  nearest,
+  NODE_NAME,
+  ok,
+  projectName,
+  type Result,
+  SwarmError,
+  TOPIC,
+  utf8Length,
+} from '../../common/index.ts'
 import { z } from 'zod'
 import { node, ROLES } from '../membership/index.ts'
 import { count, historyId, member, Rank } from './cluster-history.ts'
@@ -35,6 +45,12 @@ const oneOf = (...values: readonly unknown[]): Pick<SettingKind, 'accepts' | 'ru
   rule: `one of ${values.map((value) => JSON.stringify(value)).join(', ')}`,
 })
 
+/** Returns the patterns in a list, or in a text with commas. The host may not have a `*`, which would match everyone's own projects. */
+export function patternsIn(value: unknown): readonly string[] | undefined {
+  const all: unknown = typeof value === 'string' ? value.split(',').map((one) => one.trim()) : value
+  return Array.isArray(all) && all.every((one) => typeof one === 'string' && projectName(one)) ? all : undefined
+}
+
 /** Ten years. */
 const KEEP_SECONDS_MAX = 315_360_000
 
@@ -51,6 +67,12 @@ export const SWARM_SETTINGS = {
     fallback: 86_400,
     accepts: (value: unknown) => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= KEEP_SECONDS_MAX,
     rule: `a whole number of seconds from 1 to ${KEEP_SECONDS_MAX}`,
+  },
+  projects: {
+    what: 'Projects that are team projects on every machine.',
+    fallback: [],
+    accepts: (value: unknown) => patternsIn(value) !== undefined,
+    rule: 'a list of projects, in whose path * stands for any text: ["github.com/acme/*"]',
   },
   'recovery.fork': {
     what: 'Whether a standby continues alone when the only voter is gone.',

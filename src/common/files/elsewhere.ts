@@ -3,7 +3,7 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { shortHash } from '../index.ts'
 import { makeDirectory, tryRemove } from './basics.ts'
-import { statePaths } from './paths.ts'
+import { isProjectNode, statePaths } from './paths.ts'
 
 /*
  * Records state directories that were set by a variable or a flag. Agents start their MCP servers without the user's
@@ -16,7 +16,8 @@ const usualRoot = (): string => statePaths({}).root
 
 /** Records that a node of this process uses this directory. Returns a function that removes the note. */
 export function noteStateDir(root: string): () => void {
-  if (root === usualRoot()) return () => {}
+  // The node of a project must not be taken for the user's.
+  if (root === usualRoot() || isProjectNode(root)) return () => {}
   const note = join(folder(), `${shortHash(root, 12)}-${process.pid}`)
   try {
     makeDirectory(folder())

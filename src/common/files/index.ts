@@ -22,7 +22,9 @@ export {
 } from './lock.ts'
 export {
   expandHome,
+  isProjectNode,
   isWithin,
+  PROJECT_NODES,
   newKeyCommand,
   nodeFlags,
   type NodePaths,
@@ -37,8 +39,9 @@ export {
   userId,
 } from './paths.ts'
 export { withoutOwnSecrets } from './own-secrets.ts'
-export { hasProjectFile, PROJECT_FILE, refuseWiderThanProject } from './project-settings.ts'
-export { cloneHere, gitFolderOf, PROJECT_SETTING, projectHere } from './project.ts'
+export { nodeOfProject } from './project-node.ts'
+export { mainFolderOf, PROJECT_FILE, projectFoldersOf, projectSettingsOf, repositoryOf } from './project-settings.ts'
+export { cloneHere, currentFolder, gitFolderOf, PROJECT_SETTING, projectHere } from './project.ts'
 export { OutboxFile } from './outbox-file.ts'
 export { fileReason, readReason, stateError, unfinished } from './state-error.ts'
 export { newestLines, Tail } from './tail.ts'

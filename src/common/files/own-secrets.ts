@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { parseEnv } from 'node:util'
-import { anyOf, decodeConsole } from '../index.ts'
+import { anyOf, decodeConsole, type Variables } from '../index.ts'
 import { namesIn } from './basics.ts'
 import { upFrom } from './paths.ts'
 import { currentFolder, gitFolderOf } from './project.ts'
@@ -85,14 +85,18 @@ const filesIn = (folder: string): readonly string[] =>
     return ENV_FILE.test(name) || SETTINGS_FILE.test(name) ? join(folder, name) : []
   })
 
-/** Returns the secrets of this process and of the files around a folder. */
-function ownSecrets(folder: string | undefined): SecretValues {
+/** Returns the secrets of this process, of other variables, and of the files around a folder. */
+function ownSecrets(folder: string | undefined, variables: Variables): SecretValues {
   const files = (folder === undefined ? [] : foldersAround(folder)).flatMap(filesIn)
   // Maven keeps the logins of all projects here.
   files.push(join(homedir(), '.m2', 'settings.xml'))
   const read = (isTemplate: boolean): readonly Variable[] =>
     files.flatMap((file) => (TEMPLATE.test(basename(file)) === isTemplate ? variablesIn(file) : []))
-  return secretValues([...(Object.entries(process.env) as Variable[]), ...read(false)], read(true), folder)
+  return secretValues(
+    [...([process.env, variables].flatMap(Object.entries) as Variable[]), ...read(false)],
+    read(true),
+    folder,
+  )
 }
 
 /** Returns a pattern for a secret, whose symbols may be escaped as in a URL, a string or a shell, and for its Base64. */
@@ -115,16 +119,16 @@ function unusualHome(): RegExp | undefined {
 }
 
 /**
- * Returns a JSON value without the secrets of this process and a folder, and the names of those that it had. An unusual
- * home folder becomes `~`, unless `keepsHome` is set.
+ * Returns a JSON value without the secrets of this process, a folder and a caller's variables, and the names of those
+ * that it had. An unusual home folder becomes `~`.
  */
 export function withoutOwnSecrets<T>(
   given: T,
   folder = currentFolder(),
-  { keepsHome = false } = {},
+  ofCaller: Variables = {},
 ): { readonly value: T; readonly variables: readonly string[] } {
-  const { isPublic, secrets } = ownSecrets(folder)
-  const home = keepsHome ? undefined : unusualHome()
+  const { isPublic, secrets } = ownSecrets(folder, ofCaller)
+  const home = unusualHome()
   if (secrets.length === 0 && !home) return { value: given, variables: [] }
   const found = new Set<string>()
   const removed = (name: string, mark = '<secret>'): string => {

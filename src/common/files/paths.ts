@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
-import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { shellWord, shortHash } from '../index.ts'
 
 /** The kernel's limit for the path of a Unix socket, without the final zero byte (Linux 108, macOS 104). */
@@ -65,6 +65,11 @@ export function statePaths(env: NodeJS.ProcessEnv, flag?: string) {
   }
 }
 
+/** The folder in a state directory with the nodes that project files name. Each is a state directory, so it has its own swarm. */
+export const PROJECT_NODES = 'project-nodes'
+
+export const isProjectNode = (stateDir: string): boolean => basename(dirname(stateDir)) === PROJECT_NODES
+
 export function nodePaths(state: StatePaths, name: string) {
   const dir = join(state.nodes, name)
   // `join` would normalise the folder for each file, which costs every command 2 ms.
@@ -118,6 +123,11 @@ export function nodePaths(state: StatePaths, name: string) {
     /** Commands that failed and worked in this user's projects, and Git snapshots of those projects' files. */
     history: inDir('history.jsonl'),
     workspaces: inDir('workspaces'),
+    /** The repositories in which the user has worked, and the fixes that wait until one is a team project. */
+    projects: inDir('projects.json'),
+    waiting: inDir('waiting.json'),
+    /** Losses that `doctor` reports until they are acknowledged. */
+    damage: inDir('damage.jsonl'),
     /** Finished commands, with their environment. */
     runs: inDir('runs.jsonl'),
     /** Effects of package upgrades on projects. */
@@ -136,6 +146,8 @@ export function nodePaths(state: StatePaths, name: string) {
     restore: inDir('restore.backup'),
     /** Exists if that backup was given with `--private`. */
     restorePrivate: inDir('restore.private'),
+    /** The backup of another swarm that the node accepted while it was empty. */
+    restoreFirst: inDir('restore.first'),
     socket: socketOf(dir),
   }
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { FolderView } from '../../agents/folders/index.ts'
+import { ProjectView } from '../../agents/projects/index.ts'
 import { type Contracts, count, list, replyShape, returns, time } from './contract.ts'
 import { Key, MemberStanding } from './shapes.ts'
 
@@ -7,11 +8,30 @@ const OneKey = Key.extend({ schema: z.literal(1) })
 const NewApiKey = OneKey.extend({
   key: z.string().nullable().describe('Shown only in this answer; null for a key of another node.'),
 })
+const Project = ProjectView.extend({
+  waiting: count.describe('Private fixes that are shared when it becomes a team project.'),
+})
+const exposed = list({ id: z.string(), title: z.string(), why: z.string() })
 const changes = list({ id: z.string(), deleted: z.boolean() })
 const PendingNode = replyShape({ node: z.string(), name: z.string() })
 
 /** Routes for keys, sessions, admission, and the owner's machines. */
 export const accessContracts = {
+  'GET /v1/projects': returns('List the repositories in which the owner has worked.', { projects: z.array(Project) }),
+  'GET /v1/project': returns('Show whether a project is a team project, and why.', Project.shape),
+  'PUT /v1/project': returns('Share a project with the team, or keep it on this machine.', {
+    ...Project.shape,
+    released: count.describe('Fixes that had waited, and are shared now.'),
+  }),
+  'GET /v1/projects/exposed': returns(
+    "List this node's captured fixes that other nodes have, and would not get today.",
+    { items: exposed },
+  ),
+  'POST /v1/projects/withdraw': returns('Erase those fixes from the other nodes, and keep private copies.', {
+    items: exposed,
+    failed: list({ id: z.string(), why: z.string() }),
+    pending: z.array(z.string()).describe('Names of the nodes that have not erased them yet.'),
+  }),
   'GET /v1/folders': returns("List folders that are synchronised across the owner's machines.", {
     folders: z.array(FolderView),
     key: z.string().nullable().describe('For other machines; only on the unix socket.'),

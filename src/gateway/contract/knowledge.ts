@@ -70,6 +70,7 @@ export const knowledgeContracts = {
       .optional()
       .describe('If `differences` is empty: those that fit every run, but may do so by chance.'),
     missing: z.array(z.string()).describe('Nodes that did not answer.'),
+    local: z.literal(true).optional().describe('No other node was asked, because this is not a team project.'),
   }),
   'POST /v1/forecast': returns('Show how package upgrades affected projects on all machines.', {
     packages: list({
@@ -83,6 +84,7 @@ export const knowledgeContracts = {
       ),
     }).describe('Only packages that broke something, or have fixes for the version after the upgrade.'),
     missing: z.array(z.string()).describe('Nodes that did not answer.'),
+    local: z.literal(true).optional().describe('No other node was asked, because this is not a team project.'),
   }),
   'POST /v1/hooks': returns(
     'Receive a hook event of a coding agent, and return what the agent should see.',

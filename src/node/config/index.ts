@@ -8,6 +8,7 @@ export {
   type LoadedConfig,
   misspelt,
   NO_TOKEN,
+  PROJECT_NODE_SOURCE,
   readSources,
   type Settings,
   type ShownSetting,

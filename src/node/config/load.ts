@@ -88,6 +88,14 @@ function isIgnoredInDev(key: string, source: Source): boolean {
   return /^(?:token|admission|api\.(?:port|listen)|swarm\.|discovery\.)/.test(key)
 }
 
+/** Marks the sources of a node that a project file names. */
+export const PROJECT_NODE_SOURCE: Source = { origin: 'default', name: 'default', settings: {} }
+
+/** Returns whether a setting in a file is meant for the user's own node: its ports, its swarm, or that swarm's database. */
+const isOfOwnSwarm = (key: string, { origin }: Source): boolean =>
+  (origin === 'user' || origin === 'system') &&
+  /^(?:token|admission|api\.(?:port|listen)|swarm\.(?:port|wsPort)|discovery\.bootstrap|memory\.url)/.test(key)
+
 /**
  * Merges the sources, strongest first, validates the result, and freezes it. Throws SWARM_BAD_CONFIG, or SWARM_USAGE
  * for a flag.
@@ -97,6 +105,11 @@ export function loadConfig(sources: readonly Source[]): LoadedConfig {
   const origins = new Map<string, string>()
   for (const source of sources)
     for (const [key, given] of leavesIn(source)) {
+      if (source.origin === 'project' && NARROWING_KEYS.test(key)) {
+        loadConfig([{ origin: 'user', name: source.name, settings: settingOf(key, given) }])
+        continue
+      }
+      if (sources.includes(PROJECT_NODE_SOURCE) && isOfOwnSwarm(key, source)) continue
       if (origins.has(key) || (sources.includes(DEV_SOURCE) && isIgnoredInDev(key, source))) continue
       const value = FILE_SETTING.test(key) && typeof given === 'string' ? pathIn(given) : given
       origins.set(key, source.name)
@@ -270,7 +283,9 @@ export function readValue(key: string, text: string): unknown {
 }
 
 /** Settings that a project file may set. They exclude admission and listeners, because others write that file. */
-const PROJECT_KEYS = /^(?:name|role|capture|log\..*)$/
+const PROJECT_KEYS = /^(?:name|role|capture|log\..*|questions|share\.visibility)$/
+/** Those that only narrow what leaves of that project (`projectSettingsOf`), and are no setting of a node that starts there. */
+const NARROWING_KEYS = /^(?:questions|share\.visibility)$/
 
 /** Returns a source's settings by their dotted names. Throws SWARM_BAD_CONFIG for an unknown key. */
 function leavesIn({ name, origin, settings }: Source): readonly (readonly [key: string, value: unknown])[] {
@@ -284,7 +299,7 @@ function leavesIn({ name, origin, settings }: Source): readonly (readonly [key: 
     if (origin === 'project' && LEAVES.has(key) && !PROJECT_KEYS.test(key))
       throw wrong(
         `a project's file may not set \`${key}\``,
-        'Set it in your own file, by a variable or by a flag; a project may set name, role, capture and log.',
+        'Set it in your own file, by a variable or by a flag; a project may set name, role, capture, log, questions and share.visibility.',
       )
     const [group, leaf] = key.split('.')
     if (LEAVES.has(key) && leaf !== undefined && key in settings && origin !== 'flag')

@@ -28,6 +28,8 @@ test('machines that share their questions compare their runs; others neither ask
       runs,
       upgrades,
       folders: { answer: () => null },
+      colleagues: { answer: () => undefined },
+      isTeam: (project) => project === 'shop',
       log: () => [],
       stage: () => '',
       look: () => {},
@@ -44,7 +46,13 @@ test('machines that share their questions compare their runs; others neither ask
     swarm.set(id, reports)
     return new Comparison({ clock, runs, upgrades, reports, solved: () => {}, isRecorded: async () => true })
   }
-  const place = (...variables: readonly string[]) => ({ command: 'make test', cwd: folder, path: '', variables })
+  const place = (...variables: readonly string[]) => ({
+    command: 'make test',
+    cwd: folder,
+    path: '',
+    variables,
+    origin: 'shop',
+  })
   const problem = { tool: null, type: null, code: null, message: 'bad frobnicator' }
   const failure = { problem, output: problem.message }
   const [ana, ben, cleo] = [start('ana'), start('ben'), start('cleo')]
@@ -59,6 +67,13 @@ test('machines that share their questions compare their runs; others neither ask
     sent.every((one) => !/make|frobnicator|package a/.test(one)),
     'hashes, and no equal packages',
   )
+
+  const own = { ...place(), command: 'make diary', origin: 'diary' }
+  await ben.record(own).done
+  const before = sent.length
+  assert.equal((await ben.compare(own)).passes, 1, 'it works on the machine itself')
+  assert.equal(sent.length, before, 'outside a team project no node is asked')
+  assert.equal((await ana.compare({ ...own, origin: 'shop' })).passes, 0, 'and none answers')
 
   const differencesWith = async (fix: object) =>
     (await cleo.withDifferences({ problem, fixes: [{ band: 'known', ...fix }] } as never, place())).differences
@@ -96,7 +111,7 @@ function machine(t: TestContext, peers: object = { list: () => [] }) {
   const written: string[] = []
   const journal = { lines: [], append: (line: string) => void written.push(line), close: async () => {} }
   const [runs, upgrades] = [new Runs(clock, journal), new Upgrades(clock, journal)]
-  const parts = { self: { id: 'a', name: 'a' }, clock, runs, upgrades, isSharing: true, peers }
+  const parts = { self: { id: 'a', name: 'a' }, clock, runs, upgrades, isSharing: true, isTeam: () => true, peers }
   const reports = new Reports(parts as never)
   const comparison = new Comparison({
     clock,
@@ -106,7 +121,13 @@ function machine(t: TestContext, peers: object = { list: () => [] }) {
     solved: () => {},
     isRecorded: async () => true,
   })
-  const place = (variables: readonly string[] = []) => ({ command: 'make test', cwd, path: '', variables })
+  const place = (variables: readonly string[] = []) => ({
+    command: 'make test',
+    cwd,
+    path: '',
+    variables,
+    origin: 'shop',
+  })
   return {
     written,
     write(file: string, text: string): void {
@@ -121,7 +142,7 @@ function machine(t: TestContext, peers: object = { list: () => [] }) {
     compare: () => comparison.compare(place()),
     differences: async () => (await comparison.compare(place())).differences.map(({ text }) => text),
     broke: async (language?: string) =>
-      (await comparison.forecast({ redis: ['4.0.0', '5.0.0'] }, language)).packages[0]?.broke ?? 0,
+      (await comparison.forecast({ redis: ['4.0.0', '5.0.0'] }, 'shop', language)).packages[0]?.broke ?? 0,
   }
 }
 

@@ -64,6 +64,8 @@ function reportingNodes() {
       runs: { of: () => [] },
       upgrades: { of: () => [] },
       folders: { answer: () => null },
+      colleagues: { answer: () => undefined },
+      isTeam: (project: string) => project === 'shop',
       capture: { repairs: () => ({ known: [], own: [] }) },
     }
     const self = { id, name: id }
@@ -81,7 +83,9 @@ function reportingNodes() {
         peers,
       }),
     )
-    return errors
+    return Object.assign(errors, {
+      count: (one: Answer, origin = 'shop') => ErrorCounts.prototype.count.call(errors, one, origin),
+    })
   }
   return { clock, join, sent, swarm }
 }
@@ -99,9 +103,9 @@ test('an answer without a fix says on how many other nodes the error was asked a
   const [, ben, cleo, dan] = [join('ana'), join('ben'), join('cleo'), join('dan', false)]
   const MESSAGE = "no '/home/ana/x/b.js', line 7"
   const elsewhere = async (node: string, message = MESSAGE): Promise<Answer['elsewhere']> =>
-    (await swarm.get(node)?.withElsewhere(unknown(message)))?.elsewhere
+    (await swarm.get(node)?.withElsewhere(unknown(message), 'shop'))?.elsewhere
   const holder = async (node: string, verdict: Answer['verdict'] = 'possible'): Promise<string | undefined> =>
-    (await swarm.get(node)?.withElsewhere({ ...unknown(MESSAGE), verdict }))?.lease?.text
+    (await swarm.get(node)?.withElsewhere({ ...unknown(MESSAGE), verdict }, 'shop'))?.lease?.text
 
   assert.equal(await elsewhere('ana'), undefined)
   cleo?.count(answer("no '/srv/b.js', line 12"))
@@ -137,7 +141,7 @@ test('no node is named as the one that solved a generic error', async () => {
   ]) {
     ben.count(answer(message))
     ben.solved(formOf(answer(message).problem))
-    const { elsewhere, lease } = (await swarm.get('ana')?.withElsewhere(unknown(message))) ?? {}
+    const { elsewhere, lease } = (await swarm.get('ana')?.withElsewhere(unknown(message), 'shop')) ?? {}
     assert.deepEqual([elsewhere?.nodes, lease], [1, undefined], message)
   }
 })
@@ -148,7 +152,7 @@ test('a node with many unknown errors asks the others at a steady rate, and repe
     join('ana')
     for (let at = 0; at < others; at++) join(`n${at}`).count(answer('disk full'))
     const nodesWith = async (message: string): Promise<number | undefined> =>
-      (await swarm.get('ana')?.withElsewhere(unknown(message)))?.elsewhere?.nodes
+      (await swarm.get('ana')?.withElsewhere(unknown(message), 'shop'))?.elsewhere?.nodes
     assert.equal(await nodesWith('disk full'), others)
     for (let at = 0; at < 200; at++) await nodesWith('disk empty')
     assert.equal(sent.length, Math.max(60, others))

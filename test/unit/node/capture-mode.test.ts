@@ -57,9 +57,9 @@ test('an invalid file above a folder is named, and ignored if another user left 
   const file = join(top, '.mcp-swarm.yaml')
   chmodSync(top, 0o1777)
   writeFileSync(file, '[]\n')
-  const warnings: string[] = []
-  assert.equal(await modeOf(join(top, 'shop'), (text) => warnings.push(text)), 'off')
-  assert.ok(warnings[0]?.includes(file), warnings[0])
+  const warn = t.mock.fn()
+  assert.equal(await modeOf(join(top, 'shop'), warn), 'off')
+  assert.equal(warn.mock.callCount(), 1)
   // Only root can give a file away.
   if (process.geteuid?.() !== 0) return
   chownSync(file, 1, 1)

@@ -6,7 +6,8 @@ import { test, type TestContext } from 'node:test'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { Capture, History } from '../../../../src/agents/capture/index.ts'
-import { repositoryOf } from '../../../../src/agents/capture/workspace.ts'
+import { repositoryOf } from '../../../../src/common/files/index.ts'
+import { captureParts } from '../../../support/boundary.ts'
 import { longTest } from '../../../support/effort.ts'
 import { gatewayBench, HandClock } from '../../../support/gateway.ts'
 
@@ -21,12 +22,13 @@ function bench(t: TestContext) {
   mkdirSync(join(root, '.git'))
   const shared: string[] = []
   const capture = new Capture({
-    ask: (async (kind: string, { commands }: { commands: readonly { run: string }[] }) => {
+    ...captureParts(async (kind: string, { commands }: { commands: readonly { run: string }[] }) => {
       if (kind === 'share') shared.push(...commands.map(({ run }) => run))
       return { id: 'k_1' }
-    }) as never,
+    }),
     workspace: {
       rootOf: repositoryOf,
+      hold: () => new DisposableStack(),
       snapshot: async () => 'tree',
       changes: async () => [],
       unseenWrittenAt: async () => [],

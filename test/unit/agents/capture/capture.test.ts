@@ -16,6 +16,7 @@ import {
 } from '../../../../src/agents/capture/index.ts'
 import { openJournal } from '../../../../src/common/files/index.ts'
 import type { Answer } from '../../../../src/engine/index.ts'
+import { captureParts } from '../../../support/boundary.ts'
 import { until } from '../../../support/cli.ts'
 import { HandClock } from '../../../support/gateway.ts'
 import { longTest } from '../../../support/effort.ts'
@@ -59,12 +60,12 @@ function bench(
   const workspace = new Workspace(join(folder, 'git'))
   const open = (): Capture =>
     new Capture({
-      ask: (async (kind: string, input: Call['input']) => {
+      ...captureParts(async (kind: string, input: Call['input']) => {
         if (kind === 'get') return items[input as never] ?? assert.fail('no such item')
         if (kind === 'resolve') return answer('it is broken', unconfirmed)
         calls.push({ kind, input })
-        return { id: ITEM, duplicate: false, visibility: input['visibility'] }
-      }) as never,
+        return { id: ITEM, duplicate: false, visibility: input['visibility'] ?? 'swarm' }
+      }),
       workspace,
       history: new History(journal),
       clock,
@@ -92,7 +93,7 @@ test('commands between a failure and its success are kept as a verified fix', as
   const kept = await capture.passed(ran('npm test'))
   assert.equal(
     kept?.text,
-    `mcp-swarm kept what fixed \`npm test\`: \`npm run generate\`. Undo: mcp-swarm knowledge delete ${ITEM} --yes`,
+    `mcp-swarm kept what fixed \`npm test\`: \`npm run generate\`. Shared with the team. Undo: mcp-swarm knowledge delete ${ITEM} --erase`,
   )
   assert.deepEqual(shared()?.['commands'], [{ run: 'npm run generate' }])
   assert.equal(shared()?.['visibility'], undefined)
@@ -211,7 +212,7 @@ test('the briefing leaves out a fix that a pitfall warns against', async (t) => 
 
 test('a fix is not shared more widely than a known item for its error, unless that is a patch', async (t) => {
   for (const [visibility, patch, expected, words] of [
-    ['private', undefined, 'private', /on this machine only/],
+    ['private', undefined, 'private', /Kept on this machine/],
     ['project', undefined, 'project', /for this project only/],
     ['private', '-a\n+b', undefined, /`make tunnel`\. Undo/],
   ] as const) {

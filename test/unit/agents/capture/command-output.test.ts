@@ -6,6 +6,7 @@ import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { SLACK_MS } from '../../../../src/agents/capture/cause.ts'
 import { Capture, History, Workspace } from '../../../../src/agents/capture/index.ts'
+import { captureParts } from '../../../support/boundary.ts'
 import { scratch } from '../../../support/storage.ts'
 import { longTest } from '../../../support/effort.ts'
 
@@ -61,10 +62,10 @@ async function actionAfter(
     await tick(folder, SLACK_MS.before)
   }
   const capture = new Capture({
-    ask: (async (_kind: string, input: { action?: string; result?: string }) => {
+    ...captureParts(async (_kind: string, input: { action?: string; result?: string }) => {
       action ??= input.action ?? input.result
       return { id: 'k_aaaaaaaaaaaaaaaa', fixes: [], trust: { confirmed: true } }
-    }) as never,
+    }),
     workspace: new Workspace(join(folder, 'git')),
     history: new History({ lines: [], append: () => {}, close: async () => {} }),
     clock: Date,

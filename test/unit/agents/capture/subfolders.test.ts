@@ -7,6 +7,7 @@ import { test, type TestContext } from 'node:test'
 import { Capture, foldersOf, History, subfoldersOf, Workspace } from '../../../../src/agents/capture/index.ts'
 import { copiedSubfoldersOf } from '../../../../src/agents/capture/subfolders.ts'
 import { modeOf } from '../../../../src/node/capture.ts'
+import { captureParts } from '../../../support/boundary.ts'
 import { longTest } from '../../../support/effort.ts'
 import { HandClock } from '../../../support/gateway.ts'
 
@@ -60,7 +61,7 @@ longTest('nothing of a subfolder in which capture is off is copied or shared', a
   // Ahead of the change times of files, which a test cannot set.
   clock.time = Date.UTC(new Date().getUTCFullYear() + 2, 0)
   const capture = new Capture({
-    ask: (async () => ({ id: 'k_1' })) as never,
+    ...captureParts(async () => ({ id: 'k_1' })),
     workspace: new Workspace(join(top, 'snapshots')),
     history: new History({ lines: [], append: () => {}, close: async () => {} }),
     clock,

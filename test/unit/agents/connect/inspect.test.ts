@@ -11,7 +11,7 @@ import {
   inspect,
   type Scope,
 } from '../../../../src/agents/connect/index.ts'
-import { shellWord } from '../../../../src/common/index.ts'
+import { HOOK_MEDIA_TYPE, shellWord } from '../../../../src/common/index.ts'
 
 const PROGRAM = '/opt/swarm/bin/mcp-swarm'
 const SOCKET = "/home/o'brien/api.sock"
@@ -22,7 +22,8 @@ function connected(t: TestContext, client: Client, scope: Scope) {
   const home = mkdtempSync(join(tmpdir(), 'mcp-swarm-agents-'))
   t.after(() => rmSync(home, { recursive: true }))
   const place = { home, project: join(home, 'shop'), env: {}, platform: 'linux' } as const
-  const hook = (): string => `curl --unix-socket ${shellWord(SOCKET)} http://localhost/v1/hooks`
+  const hook = (): string =>
+    `curl --unix-socket ${shellWord(SOCKET)} -H 'content-type: ${HOOK_MEDIA_TYPE}' http://localhost/v1/hooks`
   const server = { command: PROGRAM, args: ['mcp'], env: {}, hook }
   const connections = new Connections(home)
   for (const change of connecting(client, scope, place, server)) connections.apply(change)

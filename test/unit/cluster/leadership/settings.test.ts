@@ -16,7 +16,7 @@ test('a misspelt key gets a suggestion', () => {
   assert.doesNotMatch(refusal(checkSettingKey('colour')), /did you mean/)
   assert.match(
     refusal(checkSettingKey('colour')),
-    /voters\.max, voters\.min, deletes\.keep, recovery\.fork; your own start with "x\."/,
+    /voters\.max, voters\.min, deletes\.keep, projects, recovery\.fork; your own start with "x\."/,
   )
   assert.ok(checkSettingKey('x.colour').ok)
 })

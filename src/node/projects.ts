@@ -1,0 +1,82 @@
+import { Boundary, Colleagues, exposedFixes, Projects } from '../agents/projects/index.ts'
+import type { History } from '../agents/capture/index.ts'
+import { nodeOfProject, nodePaths, replaceSecret, statePaths, textIfThere } from '../common/files/index.ts'
+import { asSwarmError, type NodeId, nodeId } from '../common/index.ts'
+import type { Ask } from '../engine/index.ts'
+import type { Reports } from '../gateway/index.ts'
+import { systemTimers } from '../network/index.ts'
+import type { StartContext } from './context.ts'
+import { reportPeers } from './gateway-ports.ts'
+import type { Core } from './start-engine.ts'
+
+/** Interval for noticing new members and a changed swarm setting. Nothing is sent unless there is one. Milliseconds. */
+const CHECK_MS = 3_000
+const ANSWER_MS_MAX = 2_000
+
+interface Parts extends Pick<Core, 'engine' | 'sharing'> {
+  readonly ask: Ask
+  readonly history: History
+  readonly reports: () => Reports
+  readonly self: NodeId
+  readonly tag: string
+}
+
+/** Opens the parts that decide what leaves this machine. */
+export async function openProjects(
+  context: StartContext,
+  { ask, engine, history, reports, self, sharing, tag }: Parts,
+) {
+  const { clock, config, name, onStop, paths, remark, state } = context
+  const fileOf = async (file: string) => ({
+    file,
+    stored: await textIfThere(file),
+    write: (text: string) => replaceSecret(file, text, 'the list of projects'),
+  })
+  // Members read this log, so it names no project.
+  const warn = (error: unknown): void => remark('warn', `team projects: ${asSwarmError(error).code}`)
+  const isGuest = (node: string): boolean => engine.guestSince(nodeId(node)) !== undefined
+  const check = (): void =>
+    void colleagues
+      .ask()
+      .then(() => boundary.release())
+      .catch(warn)
+  const projects = new Projects({
+    ...(await fileOf(paths.projects)),
+    clock,
+    swarm: tag,
+    patterns: () => engine.teamPatterns(),
+    isGuest: (node) => isGuest(node) || isGuest(self),
+    changed() {
+      colleagues.reset()
+      check()
+    },
+    warn,
+  })
+  const colleagues: Colleagues = new Colleagues({
+    projects,
+    clock,
+    key: sharing.projectSalt,
+    members: () => (isGuest(self) ? [] : reportPeers(engine).list()).filter(({ id }) => !isGuest(id)),
+    ask: (id, workers) => reports().one(id, 'workers', workers, ANSWER_MS_MAX),
+  })
+  const boundary: Boundary = new Boundary({
+    ...(await fileOf(paths.waiting)),
+    ask,
+    projects,
+    visibility: config.share.visibility,
+    replaced: (id, by) => history.replace(id, by, clock.now()),
+  })
+  return {
+    boundary,
+    colleagues,
+    projects,
+    start: () => onStop(systemTimers.every(CHECK_MS, check)),
+    exposed: () => exposedFixes({ ask, self, projects, folderOf: (id) => history.rootOf(id) }),
+    /** Returns the socket of the node that a folder's project file names, unless that is this one. */
+    otherNodeOf(folder: string): string | undefined {
+      const named = nodeOfProject(folder, state.root)
+      const isOwn = named === undefined || (named.name === name && named.stateDir === state.root)
+      return isOwn ? undefined : nodePaths(statePaths({}, named.stateDir), named.name).socket
+    },
+  }
+}

@@ -1,0 +1,19 @@
+import type { Ask } from '../../src/engine/index.ts'
+import type { GatewayParts } from '../../src/gateway/parts.ts'
+
+export const TEAM_PROJECT = 'git.example.com/acme/shop'
+
+/** A boundary that lets everything pass, for tests of the parts before it. `unit/agents/projects` has the real one. */
+export const openBoundary = (ask: Ask): GatewayParts['boundary'] => ({
+  failed: () => {},
+  isTeam: async () => true,
+  projectOf: async () => TEAM_PROJECT,
+  release: async () => {},
+  report: (outcome) => ask('outcome', outcome),
+  save: (item) => ask('share', item),
+  waitingIn: () => 0,
+  withoutValues: async ({ error: _error, ...fields }) => ({ fields: fields as never, error: undefined }),
+})
+
+/** Returns the parts of a `Capture` that lead to a node. */
+export const captureParts = (ask: unknown) => ({ ask: ask as never, boundary: openBoundary(ask as Ask) })
