@@ -182,7 +182,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
 
   const lookUp = async (call: HookCall, { isSure, output }: Failure, ran?: CommandRun) => {
     const { command, event, folder, isOwner: isLocal } = call
-    if (folder !== undefined) parts.boundary.failed(ran?.cwd ?? folder, output)
+    if (folder !== undefined) parts.boundary.failed(ran?.cwd ?? folder, joinLines(command, output))
     // With an exit code, any output counts as an error. Output of trivial commands such as `git` is just a result, and
     // needs no fix.
     const hasFailed = isSure && !isTrivial(command ?? '')

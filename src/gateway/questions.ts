@@ -2,7 +2,16 @@ import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { bareCommand, environmentOf } from '../agents/capture/index.ts'
 import type { Changes, CommandPlace, Forecast } from '../agents/runs/index.ts'
-import { badInput, isAutomatic, isItemId, pastedId, isBinary, SwarmError, tokenBound } from '../common/index.ts'
+import {
+  badInput,
+  isAutomatic,
+  isBinary,
+  isItemId,
+  joinLines,
+  pastedId,
+  SwarmError,
+  tokenBound,
+} from '../common/index.ts'
 import {
   type Answer,
   type Ask,
@@ -85,7 +94,8 @@ export async function resolveError(
   const asked = await withEnvironment({ ...input, trace: request.id }, request)
   const where = { ...placeIn(request, asked.folder), isTyped: isTyped(input) }
   const [origin, isLocal] = await Promise.all([originOf(parts, request, where), staysHere(parts, request, input)])
-  if (asked.folder !== undefined && input.via === 'mcp') parts.boundary.failed(asked.folder, input.text ?? '')
+  if (asked.folder !== undefined && input.via === 'mcp')
+    parts.boundary.failed(asked.folder, joinLines(input.command, input.text))
   const answer = await parts.ask('resolve', { ...asked, origin, isLocal })
   return aboutUnknown(parts, answer, { origin, place: placeOf(request, input.command) })
 }

@@ -6,8 +6,9 @@ import { isTechnicalName, isUsualArgument } from './words.ts'
 /** A redirection, a word with its quotes and placeholders, or an operator. */
 const TOKEN = /\d?>&\d|(?:<[a-z-]+>|'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s;&|()<>])+|\S/gs
 const ENDS_COMMAND = /^[;&|(]$/
-/** Words after which another program follows. */
-const RUNNER = /^(?:sudo|env|time|export|xargs|exec|dlx|npx|bunx|pnpx|uvx|then|do)$/
+/** The start of a command after which another program follows. */
+const RUNNER =
+  /^(?:sudo|env|time|export|xargs|npx|bunx|pnpx|uvx|then|do|\w+ (?:exec|dlx)|(?:uv|poetry|pdm|pipenv) run|python\S* -m)$/
 const SHELL = /^(?:ba|da|z)?sh$/
 const INSTALLER =
   /^(?:npm|pnpm|yarn|bun|pip[\d.]*|pipx|uv|poetry|pdm|pipenv|conda|(?:micro)?mamba|apt(?:-get)?|dnf|yum|apk|brew|choco|winget|cargo|rustup|gem|bundle|go|composer|dotnet|nvm|fnm|asdf|mise)$/
@@ -38,7 +39,7 @@ export function shapeOfCommand(line: string, filter: Filter): string {
   // The lines after the first may be the text of a file.
   const [first = '', ...more] = line.split('\n')
   const shape = first.replaceAll(TOKEN, (token) => {
-    if (ENDS_COMMAND.test(token) || RUNNER.test(token) || (token === '-m' && command.program.startsWith('python'))) {
+    if (ENDS_COMMAND.test(token) || RUNNER.test([command.program, ...command.words, token].join(' ').trim())) {
       command = { program: '', words: [] }
       return token
     }
@@ -46,7 +47,6 @@ export function shapeOfCommand(line: string, filter: Filter): string {
     const word = shapeOfWord(token, command, filter)
     if (command.program !== '') command.words.push(token)
     else if (!NAMED.test(token)) command = { program: word.replace(/.*\//, ''), words: [] }
-    else command.words.push(token)
     return word
   })
   return more.length === 0 ? shape : `${shape} ${filter.remove(more.join('\n'))}`
@@ -60,8 +60,9 @@ function shapeOfWord(token: string, command: Command, filter: Filter): string {
   const [, name, value = ''] = NAMED.exec(token) ?? []
   if (name === undefined && program === '') return filter.path(token) ?? programIn(token, filter)
   if (name === undefined) return shapeOfValue(token, program, filter)
-  // An option of one dash may be a word: `-classpath`.
-  return /^-[a-z-]{4,}$/.test(token) && isTechnicalName(token) ? token : name + shapeOfValue(value, program, filter)
+  // An option of one dash may be a word: `-classpath`, `-DskipTests`.
+  const word = /^-(?:[DWX]([a-zA-Z-]+)|([a-z-]{4,}))$/.exec(token)?.slice(1).join('')
+  return word && isTechnicalName(word) ? token : name + shapeOfValue(value, program, filter)
 }
 
 /** Returns the name of a program without its folder, which may be the user's. */
@@ -79,6 +80,7 @@ function shapeOfValue(word: string, program: string, filter: Filter): string {
 
 function isPackage(word: string, { program, words }: Command): boolean {
   const last = words.at(-1) ?? ''
+  if (INSTALLER.test(program) && /^\d\d$/.test(word) && !last.startsWith('-')) return true
   const isInstalling = INSTALLER.test(program) && words.some((one) => INSTALLS.test(one))
   return isInstalling && PACKAGE.test(word) && (!last.startsWith('-') || SWITCH.test(last))
 }

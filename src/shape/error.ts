@@ -21,7 +21,7 @@ const MESSAGE_CHARS_MAX = 600
 const CODE_NAME = anyOf(
   [
     /(?<![\w./@-])(?:com|org|net|io|javax?|jakarta)(?:\.[a-z]\w*){1,8}(?:\.[A-Z]\w*|:[a-z][\w-]+)?/,
-    /(?<![\w./@-])(?:@[a-z][\w.-]*\/)?[a-z][\w.-]*(?:@"?[\^~]?|==)\d{1,3}(?:\.\d{1,3}){1,2}\b/,
+    /(?<![\w./@-])(?:@[a-z][\w.-]*\/)?[a-z][\w.-]*(?:@"?[\^~]?|==)\d{1,3}(?:\.\d{1,3}){2}\b/,
     /\b(?:node_modules|(?:site|dist)-packages)\/(?:@[\w.-]+\/)?\w[\w.-]*/,
   ],
   { flags: 'g' },
@@ -44,7 +44,9 @@ export function shapeOfError({ detail }: Problem, filter: Filter): ErrorShape | 
     .filter((one) => one.includes(said))
     .toSorted((a, b) => a.length - b.length)
   const label = line.slice(0, line.indexOf(said))
-  const printed = (type === undefined ? [label] : label.split(type)).map(shaped).join(type) + message
+  const fixed = [type, code].flatMap((one) => (one ? RegExp.escape(one) : []))
+  const parts = fixed.length === 0 ? [label] : label.split(new RegExp(`(${fixed.join('|')})`))
+  const printed = parts.map((part, at) => (at % 2 === 1 ? part : shaped(part))).join('') + message
   const made = `${type ?? 'error'}: ${message}`
   const isReadAlike = (text: string): boolean => understand({ text }).primary?.message === message
   const bare = [printed, made].find(isReadAlike) ?? printed

@@ -22,8 +22,8 @@ export interface ItemShape<Item> {
 
 /** Fields that are not text for a reader, and must keep their form. */
 const FIXED = /^(?:kind|risk|source|visibility|project|receipt|item|result|id|slug|applies|installed|derived_from)$/
-/** A shorter value is in any text by chance. */
-const VALUE_CHARS_MIN = 3
+/** Such a short value is in any text by chance. */
+const BY_CHANCE = /^(?:\P{L}{0,2}|.)$/u
 /** Part of a failure that is searched for values: its start and its end. Characters. */
 const FAILURE_CHARS = 32 * 1024
 const LINE_CHARS_MAX = 2_000
@@ -42,11 +42,13 @@ export function shapeOfItem<Item extends Shapeable>(
   const { commands = [], verify } = item
   const lines = [...commands, verify ?? ''].map((one) => (typeof one === 'string' ? one : one.run))
   const shapes = new Map(lines.map((line) => [line, shapeOfCommand(line, filter)]))
-  const [prose, allowed] = [JSON.stringify(item), [error?.sample, ...shapes.values()].join('\n')]
-  const repeated = valuesIn(failures).filter((value) => prose.includes(JSON.stringify(value).slice(1, -1)))
+  const [prose, allowed] = [JSON.stringify(item).toLowerCase(), [error?.sample, ...shapes.values()].join('\n')]
+  const repeated = valuesIn(failures).filter((value) =>
+    prose.includes(JSON.stringify(value).slice(1, -1).toLowerCase()),
+  )
   const values = [...filter.removed, ...repeated.filter((value) => !repository.tracks(value))]
     .flatMap((value) => [value, ...privateWordsOf(value, repository)])
-    .filter((value) => value.length >= VALUE_CHARS_MIN && !isBasic(value) && !patternOf([value]).test(allowed))
+    .filter((value) => !BY_CHANCE.test(value) && !isBasic(value) && !patternOf([value]).test(allowed))
   const withoutValues = (text: string): string =>
     values.length > 0 ? text.replaceAll(patternOf(values), VALUE) : text
   const inProse = (text: string): string =>
@@ -64,9 +66,11 @@ function valuesIn(outputs: readonly string[]): readonly string[] {
   return [...filter.removed].flatMap((value) => [value, ...privateWordsOf(value, NO_REPOSITORY)])
 }
 
-/** Returns the words of a value that may be repeated alone: the name in an object, the customer in a path. */
+/** Returns the parts of a value that may be repeated alone: a field of a row, the customer in a path. */
 const privateWordsOf = (value: string, { tracks }: Repository): readonly string[] =>
-  (value.match(/[\p{L}\p{N}]+/gu) ?? []).filter((word) => !isTechnicalName(word) && !tracks(word))
+  [...value.split(/[,;|:={}()[\]'"]/), ...value.split(/[^\p{L}\p{N}]/u)]
+    .map((part) => part.trim())
+    .filter((part) => !isTechnicalName(part) && !tracks(part))
 
 /** Matches the values as whole words in any case, the longest first. */
 function patternOf(values: readonly string[]): RegExp {

@@ -7,12 +7,19 @@ import { isIdentifier, isOrdinary, isTechnicalName } from './words.ts'
 
 /** A word with the parts that are joined to it, or a placeholder that redaction has left. */
 const WORD = /<[a-z-]+>|[\p{L}\p{N}_$]+(?:(?:[-.@/]|::)[\p{L}\p{N}_$]+)*(?:['’](?:t|s|re|ve|ll)\b)?/gu
-/** The inside of an object, a list or a row, also one that was cut off. */
-const COLLECTION = /\{[^}]*|\[[^\],]*,[^\]]*|\([^),]*,[^)]*/g
+/** An object or a row of three fields or more, also one that was cut off. The arguments of a function are no row. */
+const RECORD = anyOf([
+  /\{[^{}:,]*[:,].*?(?:\}(?!.*\})|$)/,
+  /(?<![\w>])[([](?:[^()[\],]*,){2}[^()[\]]*[)\]]?/,
+  /(?<!\S)(?:[^\s,;|]+[,;|]){2}\S+/,
+])
+/** The inside of any other list. */
+const LIST = /\[[^\],]*,[^\]]*|\([^),]*,[^)]*/g
 /** Words that announce a name of code, and words that follow one. */
 const BEFORE_CODE =
   /\b(?:module|package|crate|gem|library|plugin|preset|dependency|header|import|export|resolve|reading|setting|class|interface|trait|function|method|attribute|property|member|symbol|variable|identifier|namespace|reference to|command|script|target|task|option|flag|column|relation|table|constraint|requirement|(?:import|find) name|export named|module named|load such file --)s?:? $/i
-const AFTER_CODE = /^:? (?:is not (?:defined|a function|a constructor)|undeclared|(?:command )?not found$|object\b)/
+const AFTER_CODE =
+  /^:? (?:is not (?:defined|a function|a constructor)|undeclared|command not found|object\b)|^: not found$/
 const NAME = /^(?!.*\d{4})[\w$@-][\w$@./:#+-]*$/
 /** Dates and phone numbers have dots too, but longer or padded numbers. */
 const VERSION = /^[v^~]?\d{1,2}(?:\.(?!0\d)\d{1,3}){0,3}(?:[-+._]?[A-Za-z][\w.]{0,20})?$/
@@ -32,19 +39,20 @@ interface Part {
   readonly text: string
   readonly before: string
   readonly after: string
-  /** It stands where programs print data: in quotes, in a row, or after `=`. */
+  /** It stands where programs print data: in quotes, in a list, or after `=`. */
   readonly isData: boolean
 }
 
 /** Returns a message without its values, if there is no time to look at its project. */
 export const withoutValues = (message: string): string => shapeOfMessage(message, new Filter(NO_REPOSITORY))
 
-export function shapeOfMessage(message: string, filter: Filter, tool?: string): string {
+export function shapeOfMessage(given: string, filter: Filter, tool?: string): string {
+  const message = given.replaceAll(new RegExp(RECORD, 'g'), (record) => filter.remove(record))
   // Some wordings have a name without quotes.
   const names = mask(message, tool).params.flatMap(({ kind, value }) =>
     kind === 'name' || kind === 'host' ? value : [],
   )
-  const collections = [...message.matchAll(COLLECTION)]
+  const lists = [...message.matchAll(LIST)]
   const partAt = (text: string, at: number): Part => ({
     text,
     before: message.slice(Math.max(0, at - CONTEXT_CHARS), at),
@@ -52,7 +60,7 @@ export function shapeOfMessage(message: string, filter: Filter, tool?: string): 
     isData:
       message[at - 1] === '=' ||
       names.includes(text) ||
-      collections.some(({ 0: { length }, index }) => at > index && at < index + length),
+      lists.some(({ 0: { length }, index }) => at > index && at < index + length),
   })
   const words = (from: number, to?: number): string =>
     withoutNames(message.slice(from, to), (word, at) => isAllowedWord(partAt(word, from + at), filter), filter)
@@ -64,16 +72,22 @@ export function shapeOfMessage(message: string, filter: Filter, tool?: string): 
   return shape + words(end)
 }
 
-/** Removes the words that are not allowed. A capital word after a removed one is the rest of a name: `Jo Street`. */
+/** Words with capitals in a row, which may be one name: `Main Street`. */
+const PHRASE = new RegExp(String.raw`(?:\p{Lu}\p{Ll}+ )*(?:${WORD.source})`, 'gu')
+
+/** Removes the words that are not allowed, each with the words of its name. */
 function withoutNames(text: string, isAllowed: (word: string, at: number) => boolean, filter: Filter): string {
-  let nameEnd = -Infinity
-  return text.replaceAll(WORD, (word, at: number) => {
-    const isCapital = /^\p{Lu}\p{Ll}*$/u.test(word)
-    if (word.startsWith('<') || (!(isCapital && at === nameEnd + 1) && isAllowed(word, at))) return word
-    if (isCapital) nameEnd = at + word.length
-    return filter.remove(word)
+  return text.replaceAll(PHRASE, (phrase, start: number) => {
+    const words = [...phrase.matchAll(WORD)].map(({ 0: word, index }) => ({ word, at: start + index }))
+    const refused = words.filter(({ at, word }) => !word.startsWith('<') && !isAllowed(word, at))
+    const isName = refused.some(({ word }) => CAPITAL.test(word))
+    // The first word of a message has a capital anyway.
+    const isRemoved = (one: (typeof words)[number]): boolean =>
+      refused.includes(one) || (isName && CAPITAL.test(one.word) && one.at > 0)
+    return words.map((one) => (isRemoved(one) ? filter.remove(one.word) : one.word)).join(' ')
   })
 }
+const CAPITAL = /^\p{Lu}\p{Ll}+$/u
 
 function isAllowedWord(part: Part, filter: Filter): boolean {
   const { before, isData } = part

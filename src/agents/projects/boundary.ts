@@ -67,7 +67,7 @@ export class Boundary {
     return this.#parts.projects[isTyped ? 'nameOf' : 'visit'](folder)
   }
 
-  /** Remembers the output of a failure, in memory only. */
+  /** Remembers a failed command with its output, in memory only. */
   failed(folder: string, output: string): void {
     const { endChars, max } = FAILURES
     const root = repositoryOf(folder)
