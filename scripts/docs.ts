@@ -109,7 +109,7 @@ The first source that has a value wins. Lists are replaced, not merged.
 
 1. flags of \`mcp-swarm start\`
 2. environment variables; an empty one counts as not set, and lists are separated by commas
-3. \`.mcp-swarm.yaml\` in the working directory; its \`capture\` [can only lower your own setting](security.md), and also applies to the folders below
+3. \`.mcp-swarm.yaml\` in the working directory; it [can set only a few](security.md#configuration-in-a-project), and most of them also apply to the folders below
 4. your settings file: \`MCP_SWARM_CONFIG\`, else \`$XDG_CONFIG_HOME/mcp-swarm/config.yaml\`, else \`~/.config/mcp-swarm/config.yaml\`
 5. \`config.yaml\` in \`$CONFIGURATION_DIRECTORY\` (set by systemd) or \`/etc/mcp-swarm\`
 6. the default

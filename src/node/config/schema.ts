@@ -166,7 +166,7 @@ export const Config = z.strictObject({
   questions: choice(
     ['redacted', 'local'],
     'redacted',
-    'Questions that this node cannot answer: `redacted` sends them to other nodes without secrets; `local` keeps them on this node.',
+    'Questions that you type or send with an API key, if this node cannot answer them: `redacted` sends them to other nodes without secrets; `local` keeps them on this node. In `.mcp-swarm.yaml`, `local` keeps everything of that project on the machine.',
   ),
   capture: choice(
     ['off', 'ask', 'on'],
