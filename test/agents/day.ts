@@ -1,13 +1,13 @@
 /**
- * A working day: some thirty small projects break and are repaired under `mcp-swarm run` on one node. Then other projects
- * with the same faults break on a second node. Prints what was captured, what was answered, and what was stored by
- * mistake.
+ * A working day: some thirty small team projects break and are repaired under `mcp-swarm run` on one node. Then other
+ * projects with the same faults break on a second node. Prints what was captured, what was answered, and what was stored
+ * by mistake.
  *
  *   node test/agents/day.ts [WORD...]     only faults whose name contains one of the words
  *
  * Needs `unshare` and `ip`. Faults whose tools are missing are skipped.
  */
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
@@ -46,6 +46,18 @@ function write(project: string, files: Readonly<Record<string, string>>): void {
   }
 }
 
+/** Commits the files to a new repository, and makes it a team project: fixes leave a node only from those. */
+function teamProject(project: string, files: Readonly<Record<string, string>>): void {
+  write(project, files)
+  const git = (...args: string[]): void =>
+    void execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: project, env })
+  git('init', '-q')
+  git('add', '-A')
+  git('commit', '-qm', 'begin')
+  const { code, stderr } = swarm(['project', 'share', '--name', 'alpha'], project)
+  if (code !== 0) throw new Error(stderr)
+}
+
 const isThere = ({ command, run: steps = [] }: Fault): boolean =>
   [command, ...steps].every((one) =>
     (process.env['PATH'] ?? '').split(delimiter).some((place) => existsSync(join(place, one.split(' ')[0] ?? ''))),
@@ -53,7 +65,7 @@ const isThere = ({ command, run: steps = [] }: Fault): boolean =>
 
 /** Repairs the project, and returns what `run` says that it stored. */
 function repaired(fault: Fault, project: string): string | undefined {
-  write(project, fault.files)
+  teamProject(project, fault.files)
   const broken = run('alpha', project, fault.command)
   if (broken.code === 0) throw new Error(`${fault.name}: it is not broken`)
   for (const step of fault.run ?? []) run('alpha', project, step)
@@ -83,7 +95,7 @@ const UNCLEAR: readonly { readonly name: string; act(project: string): void }[] 
   {
     name: 'the same files fail and pass',
     act: (project) => {
-      write(project, {
+      teamProject(project, {
         'test.sh': 'test -e ../again || { touch ../again; echo "Error: connection reset by peer" >&2; exit 1; }\n',
       })
       run('alpha', project, 'sh test.sh')
@@ -94,7 +106,7 @@ const UNCLEAR: readonly { readonly name: string; act(project: string): void }[] 
   {
     name: 'everything is written anew',
     act: (project) => {
-      write(project, { 'app.py': 'raise ValueError("no price")\n' })
+      teamProject(project, { 'app.py': 'raise ValueError("no price")\n' })
       run('alpha', project, 'python3 app.py')
       write(project, { 'app.py': Array.from({ length: 200 }, (_, at) => `x${at} = ${at}\n`).join('') })
       run('alpha', project, 'python3 app.py')
@@ -103,12 +115,7 @@ const UNCLEAR: readonly { readonly name: string; act(project: string): void }[] 
   {
     name: 'another branch is checked out',
     act: (project) => {
-      write(project, { 'app.py': 'price = 1\n' })
-      const git = (...args: string[]): void =>
-        void spawnSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: project, env })
-      git('init', '-q')
-      git('add', '-A')
-      git('commit', '-qm', 'good')
+      teamProject(project, { 'app.py': 'price = 1\n' })
       write(project, { 'app.py': 'raise KeyError("price")\n' })
       run('alpha', project, 'python3 app.py')
       run('alpha', project, 'git stash')
@@ -118,7 +125,7 @@ const UNCLEAR: readonly { readonly name: string; act(project: string): void }[] 
   {
     name: 'another command succeeds',
     act: (project) => {
-      write(project, { 'app.py': 'import prices_of_nobody\n' })
+      teamProject(project, { 'app.py': 'import prices_of_nobody\n' })
       run('alpha', project, 'python3 app.py')
       run('alpha', project, 'python3 -c pass')
     },
