@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -12,8 +13,14 @@ test('machines compare failures, see who works on them, share memories, and fore
   await group.startAll(names)
   await group.agree(names)
   const shop = (name: string): string => join(home.dir, name, 'shop')
+  const teamClone = async (name: string, project: string): Promise<void> => {
+    const cwd = join(home.dir, name, project)
+    execFileSync('git', ['init', '-q', cwd])
+    execFileSync('git', ['remote', 'add', 'origin', `https://git.example/team/${project}.git`], { cwd })
+    await home.json(['project', 'share', '--name', name], { cwd })
+  }
   for (const name of names) {
-    mkdirSync(shop(name), { recursive: true })
+    await teamClone(name, 'shop')
     writeFileSync(join(shop(name), 'test.js'), "if (!process.env.REGION) throw new Error('bad frobnicator')")
   }
   const run = (name: string, env: Readonly<Record<string, string>> = {}): ReturnType<typeof home.cli> =>
@@ -78,6 +85,7 @@ test('machines compare failures, see who works on them, share memories, and fore
     const packages = { 'node_modules/left-pad': { version }, 'node_modules/same': { version: '1.0.0' } }
     writeFileSync(join(home.dir, name, project, 'package-lock.json'), JSON.stringify({ packages }))
   }
+  await teamClone('ben', 'billing')
   for (const [name, project, code] of [
     ['ana', 'shop', 1],
     ['ben', 'billing', 0],
@@ -88,20 +96,21 @@ test('machines compare failures, see who works on them, share memories, and fore
       ['2.0.0', code],
     ] as const) {
       lock(name, version, project)
-      writeFileSync(join(cwd, 'code'), String(exit))
+      // After an edit in the repository, a failure would not be blamed on the upgrade.
+      writeFileSync(join(cwd, '../code'), String(exit))
       assert.equal(
-        (await home.cli(['run', '--name', name, '--', 'sh', '-c', 'exit $(cat code)'], { cwd })).code,
+        (await home.cli(['run', '--name', name, '--', 'sh', '-c', 'exit $(cat ../code)'], { cwd })).code,
         exit,
       )
     }
   }
-  lock('cleo', '1.3.0', 'old')
-  lock('cleo', '2.1.0', 'new')
+  lock('cleo', '1.3.0', 'shop/old')
+  lock('cleo', '2.1.0', 'shop/new')
   const forecast = ['forecast', '--name', 'cleo', 'old/package-lock.json', 'new/package-lock.json']
-  assert.equal((await home.cli(['forecast', 'old', 'new'], { cwd: join(home.dir, 'cleo') })).code, 2)
+  assert.equal((await home.cli(['forecast', 'old', 'new'], { cwd: shop('cleo') })).code, 2)
   const env = { GITHUB_ACTIONS: 'true' }
   await until('the upgrade is known to break one project of two', async () =>
-    (await home.cli(forecast, { cwd: join(home.dir, 'cleo'), env })).stdout.includes(
+    (await home.cli(forecast, { cwd: shop('cleo'), env })).stdout.includes(
       '! left-pad 1.3.0 → 2.1.0 broke 1 of 2 projects here\n::warning file=new/package-lock.json,line=1,',
     ),
   )

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { until } from '../support/cli.ts'
 import { HERE, THERE, UNKNOWN } from '../support/errors.ts'
 import { Group } from '../support/group.ts'
+import { cloneOf } from '../support/projects.ts'
 
 interface Activity {
   readonly nodes: readonly { readonly name: string; readonly total: { readonly asked: number } | null }[]
@@ -14,8 +15,10 @@ test('one node shows requests, recurring errors, logs and stages of all', async 
   const { home } = group
   await Promise.all(['alpha', 'beta'].map((name) => group.start(name, '--log-level', 'debug')))
   await group.agree(['alpha', 'beta'])
-  await home.cli(['resolve', '--name', 'alpha'], { input: HERE })
-  await home.cli(['resolve', '--name', 'beta'], { input: THERE })
+  const cwd = cloneOf('shop', home)
+  for (const name of ['alpha', 'beta']) await home.json(['project', 'share', '--name', name], { cwd })
+  await home.cli(['resolve', '--name', 'alpha'], { cwd, input: HERE })
+  await home.cli(['resolve', '--name', 'beta'], { cwd, input: THERE })
 
   const stages = async (): Promise<readonly (string | null)[]> =>
     (await home.json<{ nodes: { stage: string | null }[] }>(['nodes', '--name', 'alpha'])).nodes.map(
@@ -47,10 +50,10 @@ test('one node shows requests, recurring errors, logs and stages of all', async 
   )
   assert.match(report.errors[0]?.message ?? '', /left-pad/)
 
-  await home.cli(['resolve', '--name', 'alpha'], { input: UNKNOWN })
+  await home.cli(['resolve', '--name', 'alpha'], { cwd, input: UNKNOWN })
   await until('beta says that alpha was asked about the same error', async () =>
     /nothing known[^\n]*\nasked about on 1 other node, last \d+ s ago/.test(
-      (await home.cli(['resolve', '--name', 'beta'], { input: UNKNOWN })).stdout,
+      (await home.cli(['resolve', '--name', 'beta'], { cwd, input: UNKNOWN })).stdout,
     ),
   )
 

@@ -99,6 +99,7 @@ test('where items are shared by project, each command knows the project of its f
     execFileSync('git', ['add', '-A'], { cwd })
     execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', 'commit', '-qm', message], { cwd })
   }
+  await home.json(['project', 'share'], { cwd })
   await home.cli(['learn', '--yes'], { cwd, env: { HOME: home.dir } })
   assert.match(await printed(['knowledge']), /\(project\) The option zork/)
 })
