@@ -4,6 +4,7 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home } from '../support/cli.ts'
+import { cloneOf } from '../support/projects.ts'
 
 interface Saved {
   readonly id: string
@@ -16,9 +17,12 @@ test('the variable for the default visibility applies although the node was star
   const env = { MCP_SWARM_SHARE_VISIBILITY: 'private' }
   await home.json(['share', '--text', 'by share'], { env })
   await home.json(['import'], { env, input: '{"text":"by import"}' })
+  // Outside a team project, an agent's item and a captured fix are private without the variable too.
+  const cwd = cloneOf('shop', home)
+  await home.json(['project', 'share'], { cwd })
   const params = { name: 'share_knowledge', arguments: { text: 'by an agent' } }
   const input = `${JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'tools/call', params })}\n`
-  assert.match((await home.cli(['mcp'], { env, input })).stdout, /"visibility":"private"/)
+  assert.match((await home.cli(['mcp'], { cwd, env, input })).stdout, /"visibility":"private"/)
   assert.equal((await home.ask<{ items: object[] }>('/v1/items?visibility=private')).items.length, 3)
   await home.json(['memory', 'store', '--question', 'stored?', '--response', 'yes'], { env })
   await home.json(['memory', 'import'], { env, input: '{"question":"imported?","response":"too"}' })
@@ -27,14 +31,11 @@ test('the variable for the default visibility applies although the node was star
     memories.map(({ visibility }) => visibility),
     ['private', 'private'],
   )
-  const cwd = join(home.dir, 'shop')
-  mkdirSync(cwd)
-  execFileSync('git', ['init', '--quiet'], { cwd })
   writeFileSync(join(cwd, 'Makefile'), 'ready:\n\ttouch ready\n')
   const check = ['run', '--', 'sh', '-c', 'test -e ready || { echo "Error: the ledger is not seeded"; exit 1; }']
   await home.cli(check, { cwd, env })
   await home.cli(['run', '--', 'make', 'ready'], { cwd, env })
-  assert.match((await home.cli(check, { cwd, env })).stderr, /kept what fixed .*on this machine only/)
+  assert.match((await home.cli(check, { cwd, env })).stderr, /kept what fixed .*Kept on this machine\./)
   const named = await home.json<Saved>(['share', '--text', 'for all', '--visibility', 'swarm'], { env })
   assert.equal(named.visibility, 'swarm')
 
@@ -50,23 +51,22 @@ test("the variable of a command does not widen the node's default visibility", a
   assert.equal(saved.visibility, 'private')
 })
 
-test("nothing is published against the visibility in a project's file", async (t) => {
+test("the visibility in a project's file is the default in its folders", async (t) => {
   const home = new Home(t)
   await home.start('alpha', '--with', 'memory', '--no-beacon', '--no-mdns')
   const cwd = join(home.dir, 'shop', 'src')
   mkdirSync(cwd, { recursive: true })
   writeFileSync(join(home.dir, 'shop', '.mcp-swarm.yaml'), 'share:\n  visibility: private\n')
-  const input = '{"text":"imported"}'
-  for (const args of [
-    ['share', '--text', 'a'],
-    ['import'],
-    ['memory', 'store', '--question', 'b?', '--response', 'c'],
-  ]) {
-    const refused = await home.cli(args, { cwd, input })
-    assert.match(refused.stderr, /nothing was saved: .*\.mcp-swarm\.yaml names the visibility private/)
-    await home.json([...args, '--visibility', 'private'], { cwd, input })
-  }
-  await home.json(['share', '--text', 'd'], { cwd, env: { MCP_SWARM_SHARE_VISIBILITY: 'private' } })
+  await home.json(['share', '--text', 'a'], { cwd })
+  await home.json(['share', '--text', 'b'], { cwd, env: { MCP_SWARM_SHARE_VISIBILITY: 'swarm' } })
+  await home.json(['import'], { cwd, input: '{"text":"imported"}' })
+  await home.json(['memory', 'store', '--question', 'stored?', '--response', 'yes'], { cwd })
+  assert.equal((await home.ask<{ items: object[] }>('/v1/items?visibility=private')).items.length, 3)
+  const { memories } = await home.ask<{ memories: Saved[] }>('/v1/memories')
+  assert.deepEqual(
+    memories.map(({ visibility }) => visibility),
+    ['private'],
+  )
   assert.deepEqual((await home.ask<{ items: object[] }>('/v1/items?visibility=swarm')).items, [])
 })
 
