@@ -4,7 +4,7 @@ import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, symli
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { nodePaths, statePaths } from '../../src/common/files/index.ts'
-import { sha256 } from '../../src/common/index.ts'
+import { HOOK_MEDIA_TYPE, sha256 } from '../../src/common/index.ts'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
 
 const skip = spawnSync('unshare', ['-rm', 'true']).status !== 0 && 'unshare is not allowed'
@@ -105,7 +105,7 @@ test('a malformed profile of VS Code is reported, and the others are connected',
   assert.equal(readFileSync(join(profiles, 'broken/mcp.json'), 'utf8'), '{')
 })
 
-test('a hook works where curl is missing, and doctor warns of an earlier one that does not', async (t) => {
+test('a hook works where curl is missing, and doctor warns of an earlier one that sends no variables', async (t) => {
   const home = new Home(t)
   await home.start('alpha')
   await home.cli(['connect', 'claude', '--no-test', '--name', 'alpha'], { env: { HOME: home.dir } })
@@ -133,9 +133,9 @@ test('a hook works where curl is missing, and doctor warns of an earlier one tha
     return stdout.includes('the same failure')
   })
   const doctor = async (): Promise<string> => (await home.cli(['doctor', '--name', 'alpha'], { env })).stdout
-  assert.doesNotMatch(await doctor(), /need curl/)
-  writeFileSync(file, settings.replaceAll(' || ! command -v curl >/dev/null', ''))
-  assert.match(await doctor(), /need curl, which is not installed/)
+  assert.match(await doctor(), /✓ Claude Code +connected, with hooks/)
+  writeFileSync(file, settings.replaceAll('{ env -0; cat; } | ', '').replaceAll(HOOK_MEDIA_TYPE, 'application/json'))
+  assert.match(await doctor(), /do not remove the secrets in the agent's variables/)
 })
 
 for (const [hook, field, seconds] of [
