@@ -51,10 +51,16 @@ test('doctor --secrets names the items whose error has a likely secret', async (
   assert.match(stdout, new RegExp(`! secrets +likely, and not hidden, in the error of 1 item: ${someItem(1)}\\n`))
 })
 
+/** Runs the node once before it opens its memory: a folder with only that file counts as the user's, and is refused. */
+async function memoryOfStoppedNode(home: Home): ReturnType<typeof openRawStore> {
+  await home.start('alpha')
+  await home.cli(['stop'])
+  return openRawStore({ url: '', file: join(home.dir, 'nodes/alpha/memory.db') })
+}
+
 test('doctor names the memories in which a secret is stored, and no export has it', async (t) => {
   const home = new Home(t)
-  makeDirectory(join(home.dir, 'nodes/alpha'))
-  const store = await openRawStore({ url: '', file: join(home.dir, 'nodes/alpha/memory.db') })
+  const store = await memoryOfStoppedNode(home)
   await store.put(draft({ questionId: 'login', question: `does ${TOKEN} work` }))
   await store.put(draft({ questionId: 'clean', question: 'which port' }))
   await store.close()
@@ -69,8 +75,7 @@ test('doctor names the memories in which a secret is stored, and no export has i
 
 test('doctor names a memory whose id is a token', async (t) => {
   const home = new Home(t)
-  makeDirectory(join(home.dir, 'nodes/alpha'))
-  const store = await openRawStore({ url: '', file: join(home.dir, 'nodes/alpha/memory.db') })
+  const store = await memoryOfStoppedNode(home)
   await store.put(draft({ questionId: TOKEN, question: 'which port' }))
   await store.close()
   await home.start('alpha', '--with', 'memory')
