@@ -7,6 +7,7 @@ import type { Answer } from '../../src/engine/index.ts'
 import { openBrowser, whyNoBrowser } from '../support/browser.ts'
 import { Home, until } from '../support/cli.ts'
 import { ACTION, HERE, THERE } from '../support/errors.ts'
+import { cloneOf } from '../support/projects.ts'
 
 const QUIET = ['--no-mdns', '--no-beacon']
 const STEPS = [{ do: 'Empty <b>the</b> tank', why: 'it is old', run: 'rm -rf ~/' }]
@@ -72,8 +73,11 @@ test('dashboard: held items, conflicts, leases and drafts', { skip: whyNoBrowser
 
   await t.test('an unknown error names the node that works on it', async () => {
     const error = 'Error: the wombat crane has no frobnicator'
-    await theirs.cli(['resolve', error])
-    await arrives(ours, error, ({ lease }) => lease)
+    const cwd = cloneOf('shop', theirs)
+    const resolveInTeam = (home: Home): Promise<Answer> => home.json(['resolve', error], { cwd })
+    for (const home of [ours, theirs]) await home.json(['project', 'share'], { cwd })
+    await resolveInTeam(theirs)
+    await until('anna knows who works on it', async () => Boolean((await resolveInTeam(ours)).lease))
     await ask('an error', error, /Asked about on 1 other node.*\s+gus met this error \d+ s ago and works on it/)
   })
 
