@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '../test/support/cli.ts'
 import { agreement, hostSwarm, leaderAmong } from '../test/support/host-swarm.ts'
 import { whyNoNetwork } from '../test/support/netns.ts'
+import { cloneOf } from '../test/support/projects.ts'
 import { ensureBuilt, type Held } from './nodes.ts'
 import { bench, digits, option, printSection, progress } from './support.ts'
 
@@ -63,9 +64,17 @@ await bench(async (scope) => {
 
   const [first, second] = nodes as [(typeof nodes)[0], (typeof nodes)[0]]
   progress('errors that no node knows')
+  // Other nodes are asked only about the errors of a team project.
+  const headers = { 'mcp-swarm-folder': encodeURIComponent(cloneOf('shop', first.home)) }
+  await first.api.ask({ method: 'PUT', path: '/v1/project', headers, body: { decision: 'share' } })
   const unknownCpu = cpuMs()
   for (let at = 0; at < UNKNOWN; at++)
-    await first.api.ask({ method: 'POST', path: '/v1/resolve', body: { error: `Error: gear ${at} is stuck` } })
+    await first.api.ask({
+      method: 'POST',
+      path: '/v1/resolve',
+      headers,
+      body: { error: `Error: gear ${at} is stuck` },
+    })
   const perUnknown = (cpuMs() - unknownCpu) / UNKNOWN
 
   progress('single fixes')
