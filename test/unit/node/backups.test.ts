@@ -81,6 +81,7 @@ longTest('a restore at the start that a full disk stops counts as missing, and i
   const stop = createBackups({
     config: { backup: {} },
     paths,
+    swarm: about.swarm,
     engine: {
       ask: () =>
         isFull
