@@ -76,9 +76,12 @@ const inBackups = matching(/^(?:made|scheduled)-\d{8}T\d{6}Z\.backup(?:\.\w+\.pa
 const inNodes: Rule = (node, folder) => {
   const { dir: _dir, ...paths } = nodePaths({ ...statePaths({}, folder), nodes: dirname(folder) }, node)
   // A node that has never run has no key yet.
-  const signs = [paths.knowledge, paths.membership, paths.restore, paths.socket, paths.starting, `${paths.log}.start`]
+  const { knowledge, log, membership, memory, restore, socket, starting } = paths
+  const signs = [knowledge, membership, memory, restore, socket, starting, `${log}.start`]
   const isNode = isKey(paths.identity) || hasFields(paths.lock, 'pid') || signs.some((file) => existsSync(file))
-  if (!isNode) return orUndefined(() => readdirSync(folder))?.length === 0
+  // A user who starts afresh may keep only the backups.
+  const hasBackups = namesIn(paths.backups).some((name) => inBackups(name, join(paths.backups, name)))
+  if (!isNode && !hasBackups) return orUndefined(() => readdirSync(folder))?.length === 0
   const names = namesOf(Object.values(paths))
   return (name, path) => (path === paths.backups ? inBackups : names.test(name))
 }

@@ -214,7 +214,7 @@ test('a fix is not shared more widely than a known item for its error, unless th
   for (const [visibility, patch, expected, words] of [
     ['private', undefined, 'private', /Kept on this machine/],
     ['project', undefined, 'project', /for this project only/],
-    ['private', '-a\n+b', undefined, /`make tunnel`\. Undo/],
+    ['private', '-a\n+b', undefined, /Shared with the team\. Undo/],
   ] as const) {
     const { capture, ran, shared } = bench(t)
     const known = { id: ITEM, band: 'known', visibility, solution: { action: 'Provision it.', patch } }
