@@ -29,12 +29,8 @@ mkdirSync(outdir)
 // A node runs from a copy below the home folder, where `npm init` may have left a CommonJS package.json.
 writeFileSync(new URL('package.json', outdir), '{"type":"module"}\n')
 const knowledge = fileURLToPath(new URL('../knowledge/', import.meta.url))
-// A text with only ASCII is read and hashed in half the time.
-const starter = JSON.stringify(packOf(readEntries(knowledge), readGuides(knowledge))).replaceAll(
-  /[\u0080-\uffff]/g,
-  (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
-)
-writeFileSync(new URL('starter.json', outdir), starter)
+const starter = packOf(readEntries(knowledge), readGuides(knowledge))
+writeFileSync(new URL('starter.db', outdir), starter.file)
 /** Leaves out the messages of zod in other languages, 300 kB that each process would load. */
 const englishOnly: Plugin = {
   name: 'english-only',
@@ -83,7 +79,7 @@ const forNode = {
   minifyWhitespace: true,
   legalComments: 'none',
   external: ['pg-native'],
-  define: { STARTER_SHA256: JSON.stringify(sha256(starter)) },
+  define: { STARTER_SHA256: JSON.stringify(starter.hash) },
   // The CommonJS build of jsonc-parser loads its parts in a way that no bundler follows.
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
   // CommonJS inside the bundle asks for node's own modules by require. Native modules are looked for relative to

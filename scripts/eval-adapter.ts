@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { itemId } from '../src/common/index.ts'
-import { draftItem } from '../src/engine/index.ts'
+import { draftItem, resolveAlone } from '../src/engine/index.ts'
 import { Item } from '../src/knowledge/index.ts'
 import {
   type Candidate,
@@ -22,7 +22,7 @@ import {
   understand,
 } from '../src/resolve/index.ts'
 import { NO_REPOSITORY, shapeOfItem } from '../src/shape/index.ts'
-import { packOf, readEntries, Starter } from '../src/starter/index.ts'
+import { packOf, readEntries, starterOf } from '../src/starter/index.ts'
 import { openSearchIndex } from '../src/storage/index.ts'
 
 interface Given {
@@ -53,14 +53,12 @@ const MISFIT_MAX = KNOWN_MIN - 0.01
 
 /** With --starter the built-in fixes answer, as in a new installation. */
 const starter = process.argv.includes('--starter')
-  ? new Starter(packOf(readEntries(join(import.meta.dirname, '../knowledge'))))
+  ? starterOf(packOf(readEntries(join(import.meta.dirname, '../knowledge'))).file)
   : undefined
 /** With --shapes a fix is stored as colleagues get it from a capture, in a project whose files have none of its words. */
 const isShape = process.argv.includes('--shapes')
-/** With --captured a fix is also ranked as commands that no person has reviewed. */
-const isCaptured = isShape || process.argv.includes('--captured')
 /** With --untitled a fix has the title that a node gives it, as most shared and captured ones have. */
-const isUntitled = isCaptured || process.argv.includes('--untitled')
+const isUntitled = isShape || process.argv.includes('--untitled')
 const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-eval-'))
 const index = openSearchIndex({ file: join(folder, 'search.db') })
 await index.open()
@@ -94,7 +92,7 @@ function toItem({
       ...(tool === undefined ? {} : { tool }),
     },
     ...(isFix && text
-      ? { solution: { action: text.slice(0, 4000), ...(isCaptured ? { commands: [{ run: 'true' }] } : {}) } }
+      ? { solution: { action: text.slice(0, 4000) } }
       : {}),
     ...(!isFix && text ? { text: text.slice(0, 32_768) } : {}),
     provenance: { node: 'judge', source: 'import', at: 0 },
@@ -108,7 +106,7 @@ async function importItems(items: readonly Given[]): Promise<void> {
       const [item, met] = toItem(given)
       stored.set(given.id, item)
       row += 1
-      return toDocument(item, itemId(given.id), row, undefined, met)
+      return toDocument(item, itemId(given.id), row, { helped: met })
     })
     await new Promise<void>((resolve, reject) => {
       index.index(documents, [], row, (result) => (result.ok ? resolve() : reject(result.error)))
@@ -132,7 +130,7 @@ async function answer(asked: Asked): Promise<object> {
   }
   const problem = understand({ text: asked.text, command: asked.command })
   if (starter) {
-    const { fixes } = starter.answer(problem, asked.k ?? 10)
+    const { fixes } = resolveAlone({ builtIn: () => starter }, { text: asked.text, command: asked.command, limit: asked.k })
     const results = fixes.map(({ confidence, id, solution, title }) => {
       const { action, cause = '', commands = [] } = solution ?? { action: '' }
       return { id, confidence, text: [title, action, cause, ...commands.map(({ run }) => run)].join('\n') }

@@ -39,6 +39,14 @@ export function ErrorAnswer({ answer }: { readonly answer: Answer }): JSX.Elemen
           {capitalised(say.HELD)}. <a href="#/knowledge/review">Review</a>
         </p>
       )}
+      {answer.also?.map((other) => (
+        <section key={other.fixes[0]?.id}>
+          <p>
+            Another error in this output: <code>{other.problem?.message}</code>
+          </p>
+          <ErrorAnswer answer={other} />
+        </section>
+      ))}
     </>
   )
 }

@@ -17,6 +17,8 @@ export interface MadeAnswer {
   readonly question?: string
   /** Items that other nodes found and this one lacks. */
   readonly missing: number
+  /** The answers for the other errors of the text. */
+  readonly further?: readonly MadeAnswer[]
 }
 
 /** Computes one answer for identical concurrent questions, and caches an answer with a known fix for 5 s. */

@@ -685,6 +685,8 @@ export class Engine {
       trust,
       scopes: new Scopes(sharing),
       answers: new AnswerCache(clock, () => this.#version),
+      builtIn: this.#parts.builtIn ?? (() => undefined),
+      checkout: this.#parts.checkout,
       changes: new ItemQueue(),
       random,
       coordinator: this.#coordinator,

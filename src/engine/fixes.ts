@@ -21,8 +21,12 @@ import {
   passageOf,
   type Problem,
   programOf,
+  withoutGuessedCommands,
+  withoutGuesses,
+  withoutOtherNames,
 } from '../resolve/index.ts'
 import type { Answer, FailedAttempt, Fix } from './answers/index.ts'
+import { advised } from './built-in.ts'
 import { byItem, conditionsShown, readItem, type SeenItem, viewOf } from './item-view.ts'
 import { visibilityShown } from './scopes.ts'
 import { evidenceOf, roundedBelief, type WeightedMatch } from './trust-service.ts'
@@ -64,6 +68,8 @@ interface BestMatches {
   readonly limit: number
   /** Number of fixes after which only known ones are adapted and screened. */
   readonly screenedMax: number
+  /** Returns whether the caller's project lists a package. */
+  readonly declares: (name: string) => boolean
 }
 const NO_MATCHES: BestMatches = {
   matches: [],
@@ -74,11 +80,12 @@ const NO_MATCHES: BestMatches = {
   fits: new Map(),
   limit: Infinity,
   screenedMax: Infinity,
+  declares: () => false,
 }
 
 /** Fields that fixes and guides have in common. */
 export const shownFields = (
-  { match, verdict }: WeightedMatch,
+  { builtIn, match, verdict }: WeightedMatch,
   { revision }: StoredRevision,
   item: SeenItem,
 ): Omit<Fix, 'band' | 'confidence' | 'copies' | 'differs' | 'solution'> => ({
@@ -94,7 +101,9 @@ export const shownFields = (
   ...conditionsShown(item),
   trust: verdict.standing,
   ...doubtShown(verdict),
-  evidence: evidenceShown(verdict, item),
+  evidence: builtIn?.verified ? { ...evidenceOf(verdict), text: 'tested in a small project' } : evidenceShown(verdict, item),
+  ...(builtIn && { starter: true, destructive: advised(builtIn.item, item.destructive) }),
+  ...(builtIn?.general && match.band !== 'known' && { general: true }),
 })
 
 /** Returns the evidence of an item. A captured fix without outcomes is marked, because it may be a coincidence. */
@@ -135,7 +144,7 @@ function withPassage(fix: Fix, problem: Problem): Fix {
 }
 
 /** Returns the first `limit` fixes. If notes would leave no place for a known fix, it takes the last one. */
-export function firstFixes(
+function firstFixes(
   all: readonly Fix[],
   limit = all.length,
   needsPlace: (fix: Fix) => boolean = isKnownAdvice,
@@ -147,17 +156,29 @@ export function firstFixes(
 /** An item with the names of a problem in its solution. `item` is undefined if it is unreadable or a slot stays empty. */
 interface AdaptedItem {
   readonly item: Item | undefined
-  readonly adaptation?: Adaptation
+  readonly adaptation?: Adaptation | undefined
 }
 
-function adaptedItem({ revision }: StoredRevision, { detail: { primary: asked } }: Problem): AdaptedItem {
+interface Asked extends Pick<BestMatches, 'declares'> {
+  readonly problem: Problem
+}
+
+function adaptedItem({ builtIn }: WeightedMatch, { revision }: StoredRevision, { declares, problem }: Asked): AdaptedItem {
+  const { detail } = problem
   const read = readItem(revision)
-  const item = read && filledIn(read, asked)
-  const other = item && adapted(item, asked)
-  if (!other) return { item }
-  const { action = '', commands } = item.solution ?? {}
-  const isAction = instructionText({ action, commands }) !== instructionText(other.solution)
-  return { item: { ...item, solution: other.solution }, adaptation: { ...other, action, isAction } }
+  const item = read && filledIn(read, detail.primary)
+  if (!read?.solution || !item?.solution) return { item }
+  const written = instructionText(read.solution)
+  const other = adapted(item, detail.primary)
+  const solution = other && withoutGuesses(other.solution, builtIn ? '' : written, detail, declares)
+  const adaptation = other && solution && { ...other, action: item.solution.action, isAction: instructionText(item.solution) !== instructionText(other.solution) }
+  if (builtIn) {
+    const own = withoutOtherNames(solution ?? withoutGuessedCommands(item.solution, detail, declares), item, detail.excerpt)
+    return { item: { ...item, solution: own }, adaptation }
+  }
+  // A slot may stand for a guess too.
+  const safe = solution ?? withoutGuesses(item.solution, written, detail, declares)
+  return { item: safe && { ...item, solution: safe }, adaptation }
 }
 
 /** Screens an item after it was adapted, so that commands are judged as they will run. */
@@ -165,9 +186,9 @@ const screened = (head: StoredRevision, { item }: AdaptedItem): SeenItem | undef
   item && viewOf(head, { error: false, item })
 
 /** Returns the band of a match. If adapting changed what it says to do, the adaptation decides instead of the ranking. */
-function bandOf({ band, isForAnyName, match, verdict }: WeightedMatch, adaptation?: Adaptation): Fix['band'] {
-  const isChanged = adaptation?.isAction && (!isForAnyName || adaptation.installs)
-  if (!isChanged || hasFailed(match)) return band
+function bandOf({ band, builtIn, match, verdict }: WeightedMatch, adaptation?: Adaptation): Fix['band'] {
+  // A built-in fix is written for any name.
+  if (!adaptation?.isAction || builtIn || hasFailed(match)) return band
   if (!adaptation.isSame && !match.why.includes(HELPED_BEFORE)) return 'similar'
   return verdict.confirmed ? 'known' : 'unconfirmed'
 }
@@ -243,13 +264,13 @@ interface Offer {
   readonly adapted: () => AdaptedItem & { readonly advice: string | undefined }
 }
 
-function offersOf(matches: readonly WeightedMatch[], heads: readonly StoredRevision[], problem: Problem): Offer[] {
+function offersOf(matches: readonly WeightedMatch[], heads: readonly StoredRevision[], asked: Asked): Offer[] {
   const stored = byItem(heads)
   return matches.flatMap((weighed) => {
     const head = stored.get(weighed.match.item)
     if (!head) return []
-    const withAdvice = (item: AdaptedItem) => ({ ...item, advice: adviceOf(item, problem) })
-    return [{ weighed, head, adapted: lazily(() => withAdvice(adaptedItem(head, problem))) }]
+    const withAdvice = (item: AdaptedItem) => ({ ...item, advice: adviceOf(item, asked.problem) })
+    return [{ weighed, head, adapted: lazily(() => withAdvice(adaptedItem(weighed, head, asked))) }]
   })
 }
 
@@ -262,7 +283,7 @@ const isLikely = (successes: number, trials: number): boolean => (successes + 1)
  */
 function withUsualFix(offers: readonly Offer[], { detail: { primary, program } }: Problem): readonly Offer[] {
   const others = offers.filter(
-    ({ weighed: { match, verdict } }) => isForOtherName(match) && doubtShown(verdict).doubt !== 'guest',
+    ({ weighed: { builtIn, match, verdict } }) => !builtIn && isForOtherName(match) && doubtShown(verdict).doubt !== 'guest',
   )
   const isOpen = offers.every(({ weighed }) => weighed.band === 'similar')
   if (!primary || !isOpen || !isLikely(others.length, others.length)) return offers
@@ -308,12 +329,13 @@ const isExactFix = (fix: Fix): boolean =>
  * Turns matches into fixes, and counts those that would add nothing: repeats of an advice, and fixes for other names
  * or tests beside the one for this error.
  */
-function fixesOf(problem: Problem, { failing, fits, heads, limit, matches, screenedMax, strict }: BestMatches) {
-  const failed = offersOf([...matches, ...failing].filter(hasFailedHere), heads, problem)
+function fixesOf(problem: Problem, { declares, failing, fits, heads, limit, matches, screenedMax, strict }: BestMatches) {
+  const asked = { problem, declares }
+  const failed = offersOf([...matches, ...failing].filter(hasFailedHere), heads, asked)
   const given = new GivenAdvice(failed.map((one) => one.adapted().advice))
   const all: Fix[] = []
   let redundant = 0
-  for (const offer of withUsualFix(offersOf(matches, heads, problem), problem)) {
+  for (const offer of withUsualFix(offersOf(matches, heads, asked), problem)) {
     const { head, weighed } = offer
     const { band, match } = weighed
     if (band === 'similar' && (isForOtherName(match) || isForOtherTest(match)) && all.some(isExactFix)) {
@@ -340,17 +362,19 @@ function fixesOf(problem: Problem, { failing, fits, heads, limit, matches, scree
 /** answerOf builds the answer to a problem from its best matches, without a receipt and without counts of copies. */
 export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): Answer {
   const given = { ...NO_MATCHES, ...found }
-  const { failing, heads, held, limit, matched, strict } = given
+  const { declares, failing, heads, held, limit, matched, strict } = given
   const { all, redundant } = fixesOf(problem, given)
   const best = inOrderOfUse(all)
   const known = best.filter(isKnown)
   // Many pages may have a section on the subject of a how-to question. They leave a place for the best fix.
-  const keepsFix = limit !== 1 && known.length === 0 && isHowTo(problem.detail)
-  const needsPlace = keepsFix ? isSoundFix : isKnownAdvice
+  // So do built-in fixes for the best one of the team.
+  const isOpen = limit !== 1 && known.length === 0
+  const needsPlace = (fix: Fix): boolean => (isOpen ? isSoundFix(fix) && (!fix.starter || isHowTo(problem.detail)) : isKnownAdvice(fix))
   const fixes = firstFixes(strict ? known : best, limit, needsPlace).map((fix) => withPassage(fix, problem))
-  const avoid = failing.flatMap(({ match, verdict }): FailedAttempt[] => {
+  const avoid = failing.flatMap((weighed): FailedAttempt[] => {
+    const { match, verdict } = weighed
     const head = heads.find(({ revision }) => revision.item === match.item)
-    const action = head && screened(head, adaptedItem(head, problem))?.solution?.action
+    const action = head && screened(head, adaptedItem(weighed, head, { problem, declares }))?.solution?.action
     const tried = action?.split('\n', 1)[0]?.slice(0, TRIED_CHARS)
     return tried ? [{ item: match.item, tried, evidence: evidenceOf(verdict).text }] : []
   })
@@ -417,7 +441,7 @@ function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
 }
 
 /** Puts the items that warn of another fix first, and marks that fix. */
-export function warningsFirst(fixes: readonly Fix[]): readonly Fix[] {
+function warningsFirst(fixes: readonly Fix[]): readonly Fix[] {
   const mayWarn = fixes.filter((one) => isKnown(one) && !one.doubt && (one.pitfall || one.solution?.avoid))
   const warnings = mayWarn.filter((one) => fixes.some((fix) => warnsOf(one, fix)))
   const first = warnings.filter((fix) => !warnings.some((one) => warnsOf(one, fix)))

@@ -10,16 +10,17 @@ import {
   TOPIC,
   unwrap,
 } from '../common/index.ts'
-import { goalQuery, match, planOf, readGoal, type ReadGoal } from '../resolve/guide/index.ts'
+import { goalQuery, lacksOnlyWords, match, planOf, readGoal, type ReadGoal, sharesSubject } from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
 import { FAILED_BEFORE, fitOf, type SearchQuery } from '../resolve/index.ts'
 import type { GuideInput } from './inputs.ts'
+import { asBuiltIn, type BuiltIn, builtInHead, builtInOf } from './built-in.ts'
 import { withDoubts, withLag } from './catch-up.ts'
 import { byItem, readItem, viewOf } from './item-view.ts'
 import type { WeightedMatch } from './trust-service.ts'
 import { outbound } from '../safety/index.ts'
 import type { Finding, GuideQuestion } from '../router/index.ts'
-import { shownFields } from './fixes.ts'
+import { doubtShown, shownFields } from './fixes.ts'
 import { MISFIT_WEIGHT, nodesOf } from './resolve.ts'
 import { findCandidates, offeredOf, scoredApart } from './candidates.ts'
 import type { RequestContext } from './request-context.ts'
@@ -32,7 +33,7 @@ import { questionChecksum } from './receipts.ts'
 const OTHERS_MAX = 4
 
 /** The match of a guide that was requested by its id. */
-export const namedGuide = (item: ItemId): Finding => ({
+const namedGuide = (item: ItemId): Finding => ({
   item,
   level: 'exact',
   confidence: 1,
@@ -41,10 +42,10 @@ export const namedGuide = (item: ItemId): Finding => ({
   differs: [],
 })
 
-export const NO_GUIDE: GuideAnswer = { match: 'none', guide: null, others: [], receipt: null }
+const NO_GUIDE: GuideAnswer = { match: 'none', guide: null, others: [], receipt: null }
 
 /** guideAnswer builds the answer to a goal: the best guide or one of its steps, and the titles of others. */
-export function guideAnswer(
+function guideAnswer(
   matches: readonly WeightedMatch[],
   heads: ReadonlyMap<string, StoredRevision>,
   step: number | undefined,
@@ -76,7 +77,7 @@ export function guideAnswer(
     others: others
       .slice(0, OTHERS_MAX)
       .map((one) => ({ id: one.item.id, title: one.item.title, confidence: one.match.confidence, band: one.band })),
-    receipt: receipt(guide),
+    receipt: guide.starter ? null : receipt(guide),
   })
 }
 
@@ -95,6 +96,12 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
   const caller = { via: input.via ?? 'api', agent: input.agent }
   const receipt = (shown: FoundGuide): string => trust.show([shown], caller, { question })
 
+  const builtInGuides = (matches: readonly Finding[]) => offeredBuiltIn(node.builtIn(), matches, input)
+
+  if (input.id !== undefined && builtInOf(node, input.id)?.item.kind === 'guide') {
+    const { heads, offered } = builtInGuides([namedGuide(input.id)])
+    return unwrap(guideAnswer(offered, heads, input.step, receipt))
+  }
   if (input.id !== undefined) {
     const { guides, heads } = yield* readGuides(node, [{ item: input.id }], audience)
     const named = withDoubts(node, trust.weigh(guides.map(({ id }) => namedGuide(id))))
@@ -122,8 +129,51 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
     return [{ ...one, band: 'similar', confidence, differs: [misfit, ...one.differs] }]
   })
   const found = withDoubts(node, trust.weigh(trust.withFailures(offered, question)))
-  const answer = yield* withCopies(node, unwrap(guideAnswer(found, heads, input.step, receipt)))
-  return withLag({ ...answer, ...nodesOf(by, node) }, node)
+  const guidesFor = (one: ReadGoal) => match(one, node.builtIn()?.guides ?? [], BUILT_IN_MIN)
+  const builtIn = builtInGuides(found[0]?.band === 'known' ? [] : guidesFor(goal).slice(0, OTHERS_MAX + 1))
+  const titleOf = ({ item }: Finding): string => guides.find(({ id }) => id === item)?.item.title ?? ''
+  const leadsTo = (one: Finding): readonly Finding[] => guidesFor(readGoal({ goal: titleOf(one), stack: stack ?? [] }))
+  const all = inOrder(found, builtIn.offered, leadsTo)
+  const answer = yield* withCopies(node, unwrap(guideAnswer(all, new Map([...heads, ...builtIn.heads]), input.step, receipt)))
+  // Only the titles of other guides are shown, so a title must say why its guide is listed.
+  const others = answer.others.filter(
+    ({ band, confidence, title }) => band !== 'similar' || confidence === answer.guide?.confidence || sharesSubject(goal, title),
+  )
+  return withLag({ ...answer, others, ...nodesOf(by, node) }, node)
+}
+
+/** Built-in guides have several names each, so a weaker match is still about the same goal. */
+const BUILT_IN_MIN = 0.4
+/** Least confidence of a built-in guide that is named beside a known one. Weaker ones share only a technology with the goal. */
+const BESIDE_KNOWN_MIN = 0.81
+/** Confidence from which the title of a shared guide has the goal of a built-in one. */
+const SAME_GOAL_MIN = 0.75
+
+function offeredBuiltIn(builtIn: BuiltIn | undefined, matches: readonly Finding[], { folder }: GuideInput) {
+  const least = matches[0]?.band === 'known' ? BESIDE_KNOWN_MIN : 0
+  const found = matches.flatMap((one) => {
+    const guide = one.confidence >= least && builtIn?.items.get(one.item)
+    return builtIn && guide ? { weighed: asBuiltIn(one, guide), head: builtInHead(guide.id, builtIn.fitted(guide.item, '', { folder })) } : []
+  })
+  return { offered: found.map(({ weighed }) => weighed), heads: byItem(found.map(({ head }) => head)) }
+}
+
+/**
+ * Returns the team's guides before the built-in ones, unless one of these is known and the team's is not. It stays first
+ * if its title leads to the same built-in guide, or if it was asked for by its title and has failed: the answer says so.
+ */
+function inOrder(
+  shared: readonly WeightedMatch[],
+  builtIn: readonly WeightedMatch[],
+  leadsTo: (match: Finding) => readonly Finding[],
+): readonly WeightedMatch[] {
+  const [[ours], [theirs]] = [shared, builtIn]
+  if (!ours || theirs?.band !== 'known') return [...shared, ...builtIn]
+  const { doubt } = doubtShown(ours.verdict)
+  const hasSameGoal = (): boolean =>
+    lacksOnlyWords(ours.match) && leadsTo(ours.match).some(({ confidence, item }) => item === theirs.match.item && confidence >= SAME_GOAL_MIN)
+  const isFirst = doubt ? doubt === 'failed' && ours.match.level === 'exact' : hasSameGoal()
+  return isFirst ? [...shared, ...builtIn] : [theirs, ...shared, ...builtIn.slice(1)]
 }
 
 /** Adds the number of conflicting versions of the guide, if it has any. */

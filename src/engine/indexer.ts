@@ -243,7 +243,7 @@ function documentOf(
 ): SearchDocument | undefined {
   const read = deleted ? undefined : readBody(body)
   const author = nodeOf(origin)
-  if (read?.is === 'item') return toDocument(read.item, item, row, author, helped, failed)
+  if (read?.is === 'item') return toDocument(read.item, item, row, { author, helped, failed })
   return read?.is === 'newer'
     ? bareDocument(item, row, { at: millisOf(hlc), author, kind: read.newer.kind })
     : undefined

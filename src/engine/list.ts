@@ -185,7 +185,7 @@ function* deletedView(node: RequestContext, deletion: Revision, query: BrowseQue
   const view = item && judgedView({ row: 0, revision: last }, node.trust)
   if (!view || view.newer) return undefined
   const provenance = { ...view.provenance, node: authors.nameOf(nodeOf(origin), now) ?? '', at: millisOf(hlc) }
-  const { facets = [], terms } = toDocument({ ...item, provenance }, id, 0, nodeOf(origin))
+  const { facets = [], terms } = toDocument({ ...item, provenance }, id, 0, { author: nodeOf(origin) })
   const words = Object.values(terms).join(' ').split(' ')
   const isMatch =
     query.facets.every((group) => group.some((one) => facets.includes(one))) &&

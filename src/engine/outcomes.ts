@@ -62,6 +62,11 @@ const LISTED_MAX = 100
 export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps<Reported> {
   const { trust } = node
   const { isPossible, item, met, question, solution } = triedItem(node, input)
+  if (!trust.present(item) && node.builtIn()?.items.has(item))
+    throw badInput(
+      `${item} is built into mcp-swarm, which does not count whether built-in items help`,
+      'Nothing else is needed. If something else helped, share it.',
+    )
   // An error that does not fit a record is left out; the outcome counts without it.
   const hasValue = input.isAutomatic && met && withoutValues(met.template) !== met.template
   const mayName = !hasValue && (input.error === undefined || (yield* isSwarmWide(node, item)))

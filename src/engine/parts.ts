@@ -18,6 +18,7 @@ import type { RaftFound, RaftStore, Timing } from '../raft/index.ts'
 import type { Embedder, SearchIndex } from '../resolve/index.ts'
 import type { Transport } from '../network/index.ts'
 import type { ModuleCall } from '../router/index.ts'
+import type { BuiltIn, Checkout } from './built-in.ts'
 import type { TrustParts } from './trust-service.ts'
 import type { SharingSettings } from './scopes.ts'
 
@@ -43,12 +44,13 @@ export interface EngineParts {
   readonly search: SearchIndex & Scrubbable
   /** Computes embeddings. Without it, texts are compared by character n-grams. */
   readonly embedder?: Embedder
+  /** Returns the items that come with the program. */
+  readonly builtIn?: () => BuiltIn | undefined
+  readonly checkout?: Checkout
   /** The store of durable tasks, and what it contained. */
   readonly tasks: { readonly store: TaskStore & StoredAnswers; readonly found: readonly StoredTask[] }
   /** Deletes the answers that the module `memory` remembered from these items. */
   readonly eraseMemories?: ((items: readonly ItemId[], done: Done<void>) => void) | undefined
-  /** Post-processes this node's answer to a durable task. */
-  readonly finishTask?: (kind: TaskKind, input: unknown, reply: unknown) => unknown
   /** Called when this node has worked on a durable task for `ms` milliseconds. */
   readonly countTask?: (kind: TaskKind, ms: number, result: Result<unknown>) => void
   readonly raft: RaftStore

@@ -10,6 +10,7 @@ import {
 import type { ReconcileEffect } from '../knowledge/reconcile/index.ts'
 import type { BrowsePage, BrowseQuery, Candidate, SearchQuery } from '../resolve/index.ts'
 import type { AnswerCache } from './answer-cache.ts'
+import type { BuiltIn, Checkout } from './built-in.ts'
 import type { TaskMessage, TaskService } from '../router/tasks/index.ts'
 import type { Draft, GcWatermarkEffect, ReplicaEffect, Revision, StoredRevision } from '../knowledge/index.ts'
 import type { Admission, AdmissionEffect } from '../cluster/admission/index.ts'
@@ -116,6 +117,9 @@ export interface RequestContext {
   readonly trust: TrustService
   readonly scopes: Scopes
   readonly answers: AnswerCache
+  /** Returns the built-in items, which the first call loads; undefined if they are disabled. */
+  readonly builtIn: () => BuiltIn | undefined
+  readonly checkout: Checkout | undefined
   readonly changes: ItemQueue
   readonly random: Random
   readonly coordinator: CoordinatorView

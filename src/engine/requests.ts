@@ -12,13 +12,13 @@ import {
   setGuest,
 } from './admitting.ts'
 import { catchUp, withLagHint } from './catch-up.ts'
-import { deleteItem, dismissVersion, editItem, mergeVersions, restoreVersion } from './edit.ts'
+import { deleteAnyItem, editAnyItem, getAnyItem, listAnyItems } from './built-in.ts'
+import { dismissVersion, mergeVersions, restoreVersion } from './edit.ts'
 import { eraseItem } from './erase.ts'
-import { getItem, itemHistory, itemVersion, listConflicts } from './versions.ts'
+import { itemHistory, itemVersion, listConflicts } from './versions.ts'
 import { cancelTask, getTask, listTasks, postTask } from './task-requests.ts'
 import { explain, resolve } from './resolve.ts'
 import { guide } from './guide.ts'
-import { listItems } from './list.ts'
 import { adopt, decideReview, listReview, reportOutcome } from './outcomes.ts'
 import type { RequestContext, Restored, RestoreInput } from './request-context.ts'
 import { publish, share } from './share.ts'
@@ -41,13 +41,13 @@ const handlers = {
   resolve,
   guide,
   explain,
-  get: getItem,
-  list: listItems,
+  get: getAnyItem,
+  list: listAnyItems,
   'catch-up': catchUp,
   share,
   widen: publish,
-  edit: editItem,
-  delete: deleteItem,
+  edit: editAnyItem,
+  delete: deleteAnyItem,
   erase: eraseItem,
   'restore-version': restoreVersion,
   merge: mergeVersions,

@@ -14,6 +14,7 @@ import {
   type Problem,
   rank,
   redactedInput,
+  SAME_NAME,
   sampleOf,
   SIMILAR_MIN,
   scoreEach,
@@ -30,10 +31,11 @@ import {
   type NodeResult,
   TEXT_CHARS_MAX,
 } from '../router/index.ts'
+import { asBuiltIn, type BuiltIn, builtInHead, type Checkout } from './built-in.ts'
 import { type MadeAnswer, problemOf } from './answer-cache.ts'
 import { withDoubts, withLag } from './catch-up.ts'
 import { findCandidates, offeredOf, scoredApart, trustGroups } from './candidates.ts'
-import { answerOf, doubtShown } from './fixes.ts'
+import { answerOf, doubtShown, isKnownFix } from './fixes.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies, foldedInto } from './versions.ts'
 import type { Answer, AskedNode, ExplainedCandidate, Explanation, Fix } from './answers/index.ts'
@@ -44,22 +46,60 @@ import { questionChecksum } from './receipts.ts'
 const LIMIT = 3
 /** Weight of an item that is meant for another environment. */
 export const MISFIT_WEIGHT = 0.6
+/** Weight of a built-in fix: one of the team knows the project. */
+const BUILT_IN_WEIGHT = 0.25
 /** Added for each condition of an item that is met: of two equal items the more specific one comes first. */
 const SPECIFICITY_BONUS = 0.01
 /** Taken from a known fix that is a month or more older than the newest one. It decides only between equals. */
 const AGE_PENALTY = 0.008
 const AGE_DAYS_MAX = 30
 
-/** Answers an error with the fixes that helped against it. */
+/** Answers an error with the fixes that helped against it, and names the known fixes of other errors in its text. */
 export function* resolve(node: RequestContext, input: ResolveInput): Steps<Answer> {
-  const { answer, missing, ...asked } = yield* node.answers.once(input, () => makeAnswer(node, input))
   const caller = { via: input.via ?? 'api', agent: input.agent }
-  const receipt = answer.fixes.length === 0 ? null : node.trust.show(answer.fixes, caller, asked)
-  return withLag({ ...answer, receipt }, node, missing)
+  // Built-in fixes collect no outcomes.
+  const withReceipt = ({ answer, met, question }: MadeAnswer): Answer => ({
+    ...answer,
+    receipt: answer.fixes.every(({ starter }) => starter) ? null : node.trust.show(answer.fixes, caller, { met, question }),
+  })
+  const made = yield* node.answers.once(input, function* () {
+    const problem = problemOf(input)
+    const first = yield* makeAnswer(node, input, problem)
+    const further: MadeAnswer[] = []
+    for (const other of problem.further) further.push(yield* makeAnswer(node, { ...input, ...FURTHER }, other))
+    return { ...first, further }
+  })
+  return withLag(withFurther(withReceipt(made), (made.further ?? []).map(withReceipt)), node, made.missing)
 }
 
-function* makeAnswer(node: RequestContext, input: ResolveInput, mayRetry = true): Steps<MadeAnswer> {
+/** A further error gets only its known fix, from this node's copy. */
+const FURTHER = { strict: true, limit: 1, isLocal: true }
+
+/** Adds the answers for further errors, unless the first has their fix as a known one too. */
+function withFurther(answer: Answer, further: readonly Answer[]): Answer {
+  const shown = answer.fixes.flatMap(({ band, id }) => (band === 'known' ? id : []))
+  const also = further.flatMap(({ fixes, match, more, problem, receipt, verdict }) =>
+    fixes.some(({ id }) => !shown.includes(id)) ? { verdict, match, problem, fixes, more, receipt } : [],
+  )
+  if (also.length === 0) return answer
+  const fixes = answer.fixes.filter(({ id }) => also.every((one) => one.fixes[0]?.id !== id))
+  return { ...answer, ...(fixes.length === 0 && { verdict: 'nothing', match: 'none', receipt: null }), fixes, also }
+}
+
+/** The sources of an answer besides the swarm. */
+interface Sources {
+  readonly builtIn: () => BuiltIn | undefined
+  readonly checkout?: Checkout | undefined
+}
+
+/** Answers an error without a node, from the built-in fixes. */
+export function resolveAlone(sources: Sources, input: ResolveInput): Answer {
   const problem = problemOf(input)
+  const further = problem.further.map((other) => answerFrom(sources, { ...input, ...FURTHER }, other))
+  return withFurther(answerFrom(sources, input, problem), further)
+}
+
+function* makeAnswer(node: RequestContext, input: ResolveInput, problem: Problem, mayRetry = true): Steps<MadeAnswer> {
   if (isEmpty(problem)) return { answer: answerOf(problem), met: undefined, missing: 0 }
 
   const audience = node.scopes.audience(input)
@@ -70,33 +110,90 @@ function* makeAnswer(node: RequestContext, input: ResolveInput, mayRetry = true)
   const fitting = yield* findPastMisfits(node, input, problem, found)
   const matches = node.trust.withFailures([...found, ...fitting], question)
   // A peer returns only item ids. Text and trust always come from this node.
-  const { failing, heads, held, missing, offered } = yield* readMatches(node, problem, audience, matches)
-  if (mayRetry && (yield* waitForFolds(node, matches))) return yield* makeAnswer(node, input, false)
+  const { missing, ...shared } = yield* readMatches(node, problem, audience, matches)
+  if (mayRetry && (yield* waitForFolds(node, matches))) return yield* makeAnswer(node, input, problem, false)
 
-  const fits = fitsOf(heads, input, problem)
-  const ranked = inOrder(offered, fits, heads)
-  const { limit = LIMIT, strict = false } = input
-  // Screening and adapting can change the band of a match, so the limit applies after them.
-  const isSettled = ranked[0]?.band === 'known' && ranked[0].match.differs.length === 0
-  const answer = answerOf(problem, {
-    matches: ranked,
-    failing,
-    held: held.length,
-    heads,
-    matched: ranked.length,
-    fits,
-    strict,
-    limit,
-    screenedMax: strict ? Infinity : isSettled ? limit : FIXES_MAX,
-  })
-  const ids = answer.fixes.map(({ id }) => id)
+  const answer = answerFrom(node, input, problem, shared)
+  const ids = answer.fixes.flatMap(({ id, starter }) => (starter ? [] : id))
   const copies = yield* countCopies(node, ids)
   const fixes = answer.fixes.map((fix) => ({ ...fix, ...failureNoteOf(node, fix), copies: copies.get(fix.id) ?? 0 }))
   return {
     answer: { ...answer, fixes, ...nodesOf(by, node) },
-    met: areSwarmWide(heads, ids) ? sample : undefined,
+    met: areSwarmWide(shared.heads, ids) ? sample : undefined,
     question,
     missing: by.some(({ node: id }) => id !== node.self) ? missing : 0,
+  }
+}
+
+/** The matches of one source, and their items. */
+interface Offered {
+  readonly offered: readonly WeightedMatch[]
+  readonly heads: readonly StoredRevision[]
+  readonly failing?: readonly WeightedMatch[]
+  readonly held?: readonly WeightedMatch[]
+}
+const NO_MATCHES: Offered = { offered: [], heads: [] }
+
+/** Builds an answer from the team's matches and the built-in ones. */
+function answerFrom(sources: Sources, input: ResolveInput, problem: Problem, shared = NO_MATCHES): Answer {
+  const { checkout } = sources
+  const { limit = LIMIT, strict = false } = input
+  const fits = fitsOf(shared.heads, input, problem)
+  const answerWith = (builtIn: Offered): Answer => {
+    const heads = [...shared.heads, ...builtIn.heads]
+    const ranked = inOrder([...shared.offered, ...builtIn.offered], fits, shared.heads)
+    // Screening and adapting can change the band of a match, so the limit applies after them.
+    const isSettled = ranked[0]?.band === 'known' && ranked[0].match.differs.length === 0
+    const answer = answerOf(problem, {
+      matches: ranked,
+      failing: shared.failing ?? [],
+      held: shared.held?.length ?? 0,
+      heads,
+      matched: ranked.length,
+      fits,
+      strict,
+      limit,
+      screenedMax: strict ? Infinity : isSettled ? limit : FIXES_MAX,
+      declares: (name) => checkout?.declares(name, input) === true,
+    })
+    return checkout ? { ...answer, fixes: answer.fixes.map((fix) => checkout.fitted(fix, input)) } : answer
+  }
+  const own = answerWith(NO_MATCHES)
+  // A known fix of the team needs no other. A known note or a guest's fix leaves room for a known one.
+  const builtIn = own.fixes.some(isKnownFix) || isEmpty(problem) ? undefined : sources.builtIn()
+  if (!builtIn) return own
+  const cause = checkout?.causeOf(problem, input)
+  const found = builtInMatches(builtIn, problem, input, own, cause)
+  if (found.offered.length === 0) return own
+  const answer = answerWith(found)
+  const hinted = cause?.fix ? undefined : cause && answer.fixes.find(({ starter }) => starter)
+  // The hint is added last, so that the names in it are not adapted.
+  const withHint = (fix: Fix): Fix =>
+    fix === hinted && fix.solution ? { ...fix, solution: { ...fix.solution, action: `${cause?.solution.action} ${fix.solution.action}` } } : fix
+  return { ...answer, fixes: answer.fixes.map(withHint) }
+}
+
+/** Built-in fixes in an answer, at most. */
+const BUILT_IN_MAX = 10
+
+/** Ranks the built-in fixes. `own`: the answer without them. */
+function builtInMatches(builtIn: BuiltIn, problem: Problem, input: ResolveInput, own: Answer, cause: ReturnType<Checkout['causeOf']>): Offered {
+  const proven = cause?.fix && builtIn.items.get(cause.fix)
+  if (proven) {
+    const match = { item: proven.id, level: 'near', confidence: 1, band: 'known', why: ['the files of the project show the cause'], differs: [] } as const
+    return { offered: [asBuiltIn(match, proven)], heads: [builtInHead(proven.id, { ...proven.item, solution: cause.solution })] }
+  }
+  const all = rank(problem, builtIn.find(problem.query), BUILT_IN_MAX)
+  const isSame = all[0]?.band === 'known' || own.fixes.some(({ band, doubt }) => band !== 'similar' && doubt !== 'failed')
+  // A copy that a member edited replaces the original.
+  const copies = new Set(own.fixes.flatMap(({ doubt, title }) => (doubt === 'guest' ? [] : title)))
+  const found = all.flatMap((match) => {
+    const one = builtIn.items.get(match.item)
+    return one && !copies.has(one.item.title) && (match.band === 'known' || !isSame) ? { match, one } : []
+  })
+  return {
+    offered: found.map(({ match, one }) => asBuiltIn(match, one)),
+    heads: found.map(({ one }) => builtInHead(one.id, builtIn.fitted(one.item, problem.detail.excerpt, input))),
   }
 }
 
@@ -269,7 +366,10 @@ function fitsOf(heads: readonly StoredRevision[], input: ResolveInput, problem: 
   return new Map(heads.map(({ revision }) => [revision.item as ItemId, fitted(readItem(revision))]))
 }
 
-/** Sorts known fixes first, then by weight, adjusted for the age of each item and its fit to the environment. */
+/**
+ * Sorts known fixes first, then by weight, adjusted for the age of each item and its fit to the environment. General advice
+ * stands below any fix of the team that has a rare name of the error.
+ */
 function inOrder(
   all: readonly WeightedMatch[],
   fits: ReadonlyMap<ItemId, Fit>,
@@ -288,7 +388,14 @@ function inOrder(
   }
   const isKnown = ({ band, match: { item } }: WeightedMatch): number =>
     Number(band === 'known' && !fits.get(item)?.misfits.length)
-  return all.toSorted((a, b) => isKnown(b) - isKnown(a) || score(b) - score(a))
+  const named = all.filter(({ builtIn, match }) => !builtIn && (match.why.includes(SAME_NAME) || match.level === 'exact'))
+  const below = Math.min(...named.map(score)) - SPECIFICITY_BONUS
+  const placed = (one: WeightedMatch): number => {
+    if (!one.builtIn) return score(one)
+    const weight = one.weight * BUILT_IN_WEIGHT
+    return one.builtIn.general ? Math.min(weight, below) : weight
+  }
+  return all.toSorted((a, b) => isKnown(b) - isKnown(a) || placed(b) - placed(a))
 }
 
 /** Outcomes go to all nodes, so one may include the error only if every shown item is swarm-wide. */
@@ -325,16 +432,7 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
       capped: score.capped && confidence < KNOWN_MIN,
     }
   }
-  return {
-    recognised: isRecognised(problem),
-    occurrences: problem.occurrences,
-    environment: problem.environment,
-    terms: problem.query.terms,
-    floors: { similar: SIMILAR_MIN, known: KNOWN_MIN },
-    candidates: scores
-      .map(asShown)
-      .toSorted((a, b) => b.confidence - a.confidence)
-      .flatMap((match): ExplainedCandidate[] => {
+  const shared = scores.map(asShown).flatMap((match): ExplainedCandidate[] => {
         const head = heads.get(match.item)
         const view = head && (viewOf(head, { error: false }) ?? newerView(head.revision))
         if (!head || !view) return []
@@ -357,8 +455,26 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
             held: verdict.why ?? (item ? whyNotOffered(problem, audience, item) : 'a newer version wrote it'),
           },
         ]
-      }),
+  })
+  return {
+    recognised: isRecognised(problem),
+    occurrences: problem.occurrences,
+    environment: problem.environment,
+    terms: problem.query.terms,
+    floors: { similar: SIMILAR_MIN, known: KNOWN_MIN },
+    candidates: [...shared, ...explainBuiltIn(node, problem, fixes)].toSorted((a, b) => b.confidence - a.confidence),
   }
+}
+
+/** Returns the built-in candidates that are strong enough to be shown. `fixes`: the team's answer. */
+function explainBuiltIn({ builtIn }: RequestContext, problem: Problem, fixes: readonly Fix[]): readonly ExplainedCandidate[] {
+  const source = builtIn()
+  const held = fixes.some(isKnownFix) ? 'a shared fix is known' : null
+  return scoreEach(problem, source?.find(problem.query) ?? []).flatMap((match) => {
+    const title = match.band && source?.items.get(match.item)?.item.title
+    const trust = { state: 'offered', belief: 1, believed: match.confidence, held } as const
+    return title ? { ...match, ...trust, title, kind: 'fix', reading: null, starter: true } : []
+  })
 }
 
 /** Returns the reason, other than trust, why an item is not offered. */

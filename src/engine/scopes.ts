@@ -28,6 +28,11 @@ export class Scopes {
     this.#sharing = sharing
   }
 
+  /** The visibility of a new item that names none. */
+  get visibility(): SharingSettings['visibility'] {
+    return this.#sharing.visibility
+  }
+
   /**
    * Returns the scope of a new item; undefined for a swarm-wide one. Throws SWARM_BAD_INPUT for a project item without
    * a project.

@@ -1,5 +1,4 @@
 import {
-  asSwarmError,
   type Done,
   failed,
   isObject,
@@ -7,7 +6,6 @@ import {
   type NodeId,
   ok,
   readJson,
-  type Result,
   type Steps,
   SwarmError,
 } from '../common/index.ts'
@@ -27,7 +25,6 @@ import {
 } from '../router/tasks/index.ts'
 import { outbound, outboundJson, redactDeep } from '../safety/index.ts'
 import type { WithCaller, NewTaskRequest, ResolveInput } from './inputs.ts'
-import { NO_GUIDE } from './guide.ts'
 import type { EngineParts } from './parts.ts'
 import type { RequestContext } from './request-context.ts'
 import { doubtShown, verdictOf } from './fixes.ts'
@@ -81,8 +78,7 @@ export function createTasks(node: EngineParts, parts: TaskServiceParts): TaskSer
         const input = readJson(json)
         if (!isObject(input)) return queued(done)(failed(UNREADABLE))
         const begun = clock.now()
-        request({ kind, input }, (found) => {
-          const result = finished(node, kind, input, found)
+        request({ kind, input }, (result) => {
           node.countTask?.(kind, Math.max(0, clock.now() - begun), result)
           queued(done)(result.ok ? ok(outboundJson(outbound('peers', 'swarm', result.value).value)) : result)
         })
@@ -104,25 +100,6 @@ export function createTasks(node: EngineParts, parts: TaskServiceParts): TaskSer
     },
     found,
   )
-}
-
-/** Applies `finishTask`. Its exception fails only this task: it would otherwise end each node that takes the task over. */
-function finished(
-  { finishTask }: EngineParts,
-  kind: TaskKind,
-  input: unknown,
-  found: Result<unknown>,
-): Result<unknown> {
-  if (!finishTask) return found
-  try {
-    if (found.ok) return ok(finishTask(kind, input, found.value))
-    if (kind !== 'guide' || found.error.code !== 'SWARM_NOT_FOUND') return found
-    // The store does not have the built-in guides.
-    const builtIn = finishTask(kind, input, NO_GUIDE) as GuideAnswer
-    return builtIn.guide ? ok(builtIn) : found
-  } catch (error) {
-    return failed(asSwarmError(error))
-  }
 }
 
 export function* postTask(node: RequestContext, input: WithCaller<NewTaskRequest>): Steps<TaskRequestView> {
@@ -220,13 +197,15 @@ function withoutWithdrawn({ coordinator, trust }: RequestContext, { at, kind }: 
     stored && trust.notes(fix.id).some(({ note }) => note === stored) ? { ...fix, failure_note: stored } : fix
   switch (kind) {
     case 'resolve': {
-      const { avoid = [], ...stored } = answer as Answer
+      const { also = [], avoid = [], ...stored } = answer as Answer
       const fixes = stored.fixes.flatMap(judged).map(withValidNote)
       const avoided = avoid.filter(({ item }) => stays(item))
       const verdict = verdictOf(fixes)
       const match = fixes[0]?.match ?? 'none'
       const receipt = fixes.some(({ starter }) => !starter) ? stored.receipt : null
-      return { ...stored, verdict, match, fixes, receipt, ...(avoided.length > 0 ? { avoid: avoided } : {}) }
+      const valid = also.filter((one) => one.fixes.flatMap(judged).some(({ band }) => band === 'known'))
+      const others = { ...(avoided.length > 0 && { avoid: avoided }), ...(valid.length > 0 && { also: valid }) }
+      return { ...stored, verdict, match, fixes, receipt, ...others }
     }
     case 'guide': {
       const stored = answer as GuideAnswer

@@ -48,6 +48,7 @@ import {
   type Written,
 } from '../knowledge/trust/index.ts'
 import type { Evidence, Fix, ItemTrust } from './answers/index.ts'
+import type { BuiltInItem } from './built-in.ts'
 import { type AnswerRecord, Receipts } from './receipts.ts'
 
 /** Size of the cache of conflict counts. */
@@ -167,8 +168,8 @@ export interface WeightedMatch {
   readonly weight: number
   /** `unconfirmed`: the same problem, but no credible node has confirmed the item. */
   readonly band: Finding['band'] | 'unconfirmed'
-  /** The fix was verified to work for its error message with any name in it. */
-  readonly isForAnyName?: boolean
+  /** Present for an item that comes with the program. */
+  readonly builtIn?: BuiltInItem
 }
 
 /** This node's judgement of authors and items, and the answers it gave. */

@@ -234,6 +234,12 @@ export const noItem = (): SwarmError =>
 /** Returns the error for an item that is unknown, deleted or folded into another. */
 export function* missingItem(node: RequestContext, id: ItemId): Steps<SwarmError> {
   const [head] = yield* node.heads([id])
+  if (!head && node.builtIn()?.items.has(id))
+    return new SwarmError(
+      'SWARM_NOT_FOUND',
+      `${id} is built into mcp-swarm, and has no versions and no visibility`,
+      'To change it, share a copy: `mcp-swarm knowledge edit`.',
+    )
   if (!head?.revision.deleted) return noItem()
   if (node.trust.ledger.erasures.of(id).some(({ until }) => until === head.revision.hlc))
     return new SwarmError(

@@ -27,7 +27,7 @@ import {
   textIn,
   withoutWrapping,
 } from '../agents/capture/index.ts'
-import { type Answer, type Ask, type Fix, hasManyCauses, problemOf } from '../engine/index.ts'
+import { type Answer, type Ask, type Fix, problemOf } from '../engine/index.ts'
 import { type CommandPlace, shellOf } from '../agents/runs/index.ts'
 import { projectHere, withoutOwnSecrets } from '../common/files/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
@@ -222,19 +222,22 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
     const fix = next.fixes.find((one) => !isSeen(one))
     // A note has no commands, so the first fix comes with it.
     const after = fix && !fix.solution ? all.fixes.find((one) => one.solution && !isSeen(one)) : undefined
-    for (const one of [key, fix?.id, after?.id]) if (one) answered.add(one)
+    const also = (answer.also ?? []).filter(({ fixes }) => !fixes.every(isSeen))
+    const others = also.flatMap(({ fixes }) => fixes)
+    for (const one of [key, fix?.id, after?.id, ...others.map(({ id }) => id)]) if (one) answered.add(one)
     const isStuck = times >= STUCK_AFTER && !shown.get(key)
     const compared =
       times === 1 && event.hook_event_name !== RUN
         ? await aboutUnknown(parts, answer, { origin: await origin, place }, true)
         : answer
     onDelivered(() => {
-      for (const one of [fix, after]) if (one) shown.set(one.id, true)
+      for (const one of [fix, after, ...others]) if (one) shown.set(one.id, true)
       if (isStuck) shown.set(key, true)
     })
     const text = joinLines(
       fix && fixForHook({ ...next, fixes: [fix] }),
       after && fixForHook({ ...all, fixes: [after] }),
+      ...also.map(fixForHook),
       notesForHook(compared),
       isStuck && againText(times, answer),
     )
@@ -492,10 +495,8 @@ function outputOfFailure(event: Event): string | undefined {
   return exit !== undefined || looksFailed(text) ? withoutWrapping(text) : undefined
 }
 
-function againText(times: number, { fixes: [fix], problem }: Answer): string {
-  // The built-in fix of a generic message only says where to look.
-  const hasFix = fix !== undefined && !(fix.starter && problem && hasManyCauses(problem))
-  const next = hasFix
+function againText(times: number, { fixes }: Answer): string {
+  const next = fixes.length > 0
     ? 'Apply the known fix; if you have already, ask the user.'
     : 'Call resolve_error for possible matches, or ask the user.'
   return `This is the same failure for the ${times}${times === 3 ? 'rd' : 'th'} time in this session: do not repeat what was tried. ${next}`

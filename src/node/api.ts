@@ -10,7 +10,6 @@ import {
   remembering,
 } from '../gateway/index.ts'
 import { systemTimers } from '../network/index.ts'
-import { withStarter } from '../starter/index.ts'
 import { withAdviser } from './adviser/index.ts'
 import type { Config } from './config/index.ts'
 import { type NodeContext, type StartContext, trying } from './context.ts'
@@ -30,7 +29,7 @@ const EXPIRY_CHECK_MS = 60_000
 const USE_WRITE_MS = 5 * 60_000
 
 /**
- * Returns the ways from the gateway to the engine. `askAgain` adds built-in fixes and drafts to its answers; `ask` also
+ * Returns the ways from the gateway to the engine. `askAgain` adds drafts to its answers; `ask` also
  * counts and remembers the question.
  */
 export function requestChain(
@@ -39,12 +38,12 @@ export function requestChain(
 ): Pick<GatewayParts, 'ask' | 'askAgain' | 'memory'> {
   const { config, remark } = context
   const { adviser, awaited, engine, entry, errors, key, sharing, starter, traffic } = parts
-  const askAgain = withAdviser(withStarter(engine.ask.bind(engine), starter), adviser, (text) => remark('warn', text))
+  const askAgain = withAdviser(engine.ask.bind(engine), adviser, (text) => remark('warn', text))
   const { memory, remembered } = memoryFor(
     key.self,
     sharing,
     { service: parts.memory, engine, config, memoryNode: memoryNodeChooser(engine, context) },
-    (item) => starter()?.item(item) !== undefined,
+    (item) => starter()?.items.has(item) === true,
     askAgain,
   )
   const counted = traffic.counted(countingErrors(remembered ? remembering(askAgain, remembered) : askAgain, errors))

@@ -2,7 +2,7 @@ import type { NodeId } from '../common/index.ts'
 import { MEMORY_FILE } from '../engine/index.ts'
 import { EmbeddingEndpoint, endpointOf } from '../memory/embeddings/index.ts'
 import { systemTimers } from '../network/index.ts'
-import { starterOf } from '../starter/index.ts'
+import { lazyStarter } from '../starter/index.ts'
 import { Adviser } from './adviser/index.ts'
 import type { StartContext } from './context.ts'
 import { memoryUrl, openMemory } from './memory.ts'
@@ -26,7 +26,7 @@ export async function openModules(context: StartContext, self: NodeId) {
     onStop(() => memory.close(), MEMORY_STOP_MS)
     onStop(systemTimers.every(MEMORY_TICK_MS, () => void memory.tick()))
   }
-  const starter = config.starter ? starterOf((text) => remark('warn', text)) : () => undefined
+  const starter = config.starter ? lazyStarter((text) => remark('warn', text)) : () => undefined
   const names = [
     ...(config.embeddings.url === '' ? [] : ['embeddings']),
     ...config.with,

@@ -7,7 +7,7 @@ import { type Answer, Engine, type EngineParts, SHOWN_MAX, shownIn, Ticker } fro
 import { BY_KEY, ERROR_LINES_MAX, ErrorCounts, Load, type Reports, Traffic } from '../gateway/index.ts'
 import { createIdentity, encodeGroupKey, systemTimers } from '../network/index.ts'
 import { timings } from '../raft/index.ts'
-import { orBuiltIn } from '../starter/index.ts'
+import { CHECKOUT } from '../starter/index.ts'
 import { journalOf, type NodeContext, type StartContext, trying } from './context.ts'
 import { reportModule, serveReports } from './gateway-ports.ts'
 import { keepMembership } from './membership.ts'
@@ -77,13 +77,11 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
       transport,
       ...(embedder ? { embedder } : {}),
       eraseMemories: memory && ((items, done) => void answered(memory.erase(items), done)),
-      finishTask: (kind, input, reply) => {
-        const answer = orBuiltIn(starter, kind, input, reply)
-        if (kind === 'resolve') errors.count(answer as Answer, BY_KEY)
-        return answer
-      },
+      builtIn: starter,
+      checkout: CHECKOUT,
       countTask(kind, ms, result) {
         if (kind === 'explain') return
+        if (kind === 'resolve' && result.ok) errors.count(result.value as Answer, BY_KEY)
         if (result.ok) traffic.count(kind, ms, result.value as object)
         else traffic.count(kind, ms, undefined, result.error)
       },

@@ -85,6 +85,7 @@ export function answerForAgent(answer: Answer, tokensMax = Infinity): string {
       end: recalled,
     },
     fix: fixText,
+    also: (other) => joinLines('For another error in this output:', answerForAgent(other)),
     possible: (possible, isAlone) => {
       // The hints count towards the budget.
       const briefs = briefsWithin(possible, (tried) => joinLines(possibleText(tried, isAlone), ...hints), tokensMax)
@@ -99,7 +100,7 @@ function fixText(fix: Fix): string {
   const { adapted, band, confidence, id, match, why } = fix
   const differs = otherDifferences(fix)
   return joinLines(
-    `${band === 'known' ? 'Known' : 'Unconfirmed'} ${kindText(fix)}${failedText(fix)} (${match}, confidence ${confidence.toFixed(2)}), item ${id}`,
+    `${fix.general ? 'No known fix. General advice' : `${band === 'known' ? 'Known' : 'Unconfirmed'} ${kindText(fix)}`}${failedText(fix)} (${match}, confidence ${confidence.toFixed(2)}), item ${id}`,
     suspiciousText(fix.suspicious),
     evidenceText(fix),
     conflictText(fix),

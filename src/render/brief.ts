@@ -7,7 +7,7 @@ type Described = Pick<
   Fix,
   'adapted' | 'destructive' | 'differs' | 'doubt' | 'passage' | 'solution' | 'text' | 'title'
 > &
-  Partial<Pick<Fix, 'copies' | 'pitfall' | 'starter'>>
+  Partial<Pick<Fix, 'copies' | 'general' | 'pitfall' | 'starter'>>
 
 /** A possible match in short: the reader judges whether it is the same problem. */
 interface Brief {
@@ -89,6 +89,7 @@ export function brief(fix: Described, fixTokens: number): Brief {
   const action = `${whole.slice(start)}${added ? ` It adds: ${added.join(' ')}` : ''}`
   const marks = [
     fix.pitfall ? ' [pitfall]' : '',
+    fix.general ? ' [general advice]' : '',
     adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
     destructive.length === 0 ? '' : ' [destructive: ask first]',
     doubt === undefined ? '' : ` [${DOUBTS[doubt]}]`,

@@ -36,6 +36,8 @@ interface AnswerParts {
   readonly fix: (fix: Fix) => string
   /** `isAlone`: the answer has no fix for the same problem. */
   readonly possible: (fixes: readonly Fix[], isAlone: boolean) => string
+  /** Renders the answer for another error of the text. */
+  readonly also: (answer: Answer) => string
   readonly held: string
   /** The paragraphs at the end of an answer with fixes. */
   readonly end: readonly Part[]
@@ -47,9 +49,12 @@ export function layOutAnswer(answer: Answer, wording: Wording, parts: AnswerPart
   const notes = notesFromPeers(answer, wording)
   const avoid = (answer.avoid ?? []).map(wording.avoid)
   const held = answer.held !== undefined && parts.held
-  if (fixes.length === 0) return joinLines(...parts.nothing.head, ...notes, held, ...avoid, ...parts.nothing.end)
-  const same = fixes.filter(({ band }) => band !== 'similar')
-  const possible = fixes.filter(({ band }) => band === 'similar')
+  const also = (answer.also ?? []).map(parts.also)
+  if (fixes.length === 0)
+    return joinParagraphs(joinLines(...parts.nothing.head, ...notes, held, ...avoid, ...parts.nothing.end), ...also)
+  // General advice that comes first is all that the reader may get.
+  const same = fixes.filter(({ band, general }, at) => band !== 'similar' || (general && at === 0))
+  const possible = fixes.filter((fix) => !same.includes(fix))
   return joinParagraphs(
     ...same.map(parts.fix),
     possible.length > 0 && parts.possible(possible, same.length === 0),
@@ -57,6 +62,7 @@ export function layOutAnswer(answer: Answer, wording: Wording, parts: AnswerPart
     ...avoid,
     held,
     ...parts.end,
+    ...also,
   )
 }
 

@@ -4,11 +4,10 @@ import type { Item } from '../knowledge/index.ts'
 import { SUMMARIES_MAX } from './limits.ts'
 import { isAboutAnyPlace } from './match/generic.ts'
 import { fileName, isOwnName, isSharedName } from './match/names.ts'
-import { serviceAt, unreachedService } from './match/numbers.ts'
+import { serviceAt, unreachedService } from './match/services.ts'
 import { differ, replacedWords, similarity, templateWords } from './match/words.ts'
 import { hasWhole, holdsForAny, isListed, isPinnedIn, PREFIXED, PREFIXES, replaceWhole } from './mentions.ts'
 import type { Occurrence, Param } from './occurrence.ts'
-import { INSTALL } from './search/bound.ts'
 import { packageOf, rewritten, withoutVersion } from './slots.ts'
 import { parse } from './parse.ts'
 import { isSettings } from './parse/place.ts'
@@ -53,6 +52,8 @@ const PREFIX = new RegExp(String.raw`^${PREFIXES}(?=\w)`)
 const PUBLISHED = /\b(?:modules?|packages?|crates?|gems?|librar(?:y|ies)|import|command)\b/i
 const MISSING = /not found|cannot find|can't resolve|no module|missing|not installed/i
 const NO_FILE = /no such file|cannot find the (?:file|path)/i
+/** An install command of a package manager. */
+const INSTALL = String.raw`\b(?:npm|pnpm|yarn|bun|pip3?|pipx|uv|poetry|conda|apt|apt-get|dnf|yum|apk|brew|pacman|port|snap|nix-env|choco|winget|cargo|gem|go|composer)\s+(?:pip\s+)?(?:install|add|i|get|require|-S)\s+(?:-\S+\s+)*`
 /** The packages that a command installs. */
 const INSTALLED = new RegExp(String.raw`${INSTALL}(?<names>[^\n;&|(,:\x60]{0,200})`, 'gi')
 /** Words of commands that fetch something. */

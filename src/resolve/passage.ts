@@ -1,4 +1,4 @@
-import { type Block, blocksOf, matchesIn, remedyStart } from '../common/index.ts'
+import { type Block, blocksOf, joinLines, matchesIn, remedyStart } from '../common/index.ts'
 import { safeMarkdown } from '../safety/shown/index.ts'
 import { sectionHeadings } from './match/sections.ts'
 import { askedRoots, rootsOf } from './plain.ts'
@@ -31,7 +31,7 @@ export function passageOf(markdown: string, { detail }: Problem, isKnown = false
   // Hidden comments are removed first, because a passage that begins inside one would show its text.
   const text = safeMarkdown(markdown)
   const blocks = blocksOf(text)
-  const sentences = sentencesOf(blocks, new Set(typed.length > 0 ? typed : rootsOf(detail.message.join(' '))))
+  const sentences = sentencesOf(blocks, new Set(typed.length > 0 ? typed : rootsOf(detail.primary ? joinLines(detail.primary.code, detail.primary.type, detail.primary.message) : detail.context)))
   const headings = sentences.filter(({ isHeading }) => isHeading)
   if (isKnown && hasOneTopic(headings)) return undefined
   const { end, heading, score, start } = bestPassage(sentences, typed.length > 0)

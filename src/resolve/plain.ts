@@ -1,16 +1,12 @@
 import { distinctTerms, type Spellings, stem, terms, withBigrams, withoutBigrams } from '../common/index.ts'
 import { GOAL, isComplaint, synonymsOf } from './concepts/index.ts'
-import { hashesOf, hashOf, weightOf } from './match/words.ts'
-import { INTRODUCTION } from './text/personal.ts'
+import { hashOf, weightOf } from './match/words.ts'
 
 /*
  * Questions in a few words, as for a search engine: `EADDRINUSE`, `CORS error`, "port 3000 already in use". An
  * item is a possible match when it has their words. People type them from memory, so other spellings count too.
  */
 
-/** Limits of a question; longer texts are program output. */
-const WORDS_MAX = 8
-const CHARS_MAX = 100
 /** Stop words of questions. */
 const STOP_WORDS = new Set(
   'about after always can could did does don doesn dont doesnt fail failed failing fails fix get gets getting happen happens help how isn its just keep keeps mean means me my not our please problem say says see should solve still stuck that this us use used using what when where which while who why work working works would wrong'.split(
@@ -63,7 +59,7 @@ const PRINTED = new Map(
 
 /** Replaces the names and codes in a short question by the messages that programs print for them. */
 export const asPrinted = (text: string): string =>
-  text.length > CHARS_MAX ? text : text.replaceAll(/\w+/g, (word) => PRINTED.get(word.toLowerCase()) ?? word)
+  text.length > PROSE_CHARS_MAX ? text : text.replaceAll(/\w+/g, (word) => PRINTED.get(word.toLowerCase()) ?? word)
 
 /** Returns whether a text is one line of at most `charsMax`, apart from the space around it. */
 export function isOneLine(text: string, charsMax = Infinity): boolean {
@@ -71,30 +67,16 @@ export function isOneLine(text: string, charsMax = Infinity): boolean {
   return line.length <= charsMax && !line.includes('\n')
 }
 
-/** A JSON record that was cut off before its message: it has only the logger's words. */
-const RECORD_START = /^\{"(?!.*(?:\w \w|\}$))/
-
-/** Returns the search words of a short question: none if they are too common, undefined for program output. */
-export function plainWords(excerpt: string): readonly string[] | undefined {
-  const text = excerpt.replace(INTRODUCTION, '').trim() || excerpt.trim()
-  if (!isOneLine(text, CHARS_MAX) || RECORD_START.test(text)) return undefined
-  const words = distinctTerms(text).filter((word) => !STOP_WORDS.has(word))
-  if (words.length > WORDS_MAX) return undefined
-  return weightOf(hashesOf(words)) >= WEIGHT_MIN ? words : []
-}
-
 /** The fields of a problem that tell a typed question from the output of a program. */
-type Asked = Readonly<{ excerpt: string; hasExitCode: boolean; vague: boolean }>
+type Asked = Readonly<{ excerpt: string; typed: readonly TypedWord[] }>
 
 /** First words of a question for a fact or a way. "Why …" is usually about an error. */
 const HOW_TO = /^(?:how|what|where|which|who|when|(?:can|do|should) (?:i|we)|is there|does|are) /i
-const HOW_TO_CHARS_MAX = 300
 
-/** Returns whether a text is one typed line that asks for a fact or a way, or states a goal. */
-export function isHowTo({ excerpt, hasExitCode, vague }: Asked): boolean {
+/** Returns whether a typed text asks for a fact or a way, or states a goal. */
+export function isHowTo({ excerpt, typed }: Asked): boolean {
   const text = excerpt.trim()
-  const isTyped = vague && !hasExitCode && isOneLine(text, HOW_TO_CHARS_MAX)
-  return isTyped && (HOW_TO.test(text) || GOAL.test(text)) && !isComplaint(text)
+  return typed.length > 0 && (HOW_TO.test(text) || GOAL.test(text)) && !isComplaint(text)
 }
 
 /** Letters of a stem that are kept: "config", "configure" and "configuration" share these. */
@@ -112,21 +94,10 @@ export function rootsOf(text: string, isWanted: (word: string) => boolean = () =
 const FILLERS = new Set([...STOP_WORDS, ...'am any here instead into need way we'.split(' ')])
 
 /** Returns the roots of a typed question; none for the output of a program. */
-export function askedRoots(detail: Asked): readonly string[] {
-  const isTyped = isHowTo(detail) || (plainWords(detail.excerpt) ?? []).length > 0
-  return isTyped ? rootsOf(detail.excerpt, (word) => !FILLERS.has(word)) : []
-}
+export const askedRoots = ({ excerpt, typed }: Asked): readonly string[] =>
+  typed.length > 0 ? rootsOf(excerpt, (word) => !FILLERS.has(word)) : []
 
-/** Returns the share of a question's words, by weight, that an item has in some form: `login` and `logged`, `large` and `larger`. */
-export function shareOfWords(words: readonly string[], item: ReadonlySet<number>): number {
-  const present = words.filter((word) => hasForm(word, item))
-  return words.length === 0 ? 0 : weightOf(hashesOf(present)) / weightOf(hashesOf(words))
-}
-
-/** Returns the share of a question's words that a text has. */
-export const shareInText = (words: readonly string[], text: string): number =>
-  shareOfWords(words, new Set(hashesOf(distinctTerms(text))))
-
+/** Returns whether an item has a word in some form: `login` and `logged`, `large` and `larger`. */
 const hasForm = (word: string, item: ReadonlySet<number>): boolean =>
   formsOf(word).some((form) => item.has(hashOf(form)))
 
@@ -142,19 +113,18 @@ export interface TypedWord {
   readonly others: readonly (readonly string[])[]
 }
 
-/** Limits of a question in a whole sentence, or as an agent writes it. */
-const TYPED_CHARS_MAX = 200
-const TYPED_WORDS_MAX = 16
-/** A label, a quoted name, a bracket or a path shows that a program printed the text. */
-const LIKE_OUTPUT = /\n|\w: +\S| ['"`]\S+['"`]|[[{]|(?:^| )[/\\]\w/
+/** Longest question in prose: a few sentences. */
+const PROSE_CHARS_MAX = 400
+/** A label, a bracket or a path shows that a program printed the text. */
+const LIKE_OUTPUT = /\n|^\S+: +\S|: +\S.*: |[[{]|(?:^| )[/\\]\w/
 
 /** People leave these out of a code: npm's E401, TS2307. */
 const CODE_PREFIXES = ['e', 'ts', 'cs']
 
 /** Returns whether a question is one line that does not look like the output of a program. */
-export const mayBeTyped = (text: string): boolean => text.length <= TYPED_CHARS_MAX && !LIKE_OUTPUT.test(text.trim())
+export const isProse = (text: string): boolean => text.length <= PROSE_CHARS_MAX && !LIKE_OUTPUT.test(text.trim())
 
-/** Returns the words of a typed question; none if there are too many. A name such as `GitHub` is one word. */
+/** Returns the words of a typed question. A name such as `GitHub` is one word. */
 export function typedWords(text: string): readonly TypedWord[] {
   const tokens = withBigrams(text).match(/[\p{L}\p{N}]+/gu) ?? []
   const words = new Map<string, TypedWord>()
@@ -168,7 +138,7 @@ export function typedWords(text: string): readonly TypedWord[] {
     const phrases = others.flatMap((one) => (one && one !== word ? [terms(one.toLowerCase())] : []))
     words.set(word, { word, others: phrases.filter((phrase) => phrase.length > 0) })
   }
-  return words.size > TYPED_WORDS_MAX ? [] : [...words.values()]
+  return [...words.values()]
 }
 
 /** Further words that say nothing about the subject of a question. */

@@ -80,8 +80,8 @@ export function storedExcerpt(detail: Detail, charsMax: number): string {
 }
 
 /** Returns what tells an error from the next one with its message, which may be that of another test. */
-const messageAndPlace = ({ assertion, primary, thrower }: Detail): string =>
-  JSON.stringify([primary?.message, assertion ?? thrower])
+const messageAndPlace = ({ primary, test, thrower }: Detail): string =>
+  JSON.stringify([primary?.message, test, thrower])
 
 /**
  * Shortens a text whose error has this message to its end, or to the lines around the error if that is further up.

@@ -1,30 +1,23 @@
 import { distinctTerms, joinLines, lazily, remembering } from '../common/index.ts'
 import { redactOutput } from '../safety/index.ts'
 import { describedError } from './described.ts'
-import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
-import { type Assertion, assertionOf, listedTests, listsTests, showsTest, testOf } from './match/assertion.ts'
+import { CONTEXT_LINES, MESSAGE_CHARS_MAX, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, TEXT_CHARS_MAX } from './limits.ts'
 import { type Cause, causeOf, causeTerms } from './match/causes.ts'
-import { isGeneric } from './match/generic.ts'
-import { notesOf } from './match/notes.ts'
-import { peerOf } from './match/peer.ts'
-import { type Statement, statementsBelow } from './match/statements.ts'
-import { hashesOf } from './match/words.ts'
-import { CONTEXT_LINES, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, TEXT_CHARS_MAX } from './limits.ts'
-import { type Draft, type Occurrence, WEIGHT } from './occurrence.ts'
-import { inWordsOfChrome } from './other-browsers.ts'
+import { hasManyCauses } from './match/generic.ts'
+import { hashesOf, hashOf, similarity, stableWords, templateWords } from './match/words.ts'
+import { type Occurrence, WEIGHT } from './occurrence.ts'
 import { occurrenceOf, parse } from './parse.ts'
+import { type Program, programOf, type Runtime } from './parse/all.ts'
 import { lacksError } from './parse/cut-off.ts'
-import { fromHeading } from './parse/failed-tests.ts'
+import { testName } from './parse/failed-tests.ts'
 import { isStack } from './parse/frames.ts'
-import { isExit, isNoise } from './parse/noise.ts'
-import { hasOwnWords, type Thrower, throwerOf } from './parse/place.ts'
-import { asPrinted, mayBeTyped, type TypedWord, typedWords } from './plain.ts'
+import { isNoise } from './parse/noise.ts'
+import { packagesIn, type Thrower, throwerOf } from './parse/place.ts'
+import { asPrinted, isProse, type TypedWord, typedWords } from './plain.ts'
 import { choose } from './primary.ts'
 import { draftOf, type ErrorReport } from './report.ts'
 import type { SearchQuery } from './search/search.ts'
-import { otherSystemsOf } from './text/other-systems.ts'
-import { unwrappedGuesses } from './text/clean.ts'
 import { isPassed } from './text/document-like.ts'
 
 export interface ProblemInput {
@@ -55,71 +48,53 @@ export interface Problem {
   readonly environment: readonly Runtime[]
   /** Data for `rank` and `toDocument`. */
   readonly detail: Detail
+  /** The other errors of the text that are unrelated to the primary one and to each other. */
+  readonly further: readonly Problem[]
 }
 
-/** Facts from the lines of the primary error and those around it. */
-interface Facts {
-  /** The lines of the error itself. */
-  readonly ownLines: string
-  /** Words of the detail lines below the error. */
-  readonly notes: readonly string[]
-  readonly thrower?: Thrower | undefined
-  /** The project's own code threw the error, and chose its words. */
-  readonly hasOwnWords: boolean
-  /** Present if the error is a failed assertion of a test. */
-  readonly assertion?: Assertion | undefined
-  /** Hash of the failed test's name, if its runner ends with a list of such names. */
-  readonly test?: number | undefined
-  /** The same for all tests of that list, if the text does not say why they failed. */
-  readonly listedTests: readonly number[]
-  /** The common cause that the primary error states. */
-  readonly cause?: Cause | undefined
-  /** The client of a failed connection, see `peerOf`. */
-  readonly peer?: string | undefined
-}
-
-export interface Detail extends Facts {
+/** An error as the ranking sees it. Words are hashes. */
+export interface Detail {
   readonly primary: Occurrence | null
   /** The occurrence (0 is the primary) and the level of each fingerprint. */
   readonly prints: ReadonlyMap<string, { readonly at: number; readonly level: Level }>
   /** True when no tool's reader knew the error: the whole text is compared. */
   readonly vague: boolean
+  /** The lines of the error itself. */
+  readonly ownLines: string
   /** The text around the primary error as it was printed; stored with a recorded error. */
   readonly excerpt: string
   /** The excerpt without frames and noise, redacted. */
   readonly context: string
-  /** Hashes of the words of the error, then of its context. */
-  readonly hashes: readonly number[]
-  /** Words of the primary error. */
-  readonly message: readonly string[]
-  /** Hashes of all words of the error and its context, as a set. */
+  /** Words of the primary error; those followed by the words of its context; and the latter as a set. */
+  readonly message: readonly number[]
+  readonly words: readonly number[]
   readonly vocabulary: ReadonlySet<number>
-  /** Words of the libraries that the context names by their path: `com.fasterxml.jackson.core`. */
+  /** The words around the message that are the same in every run, and those of the sentences that continue it. */
+  readonly around: readonly number[]
+  readonly details: readonly number[]
+  /** Words of the libraries that the excerpt names by their path, and the library in which the error arose. */
   readonly libraries: readonly number[]
-  /** The first sentences below the error. */
-  readonly statements: readonly Statement[]
-  /** The last exception of a chain in Python, as a problem of its own: people often share only that line. */
-  readonly outer: Problem | undefined
-  /** Other readings of the primary error, in case its rows were wrapped, or a fix lacks its fields or is from another system. */
-  readonly guesses: readonly (Problem & { readonly isOtherSystem?: true })[]
-  /** The text also shows the exception that caused the primary error. */
-  readonly hasCause: boolean
+  readonly library?: string | undefined
+  readonly thrower?: Thrower | undefined
+  /** Hashes of the file and function of the project that threw the error, and of the name of the failed test. */
+  readonly place?: number | undefined
+  readonly test?: number | undefined
+  /** The common cause that the primary error states. */
+  readonly cause?: Cause | undefined
+  /** The message has many unrelated causes. */
+  readonly isGeneric: boolean
   /** The text shows that something failed, but not why: see `cut-off.ts`. */
   readonly lacksError: boolean
   /** The program that the failed command ran. */
   readonly program: Program
-  /** The caller gave an exit code, so the text is the output of a program. */
-  readonly hasExitCode: boolean
-  /** The words of the text, if it is a typed question. */
+  /** The words of the text, if a person may have typed it. */
   readonly typed: readonly TypedWord[]
 }
 
 /** Candidates requested from the index: enough for the ranking to correct the BM25 order. */
 const CANDIDATES = 30
-/** Longest text that is read again as wrapped: about a screen. UTF-16 units. */
-const GUESSED_CHARS_MAX = 4_000
-/** Longest excerpt that is read again in the words of other systems: a long stack fits. UTF-16 units. */
-const REWRITTEN_CHARS_MAX = 16_000
+/** Words of the context that are compared. */
+const WORDS_MAX = 200
 /** Number of secondary errors whose fingerprints are looked up too. */
 const SECONDARY_MAX = 5
 const SECONDARY_LEVELS: readonly Level[] = ['exact', 'template', 'code']
@@ -141,53 +116,71 @@ const understandText = remembering((text) => understandUncached({ text }), {
   entriesMax: 600,
 })
 
-function understandUncached(input: ProblemInput, isGuess = false): Problem {
-  const { text = '' } = input
-  const described = isGuess || input.report ? undefined : describedError(text)
-  const parsed = read({ ...input, text: described ?? text })
-  const { environment, occurrences, lines, origins, outer, hasCause, stepStart } = parsed
+/** The errors of a text, the primary one first, and the lines that they were read from. */
+interface Reading {
+  readonly occurrences: readonly Occurrence[]
+  readonly lines: readonly string[]
+  /** Line numbers in the input, from 0. */
+  readonly origins: readonly number[]
+  readonly environment: readonly Runtime[]
+  readonly stepStart?: number
+  /** The sentence in which a person described the error. */
+  readonly sentence?: string | undefined
+}
+
+function understandUncached(input: ProblemInput): Problem {
+  const reading = read(input)
+  // Only an answer needs the further errors; indexing an item does not.
+  const further = lazily(() =>
+    unrelated(reading.occurrences).map((one) => ({
+      ...problemOf(input, { ...reading, occurrences: [one] }, 0),
+      further: [],
+    })),
+  )
+  return {
+    ...problemOf(input, reading, CONTEXT_LINES),
+    get further() {
+      return further()
+    },
+  }
+}
+
+function read({ text = '', report, exitCode }: ProblemInput): Reading {
+  const described = report ? undefined : describedError(text)
+  const { cleaned, ...parsed } = report ? parse(joinLines(report.stack, text)) : parse(described ?? text, exitCode)
+  if (!report || (report.message.trim() === '' && report.type === undefined && report.code === undefined))
+    return { ...parsed, lines: cleaned.lines, origins: cleaned.origins, sentence: described && text.trim() }
+  const occurrences = choose([draftOf(report)]).map(({ draft, role }) => occurrenceOf(draft, role))
+  const lines = [...report.message.split('\n'), ...cleaned.lines]
+  return { occurrences, lines, origins: [], environment: parsed.environment }
+}
+
+/** Returns the problem of the first error of a reading. `margin`: the lines on each side that belong to it. */
+function problemOf(input: ProblemInput, reading: Reading, margin: number): Omit<Problem, 'further'> {
+  const { environment, lines, occurrences, origins, sentence, stepStart } = reading
   const primary = occurrences[0] ?? null
   const vague = primary === null || isVague(primary)
-  const facts = primary === null ? NO_FACTS : factsOf(lines, primary)
-  // The writer's own words are stored and searched for too.
-  const near = described === undefined ? linesAround(lines, primary, vague, { first: stepStart }) : [text.trim()]
-  // The name of a test is searched for and stored, even if it stands far above its assertion.
-  const heading = primary && (facts.assertion ?? facts.test) && fromHeading(lines, primary)[0]
-  const around = heading && !near.includes(heading) ? [heading, ...near] : near
-  const context = contextOf(around, lines, occurrences)
-  const prints = lookups(occurrences)
-  const said = inWordsOfChrome(primary?.message ?? '')
-  const errorText = primary === null ? '' : joinLines(primary.code, primary.type, primary.template, said)
-  const message = distinctTerms(primary === null ? context : joinLines(said, primary.type, primary.code))
-  const expanded = asPrinted(context)
-  const contextTerms = distinctTerms(expanded === context ? context : `${context}\n${expanded}`)
-  const all = [...new Set([...distinctTerms(errorText), ...contextTerms])]
-  const summaries = occurrences.slice(0, SUMMARIES_MAX).map((one) => summary(one, origins))
+  const around = sentence ? [sentence] : linesAround(lines, primary, vague, { first: stepStart, margin })
   const excerpt = around.join('\n').slice(0, TEXT_CHARS_MAX)
-  // Only a search needs the guesses; indexing an item does not.
-  const guesses = lazily(() =>
-    isGuess || !summaries[0]
-      ? []
-      : [
-          // A program may have printed the whole line.
-          ...(described === undefined ? [] : [understandUncached(input, true)]),
-          ...unwrappedReadings(input, summaries[0]),
-          ...withoutFields(lines[primary?.start ?? 0]),
-          ...otherSystemsReadings(input, excerpt, summaries[0]),
-        ],
-  )
-  const typed = isTyped(input) ? typedWords(context) : []
-  const words = [...causeTerms(facts.cause), ...all, ...typed.flatMap(({ others }) => others.flat())]
-  const terms = [...new Set(words)].slice(0, QUERY_TERMS_MAX)
+  const context = contextOf(around, vague)
+  const { code, message = context, template, type } = primary ?? {}
+  const said = distinctTerms(joinLines(code, type, message))
+  const all = [...new Set([...distinctTerms(template ?? ''), ...said, ...distinctTerms(context), ...distinctTerms(asPrinted(context))])]
+  const mayBeTyped = vague && input.exitCode === undefined && !input.report && isProse(input.text ?? '')
+  const typed = mayBeTyped ? typedWords(context) : []
+  const place = primary ? placeOf(lines, primary) : { ownLines: '' }
+  const cause = causeOf(primary, place.ownLines)
+  const saidHashes = hashesOf(said)
+  const isNew = (word: number): boolean => !saidHashes.includes(word)
+  const prints = lookups(occurrences)
+  const terms = [...causeTerms(cause), ...all, ...typed.flatMap(({ others }) => others.flat())]
+  const summaries = occurrences.slice(0, SUMMARIES_MAX).map((one) => summary(one, origins))
   return {
-    get query() {
-      const sought = new Set([...prints.keys(), ...guesses().flatMap((one) => one.primary?.fingerprints ?? [])])
-      return {
-        fingerprints: [...sought].slice(0, QUERY_FINGERPRINTS_MAX),
-        terms,
-        typed: typed.map(({ word }) => word),
-        limit: CANDIDATES,
-      }
+    query: {
+      fingerprints: [...prints.keys()],
+      terms: [...new Set(terms)].slice(0, QUERY_TERMS_MAX),
+      typed: typed.map(({ word }) => word),
+      limit: CANDIDATES,
     },
     primary: summaries[0] ?? null,
     occurrences: summaries,
@@ -197,119 +190,81 @@ function understandUncached(input: ProblemInput, isGuess = false): Problem {
       prints,
       vague,
       excerpt,
-      ...facts,
       context,
-      hashes: hashesOf(all.slice(0, 200)),
-      message,
-      vocabulary: new Set(hashesOf([...message, ...contextTerms])),
-      libraries: hashesOf(librariesIn(context)),
-      statements: statementsBelow(lines, occurrences),
-      outer: outer?.language === 'python' ? understand({ report: { ...outer, cause: undefined } }) : undefined,
-      get guesses() {
-        return guesses()
-      },
-      hasCause: hasCause === true,
+      ...place,
+      message: saidHashes,
+      around: stableWords(context).filter(isNew).slice(0, WORDS_MAX),
+      details: primary ? stableWords(detailsOf(lines, primary)).filter(isNew) : [],
+      words: hashesOf([...new Set([...said, ...distinctTerms(context)])].slice(0, WORDS_MAX)),
+      vocabulary: new Set(hashesOf(all)),
+      libraries: hashesOf(librariesIn(excerpt)),
+      cause,
+      isGeneric: primary !== null && hasManyCauses(primary),
       lacksError: !input.report && lacksError(lines, occurrences),
       program: programOf(input.command),
-      hasExitCode: input.exitCode !== undefined,
       typed,
     },
   }
 }
 
-const NO_FACTS: Facts = { ownLines: '', notes: [], hasOwnWords: false, listedTests: [] }
+/** A sentence that continues a message: indented or labelled, and not a line of source code. */
+const DETAIL = /^(?:\s+|DETAIL:)(?![^|]{0,12}\|)(?=.*(?:\b[a-z]+ ){3})/
+const DETAIL_LINES = 3
 
-function factsOf(lines: readonly string[], primary: Occurrence): Facts {
-  const ownLines = linesAround(lines, primary, false, { margin: 0 }).join('\n')
-  const assertion = assertionOf(lines, primary)
+const detailsOf = (lines: readonly string[], { end, language, start }: Occurrence): string =>
+  language === 'python'
+    ? ''
+    : lines
+        .slice(start + 1, Math.min(end, start + 1 + DETAIL_LINES))
+        .filter((line) => DETAIL.test(line.slice(0, MESSAGE_CHARS_MAX)) && !isStack(line))
+        .join('\n')
+        .replaceAll(/(['"`]).*?\1/g, '')
+
+/** Returns where an error arose. */
+function placeOf(lines: readonly string[], error: Occurrence): Pick<Detail, 'library' | 'ownLines' | 'place' | 'test' | 'thrower'> {
+  const ownLines = linesAround(lines, error, false, { margin: 0 }).join('\n')
+  const [thrower, test] = [throwerOf(lines, error), testName(lines, error)]
+  const { file, line, routine } = thrower ?? {}
   return {
     ownLines,
-    notes: notesOf(lines, primary),
-    thrower: throwerOf(lines, primary),
-    hasOwnWords: hasOwnWords(lines, primary),
-    assertion,
-    test: listsTests(primary) ? testOf(lines, primary) : undefined,
-    listedTests: listedTests(lines, primary),
-    cause: assertion ? undefined : causeOf(primary, ownLines),
-    peer: peerOf(lines, primary),
+    thrower,
+    library: packagesIn(ownLines, error.language)[0],
+    place: line === undefined ? undefined : hashOf(`${file} ${routine ?? line}`),
+    test: test === undefined ? undefined : hashOf(test),
   }
 }
 
 /** Returns the lines around an error that are searched for: without frames and noise, and redacted. */
-function contextOf(around: readonly string[], lines: readonly string[], occurrences: readonly Occurrence[]): string {
-  const [primary, ...others] = occurrences
-  const vague = primary === undefined || isVague(primary)
-  // The stack of a script that ran the failed program adds nothing to a specific error. For a generic one, such as
-  // "Killed", only that stack names the program.
-  const exits = others.filter((one) => one.type !== undefined && isExit(one))
-  const isSpecific = exits.length > 0 && primary !== undefined && !isGeneric(primary)
-  const ofCaller = new Set(isSpecific ? exits.flatMap(({ start, end }) => lines.slice(start, end)) : [])
-  const relevant = around.filter((line) => !isStack(line) && !ofCaller.has(line) && (vague || !isNoise(line)))
+function contextOf(around: readonly string[], vague: boolean): string {
+  const relevant = around.filter((line) => !isStack(line) && (vague || !isNoise(line)))
   // If every line is noise, all of them are searched.
   const searched = relevant.some((line) => line.trim() !== '') ? relevant : around
   // Stored errors and questions to other nodes are redacted, so the words of a home directory must not count here.
   return redactOutput(searched.join('\n').slice(0, TEXT_CHARS_MAX)).text
 }
 
-const isTyped = ({ exitCode, report, text = '' }: ProblemInput): boolean =>
-  exitCode === undefined && !report && mayBeTyped(text)
+/** Errors of one output that are answered. */
+const ANSWERED_MAX = 3
+/** Similarity from which two messages are one error. */
+const RELATED_MIN = 0.5
 
-/** Reads a line of Monolog again without its two objects: a fix may have been stored with only the message. */
-function withoutFields(line = ''): readonly Problem[] {
-  const at = /\} (?:\[\]$|\{")/.test(line) ? line.indexOf(' {"') : -1
-  return at > 0 ? [understandUncached({ text: line.slice(0, at) }, true)] : []
-}
-
-/** Reads an error again in the words of other systems. A reading that loses a part of the message does not count. */
-function otherSystemsReadings(
-  { report, ...rest }: ProblemInput,
-  excerpt: string,
-  { message }: OccurrenceSummary,
-): Detail['guesses'] {
-  if (excerpt.length > REWRITTEN_CHARS_MAX) return []
-  return otherSystemsOf(message).flatMap((rewrite) => {
-    const input = report ? { report: { ...report, message: rewrite(report.message) } } : { text: rewrite(excerpt) }
-    const guess = understandUncached({ ...rest, ...input }, true)
-    return guess.primary?.message === rewrite(message) ? [{ ...guess, isOtherSystem: true }] : []
-  })
-}
-
-/** Reads a short text again with its full rows joined. Joining may hide the error, so another one does not count. */
-function unwrappedReadings({ text = '', ...rest }: ProblemInput, { message }: OccurrenceSummary): readonly Problem[] {
-  if (text.length > GUESSED_CHARS_MAX) return []
-  const bare = (part: string): string => part.replaceAll(/\s/g, '')
-  return unwrappedGuesses(text.split(/\r?\n/))
-    .map((guess) => understandUncached({ ...rest, text: guess }, true))
-    .filter(({ primary }) => primary !== null && primary.message !== message)
-    .filter(({ detail, primary }) => bare(`${primary?.message}${detail.ownLines}`).includes(bare(message)))
-}
-
-function read({ text = '', report, exitCode }: ProblemInput): {
-  occurrences: readonly Occurrence[]
-  lines: readonly string[]
-  /** Line numbers in the input, from 0. */
-  origins: readonly number[]
-  environment: readonly Runtime[]
-  outer?: Draft | undefined
-  hasCause?: boolean
-  stepStart?: number
-} {
-  const { cleaned, environment, occurrences, ...rest } = report
-    ? parse(joinLines(report.stack, text))
-    : parse(text, exitCode)
-  if (!report || (report.message.trim() === '' && report.type === undefined && report.code === undefined))
-    return { occurrences, lines: cleaned.lines, origins: cleaned.origins, environment, ...rest }
-  const chosen = choose([draftOf(report)]).map(({ draft, role }) => occurrenceOf(draft, role))
-  return { occurrences: chosen, lines: [...report.message.split('\n'), ...cleaned.lines], origins: [], environment }
+/** Returns the clear errors after the first that resemble no earlier one. */
+function unrelated(occurrences: readonly Occurrence[]): readonly Occurrence[] {
+  const chosen = occurrences.slice(0, 1)
+  for (const one of occurrences.slice(1, SUMMARIES_MAX)) {
+    const isNew = chosen.every(({ template }) => similarity(templateWords(template), templateWords(one.template)) < RELATED_MIN)
+    if (one.role === 'other' && one.weight >= WEIGHT.labelled && isNew) chosen.push(one)
+  }
+  return chosen.slice(1, ANSWERED_MAX)
 }
 
 /** Returns whether an error was found in the text. A closing line alone is none. */
 export const isRecognised = ({ detail: { lacksError, primary } }: Problem): boolean =>
   primary !== null && !lacksError && (primary.by !== 'whole' || primary.tool !== '')
 
-/** Returns a key for the test that failed an assertion, if the text shows it. It stays the same when lines move. */
-export const failedTestOf = ({ detail: { assertion } }: Problem): string | undefined =>
-  assertion && showsTest(assertion) ? `${assertion.file} ${assertion.test}` : undefined
+/** Returns a key for the test that failed with a message that any test may have. It stays the same when lines move. */
+export const failedTestOf = ({ detail: { isGeneric, test, thrower } }: Problem): string | undefined =>
+  isGeneric && test !== undefined ? `${thrower?.file} ${test}` : undefined
 
 /** Returns whether output clearly shows a failure. For callers that do not know the exit code. */
 export function showsError(text: string): boolean {
@@ -320,14 +275,12 @@ export function showsError(text: string): boolean {
 export const isVague = (occurrence: Occurrence): boolean =>
   (occurrence.by === 'generic' || occurrence.by === 'whole') && occurrence.weight <= WEIGHT.vague
 
-/**
- * Returns the second and third parts of qualified names, which identify the library: `fasterxml` and `jackson` of
- * `com.fasterxml.jackson.core`.
- */
+/** The library in the path of an installed package, and in a qualified name: `fasterxml.jackson` of `com.fasterxml.jackson.core`. */
+const LIBRARY =
+  /(?<=(?:node_modules|(?:site|dist)-packages|\/gems)[/\\])(?:@[\w.-]{1,80}[/\\])?[a-z][\w-]{1,80}|(?<=(?<![\w./-])[a-z]\w{0,40}[./])[a-z]\w{1,40}(?:[./][a-z]\w{1,40})?(?=[./][A-Za-z])/g
 const librariesIn = (text: string): readonly string[] => [
-  ...new Set((text.match(QUALIFIED_NAME) ?? []).flatMap((name) => name.split(/[./]/).slice(1, 3))),
+  ...new Set((text.match(LIBRARY) ?? []).flatMap((name) => name.split(/[./\\]/))),
 ]
-const QUALIFIED_NAME = /(?<![\w./-])[a-z]\w{0,40}(?:[./][a-z]\w{1,40}){1,8}(?=[./][A-Za-z])/g
 
 /** Returns the lines around the primary error, or all of a short text that no tool's reader recognised, from `first` on. */
 function linesAround(

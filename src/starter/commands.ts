@@ -1,5 +1,6 @@
+import type { Caller } from '../engine/index.ts'
 import type { Item } from '../knowledge/index.ts'
-import { type Environment, isFromWindows, platformsOf } from '../resolve/index.ts'
+import { isFromWindows, platformsOf } from '../resolve/index.ts'
 
 /* Chooses the commands of a built-in fix that fit an error and the system on which it occurred. */
 
@@ -26,14 +27,6 @@ export function commandOf(written: string | readonly [words: string, run: string
   if (label && !LABELS[label]) throw new Error(`${line}: the label must be one of ${Object.keys(LABELS).join(', ')}`)
   const why = `${label}${words && ` ${ONLY_FOR}${words}`}`.trimStart()
   return why ? { run, why } : { run }
-}
-
-/** The parts of a request that show where its error occurred. */
-export interface Caller {
-  readonly text?: string | undefined
-  readonly command?: string | undefined
-  readonly env?: Environment | undefined
-  readonly folder?: string | undefined
 }
 
 /** Error numbers and programs that show a system where no path does, as in the log of a container. */
@@ -65,10 +58,9 @@ function shellsOf(error: string, { command = '', env = {}, text = error }: Calle
 const UNIX_ONLY =
   /^(?:echo "?\$[A-Z]|(?:ls|rm|ps) -[a-z]|(?:sudo|apt|apt-file|apk|brew|source|env|ch(?:mod|own)|d[fu]|dmesg|findmnt|getent|ldd|lsof|perl -pi|pgrep|sed|ss|ulimit|which) )/
 
-/** Returns a function that leaves out the commands of a fix that are for other errors than this one, or another system. */
-export function fitterOf(error: string, caller: Caller): (item: Item) => Item {
+/** Returns a fix without the commands that are for other errors than this one, or for another system. */
+export function withCommandsFor(item: Item, error: string, caller: Caller): Item {
   let shells: readonly Shell[] | undefined
-  return (item) => {
     if (!item.solution?.commands) return item
     const forLinux: { run: string; why: string }[] = []
     const commands = item.solution.commands.flatMap(({ run, why = '' }) => {
@@ -86,5 +78,4 @@ export function fitterOf(error: string, caller: Caller): (item: Item) => Item {
     // An error for which the caller's system has no command may come from a server, a container or WSL.
     if (commands.length === 0 && platformsOf(error, undefined).length === 0) commands.push(...forLinux)
     return { ...item, solution: { ...item.solution, commands } }
-  }
 }

@@ -1,3 +1,4 @@
+export { CHECKOUT } from './checkout.ts'
 export { readGuides } from './guides.ts'
-export { packOf, readEntries } from './pack.ts'
-export { orBuiltIn, Starter, starterOf, withStarter } from './starter.ts'
+export { idOf, packOf, readEntries } from './pack.ts'
+export { lazyStarter, starterOf } from './starter.ts'

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, join } from 'node:path'
 import { upFrom } from '../common/files/index.ts'
-import type { Caller } from './commands.ts'
+import type { Caller } from '../engine/index.ts'
 
 /*
  * Rewrites the built-in commands of npm and pip for the package manager of a project. In its place, npm fails or writes a
@@ -190,6 +190,10 @@ export function forProject(run: string, caller: Caller): { readonly run: string;
     ? { run: own, note: `start the program with ${runner}` }
     : { run: own }
 }
+
+/** Returns a check that runs in the environment of the project. It ends with its command, after any searches. */
+export const checkFor = (run: string, caller: Caller): string =>
+  run.replace(/(?<=^| && )python [^&]+$/, (last) => forProject(last, caller).run)
 
 /** A command that changes the packages of a project; the group has its manager. */
 const CHANGES_PACKAGES = new RegExp(

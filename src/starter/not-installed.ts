@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'
 import { namesIn, readText } from '../common/files/index.ts'
-import type { Item } from '../knowledge/index.ts'
-import { dependenciesOf, emptySubmodule, isUnbuilt, nearest, oldNode, readSmall, stalePackage } from './checkout.ts'
-import type { Caller } from './commands.ts'
+import type { Caller } from '../engine/index.ts'
+import { PYTHON_MODULES } from '../resolve/index.ts'
+import { dependenciesOf, emptySubmodule, isUnbuilt, nearest, oldNode, readSmall, stalePackage } from './project-files.ts'
 import { filesOutside, isOtherProgram, lockfileOf } from './managers.ts'
 
 /* Recognises errors of an incomplete or outdated installation, for which the general fix would change correct code. */
@@ -35,8 +35,8 @@ const PACKAGE =
 /** CMake prints the directory on a line of its own. */
 const OF_CMAKE = /(?<=The source directory)\s+\S+(?=\s+does not contain)/
 
-/** Returns what the project shows about an error. `best`, the best built-in fix, may name a package: "yaml as PyYAML". */
-export function notInstalled(message: string, caller: Caller, best: Item | undefined): Finding | undefined {
+/** Returns what the project shows about an error. */
+export function notInstalled(message: string, caller: Caller): Finding | undefined {
   const { command = '', folder, text = '' } = caller
   if (!folder || ELSEWHERE.test(command) || isOtherProgram(caller) || filesOutside(caller).length > 0)
     return undefined
@@ -44,7 +44,7 @@ export function notInstalled(message: string, caller: Caller, best: Item | undef
   const workspace = join(WORKSPACE.exec(text)?.[0] ?? '')
   try {
     if (module)
-      return IN_BUILD.test(text) ? undefined : withVenv(module, folder, ofPython(module, folder, text, best))
+      return IN_BUILD.test(text) ? undefined : withVenv(module, folder, ofPython(module, folder, text))
     return (
       ofSubmodule(message, folder, text) ??
       ofNode(message, workspace.startsWith(folder + sep) ? workspace : folder, text)
@@ -107,9 +107,9 @@ function withVenv(module: string, folder: string, finding: Finding | undefined):
   return { ...finding, action: finding ? `${hint} ${finding.action}` : hint }
 }
 
-function ofPython(module: string, folder: string, text: string, best: Item | undefined): Finding | undefined {
+function ofPython(module: string, folder: string, text: string): Finding | undefined {
   const config = venvConfig(folder)
-  const wanted = new RegExp(String.raw` ${module} as ([\w-]+)`).exec(best?.solution?.action ?? '')?.[1] ?? module
+  const wanted = PYTHON_MODULES.get(module) ?? module
   const lockfile = lockfileOf('pip', { folder })
   // An environment that uv made has no pip.
   const pip = lockfile?.endsWith('.txt') && /^uv = /m.test(readSmall(config)) ? 'uv pip' : 'python -m pip'
@@ -134,7 +134,7 @@ function ofPython(module: string, folder: string, text: string, best: Item | und
 }
 
 /** Returns whether a lockfile of Python, `requirements.txt` or `environment.yml` has a package other than the project. */
-function listsPackage(text: string, name: string): boolean {
+export function listsPackage(text: string, name: string): boolean {
   const spelt = name.replaceAll(/[-_]/g, '[-_.]')
   const inToml = String.raw`name = "${spelt}"\s+version = "[^"]*"(?!\s+source = \{ (?:virtual|editable))`
   const inRequirements = String.raw`(?: *- )?${spelt}(?:\[[^\]]*\])? *(?:[~!]=[^;\n]*|[=<>#][^;\n]*|\r)?$`

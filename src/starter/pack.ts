@@ -1,14 +1,13 @@
-import { existsSync, globSync, readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { z } from 'zod'
-import { type ItemId, itemId, readJson, sha256, shortHash, SwarmError } from '../common/index.ts'
+import { type ItemId, itemId, readJson, sha256, shortHash } from '../common/index.ts'
+import type { BuiltInItem } from '../engine/index.ts'
 import { Item } from '../knowledge/index.ts'
-import { BUILT_IN, toDocument } from '../resolve/index.ts'
+import { BUILT_IN, type SearchDocument, toDocument } from '../resolve/index.ts'
+import { prepareSearch } from '../storage/index.ts'
 import { commandOf } from './commands.ts'
-import { type FixedIndex, fixedIndexOf, keyOf } from './fixed-index.ts'
-import { generalFixes } from './general-fixes.ts'
-import { type GuideEntry, type PackedGuide, packedGuide, readGuides } from './guides.ts'
-import { isSpecial, type SpecialCase, specialCaseOf } from './special-cases.ts'
+import { type GuideEntry, packedGuide } from './guides.ts'
 
 const command = z.string().max(300)
 
@@ -28,7 +27,7 @@ export const Entry = z.strictObject({
   anyName: z.literal(true).optional(),
   /** Limits the fix to errors with one of these words nearby, if the message has other causes too: `"ollama|11434"`. */
   near: z.string().min(2).lowercase().optional(),
-  /** Words that show the tool, if other programs print the same message: `"helm|templates/"`. See `lacksSigns`. */
+  /** Words that show the tool, if other programs print the same message: `"helm|templates/"`. Unlike `near`, a bare line needs none. */
   signs: z.string().min(2).lowercase().optional(),
   /** The type or the words that identify a message with unquoted names: `"Nest can't resolve dependencies"`. */
   phrase: z.string().min(16).optional(),
@@ -48,36 +47,15 @@ export const Entry = z.strictObject({
   avoid: z.string().max(400).optional(),
   /** `scripts/try-fixes.ts` has verified it. */
   verified: z.literal(true).optional(),
+  /** Its message has many unrelated causes: it is general advice, and never known. */
+  general: z.literal(true).optional(),
 })
 export type Entry = z.infer<typeof Entry> & {
   /** Place in its file, from 0 to 1. A file lists common errors first. */
   readonly rarity?: number
 }
 
-/** Search data built from the entries, so that a node need not parse them. */
-export interface Pack {
-  /** Without the fields that are the same for all: see `itemsOf`. */
-  readonly items: readonly (readonly [id: ItemId, item: Pick<Item, 'error' | 'solution' | 'title'>])[]
-  /** The rarity of each item, in the order of `items`. */
-  readonly rarities: readonly number[]
-  /** Each error of a fix is one document. */
-  readonly index: FixedIndex
-  readonly guides: readonly PackedGuide[]
-  /** Fixes that were tried on a small project: it failed before and passed afterwards. */
-  readonly verified: readonly ItemId[]
-  /**
-   * Fixes that apply to a message with any names, or to a code, by `keyOf` its fingerprint. If there are several, each is a
-   * possible match.
-   */
-  readonly general: readonly (readonly [key: string, items: readonly ItemId[]])[]
-  readonly special: readonly (readonly [id: ItemId, SpecialCase])[]
-  readonly phrases: readonly (readonly [id: ItemId, phrase: string])[]
-  readonly signs: readonly (readonly [id: ItemId, words: string])[]
-}
-
 const COMMON = { v: 1, kind: 'fix', provenance: { node: BUILT_IN, source: 'import', at: 0 } } as const
-/** Set by the build: the hash of the generated file. */
-declare const STARTER_SHA256: string | undefined
 
 /** Returns the item of an entry. `place`: index of the error that becomes its sample. */
 function itemOf({ avoid, cause, errors, fix, run = [], title, tool, verify }: Entry, place: number): Item {
@@ -115,55 +93,33 @@ export function readEntries(folder: string): readonly Entry[] {
 /** Returns the id of the item of an entry. */
 export const idOf = (entry: string): ItemId => itemId(`k_${shortHash(`starter ${entry}`, 16)}`)
 
-export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] = []): Pack {
-  const fixes = entries.map((entry, at) => {
-    const id = idOf(entry.id)
-    // With these alternatives, the ranking would take a fix for all systems for that of one.
-    const indexed = {
-      ...entry,
-      run: entry.run?.filter((one) => !/ # (?:macOS|Windows|PowerShell)$/.test(String(one))),
-    }
-    return { ...entry, id, documents: entry.errors.map((_, place) => toDocument(itemOf(indexed, place), id, at + 1)) }
-  })
-  return {
-    items: fixes.map((fix) => {
-      const { kind: _kind, provenance: _provenance, v: _v, ...content } = itemOf(fix, 0)
-      return [fix.id, content]
-    }),
-    rarities: fixes.map(({ rarity = 0 }) => rarity),
-    index: fixedIndexOf(fixes.flatMap(({ documents }) => documents)),
-    guides: guides.map((guide) => packedGuide(guide)),
-    verified: fixes.filter(({ verified }) => verified).map(({ id }) => id),
-    general: generalFixes(fixes.filter((fix) => !isSpecial(fix))).map(([print, ids]) => [keyOf(print), ids]),
-    special: fixes.filter(isSpecial).map((fix) => [fix.id, specialCaseOf(fix)]),
-    signs: fixes.flatMap(({ id, signs }) => (signs ? [[id, signs] as const] : [])),
-    phrases: fixes.flatMap(({ id, phrase }) => (phrase ? [[id, phrase]] : [])),
-  }
+/** Returns one document for each error of an entry. Their ids are that of the item, with a dot and a number. */
+function documentsOf(entry: Entry, row: number): readonly SearchDocument[] {
+  const { anyName, general, names, near, phrase, rarity, signs } = entry
+  const builtIn = { anyName, general, names, near, phrase, rarity, signs }
+  return entry.errors.map((_, place) => ({
+    ...toDocument(itemOf(entry, place), `${idOf(entry.id)}.${place}` as ItemId, row, { builtIn }),
+    facets: [],
+  }))
 }
 
-/** Returns the fixes and guides of a pack by their ids. */
-export const itemsOf = ({ guides, items }: Pack): ReadonlyMap<ItemId, Item> =>
-  new Map<ItemId, Item>([
-    ...items.map(([id, content]) => [id, { ...COMMON, ...content }] as const),
-    ...guides.map(({ id, item }) => [id, item] as const),
-  ])
+/** The items of a pack. Fixes lack the fields that are the same for all. */
+interface Content {
+  readonly fixes: readonly BuiltInItem[]
+  readonly guides: readonly BuiltInItem[]
+}
 
-/**
- * Loads the pack next to the program, or builds it from the entries when running from source. Undefined when there is
- * none.
- */
-export function loadPack(from: string): Pack | undefined {
-  if (typeof STARTER_SHA256 === 'undefined') {
-    const folder = join(from, '../../knowledge')
-    return existsSync(folder) ? packOf(readEntries(folder), readGuides(folder)) : undefined
-  }
-  const file = join(from, 'starter.json')
-  const text = readFileSync(file, 'utf8')
-  if (sha256(text) !== STARTER_SHA256)
-    throw new SwarmError(
-      'SWARM_STORE_CORRUPT',
-      `${file} belongs to another version of this program`,
-      'Install mcp-swarm again.',
-    )
-  return JSON.parse(text) as Pack
+/** Returns the search index of the entries with all items in it, and the hash of these. */
+export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] = []): { readonly file: Buffer; readonly hash: string } {
+  const fixes = entries.map((entry) => {
+    const { kind: _kind, provenance: _provenance, v: _v, ...item } = itemOf(entry, 0)
+    return { id: idOf(entry.id), item, general: entry.general, verified: entry.verified }
+  })
+  const content = JSON.stringify({ fixes, guides: guides.map((guide) => packedGuide(guide)) })
+  return { file: prepareSearch(entries.flatMap((entry, at) => documentsOf(entry, at + 1)), content), hash: sha256(content) }
+}
+
+export function contentOf(text: string): Content {
+  const { fixes, guides } = JSON.parse(text) as Content
+  return { fixes: fixes.map((one) => ({ ...one, item: { ...COMMON, ...one.item } })), guides }
 }

@@ -4,17 +4,15 @@ import { stripVTControlCharacters } from 'node:util'
 import { environmentOf } from '../../agents/capture/index.ts'
 import { projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
 import { asSwarmError, joinLines, projectName } from '../../common/index.ts'
-import type { Answer, Fix } from '../../engine/index.ts'
+import { type Answer, type Fix, resolveAlone } from '../../engine/index.ts'
 import { answerForTerminal, commandText, failedText } from '../../render/index.ts'
-import { starterOf, withStarter } from '../../starter/index.ts'
+import { CHECKOUT, lazyStarter } from '../../starter/index.ts'
 import { forgetShown, keepShown, reportSuccess } from '../ci-outcome.ts'
 import { annotate, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
 import type { Flags } from '../commands.ts'
 import { explained, say, terminal, withNext } from '../print.ts'
 import { configHere } from './config.ts'
 import { runBare } from './run.ts'
-
-const NOTHING: Answer = { verdict: 'nothing', match: 'none', problem: null, fixes: [], more: 0, receipt: null }
 
 /** Runs a build command, and annotates its failure with the known fix. It never starts a node. */
 export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<number> {
@@ -104,9 +102,8 @@ async function resolved(text: string, command: string, exitCode: number, post?: 
     }).catch(warn)
     if (answer) return answer
   }
-  const ask = withStarter(async () => NOTHING, starterOf(say))
-  const builtIn = await ask('resolve', { text, command, exitCode, env, folder: process.cwd() })
-  const answer = (await usesStarter()) ? builtIn : { ...NOTHING, problem: builtIn.problem }
+  const builtIn = (await usesStarter()) ? lazyStarter(say) : () => undefined
+  const answer = resolveAlone({ builtIn, checkout: CHECKOUT }, { text, command, exitCode, env, folder: process.cwd() })
   if (post && answer.fixes.length === 0) return undefined
   say(`mcp-swarm ci: ${post ? '' : 'no node runs here, so '}your team's fixes were not searched`)
   return answer

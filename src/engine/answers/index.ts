@@ -99,6 +99,7 @@ export const Fix = z.object({
   solution: Solution.optional(),
   pitfall: z.literal(true).optional().describe('It says what not to do.'),
   starter: z.literal(true).optional().describe('Built into the program, not shared by a node.'),
+  general: z.literal(true).optional().describe('General advice: built in, for a message with many causes. It is never known.'),
   adapted: z
     .object({ from: z.string(), to: z.string(), action: z.string() })
     .optional()
@@ -154,7 +155,7 @@ const limits = {
     .describe("Similar past questions from this node's memory."),
 }
 
-export const Answer = z.object({
+const OneAnswer = z.object({
   verdict: z
     .enum(['known', 'possible', 'nothing'])
     .describe('`known`: a known fix is included. `possible`: one of them may be about the same problem.'),
@@ -197,6 +198,13 @@ export const Answer = z.object({
   /** Fixes of this problem that failed too often. */
   avoid: list({ item: itemId, tried: z.string(), evidence: z.string().nullable() }).optional(),
   ...limits,
+})
+
+export const Answer = OneAnswer.extend({
+  also: z
+    .array(OneAnswer.pick({ verdict: true, match: true, problem: true, fixes: true, more: true, receipt: true }))
+    .optional()
+    .describe('Up to two other errors of the text that have a known fix.'),
 })
 export type Answer = DeepReadonly<z.output<typeof Answer>>
 export type FailedAttempt = NonNullable<Answer['avoid']>[number]
@@ -437,7 +445,7 @@ export const Explanation = z.object({
     differs: texts,
     state: z.enum(ITEM_STATES),
     held: z.string().nullable().describe('Why the item is not offered; null when it is.'),
-    starter: z.literal(true).optional().describe('Built into the program; further rules set its confidence.'),
+    starter: z.literal(true).optional().describe('Built into the program.'),
   }).describe('Best first.'),
 })
 export type Explanation = DeepReadonly<z.output<typeof Explanation>>

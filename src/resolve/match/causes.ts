@@ -1,7 +1,7 @@
 import { prefilter } from '../../common/index.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { fileName } from './names.ts'
-import { unreachedPort } from './numbers.ts'
+import { unreachedPort } from './services.ts'
 import { differ } from './words.ts'
 
 /*
@@ -14,8 +14,6 @@ export interface Cause {
   readonly id: CauseId
   /** The program, file, library, variable, host or port, if the message has it. */
   readonly subject?: string | undefined
-  /** The fix installs the missing command, which helps whichever program started it. */
-  readonly isInstalledByFix?: true
 }
 
 interface Wordings {
@@ -240,24 +238,6 @@ export const causeTerms = (cause: Cause | undefined): readonly string[] => (caus
 /** Returns the reason why a fix for this cause matches. */
 export const sameCause = ({ id }: Cause): string => `same cause: ${wordingsOf(id).is}`
 
-/** Programs that are usually installed. Starting one fails for other reasons, such as a missing working folder. */
-const INSTALLED = /^(?:sh|bash|cmd(?:\.exe)?|git|node|npm|npx|pnpm|yarn|python3?)$/
-
-/** Returns the cause of a fix's error as the index stores it. `remedy`: the text and commands of the fix. */
-export const withRemedy = (cause: Cause, remedy: string): Cause =>
-  cause.id === 'command' && /\binstall\b/i.test(remedy) && !INSTALLED.test(cause.subject ?? '')
-    ? { ...cause, isInstalledByFix: true }
-    : cause
-
-/** The cause of an error, and its client if it is a failed connection. */
-interface Stated {
-  readonly cause?: Cause | undefined
-  readonly peer?: string | undefined
-}
-
-/** Returns whether two errors have one cause, and neither another subject nor another client. */
-export const haveSameCause = ({ cause, peer }: Stated, theirs: Stated = {}): boolean =>
-  cause !== undefined &&
-  cause.id === theirs.cause?.id &&
-  !differ(cause.subject, theirs.cause.subject) &&
-  !differ(peer, theirs.peer)
+/** Returns whether two errors have one cause, and not another subject. */
+export const haveSameCause = (ours: Cause | undefined, theirs: Cause | undefined): boolean =>
+  ours !== undefined && ours.id === theirs?.id && !differ(ours.subject, theirs.subject)

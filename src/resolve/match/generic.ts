@@ -1,21 +1,15 @@
 import { anyOf } from '../../common/index.ts'
 import { mask } from '../mask.ts'
 import { type Occurrence, WEIGHT } from '../occurrence.ts'
-import { inWordsOfChrome } from '../other-browsers.ts'
 import { isCommonAssertion } from '../parse/failed-tests.ts'
 import { isSymptom } from '../parse/noise.ts'
 import { namesChecksum } from './names.ts'
-import { unreachedService } from './numbers.ts'
+import { unreachedService } from './services.ts'
 import { DISTINCTIVE_WEIGHT_MIN, isDistinctive, isRare, REASON, templateWords, UNREACHED, weightOf } from './words.ts'
 
 /** Messages that say only that something failed: the cause is in the text around them. */
-export const VERDICT =
-  /^(?:killed|aborted|terminated|segmentation fault|.*double free.*|internal server error|http error <n>.*|deadlock detected|.*(?:exit(?:ed with)? (?:code|status):? (?:\d+|<n>: .*)|non-zero code: <n>|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|(?:logged|found|with) <n> errors?(?:\(s)?|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:|bad exit status from) .*)\W*$/i
-/** Returns whether a template says what failed, but not why: "Failed to apply plugin <q>", "A request to the API failed". */
-export function lacksReason(template: string): boolean {
-  const sentence = template.replaceAll(/ ?\([^()]*\)/g, '')
-  return /\bfailed(?: (?:to|in) |$)/i.test(sentence) && !/[:;,]|\. | (?:as|because|since|due to) /.test(sentence)
-}
+const VERDICT =
+  /^(?:killed|aborted|terminated|segmentation fault|.*double free.*|internal server error|http error <n>.*|deadlock detected|.*(?:exit(?:ed with)? (?:code|status):? (?:\d+|<n>: .*)|non-zero code: <n>|(?:status code|returned error:?) [45]\d\d|heap (?:space|out of memory)|originated either by .*|validation errors? for \S+|identified some issues|rules have failed\b.*|(?:logged|found|with) <n> errors?(?:\(s)?|migrations have failed validation|not found for architecture \w+)|image not found|(?:execution failed for task|command failed:|bad exit status from) .*)\W*$/i
 /** Faults that any program can have: only the file that threw them tells them apart. */
 const FAULT = anyOf([
   // By their type
@@ -28,9 +22,6 @@ const FAULT = anyOf([
   /Result::unwrap|for nil|on null|Undefined (?:array key|index|variable|offset)|Null check operator/,
   /attempt to (?:index|call|concatenate|compare|perform)/,
   /^TypeError: (?:Right side of assignment cannot|Attempted to assign to readonly)/,
-  // The default messages of Firefox and Safari for a type of exception
-  /^\w{1,20}Error: (?:Type error|The (?:operation is (?:insecure|not supported)|object (?:is in an|can not be found)))/,
-  /^\w{1,20}Error: (?:(?:The s|S)tring (?:contains|did not match the)|An attempt was made to use an object)/,
   // A value of the wrong type or form
   /: sto[ildf]+$|values to unpack|invalid literal for int|: \w+ is not (?:a function|iterable)/,
   /is not valid JSON|in JSON at position|end of JSON input|^JSONDecodeError: Expecting value|: JSON\.parse: /,
@@ -47,16 +38,9 @@ const FAULT = anyOf([
   /Allowed memory size of|Maximum execution time of|timeout in gen_\w+:call$/,
 ])
 
-/** Returns whether an error is such a fault, in the words of any browser. */
-export const isFault = ({ message, type }: Pick<ErrorFields, 'message' | 'type'>): boolean =>
-  FAULT.test(`${type}: ${inWordsOfChrome(message)}`)
-
 /** Reasons of the operating system or of a web server, before the file or address that they are about. */
-export const REFUSAL =
+const REFUSAL =
   /(?:permission denied|access is denied|no such file or directory|operation not permitted|find the (?:file|path) specified)(?:, \w+|:| @ \w+ -) <path>|<path>: (?:(?:cannot execute: required file )?not found|the system cannot find the)|<path>, missing and no known rule|(?:can't locate|cannot load such file --|no rule to make target) <path>|\b(?:unauthorized|forbidden|not found|too many requests)\b[^<]{1,12}<url>/i
-
-/** Returns whether a message only says that something failed, or is a heading: the cause is in the lines around it. */
-export const leavesCauseOpen = (template: string): boolean => VERDICT.test(template) || /:[^\w:]*$/.test(template)
 
 /** Returns whether a message is about the same problem with any port or path in it. */
 export const isAboutAnyPlace = (template: string): boolean =>
@@ -71,7 +55,7 @@ interface ErrorFields {
 /** Returns whether a message has many unrelated causes, so that two projects with it rarely have the same problem. */
 export function isGeneric({ message, tool, type }: ErrorFields): boolean {
   const { params, template } = mask(message)
-  if (isFault({ message, type }) || VERDICT.test(template)) return true
+  if (FAULT.test(`${type}: ${message}`) || VERDICT.test(template)) return true
   const isNamed = namesChecksum(params) !== undefined || unreachedService({ params, template }) !== undefined
   // One rare word is enough in a project's own message: "schema check failed".
   const isOwn = (!tool || type === 'Error') && !REASON.test(template) && templateWords(template).some(isRare)

@@ -2,10 +2,16 @@ import { type ItemId, roundedScore } from '../../common/index.ts'
 import { type Level, levelOf } from '../fingerprint.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
-import type { Comparison, Feature } from './compare.ts'
+import { compared, type Comparison } from './compare.ts'
+import { confidencesOf, inputsOf, type Weights } from './model.ts'
 import { type Reasons, reasonsFor } from './reasons.ts'
-import { judged, KNOWN_MIN, ORDERED_MIN } from './score.ts'
-import { selected } from './select.ts'
+import { WEIGHTS } from './weights.ts'
+
+/** Least confidence of a known fix, and of a possible match. */
+export const KNOWN_MIN = 0.85
+export const SIMILAR_MIN = 0.1
+/** Greatest confidence of an item with a veto. */
+const VETOED_MAX = 0.84
 
 /** The reason why an item was found: the same message, the same kind of problem, or words in common. */
 export type MatchLevel = 'exact' | 'near' | 'lexical'
@@ -18,42 +24,59 @@ export interface Match extends Reasons {
   readonly confidence: number
   /** `known`: the same problem. `similar`: look at what differs before using it. */
   readonly band: 'known' | 'similar'
-  /** The error repeats the message of the item. */
-  readonly isQuoted?: boolean
-  /** The item has few words of the message: it matches by the text around the error. */
-  readonly isAround?: boolean
-  /** The text has all words of the item's message. */
-  readonly isStated?: boolean
+}
+
+export interface Judged extends Comparison {
+  readonly confidence: number
+}
+
+/** Returns the confidence of each item among some comparisons, the best first. */
+export function judge(all: readonly Comparison[], weights: Weights): readonly Judged[] {
+  const confidences = confidencesOf(all, weights)
+  return all
+    .map((one, at) => ({ ...one, confidence: bounded(one, confidences[at] ?? 0) }))
+    .toSorted((a, b) => b.confidence - a.confidence || (a.candidate.item < b.candidate.item ? -1 : 1))
+    .filter((one, at, sorted) => sorted.findIndex(({ candidate }) => candidate.item === one.candidate.item) === at)
+}
+
+/**
+ * An item is known for the error that it was saved or confirmed for, and never with a veto. One of the team with the
+ * same telling message is a possible match at least. All three keep the order of the model.
+ */
+function bounded({ features, hasHelped, isRepeat, veto }: Comparison, confidence: number): number {
+  if (!veto && (isRepeat || hasHelped)) return KNOWN_MIN + (1 - KNOWN_MIN) * confidence
+  const isWorthShowing = features.template && !features.builtIn && (features.exact || !features.generic)
+  const least = isWorthShowing || (hasHelped && veto?.is !== 'failed') ? SIMILAR_MIN : 0
+  return least + ((veto ? VETOED_MAX : 1) - least) * confidence
+}
+
+/** Returns all candidates, best first, also those that are not shown. */
+export const judged = ({ detail }: Problem, candidates: readonly Candidate[], isTrusted = true): readonly Judged[] =>
+  judge(compared(detail, candidates, isTrusted), WEIGHTS)
+
+/** Returns whether a match is strong enough to be shown. The frames and totals of all errors of a tool have the same words. */
+export function isShown({ confidence, features, kind, veto }: Judged, { detail }: Problem): boolean {
+  if (detail.lacksError) return features.template === 1
+  return confidence >= SIMILAR_MIN && (veto?.is !== 'condition' || kind === 'typed')
 }
 
 const MATCHES_MAX = 20
 
 /** Returns the matches for a problem, best first; none when nothing is known. */
-export const rank = (
-  problem: Problem,
-  candidates: readonly Candidate[],
-  max = MATCHES_MAX,
-  isTrusted = true,
-): readonly Match[] =>
-  selected(problem, candidates, isTrusted)
+export const rank = (problem: Problem, candidates: readonly Candidate[], max = MATCHES_MAX, isTrusted = true): readonly Match[] =>
+  judged(problem, candidates, isTrusted)
+    .filter((one) => isShown(one, problem))
     .slice(0, max)
-    .map((one) => ({
-      item: one.candidate.item,
-      row: one.candidate.row,
-      level: foundBy(one.best),
-      // One value for all below ORDERED_MIN, so that the order does not depend on trust in the author, which differs
-      // between nodes.
-      confidence: one.confidence < ORDERED_MIN ? UNSURE : roundedScore(one.confidence),
-      band: one.confidence >= KNOWN_MIN ? 'known' : 'similar',
-      isQuoted: one.best.isQuoted,
-      isAround: one.best.isAround,
-      isStated: one.best.features.missing === 0,
-      ...reasonsFor(one, problem),
-    }))
-const UNSURE = 0.001
+    .map((one) => matchOf(one, problem))
 
-const foundBy = ({ levels }: Comparison): MatchLevel =>
-  levels.has('exact') && levels.has('template') ? 'exact' : levels.size > 0 ? 'near' : 'lexical'
+const matchOf = (one: Judged, problem: Problem): Match => ({
+  item: one.candidate.item,
+  row: one.candidate.row,
+  level: one.levels.has('exact') && one.levels.has('template') ? 'exact' : one.levels.size > 0 ? 'near' : 'lexical',
+  confidence: roundedScore(one.confidence),
+  band: one.confidence >= KNOWN_MIN ? 'known' : 'similar',
+  ...reasonsFor(one, problem, one.confidence >= KNOWN_MIN),
+})
 
 /** The scores of a candidate, for `explain`. */
 export interface CandidateScores extends Omit<Match, 'band' | 'row'> {
@@ -63,31 +86,25 @@ export interface CandidateScores extends Omit<Match, 'band' | 'row'> {
   readonly score: number
   /** Levels at which the item shares a fingerprint with the text. */
   readonly fingerprints: readonly Level[]
-  /** Each feature's contribution to the logit of the confidence, largest first. */
+  /** Each feature's contribution to the score, in logits, largest first. */
   readonly weights: readonly { readonly name: string; readonly adds: number }[]
-  /** The item is a look-alike, which lowers its confidence: see `look-alike.ts`. */
+  /** The item has a veto: see `vetoes.ts`. */
   readonly capped: boolean
 }
 
 /** Returns how each candidate was judged, best first, including those that are not shown. */
-export const scoreEach = (
-  problem: Problem,
-  candidates: readonly Candidate[],
-  isTrusted = true,
-): readonly CandidateScores[] => {
-  const shown = new Set(selected(problem, candidates, isTrusted).map(({ candidate }) => candidate.item))
-  return judged(problem, candidates).map((one) => ({
-    item: one.candidate.item,
-    level: foundBy(one.best),
-    confidence: roundedScore(one.confidence),
-    band: one.confidence >= KNOWN_MIN ? 'known' : shown.has(one.candidate.item) ? 'similar' : null,
-    score: roundedScore(one.candidate.score),
-    fingerprints: [...new Set(one.candidate.fingerprints.flatMap((print) => levelOf(print) ?? []))],
-    weights: (Object.entries(one.weights) as [Feature, number][])
-      .filter(([name]) => one.best.features[name] !== 0)
-      .map(([name, weight]) => ({ name, adds: roundedScore(weight * one.best.features[name]) }))
-      .toSorted((a, b) => Math.abs(b.adds) - Math.abs(a.adds)),
-    capped: one.best.isLookAlike,
-    ...reasonsFor(one, problem),
-  }))
-}
+export const scoreEach = (problem: Problem, candidates: readonly Candidate[], isTrusted = true): readonly CandidateScores[] =>
+  judged(problem, candidates, isTrusted).map((one) => {
+    const { band, row: _row, ...match } = matchOf(one, problem)
+    return {
+      ...match,
+      band: isShown(one, problem) ? band : null,
+      score: roundedScore(one.candidate.score),
+      fingerprints: [...new Set(one.candidate.fingerprints.flatMap((print) => levelOf(print) ?? []))],
+      weights: inputsOf(one)
+        .map(([name, value]) => ({ name, adds: roundedScore(value * (WEIGHTS[one.kind][name] ?? 0)) }))
+        .filter(({ adds }) => adds !== 0)
+        .toSorted((a, b) => Math.abs(b.adds) - Math.abs(a.adds)),
+      capped: one.veto !== undefined,
+    }
+  })

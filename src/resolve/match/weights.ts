@@ -1,56 +1,104 @@
-import type { Feature } from './compare.ts'
+import type { Weights } from './model.ts'
 
-/** Weight of each feature in the logistic model, in logits. */
-export type Weights = Readonly<Partial<Record<Feature, number>>>
-
-/** Confidence factor for a look-alike, which makes it a possible match at most. */
-export const LOOK_ALIKE_FACTOR = 0.8
-
-/** Weights of features that are too rare in the training data to be fitted; set by hand. */
-export const RARE = {
-  exact: 1.8,
-  whole: 4,
-  code: 0.9,
-  meaning: 0.5,
-  conflict: -2,
-  codeConflict: -4,
-  commandConflict: -12,
-} as const satisfies Weights
-
-/**
- * Weights for items with a sample, fitted to errors that several people reported. `npm run train` fits them again.
- */
-export const SHOWN = {
-  bias: -1.04,
-  lead: 5.09,
-  title: 5.04,
-  ownTitle: -2.63,
-  missing: -0.25,
-  uncovered: -3,
-  ...RARE,
-} as const satisfies Weights
-
-/** Weights for items whose title only repeats their error and says nothing about the cause, as in a captured fix. */
-export const UNTITLED = {
-  bias: -2.2,
-  lead: 3.7,
-  title: 1.3,
-  missing: -0.3,
-  uncovered: -3,
-  around: 2,
-  same: 0.7,
-  ...RARE,
-} as const satisfies Weights
-
-/** Weights for items that only describe an error, and for errors that others reported: neither has a sample. */
-export const DESCRIBED = {
-  bias: -9,
-  rank: 6,
-  alike: 2.3,
-  template: 4.3,
-  around: 3.9,
-  strongCode: 10,
-  meaning: 0.5,
-  codeConflict: -6,
-  commandConflict: -16,
-} as const satisfies Weights
+/** Written by `npm run train`. */
+export const WEIGHTS: Weights = {
+  "sample": {
+    "topics": 2.09,
+    "coverage": 1.94,
+    "secondary": 1.72,
+    "lead": 1.69,
+    "cause": 1.24,
+    "title": 1.23,
+    "code": 1.07,
+    "exact": 0.85,
+    "rank": 0.68,
+    "builtIn": 0.67,
+    "phrase": 0.62,
+    "builtInSame": 0.58,
+    "sameName": 0.47,
+    "shared": 0.37,
+    "covered": 0.34,
+    "alike": 0.08,
+    "otherValues": -0.11,
+    "otherCode": -0.14,
+    "lostName": -0.16,
+    "veto code": -0.16,
+    "veto name": -0.18,
+    "veto generic": -0.2,
+    "otherTest": -0.22,
+    "lostLibrary": -0.23,
+    "otherTool": -0.29,
+    "newName": -0.35,
+    "rarity": -0.35,
+    "uncovered": -0.43,
+    "missing": -0.66,
+    "ownTitle": -0.73,
+    "veto value": -0.75,
+    "veto general": -0.78,
+    "otherDetails": -0.93,
+    "lostTopics": -1.25,
+    "otherCause": -1.33,
+    "veto test": -1.38,
+    "veto condition": -1.72,
+    "bias": -3.72
+  },
+  "page": {
+    "code": 2.58,
+    "title": 2.05,
+    "around": 2.04,
+    "lead": 2.03,
+    "covered": 2.02,
+    "alike": 1.36,
+    "coverage": 0.99,
+    "rank": 0.72,
+    "sameName": 0.42,
+    "stated": 0.38,
+    "worded": 0.38,
+    "shared": 0.11,
+    "template": 0.08,
+    "generic": -0.15,
+    "newName": -0.66,
+    "bias": -0.75,
+    "lostName": -0.87,
+    "uncovered": -1.16,
+    "veto code": -1.21,
+    "otherCode": -1.24,
+    "missing": -1.41,
+    "otherTool": -2.04,
+    "veto words": -2.19
+  },
+  "typed": {
+    "covered": 4.02,
+    "lead": 2.03,
+    "title": 1.71,
+    "topics": 1.33,
+    "rank": 0.98,
+    "coverage": 0.97,
+    "builtInSame": 0.78,
+    "special": 0.48,
+    "exact": 0.23,
+    "around": 0.22,
+    "libraries": 0.19,
+    "phrase": 0.08,
+    "sameName": 0.04,
+    "veto value": -0.13,
+    "missing": -0.16,
+    "veto general": -0.16,
+    "veto words": -0.2,
+    "newAround": -0.2,
+    "ownTitle": -0.29,
+    "lostName": -0.31,
+    "generic": -0.34,
+    "uncovered": -0.44,
+    "otherCause": -0.55,
+    "veto condition": -0.63,
+    "lostTopics": -0.87,
+    "lostAround": -0.92,
+    "otherValues": -1.17,
+    "builtIn": -1.18,
+    "veto name": -1.51,
+    "newName": -1.93,
+    "bias": -2.2,
+    "rarity": -2.26
+  }
+}

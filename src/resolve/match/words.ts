@@ -140,63 +140,6 @@ export const DISTINCTIVE_WEIGHT_MIN = 12
 export const isDistinctive = (template: string): boolean =>
   !REASON.test(template) && weightOf(templateWords(template)) >= DISTINCTIVE_WEIGHT_MIN
 
-/** Minimum weight of a reason, and the share of the lighter one below which two reasons count as different. */
-const REASON_MIN = 5
-const REASON_SHARE = 0.5
-/** Returns whether two messages, given as words in order, begin alike and then give different reasons. */
-export function differInReason(a: readonly number[], b: readonly number[]): boolean {
-  const same = a.findIndex((word, at) => word !== b[at])
-  if (same < 2) return false
-  const [ours, theirs] = [a.slice(same), b.slice(same)]
-  const least = Math.min(weightOf(ours), weightOf(theirs))
-  return least > REASON_MIN && weightOf(ours.filter((word) => theirs.includes(word))) < REASON_SHARE * least
-}
-
-const NEGATION = /\b(?:not|never|no) /gi
-
-/** Returns whether two templates are the same but for a "not": "must be run as root" and "must not be run as root". */
-export const differInNegation = (a: string, b: string): boolean =>
-  a.match(NEGATION)?.length !== b.match(NEGATION)?.length && a.replaceAll(NEGATION, '') === b.replaceAll(NEGATION, '')
-
-/** A word, or a name of several: "Visual Studio". */
-const WORD = /\p{Lu}[\p{L}\p{N}]*(?: \p{Lu}[\p{L}\p{N}]*)*|[\p{L}\p{N}_]+/gu
-/** An identifier in the user's code: `OrderList`, `order_list`, but not `MySQL`. */
-const IDENTIFIER = /_|^[A-Za-z][a-z]+(?:[A-Z][a-z]+)+$/
-
-/** Returns the words of a template with their terms: `MySQL` has three. */
-const spelledWords = byTemplate((template) =>
-  (template.replaceAll(/<[a-z]+>/g, ' ').match(WORD) ?? [])
-    .map((word) => ({ word, terms: hashesOf(distinctTerms(word)) }))
-    .filter(({ terms }) => terms.length > 0),
-)
-
-/**
- * Returns whether one template has a word where the other has one or more others, and a text lacks what the other has
- * there. Such a word is an unquoted name: "Insufficient memory" and "Insufficient cpu", "Received undefined" and
- * "Received an instance of Object". An identifier counts only as the first word, where it may be a product.
- */
-export function differInOneWord(
-  ourTemplate: string,
-  theirTemplate: string,
-  ourText: ReadonlySet<number>,
-  theirText: ReadonlySet<number>,
-): boolean {
-  if (ourTemplate === theirTemplate) return false
-  const [a, b] = [spelledWords(ourTemplate), spelledWords(theirTemplate)]
-  const first = a.findIndex(({ terms }, at) => terms[0] !== b[at]?.terms[0])
-  const [ours, theirs] = [a[first], b[first]]
-  if (!ours || !theirs || (first === 0 && a.length !== b.length)) return false
-  if (first > 0 && (IDENTIFIER.test(ours.word) || IDENTIFIER.test(theirs.word))) return false
-  const [ourKeys, theirKeys] = [a, b].map((words) => words.slice(first).map(({ terms }) => terms[0]))
-  const [short = [], long = []] = a.length < b.length ? [ourKeys, theirKeys] : [theirKeys, ourKeys]
-  const isOne =
-    a.length === b.length
-      ? // A message may repeat the word.
-        short.every((key, at) => key === long[at] || key === short[0])
-      : !long.includes(short[0]) && short.slice(1).every((key, at) => key === long.at(at + 1 - short.length))
-  return isOne && (ours.terms.some((term) => !theirText.has(term)) || theirs.terms.some((term) => !ourText.has(term)))
-}
-
 /** Most words that may differ, and least that must be the same. */
 const REPLACED_MAX = 2
 const KEPT_MIN = 2

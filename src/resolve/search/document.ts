@@ -4,99 +4,76 @@ import { type Code, normalCode } from '../codes.ts'
 import { fingerprints, levelOf } from '../fingerprint.ts'
 import { COLUMN_TERMS_MAX, TEXT_CHARS_MAX } from '../limits.ts'
 import { mask } from '../mask.ts'
-import { causeTerms, withRemedy } from '../match/causes.ts'
-import { namesSystem } from '../match/fit.ts'
-import { fragmentOf } from '../match/fragment.ts'
-import { isAboutAnyPlace, isClosingLine } from '../match/generic.ts'
-import { fileName, MISSING, namesChecksum } from '../match/names.ts'
-import { errorNumber, reportingService } from '../match/numbers.ts'
+import { causeTerms } from '../match/causes.ts'
+import { isClosingLine, isStockPhrase } from '../match/generic.ts'
+import { decidingNames, namesChecksum } from '../match/names.ts'
 import { packSections } from '../match/sections.ts'
-import { hashesOf, packWords, shareIn } from '../match/words.ts'
-import { isSettings } from '../parse/place.ts'
+import { hashesOf, packWords } from '../match/words.ts'
 import type { Occurrence } from '../occurrence.ts'
 import { isOneLine } from '../plain.ts'
-import { otherSystemsOf } from '../text/other-systems.ts'
 import { type Detail, type ProblemInput, understand } from '../understand.ts'
 import { boundTo } from './bound.ts'
-import {
-  type ConfirmedSample,
-  variantOf,
-  currentFingerprints,
-  sampleHash,
-  textOf,
-  updated,
-} from './confirmed-sample.ts'
+import { type ConfirmedSample, currentFingerprints, sampleHash, textOf, updated } from './confirmed-sample.ts'
 import { facetsOf } from './facets.ts'
-import { type Variant, packMeta, type Shown } from './meta.ts'
+import { type Conditions, packMeta, type Sample, type Variant } from './meta.ts'
 import type { SearchDocument } from './search.ts'
 
 /** The author of the built-in fixes. */
 export const BUILT_IN = nodeId('mcp-swarm')
 
+/** Words kept of a message, and of a whole item. */
 const MESSAGE_WORDS_MAX = 80
-const ITEM_WORDS_MAX = 300
-/** Variants kept for errors that others reported. */
-const VARIANTS_MAX = 12
-/**
- * A fix that worked for this many different names counts for any name: after five successes, the next has a
- * probability of 86 %.
- */
-const ANY_NAME_MIN = 5
+const WORDS_MAX = 300
+/** Errors kept of those that others reported. */
+const REPORTED_MAX = 48
 /** Fingerprints of one item. */
 const DOCUMENT_FINGERPRINTS_MAX = 96
 
-/**
- * Returns an item as the index stores it. Fingerprints are recomputed from the error, so that all nodes of one
- * version agree on them. `solved`: other users' errors for which the item worked, the most relevant first. `failed`:
- * those for which it did not.
- */
-export function toDocument(
-  item: Item,
-  id: ItemId,
-  row: number,
-  author?: NodeId,
-  solved: readonly ConfirmedSample[] = [],
-  failed: readonly ConfirmedSample[] = [],
-): SearchDocument {
+/** What the index knows about an item besides its text. */
+export interface ItemFacts {
+  readonly author?: NodeId | undefined
+  /** Other users' errors for which the item worked, the most relevant first, and those for which it did not. */
+  readonly helped?: readonly ConfirmedSample[]
+  readonly failed?: readonly ConfirmedSample[]
+  readonly builtIn?: Conditions
+}
+
+/** Returns an item as the index stores it. Fingerprints are recomputed, so that all nodes of one version agree on them. */
+export function toDocument(item: Item, id: ItemId, row: number, facts: ItemFacts = {}): SearchDocument {
+  const { author, builtIn } = facts
   const { error = {}, title } = item
   const { code, detail, own, primary } = ownErrorOf(item)
   const { advice, quotes, remedy, subject } = textsOf(item)
-  const failures = failed.map(updated)
-  const { reported, variants } = withOutcomes(own, solved.map(updated), failures)
+  const [helped = [], failed = []] = [facts.helped, facts.failed].map((all) => all?.slice(0, REPORTED_MAX).map(updated))
   const prints = [
     ...(primary ? fingerprints(primary).values() : code ? codePrints(code) : []),
     ...(error.fingerprints ?? []).filter((one) => levelOf(one) !== undefined),
-    ...quotes.flatMap(messagePrint),
-    ...reported.flatMap(currentFingerprints),
-    ...reported.flatMap(({ template }) => messagePrint(template)),
+    ...[...quotes, ...helped.map(({ template }) => template)].flatMap(messagePrint),
+    ...helped.flatMap(currentFingerprints),
   ]
   const prose = joined([...subject, ...remedy])
-  const others = reported.map(textOf)
-  // Built-in fixes are each for one tool, and are not found by their cause.
-  const stated = error.sample && item.provenance.node !== BUILT_IN ? detail.cause : undefined
-  const cause = stated && withRemedy(stated, joined(remedy))
-  const parsed = primary ? [...causeTerms(cause), primary.message, primary.type, primary.code] : []
-  const hasOtherWordings = [primary?.message ?? '', ...others].some((one) => otherSystemsOf(one).length > 0)
+  const parsed = primary ? [...causeTerms(detail.cause), primary.message, primary.type, primary.code] : []
+  const isTitled = !repeatsError(item, detail)
+  // A failure for the item's own error lowers its trust instead.
+  const ownHash = sampleHash({ template: own.template, names: namesChecksum(own.params) })
   return {
     item: id,
     row,
     fingerprints: [...new Set(prints)].slice(0, DOCUMENT_FINGERPRINTS_MAX),
     terms: {
-      problem: column([...parsed, ...others, error.message, error.code, error.type, ...quotes]),
+      problem: column([...parsed, ...new Set(helped.map(textOf)), error.message, error.code, error.type, ...quotes]),
       context: column([...subject, error.tool, detail.context]),
       solution: column(remedy),
     },
     meta: packMeta({
-      v: 3,
-      faces: [...variants, ...quotes.map((template) => ({ template, tool: own.tool, params: [] }))],
-      words: packWords(
-        [...detail.hashes, ...hashesOf([...distinctTerms(prose), ...hiraganaPairs(`${detail.context}\n${prose}`)])],
-        ITEM_WORDS_MAX,
-      ),
-      namesSystem: (hasOtherWordings && namesSystem(item)) || undefined,
+      v: 4,
+      variants: [own, ...quotes.map((template) => ({ template, tool: own.tool, params: [] }))],
+      words: packWords([...detail.words, ...wordsIn(prose), ...hiraganaPairs(`${detail.context}\n${prose}`)], WORDS_MAX),
+      title: isTitled ? packWords(wordsIn(title), WORDS_MAX) : undefined,
       sections: advice === '' ? undefined : packSections(title, advice),
-      failed: failed.length === 0 ? undefined : otherErrors(failures, own),
-      ...(error.sample ? { shown: { ...shownOf(item, detail), cause } } : {}),
+      helped: helped.length > 0 ? helped.map(sampleHash) : undefined,
+      failed: failed.length > 0 ? failed.map(sampleHash).filter((hash) => hash !== ownHash) : undefined,
+      ...(error.sample && { sample: sampleOf(item, detail, joined([isTitled ? title : '', ...remedy]), builtIn) }),
     }),
     facets: facetsOf(item, {
       author,
@@ -147,17 +124,6 @@ function textsOf(item: Item) {
   }
 }
 
-/** Returns one sample of each other message that an item solved, and the variants of its own error and of those. */
-function withOutcomes(own: Variant, solved: readonly ConfirmedSample[], failed: readonly ConfirmedSample[]) {
-  const byTemplate = Map.groupBy(solved, ({ template }) => template)
-  // The item's own template is skipped: a variant without names would match that message with any name.
-  const reported = [...byTemplate]
-    .flatMap(([template, [first]]) => (first && template !== own.template ? [first] : []))
-    .slice(0, VARIANTS_MAX)
-  const named = (one: Variant): Variant => withNames(one, byTemplate.get(one.template) ?? [], failed)
-  return { reported, variants: [named(own), ...reported.map(variantOf).map(named)] as const }
-}
-
 /** Completes a long traceback that release 0.1.0 stored without its end. */
 const withLastLine = (sample: string, { message = '', tool, type }: NonNullable<Item['error']>): string =>
   tool === 'python' && type !== undefined && !sample.includes(type) ? `${sample}\n${type}: ${message}` : sample
@@ -176,91 +142,52 @@ export const bareDocument = (
   facets: facetsOf({ kind, provenance: { at } }, { author, tools: [], languages: [], codes: [] }),
 })
 
-/** Adds the names for which the item worked with this message, except its own, which add nothing. */
-function withNames(
-  variant: Variant,
-  helped: readonly ConfirmedSample[],
-  failed: readonly ConfirmedSample[],
-): Variant {
-  if (helped.length === 0) return variant
-  const own = namesChecksum(variant.params)
-  const confirmed = [...new Set(helped.flatMap(({ names }) => (names === undefined || names === own ? [] : names)))]
-  if (confirmed.length === 0) return variant
-  const isForAnyName =
-    confirmed.length >= ANY_NAME_MIN && failed.every(({ template }) => template !== variant.template)
-  return { ...variant, confirmed, ...(isForAnyName ? { isForAnyName } : {}) }
-}
-
-/**
- * Returns the hashes of the errors for which an item failed. Its own error is left out: that lowers its trust
- * instead.
- */
-function otherErrors(failed: readonly ConfirmedSample[], { params, template }: Variant): readonly number[] {
-  const own = sampleHash({ template, names: namesChecksum(params) })
-  return failed.map(sampleHash).filter((hash) => hash !== own)
-}
-
 const isGiven = (part: string | undefined): part is string => part !== undefined
 const joined = (parts: readonly (string | undefined)[]): string => parts.filter(isGiven).join('\n')
 
 const column = (parts: readonly (string | undefined)[]): string =>
   terms(withBigrams(joined(parts).slice(0, TEXT_CHARS_MAX), true), COLUMN_TERMS_MAX).join(' ')
 
+/** Returns the words of a text. The placeholders of a shape are in no question. */
+const wordsIn = (text: string): readonly number[] => hashesOf(distinctTerms(text.replaceAll(/<[a-z]+>/g, ' ')))
+
 /** Returns the pairs of Hiragana in a text, which `distinctTerms` leaves out of sentences. */
-const hiraganaPairs = (text: string): readonly string[] =>
-  terms(withBigrams(text.match(/\p{sc=Hiragana}+/gu)?.join(' ') ?? ''), ITEM_WORDS_MAX)
+const hiraganaPairs = (text: string): readonly number[] =>
+  hashesOf(terms(withBigrams(text.match(/\p{sc=Hiragana}+/gu)?.join(' ') ?? ''), WORDS_MAX))
 
-const PATCHED = /^(?:---|\+\+\+) (?!\/dev\/null)(\S+)/gm
-
-function kindOfFix({ provenance: { source }, solution }: Item): Shown['fix'] {
-  const { commands = [], patch = '' } = solution ?? {}
-  if (patch.matchAll(PATCHED).some(([, file = '']) => !isSettings(file))) return 'edit'
-  // `learn` imports what it finds.
-  return commands.length > 0 && (source === 'capture' || source === 'import') ? 'seen' : undefined
+/** Returns whether the title is a generated one, which cuts a long message and puts the type before a short one. */
+function repeatsError({ error, title }: Item, { primary }: Detail): boolean {
+  const start = title.replace(/…$/, '').replace(`${primary?.type}: `, '')
+  const texts = [error?.message, primary?.message || primary?.type, error?.sample?.trimStart()]
+  return error?.sample !== undefined && texts.some((text) => text?.startsWith(start))
 }
 
-/** Returns the words of a message without the folders and ids that a repeat of it would not have. */
-function lastingWords({ message, primary }: Detail): readonly string[] {
-  if (primary === null || !isAboutAnyPlace(primary.template) || MISSING.test(primary.template)) return message
-  const { code, params, template, type } = primary
-  const values = params.map(({ kind, value }) => (kind === 'id' ? '' : kind === 'path' ? fileName(value) : value))
-  const lasting = new Set(distinctTerms([template, type, code, ...values].join('\n')))
-  return message.filter((word) => lasting.has(word))
-}
-
-function shownOf(item: Item, detail: Detail): Shown {
-  const { error, solution, title } = item
-  const fix = kindOfFix(item)
-  // A generated title cuts a long message, and puts the type before a short one.
-  const start = title.replace(/…$/, '').replace(`${detail.primary?.type}: `, '')
-  const texts = [error?.message, detail.primary?.message || detail.primary?.type, error?.sample?.trimStart()]
-  const isUntitled = texts.some((text) => text?.startsWith(start))
-  // The placeholders of a shape are in no question.
-  const said = (text: string): readonly string[] =>
-    distinctTerms(error?.checksum ? text.replaceAll(/<[a-z]+>/g, ' ') : text)
-  const words = hashesOf(said(title))
-  const own = error?.checksum ? said(joined([error.message, error.type, error.code])) : detail.message
-  const statements = detail.statements.map((one) => [one.place, packWords(one.words, MESSAGE_WORDS_MAX)] as const)
+/** Returns what the ranking needs of an item's printed error. `said`: the author's own words about it. */
+function sampleOf(item: Item, detail: Detail, said: string, builtIn: Conditions | undefined): Sample {
+  const { checksum, code, message, type } = item.error ?? {}
+  const { cause, context, lacksError, library, place, primary, test } = detail
+  const isVague = lacksError || (isOneLine(context) && primary && (isClosingLine(primary) || isStockPhrase(primary)))
+  const topics = new Set(wordsIn(said))
   return {
-    message: packWords(hashesOf(isUntitled || error?.checksum ? own : lastingWords(detail)), MESSAGE_WORDS_MAX),
-    notes: packWords(hashesOf(detail.notes), MESSAGE_WORDS_MAX),
-    statements: statements.length > 0 ? statements : undefined,
-    title: packWords(words, MESSAGE_WORDS_MAX),
-    thrower: detail.thrower,
-    assertion: detail.assertion,
-    test: detail.test,
-    service: reportingService(detail),
-    hasCause: detail.hasCause || undefined,
-    isClosingLine: detail.lacksError || (isClosingLine(detail.primary) && isOneLine(detail.context)) || undefined,
-    leadsToError: (detail.lacksError && item.provenance.node === BUILT_IN) || undefined,
-    fragment: isClosingLine(detail.primary) || item.provenance.node === BUILT_IN ? undefined : fragmentOf(detail),
-    number: errorNumber(detail),
-    checksum: error?.checksum,
-    fix,
-    line: fix && detail.primary?.line,
-    titled: Math.round(shareIn(words, detail.vocabulary) * 100) / 100,
-    isUntitled: isUntitled || undefined,
-    ...boundTo(detail, solution),
+    message: packWords(checksum ? wordsIn(joined([message, type, code])) : detail.message, MESSAGE_WORDS_MAX),
+    around: packWords(detail.around, WORDS_MAX),
+    details: packWords(detail.details, MESSAGE_WORDS_MAX),
+    libraries: packWords(detail.libraries, MESSAGE_WORDS_MAX),
+    topics: packWords(
+      detail.words.filter((word) => topics.has(word)),
+      MESSAGE_WORDS_MAX,
+    ),
+    bound: boundTo(detail, item, builtIn),
+    names: primary && !builtIn ? decidingNames(primary) : [],
+    library,
+    place,
+    test,
+    language: primary?.language,
+    cause,
+    isVague: isVague || undefined,
+    isOfProject: item.scope?.project !== undefined || undefined,
+    checksum,
+    builtIn,
   }
 }
 

@@ -1,0 +1,63 @@
+import { isOneLine } from '../plain.ts'
+import type { Conditions, Meta, Sample } from '../search/meta.ts'
+import type { Features, Question } from './compare.ts'
+import { differ, hasWord } from './words.ts'
+
+/** A reason why an item is not known, however well it scores. Another system is judged later, by `fit.ts`. */
+export type Veto =
+  | { readonly is: 'failed' | 'condition' | 'general' | 'name' | 'code' | 'generic' | 'test' | 'details' | 'words' }
+  | { readonly is: 'value'; readonly value: string }
+
+/** Share of an item's wording that a text about the same problem has. */
+const WORDED_MIN = 0.6
+/** The least `amount` of one rare word. */
+const RARE_WORD = 0.6
+/** Share of their words in which two outputs of one project may differ, and from which two details give other reasons. */
+const SAME_OUTPUT_MAX = 0.1
+const OTHER_DETAILS_MIN = 0.5
+
+export function vetoOf(question: Question, meta: Meta, features: Features, hasHelped: boolean): Veto | undefined {
+  const { deciding, detail, hash, text } = question
+  const { sample } = meta
+  if (meta.failed?.includes(hash)) return { is: 'failed' }
+  if (sample?.builtIn && !holds(sample.builtIn, question, features)) return { is: 'condition' }
+  const value = sample?.bound.find((one) => !hasWord(text, one))
+  if (value !== undefined) return sample?.builtIn ? { is: 'condition' } : { is: 'value', value }
+  if (sample?.builtIn?.general) return { is: 'general' }
+  if (features.otherTest && detail.isGeneric) return { is: 'test' }
+  if (hasHelped && !detail.isGeneric) return undefined
+  if (sample && !sample.builtIn && hasOtherName(sample, deciding, text)) return { is: 'name' }
+  if (features.otherDetails >= OTHER_DETAILS_MIN) return { is: 'details' }
+  if (features.otherCode && !features.otherTool && !features.template) return { is: 'code' }
+  if (sample && !sample.builtIn && (detail.isGeneric ? !hasSameOrigin(question, sample, features) : sample.isVague && features.around < 1))
+    return { is: 'generic' }
+  // One message must contain the other, apart from common words.
+  const isContained = features.worded >= WORDED_MIN && Math.min(features.missing, features.uncovered) < RARE_WORD
+  const isIdentified = features.template || features.phrase || (sample ? isContained : features.code)
+  return isIdentified ? undefined : { is: 'words' }
+}
+
+/** Returns whether an error meets the conditions of a built-in fix. The first value of a message is its subject. */
+function holds({ names, near, signs }: Conditions, { detail, text }: Question, { template }: Features): boolean {
+  const subject = template === 1 ? detail.primary?.params[0]?.value : undefined
+  const hasOne = (words: string | undefined): boolean => words?.split('|').some((word) => text.includes(word)) ?? true
+  const isBare = detail.program.name === '' && isOneLine(detail.excerpt)
+  const isNamed = (name: string): boolean => {
+    if (subject === undefined) return hasWord(text, name.replaceAll('*', '').toLowerCase()) || name === '*'
+    if (name.startsWith('*')) return subject.endsWith(name.slice(1))
+    return name.endsWith('*') ? subject.startsWith(name.slice(0, -1)) : subject === name
+  }
+  return hasOne(near) && (isBare || hasOne(signs)) && (names?.some(isNamed) ?? true)
+}
+
+/** Returns whether the text lacks a name of the item's problem, and has one of its own in that place. */
+const hasOtherName = ({ names }: Sample, deciding: readonly string[], text: string): boolean =>
+  names.some((name) => !hasWord(text, name)) && deciding.some((name) => !names.includes(name))
+
+/** Returns whether two errors arose in the same library, or in the same project: in one place, or with the same output. */
+function hasSameOrigin({ detail }: Question, sample: Sample, features: Features): boolean {
+  if (differ(detail.place, sample.place) || differ(detail.library, sample.library)) return false
+  const isSameOutput = features.sharedAround > 0 && Math.max(features.lostAround, features.newAround) <= SAME_OUTPUT_MAX
+  const isSameLibrary = sample.library !== undefined && (detail.library !== undefined || features.libraries > 0)
+  return isSameLibrary || features.samePlace === 1 || sample.isOfProject === true || isSameOutput
+}
