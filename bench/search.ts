@@ -41,7 +41,7 @@ async function fill(search: SearchIndex): Promise<{ readonly perSecond: number; 
     const began = performance.now()
     const cpuBegan = process.threadCpuUsage()
     const batch = Array.from({ length: Math.min(PART, documents - from) }, (_, at) =>
-      toDocument(itemOf(from + at), itemIdAt(from + at), from + at + 1, AUTHOR),
+      toDocument(itemOf(from + at), itemIdAt(from + at), from + at + 1, { author: AUTHOR }),
     )
     const { system, user } = process.threadCpuUsage(cpuBegan)
     made = { user: made.user + user, system: made.system + system }
@@ -115,7 +115,7 @@ await bench(async (scope) => {
     'exact: fingerprints of a known error',
     await measure(async () => {
       const n = fix()
-      const { fingerprints } = toDocument(itemOf(n), itemIdAt(n), 1, AUTHOR)
+      const { fingerprints } = toDocument(itemOf(n), itemIdAt(n), 1, { author: AUTHOR })
       const found = await promised<readonly { item: string }[]>((done) =>
         search.find({ fingerprints, terms: [], projects: [projectOf(n)], limit: 20 }, done),
       )

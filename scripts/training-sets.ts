@@ -50,8 +50,8 @@ interface Report {
 }
 
 /** The ways in which a fix gets saved: with a title, without one, with only the error's line, and as a shape. */
-export const STYLES = ['titled', 'untitled', 'line', 'shape'] as const
-export type Style = (typeof STYLES)[number]
+const STYLES = ['titled', 'untitled', 'line', 'shape'] as const
+type Style = (typeof STYLES)[number]
 
 export function fixOf({ fix, text, title }: Pick<Report, 'fix' | 'text' | 'title'>, style: Style): Item {
   const { message = '' } = understand({ text }).primary ?? {}
@@ -62,7 +62,7 @@ export function fixOf({ fix, text, title }: Pick<Report, 'fix' | 'text' | 'title
   return Item.parse(draftItem({ ...given, source: 'cli' }, { node: 'train', at: 0 }).item)
 }
 
-export const pageOf = ({ code, message, text, title, tool }: Readonly<Record<'code' | 'message' | 'text' | 'title' | 'tool', string | undefined>>): Item =>
+const pageOf = ({ code, message, text, title, tool }: Readonly<Record<'code' | 'message' | 'text' | 'title' | 'tool', string | undefined>>): Item =>
   Item.parse({
     v: 1,
     kind: 'note',

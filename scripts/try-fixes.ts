@@ -24,8 +24,8 @@ import { basename, delimiter, dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { shortHash } from '../src/common/index.ts'
-import { understand } from '../src/resolve/index.ts'
-import { packOf, readEntries, Starter } from '../src/starter/index.ts'
+import { resolveAlone } from '../src/engine/index.ts'
+import { packOf, readEntries, starterOf } from '../src/starter/index.ts'
 import { startKubernetes, startMysql, startPostgres, type TrialHost } from './trial-servers.ts'
 import { readTrials, type Trial } from './trials.ts'
 import { oneOf } from './options.ts'
@@ -173,7 +173,7 @@ const cleanUp = (): void => rmSync(base, { recursive: true, force: true })
 
 const entries = readEntries(knowledge)
 const titles = new Map(entries.map(({ id, title }) => [id, title]))
-const starter = new Starter(packOf(entries))
+const starter = starterOf(packOf(entries).file)
 const host: TrialHost = { base, env, succeeds: (command) => run(command, base).isOk }
 const isUsed = (tool: string): boolean => trials.some((trial) => toolsOf(trial).includes(tool))
 const servers = new Map([
@@ -215,7 +215,7 @@ for (const trial of trials) {
   }
   const wrong = tryFix(trial, (output) => {
     if (flags.keep) writeFileSync(join(flags.keep, `${trial.id}.txt`), output)
-    const { fixes } = starter.answer(understand({ text: output }), 3)
+    const { fixes } = resolveAlone({ builtIn: () => starter }, { text: output })
     const own = fixes.find(({ title }) => title === titles.get(trial.id))
     if (own?.band === 'similar') possible.push(trial.id)
     return own ? undefined : `the error resolves to ${fixes[0]?.title ?? 'nothing'}: ${output.trim().slice(0, 300)}`

@@ -10,13 +10,13 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { checkSteps } from '../src/cli/guide-check.ts'
 import { planOf } from '../src/resolve/guide/index.ts'
-import { packOf, readGuides } from '../src/starter/index.ts'
+import { packOf, readGuides, starterOf } from '../src/starter/index.ts'
 import { readSamples, type Step } from './trials.ts'
 import { oneOf } from './options.ts'
 
 const knowledge = join(import.meta.dirname, '../knowledge')
 const entries = readGuides(knowledge)
-const { guides } = packOf([], entries)
+const { guides } = starterOf(packOf([], entries).file)
 const steps = readSamples(knowledge)
 const samples = [...new Set(steps.map((one) => one.sample))]
 const wanted = oneOf('sample project', process.argv.slice(2), samples)

@@ -47,6 +47,7 @@ export interface SimNodeParts {
   /** Facts about authors; by default as without admission. */
   readonly trust?: TrustParts
   readonly questions?: EngineParts['questions']
+  readonly builtIn?: EngineParts['builtIn']
   /** Revisions on its disk at the first start. */
   readonly disk?: readonly Revision[]
   /** Called when the process ended between two effects. */
@@ -203,6 +204,7 @@ export class SimNode {
         timing: timings.lan,
         topics: [],
         ...(this.#parts.questions ? { questions: this.#parts.questions } : {}),
+        ...(this.#parts.builtIn && { builtIn: this.#parts.builtIn }),
         indexedRow: 0,
         origin: this.#origin(),
         renewOrigin: () => this.#renew(),

@@ -43,6 +43,7 @@ export interface WorldOptions {
   readonly trust?: (node: NodeId) => TrustParts
   /** Controls whether nodes ask peers when they have no answer. */
   readonly questions?: NonNullable<SimNodeParts['questions']>
+  readonly builtIn?: NonNullable<SimNodeParts['builtIn']>
   /** Revisions on a node's disk before its first start. */
   readonly disk?: (node: NodeId) => readonly Revision[]
 }
@@ -61,7 +62,7 @@ export class World {
   readonly #network: SimNetwork
   readonly #nodes = new Map<NodeId, SimNode>()
   readonly #gone = new Set<NodeId>()
-  readonly #ports: Pick<WorldOptions, 'admission' | 'disk' | 'questions' | 'trust'>
+  readonly #ports: Pick<WorldOptions, 'admission' | 'builtIn' | 'disk' | 'questions' | 'trust'>
   #faults: Faults
 
   constructor(options: WorldOptions) {
@@ -319,6 +320,7 @@ export class World {
       role,
       ...(this.#ports.admission ? { admission: this.#ports.admission } : {}),
       ...(this.#ports.trust ? { trust: this.#ports.trust(id) } : {}),
+      builtIn: this.#ports.builtIn,
       ...(this.#ports.questions ? { questions: this.#ports.questions } : {}),
       ...(this.#ports.disk ? { disk: this.#ports.disk(id) } : {}),
       onEvent: (event) => this.#record(id, event),

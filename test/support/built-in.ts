@@ -1,13 +1,23 @@
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { packOf, readEntries, Starter } from '../../src/starter/index.ts'
-import type { Pack } from '../../src/starter/pack.ts'
+import { type Answer, resolveAlone, type ResolveInput } from '../../src/engine/index.ts'
+import { NO_FAULTS, simulate } from '../../src/simulation/index.ts'
+import { CHECKOUT, packOf, readEntries, readGuides, starterOf } from '../../src/starter/index.ts'
+import { asker } from './real-gateway.ts'
 
-/* The built-in fixes, made once for all tests of a process: it takes seconds. */
+/* The built-in items, made once for all tests of a process: it takes seconds. */
 
 export const folder = join(import.meta.dirname, '../../knowledge')
 export const entries = readEntries(folder)
-/** Set by `./scripts/test`, which builds first. Otherwise the build may be older than the sources. */
-const built = process.env['BUILT_PACK']
-export const pack: Pack = built ? { ...JSON.parse(readFileSync(built, 'utf8')), guides: [] } : packOf(entries)
-export const starter = new Starter(pack)
+/** `BUILT_PACK` is set by `./scripts/test`, which builds first. Otherwise the build may be older than the sources. */
+export const starter = starterOf(process.env['BUILT_PACK'] ?? packOf(entries, readGuides(folder)).file)
+
+/** Answers as a new installation does. */
+export const answerTo = (text: string, more: ResolveInput = {}): Answer =>
+  resolveAlone({ builtIn: () => starter, checkout: CHECKOUT }, { text, ...more })
+
+/** Returns the requests of a simulated node with the built-in items. */
+export function nodeWithBuiltIns(): ReturnType<typeof asker> {
+  const world = simulate({ seed: 1, nodes: 1, faults: NO_FAULTS, builtIn: () => starter })
+  world.run(200)
+  return asker(world, 'a')
+}

@@ -40,6 +40,8 @@ export const nodeContext = (given: Partial<RequestContext>): RequestContext => (
   }),
   scopes: new Scopes(SWARM_WIDE),
   answers: new AnswerCache(clock, () => 0),
+  builtIn: () => undefined,
+  checkout: undefined,
   changes: new ItemQueue(),
   random: seededRandom(1),
   admission: undefined,

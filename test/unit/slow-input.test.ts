@@ -7,7 +7,7 @@ import { isOnlyEditing } from '../../src/agents/capture/steps.ts'
 import type { FileChange } from '../../src/agents/capture/workspace.ts'
 import { itemsOfPage } from '../../src/cli/markdown/items.ts'
 import { draftItem } from '../../src/engine/index.ts'
-import { leavesCauseOpen } from '../../src/resolve/match/generic.ts'
+import { isAboutAnyPlace } from '../../src/resolve/match/generic.ts'
 import { isDistinctive } from '../../src/resolve/match/words.ts'
 import { destructiveIn, redact, redactOutput, riskOf, suspicionsIn } from '../../src/safety/index.ts'
 import { longTest } from '../support/effort.ts'
@@ -59,7 +59,7 @@ test('an error with a long rule in its message gets a title', () => {
 test('a run of colons inside a message does not end it', () => {
   const template = `${':'.repeat(300_000)} x`
   assert.deepEqual(
-    inTime(() => [leavesCauseOpen(template), isDistinctive(template)]),
+    inTime(() => [isAboutAnyPlace(template), isDistinctive(template)]),
     [false, false],
   )
 })

@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type Answer, answerOf } from '../../../src/engine/index.ts'
 import { fixForHook } from '../../../src/render/index.ts'
-import { understand } from '../../../src/resolve/index.ts'
 import { commandOf } from '../../../src/starter/commands.ts'
-import { orBuiltIn } from '../../../src/starter/index.ts'
-import { entries, starter } from '../../support/built-in.ts'
+import { answerTo, entries } from '../../support/built-in.ts'
 
 function commandsFor(os: string | undefined, text: string, command?: string): readonly string[] {
-  const nothing = answerOf(understand({ text }))
-  const { fixes } = orBuiltIn(() => starter, 'resolve', { text, command, env: { os } }, nothing) as Answer
+  const { fixes } = answerTo(text, { command, env: { os } })
   return (fixes[0]?.solution?.commands ?? []).map(({ run, why }) => (why ? `${run} # ${why}` : run))
 }
 
@@ -96,7 +92,7 @@ test('the fix for a taken port does not suggest that port', () => {
 test('the types of a scoped package have their own name, and a file of the project has none', () => {
   const runsFor = (name: string, file: string): readonly string[] | undefined => {
     const text = `a.ts(1,1): error TS7016: Could not find a declaration file for module '${name}'. '${file}' implicitly has an 'any' type.`
-    return starter.answer(understand({ text }), 1).fixes[0]?.solution?.commands?.map(({ run }) => run)
+    return answerTo(text).fixes[0]?.solution?.commands?.map(({ run }) => run)
   }
   assert.deepEqual(runsFor('@babel/core', '/srv/node_modules/@babel/core/lib/index.js'), [
     'npm install --save-dev @types/babel__core',

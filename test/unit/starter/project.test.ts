@@ -3,13 +3,12 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
-import type { Answer, Fix } from '../../../src/engine/index.ts'
+import type { Fix } from '../../../src/engine/index.ts'
 import { WARNINGS } from '../../../src/common/index.ts'
 import { brief, fixForHook } from '../../../src/render/index.ts'
-import { understand } from '../../../src/resolve/index.ts'
-import { orBuiltIn, packOf, readGuides, Starter } from '../../../src/starter/index.ts'
+import { CHECKOUT } from '../../../src/starter/index.ts'
 import { forProject } from '../../../src/starter/managers.ts'
-import { starter } from '../../support/built-in.ts'
+import { answerTo as answerFor, starter } from '../../support/built-in.ts'
 
 /* Built-in answers that depend on the files of the caller's project. */
 
@@ -26,7 +25,7 @@ function project(files: Readonly<Record<string, string>>): string {
 }
 
 const fixFor = (text: string, folder?: string, command?: string): Fix =>
-  starter.answer(understand({ text }), 1, false, { command, folder, text }).fixes[0] ?? assert.fail(text)
+  answerFor(text, { command, folder }).fixes[0] ?? assert.fail(text)
 
 function answerTo(text: string, folder?: string, command?: string): string {
   const { band, solution } = fixFor(text, folder, command)
@@ -118,14 +117,13 @@ test('requirements.txt counts for whole names without a condition', () => {
 })
 
 test("the checks of a guide run in the project's environment", () => {
-  const guides = new Starter(packOf([], readGuides(join(import.meta.dirname, '../../../knowledge'))))
-  const { guide } = guides.guide({ goal: 'start a FastAPI service with tests', folder: project({ 'uv.lock': '' }) })
-  assert.match(guide?.steps.map(({ verify }) => verify?.run).join('\n') ?? '', /uv run python -m pytest/)
+  const guide = starter.guides.find(({ item }) => item.title.includes('FastAPI service')) ?? assert.fail()
+  assert.match(JSON.stringify(starter.fitted(guide.item, '', { folder: project({ 'uv.lock': '' }) })), /uv run python -m pytest/)
 })
 
 test('a hook does not show the command of a fix that a pitfall warns against', () => {
   const solution = { action: 'Run it.', commands: [{ run: 'make db' }] }
-  const fix = { ...fixFor(noModule('yaml')), starter: undefined, solution }
+  const fix = { ...fixFor(noModule('yaml')), band: 'known', starter: undefined, solution }
   const textFor = (differs: readonly string[]): string =>
     fixForHook({ fixes: [{ ...fix, differs }], receipt: null } as never)
   assert.match(textFor([]), /make db/)
@@ -136,9 +134,8 @@ test('a shared fix for another package manager says so, also in a hook', () => {
   const folder = project({ 'pnpm-lock.yaml': '', 'requirements.txt': '' })
   const noteFor = (run: string): string | undefined => {
     const solution = { action: 'Install it.', commands: [{ run }] }
-    const fixes = [{ ...fixFor(noModule('yaml')), starter: undefined, solution }]
-    const answer = orBuiltIn(() => undefined, 'resolve', { folder }, { fixes, receipt: null }) as Answer
-    return /^Package manager: (.*)\.$/m.exec(fixForHook(answer))?.[1]
+    const fix = CHECKOUT.fitted({ ...fixFor(noModule('yaml')), band: 'known', starter: undefined, solution }, { folder })
+    return /^Package manager: (.*)\.$/m.exec(fixForHook({ fixes: [fix], receipt: null } as never))?.[1]
   }
   assert.equal(noteFor('npm i dayjs'), 'pnpm here, known fix uses npm')
   assert.equal(noteFor('uv add httpx'), 'pip here, known fix uses uv')
@@ -309,4 +306,19 @@ test('a hint does not turn a possible match into a known fix', () => {
   const folder = project({ '.venv/pyvenv.cfg': '', '.venv/lib/python3.12/site-packages/zebra.py': '' })
   assert.match(actionFor(noModule('zebra'), folder), /^\.venv has zebra/)
   assert.equal(answerTo(noModule('zebra'), folder), answerTo(noModule('zebra')))
+})
+
+test('a name of the error is installed only if it is well known or declared, and the project imports it', () => {
+  const installs = (text: string, folder?: string): readonly string[] =>
+    answerFor(text, { folder }).fixes.flatMap(({ solution }) => solution?.commands?.flatMap(({ run }) => (/ install \w/.test(run) ? run : [])) ?? [])
+  assert.deepEqual(installs(NO_DAYJS), ['npm install dayjs'])
+  assert.deepEqual(installs(noModule('sklearn')), ['python -m pip install scikit-learn'])
+  assert.deepEqual(installs("Error: Cannot find module 'expresss'"), [])
+  assert.deepEqual(installs(noModule('proxy_server')), [])
+  assert.deepEqual(installs(traced('numpy', '/srv/app.py')), ['python -m pip install numpy'])
+  assert.deepEqual(installs(traced('numpy', '/srv/app.py', '/srv/venv/lib/python3.13/site-packages/litellm/cli.py')), [])
+  assert.deepEqual(installs(`${NO_DAYJS}\nRequire stack:\n- /srv/node_modules/chart/index.js`), [])
+  const types = "a.ts(1,1): error TS7016: Could not find a declaration file for module 'tariffs'. '/srv/node_modules/tariffs/index.js' implicitly has an 'any' type."
+  assert.doesNotMatch(answerTo(types), /@types/)
+  assert.match(answerTo(types, project({ 'package.json': '{"dependencies":{"tariffs":"1"}}' })), /@types\/tariffs/)
 })
