@@ -98,7 +98,7 @@ $ mcp-swarm share --kind guide --title "Add a port" --step "Write it in src/comm
 --status gone, without another status, lists the deleted items that "knowledge restore" can bring back, the latest deletion first. --author, --node, --since and --until then refer to the deletion.
 $ mcp-swarm knowledge list --tool npm --since 7d
 $ mcp-swarm knowledge list --status gone --since 1h`,
-  'knowledge search': `Items must contain all words. For the output of a failed command use "resolve". A node keeps the cursors of its last 32 searches. Exit code 4: the cursor has expired.
+  'knowledge search': `Items must contain all words, in any form or as the start of a word: "deploying" finds "deploy", and "kube" finds "kubectl". An id finds its item, and C++ and C# are words. For the output of a failed command use "resolve". A node keeps the cursors of its last 32 searches. Exit code 4: the cursor has expired.
 $ mcp-swarm knowledge search left-pad --kind fix`,
   'knowledge get': `Prints text on a terminal, and JSON to a pipe or file. Exit code 4: no such item.
 $ mcp-swarm knowledge get k_yvw2vwkqqwz2kkru`,

@@ -11,6 +11,7 @@ export type Facet =
   | 'package'
   | 'runtime'
   | 'os'
+  | 'name'
   | 'year'
   | 'month'
   | 'day'

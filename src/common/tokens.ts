@@ -137,3 +137,20 @@ export function stem(word: string): string {
   const short = bare === cut ? cut : bare.replace(/(?<=..)([bdgmnprt])\1$/, '$1')
   return short.length > 4 ? short.replace(/e$/, '') : short
 }
+
+/** Returns a word and the other English words that may have its stem: `deploys`, `deployed` and `deploy` for `deploying`. */
+export function formsOf(word: string): readonly string[] {
+  const root = stem(word)
+  const bases = [root, `${root}${root.at(-1)}`, root.replace(/y$/, 'i')]
+  const forms = bases.flatMap((base) => ['', 'e', 's', 'es', 'ed', 'ing'].map((ending) => base + ending))
+  return [...new Set([word, ...forms.filter((form) => stem(form) === root)])]
+}
+
+/** Returns whether a search also finds longer words that start with this one. Two letters start too many, and 404 is not 4040. */
+export const isPrefix = (word: string): boolean => /^\p{L}{3}/u.test(word)
+
+/** A name whose signs `terms` drops: `C++`, `g++`, `C#`; not `Array#map` or `PR#12`. */
+const SIGNED_NAME = /(?<![\p{L}\p{N}])\p{L}{1,12}(?:\+\+|#(?![a-z\d]))/giu
+
+/** Returns the names in a text that end in `++` or `#`. */
+export const signedNamesIn = (text: string): readonly string[] => text.match(SIGNED_NAME) ?? []

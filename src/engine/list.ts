@@ -4,13 +4,17 @@ import {
   facet,
   facetName,
   facetValue,
+  formsOf,
   isItemId,
   isNodeId,
+  isPrefix,
   nearest,
   type NodeId,
   nodeOf,
+  pastedId,
   shortHash,
   shortId,
+  signedNamesIn,
   type Steps,
   SwarmError,
   type Visibility,
@@ -28,7 +32,7 @@ import { lastText } from './versions.ts'
 
 /** Filters of a list; an item must match all of them. */
 export interface ListInput {
-  /** Words that the item contains. */
+  /** Words that the item contains, in any form or as the start of a word; or its id. */
   readonly q?: string | undefined
   readonly kind?: Item['kind'] | undefined
   readonly language?: string | undefined
@@ -101,13 +105,14 @@ interface Dependency {
 export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPage> {
   const { trust } = node
   const words = input.q === undefined ? [] : wordsOf(withBigrams(input.q), 64)
-  if (input.q !== undefined && words.length === 0)
+  if (input.q !== undefined && words.length + signedNamesIn(input.q).length === 0)
     throw badInput(`"${input.q.slice(0, 80)}" contains no word to search for`, 'Use a word of two letters or more.')
   const packages = (input.package ?? []).map((text) => parseDependency('package', text))
   const runtimes = (input.runtime ?? []).map((text) => parseDependency('runtime', text))
   const checksVersions = packages.length + runtimes.length > 0
   const limit = checksVersions || input.status !== undefined || input.failed ? FILTERED_HITS : HITS
-  const query: BrowseQuery = { facets: facetsOf(node, input, packages, runtimes), words, limit }
+  const facets = facetsOf(node, input, packages, runtimes)
+  const query: BrowseQuery = { facets, words, isLoose: true, first: pastedId(input.q), limit }
 
   if (input.complete) {
     const { ticks } = yield* catchUp(node)
@@ -187,9 +192,11 @@ function* deletedView(node: RequestContext, deletion: Revision, query: BrowseQue
   const provenance = { ...view.provenance, node: authors.nameOf(nodeOf(origin), now) ?? '', at: millisOf(hlc) }
   const { facets = [], terms } = toDocument({ ...item, provenance }, id, 0, { author: nodeOf(origin) })
   const words = Object.values(terms).join(' ').split(' ')
+  const has = (word: string): boolean =>
+    formsOf(word).some((form) => words.includes(form)) || (isPrefix(word) && words.some((one) => one.startsWith(word)))
   const isMatch =
     query.facets.every((group) => group.some((one) => facets.includes(one))) &&
-    query.words.every((word) => words.includes(word))
+    (id === query.first || query.words.every(has))
   return isMatch ? { ...view, provenance } : undefined
 }
 
@@ -211,7 +218,7 @@ function facetsOf(
   packages: readonly Dependency[],
   runtimes: readonly Dependency[],
 ): readonly (readonly string[])[] {
-  const { author, code, kind, language, os, project, since, tag = [], tool, until, visibility } = input
+  const { author, code, kind, language, os, project, q = '', since, tag = [], tool, until, visibility } = input
   const one = (name: Parameters<typeof facet>[0], value: string | undefined): readonly (readonly string[])[] =>
     value === undefined ? [] : [[facet(name, value)]]
   const byAuthor = (nodes: readonly string[]): readonly string[] => nodes.map((id) => facet('author', id))
@@ -220,6 +227,7 @@ function facetsOf(
     ...one('language', language),
     ...one('tool', tool),
     ...tag.flatMap((word) => one('tag', word)),
+    ...signedNamesIn(q).flatMap((name) => one('name', name)),
     ...one('code', code),
     ...one('os', os),
     ...packages.flatMap(({ name }) => one('package', name)),

@@ -1,5 +1,5 @@
 import type { Database } from 'better-sqlite3'
-import { facetName, type ItemId, RecentMap } from '../common/index.ts'
+import { facetName, formsOf, isPrefix, type ItemId, RecentMap } from '../common/index.ts'
 import type { BrowseHit, BrowsePage, BrowseQuery } from '../resolve/index.ts'
 import { allOf, facetToken, type SearchWriter, tokensOf } from './search-write.ts'
 
@@ -44,6 +44,7 @@ export function searchBrowser(db: Database, writer: SearchWriter): (query: Brows
      WHERE fts MATCH ? AND rowid < CAST(? AS INTEGER) ORDER BY rowid DESC LIMIT ?`,
   )
   const itemOf = db.prepare<[number], ItemId>('SELECT item FROM doc WHERE id = ?').pluck()
+  const documentOf = db.prepare<[ItemId], number>('SELECT id FROM doc WHERE item = ?').pluck()
   const counted = db
     .prepare<[string, string, number], string>('SELECT term FROM df WHERE term >= ? AND term < ? LIMIT ?')
     .pluck()
@@ -80,11 +81,20 @@ export function searchBrowser(db: Database, writer: SearchWriter): (query: Brows
   function rankBelow(query: BrowseQuery, below: number): RankedWindow {
     const found = ranked.all(matchOf(query), below, WINDOW_MAX)
     const rest = found.length === WINDOW_MAX ? (found.at(-1)?.id ?? null) : null
-    const best = found.sort((a, b) => b.score - a.score || b.id - a.id)
+    const first = firstOf(query)
+    const others = found.sort((a, b) => b.score - a.score || b.id - a.id).flatMap(({ id }) => (id === first ? [] : id))
+    const ids = Float64Array.from(first !== undefined && query.after === undefined ? [first, ...others] : others)
     const key = `w${writer.row()}-${++windowCount}`
-    const window = { key, words: query.words.join(' '), ids: Float64Array.from(best, ({ id }) => id), below: rest }
+    const window = { key, words: query.words.join(' '), ids, below: rest }
     windows.set(key, window)
     return window
+  }
+
+  /** Returns the document of the item that a query wants first, if it has the facets. */
+  function firstOf({ facets, first }: BrowseQuery): number | undefined {
+    const id = first && documentOf.get(first)
+    if (id === undefined || facets.length === 0) return id
+    return matching.get(matchOf({ facets, words: [] }), id + 1, 1) === id ? id : undefined
   }
 
   const hitsOf = (ids: readonly number[], placeOf: (id: number, at: number) => string): readonly BrowseHit[] =>
@@ -108,7 +118,14 @@ export function searchBrowser(db: Database, writer: SearchWriter): (query: Brows
   }
 }
 
-function matchOf({ facets, words }: BrowseQuery): string {
-  const terms = words.slice(0, WORDS_MAX).flatMap(tokensOf)
-  return allOf([...facets.map((group) => group.map(facetToken)), ...terms.map((term) => [term])])
+function matchOf({ facets, isLoose, words }: Pick<BrowseQuery, 'facets' | 'isLoose' | 'words'>): string {
+  const terms = words.slice(0, WORDS_MAX)
+  const groups = isLoose ? terms.map(looseTokens) : terms.flatMap(tokensOf).map((token) => [token])
+  return allOf([...facets.map((group) => group.map(facetToken)), ...groups])
 }
+
+/** Returns the tokens that match a word. The word itself matches two of them, which ranks it above longer words. */
+const looseTokens = (word: string): readonly string[] => [
+  ...formsOf(word).flatMap(tokensOf),
+  ...(isPrefix(word) ? tokensOf(word).map((token) => `${token}*`) : []),
+]

@@ -19,7 +19,7 @@ const NO_OP = 'SELECT 1'
  * the wanted space; `scoped`: documents that are only for one project, with its facet. The full-text table stores no
  * texts; it needs full detail for BM25.
  */
-const V5 = `
+const V6 = `
   CREATE TABLE doc (
     id INTEGER PRIMARY KEY,
     item TEXT NOT NULL UNIQUE,
@@ -47,7 +47,7 @@ export const searchLayout: Layout = {
   name: 'the search index of this node',
   /** "msws" */
   applicationId: 0x6d737773,
-  migrations: [NO_OP, NO_OP, NO_OP, NO_OP, V5],
+  migrations: [NO_OP, NO_OP, NO_OP, NO_OP, NO_OP, V6],
   /** Derived data: commits lost in a power failure are indexed again, from `row` on. */
   synchronous: 'NORMAL',
   /** A query touches a few hundred pages of postings; this caches those of common terms. */

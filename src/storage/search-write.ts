@@ -29,9 +29,11 @@ export const tokensOf = (text: string): string[] =>
 /** Returns a facet as one token; no term starts like it, so a search for words never matches one. */
 export const facetToken = (facet: string): string => `__${encode(facet)}`
 
-/** Returns the full-text query for documents that have a token of each group. */
+/** Returns the full-text query for documents that have a token of each group. A final `*` makes a token a prefix. */
 export const allOf = (groups: readonly (readonly string[])[]): string =>
-  groups.map((group) => `(${group.map((token) => `"${token}"`).join(' OR ')})`).join(' AND ')
+  groups.map((group) => `(${group.map(quoted).join(' OR ')})`).join(' AND ')
+
+const quoted = (token: string): string => (token.endsWith('*') ? `"${token.slice(0, -1)}"*` : `"${token}"`)
 
 interface IndexedItem {
   readonly id: number

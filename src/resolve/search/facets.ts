@@ -1,4 +1,4 @@
-import { dayText, type Facet, facet, type NodeId } from '../../common/index.ts'
+import { dayText, type Facet, facet, type NodeId, signedNamesIn } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 
 /** Facets per item. */
@@ -39,11 +39,18 @@ export function facetsOf(item: FacetFields, { author, codes, languages, tools }:
     ['os', applies.os ?? []],
     ['runtime', Object.keys(applies.runtime ?? {})],
     ['package', Object.keys(applies.packages ?? {})],
+    ['name', signedNamesIn(stringsIn(item).join('\n'))],
   ]
   const facets = all.flatMap(([name, values]) =>
     values.flatMap((value) => (value === undefined || value.trim() === '' ? [] : [facet(name, value)])),
   )
   return [...new Set(facets)].slice(0, FACETS_MAX)
+}
+
+/** Returns all texts of an item, whatever its kind. */
+function stringsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string') return [value]
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : []
 }
 
 /**

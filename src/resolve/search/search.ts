@@ -80,6 +80,10 @@ export interface BrowseQuery {
   readonly facets: readonly (readonly string[])[]
   /** Terms that an item must all have; may be empty. At most 64. */
   readonly words: readonly string[]
+  /** True if other forms of a word count too, and words that start with it; the word itself ranks higher. */
+  readonly isLoose?: boolean
+  /** An item that comes before those with the words, if it has the facets. */
+  readonly first?: ItemId | undefined
   /** The `place` of the last hit of the previous page. */
   readonly after?: string
   /** 1 to 1,000. */

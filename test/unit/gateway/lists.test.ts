@@ -111,3 +111,39 @@ test('an ETag changes with the version and the trust; the version alone is enoug
   const either = `"0000000000000000", "${now}"`
   assert.equal((await send('PATCH', of, { title: 'two' }, { 'if-match': either })).statusCode, 200)
 })
+
+test('a search finds forms and starts of words, ids, and names with signs', async () => {
+  const { send, world } = realGateway()
+  const titles = ['Run a migration', 'Deploy with kubectl', 'Kube notes', 'Cached dependencies', 'Status 4040']
+  const languages = ['Build C++17 code', 'Build with C#', 'Build plan c, see Array#map']
+  const ids = new Map<string, string>()
+  for (const title of [...titles, ...languages])
+    ids.set((await send('POST', '/v1/items', { title, text: 'Ask Ann.' })).json<{ id: string }>().id, title)
+  world.run(100)
+  const found = async (q: string, filter = ''): Promise<readonly unknown[]> => {
+    const page = await send('GET', `/v1/items?q=${encodeURIComponent(q)}${filter}`)
+    return page.json<Page>().items.map(({ id }) => ids.get(id))
+  }
+  const [id = ''] = ids.keys()
+  for (const [q, expected] of Object.entries({
+    migrations: ['Run a migration'],
+    'running migr': ['Run a migration'],
+    deploying: ['Deploy with kubectl'],
+    'caching dependency': ['Cached dependencies'],
+    kube: ['Kube notes', 'Deploy with kubectl'],
+    ku: [],
+    404: [],
+    'c++': ['Build C++17 code'],
+    'build C#': ['Build with C#'],
+    'F#': [],
+    [id]: ['Run a migration'],
+    [`"${id}".`]: ['Run a migration'],
+  }))
+    assert.deepEqual(await found(q), expected, q)
+  assert.deepEqual([await found(id, '&kind=note'), await found(id, '&kind=guide')], [['Run a migration'], []])
+
+  await send('DELETE', `/v1/items/${id}`)
+  world.run(100)
+  assert.deepEqual(await found(id), [])
+  for (const q of [id, 'migrations', 'migr']) assert.deepEqual(await found(q, '&status=gone'), ['Run a migration'], q)
+})

@@ -322,11 +322,13 @@ suite('search: the file', () => {
   })
 
   test('an index of another version is rebuilt; a database of another program is refused and unchanged', async (t) => {
-    const file = await closedWith(t)
-    const db = new Database(file)
-    db.pragma('user_version = 99')
-    db.close()
-    assert.match((await again(t, file)).rebuilt ?? '', /another version/)
+    for (const version of [4, 5, 99]) {
+      const path = await closedWith(t)
+      const db = new Database(path)
+      db.pragma(`user_version = ${version}`)
+      db.close()
+      assert.match((await again(t, path)).rebuilt ?? '', /another version/)
+    }
     const foreign = join(scratch(t), 'search.db')
     const theirs = new Database(foreign)
     theirs.exec('CREATE TABLE precious (x)')
