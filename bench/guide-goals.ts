@@ -1,8 +1,8 @@
 /**
  * Asks for goals in other words than those of the built-in guides: `npm run bench -- guide-goals`.
  * `guide-goals.jsonl` has goals with their matching guide, and goals of the same field that have none; a model
- * wrote and labelled them. One half (`tune`) was used to choose the words of the guides and the ranking, the other (`held`)
- * only for its result. `--wrong` lists misses.
+ * wrote and labelled them. Words and weights were chosen on the misses of one half (`tune`); of the other (`held`), only
+ * the totals were used, to decide which rules stay. `--wrong` lists misses.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

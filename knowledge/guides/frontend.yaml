@@ -30,7 +30,7 @@
   title: Add pages and navigation to a React app
   goal: Each page has a URL that can be opened, shared and reached with the back button.
   also: [client-side routing, URLs for views, React Router setup, split an app into routes]
-  for: { react: '>=18' }
+  for: { react: '>=18', react-router: '>=7' }
   tags: [react, routing, navigation]
   steps:
     - do: Install `react-router`, or `react-router@7` with React older than 19.2.7.
@@ -133,7 +133,7 @@
   title: Load and refresh server data in React with TanStack Query
   goal: Components show data, loading and errors with one hook, and data is fetched once for all of them.
   also: [fetch data from an API in React, client-side caching of requests, replace useEffect fetching, show a spinner and errors while data loads, keep data fresh after a change]
-  for: { react: '>=18' }
+  for: { react: '>=18', '@tanstack/react-query': '>=5' }
   tags: [react, data, fetch]
   steps:
     - do: Install `@tanstack/react-query` and wrap the app in a `QueryClientProvider`.
@@ -390,7 +390,7 @@
   title: Translate a Vue app into several languages
   goal: All texts of a Vue app come from one file per language, with plurals, dates and numbers.
   also: [internationalization in Vue, vue-i18n setup]
-  for: { vue: '>=3' }
+  for: { vue: '>=3', vue-i18n: '>=9' }
   tags: [vue, i18n]
   steps:
     - do: 'Install `vue-i18n`, and register `createI18n({ legacy: false, locale, fallbackLocale, messages })` with `app.use`.'

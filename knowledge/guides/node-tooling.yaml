@@ -122,7 +122,7 @@
   title: Lint and format a JavaScript or TypeScript project
   goal: One command finds mistakes and one formats the code; CI rejects anything that does not pass.
   also: [ESLint and Prettier setup, code style rules, static analysis for JavaScript]
-  for: { node: '>=20' }
+  for: { node: '>=20', eslint: '>=9' }
   tags: [javascript, typescript, lint, format]
   steps:
     - do: Install `eslint`, `@eslint/js`, `globals`, `prettier` and, for TypeScript, `typescript-eslint`.

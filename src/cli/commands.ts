@@ -295,7 +295,7 @@ export const COMMANDS = [
   everyday('guide', 'show the steps to build something', 'guide.guide', {
     '[goal...]': 'what you want to build, or the id of a guide',
     '--stack <names>': [
-      'languages and tools of the project, comma separated (default: read from its files)',
+      'languages and tools of the project, comma separated, such as node,react@19 (default: read from its files)',
       read(list),
     ],
     '--step <number>': ['only this step', read(between(1, 1000))],

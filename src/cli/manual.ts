@@ -26,7 +26,7 @@ $ npm test 2>&1 | mcp-swarm resolve
   why: same message, same tool node (exact, confidence 1.00)
   evidence: worked 7 of 8 times for 4 people
   from: alpha, 3 min ago, k_yvw2vwkqqwz2kkru`,
-  guide: `Searches shared guides, then 118 built-in ones. The project's languages and tools are read from its manifests in this folder or up to four folders above, and in parts such as frontend/ and apps/*; only their names are sent to the node. The first steps of a built-in guide are marked "may be done" if their checks find something here. Unless a guide of the team is known, the team's page that fits the goal best is named first.
+  guide: `Searches shared guides, then 118 built-in ones. The project's languages and tools are read from its manifests in this folder or up to four folders above, and in parts such as frontend/ and apps/*; only their names and major versions are sent to the node. A guide for another major version is never known. The first steps of a built-in guide are marked "may be done" if their checks find something here. Unless a guide of the team is known, the team's page that fits the goal best is named first.
 
 --check runs the check of each step in this project, with sh (on Windows, the Bash of Git). Most checks of built-in guides search for a word, so look at the line that they found; --step shows the whole command. A step is done, open (nothing found), failed, or unchecked (no check, a redacted value in it, or it needs --allow). Read-only checks time out after 10 s, others after 5 minutes. Destructive commands never run, and checks of an unconfirmed guide only with --allow. Exit code 0 if all steps are done, otherwise 1.
 

@@ -20,6 +20,24 @@ type Reader = (text: string) => readonly string[]
 const captured = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].flatMap(([, name]) => name ?? [])
 
+/** A range that allows only one major version: `^3.4`, `~> 7.1`, `==4.2`, `5`. Before 1.0, the minor version counts as major. */
+const PINNED = /^\s*(?:\^|~[>=]?|==?)?\s*v?(0\.\d+|[1-9]\d*)\b(?!.*(?:\|\|| - ))/
+
+/** Adds the major version to the name of a technology, `react@19`, since a guide may need another one. */
+function withVersion(name: string, range = ''): string {
+  const major = isTechnology(name) ? PINNED.exec(range)?.[1] : undefined
+  return major === undefined ? name : `${name}@${major}`
+}
+
+const bare = (name: string): string => name.replace(/@[\d.]+$/, '')
+
+/** Returns the dependencies that a pattern finds; its groups are the name and the range. */
+const declared = (text: string, pattern: RegExp): readonly string[] =>
+  [...text.matchAll(pattern)].map(([, name = '', range]) => withVersion(name, range))
+
+/** Reads one requirement of Python: `uvicorn[standard]==0.30`. */
+const requirement: Reader = (text) => declared(text, /^([A-Za-z][\w.-]*)(?:\[[^\]]*\])?(.*)/g)
+
 const springIn: Reader = (text) => (text.includes('org.springframework') ? ['spring'] : [])
 
 const READERS: Readonly<Record<string, Reader>> = {
@@ -28,14 +46,14 @@ const READERS: Readonly<Record<string, Reader>> = {
     return [
       'node',
       ...(typeof packageManager === 'string' ? [packageManager.split('@')[0] ?? ''] : []),
-      ...Object.keys({ ...engines, ...dependencies, ...devDependencies }).filter(
-        (name) => !name.startsWith('@types/'),
-      ),
+      ...Object.entries({ ...engines, ...dependencies, ...devDependencies })
+        .filter(([name]) => !name.startsWith('@types/'))
+        .map(([name, range]) => withVersion(name, String(range))),
     ]
   },
   'tsconfig.json': () => ['typescript'],
   'pyproject.toml': (text) => ['python', ...namesIn(text)],
-  'requirements.txt': (text) => ['python', ...captured(text, /^([A-Za-z][\w.-]*)/gm)],
+  'requirements.txt': (text) => ['python', ...text.split('\n').flatMap(requirement)],
   'setup.py': () => ['python'],
   Pipfile: (text) => ['python', ...tableKeys(text, /^\[(?:dev-)?packages\]$/)],
   'Cargo.toml': (text) => ['rust', ...tableKeys(text, /^\[(?:dev-|workspace\.)?dependencies\]$/)],
@@ -43,7 +61,7 @@ const READERS: Readonly<Record<string, Reader>> = {
     'go',
     ...captured(text, /^\s*(?:require )?([\w.-]+\/\S+?)(?:\/v\d+)? v\d\S*\s*$/gm).map((path) => basename(path)),
   ],
-  Gemfile: (text) => ['ruby', ...captured(text, /^\s*gem ['"]([\w-]+)/gm)],
+  Gemfile: (text) => ['ruby', ...declared(text, /^\s*gem ['"]([\w-]+)['"](?:, *['"](.*))?/gm)],
   'composer.json': (text) => {
     const { require = {} } = JSON.parse(text) as { readonly require?: object }
     return ['php', ...Object.keys(require).map((name) => basename(name.replace(/\/framework$/, '')))]
@@ -87,10 +105,27 @@ export async function stackHere(cwd = process.cwd()): Promise<readonly string[]>
   return read(folder, [...manifests, ...parts.toSorted().slice(0, PART_MANIFESTS_MAX)])
 }
 
-/** Adds the stack of this folder to a call of the tool `guide_feature` that names none. */
+/**
+ * Adds the stack of this folder to a call of the tool `guide_feature` that names none. One that names a stack gets the
+ * versions of the packages that it mentions.
+ */
 export async function withStack(call: string): Promise<string> {
-  const message = JSON.parse(call) as { readonly params: { readonly arguments: { stack?: readonly string[] } } }
-  if (!message.params.arguments.stack?.length) message.params.arguments.stack = await stackHere()
+  const message = JSON.parse(call) as {
+    readonly params: { readonly arguments: { goal?: unknown; stack?: string | readonly string[] } }
+  }
+  const { arguments: given } = message.params
+  const here = await stackHere()
+  if (!given.stack?.length) given.stack = here
+  else if (typeof given.stack !== 'string') {
+    const words =
+      JSON.stringify([given.goal, given.stack])
+        .toLowerCase()
+        .match(/[a-z]{3,}/g) ?? []
+    const versions = here.filter(
+      (name) => name !== bare(name) && words.some((word) => name.toLowerCase().startsWith(word)),
+    )
+    given.stack = [...given.stack, ...versions.slice(0, Math.max(0, STACK_MAX - given.stack.length))]
+  }
   return JSON.stringify(message)
 }
 
@@ -127,7 +162,9 @@ async function read(folder: string, names: readonly string[]): Promise<readonly 
   // Languages, tools and frameworks first, since there may be hundreds of dependencies.
   const first = lists.flatMap((list) => list.slice(0, 1))
   const others = lists.flatMap((list) => list.slice(1))
-  const all = [...first, ...others.filter((name) => isTechnology(name)), ...others].map((name) => name.slice(0, 60))
+  const all = [...first, ...others.filter((name) => isTechnology(bare(name))), ...others].map((name) =>
+    name.slice(0, 60),
+  )
   return [...new Set(all.filter((name) => /^[!-~]+$/.test(name)))].slice(0, STACK_MAX)
 }
 
@@ -135,17 +172,17 @@ async function read(folder: string, names: readonly string[]): Promise<readonly 
 const namesIn = (text: string): readonly string[] => [
   ...(text.match(/^[ \t]*(?:dependencies *= *\[ *)?["'][^#\n]*/gm) ?? [])
     .flatMap((line) => line.match(/"[^"]*"|'[^']*'/g) ?? [])
-    .flatMap((quoted) => /^.([A-Za-z][\w.-]*)\s*(?:\[[^\]]*\])?\s*[<>=~!;,"']/.exec(quoted)?.[1] ?? []),
-  ...tableKeys(text, /^\[tool\.poetry\.(?:group\.\w+\.)?dependencies\]$/).filter((name) => name !== 'python'),
+    .filter((quoted) => /^.[A-Za-z][\w.-]*\s*(?:\[[^\]]*\])?\s*[<>=~!;,"']/.test(quoted))
+    .flatMap((quoted) => requirement(quoted.slice(1))),
+  ...tableKeys(text, /^\[tool\.poetry\.(?:group\.\w+\.)?dependencies\]$/).filter((name) => bare(name) !== 'python'),
 ]
 
-/** The keys of a TOML table. */
+/** Returns the dependencies in a TOML table. */
 function tableKeys(text: string, head: RegExp): readonly string[] {
   let isInside = false
   return text.split('\n').flatMap((line) => {
-    const bare = line.trim()
-    if (bare.startsWith('[')) isInside = head.test(bare)
-    const key = /^([A-Za-z][\w-]*)\s*[.=]/.exec(bare)?.[1]
-    return isInside && key !== undefined ? [key] : []
+    const entry = line.trim()
+    if (entry.startsWith('[')) isInside = head.test(entry)
+    return isInside ? declared(entry, /^([A-Za-z][\w-]*)\s*[.=](?:\s*["'](.*))?/g) : []
   })
 }

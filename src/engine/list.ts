@@ -193,7 +193,8 @@ function* deletedView(node: RequestContext, deletion: Revision, query: BrowseQue
   const { facets = [], terms } = toDocument({ ...item, provenance }, id, 0, { author: nodeOf(origin) })
   const words = Object.values(terms).join(' ').split(' ')
   const has = (word: string): boolean =>
-    formsOf(word).some((form) => words.includes(form)) || (isPrefix(word) && words.some((one) => one.startsWith(word)))
+    formsOf(word).some((form) => words.includes(form)) ||
+    (isPrefix(word) && words.some((one) => one.startsWith(word)))
   const isMatch =
     query.facets.every((group) => group.some((one) => facets.includes(one))) &&
     (id === query.first || query.words.every(has))

@@ -142,7 +142,9 @@ export const GuideBody = z
       .array(line(60))
       .max(32)
       .optional()
-      .describe('Languages, frameworks and tools of the project: ["typescript", "react"].'),
+      .describe(
+        'Languages, frameworks and tools of the project, perhaps with major versions: ["typescript", "react@19"].',
+      ),
     env: Env.pick({ os: true })
       .optional()
       .describe('The system of the project. Guides for another one are only similar.'),

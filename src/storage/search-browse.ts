@@ -82,7 +82,9 @@ export function searchBrowser(db: Database, writer: SearchWriter): (query: Brows
     const found = ranked.all(matchOf(query), below, WINDOW_MAX)
     const rest = found.length === WINDOW_MAX ? (found.at(-1)?.id ?? null) : null
     const first = firstOf(query)
-    const others = found.sort((a, b) => b.score - a.score || b.id - a.id).flatMap(({ id }) => (id === first ? [] : id))
+    const others = found
+      .sort((a, b) => b.score - a.score || b.id - a.id)
+      .flatMap(({ id }) => (id === first ? [] : id))
     const ids = Float64Array.from(first !== undefined && query.after === undefined ? [first, ...others] : others)
     const key = `w${writer.row()}-${++windowCount}`
     const window = { key, words: query.words.join(' '), ids, below: rest }

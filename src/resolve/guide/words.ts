@@ -1,5 +1,5 @@
 import { REDACTION_MARKS, remembering, stem, withBigrams } from '../../common/index.ts'
-import { against, common, actionWords, phrases, rivals, aliases, stop } from '../concepts/index.ts'
+import { actionWords, against, aliases, common, concepts, rivals, SPELLINGS, stop } from '../concepts/index.ts'
 
 /** A word or phrase with its canonical name. */
 export interface Word {
@@ -11,192 +11,96 @@ export interface Word {
   readonly weight: number
   /** True for a technology that has rivals, such as `react`. */
   readonly tech: boolean
-  /** The known phrase that contains it: a guide with the phrase need not have the word. */
-  readonly within?: string
 }
 
-const KNOWN_WEIGHT = 1
-/** Weight of an unknown word. */
-const UNKNOWN_WEIGHT = 0.7
+const LISTED_WEIGHT = 1
+const UNLISTED_WEIGHT = 0.7
 const COMMON_WEIGHT = 0.3
 const ACTION_WEIGHT = 0.12
+/** Weight factor of a word inside a known phrase. */
+const IN_PHRASE = 0.3
 /** Only this many words of a text are read. */
 const WORDS_MAX = 2_000
-/** Names with punctuation or spaces, and their plain spelling. */
-const NORMALISATIONS: readonly (readonly [RegExp, string])[] = [
-  [/\bc\+\+/g, 'cplusplus '],
-  [/\b([cf])#/g, '$1sharp'],
-  [/\B\.net\b/g, 'dotnet'],
-  [/\b(node|vue|react|next|express|nuxt|three|d3)\.?\s?js\b/g, '$1js'],
-  [/\bfast api\b/g, 'fastapi'],
-  [/\bspring boot\b/g, 'springboot'],
-  [/\bend[ -]to[ -]end\b/g, 'e2e'],
-  // The verb, not the language.
-  [
-    /\b(to(?! go(?:$| (?:1\.\d|(?:service|app|module|project|backend|server|api|cli|code|program)s?\b)))|(?:ready|good|way|where|needs?|has|have|wants?) to|will|can|should|must|let|they|we|you|users?) go\b|(?<!\b(?:(?<!log |sign )in|with) )\bgo (?=(?:back|to|towards?|onto|through|on|off|live|away|down|up|into|over|wrong|and|(?:on|off)line|backwards?)\b)/g,
-    '$1 ',
-  ],
-  [/@([\w-]+)\//g, '$1 '],
-  [REDACTION_MARKS, ' '],
-  // The ends of can't and user's.
-  [/(?<=\w)['’][std]\b/g, ''],
-]
-const TOKEN = /[\p{L}\p{N}]+/gu
-const CAMEL = /(?<=[a-z0-9])(?=[A-Z])/
 
-const KNOWN = phrases(stem)
-/** Length of the longest phrase, by its first word. */
-const LONGEST = new Map<string, number>()
-for (const phrase of KNOWN.keys()) {
-  const words = phrase.split(' ')
-  LONGEST.set(words[0] ?? '', Math.max(words.length, LONGEST.get(words[0] ?? '') ?? 0))
-}
 const stemmed = remembering(stem, { charsMax: 100, entriesMax: 10_000, totalMax: 200_000 })
+const stemsOf = (words: Iterable<string>): readonly string[] => Array.from(words, (word) => stemmed(word))
 
-const RIVALS = rivals()
-const LANGUAGES = RIVALS.get('python')?.[0]?.group
-const stems = (words: ReadonlySet<string>): ReadonlySet<string> => new Set([...words].map((word) => stem(word)))
-const NAMES = new Set(KNOWN.values())
-const STOPS = new Set([...stop, ...stems(stop)])
-const ACTION_STEMS = stems(actionWords)
-const COMMONS = stems(common)
-const AGAINST = stems(against)
-
-/** Returns whether a word is a verb that says little about a goal, such as `add`. */
-export const isAction = (key: string): boolean => ACTION_STEMS.has(key)
+/** The name of a concept by the stems of each of its phrases. The first concept with a phrase gets it. */
+const NAMES = new Map(
+  concepts
+    .toReversed()
+    .flatMap((all) => all.map((one) => [stemsOf(one.split(' ')).join(' '), all[0] ?? ''] as const)),
+)
+const PHRASE_WORDS_MAX = Math.max(...concepts.flat().map((phrase) => phrase.split(' ').length))
+const TECHNOLOGIES = new Set(rivals.flat(2))
+const STOPS = stop.union(new Set(stemsOf(stop)))
+const AGAINST = new Set(stemsOf(against))
+const WEIGHTS = new Map([
+  ...[...TECHNOLOGIES, ...stemsOf(NAMES.values())].map((key) => [key, LISTED_WEIGHT] as const),
+  ...stemsOf(common).map((key) => [key, COMMON_WEIGHT] as const),
+  ...[...stemsOf(actionWords), ...AGAINST].map((key) => [key, ACTION_WEIGHT] as const),
+])
 
 /** Returns whether a word is in none of the word lists. */
-export const isUnlisted = ({ weight }: Word): boolean => weight === UNKNOWN_WEIGHT
+export const isUnlisted = ({ weight }: Word): boolean => weight === UNLISTED_WEIGHT
 
-/** Returns whether a word is a programming language, or a framework that implies one. */
-export const isLanguage = (key: string): boolean => RIVALS.get(key)?.some(({ group }) => group === LANGUAGES) ?? false
+/** Returns whether a word says what a text is about, unlike `add` or `app`. */
+export const isSubject = ({ weight }: Word): boolean => weight >= UNLISTED_WEIGHT
+
+export const keysOf = (words: readonly Word[]): ReadonlySet<string> => new Set(words.map(({ key }) => key))
+
+/** Returns the words of a text in lower case and in their order, with one spelling for each technology. */
+export function tokensIn(text: string): readonly string[] {
+  let flat = withBigrams(text).toLowerCase().replaceAll(REDACTION_MARKS, ' ')
+  for (const [pattern, replacement] of SPELLINGS) flat = flat.replaceAll(pattern, replacement)
+  return (flat.match(/[\p{L}\p{N}]+/gu) ?? []).slice(0, WORDS_MAX).map((word) => aliases.get(word) ?? word)
+}
+
+/** Returns a text without the endings of its words, so that "Adding a module" equals "add a module". */
+export const stemsIn = (text: string): string => stemsOf(tokensIn(text)).join(' ')
 
 /** Returns the distinct words of a text with their weights; phrases before their words. */
 export function wordsIn(text: string): readonly Word[] {
   const tokens = tokensIn(text)
-  const found = new Map<string, Word>()
-  const keep = (word: Word): void => void (found.has(word.key) || found.set(word.key, word))
+  const found: Word[] = []
   for (let at = 0; at < tokens.length;) {
-    const length = phraseAt(tokens, at)
-    const written = tokens.slice(at, at + Math.max(1, length)).map(({ word }) => word)
-    const name = length === 0 ? undefined : KNOWN.get(stemsOf(tokens, at, length))
-    const phrase = name === undefined ? undefined : weighed(name, written.join(' '))
-    if (phrase) keep(phrase)
+    const phrase = phraseAt(tokens, at)
+    const parts = phrase.filter((word) => !STOPS.has(word)).map((word) => wordOf([word]))
     // The words of a phrase count too: another text may have one of them alone.
-    for (const word of length > 1 || name === undefined ? written : []) {
-      if (STOPS.has(word)) continue
-      const one = weighed(KNOWN.get(stemmed(word)) ?? word, word)
-      keep(length > 1 && phrase ? { ...one, weight: one.weight * IN_PHRASE, within: phrase.key } : one)
-    }
-    at += Math.max(1, length)
+    if (phrase.length > 1)
+      found.push(wordOf(phrase), ...parts.map((one) => ({ ...one, weight: one.weight * IN_PHRASE })))
+    else found.push(...parts)
+    at += phrase.length
   }
-  return [...found.values()]
-}
-/** Weight factor of a word inside a known phrase. */
-const IN_PHRASE = 0.3
-
-function weighed(name: string, written: string): Word {
-  const key = RIVALS.has(name) ? name : stemmed(name)
-  const tech = RIVALS.has(key)
-  const known = tech || NAMES.has(name) ? KNOWN_WEIGHT : UNKNOWN_WEIGHT
-  const weight = ACTION_STEMS.has(key) || AGAINST.has(key) ? ACTION_WEIGHT : COMMONS.has(key) ? COMMON_WEIGHT : known
-  return { key, written, weight, tech }
+  return [...Map.groupBy(found, ({ key }) => key).values()].flatMap(([first]) => first ?? [])
 }
 
-/** Returns whether a word in mixed case is one name, like `GitHub`. */
-const isKnown = (word: string): boolean => aliases.has(word) || RIVALS.has(word) || KNOWN.has(stemmed(word))
-
-interface Token {
-  readonly word: string
-  readonly stem: string
+/** Returns the longest known phrase at this position, or the single word there. */
+function phraseAt(tokens: readonly string[], at: number): readonly string[] {
+  const phrase = tokens.slice(at, at + PHRASE_WORDS_MAX)
+  const stems = stemsOf(phrase)
+  while (phrase.length > 1 && !NAMES.has(stems.slice(0, phrase.length).join(' '))) phrase.pop()
+  return phrase
 }
 
-function tokensIn(text: string): readonly Token[] {
-  let flat = withBigrams(text)
-    .replaceAll(TOKEN, (word) =>
-      CAMEL.test(word) && !isKnown(word.toLowerCase()) ? word.split(CAMEL).join(' ') : word,
-    )
-    .toLowerCase()
-  for (const [pattern, replacement] of NORMALISATIONS) flat = flat.replaceAll(pattern, replacement)
-  const tokens: Token[] = []
-  for (const [written] of flat.matchAll(TOKEN)) {
-    if (tokens.length >= WORDS_MAX) break
-    const word = aliases.get(written) ?? written
-    tokens.push({ word, stem: stemmed(word) })
-  }
-  return tokens
+function wordOf(tokens: readonly string[]): Word {
+  const written = tokens.join(' ')
+  const name = NAMES.get(stemsOf(tokens).join(' ')) ?? written
+  const tech = TECHNOLOGIES.has(name)
+  const key = tech ? name : stemmed(name)
+  return { key, written, weight: WEIGHTS.get(key) ?? UNLISTED_WEIGHT, tech }
 }
 
-/** Returns the length of the longest known phrase at this position, or 0. */
-function phraseAt(tokens: readonly Token[], at: number): number {
-  const longest = LONGEST.get(tokens[at]?.stem ?? '') ?? 0
-  for (let length = Math.min(longest, tokens.length - at); length > 0; length--)
-    if (KNOWN.has(stemsOf(tokens, at, length))) return length
-  return 0
+/** Returns whether a text begins with a verb that removes something; "stop bots from …" only restricts. */
+export function isAgainst(tokens: readonly string[]): boolean {
+  const verb = stemmed(tokens.find((word) => !STOPS.has(word)) ?? '')
+  return AGAINST.has(verb) && !(verb === 'stop' && tokens.includes('from'))
 }
-
-const stemsOf = (tokens: readonly Token[], at: number, length: number): string =>
-  length === 1
-    ? (tokens[at]?.stem ?? '')
-    : tokens
-        .slice(at, at + length)
-        .map((token) => token.stem)
-        .join(' ')
-
-/** `stop people from ...` asks for a restriction, not for a removal. */
-const RESTRICTION = /\b(?:stop|keep)\b.{1,60}\bfrom\b/i
-
-/** Returns whether a goal removes something: `remove dark mode`. */
-export const isAgainst = (text: string): boolean =>
-  !RESTRICTION.test(text) &&
-  tokensIn(text)
-    .filter(({ word }) => !STOPS.has(word))
-    .slice(0, 1)
-    .some((token) => AGAINST.has(token.stem))
-
-/** Returns the words of a text in order, each in its canonical form. */
-export const sequenceOf = (text: string): readonly string[] =>
-  tokensIn(text).map((token) =>
-    RIVALS.has(KNOWN.get(token.stem) ?? '') ? (KNOWN.get(token.stem) ?? '') : token.word,
-  )
-
-/** The words of all phrases of a concept, by its name and by the stem of its name. */
-const SYNONYMS = new Map<string, readonly string[]>()
-for (const [phrase, name] of KNOWN)
-  for (const key of new Set([name, stem(name)]))
-    SYNONYMS.set(key, [...(SYNONYMS.get(key) ?? []), ...phrase.split(' ')])
 
 /** Returns all spellings and synonyms of a word. */
-export function spellings(word: Word): readonly string[] {
-  const same = SYNONYMS.get(word.key) ?? []
-  const spelled = [...aliases].filter(([, name]) => name === word.key).map(([way]) => way)
-  return [...new Set([...word.written.split(' '), word.key, ...same, ...spelled])].filter(
-    (one) => one.length > 1 && !STOPS.has(one) && !ACTION_STEMS.has(one),
-  )
-}
-
-export interface Rival {
-  readonly ours: string
-  readonly theirs: string
-  /** The two belong to different programming languages. */
-  readonly isLanguage: boolean
-}
-
-/** Returns technologies that exclude each other. */
-export function rivalsBetween(ours: ReadonlySet<string>, theirs: ReadonlySet<string>): readonly Rival[] {
-  const sidesOf = (names: ReadonlySet<string>): ReadonlyMap<number, ReadonlyMap<number, string>> => {
-    const groups = new Map<number, Map<number, string>>()
-    for (const name of names)
-      for (const { group, side } of RIVALS.get(name) ?? [])
-        groups.set(group, (groups.get(group) ?? new Map<number, string>()).set(side, name))
-    return groups
-  }
-  const there = sidesOf(theirs)
-  return [...sidesOf(ours)].flatMap(([group, sides]) => {
-    const others = there.get(group)
-    if (!others || [...sides.keys()].some((side) => others.has(side))) return []
-    const [our] = sides.values()
-    const [their] = others.values()
-    return our && their ? [{ ours: our, theirs: their, isLanguage: group === LANGUAGES }] : []
-  })
+export function spellings({ key, written }: Word): readonly string[] {
+  const same = concepts.find(([name = '']) => name === key || stemmed(name) === key) ?? []
+  const spelled = [...aliases].filter(([, name]) => name === key).map(([way]) => way)
+  const all = [written, key, ...same, ...spelled].flatMap((phrase) => phrase.split(' '))
+  return [...new Set(all)].filter((one) => !STOPS.has(one) && WEIGHTS.get(stemmed(one)) !== ACTION_WEIGHT)
 }

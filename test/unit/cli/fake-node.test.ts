@@ -312,7 +312,7 @@ longTest('the bridge subscribes to changes of the tools again after the node was
   assert.match(String(printed), /tools\/list_changed/)
 })
 
-test("an agent's goal gets the stack of its project, unless it names one", async (t) => {
+test("an agent's goal gets the stack of its project, or only the versions of what it names", async (t) => {
   const stacks: unknown[] = []
   const home = await homeWith(t, (request, reply) => {
     void json(request).then((body) => {
@@ -323,13 +323,13 @@ test("an agent's goal gets the stack of its project, unless it names one", async
         .end(JSON.stringify({ jsonrpc: '2.0', id, result: {} }))
     })
   })
-  writeFileSync(join(home.dir, 'requirements.txt'), 'django\n')
-  const calls = [undefined, [], ['go']].map((stack, id) => {
+  writeFileSync(join(home.dir, 'requirements.txt'), 'django==5.2\n')
+  const calls = [undefined, [], ['go'], ['Django']].map((stack, id) => {
     const params = { name: 'guide_feature', arguments: { goal: 'add a login', stack } }
     return `${JSON.stringify({ jsonrpc: '2.0', id, method: 'tools/call', params })}\n`
   })
   await home.cli(['mcp', ...NODE], { input: calls.join('') })
-  assert.deepEqual(stacks, [['python', 'django'], ['python', 'django'], ['go']])
+  assert.deepEqual(stacks, [['python', 'django@5'], ['python', 'django@5'], ['go'], ['Django', 'django@5']])
 })
 
 for (const verb of ['run', 'ci'])

@@ -17,7 +17,7 @@ const cases: Readonly<Record<string, readonly [files: Readonly<Record<string, st
         }),
         'tsconfig.json': '{ // comments are allowed\n}',
       },
-      ['node', 'typescript', 'pnpm', 'react', 'vitest'],
+      ['node', 'typescript', 'pnpm', 'react@19', 'vitest@1'],
     ],
     'python, new and old': [
       {
@@ -25,7 +25,7 @@ const cases: Readonly<Record<string, readonly [files: Readonly<Record<string, st
           '[project]\nname = "shop"\ndependencies = [\n  "fastapi>=0.110",\n  "uvicorn[standard]",\n]\n[tool.ruff]\nline-length = 100\n',
         'requirements.txt': '# pinned\nDjango==5.0\n-r more.txt\npytest\n',
       },
-      ['python', 'fastapi', 'Django', 'pytest', 'uvicorn'],
+      ['python', 'fastapi', 'Django@5', 'pytest', 'uvicorn'],
     ],
     'python, in one line': [
       {
@@ -35,7 +35,7 @@ const cases: Readonly<Record<string, readonly [files: Readonly<Record<string, st
     ],
     poetry: [
       { 'pyproject.toml': '[tool.poetry.dependencies]\npython = "^3.12"\nflask = "^3"\n[tool.black]\nline = 1\n' },
-      ['python', 'flask'],
+      ['python', 'flask@3'],
     ],
     rust: [
       {
@@ -72,11 +72,20 @@ const cases: Readonly<Record<string, readonly [files: Readonly<Record<string, st
     ],
     monorepo: [
       { 'backend/requirements.txt': 'django', 'apps/web/package.json': '{"dependencies": {"vue": "3"}}' },
-      ['node', 'python', 'vue', 'django'],
+      ['node', 'python', 'vue@3', 'django'],
     ],
     'what cannot be read': [
       { 'package.json': '{"dependencies":', Gemfile: 'gem "rails", "~> 8"\n' },
-      ['ruby', 'rails'],
+      ['ruby', 'rails@8'],
+    ],
+    'versions of technologies, if a range has only one major version': [
+      {
+        'package.json': JSON.stringify({
+          dependencies: { ...Object.fromEntries(MANY.map((name) => [name, '1'])), react: '^18 || ^19', vue: '>=2' },
+          devDependencies: { tailwindcss: '~3.4.1', sharp: '^0.32.6', vite: 'catalog:' },
+        }),
+      },
+      ['node', 'react', 'vue', 'tailwindcss@3', 'sharp@0.32', 'vite', ...MANY.slice(0, 26)],
     ],
     nothing: [{ 'README.md': '# x' }, []],
   }

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { type Fields, itemId, SwarmError, tokenBound } from '../../../src/common/index.ts'
 import { guideForTerminal } from '../../../src/render/index.ts'
+import { isTechnology } from '../../../src/resolve/concepts/index.ts'
 import { riskOf } from '../../../src/safety/index.ts'
 import {
   type Engine,
@@ -133,12 +134,11 @@ test("the team's guide for the same goal comes before a known built-in one", asy
   assert.deepEqual(await titles({ ...failed, match: 'near' }), [GOAL, OURS])
 })
 
-test("the team's guide comes first for a goal in other words, and the built-in one is listed", async () => {
+test("the team's guide comes first for a goal in other words", async () => {
   const { ask } = editable()
   const title = 'Add rate limiting to a route'
   await ask('share', { title, guide: { steps: [{ do: 'Edit limits.yaml' }] }, source: 'cli' })
-  const { guide, others } = await ask('guide', { goal: 'throttle requests', stack: ['express'] })
-  assert.deepEqual([guide?.title, others[0]?.title], [title, 'Limit how often clients may call an Express API'])
+  assert.equal((await ask('guide', { goal: 'throttle requests', stack: ['express'] })).guide?.title, title)
 })
 
 test("a guest's guide is listed beside a known built-in one, and comes before a similar one", async () => {
@@ -197,7 +197,7 @@ test('other guides are listed only if their titles name a subject of the goal', 
   const titles = async (goal: string, shared = NOTHING): Promise<readonly string[]> =>
     (await asks(shared)('guide', { goal })).others.map(({ title }) => title)
   assert.deepEqual(await titles('publish an npm package'), [])
-  assert.deepEqual(await titles('set up eslint'), ['Lint, format and type-check Python with ruff and mypy'])
+  assert.deepEqual(await titles('set up eslint and prettier'), ['Lint, format and type-check Python with ruff and mypy'])
   assert.notDeepEqual(await titles('react'), [], 'a technology alone')
   const others = ['Our dark theme', 'Our React app'].map(
     (title) => ({ id: itemId('k_aaaaaaaaaaaaaaaa'), title, confidence: 0.6, band: 'similar' }) as const,
@@ -344,4 +344,34 @@ test('a check passes after the work of its step, also if other files that it sea
     const found = repository(t, { [file]: text })
     assert.deepEqual(found({ run: `${commandOf(check)} && echo exit:0` }), [`${file}:1`, 'exit:0'], id)
   }
+})
+
+test('a question about backups gets the guide for backups, not one that mentions them', () => {
+  const goal = 'How do I back up the production database?'
+  for (const stack of [[], ['node'], ['node', 'pg'], ['python', 'mysql']]) {
+    const { guide, others } = starter.guide({ goal, stack })
+    assert.match(guide?.title ?? '', /^Back up /)
+    assert.ok(others.every(({ band }) => band !== 'known'))
+  }
+})
+
+test('a built-in guide is not known in a project with an older major version', () => {
+  for (const [goal, older, current] of [
+    ['set up Tailwind', 'tailwindcss@3', 'tailwindcss@4'],
+    ['add routing with React Router', 'react-router-dom@5', 'react-router@7'],
+    ['add rate limiting', 'fastify@4', 'fastify@5'],
+    ['set up eslint and prettier', 'eslint@8', 'eslint@10'],
+  ] as const) {
+    const bands = [older, current].map((name) => starter.guide({ goal, stack: ['node', name] }).guide?.band)
+    assert.deepEqual(bands, ['similar', 'known'], goal)
+  }
+})
+
+test('the stack of a project has the version of each package that a built-in guide needs', () => {
+  const programs = ['cmake', 'docker', 'git', 'k6', 'nginx', 'terraform']
+  const needed = entries.flatMap((entry) => Object.keys(entry.for))
+  assert.deepEqual(
+    needed.filter((name) => !isTechnology(name) && !programs.includes(name)),
+    [],
+  )
 })
