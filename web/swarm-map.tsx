@@ -1,4 +1,5 @@
 import type { JSX } from 'preact'
+import { firstChars } from '../src/common/cut.ts'
 import type { NodeView } from './types.ts'
 
 /** Maximum number of nodes in the map; the Nodes screen lists all. */
@@ -52,7 +53,7 @@ export function SwarmMap({
               {letterOf(id, role)}
             </text>{' '}
             <text x={x} y={y + 33} text-anchor="middle">
-              {name.length > 16 ? `${name.slice(0, 15)}…` : name}
+              {name.length > 16 ? `${firstChars(name, 15)}…` : name}
             </text>
           </a>
         )

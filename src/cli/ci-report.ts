@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { outputError } from '../common/files/index.ts'
-import { codeOf, connectionHint, messageOf, readJson, shortHash, SwarmError } from '../common/index.ts'
+import { codeOf, connectionHint, firstChars, messageOf, readJson, shortHash, SwarmError } from '../common/index.ts'
 import {
   fromProblem,
   httpCall,
@@ -95,7 +95,8 @@ export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
 function shortened(text: string): string {
   if (text.length <= ANNOTATION_CHARS) return text
   const end = text.lastIndexOf('\n', ANNOTATION_CHARS)
-  const start = end < 0 ? (/^(?:[^`]|`[^`]*`)*/.exec(text.slice(0, ANNOTATION_CHARS))?.[0] ?? '') : text.slice(0, end)
+  const start =
+    end < 0 ? (/^(?:[^`]|`[^`]*`)*/.exec(firstChars(text, ANNOTATION_CHARS))?.[0] ?? '') : text.slice(0, end)
   return `${start}\n… (the rest is in the log)`
 }
 
@@ -117,7 +118,7 @@ export function annotate(
     inert(plain(value)).replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A')
   const property = (value: string): string => escaped(value).replaceAll(':', '%3A').replaceAll(',', '%2C')
   const place = file === undefined ? '' : `file=${property(file)},line=${line ?? 1},`
-  const name = property(title.slice(0, 100))
+  const name = property(firstChars(title, 100))
   stream.write(`::${level} ${place}title=${name}::${escaped(shortened(text))}\n`)
 }
 

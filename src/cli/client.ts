@@ -9,6 +9,7 @@ import {
   codeOf,
   type ErrorCode,
   errorTable,
+  firstChars,
   narrowingHeaders,
   NODE_NAME,
   NODE_NAME_RULE,
@@ -421,7 +422,7 @@ function pathOf(pattern: string, { params = {}, query = {} }: CallOptions): stri
 /** Converts a node's problem document to an error. */
 export function fromProblem({ code, detail, errors = [], next, similar = [] }: Problem): SwarmError {
   const known = code !== undefined && code in errorTable ? (code as ErrorCode) : 'SWARM_INTERNAL'
-  const suggestions = similar.map(({ question, question_id: id }) => `${id} (${question.slice(0, SIMILAR_CHARS)})`)
+  const suggestions = similar.map(({ question, question_id: id }) => `${id} (${firstChars(question, SIMILAR_CHARS)})`)
   const error = new SwarmError(
     known,
     detail ?? 'the node gave no reason',

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { gitFolderOf, projectHere, readText, withoutOwnSecrets } from '../common/files/index.ts'
-import { readJson, REDACTION_MARKS } from '../common/index.ts'
+import { firstChars, readJson, REDACTION_MARKS } from '../common/index.ts'
 import { call, type LocalNode } from './client.ts'
 import { beforeSignal } from './exit.ts'
 import { filesHere, type PlacedFile } from './guide-files.ts'
@@ -113,7 +113,7 @@ async function check(
     .filter((line) => line.trim() !== '' && !/bash: warning: setlocale:/.test(line))
   const ended = { ...about, ms: Math.round(performance.now() - started) }
   const excerpt = (some: readonly string[]): string =>
-    some.map((line) => line.trim().slice(0, EVIDENCE_CHARS)).join('\n')
+    some.map((line) => firstChars(line.trim(), EVIDENCE_CHARS)).join('\n')
   if (isLate)
     return {
       ...ended,

@@ -1,6 +1,6 @@
 import { basename } from 'node:path'
 import { runGit } from '../common/files/index.ts'
-import { ITEM_LIMITS as MAX, readJson, shellWord, SwarmError } from '../common/index.ts'
+import { firstChars, ITEM_LIMITS as MAX, readJson, shellWord, SwarmError } from '../common/index.ts'
 import { counted, say } from './print.ts'
 
 interface Commit {
@@ -49,7 +49,7 @@ export async function draftGuide(range: string, cwd = process.cwd()) {
     say(`! a guide has at most ${MAX.stepEntriesMax} steps: the last ${counted(excess, 'commit')} did not fit`)
   const steps = []
   for (const commit of all.slice(0, MAX.stepEntriesMax)) steps.push(stepOf(commit, await installed(commit, git)))
-  const title = plainSubject(commits[0]?.subject ?? '').slice(0, MAX.titleMax)
+  const title = firstChars(plainSubject(commits[0]?.subject ?? ''), MAX.titleMax)
   return { kind: 'guide', title, guide: { goal: title, steps } }
 }
 
@@ -117,8 +117,8 @@ function stepOf({ body, files, subject }: Commit, packages: readonly string[]) {
   const install = packages.length > 0 ? ` (npm install ${packages.join(' ')})` : ''
   const [why = ''] = body.split(/\n\s*\n/)
   return {
-    do: `${plainSubject(subject)}${install}`.slice(0, MAX.stepMax),
-    ...(why === '' ? {} : { why: why.replaceAll(/\s+/g, ' ').slice(0, MAX.stepWhyMax) }),
+    do: firstChars(`${plainSubject(subject)}${install}`, MAX.stepMax),
+    ...(why === '' ? {} : { why: firstChars(why.replaceAll(/\s+/g, ' '), MAX.stepWhyMax) }),
     ...(paths.length > 0 ? { files: paths.slice(0, MAX.fileEntriesMax) } : {}),
     ...(verify === undefined ? {} : { verify }),
   }

@@ -1,5 +1,6 @@
 import {
   type Fields,
+  firstChars,
   isDeeper,
   isObject,
   ITEM_DEPTH_MAX,
@@ -60,7 +61,7 @@ export function objectIn(text: string, example: string): Fields {
   try {
     json = JSON.parse(text)
   } catch (error) {
-    throw new SwarmError('SWARM_BAD_JSON', (error as Error).message.replaceAll(/\s+/g, ' ').slice(0, 200), example)
+    throw new SwarmError('SWARM_BAD_JSON', firstChars((error as Error).message.replaceAll(/\s+/g, ' '), 200), example)
   }
   if (!isObject(json)) throw new SwarmError('SWARM_BAD_INPUT', 'the JSON is not an object', example)
   if (isDeeper(json, ITEM_DEPTH_MAX))

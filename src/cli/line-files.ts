@@ -21,6 +21,7 @@ import {
   asUtf8,
   decodeConsole,
   type Fields,
+  firstChars,
   isBinary,
   isObject,
   readJson,
@@ -260,20 +261,20 @@ export function pageItems(file: string, { isShared = false } = {}): readonly Pag
 /** Converts an entity of the reference memory server. */
 const entity = ({ entityType, name, observations }: Fields): object => ({
   kind: 'note',
-  title: text(name).slice(0, ITEM_LIMITS.titleMax),
+  title: firstChars(text(name), ITEM_LIMITS.titleMax),
   text: [text(entityType), ...texts(observations)].filter(Boolean).join('\n'),
 })
 
 /** Converts a relation of the reference memory server to a sentence. */
 function relation({ from, relationType, to }: Fields): object {
   const sentence = texts([from, text(relationType).replaceAll('_', ' '), to]).join(' ')
-  return { kind: 'note', title: sentence.slice(0, ITEM_LIMITS.titleMax), text: sentence }
+  return { kind: 'note', title: firstChars(sentence, ITEM_LIMITS.titleMax), text: sentence }
 }
 
 /** Converts a knowledge unit of cq. */
 function unit({ domains, insight }: Fields): object {
   const { action, detail, summary } = (insight ?? {}) as Fields
-  const title = text(summary).slice(0, ITEM_LIMITS.titleMax)
+  const title = firstChars(text(summary), ITEM_LIMITS.titleMax)
   return {
     kind: 'note',
     title,

@@ -1,3 +1,5 @@
+import { firstChars } from './cut.ts'
+
 /** Names of filters. */
 export type Facet =
   | 'kind'
@@ -21,7 +23,7 @@ const VALUE_CHARS_MAX = 214
 
 /** Returns a facet as it is stored and searched: `tool:npm`. Case and width do not matter. */
 export const facet = (name: Facet, value: string): string =>
-  `${name}:${value.normalize('NFKC').trim().replaceAll(/\s+/g, ' ').toLowerCase().slice(0, VALUE_CHARS_MAX)}`
+  `${name}:${firstChars(value.normalize('NFKC').trim().replaceAll(/\s+/g, ' ').toLowerCase(), VALUE_CHARS_MAX)}`
 
 /** Returns `tool` for `tool:npm`. */
 export const facetName = (one: string): string => one.slice(0, one.indexOf(':'))

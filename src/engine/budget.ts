@@ -1,4 +1,4 @@
-import { blocksOf, type Fields, isRemedy } from '../common/index.ts'
+import { blocksOf, type Fields, firstChars, isRemedy } from '../common/index.ts'
 import type { Answer, Fix, FoundGuide, GuideAnswer } from './answers/index.ts'
 
 /*
@@ -28,7 +28,7 @@ const shorter =
   (text: string): string => {
     if (text.length <= max) return text
     const blank = text.slice(0, max).search(/\s\S*$/)
-    const cut = text.slice(0, blank > max * 0.7 ? blank : max)
+    const cut = firstChars(text, blank > max * 0.7 ? blank : max)
     const block = blocksOf(text).findLast(({ start }) => start < cut.length)
     if (!block?.code) return `${cut}…`
     if (block.start + block.text.length <= cut.length) return `${cut}\n…`

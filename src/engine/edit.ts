@@ -2,6 +2,7 @@ import {
   badInput,
   type Fields,
   fields,
+  firstChars,
   isObject,
   isPrivateOrigin,
   type ItemId,
@@ -96,7 +97,7 @@ function checkFields(old: Item, patch: Fields): void {
   if (unknown === undefined) return
   const meant = nearest(unknown.slice(0, 80), known)
   throw badInput(
-    `an item of the kind ${old.kind} has no field \`${unknown.slice(0, 80)}\``,
+    `an item of the kind ${old.kind} has no field \`${firstChars(unknown, 80)}\``,
     meant === undefined ? `Its fields are in docs/schema/${old.kind}.schema.json.` : `Did you mean \`${meant}\`?`,
   )
 }
@@ -299,7 +300,7 @@ function* write(
 function unknownFieldNote(before: Item | undefined, after: Item): string | undefined {
   const earlier = new Set(before && unknownFields(before))
   const added = unknownFields(after).find((field) => !earlier.has(field))
-  return added && `the field \`${added.slice(0, 80)}\` is unknown and has no effect; correct or remove it`
+  return added && `the field \`${firstChars(added, 80)}\` is unknown and has no effect; correct or remove it`
 }
 
 const editingOf = ({ clock, name }: RequestContext, { agent, source }: ItemChange) => ({

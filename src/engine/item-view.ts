@@ -1,5 +1,6 @@
 import {
   fields,
+  firstChars,
   isDeeper,
   isItemId,
   ITEM_BYTES_MAX,
@@ -31,7 +32,7 @@ export function conditionsShown({ applies = {} }: Pick<Item, 'applies'>): { read
   const text = [os.join(' or '), arch.join(' or '), ...versions].filter(Boolean).join(', ')
   return text === ''
     ? {}
-    : { only_for: text.length > CONDITIONS_CHARS_MAX ? `${text.slice(0, CONDITIONS_CHARS_MAX)}…` : text }
+    : { only_for: text.length > CONDITIONS_CHARS_MAX ? `${firstChars(text, CONDITIONS_CHARS_MAX)}…` : text }
 }
 const CONDITIONS_CHARS_MAX = 200
 
@@ -118,7 +119,7 @@ export function newerView({ body, deleted, hlc, item: id, origin }: Revision) {
 
 /** Returns a short field of an unvalidated body, safe to show; null if it is not a string. */
 export const shownField = (text: unknown): string | null =>
-  typeof text === 'string' ? redact(plain(text.slice(0, ITEM_LIMITS.titleMax))).text : null
+  typeof text === 'string' ? redact(plain(firstChars(text, ITEM_LIMITS.titleMax))).text : null
 
 /** Fields of an item that a newer version wrote, unchecked. */
 interface NewerBody {

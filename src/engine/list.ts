@@ -4,6 +4,7 @@ import {
   facet,
   facetName,
   facetValue,
+  firstChars,
   formsOf,
   isItemId,
   isNodeId,
@@ -106,7 +107,10 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
   const { trust } = node
   const words = input.q === undefined ? [] : wordsOf(withBigrams(input.q), 64)
   if (input.q !== undefined && words.length + signedNamesIn(input.q).length === 0)
-    throw badInput(`"${input.q.slice(0, 80)}" contains no word to search for`, 'Use a word of two letters or more.')
+    throw badInput(
+      `"${firstChars(input.q, 80)}" contains no word to search for`,
+      'Use a word of two letters or more.',
+    )
   const packages = (input.package ?? []).map((text) => parseDependency('package', text))
   const runtimes = (input.runtime ?? []).map((text) => parseDependency('runtime', text))
   const checksVersions = packages.length + runtimes.length > 0
@@ -308,7 +312,7 @@ function parseDependency(what: string, text: string): Dependency {
   const version = text.slice(at + 1)
   if (isVersion(version)) return { name: text.slice(0, at), version }
   throw badInput(
-    `"${version.slice(0, 80)}" is not a version of a ${what}`,
+    `"${firstChars(version, 80)}" is not a version of a ${what}`,
     'Use for example typescript, or typescript@5.7.',
   )
 }
@@ -356,5 +360,5 @@ function unknownValue(name: string, value: string, known: readonly string[]): Sw
         : close === undefined
           ? 'Omit it to list all items.'
           : `Did you mean ${close}?`
-  return badInput(`no item here has the ${name} "${value.slice(0, 80)}"`, next)
+  return badInput(`no item here has the ${name} "${firstChars(value, 80)}"`, next)
 }

@@ -1,5 +1,6 @@
 import {
   badInput,
+  firstChars,
   isItemId,
   isNodeId,
   type ItemId,
@@ -213,7 +214,7 @@ function findAuthor({ members, name, self, trust }: RequestContext, nameOrId: st
   if (author === undefined)
     throw new SwarmError(
       'SWARM_NOT_FOUND',
-      `there is no author "${nameOrId.slice(0, 80)}"`,
+      `there is no author "${firstChars(nameOrId, 80)}"`,
       'Use the name or id of a node from `mcp-swarm knowledge get`.',
     )
   if (others.length === 0) return author

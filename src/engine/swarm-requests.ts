@@ -3,6 +3,7 @@ import {
   badInput,
   type Done,
   failed,
+  firstChars,
   type NodeId,
   ok,
   remembering,
@@ -280,7 +281,7 @@ export function findMember<One extends NamedMember>(
   const exact = all.filter((one) => [one.name, one.node, one.member].includes(name))
   const found = exact.length > 0 ? exact : all.filter(({ node }) => abbreviates(name, node))
   const [one, ...more] = found
-  const called = `"${name.slice(0, 80)}"`
+  const called = `"${firstChars(name, 80)}"`
   if (!one) throw unknown(called)
   if (more.length === 0) return one
   const ids = found.slice(0, IDS_MAX).map(({ node }) => node)

@@ -1,5 +1,14 @@
 import { z } from 'zod'
-import { failed, fields, FRAME_BYTES_MAX, ok, orUndefined, type Result, SwarmError } from '../common/index.ts'
+import {
+  failed,
+  fields,
+  firstChars,
+  FRAME_BYTES_MAX,
+  ok,
+  orUndefined,
+  type Result,
+  SwarmError,
+} from '../common/index.ts'
 import { admissionMessages } from '../cluster/admission/index.ts'
 import { coordinationMessages } from '../cluster/leadership/index.ts'
 import { taskMessages } from '../router/tasks/index.ts'
@@ -64,7 +73,7 @@ export function decode(frame: Uint8Array): Result<Decoded> {
   if (envelope.data.v !== WIRE_VERSION)
     return refuse(`wire version ${envelope.data.v}, this node speaks ${WIRE_VERSION}`)
   const { kind } = fields(envelope.data.m)
-  if (typeof kind === 'string' && !KINDS.has(kind)) return ok({ kind: 'unknown', name: kind.slice(0, 40) })
+  if (typeof kind === 'string' && !KINDS.has(kind)) return ok({ kind: 'unknown', name: firstChars(kind, 40) })
   const message = Message.safeParse(envelope.data.m)
   if (!message.success) {
     const issue = message.error.issues[0]

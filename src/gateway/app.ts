@@ -11,6 +11,7 @@ import fastify, {
 import {
   badInput,
   decodeConsole,
+  firstChars,
   HOOK_MEDIA_TYPE,
   isObject,
   narrowingHeaders,
@@ -214,7 +215,10 @@ function collectRoutes(app: FastifyInstance): readonly Route[] {
 function strayParameter({ method, query, routeOptions: { url = '' } }: FastifyRequest): SwarmError | undefined {
   const [name] = Object.keys(query as object)
   if (name === undefined || !url.startsWith('/v1/') || routeOf(method, url).query) return undefined
-  return badInput(`unknown parameter \`${name.slice(0, 80)}\``, 'See docs/api.md for the parameters of this address.')
+  return badInput(
+    `unknown parameter \`${firstChars(name, 80)}\``,
+    'See docs/api.md for the parameters of this address.',
+  )
 }
 
 /** Fields that other routes take, and that limit or strengthen what a request does. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { BoundedMap, type Clock, Coalescer, isUserQuestion } from '../common/index.ts'
+import { BoundedMap, type Clock, Coalescer, firstChars, isUserQuestion } from '../common/index.ts'
 import {
   type Answer,
   type Ask,
@@ -82,7 +82,7 @@ export class AwaitedFixes {
       const fix = fixes.find((one) => isKnownFix(one) && one.trust !== 'local' && one.visibility !== 'private')
       if (!fix || !problem) continue
       this.#questions.delete(form)
-      tell({ type: 'fixed', item: fix.id, from: fix.from.node, error: problem.message.slice(0, ERROR_CHARS) })
+      tell({ type: 'fixed', item: fix.id, from: fix.from.node, error: firstChars(problem.message, ERROR_CHARS) })
     }
   }
 }

@@ -1,6 +1,15 @@
 import { z } from 'zod'
 import type { Journal } from '../common/files/index.ts'
-import { ASK_AGENT, BoundedMap, type Clock, DAY_MS, isUserQuestion, type ItemId, shortHash } from '../common/index.ts'
+import {
+  ASK_AGENT,
+  BoundedMap,
+  type Clock,
+  DAY_MS,
+  firstChars,
+  isUserQuestion,
+  type ItemId,
+  shortHash,
+} from '../common/index.ts'
 import { count } from '../engine/answers/index.ts'
 import { type Answer, type Ask, isComplaint, isKnownFix, overriding, type ResolveInput } from '../engine/index.ts'
 import { redact } from '../safety/index.ts'
@@ -224,7 +233,7 @@ export class ErrorCounts {
 }
 
 /** Returns a counted message as peers get it. */
-export const sharedMessage = (message: string): string => withoutValues(message).slice(0, MESSAGE_CHARS)
+export const sharedMessage = (message: string): string => firstChars(withoutValues(message), MESSAGE_CHARS)
 
 /** Adds the time since the last failure to the lost time. */
 function addLostTime(one: ErrorCount, at: number): void {
@@ -237,10 +246,7 @@ export const dayOf = (ms: number): number => Math.floor(ms / DAY_MS)
 
 /** Normalises a message by masking what differs between occurrences: numbers and directories. */
 const normalise = (message: string): string =>
-  message
-    .replaceAll(/\s+/g, ' ')
-    .trim()
-    .slice(0, MESSAGE_CHARS)
+  firstChars(message.replaceAll(/\s+/g, ' ').trim(), MESSAGE_CHARS)
     .replaceAll(/~(?:[\\/][\w.@~+-]+)*[\\/]|(?:[A-Za-z]:)?(?:[\\/][\w.@~+-]+)+[\\/]/g, '…/')
     .replaceAll(/\d+/g, '#')
 

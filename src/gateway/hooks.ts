@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
-import { fields, joinLines, RecentMap, sha256, TEST_AGENT } from '../common/index.ts'
+import { fields, firstChars, joinLines, RecentMap, sha256, TEST_AGENT } from '../common/index.ts'
 import {
   type BareCommand,
   bareCommand,
@@ -445,7 +445,7 @@ export function mountHooks(mount: Mount, parts: GatewayParts): void {
 const ASK_USER = 'Ask the user; if they agree, call share_knowledge with the error and this fix.'
 const NOTHING: HookOutput = { text: undefined }
 const commandOf = ({ tool_input: input }: Event): string | undefined =>
-  input?.command?.trim().slice(0, COMMAND_CHARS) || undefined
+  firstChars(input?.command?.trim() ?? '', COMMAND_CHARS) || undefined
 
 /** Returns a command without the shell's syntax around it; undefined for `run`, which passes an argument list. */
 function bareOf({ command, event }: HookCall, start?: Start): BareCommand | undefined {

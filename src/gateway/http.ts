@@ -2,6 +2,7 @@ import { z } from 'zod'
 import {
   badInput,
   FIELDS_HINT,
+  firstChars,
   isDeeper,
   isItemId,
   issueText,
@@ -67,7 +68,7 @@ export function readBody<Schema extends z.ZodType>(
 
 /** Like `readBody`, for the query. */
 export const readQuery = <Schema extends z.ZodType>(schema: Schema, query: unknown): z.output<Schema> =>
-  checked(schema, query, ([name = '']) => ({ parameter: String(name).slice(0, 80) }))
+  checked(schema, query, ([name = '']) => ({ parameter: firstChars(String(name), 80) }))
 
 type FieldPosition = { readonly pointer: string } | { readonly parameter: string }
 
@@ -95,7 +96,7 @@ function checked<Schema extends z.ZodType>(
 
 /** RFC 6901, as a URL fragment. */
 const pointerOf = (path: readonly PropertyKey[]): string =>
-  `#${path.map((step) => `/${String(step).slice(0, 80).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('')}`
+  `#${path.map((step) => `/${firstChars(String(step), 80).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('')}`
 
 /** Validates an id in a path. Throws SWARM_BAD_INPUT. */
 export function readId<Id extends string>(
@@ -105,7 +106,7 @@ export function readId<Id extends string>(
   form: string,
 ): Id {
   if (isId(text)) return text
-  throw badInput(`"${text.slice(0, 80)}" is not the id of ${what}`, `Ids look like ${form}.`)
+  throw badInput(`"${firstChars(text, 80)}" is not the id of ${what}`, `Ids look like ${form}.`)
 }
 
 export const readItemId = (text: string): ItemId => readId(text, isItemId, 'an item', 'k_ and 16 letters or digits')

@@ -7,6 +7,7 @@ import {
   type Clock,
   fieldDiffs,
   type Fields,
+  firstChars,
   iso,
   isAutomatic,
   isRecordId,
@@ -224,7 +225,7 @@ const headView = <Head extends VersionHead>(head: Head): Omit<Head, 'at'> & { re
 function versionOf(text: string): string {
   if (/^[0-9a-f]{16}$/.test(text)) return text
   throw badInput(
-    `"${text.slice(0, 80)}" is not a version`,
+    `"${firstChars(text, 80)}" is not a version`,
     'Versions have 16 characters of 0-9 and a-f; see `mcp-swarm knowledge history ID` or GET /v1/items/:id/versions.',
   )
 }

@@ -18,6 +18,7 @@ import {
   asSwarmError,
   badInput,
   CAUTION,
+  firstChars,
   isItemId,
   joinLines,
   joinParagraphs,
@@ -345,7 +346,7 @@ function createServer(
       if (query === undefined) throw badInput('neither a query nor a question_id is given', 'Give one of them.')
       const { hits } = await memory.ask({ op: 'search', text: query, mode: 'hybrid', projects, limit, tag })
       const memories = hits.map(({ response, score, ...one }) => ({
-        ...shown({ ...one, response: response.slice(0, SHORT_CHARS) }),
+        ...shown({ ...one, response: firstChars(response, SHORT_CHARS) }),
         ...(response.length > SHORT_CHARS && { cut: true }),
         score,
       }))
@@ -417,7 +418,11 @@ const memoriesText = (memories: readonly (MemoryView & { readonly score?: number
       isOther: score < MEMORY_SAME,
       isCut: Math.max(response.length, context?.length ?? 0) > charsMax,
       ...inbound(
-        joinParagraphs(question, response.slice(0, charsMax), context && `Context: ${context.slice(0, charsMax)}`),
+        joinParagraphs(
+          question,
+          firstChars(response, charsMax),
+          context && `Context: ${firstChars(context, charsMax)}`,
+        ),
       ),
     })),
   )

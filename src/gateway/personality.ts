@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify'
-import { badInput, iso, isObject, projectName, shortHash, SwarmError } from '../common/index.ts'
+import { badInput, firstChars, iso, isObject, projectName, shortHash, SwarmError } from '../common/index.ts'
 import type { Ask, SettingView } from '../engine/index.ts'
 import type { GatewayParts } from './parts.ts'
 import {
@@ -336,7 +336,7 @@ function asExpected({ headers }: FastifyRequest, name: string, found: StoredPers
   if (allowed.length === 0 || allowed.includes(stored.version) || allowed.includes(String(version))) return stored
   throw new SwarmError(
     'SWARM_CONFLICT',
-    `${name} has version ${version} (${stored.version}), not ${allowed.join(', ').slice(0, 80)}`,
+    `${name} has version ${version} (${stored.version}), not ${firstChars(allowed.join(', '), 80)}`,
     'Read the current version, and try again.',
   )
 }
@@ -354,7 +354,7 @@ function readPersonality(body: unknown): Personality {
 function nameIn(name: string): string {
   if (PERSONALITY_NAME.test(name)) return name
   throw badInput(
-    `"${name.slice(0, 80)}" is not a valid name`,
+    `"${firstChars(name, 80)}" is not a valid name`,
     'Use up to 32 characters of a-z, 0-9 and -, starting with a letter.',
   )
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isUserQuestion, joinLines, remembering as cached } from '../common/index.ts'
+import { firstChars, lastChars, isUserQuestion, joinLines, remembering as cached } from '../common/index.ts'
 import {
   type Answer,
   type Ask,
@@ -91,7 +91,11 @@ function adding(past: readonly Recalled[], answer: Answer | GuideAnswer): NonNul
   return past
     .filter(({ response }) => !shown.some((id) => response.includes(id)))
     .slice(0, RECALLED_MAX)
-    .map(({ question, question_id, score }) => ({ question_id, question: question.slice(0, RECALLED_CHARS), score }))
+    .map(({ question, question_id, score }) => ({
+      question_id,
+      question: firstChars(question, RECALLED_CHARS),
+      score,
+    }))
 }
 
 /** Redacts an error, which may go to a database or an embedding endpoint. Many callers may ask about it at once. */
@@ -99,7 +103,7 @@ const redacted = cached((text) => redactOutput(text).text, { charsMax: QUESTION_
 
 /** Uses the end of a log, where a command says why it failed. */
 const questionIn = ({ goal, report, text }: AskedQuestion): string =>
-  (goal ?? redacted(report?.message ?? text?.trim().slice(-QUESTION_CHARS) ?? '')).trim()
+  (goal ?? redacted(report?.message ?? lastChars(text?.trim() ?? '', QUESTION_CHARS))).trim()
 
 /** Returns what is stored of an answer: the problem in one line, and the solution. */
 function pairOf(
@@ -109,7 +113,7 @@ function pairOf(
   if ('guide' in answer) {
     const { guide } = answer
     if (!guide || guide.band !== 'known' || !asked.goal || asked.step !== undefined) return null
-    return { question: asked.goal.slice(0, QUESTION_CHARS), response: guideResponse(guide) }
+    return { question: firstChars(asked.goal, QUESTION_CHARS), response: guideResponse(guide) }
   }
   const { fixes, problem } = answer
   const [fix] = fixes
@@ -161,6 +165,6 @@ export function isOutdated({ response, updated }: Pick<MemoryView, 'response' | 
 
 /** Describes a problem in one line. */
 const lineOf = ({ code, message, tool, type }: NonNullable<Answer['problem']>): string =>
-  [tool, code ?? type, message].filter(Boolean).join(': ').slice(0, QUESTION_CHARS)
+  firstChars([tool, code ?? type, message].filter(Boolean).join(': '), QUESTION_CHARS)
 
-const cut = (text: string): string => text.slice(0, RESPONSE_CHARS)
+const cut = (text: string): string => firstChars(text, RESPONSE_CHARS)

@@ -5,6 +5,7 @@ import {
   BoundedMap,
   type Clock,
   DAY_MS,
+  firstChars,
   Limiter,
   LOG_LEVELS,
   type LogLevel,
@@ -372,7 +373,10 @@ function shortLine(line: string): string {
   if (line.length <= LINE_CHARS_MAX) return line
   const { level, msg = '', node, time } = (readJson(line) ?? {}) as Partial<Record<string, string>>
   // Half of the line is left for the other fields and for escapes.
-  return JSON.stringify({ level, time, node, msg: `${msg.slice(0, LINE_CHARS_MAX / 2)}…` }).slice(0, LINE_CHARS_MAX)
+  return firstChars(
+    JSON.stringify({ level, time, node, msg: `${firstChars(msg, LINE_CHARS_MAX / 2)}…` }),
+    LINE_CHARS_MAX,
+  )
 }
 
 /**

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import {
+  firstChars,
   isItemId,
   isOriginId,
   isRecordId,
@@ -101,7 +102,7 @@ export const solutionIn = (id: unknown): Pick<Claim, 'solution'> =>
 
 /** Returns the value as a node name, or an empty string: bodies are not validated on arrival. */
 export const nameIn = (node: unknown): string =>
-  typeof node === 'string' ? node.slice(0, ITEM_LIMITS.nodeNameMax) : ''
+  typeof node === 'string' ? firstChars(node, ITEM_LIMITS.nodeNameMax) : ''
 
 export const derivedIn = (derived: unknown): readonly ItemId[] =>
   Array.isArray(derived)

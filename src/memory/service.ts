@@ -3,6 +3,7 @@ import {
   type Clock,
   DAY_MS,
   errorTable,
+  firstChars,
   HOUR_MS,
   LETTERS,
   projectName,
@@ -707,7 +708,7 @@ const letterVector = ({
 
 const similar = ({ memory, score }: Scored): SimilarMemoryView => ({
   question_id: memory.questionId,
-  question: memoryReply(withoutAnswer(memory)).question.slice(0, 500),
+  question: firstChars(memoryReply(withoutAnswer(memory)).question, 500),
   score: roundedScore(score),
 })
 const isSimilar = ({ score }: { readonly score: number }): boolean => score >= SIMILAR_MIN

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import { isNodeId, type NodeId, SwarmError } from '../common/index.ts'
+import { firstChars, isNodeId, type NodeId, SwarmError } from '../common/index.ts'
 
 /** Default port of a node. */
 export const DEFAULT_PORT = 7801
@@ -32,7 +32,7 @@ export function parseJoin(written: string): JoinAddress {
   if (host === undefined || number < 1 || number > 65_535 || (peer !== undefined && !isNodeId(peer))) {
     throw new SwarmError(
       'SWARM_BAD_CONFIG',
-      `"${text.slice(0, 80)}" is not an address to join`,
+      `"${firstChars(text, 80)}" is not an address to join`,
       'Use host:port, for example 10.0.0.13:7801, wss://host, or a multiaddr such as /ip4/10.0.0.13/tcp/7801.',
     )
   }

@@ -1,4 +1,4 @@
-import { type Clock, messageOf, type NodeId, readJson } from '../common/index.ts'
+import { type Clock, firstChars, messageOf, type NodeId, readJson } from '../common/index.ts'
 import { addresses, node } from './hello.ts'
 import {
   existsSync,
@@ -20,7 +20,7 @@ import { discovery, type DiscoverySource, peersText, type Timers } from './trans
 const Entry = z.object({
   v: z.literal(1),
   id: node,
-  name: z.string().transform((name) => name.slice(0, 80)),
+  name: z.string().transform((name) => firstChars(name, 80)),
   pid: z.int().min(1),
   /** The process namespace of `pid`: containers may share a directory but not their processes. */
   space: z.string(),

@@ -1,6 +1,15 @@
 import { existsSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { basename, isAbsolute, join, sep } from 'node:path'
-import { asSwarmError, HOUR_MS, iso, isPrivateOrigin, type NodeId, shellWord, SwarmError } from '../common/index.ts'
+import {
+  asSwarmError,
+  firstChars,
+  HOUR_MS,
+  iso,
+  isPrivateOrigin,
+  type NodeId,
+  shellWord,
+  SwarmError,
+} from '../common/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { allIds, formerKeyFile } from './membership.ts'
@@ -263,7 +272,7 @@ export const ofAnotherSwarm = (file: string, theirs: string, ours: string): Swar
 const notAbsolute = (file: string): SwarmError =>
   new SwarmError(
     'SWARM_BAD_INPUT',
-    `"${file.slice(0, 200)}" is not an absolute path`,
+    `"${firstChars(file, 200)}" is not an absolute path`,
     'Use a path that starts with /.',
   )
 

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { firstChars } from '../common/index.ts'
 import { PERSONALITY_NAME } from './voice.ts'
 import { NEUTRAL } from './shipped.ts'
 
@@ -38,7 +39,7 @@ export interface Asker {
   readonly project?: string | undefined
 }
 
-export const clientKey = (client: string): string => client.trim().toLowerCase().slice(0, CLIENT_CHARS_MAX)
+export const clientKey = (client: string): string => firstChars(client.trim().toLowerCase(), CLIENT_CHARS_MAX)
 
 /** Returns the choices with one changed: for a client, else for a project, else for the swarm. Null removes it. */
 export function chosen(choices: Choices, { client, project }: Asker, voice: string | null): Choices {

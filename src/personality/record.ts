@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { utf8Length } from '../common/index.ts'
+import { firstChars, utf8Length } from '../common/index.ts'
 import { Personality } from './personality.ts'
 import { SHIPPED } from './shipped.ts'
 
@@ -53,7 +53,7 @@ export function written(
   before: PersonalityRecord | undefined,
   { at, by, personality }: { readonly at: number; readonly by: string; readonly personality: Personality },
 ): object {
-  const now = { version: (before?.now.version ?? 0) + 1, at, by: by.slice(0, 120), personality }
+  const now = { version: (before?.now.version ?? 0) + 1, at, by: firstChars(by, 120), personality }
   const past = before ? [before.now, ...before.past].filter((one) => one.at !== null).slice(0, VERSIONS_MAX) : []
   for (;;) {
     const record = { v: 1, now, past }

@@ -2,6 +2,7 @@ import {
   ago,
   counted,
   dayText,
+  firstChars,
   joinLines,
   joinParagraphs,
   oneLine,
@@ -264,7 +265,7 @@ export function sharedForAgent(shared: Shared): string {
       : redacted.length > 0 && `Redacted: ${redacted.map(({ count, kind }) => `${count} × ${kind}`).join(', ')}.`,
     note && `Note: ${note}`,
     known &&
-      `Also known for this error: ${known.id}\n${framed('a node', known.action.slice(0, 200))}\nIf that helps as well, report its outcome as worked, with the error, and delete this one. If it is outdated, report it as failed.`,
+      `Also known for this error: ${known.id}\n${framed('a node', firstChars(known.action, 200))}\nIf that helps as well, report its outcome as worked, with the error, and delete this one. If it is outdated, report it as failed.`,
   )
 }
 

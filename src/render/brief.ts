@@ -1,4 +1,4 @@
-import { blocksOf, CAUTION, counted, oneLine, plain, remedyStart, tokenBound } from '../common/index.ts'
+import { blocksOf, CAUTION, counted, firstChars, oneLine, plain, remedyStart, tokenBound } from '../common/index.ts'
 import type { Fix } from '../engine/index.ts'
 import { DOUBTS, versionsText } from './words.ts'
 
@@ -114,7 +114,7 @@ export function brief(fix: Described, fixTokens: number): Brief {
 function firstBlocks(markdown: string, tokensMax: number): string {
   const lines: string[] = []
   let left = tokensMax
-  const blocks = blocksOf(plain(markdown.slice(0, MARKDOWN_CHARS))).filter(({ text }) => text.trim() !== '')
+  const blocks = blocksOf(plain(firstChars(markdown, MARKDOWN_CHARS))).filter(({ text }) => text.trim() !== '')
   for (const [at, { code, heading, text }] of blocks.entries()) {
     // Several headings in a row would leave no room for their text. One that warns is kept.
     if (heading && blocks[at + 1]?.heading && !CAUTION.test(heading.text)) continue
@@ -188,8 +188,5 @@ export function clipped(line: string, tokensMax: number): string {
   const word = isNear(blank) ? blank : wordStart(window, end)
   // A single long word is cut in the middle, but never inside a character.
   const at = isNear(word) ? word : end
-  return `${window
-    .slice(0, at)
-    .replace(/[\ud800-\udbff\u200d]$/, '')
-    .trimEnd()}…`
+  return `${firstChars(line, at).trimEnd()}…`
 }

@@ -1,4 +1,4 @@
-import { ago, FIXES_MAX, joinLines, joinParagraphs, type Part, plain } from '../common/index.ts'
+import { ago, firstChars, FIXES_MAX, joinLines, joinParagraphs, type Part, plain } from '../common/index.ts'
 import type { Answer, Fix, GuideAnswer, ItemView } from '../engine/index.ts'
 import { safeMarkdown } from '../safety/shown/index.ts'
 import { type BriefFix, briefsWithin } from './brief.ts'
@@ -117,7 +117,7 @@ export function guideForTerminal(
     )
   if (!guide)
     return joinLines(
-      `${paint('yellow', page ? 'no guide' : 'nothing known')} about how to: ${plain(goal).slice(0, 120)}`,
+      `${paint('yellow', page ? 'no guide' : 'nothing known')} about how to: ${firstChars(plain(goal), 120)}`,
       pageText,
       draft && paint('yellow', `${say.draftText(plain(draft.model))}:`),
       draft && indented(layOutDraft(draft, WORDING)),
@@ -233,7 +233,7 @@ export const copiesText = (id: string, copies: number): string =>
 
 /** Returns the beginning of an untrusted text, safe to print. */
 export const firstLine = (text: string, charsMax: number): string =>
-  (plain(text).split('\n', 1)[0] ?? '').slice(0, charsMax)
+  firstChars(plain(text).split('\n', 1)[0] ?? '', charsMax)
 
 /** Joins and indents the parts that are not empty, and removes their control characters. */
 export function indented(...parts: readonly Part[]): string {

@@ -1,4 +1,4 @@
-import { prefilter } from '../common/index.ts'
+import { firstChars, prefilter } from '../common/index.ts'
 import { MESSAGE_CHARS_MAX, PARAMS_MAX } from './limits.ts'
 import { EXTENSIONS, NO_PACKAGE, RULES } from './mask-rules.ts'
 import type { Param } from './occurrence.ts'
@@ -28,9 +28,9 @@ export function mask(message: string, tool = ''): Masked {
     // A message may name its host again, in quotes.
     const isHost = kind === 'name' && params.some((one) => one.kind === 'host' && one.value.startsWith(`${value}:`))
     if (params.length < PARAMS_MAX && value !== '')
-      params.push({ kind: isHost ? 'host' : kind, value: aliases.undo(value).slice(0, 200) })
+      params.push({ kind: isHost ? 'host' : kind, value: firstChars(aliases.undo(value), 200) })
   }
-  const text = reworded(aliases.apply(message.slice(0, MESSAGE_CHARS_MAX)).replaceAll(/\s+/g, ' ').trim(), tool)
+  const text = reworded(aliases.apply(firstChars(message, MESSAGE_CHARS_MAX)).replaceAll(/\s+/g, ' ').trim(), tool)
   const template = text.replaceAll(ALL, (hit: string, ...rest: unknown[]) => {
     const rule = ruleOf(rest)
     const before = text.slice(Math.max(0, Number(rest[RULES.length]) - 24), Number(rest[RULES.length]))

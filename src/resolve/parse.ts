@@ -1,3 +1,4 @@
+import { firstChars } from '../common/index.ts'
 import { type CleanedText, clean } from './text/clean.ts'
 import { withoutClient } from './clients.ts'
 import { normalCode, printedCode, systemCall } from './codes.ts'
@@ -279,7 +280,7 @@ function shortlist(drafts: Draft[], lines: readonly string[], steps: readonly St
 /** Completes a draft: redacts its message, and adds code, template and parameters. */
 export function occurrenceOf(draft: Draft, role: Role): Occurrence {
   // Redacts first, so that two users get the same message and nothing derived from it can hold a secret.
-  const message = redactOutput(withoutClient(draft.message.slice(0, MESSAGE_CHARS_MAX))).text
+  const message = redactOutput(withoutClient(firstChars(draft.message, MESSAGE_CHARS_MAX))).text
   const system = systemCall(message)
   const code = normalCode(draft.code ?? system.code, draft.tool)
   const { template, params } = mask(message, draft.tool)

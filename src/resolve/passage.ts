@@ -1,4 +1,4 @@
-import { type Block, blocksOf, joinLines, matchesIn, remedyStart } from '../common/index.ts'
+import { type Block, blocksOf, firstChars, joinLines, matchesIn, remedyStart } from '../common/index.ts'
 import { safeMarkdown } from '../safety/shown/index.ts'
 import { sectionHeadings } from './match/sections.ts'
 import { askedRoots, rootsOf } from './plain.ts'
@@ -108,8 +108,8 @@ function passageFrom(start: number, next: readonly Sentence[]): readonly Sentenc
 /** Widens the passage of a known note: back to a heading just above it, and on to the end of a paragraph. */
 function knownSpan(text: string, headings: readonly Sentence[], at: number): readonly [start: number, end: number] {
   const start = headings.findLast((one) => one.start <= at && at - one.start <= PASSAGE_CHARS)?.start ?? at
-  const part = text.slice(start, start + KNOWN_CHARS)
-  const end = part.length < KNOWN_CHARS ? -1 : part.lastIndexOf('\n\n')
+  const part = firstChars(text.slice(start), KNOWN_CHARS)
+  const end = text.length - start < KNOWN_CHARS ? -1 : part.lastIndexOf('\n\n')
   return [start, start + (end > SHORT_CHARS ? end : part.length)]
 }
 
@@ -121,7 +121,7 @@ function partOf(text: string, blocks: readonly Block[], start: number, end: numb
   const before = first?.text.slice(0, start - first.start) ?? ''
   const after = last?.text.slice(end - last.start) ?? ''
   return [
-    before.length > PASSAGE_CHARS ? before.replace(/^(.{0,40})[^]*/, '$1\n…\n') : before,
+    before.length > PASSAGE_CHARS ? before.replace(/^(.{0,40})[^]*/u, '$1\n…\n') : before,
     text.slice(start, end),
     after.length > PASSAGE_CHARS ? after.replace(/^(.{0,200})[^]*\n/, '$1\n…\n') : after,
   ].join('')

@@ -1,3 +1,4 @@
+import { firstChars, lastChars } from '../common/index.ts'
 import { redact, redactDeep, type RedactedOutput, redactOutput, withoutKeys } from '../safety/index.ts'
 import { clean, restored } from './text/clean.ts'
 import { outputOfResult } from './text/escaped.ts'
@@ -66,8 +67,8 @@ export function storedExcerpt(detail: Detail, charsMax: number): string {
   const oneSided = at < 0 ? [] : [excerpt.slice(at), excerpt.slice(0, at + ownLines.length)]
   // Without Terraform's box, rows of equal length look as if a terminal had wrapped them.
   const boxed = `╷\n${ownLines.replaceAll(/^/gm, '│ ')}`
-  const [whole = '', ...shorter] = [excerpt, ...oneSided, ownLines, ownLines.slice(-charsMax), boxed].map((text) =>
-    text.slice(0, charsMax),
+  const [whole = '', ...shorter] = [excerpt, ...oneSided, ownLines, lastChars(ownLines, charsMax), boxed].map(
+    (text) => firstChars(text, charsMax),
   )
   const withSame = (keyOf: (one: Detail) => string | undefined): string | undefined =>
     [whole, ...shorter].find((text) => keyOf(understand({ text }).detail) === keyOf(detail))
@@ -90,7 +91,7 @@ const messageAndPlace = ({ primary, test, thrower }: Detail): string =>
 export function shortenedOutput(text: string, message: string, charsMax: number, test?: string): string {
   const isSame = (part: Problem): boolean =>
     part.primary?.message === message && (test === undefined || failedTestOf(part) === test)
-  const end = text.slice(-charsMax)
+  const end = lastChars(text, charsMax)
   if (end === text || isSame(understand({ text: end }))) return end
   // A key must be redacted while it is whole: the excerpt may begin inside it.
   const redacted = redactedOutput(text).text

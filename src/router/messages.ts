@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { badInput, failed, isItemId, type ItemId, ok, type Result } from '../common/index.ts'
+import { badInput, failed, firstChars, isItemId, type ItemId, ok, type Result } from '../common/index.ts'
 
 /** Items in one reply. */
 export const FINDINGS_MAX = 40
@@ -135,7 +135,7 @@ export type Question =
 /** Validates a question from a peer, which may run another version. */
 export function readQuestion(about: string, input: unknown): Result<Question> {
   if (about !== 'error' && about !== 'guide')
-    return failed(badInput(`this node cannot answer questions about ${about.slice(0, 40)}`))
+    return failed(badInput(`this node cannot answer questions about ${firstChars(about, 40)}`))
   const read = (about === 'error' ? ErrorQuestion : GuideQuestion).safeParse(input)
   if (read.success) return ok({ about, input: read.data } as Question)
   const [issue] = read.error.issues

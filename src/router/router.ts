@@ -4,6 +4,7 @@ import {
   type Done,
   errorTable,
   failed,
+  firstChars,
   type ItemId,
   type NodeId,
   ok,
@@ -510,7 +511,8 @@ export class Router {
       const { late, open } = this.#load
       send(from, { kind: 'worked', id, ...worked, open: open + this.#served, late })
     }
-    const refuse = ({ code, why }: SwarmError): void => reply({ failed: { code, why: why.slice(0, WHY_CHARS_MAX) } })
+    const refuse = ({ code, why }: SwarmError): void =>
+      reply({ failed: { code, why: firstChars(why, WHY_CHARS_MAX) } })
     if (this.#served >= SERVED_MAX)
       return refuse(new SwarmError('SWARM_OVERLOADED', 'the node has too many searches running'))
 
@@ -592,7 +594,7 @@ const onWire = ({ band, confidence, differs, item, level, why }: Finding) => ({
   differs: short(differs),
 })
 const short = (all: readonly string[]): string[] =>
-  all.slice(0, REASONS_MAX).map((text) => text.slice(0, REASON_CHARS_MAX))
+  all.slice(0, REASONS_MAX).map((text) => firstChars(text, REASON_CHARS_MAX))
 
 const AGAIN = 'Try again; `mcp-swarm nodes` lists the nodes.'
 const CORRECT_INPUT = 'Correct the input. Lengths count after secrets are replaced with placeholders.'

@@ -1,4 +1,4 @@
-import { anyOf } from '../common/index.ts'
+import { anyOf, firstChars } from '../common/index.ts'
 import { checksumsOf, type Problem, understand } from '../resolve/index.ts'
 import type { Filter } from './filter.ts'
 import { shapeOfMessage } from './message.ts'
@@ -33,7 +33,7 @@ export function shapeOfError({ detail }: Problem, filter: Filter): ErrorShape | 
   const { context, ownLines, primary } = detail
   if (!primary) return undefined
   const { code, tool, type } = primary
-  const shaped = (text: string): string => shapeOfMessage(text.slice(0, MESSAGE_CHARS_MAX), filter, tool)
+  const shaped = (text: string): string => shapeOfMessage(firstChars(text, MESSAGE_CHARS_MAX), filter, tool)
   // Further lines of a message may be source code.
   const [said = ''] = primary.message.split('\n', 1)
   const message = shaped(said)

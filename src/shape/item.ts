@@ -1,3 +1,4 @@
+import { firstChars, lastChars } from '../common/index.ts'
 import { understand } from '../resolve/index.ts'
 import { shapeOfCommand } from './command.ts'
 import { type ErrorShape, shapeOfError } from './error.ts'
@@ -60,9 +61,9 @@ export function shapeOfItem<Item extends Shapeable>(
 function valuesIn(outputs: readonly string[]): readonly string[] {
   const filter = new Filter(NO_REPOSITORY)
   const lines = outputs.flatMap((text) =>
-    `${text.slice(0, FAILURE_CHARS)}\n${text.slice(-FAILURE_CHARS)}`.split('\n'),
+    `${firstChars(text, FAILURE_CHARS)}\n${lastChars(text, FAILURE_CHARS)}`.split('\n'),
   )
-  for (const line of new Set(lines)) shapeOfMessage(line.slice(0, LINE_CHARS_MAX), filter)
+  for (const line of new Set(lines)) shapeOfMessage(firstChars(line, LINE_CHARS_MAX), filter)
   return [...filter.removed].flatMap((value) => [value, ...privateWordsOf(value, NO_REPOSITORY)])
 }
 

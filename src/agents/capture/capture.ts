@@ -1,6 +1,14 @@
 import { resolve } from 'node:path'
 import { isWithin, mainFolderOf, projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
-import { type Clock, FIXES_MAX, type ItemId, RecentMap, type Visibility, warningAgainst } from '../../common/index.ts'
+import {
+  type Clock,
+  firstChars,
+  FIXES_MAX,
+  type ItemId,
+  RecentMap,
+  type Visibility,
+  warningAgainst,
+} from '../../common/index.ts'
 import type { Answer, ItemView, NewItem, OutcomeInput, RequestMap, Shared } from '../../engine/index.ts'
 import { failedTestOf, hasManyCauses, shortenedOutput, understand } from '../../resolve/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
@@ -560,7 +568,7 @@ function isStillValid({ at, fixed }: PastFailure, item: ItemView): boolean {
   return item.provenance.at <= at || item.solution?.commands?.map(({ run }) => quoted(run)).join(', ') === fixed
 }
 
-const short = (text: string): string => text.replaceAll(/\s+/g, ' ').slice(0, 80)
+const short = (text: string): string => firstChars(text.replaceAll(/\s+/g, ' '), 80)
 
 /** Returns false if a cause may be the known fix in another form: an edit, or `pnpm add zod` for `npm install zod`. */
 export function isOtherFix(

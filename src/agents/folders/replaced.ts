@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs'
 import { lstat, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DAY_MS, HOUR_MS, iso } from '../../common/index.ts'
+import { DAY_MS, HOUR_MS, iso, lastChars } from '../../common/index.ts'
 import { absolutePath, writeContent } from './disk.ts'
 
 /*
@@ -33,7 +33,7 @@ export class Replaced {
 
   /** Returns the subfolder for one fetch of a shared folder. */
   placeFor(name: string, at: number): string {
-    const short = name.replaceAll(/[^\p{L}\p{N}-]+/gu, '_').slice(-NAME_CHARS_MAX)
+    const short = lastChars(name.replaceAll(/[^\p{L}\p{N}-]+/gu, '_'), NAME_CHARS_MAX)
     return join(this.#folder, `${iso(at).replaceAll(':', '-')} ${short}`)
   }
 

@@ -1,6 +1,15 @@
 import { isDeepStrictEqual } from 'node:util'
 import { projectSettingsOf, repositoryOf } from '../../common/files/index.ts'
-import { Coalescer, type ItemId, narrowest, readJson, RecentMap, type Visibility } from '../../common/index.ts'
+import {
+  Coalescer,
+  firstChars,
+  type ItemId,
+  lastChars,
+  narrowest,
+  readJson,
+  RecentMap,
+  type Visibility,
+} from '../../common/index.ts'
 import type { Ask, NewItem, OutcomeInput, RequestMap, Shared } from '../../engine/index.ts'
 import { redactDeep } from '../../safety/index.ts'
 import { shapeOfItem } from '../../shape/index.ts'
@@ -71,7 +80,8 @@ export class Boundary {
   failed(folder: string, output: string): void {
     const { endChars, max } = FAILURES
     const root = repositoryOf(folder)
-    const ends = output.length > 2 * endChars ? `${output.slice(0, endChars)}\n${output.slice(-endChars)}` : output
+    const ends =
+      output.length > 2 * endChars ? `${firstChars(output, endChars)}\n${lastChars(output, endChars)}` : output
     // Copied, because a slice of a string keeps the whole log in memory.
     const all = new Set([...(this.#failures.get(root) ?? []), structuredClone({ ends }).ends])
     this.#failures.set(root, [...all].slice(-max))

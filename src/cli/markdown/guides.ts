@@ -1,4 +1,4 @@
-import { type Block, ITEM_LIMITS, sha256, textOf } from '../../common/index.ts'
+import { type Block, firstChars, ITEM_LIMITS, sha256, textOf } from '../../common/index.ts'
 import { asPitfalls, type Context, pointerTo, PREREQUISITES, prerequisitesOf } from './context.ts'
 import { depthOf, type Section, withoutRule } from './page.ts'
 
@@ -107,7 +107,7 @@ function guideOf(name: string, parts: readonly Section[], warnings: readonly str
     text.length > ITEM_LIMITS.textMax ||
     steps.some((step) => step.do.length > ITEM_LIMITS.stepMax)
   if (isTooLong) return undefined
-  const title = name.slice(0, ITEM_LIMITS.titleMax)
+  const title = firstChars(name, ITEM_LIMITS.titleMax)
   // Named by its text: a guide with the same heading on another page must not replace it.
   const slug = `page-${sha256(JSON.stringify([title, goal, steps, text]).normalize()).slice(0, SLUG_CHARS)}`
   return { kind: 'guide', title, slug, guide: { ...(goal ? { goal } : {}), steps }, ...(text ? { text } : {}) }

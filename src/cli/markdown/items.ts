@@ -3,6 +3,7 @@ import {
   blocksOf,
   CAUTION,
   distinctTerms,
+  firstChars,
   ITEM_LIMITS,
   REMEDY_NAMES,
   textOf,
@@ -91,7 +92,7 @@ export function itemsOfPage(name: string, page: string, folder = ''): readonly P
 const notesOf = (title: string, blocks: readonly Block[]): readonly PageItem[] =>
   piecesOf(textOf(blocks), ITEM_LIMITS.textMax).map((text) => ({
     kind: 'note',
-    title: title.slice(0, ITEM_LIMITS.titleMax),
+    title: firstChars(title, ITEM_LIMITS.titleMax),
     text,
   }))
 
@@ -427,7 +428,7 @@ function fixOf(section: Section): PageFix | undefined {
   const { heading } = section
   const action = withoutRule(textOf(advice))
   if (!error || !action || !heading || action.length > ITEM_LIMITS.actionMax) return undefined
-  return { kind: 'fix', title: heading.slice(0, ITEM_LIMITS.titleMax), error, action }
+  return { kind: 'fix', title: firstChars(heading, ITEM_LIMITS.titleMax), error, action }
 }
 
 /** Returns a fix for each further error of a section. Each has its own title, because the next import finds an item by it. */
@@ -438,7 +439,7 @@ const otherFixesOf = (section: Section, fix: PageFix): readonly PageFix[] =>
       const isOwn = (line: string): boolean => all.every((other) => other === error || !other.includes(line))
       const [line = ''] = error.split('\n').filter((one) => isMessage(one) && isOwn(one))
       const title = fix.title.includes(error) ? error : `${fix.title}: ${line || error}`.replaceAll(/\s+/g, ' ')
-      return { ...fix, title: title.slice(0, ITEM_LIMITS.titleMax), error }
+      return { ...fix, title: firstChars(title, ITEM_LIMITS.titleMax), error }
     })
 
 const ERROR_COLUMN = /^\W*(?:error(?: message)?|message|symptom|problem|issue)s?\W*$/i
@@ -472,6 +473,6 @@ function fixesInTables(blocks: readonly Block[]): readonly PageFix[] {
     const action = [...advice, ...remarks].join('\n\n')
     if (!error || advice.length === 0 || action.length > ITEM_LIMITS.actionMax) return []
     const errors = [error, ...(error === quoted ? alternativesIn(cell, quoted) : [])]
-    return errors.map((one) => ({ kind: 'fix', title: one.slice(0, ITEM_LIMITS.titleMax), error: one, action }))
+    return errors.map((one) => ({ kind: 'fix', title: firstChars(one, ITEM_LIMITS.titleMax), error: one, action }))
   })
 }

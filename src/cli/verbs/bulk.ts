@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { fileToWrite, projectHere } from '../../common/files/index.ts'
-import { asSwarmError, iso, SwarmError } from '../../common/index.ts'
+import { asSwarmError, firstChars, iso, SwarmError } from '../../common/index.ts'
 import {
   call,
   type Common,
@@ -188,7 +188,7 @@ const findItem = (id: string, flags: Common) =>
     if (asSwarmError(error).code !== 'SWARM_NOT_FOUND') throw error
   })
 
-const titleOf = ({ title }: { readonly title: string }): string => `"${plain(title).slice(0, 100)}"`
+const titleOf = ({ title }: { readonly title: string }): string => `"${firstChars(plain(title), 100)}"`
 
 /** Deletes the items of removed sections and pages, unless they are in use or came another way. Returns their ids. */
 async function prune(folder: string, left: ReadonlySet<string>, flags: Common): Promise<string[]> {

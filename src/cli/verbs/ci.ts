@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { environmentOf } from '../../agents/capture/index.ts'
 import { projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
-import { asSwarmError, joinLines, projectName } from '../../common/index.ts'
+import { asSwarmError, firstChars, joinLines, projectName } from '../../common/index.ts'
 import { type Answer, type Fix, resolveAlone } from '../../engine/index.ts'
 import { answerForTerminal, commandText, failedText } from '../../render/index.ts'
 import { CHECKOUT, lazyStarter } from '../../starter/index.ts'
@@ -94,7 +94,7 @@ async function resolved(text: string, command: string, exitCode: number, post?: 
   if (post) {
     const answer = await post('/v1/resolve', {
       error: text,
-      command: command.slice(0, 4_000),
+      command: firstChars(command, 4_000),
       exit_code: exitCode,
       agent: 'mcp-swarm ci',
       env,

@@ -1,4 +1,4 @@
-import { asSwarmError, authored, type Fields, isWhole, SwarmError } from '../../common/index.ts'
+import { asSwarmError, authored, type Fields, firstChars, isWhole, SwarmError } from '../../common/index.ts'
 import { call, type Common, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { givenError, readInput } from '../input.ts'
@@ -204,7 +204,7 @@ async function confirmErasure(id: string, flags: Common): Promise<boolean> {
   return confirm(`erase ${title ? quoted(title) : plain(id)} for good${where}, with its versions and outcomes`, flags)
 }
 
-const quoted = (title: string): string => `"${plain(title).slice(0, 100)}"`
+const quoted = (title: string): string => `"${firstChars(plain(title), 100)}"`
 
 export async function confirm(what: string, flags: Common): Promise<boolean> {
   if (!isAtTerminal() || flags.json) throw wrongUsage(`this would ${what}`, 'Confirm with --yes.')

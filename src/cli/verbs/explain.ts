@@ -1,5 +1,5 @@
 import { projectHere } from '../../common/files/index.ts'
-import { oneLine } from '../../common/index.ts'
+import { firstChars, oneLine } from '../../common/index.ts'
 import type { Explanation } from '../../engine/index.ts'
 import { DOUBTS } from '../../render/index.ts'
 import { call } from '../client.ts'
@@ -55,7 +55,7 @@ function explanationText({ candidates, environment, floors, occurrences, recogni
 const moreOf = (count: number, max: number): string => (count > max ? `\n  … ${count - max} more` : '')
 const cut = (text: string, max: number): string => {
   const line = oneLine(text)
-  return line.length > max ? `${line.slice(0, max - 1)}…` : line
+  return line.length > max ? `${firstChars(line, max - 1)}…` : line
 }
 
 const occurrenceRow = ({ code, message, role, span, tool, type }: Occurrence): readonly string[] => [

@@ -1,4 +1,4 @@
-import { asSwarmError, SwarmError } from '../../common/index.ts'
+import { asSwarmError, firstChars, SwarmError } from '../../common/index.ts'
 import { projectHere } from '../../common/files/index.ts'
 import type { ItemView, SimilarGroup } from '../../engine/index.ts'
 import { copiesText, firstLine, itemForTerminal, itemMarks } from '../../render/index.ts'
@@ -120,13 +120,13 @@ async function printPages(pages: AsyncGenerator<Page>): Promise<void> {
 
 const rowOf = (item: ItemView): string[] => [
   item.id,
-  plain(item.kind).slice(0, 12),
+  firstChars(plain(item.kind), 12),
   plain(item.provenance.node),
   item.provenance.at === 0 ? '-' : ago(Date.now() - item.provenance.at),
   titleOf(item),
 ]
 
-const titleOf = (item: ItemView): string => `${itemMarks(item, terminal())}${plain(item.title).slice(0, 100)}`
+const titleOf = (item: ItemView): string => `${itemMarks(item, terminal())}${firstChars(plain(item.title), 100)}`
 
 export async function knowledgePublish(id: string, flags: Flags<'knowledge publish'>): Promise<number> {
   const project = flags.project ? await projectHere() : undefined
@@ -169,7 +169,7 @@ export async function reviewList(flags: Common): Promise<number> {
             items.map(({ id, provenance, title, trust }) => [
               id,
               plain(provenance.node),
-              plain(title).slice(0, 60),
+              firstChars(plain(title), 60),
               plain(trust.why ?? ''),
             ]),
           ),
@@ -255,7 +255,7 @@ export function groupText({ items, template, tool }: SimilarGroup, all: Readonly
   const [first, ...others] = byAction.values().find((same) => same.length > 1) ?? ranked
   const second = first && others.find((one) => !weaknessOf(first, one))
   return joinLines(
-    `${paint('bold', plain(template).slice(0, 160))}${tool ? `  ${dim(tool)}` : ''}`,
+    `${paint('bold', firstChars(plain(template), 160))}${tool ? `  ${dim(tool)}` : ''}`,
     ...alike.map((item) => `  ${item.id}  ${titleOf(item)}\n    ${fixText(item)}`),
     second && dim(`  if one fix helps against both: mcp-swarm knowledge fold ${second.id} --into ${first?.id}`),
   )
@@ -335,7 +335,7 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
   return show(
     flags,
     { schema: 1, id: stays, folded: id, version, counts },
-    () => `${counts ? 'merged' : 'proposed to merge'} ${id} into ${stays}: ${plain(into.title).slice(0, 100)}`,
+    () => `${counts ? 'merged' : 'proposed to merge'} ${id} into ${stays}: ${firstChars(plain(into.title), 100)}`,
     [
       // A member who only accepted the proposed deletion would lose the error.
       isGuest

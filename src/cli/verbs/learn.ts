@@ -19,7 +19,7 @@ import {
   unfinished,
   withoutOwnSecrets,
 } from '../../common/files/index.ts'
-import { asSwarmError, FIXES_MAX, LEARN_AGENT, messageOf, oneLine } from '../../common/index.ts'
+import { asSwarmError, firstChars, FIXES_MAX, LEARN_AGENT, messageOf, oneLine } from '../../common/index.ts'
 import type { Fix } from '../../engine/index.ts'
 import { modeOf } from '../../node/index.ts'
 import { firstLine } from '../../render/index.ts'
@@ -88,7 +88,7 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
     }
     const project = await projectOf(cwd)
     const asked = { strict: true, max_fixes: FIXES_MAX, agent: LEARN_AGENT, project }
-    const body = { error: output, command: command.slice(0, 4_000) || undefined, ...asked }
+    const body = { error: output, command: firstChars(command, 4_000) || undefined, ...asked }
     const { fixes: shown, problem } = await call(node, 'POST /v1/resolve', {
       body: withoutOwnSecrets(body, cwd).value,
       headers: placeHeaders(cwd),
@@ -170,7 +170,7 @@ function printFound(found: readonly LearnedFix[], known: number): void {
   out(`${fixes(found.length)} found in past sessions of agents and in the history of this project${more}`)
   for (const [at, { agent, command, problem, whyPrivate, words }] of found.entries()) {
     if (whyPrivate && whyPrivate !== found[at - 1]?.whyPrivate) out(whyPrivate)
-    const failed = command === '' ? '' : `${oneLine(command).slice(0, COMMAND_CHARS)}: `
+    const failed = command === '' ? '' : `${firstChars(oneLine(command), COMMAND_CHARS)}: `
     out(`${String(at + 1).padStart(3)}  ${failed}${firstLine(problem, 100)}`)
     out(`     fixed by ${plain(words)}  (${agent})`)
   }

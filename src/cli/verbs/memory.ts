@@ -1,5 +1,5 @@
 import { projectHere } from '../../common/files/index.ts'
-import { SwarmError } from '../../common/index.ts'
+import { firstChars, SwarmError } from '../../common/index.ts'
 import { indented, warnings } from '../../render/index.ts'
 import {
   call,
@@ -70,7 +70,7 @@ export function renderMemory(memory: Memory, charsMax = Infinity): string {
   const cut = response.length > charsMax
   return joinLines(
     paint('bold', plain(question).trim()),
-    indented(cut ? `${response.slice(0, charsMax)}…` : response, !cut && context && `context: ${context}`),
+    indented(cut ? `${firstChars(response, charsMax)}…` : response, !cut && context && `context: ${context}`),
     memory.warning &&
       paint('yellow', `  ! ${plain(memory.warning)}; to read both, pass the error to mcp-swarm resolve`),
     warnings(memory, terminal()),

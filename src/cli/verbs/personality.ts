@@ -1,6 +1,6 @@
 import { parse, stringify } from 'yaml'
 import { projectHere } from '../../common/files/index.ts'
-import { type Fields, isObject, SwarmError } from '../../common/index.ts'
+import { type Fields, firstChars, isObject, SwarmError } from '../../common/index.ts'
 import { call, type Common, enableCommand, type Reply, requireProject, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readInput } from '../input.ts'
@@ -196,7 +196,7 @@ function fieldsIn(text: string): Fields {
   try {
     fields = parse(text, { logLevel: 'error', maxAliasCount: 16 })
   } catch (error) {
-    const why = (error as Error).message.replaceAll(/\s+/g, ' ').slice(0, 200)
+    const why = firstChars((error as Error).message.replaceAll(/\s+/g, ' '), 200)
     throw new SwarmError('SWARM_BAD_INPUT', `the text is not valid YAML: ${why}`, example)
   }
   if (isObject(fields)) return fields

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { constants, existsSync } from 'node:fs'
 import { constants as os } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { asSwarmError, decodeConsole, shellWord } from '../../common/index.ts'
+import { asSwarmError, decodeConsole, firstChars, shellWord } from '../../common/index.ts'
 import { answeringNode, call, environmentHeader, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { canStart, restoreEnvironment, throughShell } from '../environment.ts'
@@ -260,7 +260,7 @@ async function printFix({ code, command, output: text }: CommandResult, flags: F
       headers: environmentHeader(),
       body: {
         error: text,
-        command: command.slice(0, 4000),
+        command: firstChars(command, 4000),
         exit_code: code,
         agent: 'mcp-swarm run',
         project: await projectHere(),

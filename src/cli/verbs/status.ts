@@ -5,6 +5,7 @@ import {
   apiExpiryWarnings,
   asSwarmError,
   CLOCK_SKEW_MS_MAX,
+  firstChars,
   LOST_KEY,
   membershipWarning,
   type Warning,
@@ -315,7 +316,7 @@ export async function report({ days = WEEK_DAYS, ...flags }: Flags<'report'>): P
     one.lost_s === 0 ? '-' : duration(one.lost_s),
     one.known ? 'yes' : '-',
     String(one.nodes.length),
-    plain(`${one.tool === null ? '' : `${one.tool}: `}${one.message}`).slice(0, MESSAGE_CHARS),
+    firstChars(plain(`${one.tool === null ? '' : `${one.tool}: `}${one.message}`), MESSAGE_CHARS),
   ])
   const thanks = await thanksText(node, reply.helped)
   const text = [

@@ -1,4 +1,4 @@
-import { shortId } from '../../common/index.ts'
+import { firstChars, shortId } from '../../common/index.ts'
 import { call, type Common, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readInput } from '../input.ts'
@@ -78,11 +78,12 @@ function purgeText(purged: Reply<'GET /v1/purges/:id'>, inactive = 'does not app
     reason !== null && `  reason: ${plain(reason)}`,
     `  ${counted(items.length + more.items, 'item')}`,
     ...items.map(
-      ({ how, id: item, title }) => `    ${item}  ${how}  ${plain(title ?? '(deleted or unreadable)').slice(0, 80)}`,
+      ({ how, id: item, title }) =>
+        `    ${item}  ${how}  ${firstChars(plain(title ?? '(deleted or unreadable)'), 80)}`,
     ),
     more.items > 0 && `    and ${more.items} more`,
     edited.length > 0 && "  these stay, because others changed them later; check them for the author's advice:",
-    ...edited.map(({ id: item, title }) => `    ${item}  ${plain(title ?? '').slice(0, 80)}`),
+    ...edited.map(({ id: item, title }) => `    ${item}  ${firstChars(plain(title ?? ''), 80)}`),
     `  shown by this node ${counted(shown.length + more.shown, 'time')}${shown.length > 0 ? ':' : ''}`,
     who.length > 0 && table(who).replaceAll(/^/gm, '    '),
     more.shown > 0 && `    and ${more.shown} more`,

@@ -3,6 +3,7 @@ import {
   type FieldDiff,
   fieldDiffs,
   type Fields,
+  firstChars,
   HISTORY_KEPT,
   isObject,
   isWhole,
@@ -36,7 +37,7 @@ function versionCalled({ id, versions }: History, name: string): string {
   if (!one)
     throw new SwarmError(
       'SWARM_NOT_FOUND',
-      `the item has no version ${name.slice(0, 40)}`,
+      `the item has no version ${firstChars(name, 40)}`,
       `List its versions: mcp-swarm knowledge history ${id}`,
     )
   if (!another) return one.version
@@ -85,9 +86,9 @@ export async function knowledgeHistory(id: string, flags: Common): Promise<numbe
     const rows = versions.map(({ agent, by, source, ...one }) => [
       one.version,
       ageText(one.at),
-      plain(by.name ?? by.node).slice(0, 30),
+      firstChars(plain(by.name ?? by.node), 30),
       standingText(by.standing),
-      `${changeText(one)}${source === null ? '' : ` by ${plain(agent ?? source).slice(0, 20)}`}${one.private ? ' (private)' : ''}`,
+      `${changeText(one)}${source === null ? '' : ` by ${firstChars(plain(agent ?? source), 20)}`}${one.private ? ' (private)' : ''}`,
       one.follows.map((version) => version.slice(0, 8)).join(' ') || '-',
       STATES[one.state],
     ])
@@ -208,7 +209,7 @@ export async function knowledgeConflicts(id: string | undefined, flags: Common):
       ? 'no conflicts\nedits that followed one another: mcp-swarm knowledge history <id>'
       : [
           ...conflicts.flatMap(({ id: item, others, present, title }) => [
-            `${item}  ${paint('bold', plain(title).slice(0, 100))}`,
+            `${item}  ${paint('bold', firstChars(plain(title), 100))}`,
             `  ${paint('green', present.version)}  ${aboutText(present)}, current`,
             ...others.map((one) => `  ${paint('yellow', one.version)}  ${aboutText(one)}`),
           ]),

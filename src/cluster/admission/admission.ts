@@ -4,6 +4,7 @@ import {
   dayText,
   type Done,
   failed,
+  firstChars,
   type Identity,
   LOST_KEY,
   type NodeId,
@@ -237,7 +238,7 @@ export class Admission {
     if (!certificate.roles.includes(role))
       return `it claims to be a ${role}, but its certificate allows ${certificate.roles.join(', ')}`
     if (name !== undefined && name !== certificate.name)
-      return `it claims to be "${name.slice(0, 63)}", but its certificate names ${certificate.name}`
+      return `it claims to be "${firstChars(name, 63)}", but its certificate names ${certificate.name}`
     return null
   }
 

@@ -2,6 +2,7 @@ import {
   type Clock,
   dayText,
   failed,
+  firstChars,
   isObject,
   type NodeId,
   ok,
@@ -333,7 +334,7 @@ export function readShown(text: string): Result<Shown> {
   const version = isObject(value) ? value['v'] : undefined
   if (version !== 1)
     return refuse(
-      `it uses version ${String(version).slice(0, 20)} of certificates, but this node only knows version 1`,
+      `it uses version ${firstChars(String(version), 20)} of certificates, but this node only knows version 1`,
     )
   const parsed = Shown.safeParse(value)
   return parsed.success ? ok(parsed.data) : refuse('it showed an invalid certificate')

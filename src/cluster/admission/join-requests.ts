@@ -3,6 +3,7 @@ import {
   abbreviates,
   type Clock,
   failed,
+  firstChars,
   isNodeId,
   NODE_NAME,
   type NodeId,
@@ -222,12 +223,12 @@ export class JoinRequests {
       one
         ? new SwarmError(
             'SWARM_BAD_INPUT',
-            `${found.length} machines called "${name.slice(0, 80)}" ask to join`,
+            `${found.length} machines called "${firstChars(name, 80)}" ask to join`,
             'Use the id or the four words: `mcp-swarm nodes pending`.',
           )
         : new SwarmError(
             'SWARM_NOT_FOUND',
-            `no machine called "${name.slice(0, 80)}" asks this node to join`,
+            `no machine called "${firstChars(name, 80)}" asks this node to join`,
             'See `mcp-swarm nodes pending`. A machine with --join asks only the member at that address: approve it there.',
           ),
     )

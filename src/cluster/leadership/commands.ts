@@ -1,5 +1,6 @@
 import {
   failed,
+  firstChars,
   nearest,
   NODE_NAME,
   ok,
@@ -93,7 +94,7 @@ export function checkSettingKey(key: string): Result<string> {
   return failed(
     new SwarmError(
       'SWARM_BAD_INPUT',
-      `there is no swarm-wide setting "${key.slice(0, 80)}"${close ? `; did you mean ${close}?` : ''}`,
+      `there is no swarm-wide setting "${firstChars(key, 80)}"${close ? `; did you mean ${close}?` : ''}`,
       `The settings are ${Object.keys(SWARM_SETTINGS).join(', ')}; your own start with "x." (letters, digits, . _ -).`,
     ),
   )
@@ -110,7 +111,7 @@ export function checkSetting(key: string, value: unknown): Result<string> {
     : undefined
   const text = JSON.stringify(value)
   if (text === undefined) return refuse(`${key} needs a value`, 'Use JSON, for example 3 or "never".')
-  if (known && !known.accepts(value)) return refuse(`${key} cannot be ${text.slice(0, 80)}`, `Use ${known.rule}.`)
+  if (known && !known.accepts(value)) return refuse(`${key} cannot be ${firstChars(text, 80)}`, `Use ${known.rule}.`)
   const bytesMax = isDocumentKey(key) ? DOCUMENT_BYTES_MAX : VALUE_BYTES_MAX
   if (utf8Length(text) > bytesMax)
     return refuse(`the value of ${key} is longer than ${bytesMax} bytes`, 'Store large values elsewhere.')

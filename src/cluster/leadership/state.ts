@@ -15,7 +15,7 @@ import {
   SWARM_SETTINGS,
   type Tickets,
 } from './commands.ts'
-import { type NodeId, unreachable } from '../../common/index.ts'
+import { firstChars, type NodeId, unreachable } from '../../common/index.ts'
 import type { MemberId } from '../../raft/index.ts'
 import type { Reply } from './messages.ts'
 import {
@@ -322,7 +322,9 @@ const CONFLICT_CHARS = 200
 /** Truncates the documents in a conflict, because all conflicts must fit a frame. */
 function conflictOf(key: string, kept: string | null, lost: string | null): Omit<Conflict, 'from'> {
   const short = (text: string | null): string | null =>
-    text !== null && isDocumentKey(key) && text.length > CONFLICT_CHARS ? `${text.slice(0, CONFLICT_CHARS)}…` : text
+    text !== null && isDocumentKey(key) && text.length > CONFLICT_CHARS
+      ? `${firstChars(text, CONFLICT_CHARS)}…`
+      : text
   return { key, kept: short(kept), lost: short(lost) }
 }
 

@@ -1,5 +1,6 @@
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { firstChars } from '../index.ts'
 import { codeOf, SwarmError } from '../index.ts'
 import { nodePaths, statePaths, upFrom } from './paths.ts'
 import { fileReason } from './state-error.ts'
@@ -26,7 +27,7 @@ const DRAFT_CHARS_MAX = 72
 export const draftPath = (file: string): string =>
   join(
     dirname(file),
-    `${basename(file).slice(0, DRAFT_CHARS_MAX).toWellFormed()}.${crypto.randomUUID().slice(0, 8)}.part`,
+    `${firstChars(basename(file), DRAFT_CHARS_MAX).toWellFormed()}.${crypto.randomUUID().slice(0, 8)}.part`,
   )
 
 /** SQLite keeps a write-ahead log beside each database that a node has open. A backup has none. */

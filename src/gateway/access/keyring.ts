@@ -1,5 +1,15 @@
 import { z } from 'zod'
-import { asSwarmError, type Clock, DAY_MS, iso, issueText, readJson, sha256, SwarmError } from '../../common/index.ts'
+import {
+  asSwarmError,
+  type Clock,
+  DAY_MS,
+  firstChars,
+  iso,
+  issueText,
+  readJson,
+  sha256,
+  SwarmError,
+} from '../../common/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 
 /** Scopes of a key. Each of the first three includes the ones before it; `metrics` is for metrics collectors. */
@@ -52,7 +62,7 @@ export function same(a: string, b: string): boolean {
 
 const LABEL_CHARS_MAX = 80
 /** Returns a label without secrets. A mark can be longer than the secret that it replaces. */
-const storedLabel = (label: string): string => withoutKeys(label).slice(0, LABEL_CHARS_MAX)
+const storedLabel = (label: string): string => firstChars(withoutKeys(label), LABEL_CHARS_MAX)
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/)
 const time = z.int().min(0)

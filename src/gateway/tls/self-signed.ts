@@ -2,7 +2,7 @@ import { generateKeyPairSync, randomBytes, sign, X509Certificate } from 'node:cr
 import { isIP } from 'node:net'
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema'
 import * as x509 from '@peculiar/asn1-x509'
-import { DAY_MS } from '../../common/index.ts'
+import { DAY_MS, firstChars } from '../../common/index.ts'
 
 export interface Names {
   /** Shown by browsers; identifies the node. */
@@ -25,7 +25,7 @@ export function selfSigned({ hosts, subject }: Names, now: number): { readonly c
     publicKeyEncoding: { type: 'spki', format: 'der' },
     privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
   })
-  const value = new x509.AttributeValue({ utf8String: subject.slice(0, 64) })
+  const value = new x509.AttributeValue({ utf8String: firstChars(subject, 64) })
   const name = new x509.Name([
     new x509.RelativeDistinguishedName([new x509.AttributeTypeAndValue({ type: COMMON_NAME, value })]),
   ])

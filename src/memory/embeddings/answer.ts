@@ -1,4 +1,4 @@
-import { oneLine, quantised, readJson, SwarmError } from '../../common/index.ts'
+import { firstChars, oneLine, quantised, readJson, SwarmError } from '../../common/index.ts'
 import { redact } from '../../safety/index.ts'
 
 /** Limits of plausible dimensions of a model. */
@@ -86,9 +86,10 @@ function dataOf(body: string): readonly { readonly index?: number; readonly embe
 /** Returns the endpoint's reason for a refusal, without the key or other secrets. */
 export function refusal(status: number, body: string, key: string | undefined, afterMs = 0): SwarmError {
   const message = messageIn(body)
-  const shown = oneLine(redact(key ? message.replaceAll(key, '<key>') : message).text)
-    .slice(0, MESSAGE_CHARS_MAX)
-    .trim()
+  const shown = firstChars(
+    oneLine(redact(key ? message.replaceAll(key, '<key>') : message).text),
+    MESSAGE_CHARS_MAX,
+  ).trim()
   const why = `the embedding endpoint answered ${status}${shown === '' ? '' : `: ${shown}`}`
   if (status === 500) return new InternalError('SWARM_EMBEDDINGS', why, undefined, afterMs)
   if (status === 429 || status >= 500) return new TransientError('SWARM_EMBEDDINGS', why, undefined, afterMs)

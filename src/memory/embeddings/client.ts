@@ -4,6 +4,7 @@ import {
   type EndpointOptions,
   failed,
   fetchFailure,
+  firstChars,
   ok,
   type Result,
   SwarmError,
@@ -103,7 +104,7 @@ export class EmbeddingEndpoint implements Embedder {
   async #ask(texts: EmbeddedTexts, urgency: Urgency): Promise<Embedded> {
     const { key, model, timeoutMs, url } = this.#options
     const waitMs = urgency === 'question' ? timeoutMs : BACKGROUND_MS_MAX
-    const input = texts.map((text) => text.slice(0, TEXT_CHARS_MAX).toWellFormed())
+    const input = texts.map((text) => firstChars(text, TEXT_CHARS_MAX).toWellFormed())
     const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(waitMs)])
     const response = await explainingErrors(url, waitMs, () =>
       fetch(`${url.replace(/\/+$/, '')}/embeddings`, {

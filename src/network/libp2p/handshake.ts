@@ -1,4 +1,4 @@
-import { isObject, type NodeId, nodeId } from '../../common/index.ts'
+import { firstChars, isObject, type NodeId, nodeId } from '../../common/index.ts'
 import { noise } from '@chainsafe/libp2p-noise'
 import type {
   ConnectionEncrypter,
@@ -53,7 +53,7 @@ export const memberHandshake =
         await write(frames, { member: gate.shown() }, options)
         const message = await read(frames, options)
         if (typeof message['no'] === 'string')
-          throw new HandshakeRefusal(`it refused this node: ${message['no'].slice(0, 200)}`)
+          throw new HandshakeRefusal(`it refused this node: ${firstChars(message['no'], 200)}`)
         const why =
           typeof message['member'] === 'string' ? gate.judge(peer, message['member']) : 'it showed no certificate'
         if (why !== null) throw new HandshakeRefusal(`this node refused it: ${why}`)

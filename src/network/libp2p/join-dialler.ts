@@ -5,7 +5,7 @@ import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
 import { tcp } from '@libp2p/tcp'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
-import { codeOf, type NodeId } from '../../common/index.ts'
+import { codeOf, firstChars, type NodeId } from '../../common/index.ts'
 import { permissionAdvice } from '../interfaces.ts'
 import { type JoinAddress, multiaddrText, parseJoin, secureText } from '../join.ts'
 import { encodeNodeKey, type NodeKey } from '../node-key.ts'
@@ -109,7 +109,7 @@ export function explainDial(thrown: unknown): string {
   const errors = flatten(thrown)
   // libp2p wraps the handshake's own message in its own error.
   const refusal = errors.find(({ message }) => REFUSAL.test(message))
-  if (refusal) return refusal.message.slice(0, 300)
+  if (refusal) return firstChars(refusal.message, 300)
   // Prefers errors from remote addresses: a peer's loopback address reaches this machine, not the peer.
   const remote = errors.filter(({ message }) => /connect E[A-Z]+ (?!127\.|::1:)|timeout|aborted/i.test(message))
   const relevant = remote.length > 0 ? remote : errors
@@ -118,7 +118,7 @@ export function explainDial(thrown: unknown): string {
   for (const [pattern, sentence] of SENTENCES)
     if (texts.some((text) => pattern.test(text)))
       return sentence === NO_ROUTE ? sentence + permissionAdvice(texts) : sentence
-  return errors[0]?.message.slice(0, 200) ?? 'it failed without a reason'
+  return firstChars(errors[0]?.message ?? 'it failed without a reason', 200)
 }
 
 /**

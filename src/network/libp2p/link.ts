@@ -1,5 +1,5 @@
 import type { Connection, Stream } from '@libp2p/interface'
-import { type NodeId, nodeId, unreachable } from '../../common/index.ts'
+import { firstChars, type NodeId, nodeId, unreachable } from '../../common/index.ts'
 import type { Frame } from '../frames.ts'
 import {
   encodeHello,
@@ -137,7 +137,7 @@ export class Link {
     this.#announced = true
     if (!this.#closed) {
       const control = this.#streams.get('control')
-      control?.send('bye', Buffer.from(why.slice(0, 200)))
+      control?.send('bye', Buffer.from(firstChars(why, 200)))
       control?.flush()
     }
     this.#end()

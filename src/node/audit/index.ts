@@ -9,6 +9,7 @@ import {
   type Clock,
   Coalescer,
   codeOf,
+  firstChars,
   isObject,
   readJson,
   sha256,
@@ -39,7 +40,7 @@ interface ChainedEntry {
   readonly hash: string
 }
 
-const cut = (text: string): string => (text.length > FIELD_MAX ? `${text.slice(0, FIELD_MAX)}…` : text)
+const cut = (text: string): string => (text.length > FIELD_MAX ? `${firstChars(text, FIELD_MAX)}…` : text)
 
 export function link(head: Head, auditEvent: AuditEvent, at: string): { readonly line: string; readonly head: Head } {
   const { action, actor, detail, subject } = auditEvent

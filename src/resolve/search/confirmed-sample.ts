@@ -1,4 +1,4 @@
-import { joinLines } from '../../common/index.ts'
+import { firstChars, joinLines } from '../../common/index.ts'
 import { withoutClient } from '../clients.ts'
 import { normalCode } from '../codes.ts'
 import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
@@ -43,7 +43,7 @@ export function sampleOf(problem: Problem): ConfirmedSample | undefined {
     ...(type === undefined ? {} : { type }),
     ...(code === undefined ? {} : { code }),
     ...(operation === undefined ? {} : { operation }),
-    template: template.slice(0, TEMPLATE_CHARS_MAX),
+    template: firstChars(template, TEMPLATE_CHARS_MAX),
     fingerprints: [...fingerprints(primary)].flatMap(([level, print]) =>
       SAMPLE_LEVELS.includes(level) ? [print] : [],
     ),
@@ -77,7 +77,7 @@ function inUsualWording(template: string): string {
 
 /** Returns a hash of a message's template and names. */
 export const sampleHash = ({ names = '', template }: Pick<ConfirmedSample, 'names' | 'template'>): number =>
-  hashOf(`${template.slice(0, TEMPLATE_CHARS_MAX).trim()}\n${names}`)
+  hashOf(`${firstChars(template, TEMPLATE_CHARS_MAX).trim()}\n${names}`)
 
 /** Returns the fingerprints that have the current version. */
 export const currentFingerprints = (sample: ConfirmedSample): readonly string[] =>

@@ -1,4 +1,4 @@
-import { matchesIn } from '../../common/index.ts'
+import { firstChars, matchesIn } from '../../common/index.ts'
 import { isProgram, riskOf } from './command.ts'
 import { LOSSES } from './loss.ts'
 
@@ -31,7 +31,7 @@ export function destructiveIn(text: string): readonly string[] {
   const inProse = [text.replaceAll(DOWNLOAD_SPAN, ' '), ...blocks]
     .flatMap((part) => part.match(LOSSES) ?? [])
     .filter((hit) => !read.some((code) => code.includes(hit)))
-  return [...new Set([...read, ...inProse].map((code) => code.trim().slice(0, SHOWN_CHARS)))].slice(0, FOUND_MAX)
+  return [...new Set([...read, ...inProse].map((code) => firstChars(code.trim(), SHOWN_CHARS)))].slice(0, FOUND_MAX)
 }
 
 function isCommand(code: string): boolean {

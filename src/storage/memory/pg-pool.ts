@@ -1,7 +1,7 @@
 import { getCACertificates } from 'node:tls'
 import { Kysely, PostgresDialect, type PostgresPool, type PostgresPoolClient } from 'kysely'
 import pg from 'pg'
-import { codeOf, SwarmError, withUrlHost } from '../../common/index.ts'
+import { codeOf, firstChars, SwarmError, withUrlHost } from '../../common/index.ts'
 import type { MemoryDb } from './dialect.ts'
 
 /** A server usually allows 100 connections, and a swarm has several nodes. */
@@ -337,7 +337,7 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
 export function explainPg(thrown: unknown, place: string): SwarmError {
   if (thrown instanceof SwarmError) return thrown
   const code = codeOf(thrown)
-  const why = reasonOf(thrown).replaceAll(/\s+/g, ' ').slice(0, 300)
+  const why = firstChars(reasonOf(thrown).replaceAll(/\s+/g, ' '), 300)
   const down = (next: string): SwarmError =>
     new SwarmError('SWARM_MEMORY_DOWN', `${place}: ${why}`, next, { cause: thrown })
   const remedy = REMEDIES.find(([pattern]) => pattern.test(`${code} ${why}`))

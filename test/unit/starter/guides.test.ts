@@ -197,7 +197,9 @@ test('other guides are listed only if their titles name a subject of the goal', 
   const titles = async (goal: string, shared = NOTHING): Promise<readonly string[]> =>
     (await asks(shared)('guide', { goal })).others.map(({ title }) => title)
   assert.deepEqual(await titles('publish an npm package'), [])
-  assert.deepEqual(await titles('set up eslint and prettier'), ['Lint, format and type-check Python with ruff and mypy'])
+  assert.deepEqual(await titles('set up eslint and prettier'), [
+    'Lint, format and type-check Python with ruff and mypy',
+  ])
   assert.notDeepEqual(await titles('react'), [], 'a technology alone')
   const others = ['Our dark theme', 'Our React app'].map(
     (title) => ({ id: itemId('k_aaaaaaaaaaaaaaaa'), title, confidence: 0.6, band: 'similar' }) as const,
