@@ -15,7 +15,7 @@ const ADAM = { step: 0.15, first: 0.9, second: 0.99 }
 /** Strength of the L2 penalty, relative to an observation with the share 1. */
 const PENALTY = 3
 /** Inputs that speak against an item, and those that may do either. All others speak for it; no weight may say the opposite. */
-const AGAINST = /^(?:veto |other|lost|new|missing|uncovered|generic|rarity|ownTitle)/
+const AGAINST = /^(?:veto |other|lost|new|missing|uncovered|generic|length|rarity|ownTitle)/
 const EITHER = /^(?:bias|builtIn)/
 
 export function fit(observations: readonly Observation[]): Weights {

@@ -26,6 +26,7 @@ const SHARES = Object.entries({
   programs: 0.15,
   'built-in d10': 2,
   'built-in typed': 0.7,
+  'built-in renamed': 0.5,
   'built-in own': 0.1,
   'built-in': 0.25,
 })

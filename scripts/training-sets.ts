@@ -5,9 +5,10 @@ import { gunzipSync } from 'node:zlib'
 import { type ItemId, itemId } from '../src/common/index.ts'
 import { draftItem, instructionText } from '../src/engine/index.ts'
 import { Item } from '../src/knowledge/index.ts'
-import { type Candidate, type Problem, type ProblemInput, toDocument, understand } from '../src/resolve/index.ts'
+import { type Candidate, type Problem, type ProblemInput, PYTHON_MODULES, toDocument, understand } from '../src/resolve/index.ts'
 import { NO_REPOSITORY, shapeOfItem } from '../src/shape/index.ts'
-import { idOf, packOf, readEntries, starterOf } from '../src/starter/index.ts'
+import { idOf, packOf, readEntries, readGuides, starterOf } from '../src/starter/index.ts'
+import type { Entry } from '../src/starter/pack.ts'
 import { openPreparedSearch, prepareSearch } from '../src/storage/index.ts'
 
 export interface Example {
@@ -29,7 +30,7 @@ interface Row extends Readonly<Record<TextField, string>> {
 }
 type TextField =
   | 'id' | 'family_id' | 'family' | 'query' | 'fix' | 'raw' | 'raw_noid' | 'variant' | 'kind' | 'log' | 'project' | 'dependency' | 'category'
-  | 'title' | 'text' | 'code' | 'cause' | 'set' | 'question' | 'half' | 'error' | 'action' | 'topic' | 'first'
+  | 'title' | 'text' | 'code' | 'cause' | 'set' | 'question' | 'half' | 'error' | 'action' | 'topic' | 'first' | 'goal' | 'guide'
 
 const ROOT = join(import.meta.dirname, '..')
 function read<Line = Row>(file: string): readonly Line[] {
@@ -62,12 +63,12 @@ export function fixOf({ fix, text, title }: Pick<Report, 'fix' | 'text' | 'title
   return Item.parse(draftItem({ ...given, source: 'cli' }, { node: 'train', at: 0 }).item)
 }
 
-const pageOf = ({ code, message, text, title, tool }: Readonly<Record<'code' | 'message' | 'text' | 'title' | 'tool', string | undefined>>): Item =>
+const pageOf = ({ code, message, text, title, tool }: Readonly<Partial<Record<'code' | 'message' | 'text' | 'title' | 'tool', string | undefined>>>): Item =>
   Item.parse({
     v: 1,
     kind: 'note',
     title: title?.slice(0, 200) || code,
-    error: { code, message: message?.slice(0, 4000), tool },
+    error: code && { code, message: message?.slice(0, 4000), tool },
     text: text?.slice(0, 32_768) || undefined,
     provenance: { node: 'train', source: 'import', at: 0 },
   })
@@ -86,7 +87,20 @@ function example(set: string, group: string, input: ProblemInput, find: Find, is
   return { set, group, problem, candidates, right: candidates.flatMap(({ item }) => (isRight(item) ? item : [])) }
 }
 
-/** Stores one report of each problem in each style, and asks the others. A second store lacks half of the problems. */
+function only(set: string, whole: Example, isKept: (one: Candidate, at: number) => boolean): Example {
+  const candidates = whole.candidates.filter(isKept)
+  return { ...whole, set, candidates, right: whole.right.filter((id) => candidates.some(({ item }) => item === id)) }
+}
+
+/** Asks in a store of a few items, as a team has at first. There, some item is always the best. `turn` selects them. */
+function* inSmallStore(set: string, whole: Example, turn: number): Generator<Example> {
+  if (turn % 2 === 0) return
+  const hasFix = turn % 6 === 1
+  const other = 1 + (turn % Math.max(1, whole.candidates.length - 1))
+  yield only(set, whole, ({ item }, at) => (whole.right.includes(item) ? hasFix : at === other))
+}
+
+/** Stores one report of each problem in each style, and asks the others. */
 function* ofReports(set: string, reports: readonly Report[], styles: readonly Style[] = STYLES): Generator<Example> {
   const problems = [...Map.groupBy(reports.filter(({ isStored }) => isStored), ({ problem }) => problem).values()]
   for (const [turn, style] of styles.entries()) {
@@ -98,7 +112,8 @@ function* ofReports(set: string, reports: readonly Report[], styles: readonly St
       yield whole
       // Most errors have no fix yet.
       if (whole.right.length > 0 && (at + turn) % 2 === 0)
-        yield { ...whole, set: `${set} new`, candidates: whole.candidates.filter(({ item }) => !isRight(item)), right: [] }
+        yield only(`${set} new`, whole, ({ item }) => !isRight(item))
+      yield* inSmallStore(`${set} small`, whole, at + turn)
     }
   }
 }
@@ -144,14 +159,30 @@ function* ofPages(data: (name: string) => readonly Row[]): Generator<Example> {
     if (!/\b(?:TS|E)\d{4}/.test(text)) yield example('pages new', problem, { text }, find, () => false)
 }
 
+const PAGES = 30
+const goals = (): readonly Row[] => read(join(ROOT, 'bench/guide-goals.jsonl')).filter(({ half }) => half === 'tune')
+
 function* ofTyped(): Generator<Example> {
   const rows = read(join(ROOT, 'bench/typed-questions.jsonl')).filter(({ set }) => set.startsWith('tune'))
   for (const [set, all] of Map.groupBy(rows, (row) => row.set)) {
     const fixes = all.filter(({ error }) => error)
     const find = storeOf(fixes.map(({ action, error, id, title }) => [String(id), fixOf({ text: error, fix: action, title }, 'titled')]))
-    for (const { fixes: right, question: text } of all.filter(({ question }) => question))
-      yield example('typed', `${set} ${right[0] ?? text}`, { text }, find, (id) => right.map(String).includes(id))
+    for (const [at, { fixes: right, question: text }] of all.filter(({ question }) => question).entries()) {
+      const whole = example('typed', `${set} ${right[0] ?? text}`, { text }, find, (id) => right.map(String).includes(id))
+      yield* [whole, ...inSmallStore('typed small', whole, at)]
+    }
   }
+  // The built-in guides stand for a team's pages: several on each, with a heading.
+  const guides = readGuides(join(ROOT, 'knowledge'))
+  const pages = [...Map.groupBy(guides, (_, at) => `page${at % PAGES}`)]
+  const section = ({ goal, steps, title }: (typeof guides)[number]): string => [`## ${title}`, goal, ...steps.map((step) => step.do)].join('\n\n')
+  const find = storeOf(pages.map(([id, some]) => [id, pageOf({ title: 'Handbook', text: some.map(section).join('\n\n') })]))
+  for (const [at, { goal, guide }] of goals().entries()) {
+    const isRight = (id: string): boolean => pages.some(([page, some]) => page === id && some.some((one) => one.id === guide))
+    const whole = example('typed pages', goal, { text: `how do I ${goal}` }, find, isRight)
+    yield* [whole, ...inSmallStore('typed small', whole, at)]
+  }
+  for (const { question: text } of some(rows.filter(({ question }) => question))) yield example('typed pages', text, { text }, find, () => false)
 }
 
 export interface MatchingCase extends ProblemInput {
@@ -166,6 +197,15 @@ function* ofCases(): Generator<Example> {
     const find = storeOf(fixes.map(({ action, error, title }, at) => [String(at), fixOf({ text: error, fix: action, title }, 'titled')]))
     yield example('cases', `${topic} ${fixes[0]?.error.slice(0, 30)}`, input, find, (id) => id === String(known))
   }
+}
+
+const OTHER_NAMES = [...PYTHON_MODULES.keys(), 'invoices', 'Ledger', 'orderTotal', 'billing-api', 'tariff']
+
+/** Returns an error with another name in the place of its example, if its fix holds for any. */
+function renamed({ fix, names, near, title }: Entry, text: string, name: string): string {
+  const { value } = understand({ text }).primary?.params.find((one) => one.kind === 'name') ?? {}
+  const isExample = value && /^[\w-]{3,}$/.test(value) && !`${title} ${fix}`.toLowerCase().includes(value.toLowerCase())
+  return isExample && !names && !near ? text.replaceAll(value, name) : text
 }
 
 function* ofBuiltIn(data: (name: string) => readonly Row[]): Generator<Example> {
@@ -188,8 +228,13 @@ function* ofBuiltIn(data: (name: string) => readonly Row[]): Generator<Example> 
       if (half === 'tune') yield example('built-in typed', text, { text }, find, (id) => fixes.map(idOf).includes(id))
   for (const { first, topic: _topic, ...input } of read(join(ROOT, 'test/fixtures/cases/built-in.jsonl')))
     yield example('built-in cases', first ?? input.text, input, find, (id) => id === idOf(first))
-  for (const { errors, id: own } of some(entries))
-    yield example('built-in own', own, { text: errors.at(-1) }, find, (id) => id === idOf(own))
+  for (const { goal: text } of goals()) yield example('built-in typed', text, { text }, find, () => false)
+  for (const [at, entry] of entries.entries()) {
+    const [text, isRight] = [entry.errors.at(-1) ?? '', (id: string): boolean => id === idOf(entry.id)]
+    const other = renamed(entry, text, OTHER_NAMES[at % OTHER_NAMES.length] ?? '')
+    if (other !== text) yield example('built-in renamed', entry.id, { text: other }, find, isRight)
+    else if (at % 6 === 0) yield example('built-in own', entry.id, { text }, find, isRight)
+  }
 }
 
 /** Returns all examples. `folder` has the development halves of the evaluation sets. */

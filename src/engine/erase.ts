@@ -41,7 +41,7 @@ function* write(node: RequestContext, input: EraseInput): Steps<WriteResult<bool
   const present = (yield* node.heads([id]))[0]?.revision
   const isErased = ledger.erasures.of(id).length > 0
   // Garbage collection removes a deleted item, but not its outcomes.
-  if (!present && !isErased && ledger.outcomes.reporters(id) === 0) throw noItem()
+  if (!present && !isErased && ledger.outcomes.reporters(id) === 0) throw noItem(node, id)
   if (present && expected !== undefined && expected !== revisionId(present))
     throw stale(revisionId(present), expected)
 

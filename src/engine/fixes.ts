@@ -168,16 +168,16 @@ function adaptedItem({ builtIn }: WeightedMatch, { revision }: StoredRevision, {
   const read = readItem(revision)
   const item = read && filledIn(read, detail.primary)
   if (!read?.solution || !item?.solution) return { item }
-  const written = instructionText(read.solution)
+  const met = builtIn ? '' : `${read.error?.message}\n${instructionText(read.solution)}`
   const other = adapted(item, detail.primary)
-  const solution = other && withoutGuesses(other.solution, builtIn ? '' : written, detail, declares)
+  const solution = other && withoutGuesses(other.solution, met, detail, declares)
   const adaptation = other && solution && { ...other, action: item.solution.action, isAction: instructionText(item.solution) !== instructionText(other.solution) }
   if (builtIn) {
     const own = withoutOtherNames(solution ?? withoutGuessedCommands(item.solution, detail, declares), item, detail.excerpt)
     return { item: { ...item, solution: own }, adaptation }
   }
   // A slot may stand for a guess too.
-  const safe = solution ?? withoutGuesses(item.solution, written, detail, declares)
+  const safe = solution ?? withoutGuesses(item.solution, met, detail, declares)
   return { item: safe && { ...item, solution: safe }, adaptation }
 }
 

@@ -354,7 +354,7 @@ function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shar
   const [head] = yield* node.heads([input.id])
   const scope = node.scopes.of(input)
   const known = readItem(head?.revision)
-  if (!head || !known) throw noItem()
+  if (!head || !known) throw noItem(node, input.id)
   const { authors, now } = node.trust
   if (node.trust.isByExcluded(head.revision)) throw hiddenItem(input.id)
   const { scope: _narrower, ...rest } = known

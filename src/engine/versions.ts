@@ -196,7 +196,7 @@ export type ItemVersions = History & { readonly present: Revision }
 export function* readHistory(node: RequestContext, id: ItemId): Steps<ItemVersions> {
   const history = yield* judgedHistory(node, id)
   const { present } = history
-  if (!present) throw noItem()
+  if (!present) throw noItem(node, id)
   return { ...history, present }
 }
 
@@ -228,19 +228,15 @@ export const hiddenItem = (id: ItemId): SwarmError =>
     `If it is right, share it as your own: mcp-swarm knowledge get ${id} | mcp-swarm share`,
   )
 
-export const noItem = (): SwarmError =>
-  new SwarmError('SWARM_NOT_FOUND', 'there is no such item', 'List items with `mcp-swarm knowledge`.')
+export const noItem = ({ builtIn }: RequestContext, id: ItemId): SwarmError =>
+  builtIn()?.items.has(id)
+    ? new SwarmError('SWARM_NOT_FOUND', `${id} is built into mcp-swarm, and has no versions and no visibility`, 'To change it, share a copy: `mcp-swarm knowledge edit`.')
+    : new SwarmError('SWARM_NOT_FOUND', 'there is no such item', 'List items with `mcp-swarm knowledge`.')
 
 /** Returns the error for an item that is unknown, deleted or folded into another. */
 export function* missingItem(node: RequestContext, id: ItemId): Steps<SwarmError> {
   const [head] = yield* node.heads([id])
-  if (!head && node.builtIn()?.items.has(id))
-    return new SwarmError(
-      'SWARM_NOT_FOUND',
-      `${id} is built into mcp-swarm, and has no versions and no visibility`,
-      'To change it, share a copy: `mcp-swarm knowledge edit`.',
-    )
-  if (!head?.revision.deleted) return noItem()
+  if (!head?.revision.deleted) return noItem(node, id)
   if (node.trust.ledger.erasures.of(id).some(({ until }) => until === head.revision.hlc))
     return new SwarmError(
       'SWARM_NOT_FOUND',

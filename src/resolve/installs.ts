@@ -1,5 +1,5 @@
 import type { Item } from '../knowledge/index.ts'
-import { instructionsOf } from './mentions.ts'
+import { hasWhole, instructionsOf } from './mentions.ts'
 import type { Detail } from './understand.ts'
 import { NPM_PACKAGES, PYTHON_MODULES } from './well-known-packages.ts'
 
@@ -28,18 +28,17 @@ function isImportedByPackage({ excerpt, primary }: Detail): boolean {
 
 /**
  * Returns a solution that installs no name of the error, unless that is well known or `isDeclared`, and the project itself
- * imports it. Returns undefined if it would. `written`: the instructions that a colleague gave for the item's own error.
+ * imports it. Returns undefined if it would. `met`: the error and the instructions that a colleague saved.
  */
 export function withoutGuesses(
   solution: Solution,
-  written: string,
+  met: string,
   detail: Detail,
   isDeclared: (name: string) => boolean,
 ): Solution | undefined {
   const message = detail.primary?.message.toLowerCase() ?? ''
-  const meant = new Set(installedBy(written).map(({ name }) => name))
   const guesses = installedBy(instructionsOf(solution)).filter(
-    ({ name }) => !meant.has(name) && message.includes(name.replace('@types/', '').toLowerCase()),
+    ({ name }) => !hasWhole(met, name) && message.includes(name.replace('@types/', '').toLowerCase()),
   )
   if (guesses.length === 0) return solution
   const isKnown = ({ isNpm, name }: (typeof guesses)[number]): boolean =>

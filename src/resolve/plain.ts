@@ -13,7 +13,7 @@ const STOP_WORDS = new Set(
     ' ',
   ),
 )
-/** Minimum total weight of the words: `error`, `build` or `npm` alone match everything. */
+/** Weight from which a word says something: `error`, `build` and `npm` do not. */
 const WEIGHT_MIN = 3
 
 /** Names and codes that people type for an error, and how programs print it. */
@@ -156,20 +156,12 @@ const hasAsTyped = ({ others, word }: TypedWord, item: Words): boolean =>
 const spellingIn = ({ word }: TypedWord, item: Words, spellings?: Spellings): string | undefined =>
   spellings?.get(word)?.find((one) => hasPhrase(one.split(' '), item))
 
-export const weightOfTyped = (typed: readonly TypedWord[]): number => weightOf(typed.map(({ word }) => hashOf(word)))
-
-/** Returns the share of a question's words, by weight, that an item has in any form or spelling; 0 if all are common. */
-export function shareOfTyped(typed: readonly TypedWord[], item: Words, spellings?: Spellings): number {
-  const found = typed.filter((one) => hasAsTyped(one, item) || spellingIn(one, item, spellings))
-  const all = weightOfTyped(typed)
-  return all < WEIGHT_MIN ? 0 : weightOfTyped(found) / all
-}
+/** Returns whether an item has a word of a question in any form or spelling. */
+export const hasTyped = (one: TypedWord, item: Words, spellings?: Spellings): boolean =>
+  hasAsTyped(one, item) || spellingIn(one, item, spellings) !== undefined
 
 const NAMED_MAX = 3
 const LACKS = 'says nothing about '
-
-export const lacksWords = ({ differs }: { readonly differs: readonly string[] }): boolean =>
-  differs.some((one) => one.startsWith(LACKS))
 
 /** Says which words of a question were taken for typos, and which ones an item lacks, except the most common. */
 export function wordDifferences(typed: readonly TypedWord[], item: Words, spellings?: Spellings): readonly string[] {

@@ -3,7 +3,7 @@ import { codeKeyOf, type Level } from '../fingerprint.ts'
 import type { Param } from '../occurrence.ts'
 import { related } from '../parse/all.ts'
 import { languagesDiffer } from '../parse/place.ts'
-import { askedRoots, isHowTo, shareOfTyped } from '../plain.ts'
+import { askedRoots, hasTyped, isHowTo } from '../plain.ts'
 import { sampleHash } from '../search/confirmed-sample.ts'
 import { type Meta, unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
@@ -13,7 +13,7 @@ import { checksumsOf, haveSameMessage } from './checksums.ts'
 import { decidingNames, namesChecksum, subjectsOf } from './names.ts'
 import { sectionScores } from './sections.ts'
 import { type Veto, vetoOf } from './vetoes.ts'
-import { areSameTemplate, differ, idf, shareIn, similarity, templateWords, unpackWords, weightOf } from './words.ts'
+import { areSameTemplate, differ, hashOf, idf, shareIn, similarity, templateWords, unpackWords, weightOf } from './words.ts'
 
 /* Turns a question and a candidate into the features that the model weighs. */
 
@@ -55,7 +55,7 @@ const unpacked = remembering(
       details: unpackWords(details),
       libraries: unpackWords(libraries),
       topics: unpackWords(topics),
-      subjects: subjectsOf(meta.variants[0].params),
+      subjects: meta.sample?.builtIn ? [] : subjectsOf(meta.variants[0].params),
     }
   },
   { charsMax: 16_000, totalMax: 600_000 },
@@ -111,10 +111,12 @@ export function compared(detail: Detail, candidates: readonly Candidate[], isTru
     const rivals = candidates.filter((one, other) => one.item !== item && (templates[at] !== question.template || templates[other] !== templates[at]))
     return Math.min(LEAD_MAX, (score - Math.max(0, ...rivals.map((one) => one.score))) / best)
   }
-  return candidates.map((candidate, at) => {
+  const all = candidates.map((candidate, at) => {
     const standing = { rank: candidate.score / best, lead: lead(at), coverage: coverage[at] ?? 0, section: sections[at] ?? 0 }
     return comparison(question, candidate, standing)
   })
+  // A person may leave out the name that a built-in fix is for.
+  return all.filter(({ kind, veto }) => veto?.is !== 'condition' || kind === 'typed')
 }
 
 /** Returns how much of a message each item has, as a share of the most that any has. Words that many have weigh less. */
@@ -206,6 +208,8 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
   const code = primary ? codeKeyOf(primary) : undefined
   const areForeign = (tool = ''): boolean => tool !== '' && variant.tool !== '' && !related(tool, variant.tool)
   const worded = shareIn(theirs, vocabulary)
+  const asked = typed.length > 0 ? typed.map(({ word }) => hashOf(word)) : detail.message
+  const found = asked.filter((word, at) => (typed[at] ? hasTyped(typed[at], item.words, spellings) : item.words.has(word)))
   const phrase = builtIn?.phrase?.toLowerCase()
   return {
     bias: 1,
@@ -222,14 +226,17 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
     /** The item's message in the text: its share, the words that are there, and those that are not. */
     stated: shareIn(message, vocabulary),
     worded,
-    shared: amount(message.filter(isAsked)),
+    shared: amount(typed.length > 0 ? found : message.filter(isAsked)),
     missing: amount(theirs.filter(isUnasked)),
     /** The asked message in the item. */
-    covered: Math.max(typed.length > 0 ? shareOfTyped(typed, item.words, spellings) : shareIn(detail.message, item.words), meaning),
-    uncovered: amount(question.templateWords.filter(isUnknown)),
+    covered: Math.max(shareIn(asked, new Set(found)), meaning),
+    uncovered: amount(typed.length > 0 ? asked.filter((word) => !found.includes(word)) : question.templateWords.filter(isUnknown)),
+    /** A long page has some words of any question. */
+    length: Math.log1p(item.words.size) / 5,
+    section: standing.section,
     /** Rare names in the messages. */
     sameName: Number(subjects.some((word) => item.words.has(word)) || item.subjects.some(isAsked)),
-    newName: lacking(subjects, item.words),
+    newName: builtIn && isSameTemplate ? 0 : lacking(subjects, item.words),
     lostName: lacking(item.subjects, vocabulary),
     /** The lines around the errors. */
     around: shareIn(detail.words, item.words),
@@ -243,7 +250,7 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
     samePlace: Number((place !== undefined && place === detail.place) || (test !== undefined && test === detail.test)),
     otherTest: Number(differ(test, detail.test)),
     /** The author's words show which words of the error matter. */
-    title: Math.max(shareIn(item.title, vocabulary), standing.section),
+    title: shareIn(item.title, vocabulary),
     ownTitle: shareIn(item.title, new Set(item.topics)),
     topics: amount(item.topics.filter(isAsked)),
     lostTopics: amount(item.topics.filter(isUnasked)),

@@ -55,10 +55,8 @@ export const judged = ({ detail }: Problem, candidates: readonly Candidate[], is
   judge(compared(detail, candidates, isTrusted), WEIGHTS)
 
 /** Returns whether a match is strong enough to be shown. The frames and totals of all errors of a tool have the same words. */
-export function isShown({ confidence, features, kind, veto }: Judged, { detail }: Problem): boolean {
-  if (detail.lacksError) return features.template === 1
-  return confidence >= SIMILAR_MIN && (veto?.is !== 'condition' || kind === 'typed')
-}
+export const isShown = ({ confidence, features }: Judged, { detail }: Problem): boolean =>
+  detail.lacksError ? features.template === 1 : confidence >= SIMILAR_MIN
 
 const MATCHES_MAX = 20
 

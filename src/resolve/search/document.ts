@@ -1,7 +1,7 @@
-import { type ItemId, type NodeId, distinctTerms, nodeId, terms, withBigrams } from '../../common/index.ts'
+import { type ItemId, type NodeId, distinctTerms, firstChars, nodeId, terms, withBigrams } from '../../common/index.ts'
 import { type Item, proseOf } from '../../knowledge/index.ts'
 import { type Code, normalCode } from '../codes.ts'
-import { fingerprints, levelOf } from '../fingerprint.ts'
+import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
 import { COLUMN_TERMS_MAX, TEXT_CHARS_MAX } from '../limits.ts'
 import { mask } from '../mask.ts'
 import { causeTerms } from '../match/causes.ts'
@@ -26,6 +26,8 @@ const MESSAGE_WORDS_MAX = 80
 const WORDS_MAX = 300
 /** Errors kept of those that others reported. */
 const REPORTED_MAX = 48
+/** Levels of fingerprints that ignore names. */
+const ANY_NAME: ReadonlySet<Level | undefined> = new Set(['template', 'message', 'code'])
 /** Fingerprints of one item. */
 const DOCUMENT_FINGERPRINTS_MAX = 96
 
@@ -54,12 +56,17 @@ export function toDocument(item: Item, id: ItemId, row: number, facts: ItemFacts
   const prose = joined([...subject, ...remedy])
   const parsed = primary ? [...causeTerms(detail.cause), primary.message, primary.type, primary.code] : []
   const isTitled = !repeatsError(item, detail)
+  // The commands of a built-in fix have the names of its example.
+  const said = joined([isTitled ? title : '', ...(builtIn ? [item.solution?.action, item.solution?.cause] : remedy)])
+  const sample = error.sample ? sampleOf(item, detail, said, builtIn) : undefined
+  // Hundreds of built-in fixes are for one name of a common message. They must not crowd out the one for any name.
+  const isSpecial = builtIn && (builtIn.names ?? builtIn.near ?? sample?.bound[0]) !== undefined
   // A failure for the item's own error lowers its trust instead.
   const ownHash = sampleHash({ template: own.template, names: namesChecksum(own.params) })
   return {
     item: id,
     row,
-    fingerprints: [...new Set(prints)].slice(0, DOCUMENT_FINGERPRINTS_MAX),
+    fingerprints: [...new Set(prints)].filter((one) => !isSpecial || !ANY_NAME.has(levelOf(one))).slice(0, DOCUMENT_FINGERPRINTS_MAX),
     terms: {
       problem: column([...parsed, ...new Set(helped.map(textOf)), error.message, error.code, error.type, ...quotes]),
       context: column([...subject, error.tool, detail.context]),
@@ -73,7 +80,7 @@ export function toDocument(item: Item, id: ItemId, row: number, facts: ItemFacts
       sections: advice === '' ? undefined : packSections(title, advice),
       helped: helped.length > 0 ? helped.map(sampleHash) : undefined,
       failed: failed.length > 0 ? failed.map(sampleHash).filter((hash) => hash !== ownHash) : undefined,
-      ...(error.sample && { sample: sampleOf(item, detail, joined([isTitled ? title : '', ...remedy]), builtIn) }),
+      ...(sample && { sample }),
     }),
     facets: facetsOf(item, {
       author,
@@ -146,7 +153,7 @@ const isGiven = (part: string | undefined): part is string => part !== undefined
 const joined = (parts: readonly (string | undefined)[]): string => parts.filter(isGiven).join('\n')
 
 const column = (parts: readonly (string | undefined)[]): string =>
-  terms(withBigrams(joined(parts).slice(0, TEXT_CHARS_MAX), true), COLUMN_TERMS_MAX).join(' ')
+  terms(withBigrams(firstChars(joined(parts), TEXT_CHARS_MAX), true), COLUMN_TERMS_MAX).join(' ')
 
 /** Returns the words of a text. The placeholders of a shape are in no question. */
 const wordsIn = (text: string): readonly number[] => hashesOf(distinctTerms(text.replaceAll(/<[a-z]+>/g, ' ')))
@@ -168,8 +175,11 @@ function sampleOf(item: Item, detail: Detail, said: string, builtIn: Conditions 
   const { cause, context, lacksError, library, place, primary, test } = detail
   const isVague = lacksError || (isOneLine(context) && primary && (isClosingLine(primary) || isStockPhrase(primary)))
   const topics = new Set(wordsIn(said))
+  const bound = boundTo(detail, item, builtIn)
+  // The other values of a built-in fix are only examples.
+  const stated = builtIn && primary ? joined([primary.code, primary.type, primary.template, ...bound]) : checksum && joined([message, type, code])
   return {
-    message: packWords(checksum ? wordsIn(joined([message, type, code])) : detail.message, MESSAGE_WORDS_MAX),
+    message: packWords(stated ? wordsIn(stated) : detail.message, MESSAGE_WORDS_MAX),
     around: packWords(detail.around, WORDS_MAX),
     details: packWords(detail.details, MESSAGE_WORDS_MAX),
     libraries: packWords(detail.libraries, MESSAGE_WORDS_MAX),
@@ -177,7 +187,7 @@ function sampleOf(item: Item, detail: Detail, said: string, builtIn: Conditions 
       detail.words.filter((word) => topics.has(word)),
       MESSAGE_WORDS_MAX,
     ),
-    bound: boundTo(detail, item, builtIn),
+    bound,
     names: primary && !builtIn ? decidingNames(primary) : [],
     library,
     place,
