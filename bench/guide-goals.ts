@@ -6,7 +6,9 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { packOf, readGuides, Starter } from '../src/starter/index.ts'
+import { BUILT_IN_MIN } from '../src/engine/guide.ts'
+import { match, readGoal } from '../src/resolve/guide/index.ts'
+import { packOf, readGuides, starterOf } from '../src/starter/index.ts'
 
 interface Goal {
   readonly goal: string
@@ -20,14 +22,14 @@ interface Goal {
 const folder = join(import.meta.dirname, '../knowledge')
 const entries = readGuides(folder)
 const ids = new Map(entries.map(({ id, title }) => [title, id]))
-const starter = new Starter(packOf([], entries))
+const starter = starterOf(packOf([], entries).file)
 const goals = readFileSync(join(import.meta.dirname, 'guide-goals.jsonl'), 'utf8')
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line) as Goal)
 const rows = goals.map((asked) => {
-  const { band, confidence, title = '' } = starter.guide(asked).guide ?? {}
-  const found = ids.get(title)
+  const [{ band, confidence, item } = {}] = match(readGoal(asked), starter.guides, BUILT_IN_MIN)
+  const found = item && ids.get(starter.items.get(item)?.item.title ?? '')
   const isRight = found === asked.guide
   const isUnrelated = found !== undefined && !isRight && !asked.near?.includes(found)
   return { ...asked, found, confidence, isKnown: band === 'known', isRight, isUnrelated }

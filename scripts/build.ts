@@ -1,6 +1,6 @@
 /**
  * Bundles the sources into dist/, which needs no packages: the command line in small chunks that are loaded when a
- * command needs them, the storage workers, native modules of every system, the dashboard and Swagger UI.
+ * command needs them, the workers, native modules of every system, the dashboard and Swagger UI.
  */
 import {
   copyFileSync,
@@ -115,6 +115,7 @@ const program = await build({
     'requests-worker': 'src/storage/requests-worker.ts',
     'memory-worker': 'src/storage/memory/memory-worker.ts',
     'search-worker': 'src/storage/search-worker.ts',
+    'log-worker': 'src/node/log-worker.ts',
   },
   splitting: true,
   plugins: [englishOnly, usedBuiltins],

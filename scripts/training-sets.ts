@@ -177,7 +177,8 @@ function* ofTyped(): Generator<Example> {
   const pages = [...Map.groupBy(guides, (_, at) => `page${at % PAGES}`)]
   const section = ({ goal, steps, title }: (typeof guides)[number]): string => [`## ${title}`, goal, ...steps.map((step) => step.do)].join('\n\n')
   const find = storeOf(pages.map(([id, some]) => [id, pageOf({ title: 'Handbook', text: some.map(section).join('\n\n') })]))
-  for (const [at, { goal, guide }] of goals().entries()) {
+  const named = guides.map(({ also: [goal = ''], id: guide }) => ({ goal, guide }))
+  for (const [at, { goal, guide }] of [...goals(), ...named].entries()) {
     const isRight = (id: string): boolean => pages.some(([page, some]) => page === id && some.some((one) => one.id === guide))
     const whole = example('typed pages', goal, { text: `how do I ${goal}` }, find, isRight)
     yield* [whole, ...inSmallStore('typed small', whole, at)]

@@ -2,6 +2,7 @@ import { type Clock, RecentMap, SharedWork, type Steps } from '../common/index.t
 import { type ConfirmedSample, type Problem, type ProblemInput, understand } from '../resolve/index.ts'
 import type { ResolveInput } from './inputs.ts'
 import type { Answer } from './answers/index.ts'
+import { heldReading, isSameInput } from './readings.ts'
 
 /** Cache size. Test loops and parallel agents repeat a question within seconds. */
 const ANSWERS_MAX = 256
@@ -57,12 +58,14 @@ const parsed: (ProblemInput & { readonly problem: Problem })[] = []
 
 /**
  * Parses a question, or returns the result for an equal recent one. The built-in fixes, hooks and `run` need the same
- * text again within moments, and a megabyte of log blocks the node for 0.2 s.
+ * text again within moments.
  */
 export function problemOf({ command, exitCode, report, text }: ProblemInput): Problem {
   const input = { command, exitCode, report, text }
+  const held = heldReading({ ...input, needs: 'problem' })?.problem
+  if (held) return held
   if (report) return understand(input)
-  const known = parsed.find((one) => one.text === text && one.command === command && one.exitCode === exitCode)
+  const known = parsed.find((one) => isSameInput(one, input))
   if (known) return known.problem
   const problem = understand(input)
   parsed.unshift({ ...input, problem })

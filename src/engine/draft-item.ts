@@ -10,34 +10,13 @@ import {
   SwarmError,
   utf8Length,
 } from '../common/index.ts'
-import {
-  plain,
-  plainDeep,
-  redact,
-  redactDeep,
-  type Redacted,
-  redactFix,
-  redactOutput,
-  summed,
-} from '../safety/index.ts'
+import { plainDeep, redact, redactDeep, redactFix, summed } from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
-import {
-  beforeRedaction,
-  levelOf,
-  packagesNamed,
-  redactedOutput,
-  storedExcerpt,
-  translated,
-  understand,
-} from '../resolve/index.ts'
+import { beforeRedaction, packagesNamed } from '../resolve/index.ts'
 import type { NewGuide, NewItem } from './inputs.ts'
 import { withRisks } from './item-view.ts'
-
-/** Characters of terminal text that are kept when no error was recognised: the start names the tool, the end the failure. */
-const SAMPLE_HEAD = 2_000
-const SAMPLE_TAIL = 6_000
-/** Characters that are kept around a recognised error. */
-const SAMPLE_MAX = 16_000
+import { readError } from './read-output.ts'
+import { outputOf } from './readings.ts'
 
 /** draftItem builds an item from a caller's input: it redacts secrets and parses the error. */
 export function draftItem(
@@ -51,10 +30,9 @@ export function draftItem(
 ) {
   const { installed = {}, project: _project, source, visibility: _visibility, ...fields } = input
   // Everything is redacted first, so that no derived field can contain a secret.
-  const { value: clean, found } = redacted(fields)
-  const read = clean.error === undefined ? undefined : readError(clean.error)
+  const { clean, found, read } = redacted(fields)
   const { qa, slug, tags, text } = clean
-  const title = clean.title ?? titleOf(clean, read && headline(read.error))
+  const title = clean.title ?? titleOf(clean, read ? [headline(read.error), read.firstLine] : [])
   const applies = clean.applies ?? (read && packagesNamed(messageOf(read.error), wordsOfFix(clean), installed))
   const item = {
     v: 1 as const,
@@ -79,29 +57,28 @@ export function draftItem(
       section_key: by.sectionKey,
     },
   }
-  const [kept, whole] = [read?.error.sample ?? '', clean.error?.trim() ?? '']
-  // The sample has English labels, which may be shorter.
-  const isShortened = visibleLength(kept) < Math.min(visibleLength(whole), visibleLength(translated(whole)))
+  const [kept, of] = [read?.error.sample?.length ?? 0, read?.shortenedFrom]
   return {
     /** Not validated yet. */
     item,
     /** The exact fingerprint of the error, if one was recognised. */
     problem: read?.problem,
     redacted: found,
-    shortened: isShortened ? [{ field: 'error' as const, kept: kept.length, of: whole.length }] : [],
+    shortened: of === undefined ? [] : [{ field: 'error' as const, kept, of }],
   }
 }
 
-/** Redacts a caller's input. The error keeps its control characters until it is parsed, because they mark line ends. */
-function redacted({ error: output, ...fields }: DraftInput): { value: DraftInput; found: Redacted['found'] } {
+/** Redacts a caller's input, and reads its error. That keeps its control characters, because they mark line ends. */
+function redacted({ error: output, ...fields }: DraftInput) {
   const rest = plainDeep(fields)
   // A wrong guess must not change the items of an export, or the examples on a page.
-  if (fields.imported) return redactDeep({ ...rest, ...(output !== undefined && { error: beforeRedaction(output) }) })
-  const error = output === undefined ? undefined : redactedOutput(output)
-  const { value, found } = redactDeep(rest, (text) => redactFix(text, error?.secrets))
-  return error
-    ? { value: { ...value, error: error.text }, found: summed([...found, ...error.found]) }
-    : { value, found }
+  if (fields.imported) {
+    const { value, found } = redactDeep({ rest, error: output && beforeRedaction(output) })
+    return { clean: value.rest, found, read: value.error === undefined ? undefined : readError(value.error) }
+  }
+  const read = output === undefined ? undefined : outputOf(output)
+  const { value, found } = redactDeep(rest, (text) => redactFix(text, read?.secrets))
+  return { clean: value, found: summed([...found, ...(read?.found ?? [])]), read }
 }
 
 /**
@@ -115,8 +92,6 @@ function withExported(parsed: Item['error'], exported: Item['error']): Item['err
   return exported.message === parsed.message || sample.includes(exported.message) ? { ...exported, sample } : parsed
 }
 
-const visibleLength = (text: string): number => plain(text).replaceAll(/\s/g, '').length
-
 type DraftInput = Omit<NewItem, 'installed' | 'source' | 'visibility' | 'project'>
 
 const messageOf = ({ message = '', type = '' }: NonNullable<Item['error']>): string => `${type} ${message}`
@@ -129,30 +104,6 @@ function kindOf({ action, guide, kind, qa }: DraftInput): Item['kind'] {
   if (qa) return 'qa'
   return action === undefined ? 'note' : 'fix'
 }
-
-/** readError returns the part of redacted terminal text that is kept, with the fields of its error. */
-export function readError(clean: string): {
-  readonly error: NonNullable<Item['error']>
-  readonly problem: string | undefined
-} {
-  const { detail, primary } = understand({ text: clean })
-  const excerpt = primary ? storedExcerpt(detail, SAMPLE_MAX) : headAndTail(clean)
-  // Reading decodes JSON and HTML, which can reveal a secret that was escaped.
-  const sample = clean.includes(excerpt) ? excerpt : redactOutput(excerpt).text.slice(0, SAMPLE_MAX)
-  return {
-    error: {
-      sample,
-      tool: primary?.tool || undefined,
-      type: primary?.type?.slice(0, ITEM_LIMITS.typeMax) || undefined,
-      code: primary?.code?.slice(0, ITEM_LIMITS.codeMax) || undefined,
-      message: primary?.message.slice(0, ITEM_LIMITS.messageMax),
-    },
-    problem: primary?.fingerprints.find((print) => levelOf(print) === 'exact'),
-  }
-}
-
-const headAndTail = (text: string): string =>
-  text.length > SAMPLE_HEAD + SAMPLE_TAIL ? `${text.slice(0, SAMPLE_HEAD)}\n…\n${text.slice(-SAMPLE_TAIL)}` : text
 
 /** Returns the solution of an item. For a guide with only other parts of one, its title stands for the action. */
 function solutionOf({ action, avoid, cause, commands, guide, patch, verify }: DraftInput, title: string) {
@@ -210,8 +161,8 @@ const headline = ({ message = '', type }: NonNullable<Item['error']>): string =>
 const SINGLE_WORD = /^\W*(?:\w(?:[.-]*\w)*\W*)?$/
 
 /** titleOf returns the first non-empty line of the input. */
-function titleOf({ action, error, guide, qa, text }: DraftInput, message: string | undefined): string {
-  const lines = [guide?.goal, qa?.question, message, error, action, text].flatMap((part) => part?.split('\n') ?? [])
+function titleOf({ action, guide, qa, text }: DraftInput, ofError: readonly string[]): string {
+  const lines = [guide?.goal, qa?.question, ...ofError, action, text].flatMap((part) => part?.split('\n') ?? [])
   return asTitle(lines)
 }
 

@@ -1,4 +1,4 @@
-import { type ItemId, lazily, nodeOf, WARNINGS } from '../common/index.ts'
+import { firstChars, type ItemId, lazily, nodeOf, WARNINGS } from '../common/index.ts'
 import { plain, redact } from '../safety/index.ts'
 import { type Item, proseOf, type StoredRevision } from '../knowledge/index.ts'
 import { isReportedToFail } from '../knowledge/trust/index.ts'
@@ -375,7 +375,7 @@ export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): An
     const { match, verdict } = weighed
     const head = heads.find(({ revision }) => revision.item === match.item)
     const action = head && screened(head, adaptedItem(weighed, head, { problem, declares }))?.solution?.action
-    const tried = action?.split('\n', 1)[0]?.slice(0, TRIED_CHARS)
+    const tried = firstChars(action?.split('\n', 1)[0] ?? '', TRIED_CHARS)
     return tried ? [{ item: match.item, tried, evidence: evidenceOf(verdict).text }] : []
   })
   const primary = fixes.length > 0 || isRecognised(problem) ? problem.primary : null

@@ -143,7 +143,7 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
 }
 
 /** Built-in guides have several names each, so a weaker match is still about the same goal. */
-const BUILT_IN_MIN = 0.4
+export const BUILT_IN_MIN = 0.4
 /** Least confidence of a built-in guide that is named beside a known one. Weaker ones share only a technology with the goal. */
 const BESIDE_KNOWN_MIN = 0.81
 /** Confidence from which the title of a shared guide has the goal of a built-in one. */

@@ -19,11 +19,12 @@ import {
   revisionId,
   type SwarmRecord,
 } from '../knowledge/index.ts'
+import { problemOf } from './answer-cache.ts'
 import type { ItemTrust, Reported } from './answers/index.ts'
 import { trustOf } from './trust-service.ts'
 import type { GuestDecision } from '../cluster/admission/index.ts'
 import { claimId, inReview, type Written } from '../knowledge/trust/index.ts'
-import { type ConfirmedSample, sampleOf, understand } from '../resolve/index.ts'
+import { type ConfirmedSample, sampleOf } from '../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
 import { withoutValues } from '../shape/index.ts'
 import { type ItemView, judgedView, readItem } from './item-view.ts'
@@ -124,7 +125,7 @@ interface Tried {
 }
 
 function triedItem({ trust }: RequestContext, { error, folded, item, of }: OutcomeInput): Tried {
-  const problem = error === undefined ? undefined : understand({ text: error })
+  const problem = error === undefined ? undefined : problemOf({ text: error })
   const given = problem && sampleOf(problem)
   // The last lines of an output do not say what the item helped against, but the outcome counts.
   if (problem && !given && (folded || !problem.detail.lacksError))

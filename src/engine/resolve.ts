@@ -1,10 +1,11 @@
-import { DAY_MS, FIXES_MAX, type ItemId, lazily, roundedScore, type Steps, TOPIC } from '../common/index.ts'
+import { DAY_MS, firstChars, FIXES_MAX, type ItemId, lazily, roundedScore, type Steps, TOPIC } from '../common/index.ts'
 import { outbound } from '../safety/index.ts'
 import { type Item, proseOf, type StoredRevision } from '../knowledge/index.ts'
 import {
   askedText,
   type Candidate,
   type CandidateScores,
+  endsOf,
   type Environment,
   filledIn,
   type Fit,
@@ -135,7 +136,8 @@ interface Offered {
 const NO_MATCHES: Offered = { offered: [], heads: [] }
 
 /** Builds an answer from the team's matches and the built-in ones. */
-function answerFrom(sources: Sources, input: ResolveInput, problem: Problem, shared = NO_MATCHES): Answer {
+function answerFrom(sources: Sources, asked: ResolveInput, problem: Problem, shared = NO_MATCHES): Answer {
+  const input = { ...asked, text: asked.text && endsOf(asked.text) }
   const { checkout } = sources
   const { limit = LIMIT, strict = false } = input
   const fits = fitsOf(shared.heads, input, problem)
@@ -227,7 +229,7 @@ function errorLookUp(input: ResolveInput, problem: Problem, { others, projects }
     const whole = { ...redactedInput(input), exitCode, projects, trace }
     const { value } = outbound('peers', 'swarm', whole)
     // Redaction comes first: it can lengthen the command, and would miss half a secret.
-    return Object.assign(value, { command: value.command?.slice(0, COMMAND_CHARS_MAX) })
+    return Object.assign(value, { command: value.command && firstChars(value.command, COMMAND_CHARS_MAX) })
   }
   return {
     about: 'error',

@@ -12,7 +12,15 @@ import {
   wordsOf,
 } from '../common/index.ts'
 import { folded, following, type Item, millisOf, newItemId, type Revision, revisionId } from '../knowledge/index.ts'
-import { isClosingLine, isStockPhrase, type Problem, rank, understand } from '../resolve/index.ts'
+import {
+  type Candidate,
+  isClosingLine,
+  isStockPhrase,
+  type Problem,
+  rank,
+  type SearchQuery,
+  understand,
+} from '../resolve/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
 import { findCandidates } from './candidates.ts'
 import { catchUp, indexLagOf } from './catch-up.ts'
@@ -29,6 +37,9 @@ import { hasSameScope, isOffered, isWider, visibilityOf } from './scopes.ts'
 
 /** Maximum number of known fixes for the same problem listed in the reply. */
 const SIMILAR_MAX = 3
+
+/** Maximum number of items with the same error among which an imported fix is looked for. */
+const EARLIER_MAX = 30
 
 /** Maximum number of items that are read to find the one of a section, and of words in the search for them. */
 const SECTION_HITS_MAX = 50
@@ -74,6 +85,8 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
     item,
     /** The id derived from the text; `draft` may have the exported id instead. */
     id,
+    /** The exact fingerprint of the error, from which `id` is derived. */
+    exact: drafted.problem,
     /** The id that a narrower item would have for the whole swarm. */
     sharedId: item.scope && !imported ? newItemId({ ...item, scope: undefined }, drafted.problem) : undefined,
     imported,
@@ -256,15 +269,22 @@ const after = (old: Item, next: Item, draft: Contribution['draft']): Contributio
   body: checkedItem(withSolutionId(old, next)).body,
 })
 
-/** Writes an item that has no usable version here, unless the same fix exists with a longer or shorter error sample. */
+/** Writes an item that has no usable version here, unless the same fix exists under another id. */
 function* writeNew(node: RequestContext, given: Contribution): Steps<WriteResult<Shared>> {
-  const { draft, item } = given
+  const { draft, imported, item } = given
   const report = { ...given.report, ...(yield* sharedCopyNote(node, given)) }
-  const sample = item.kind === 'fix' ? item.error?.sample : undefined
-  // Imports skip the comparison, because they may have thousands of lines.
-  if (!sample || item.provenance.source === 'import') return yield* record(node, draft, item, report)
-  const problem = understand({ text: sample })
-  const { same, similar } = yield* findSimilar(node, problem, item, draft.item)
+  const sample = item.kind === 'fix' || item.kind === 'pitfall' ? item.error?.sample : undefined
+  // An exported item brings its id.
+  if (!sample || imported?.id !== undefined) return yield* record(node, draft, item, report)
+  // Imports skip the comparison with similar fixes, because they may have thousands of lines.
+  const isCompared = item.kind === 'fix' && item.provenance.source !== 'import'
+  const problem = isCompared ? understand({ text: sample }) : undefined
+  const query = problem?.query ?? { fingerprints: [], terms: [], limit: EARLIER_MAX }
+  const candidates = yield* candidatesFor(node, given, query)
+  const earlier = yield* findEarlier(node, given, candidates)
+  if (earlier) return yield* writeDetails(node, withId(given, earlier.id), earlier.head, earlier.known)
+  if (!problem) return yield* record(node, draft, item, report)
+  const { same, similar } = yield* findSimilar(node, problem, candidates, given)
   if (same) return { reply: { ...same, duplicate: true, ...report } }
   const note = indexLagOf(node).unindexed ? UNCOMPARED : vagueNote(problem, draft.item)
   return yield* record(node, draft, item, {
@@ -304,29 +324,62 @@ interface Similar {
   readonly similar: readonly SimilarItem[]
 }
 
-/** Finds known fixes of the same problem. A slow or failing index does not keep an item from being written. */
-function* findSimilar(node: RequestContext, problem: Problem, item: Item, id: ItemId): Steps<Similar> {
-  const similar: SimilarItem[] = []
+/** Searches for items about the same problem. A slow or failing index does not keep an item from being written. */
+function* candidatesFor(
+  node: RequestContext,
+  { exact, item }: Contribution,
+  query: SearchQuery,
+): Steps<readonly Candidate[]> {
+  const fingerprints = exact === undefined ? query.fingerprints : [...new Set([exact, ...query.fingerprints])]
+  if (fingerprints.length + query.terms.length === 0) return []
+  const projects = item.scope?.project === undefined ? [] : [item.scope.project]
   try {
-    const projects = item.scope?.project === undefined ? [] : [item.scope.project]
-    const candidates = yield* findCandidates(node, { ...problem.query, projects })
-    const matches = rank(problem, candidates, Infinity)
-      .filter((match) => match.item !== id && match.band === 'known' && match.level !== 'lexical')
-      .filter((match) => node.trust.verdict(match.item).state === 'offered')
-    const heads = yield* node.heads(matches.map((match) => match.item))
-    for (const { confidence, item: other } of matches) {
-      const head = heads.find(({ revision }) => revision.item === other)
-      const known = readItem(head?.revision)
-      if (!head || !known || (known.kind === 'pitfall') !== (item.kind === 'pitfall')) continue
-      if (isSameFix(known, item))
-        return { same: { id: other, visibility: visibilityOf(known), ...unsavedOf(known, item) }, similar: [] }
-      const shown = viewOf(head, { error: false })
-      // The reply names only swarm-wide items with a solution, and has no place for a warning.
-      if (shown?.solution && visibilityOf(shown) === 'swarm' && shown.suspicious.length === 0)
-        similar.push({ id: other, title: shown.title, action: shown.solution.action, confidence })
-    }
+    return yield* findCandidates(node, { ...query, fingerprints, projects })
   } catch (error) {
-    if (!(error instanceof SwarmError)) throw error
+    if (error instanceof SwarmError) return []
+    throw error
+  }
+}
+
+/**
+ * Finds the item that would get the id of this one if it were shared today. Its own id comes from the fingerprint that
+ * the release of its author computed, but the index has today's.
+ */
+function* findEarlier(node: RequestContext, { draft, exact, item }: Contribution, candidates: readonly Candidate[]) {
+  const ids = candidates
+    .filter((one) => exact !== undefined && one.fingerprints.includes(exact) && one.item !== draft.item)
+    .map((one) => one.item)
+    .filter((id) => node.trust.verdict(id).state === 'offered')
+  for (const { revision: head } of yield* node.heads(ids)) {
+    const known = readItem(head)
+    const isSame = known && newItemId(known, exact) === newItemId(item, exact)
+    if (isSame && isItemId(head.item)) return { id: head.item, head, known }
+  }
+  return undefined
+}
+
+/** Finds known fixes of the same problem, and this fix with a longer or shorter sample. */
+function* findSimilar(
+  node: RequestContext,
+  problem: Problem,
+  candidates: readonly Candidate[],
+  { draft: { item: id }, item }: Contribution,
+): Steps<Similar> {
+  const similar: SimilarItem[] = []
+  const matches = rank(problem, candidates, Infinity)
+    .filter((match) => match.item !== id && match.band === 'known' && match.level !== 'lexical')
+    .filter((match) => node.trust.verdict(match.item).state === 'offered')
+  const heads = yield* node.heads(matches.map((match) => match.item))
+  for (const { confidence, item: other } of matches) {
+    const head = heads.find(({ revision }) => revision.item === other)
+    const known = readItem(head?.revision)
+    if (!head || !known || (known.kind === 'pitfall') !== (item.kind === 'pitfall')) continue
+    if (isSameFix(known, item))
+      return { same: { id: other, visibility: visibilityOf(known), ...unsavedOf(known, item) }, similar: [] }
+    const shown = viewOf(head, { error: false })
+    // The reply names only swarm-wide items with a solution, and has no place for a warning.
+    if (shown?.solution && visibilityOf(shown) === 'swarm' && shown.suspicious.length === 0)
+      similar.push({ id: other, title: shown.title, action: shown.solution.action, confidence })
   }
   return { similar: similar.slice(0, SIMILAR_MAX) }
 }

@@ -15,6 +15,7 @@ import type { Config } from './config/index.ts'
 import { type NodeContext, type StartContext, trying } from './context.ts'
 import { notingExclusion, settingsPort, swarmKeysPort } from './gateway-ports.ts'
 import { expiryCheck, type Lan } from './lan.ts'
+import { readingLargeLogs } from './large-logs.ts'
 import { memoryNodeChooser } from './memory-node.ts'
 import { memoryFor } from './memory.ts'
 import type { Modules } from './modules.ts'
@@ -38,7 +39,7 @@ export function requestChain(
 ): Pick<GatewayParts, 'ask' | 'askAgain' | 'memory'> {
   const { config, remark } = context
   const { adviser, awaited, engine, entry, errors, key, sharing, starter, traffic } = parts
-  const askAgain = withAdviser(engine.ask.bind(engine), adviser, (text) => remark('warn', text))
+  const askAgain = readingLargeLogs(withAdviser(engine.ask.bind(engine), adviser, (text) => remark('warn', text)))
   const { memory, remembered } = memoryFor(
     key.self,
     sharing,

@@ -1,7 +1,7 @@
 import { rememberingWeakly, sha256 } from '../common/index.ts'
 import type { Occurrence } from './occurrence.ts'
 
-/** Version of the fingerprint scheme. Increase it with any change that alters the hashes of common errors. */
+/** Version of the fingerprint scheme. It changes with the way of hashing, not with the rules that make a template. */
 export const FINGERPRINT_VERSION = 'f2'
 
 export const LEVELS = ['exact', 'param', 'template', 'message', 'code'] as const
@@ -29,9 +29,14 @@ export function levelOf(fingerprint: string): Level | undefined {
 export const hasContent = (template: string): boolean =>
   template.replaceAll(/<[a-z]+>|[^\p{L}]/gu, '').length >= CONTENT_LETTERS_MIN
 
+/** The fields of an error that its fingerprints depend on. */
+export type Fingerprinted = Pick<Occurrence, 'code' | 'message' | 'operation' | 'params' | 'template' | 'type'> & {
+  readonly strong?: boolean | undefined
+}
+
 export const fingerprints = rememberingWeakly(computeFingerprints)
 
-function computeFingerprints(occurrence: Occurrence): ReadonlyMap<Level, string> {
+function computeFingerprints(occurrence: Fingerprinted): ReadonlyMap<Level, string> {
   const { type = '', code = '', template, message, params } = occurrence
   const out = new Map<Level, string>()
   const kind = normalised(`${type}|${code}`)
@@ -58,7 +63,7 @@ export function codeKeyOf({
   code,
   strong,
   operation,
-}: Pick<Occurrence, 'code' | 'operation'> & { readonly strong?: boolean | undefined }): string | undefined {
+}: Pick<Fingerprinted, 'code' | 'operation' | 'strong'>): string | undefined {
   if (code === undefined) return undefined
   if (strong) return code
   return operation === undefined ? undefined : `${code}:${operation}`

@@ -1,4 +1,4 @@
-import { distinctTerms, joinLines, lazily, remembering } from '../common/index.ts'
+import { distinctTerms, firstChars, joinLines, lazily, remembering } from '../common/index.ts'
 import { redactOutput } from '../safety/index.ts'
 import { describedError } from './described.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
@@ -161,7 +161,7 @@ function problemOf(input: ProblemInput, reading: Reading, margin: number): Omit<
   const primary = occurrences[0] ?? null
   const vague = primary === null || isVague(primary)
   const around = sentence ? [sentence] : linesAround(lines, primary, vague, { first: stepStart, margin })
-  const excerpt = around.join('\n').slice(0, TEXT_CHARS_MAX)
+  const excerpt = firstChars(around.join('\n'), TEXT_CHARS_MAX)
   const context = contextOf(around, vague)
   const { code, message = context, template, type } = primary ?? {}
   const said = distinctTerms(joinLines(code, type, message))
@@ -240,7 +240,7 @@ function contextOf(around: readonly string[], vague: boolean): string {
   // If every line is noise, all of them are searched.
   const searched = relevant.some((line) => line.trim() !== '') ? relevant : around
   // Stored errors and questions to other nodes are redacted, so the words of a home directory must not count here.
-  return redactOutput(searched.join('\n').slice(0, TEXT_CHARS_MAX)).text
+  return redactOutput(firstChars(searched.join('\n'), TEXT_CHARS_MAX)).text
 }
 
 /** Errors of one output that are answered. */

@@ -18,12 +18,7 @@ const both =
     outer(inner(text))
 const two = (at: number): string => String(at % 60).padStart(2, '0')
 const quoted = (line: string): string => JSON.stringify(line)
-/** TeamCity's escapes. */
-const teamcity = (line: string): string =>
-  line
-    .replaceAll(/['|[\]]/g, '|$&')
-    .replaceAll('\r', '|r')
-    .replaceAll(/[^\x20-\x7e]/g, (hit) => `|0x${hit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+const teamcity = (line: string): string => line.replaceAll(/['|[\]]/g, '|$&')
 
 /** Log collectors that must not hide more than 0.5 % of real errors. */
 const collectors: Readonly<Record<string, Wrapping>> = {
@@ -66,7 +61,6 @@ const services: Readonly<Record<string, Wrapping>> = {
     '##[section]Starting: CmdLine\n==============================================================================\nTask         : Command line\n==============================================================================\nGenerating script.\n========================== Starting Command Output ===========================\n',
     "##[error]Bash exited with code '1'.\n##[section]Finishing: CmdLine\n",
   ),
-  'teamcity messages': each((line) => `##teamcity[message text='${teamcity(line)}' status='ERROR']`),
   'teamcity log': each((line, at) => `[02:00:${two(at)}]E:\t [Step 2/3] ${line}`),
   bazel: around(
     "INFO: Analyzed target //shop:app (12 packages loaded, 40 targets configured).\nERROR: /srv/shop/BUILD:3:10: Compiling cart.c failed: (Exit 1): gcc failed: error executing command /usr/bin/gcc -U_FORTIFY_SOURCE -fstack-protector '-std=c++0x' ... (remaining 17 arguments skipped)\n\nUse --sandbox_debug to see verbose messages from the sandbox\n",
@@ -179,3 +173,76 @@ function cut(text: string, width: number): string {
 export const WRAPPINGS = { ...collectors, ...services, ...loggers, ...screens } as const
 /** A line that is exactly as long as the width may also end there by itself. */
 export const SCREEN: Wrapping = (text) => cut(text, 80)
+
+/** Like `each`, with line numbers from the middle of a log. */
+const numbered = (wrap: Line): Wrapping => each((line, at) => wrap(line, at + 57))
+const html: Wrapping = (text) =>
+  text.replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;').replaceAll("'", '&#39;')
+const post: Wrapping = (text) => `Since the update I get this:\n\n${text}\n\nAny idea?`
+
+/** The ways in which people and agents paste an output. Not all are undone, but none may hide a secret. */
+export const PASTINGS: Readonly<Record<string, Wrapping>> = {
+  'a string of JSON': (text) => JSON.stringify(text),
+  'escaped line breaks': (text) => JSON.stringify(text).slice(1, -1),
+  'bytes of Python': (text) => `b'${text.replaceAll("'", "\\'").replaceAll('\n', '\\n')}\\n'`,
+  'the result of a tool': (text) => JSON.stringify({ exit_code: 1, stdout: '', stderr: text }, null, 2),
+  'a result in a fence': (text) => ['```json', JSON.stringify({ exit_code: 1, stderr: text }), '```'].join('\n'),
+  'a result that is cut off': (text) => JSON.stringify({ job_id: 7, logs_content: text }).slice(0, -2),
+  HTML: (text) => `<pre>${html(text).replaceAll('\n', '<br>')}</pre>`,
+  'a JUnit report': (text) =>
+    `<?xml version="1.0"?>\n<testsuite errors="0"><testcase name="cannot pay twice"/>\n<testcase name="b"><failure message="failed">${html(text)}</failure></testcase></testsuite>`,
+  'a JUnit report with CDATA': (text) =>
+    `<testcase name="b">\n<error type="x"><![CDATA[${text}]]></error>\n</testcase>`,
+  backticks: (text) => `\`${text}\``,
+  'backticks on each line': numbered((line) => line && `\`${line}\``),
+  'a comment of a shell': numbered((line) => `# ${line}`),
+  'a comment of JavaScript': numbered((line) => `// ${line}`),
+  'a cell of a spreadsheet': (text) => `"${text.replaceAll('"', '""')}"`,
+  bold: (text) => `**${text}**`,
+  'a block of Jira': (text) => `{code:java}\n${text}{code}`,
+  'a quotation in a post': (text) => post(numbered((line) => `> ${line}`)(text)),
+  'an indented block in a post': (text) => post(numbered((line) => `    ${line}`)(text)),
+  'words before it': (text) => `I cannot deploy, I'm getting this error: ${text}`,
+  'one line': (text) => text.replaceAll(/\s*\n\s*/g, ' '),
+  'cat -n': numbered((line, number) => `${String(number).padStart(6)}\t${line}`),
+  'grep -n': numbered((line, number) => `${number}${/error/i.test(line) ? ':' : '-'}${line}`),
+  'grep -rn': numbered((line, number) => `logs/app.log:${number}:${line}`),
+  'numbers above the lines': numbered((line, number) => `${number}\n${line}`),
+  'numbers as links': numbered((line, number) => `[${number}](https://ci.example/-/jobs/1#L${number})${line}`),
+  'the times of a web page': numbered((line) => `Tue, 03 Feb 2026 17:06:39 GMT ${line}`),
+  'ctest -V': numbered((line) => `3: ${line}`),
+  'the screen of Claude Code': (text) =>
+    `⏺ Bash(./start ||\n      echo failed)\n  ⎿ \u00a0Error: Exit code 1\n${text.replaceAll(/^/gm, '     ')}\n     … +4 lines (ctrl+o to expand)`,
+  'a part of that screen': (text) => `⎿  ${text.replaceAll('\n', '\n     ')}`,
+  'a transcript of Claude Code': (text) =>
+    `<bash-input>./start</bash-input><bash-stdout>Starting</bash-stdout><bash-stderr>${text}</bash-stderr>`,
+  'the screen of Codex': (text) => `• Ran ./start ||\n  │ echo failed\n  └ ${text.replaceAll('\n', '\n    ')}`,
+  'links of Markdown': (text) => text.replaceAll(/https:\S+/g, '[$&]($&)').replaceAll(/\w+\.py/g, '[$&](http://$&/)'),
+  'links of Slack': (text) => text.replaceAll(/https:\S+/g, '<$&|$&>').replaceAll(/\w+\.py/g, '<http://$&|$&>'),
+  'links of VS Code': (text) => text.replaceAll(/\b\w+\.(?:c|h|js|py)\b/g, '[$&](http://_vscodecontentref_/1)'),
+  'the box of Gemini CLI': (text) =>
+    [
+      `╭${'─'.repeat(92)}╮`,
+      numbered((line) => `│ ${line.padEnd(90)} │`)(`x  Shell ./start\n\n${text}`),
+      `╰${'─'.repeat(92)}╯`,
+    ].join('\n'),
+  'a bar at the left': (text) => numbered((line) => `┃ ${line}`)(`$ ./start\n${text}`),
+  'each time in its own line': (text) =>
+    numbered((line, number) => `Dec 01 10:00:${number - 40}\n${line}`)(`$ ./start\n${text}`),
+  'the newest line first': (text) =>
+    numbered((line, number) => `2026-12-01 10:00:${number - 40} ${line}`)(`$ ./start\n${text}`)
+      .split('\n')
+      .reverse()
+      .join('\n'),
+  'a list of JSON': (text) => JSON.stringify(text.split('\n'), null, 2),
+  'a sum of strings': (text) =>
+    text
+      .split('\n')
+      .map((line) => JSON.stringify(`${line}\n`))
+      .join(' +\n'),
+  rsyslog: (text) => `Dec  1 10:00:00 web shop[812]: Starting#012${text.replaceAll('\n', '#012')}`,
+  'the line numbers of Cursor': numbered((line, number) => `${String(number).padStart(6)}|${line}`),
+  bat: numbered((line, number) => `${String(number).padStart(4)}   │ ${line}`),
+  'the messages of TeamCity': each((line) => `##teamcity[message text='${teamcity(line)}' status='ERROR']`),
+  'visible carriage returns': numbered((line) => `${line}^M`),
+}

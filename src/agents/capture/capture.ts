@@ -1,15 +1,15 @@
 import { resolve } from 'node:path'
 import { isWithin, mainFolderOf, projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
+import { type Clock, firstChars, FIXES_MAX, type ItemId, RecentMap, type Visibility, warningAgainst } from '../../common/index.ts'
 import {
-  type Clock,
-  firstChars,
-  FIXES_MAX,
-  type ItemId,
-  RecentMap,
-  type Visibility,
-  warningAgainst,
-} from '../../common/index.ts'
-import type { Answer, ItemView, NewItem, OutcomeInput, RequestMap, Shared } from '../../engine/index.ts'
+  type Answer,
+  shortenedIfHeld,
+  type ItemView,
+  type NewItem,
+  type OutcomeInput,
+  type RequestMap,
+  type Shared,
+} from '../../engine/index.ts'
 import { failedTestOf, hasManyCauses, shortenedOutput, understand } from '../../resolve/index.ts'
 import { withoutKeys } from '../../safety/index.ts'
 import {
@@ -204,7 +204,8 @@ export class Capture {
     return failures.length > 0 && isHandEdit(command) ? [] : failures
   }
 
-  async failed(given: CommandRun, output: string, answer: Answer): Promise<void> {
+  async failed(given: CommandRun, printed: string, answer: Answer): Promise<void> {
+    const output = shortenedIfHeld(printed)
     using _snapshots = this.#holdSnapshots()
     const since = this.#parts.clock.now()
     this.#ended(given)

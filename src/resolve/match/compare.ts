@@ -3,7 +3,7 @@ import { codeKeyOf, type Level } from '../fingerprint.ts'
 import type { Param } from '../occurrence.ts'
 import { related } from '../parse/all.ts'
 import { languagesDiffer } from '../parse/place.ts'
-import { askedRoots, hasTyped, isHowTo } from '../plain.ts'
+import { hasTyped, type TypedWord } from '../plain.ts'
 import { sampleHash } from '../search/confirmed-sample.ts'
 import { type Meta, unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
@@ -11,7 +11,7 @@ import type { Detail } from '../understand.ts'
 import { haveSameCause } from './causes.ts'
 import { checksumsOf, haveSameMessage } from './checksums.ts'
 import { decidingNames, namesChecksum, subjectsOf } from './names.ts'
-import { sectionScores } from './sections.ts'
+import { type Section, sectionFinder } from './sections.ts'
 import { type Veto, vetoOf } from './vetoes.ts'
 import { areSameTemplate, differ, hashOf, idf, shareIn, similarity, templateWords, unpackWords, weightOf } from './words.ts'
 
@@ -30,6 +30,8 @@ export interface Comparison {
   readonly levels: ReadonlySet<Level>
   /** The item is reported to work for this message with these names. */
   readonly hasHelped: boolean
+  /** The same, or with unknown names: outcomes of early releases have none. */
+  readonly mayHaveHelped: boolean
   /** The question repeats the item's message with its names, and has the rest of its sample too. */
   readonly isRepeat: boolean
   /** Why the item is a possible match at most. */
@@ -75,6 +77,7 @@ function questionOf(detail: Detail) {
     subjects: subjectsOf(params),
     libraries: new Set(detail.libraries),
     hash: sampleHash({ template, names }),
+    nameless: sampleHash({ template }),
     checksum: lazily(() => ({ value: checksumsOf(detail) })),
     /** The output and the command, in lower case. */
     text: `${detail.program.name}\n${detail.primary?.message}\n${detail.excerpt}`.toLowerCase(),
@@ -82,15 +85,15 @@ function questionOf(detail: Detail) {
 }
 export type Question = ReturnType<typeof questionOf>
 
-/** How an item compares with the other candidates, each 0 to 1. */
+/** How an item compares with the other candidates. */
 interface Standing {
   /** Its BM25, and how much of the asked words it has, as shares of the best. */
   readonly rank: number
   readonly coverage: number
   /** Its BM25 above or below that of the best item for another message. */
   readonly lead: number
-  /** How well its best section fits a typed question. */
-  readonly section: number
+  /** For a typed question, its best section, if it has several. */
+  readonly section: Section | undefined
 }
 
 /** In a small index, the best candidate is nearly always far ahead. */
@@ -102,9 +105,7 @@ export function compared(detail: Detail, candidates: readonly Candidate[], isTru
   const items = candidates.map(({ meta }) => unpacked(meta))
   const best = Math.max(...candidates.map(({ score }) => score), Number.EPSILON)
   const coverage = coverages(detail.message, items)
-  const roots = isTrusted ? askedRoots(detail) : []
-  const notes = items.map(({ meta }) => meta.sections)
-  const sections = roots.length > 0 ? sectionScores(roots, notes, isHowTo(detail)) : []
+  const sectionIn = lazily(() => sectionFinder(detail.typed))
   const templates = items.map(({ meta }) => meta.variants[0].template)
   const lead = (at: number): number => {
     const { item, score = 0 } = candidates[at] ?? {}
@@ -112,7 +113,9 @@ export function compared(detail: Detail, candidates: readonly Candidate[], isTru
     return Math.min(LEAD_MAX, (score - Math.max(0, ...rivals.map((one) => one.score))) / best)
   }
   const all = candidates.map((candidate, at) => {
-    const standing = { rank: candidate.score / best, lead: lead(at), coverage: coverage[at] ?? 0, section: sections[at] ?? 0 }
+    const { sections = [] } = items[at]?.meta ?? {}
+    const section = isTrusted && detail.typed.length > 0 && sections.length > 1 ? sectionIn()(sections) : undefined
+    const standing = { rank: candidate.score / best, lead: lead(at), coverage: coverage[at] ?? 0, section }
     return comparison(question, candidate, standing)
   })
   // A person may leave out the name that a built-in fix is for.
@@ -152,6 +155,7 @@ function comparison(question: Question, candidate: Candidate, standing: Standing
     variant,
     levels,
     hasHelped,
+    mayHaveHelped: hasHelped || meta.helped?.includes(question.nameless) === true,
     isRepeat,
     veto,
     features,
@@ -193,6 +197,8 @@ const lacking = (words: readonly number[], text: ReadonlySet<number>): number =>
 const shareOfOthers = (ours: readonly Param[], theirs: readonly Param[]): number =>
   ours.filter(({ value }, at) => value !== theirs[at]?.value).length / Math.max(1, ours.length)
 
+const hashesOfTyped = (words: readonly TypedWord[]): readonly number[] => words.map(({ word }) => hashOf(word))
+
 function featuresOf(question: Question, { candidate, isIdentical, isSecondary, item, variant }: Pair, standing: Standing) {
   const { detail, subjects, template } = question
   const { primary, program, typed, vocabulary } = detail
@@ -208,8 +214,12 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
   const code = primary ? codeKeyOf(primary) : undefined
   const areForeign = (tool = ''): boolean => tool !== '' && variant.tool !== '' && !related(tool, variant.tool)
   const worded = shareIn(theirs, vocabulary)
-  const asked = typed.length > 0 ? typed.map(({ word }) => hashOf(word)) : detail.message
-  const found = asked.filter((word, at) => (typed[at] ? hasTyped(typed[at], item.words, spellings) : item.words.has(word)))
+  const { section } = standing
+  const asked = typed.length > 0 ? hashesOfTyped(typed) : detail.message
+  const found =
+    typed.length > 0
+      ? hashesOfTyped(section?.found ?? typed.filter((one) => hasTyped(one, item.words, spellings)))
+      : asked.filter((word) => item.words.has(word))
   const phrase = builtIn?.phrase?.toLowerCase()
   return {
     bias: 1,
@@ -232,8 +242,7 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
     covered: Math.max(shareIn(asked, new Set(found)), meaning),
     uncovered: amount(typed.length > 0 ? asked.filter((word) => !found.includes(word)) : question.templateWords.filter(isUnknown)),
     /** A long page has some words of any question. */
-    length: Math.log1p(item.words.size) / 5,
-    section: standing.section,
+    length: Math.log1p(section?.size ?? item.words.size) / 5,
     /** Rare names in the messages. */
     sameName: Number(subjects.some((word) => item.words.has(word)) || item.subjects.some(isAsked)),
     newName: builtIn && isSameTemplate ? 0 : lacking(subjects, item.words),
@@ -250,9 +259,9 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
     samePlace: Number((place !== undefined && place === detail.place) || (test !== undefined && test === detail.test)),
     otherTest: Number(differ(test, detail.test)),
     /** The author's words show which words of the error matter. */
-    title: shareIn(item.title, vocabulary),
+    title: section?.heading ?? shareIn(item.title, vocabulary),
     ownTitle: shareIn(item.title, new Set(item.topics)),
-    topics: amount(item.topics.filter(isAsked)),
+    topics: amount(section ? hashesOfTyped(section.inHeading) : item.topics.filter(isAsked)),
     lostTopics: amount(item.topics.filter(isUnasked)),
     generic: Number(detail.isGeneric),
     cause: Number(haveSameCause(detail.cause, cause)),

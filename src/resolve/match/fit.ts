@@ -50,7 +50,6 @@ export function fitOf(
     applies?.os?.length
       ? oneOf(applies.os, here.os, PLATFORMS)
       : otherSystem(solution, text, here.os && canonical(PLATFORMS, here.os)),
-    ignoredPermissions(solution, error?.sample ?? '', text),
     otherWorkspace(solution, error?.sample ?? '', text),
     oneOf(applies?.arch, here.arch, ARCHES),
     ...versions(applies?.runtime, here.runtime),
@@ -197,40 +196,15 @@ const REMOTE =
 /** Characters searched at each end of a text. */
 const END_CHARS = 8_000
 
-const endsOf = (text: string): string =>
+/** Returns the start and the end of a long text, which show its system and its project. */
+export const endsOf = (text: string): string =>
   text.length > 2 * END_CHARS ? `${text.slice(0, END_CHARS)}\n${text.slice(-END_CHARS)}` : text
-
-/** A Windows drive as WSL mounts it. By default it stores neither owners nor Unix permissions. */
-const WINDOWS_DRIVE = /(?<![\w.-])\/mnt\/[c-z]\//
-/** A path in the Linux file system, whose permissions may be the ones to change. */
-const LINUX_PATH = /(?<![\w.-])(?:~|\$HOME|\/(?:home|root|etc|var|run|dev|opt|srv|tmp|usr\/(?:local|lib)))\//
-
-/** Returns why a fix that sets permissions does not work, if the error is on a Windows drive and its `sample` was not. */
-function ignoredPermissions(solution: Item['solution'], sample: string, text: string): string | undefined {
-  const fixText = instructionsOf(solution)
-  const [command] = /(?<![\w-])ch(?:mod|own|grp)\b/.exec(fixText) ?? []
-  if (command === undefined || /\bWSL/i.test(fixText) || WINDOWS_DRIVE.test(`${fixText}\n${sample}`)) return undefined
-  const ends = endsOf(text)
-  return WINDOWS_DRIVE.test(ends) && !LINUX_PATH.test(`${fixText}\n${ends}`)
-    ? `Windows drive in WSL here, where ${command} may have no effect`
-    : undefined
-}
 
 /** Returns the systems on which the commands of a solution run; none if they run anywhere. */
 function systemsNeeded(fixText: string): readonly System[] {
   const needed = SYSTEMS.filter(({ commands }) => commands.test(fixText))
   // `apt install nginx && systemctl start nginx` needs apt.
   return needed.some((one) => DISTRIBUTIONS.includes(one)) ? needed.filter((one) => one !== LINUX) : needed
-}
-
-/** Names and parts of one system. Unlike its `commands`, they are too weak a sign to doubt a fix for the same text. */
-const SYSTEM_PARTS =
-  /\b(?:mac(?:os|book)?|airplay|(?:home)?brew|mdnsresponder|dscacheutil|ds_store|(?:se)?linux|ubuntu|debian|system(?:d|ctl)|service \S+ (?:(?:re)?start|stop)|resolv(?:ectl|\.conf)|ufw|iptables|firewall(?:d|-cmd)|windows|wsl2?|hyper-v|iis|defender|task(?:bar| manager)|powershell|ipconfig|netfirewallrule|exe)\b/i
-
-/** Returns whether a fix may hold for only one system. */
-export function namesSystem({ solution, title }: Pick<Item, 'solution' | 'title'>): boolean {
-  const text = [title, solution?.cause, instructionsOf(solution)].join('\n')
-  return SYSTEM_PARTS.test(text) || systemsNeeded(text).length > 0
 }
 
 /** Returns the systems that a text shows, or else the platform of its sender. */

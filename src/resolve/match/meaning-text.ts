@@ -1,3 +1,4 @@
+import { firstChars } from '../../common/index.ts'
 import { type Item, proseOf } from '../../knowledge/index.ts'
 import { type Problem, understand } from '../understand.ts'
 
@@ -16,7 +17,7 @@ export function itemText(item: Item): string {
   return joined([
     title,
     question,
-    errorText?.slice(0, TEXT_CHARS_MAX / 2),
+    firstChars(errorText ?? '', TEXT_CHARS_MAX / 2),
     solution?.cause,
     solution?.action,
     proseOf(item),
@@ -25,9 +26,5 @@ export function itemText(item: Item): string {
 
 const joined = (parts: readonly (string | undefined)[]): string => {
   const lines = parts.flatMap((part) => (part ?? '').split('\n')).map((line) => line.trim())
-  return [...new Set(lines)]
-    .filter((line) => line !== '')
-    .join('\n')
-    .slice(0, TEXT_CHARS_MAX)
-    .toWellFormed()
+  return firstChars([...new Set(lines)].filter((line) => line !== '').join('\n'), TEXT_CHARS_MAX)
 }

@@ -43,10 +43,10 @@ export function judge(all: readonly Comparison[], weights: Weights): readonly Ju
  * An item is known for the error that it was saved or confirmed for, and never with a veto. One of the team with the
  * same telling message is a possible match at least. All three keep the order of the model.
  */
-function bounded({ features, hasHelped, isRepeat, veto }: Comparison, confidence: number): number {
+function bounded({ features, hasHelped, isRepeat, mayHaveHelped, veto }: Comparison, confidence: number): number {
   if (!veto && (isRepeat || hasHelped)) return KNOWN_MIN + (1 - KNOWN_MIN) * confidence
   const isWorthShowing = features.template && !features.builtIn && (features.exact || !features.generic)
-  const least = isWorthShowing || (hasHelped && veto?.is !== 'failed') ? SIMILAR_MIN : 0
+  const least = isWorthShowing || (mayHaveHelped && veto?.is !== 'failed') ? SIMILAR_MIN : 0
   return least + ((veto ? VETOED_MAX : 1) - least) * confidence
 }
 

@@ -1,8 +1,7 @@
 import { type Block, blocksOf } from '../../common/index.ts'
-import { actionWords } from '../concepts/index.ts'
-import { rootsOf } from '../plain.ts'
+import { rootsOf, type TypedWord } from '../plain.ts'
 import type { Meta } from '../search/meta.ts'
-import { hashesOf, packWords, unpackWords } from './words.ts'
+import { hashesOf, packWords, shareIn, unpackWords, weightOf } from './words.ts'
 
 /** Limits for one note: about 13 KB of META_BYTES_MAX. The sections share the words equally. */
 const SECTIONS_MAX = 120
@@ -29,56 +28,30 @@ export function packSections(title: string, text: string): Meta['sections'] {
   return sections.map(([heading, section]) => [packed(heading), packed(section)])
 }
 
-/** Credit for a word of the question, by the best place that has it: a section's heading, the title, or its text. */
-const CREDIT = { heading: 1, title: 0.7, text: 0.45 }
-/** Words that a heading may have beside those of a how-to question. With more, it is about a special case and earns less. */
-const OTHER_WORDS_MAX = 3
-/** Weight of a verb such as "run" or "add", for which a page often has another word. */
-const VERB_WEIGHT = 0.5
-const VERBS = new Set(rootsOf([...actionWords].join(' ')))
-/** Sections added to both counts of a word's rarity, so that the weights stay close together among few sections. */
-const PRIOR = { all: 10, withWord: 2 }
-
-/** Returns for each section of a note the credit for each asked word. */
-function creditsOf(
-  asked: readonly number[],
-  isHowTo: boolean,
-  sections: Meta['sections'] = [],
-): readonly (readonly number[])[] {
-  const title = unpackWords(sections[0]?.[0] ?? '')
-  return sections.map((section) => {
-    const [heading, text] = [unpackWords(section[0]), unpackWords(section[1])]
-    const others = isHowTo ? heading.filter((word) => !asked.includes(word)).length : 0
-    const inHeading = CREDIT.text + (CREDIT.heading - CREDIT.text) * Math.min(1, OTHER_WORDS_MAX / others)
-    return asked.map((word) =>
-      Math.max(
-        heading.includes(word) ? inHeading : 0,
-        title.includes(word) ? CREDIT.title : 0,
-        text.includes(word) ? CREDIT.text : 0,
-      ),
-    )
-  })
+/** The part of a page that a typed question is compared with. */
+export interface Section {
+  /** The words of the question that it has, and those in its heading. */
+  readonly found: readonly TypedWord[]
+  readonly inHeading: readonly TypedWord[]
+  /** The share of its heading that the question has. */
+  readonly heading: number
+  /** The number of its words. */
+  readonly size: number
 }
 
-/**
- * Returns for each note how well its best section fits a question, 0 to 1: the mean credit for the words, of which
- * those of few sections weigh most. `roots` must not be empty.
- */
-export function sectionScores(
-  roots: readonly string[],
-  notes: readonly Meta['sections'][],
-  isHowTo: boolean,
-): readonly number[] {
-  const asked = hashesOf(roots)
-  const byNote = notes.map((sections) => creditsOf(asked, isHowTo, sections))
-  const sections = byNote.flat()
-  const weights = asked.map((_, word) => {
-    const withWord = sections.filter((credits) => credits[word] !== 0).length
-    const rarity = Math.log(1 + (sections.length + PRIOR.all) / (withWord + PRIOR.withWord))
-    return isHowTo && VERBS.has(roots[word] ?? '') ? VERB_WEIGHT * rarity : rarity
-  })
-  const totalWeight = weights.reduce((sum, weight) => sum + weight, 0)
-  const scoreOf = (credits: readonly number[]): number =>
-    credits.reduce((sum, credit, word) => sum + credit * (weights[word] ?? 0), 0) / totalWeight
-  return byNote.map((own) => Math.max(0, ...own.map(scoreOf)))
+/** Returns a function that finds the section of a page with most words of a question. The page's title counts for each. */
+export function sectionFinder(typed: readonly TypedWord[]): (sections: NonNullable<Meta['sections']>) => Section | undefined {
+  const forms = typed.map((one) => ({ one, phrases: [[one.word], ...one.others].map((phrase) => hashesOf(rootsOf(phrase.join(' ')))) }))
+  const asked = new Set(forms.flatMap(({ phrases }) => phrases.flat()))
+  const wordsIn = (roots: readonly number[]): readonly TypedWord[] =>
+    forms.flatMap(({ one, phrases }) => (phrases.some((phrase) => phrase.length > 0 && phrase.every((root) => roots.includes(root))) ? one : []))
+  const weight = ({ found, inHeading }: Section): number => weightOf(hashesOf([...found, ...inHeading].map(({ word }) => word)))
+  return (sections) => {
+    const title = unpackWords(sections[0]?.[0] ?? '')
+    const all = sections.map(([packed, text]) => {
+      const [heading, roots] = [unpackWords(packed), unpackWords(text)]
+      return { found: wordsIn([...title, ...roots]), inHeading: wordsIn(heading), heading: shareIn(heading, asked), size: roots.length }
+    })
+    return all.toSorted((a, b) => weight(b) - weight(a))[0]
+  }
 }

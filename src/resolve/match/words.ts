@@ -127,9 +127,6 @@ export const UNREACHED = /refused|connect call failed|timed? ?out|(?:not|n't|fai
 export const PRODUCTS =
   /(postgres|psycopg)|(mysql|mariadb)|(redis(?!t)|valkey)|(mongo)|(sqlite)|(kafka)|(rabbitmq)|(elasticsearch|opensearch)|(memcached)|(cassandra)|(clickhouse)/i
 
-/** Returns a tag for the database or broker that a text names: `[redis] `. */
-export const serviceTag = (text: string): string | undefined => PRODUCTS.exec(text)?.[0].replace(/.+/, '[$&] ')
-
 /** Headings, and reasons of the operating system: each has many causes. */
 export const REASON =
   /(?::|permission denied|access is denied|no such file or directory|connection refused|exec format error|timed out|operation not permitted)(?: \(os error \d+)?[^\w:]*$/i

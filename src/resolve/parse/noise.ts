@@ -1,6 +1,6 @@
 import { anyOf } from '../../common/index.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
-import { INTRODUCTION } from '../text/personal.ts'
+import { INTRODUCTION } from '../tables/personal.ts'
 import { CONSOLE_FRAME } from './frames.ts'
 
 /* Lists of lines and messages that look like errors, but do not say why a run failed. */

@@ -1,4 +1,4 @@
-import { AWS_CALL } from '../clients.ts'
+import { AWS_CALL } from '../tables/clients.ts'
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { endOf, indent, shortType } from './tool.ts'

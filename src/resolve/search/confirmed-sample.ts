@@ -1,11 +1,11 @@
 import { firstChars, joinLines } from '../../common/index.ts'
 import { withoutClient } from '../clients.ts'
 import { normalCode } from '../codes.ts'
-import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
+import { type Fingerprinted, fingerprints, type Level, levelOf } from '../fingerprint.ts'
 import { mask } from '../mask.ts'
-import { OTHER_VERSIONS } from '../other-versions.ts'
 import { namesChecksum } from '../match/names.ts'
 import { hashOf, isDistinctive } from '../match/words.ts'
+import { EXAMPLES } from '../tables/mask-rules.ts'
 import type { Variant } from './meta.ts'
 import { isRecognised, isVague, type Problem } from '../understand.ts'
 
@@ -44,36 +44,29 @@ export function sampleOf(problem: Problem): ConfirmedSample | undefined {
     ...(code === undefined ? {} : { code }),
     ...(operation === undefined ? {} : { operation }),
     template: firstChars(template, TEMPLATE_CHARS_MAX),
-    fingerprints: [...fingerprints(primary)].flatMap(([level, print]) =>
-      SAMPLE_LEVELS.includes(level) ? [print] : [],
-    ),
+    fingerprints: anonymousPrints(primary),
     ...(names === undefined ? {} : { names }),
   }
 }
 
-/** Returns a sample of an earlier release with the template that its error has in this one. */
-export const updated = (sample: ConfirmedSample): ConfirmedSample => ({
-  ...sample,
-  template: inUsualWording(withoutClient(sample.template))
-    .replace(/^failed to build: failed to solve: /, '')
-    .replace(RUBY_ADDRESS, '$1 - connect(<n>) for <host>')
-    .replaceAll(SPLIT_URL, '<url>')
-    .replaceAll(SPLIT_VERSION, '<version>')
-    .replace(/\(from versions: (?!none).*/, '(from other versions)')
-    .replace(/^(<q>|<path>): (?:command )?not found$/, sample.tool === 'bash' ? 'command not found: $1' : '$&')
-    .replace(/\.$/, ''),
-})
-/** A version after a hyphen, of which only the start was masked: `rails-<n>.4`. */
-const SPLIT_VERSION = /(?<=-)<n>(?:\.\d+)+(?:[-+](?:<n>|[\w.]){1,40})?/g
-/** An address that was masked in pieces, because a part of it was redacted, or with its angle brackets. */
-const SPLIT_URL = /(?:\b[a-z][a-z0-9+.-]{1,20}:\/\/|<url>)<[^\s'"()]{1,800}|<<url>>/g
-const RUBY_ADDRESS = /^(?:Failed to open TCP connection to \S+ \()?(.{1,60}) - connect\(<n>\) for .*/
+const anonymousPrints = (error: Fingerprinted): readonly string[] =>
+  [...fingerprints(error)].flatMap(([level, print]) => (SAMPLE_LEVELS.includes(level) ? [print] : []))
 
-/** Rewords a template as `OTHER_VERSIONS` does a message, with examples for its placeholders. */
-function inUsualWording(template: string): string {
-  const message = template.replaceAll('<q>', "'x'").replaceAll('<path>', "'/x'").replaceAll('<n>', '1')
-  return OTHER_VERSIONS.some(([pattern]) => pattern.test(message)) ? mask(message).template : template
+/**
+ * Returns a stored sample as this release would have made it. The message is gone, so the template is filled with
+ * examples and masked again. The stored fingerprints stay, since that is only a reconstruction.
+ */
+export function updated(sample: ConfirmedSample): ConfirmedSample {
+  const message = sample.template.replaceAll(/<([a-z]+)>/g, (placeholder, kind) => EXAMPLES.get(kind) ?? placeholder)
+  const again = mask(withoutClient(message), sample.tool).template
+  // An example may be masked as another kind of value than the one that it stands for, or not at all.
+  const isReworded = again !== '' && !again.includes("'x'") && lettersOf(again) !== lettersOf(sample.template)
+  const template = isReworded ? again : sample.template
+  const prints = anonymousPrints({ ...variantOf(sample), template, message: '' })
+  return { ...sample, template, fingerprints: [...new Set([...prints, ...sample.fingerprints])] }
 }
+
+const lettersOf = (template: string): string => template.replaceAll(/<[a-z]+>|\P{L}/gu, '')
 
 /** Returns a hash of a message's template and names. */
 export const sampleHash = ({ names = '', template }: Pick<ConfirmedSample, 'names' | 'template'>): number =>

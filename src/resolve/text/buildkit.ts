@@ -19,16 +19,3 @@ export function withoutPassedSteps(text: LinesWithLevels): LinesWithLevels {
   }
   return picked(text, [...text.lines.keys()].reverse().filter(isKept).reverse())
 }
-
-/** The heading above the last lines of a failed step, which are printed again with their seconds. */
-const SUMMARY = /^ > \[.{1,8000}:$/
-
-/** Removes those seconds. Elsewhere such a number may be a part of the output. */
-export function withoutBuildSeconds(text: LinesWithLevels): LinesWithLevels {
-  let isInSummary = false
-  const lines = text.lines.map((line, at) => {
-    if (text.lines[at - 1] === '------') isInSummary = SUMMARY.test(line)
-    return isInSummary ? line.replace(/^\d{1,5}\.\d{1,3}(?: |$)/, '') : line
-  })
-  return { ...text, lines }
-}

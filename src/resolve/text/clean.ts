@@ -1,24 +1,18 @@
 import { INPUT_BYTES_MAX } from '../../common/index.ts'
-import { isWrapperLine } from '../parse/lines.ts'
-import { unwrapExport, unwrapRecords } from './records.ts'
-import { withReportsPrinted } from './reports.ts'
-import { withBodiesJoined } from './response-body.ts'
-import { withFramesOfChrome } from './browser-console.ts'
-import { withoutBuildSeconds, withoutPassedSteps } from './buildkit.ts'
-import { withoutRelay } from './console-relay.ts'
-import { withExceptionLast, withTypesInMessages } from './debug-page.ts'
-import { withPageAsText } from './error-page.ts'
-import { embeddedOutput } from './escaped.ts'
-import { withLineBreaks, withTracebackIndented } from './flattened.ts'
-import { FENCE, printedLines } from './pasted.ts'
-import { withoutFrame } from './frame.ts'
 import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LINES } from '../limits.ts'
-import { joinRows, type LinesWithLevels, picked, type Severity } from './log-level.ts'
+import { rewriter } from '../rewrite.ts'
+import { DISPLAYS } from '../tables/displays.ts'
+import { TRANSLATIONS } from '../tables/translations.ts'
+import { withoutPassedSteps } from './buildkit.ts'
+import { embeddedOutput } from './escaped.ts'
+import { type LinesWithLevels, picked, type Severity } from './log-level.ts'
+import { repaired } from './mojibake.ts'
+import { FENCE, PASTED_CHARS_MAX, printedLines } from './pasted.ts'
 import { unwrapPowershell } from './powershell.ts'
-import { dedent, dedentHooks, peel, quiet } from './prefix.ts'
-import { withoutLongStatements } from './sql-statement.ts'
-import { translated } from './translated.ts'
-import { withoutViewer } from './viewer.ts'
+import { dedent, oldestFirst, peel, quiet } from './prefix.ts'
+import { unwrapExport, unwrapRecords } from './records.ts'
+import { withBodiesJoined } from './response-body.ts'
+import { rejoin } from './wrapped.ts'
 
 /** Text without escapes and log prefixes. */
 export interface CleanedText {
@@ -66,32 +60,17 @@ export function clean(text: string): CleanedText {
     const missing = countNewlines(input, gap.from, gap.to) - 1
     marked = { ...marked, origins: marked.origins.map((at) => (at > head ? at + missing : at)) }
   }
-  marked = withoutRelay(withoutViewer(marked))
+  marked = oldestFirst(marked)
   for (let round = 0; round < LAYERS_MAX; round++) {
     // Quoted text is indented as a whole, prefixes included.
-    marked = withBodiesJoined(withReportsPrinted(withoutPassedSteps(dedent(marked))))
+    marked = withBodiesJoined(withoutPassedSteps(dedent(marked)))
     const records = (round === 0 ? unwrapExport(marked) : undefined) ?? unwrapRecords(marked)
     const peeled = records ?? peel(marked)
     if (peeled === undefined) break
     // Escape sequences inside a record only appear once it is unpacked.
     marked = records ? renderRecords(records) : peeled
   }
-  for (const step of [
-    dedent,
-    dedentHooks,
-    withoutBuildSeconds,
-    withPageAsText,
-    withoutFrame,
-    withTracebackIndented,
-    withLineBreaks,
-    withFramesOfChrome,
-    withTypesInMessages,
-    withExceptionLast,
-    withoutLongStatements,
-    withoutMinifiedSource,
-  ])
-    marked = step(marked)
-  return markQuietLines(marked)
+  return markQuietLines(dedent(marked))
 }
 
 /** Returns the text as a terminal of any width showed it; the text itself if nothing was escaped, marked or wrapped. */
@@ -103,19 +82,10 @@ export function restored(text: string): string {
   return isChanged ? lines.join('\n') : output
 }
 
-/** The place that Node.js prints above the source line of an uncaught exception. */
-const THROWN_AT = /\.[cm]?js:\d+$/
-const SOURCE_CHARS_MAX = 300
+const rewritten = rewriter([...TRANSLATIONS, ...DISPLAYS])
 
-/** Blanks out that source line if it is minified. It would outweigh the error, and is the same for all errors of a library. */
-function withoutMinifiedSource(text: LinesWithLevels): LinesWithLevels {
-  const { lines } = text
-  const isMinified = (line: string, at: number): boolean =>
-    line.length > SOURCE_CHARS_MAX && THROWN_AT.test(lines[at - 1] ?? '') && /^[\s^]*$/.test(lines[at + 1] ?? 'end')
-  return lines.some(isMinified)
-    ? { ...text, lines: lines.map((line, at) => (isMinified(line, at) ? '' : line)) }
-    : text
-}
+/** Returns a text as a terminal in English shows it, with as many lines. */
+export const translated = (text: string): string => (text.length > PASTED_CHARS_MAX ? text : rewritten(text))
 
 /** Takes carriage returns for line ends in a text that has no other. */
 const withLineFeeds = (text: string): string => (text.includes('\n') ? text : text.replaceAll('\r', '\n'))
@@ -167,16 +137,14 @@ function markQuietLines({ lines, levels, origins }: LinesWithLevels): CleanedTex
 
 /** Splits a text into lines and removes escapes and fences. */
 function renderLines(input: string): LinesWithLevels & { readonly isChanged: boolean } {
-  // A single `^M` is part of a value, and often the cause of the error.
-  const lineEnd = /\^M\n.*\^M$/m.test(input) ? /\r\n|\^M(?:\n|$)/g : '\r\n'
-  const given = input.replace(/^\ufeff/, '').replaceAll(lineEnd, '\n')
+  const given = input.replace(/^\ufeff/, '').replaceAll('\r\n', '\n')
   const rows = printedLines(given)
-  const placed = unwrapPowershell(rows)
+  const placed = unwrapPowershell({ ...rows, levels: [] })
   // Text pasted from a web page or a chat often has no-break spaces.
   const text = repaired(stripEscapes(placed.lines.join('\n'))).replaceAll(/[\u00a0\u2007\u202f]/g, ' ')
   const boxed = text.includes('╷')
   const isPlain = !boxed && !NEEDS_RENDERING.test(text)
-  const joined = rejoin({ ...placed, lines: translated(text).split('\n'), levels: [] })
+  const joined = rejoin({ ...placed, lines: translated(text).split('\n') })
   const shown = joined.lines.map((raw) => (isPlain ? raw.trimEnd() : renderLine(raw, boxed)))
   const kept = [...shown.keys()].filter((at) => !isMarkup(shown[at]))
   const isChanged = joined.lines.length < rows.lines.length || rows.lines.join('\n') !== given
@@ -209,107 +177,3 @@ function applyBackspaces(line: string): string {
   }
   return out.join('')
 }
-
-/** Range of plausible terminal widths, in columns. */
-const WIDTH_MIN = 60
-const WIDTH_MAX = 320
-/** Widths so common that a single full-width row is enough evidence of wrapping. */
-const COMMON_WIDTHS = new Set([80, 100, 120, 132, 140, 160])
-/** Horizontal rules, which fill the width without being wrapped. */
-const HORIZONTAL_RULE = /^(.)\1{9}|(?:={5}|-{5}|_{5}|\*{5}|─{5}|━{5}|⎯{5}|═{5})$/
-/** Rows of a table, and rows that dots fill up to their result. */
-const TABLE = /\S {3,}\S.* {3,}\S|\.{5}/
-/** Starts of lines that do not continue the row above. */
-const OWN_LINE =
-  /^(?:\s{2}|\t|$| [❯>] | --> |!{5}|(?:file|https?):\/\/|section_(?:start|end):|LINE \d+: |(?:DETAIL|HINT): |[$>#+*=`~✖✗●|│┃▌▎╭╰├┌└╷╵-]|(?:error|ERROR|warning|note|help|fatal|Caused by|Traceback|make|npm|husky|at|FAIL|exit status)\b|[A-Z]\w*(?:Error|Exception)\b|\[|\(fail\)|[A-Z][a-z]{1,20}(?: [a-z0-9-]|:)|[a-z][\w.-]{1,20}: |(?:[a-z]\w{1,40}\.){1,6}[A-Z]\w{1,60}: |\S{1,200}(?::\d+:(?:\d+:|in)?|\(\d+,\d+\):) |[\w.-]{1,80}\s*\| )/
-
-/** The marks that underline a line of source code. */
-export const CARETS = /^\s*[~^]+$/
-
-/** The possible end of a word before a colon: up to four letters, but no label or common program. */
-const WORD_END =
-  /^(?!(?:note|help|hint|make|bash|z?sh|curl|psql|git|ssh|sudo|env|tar|cat|go|ld|cp|mv|rm|ls):)[a-z]{1,4}: /
-
-/** Joins rows that a terminal wrapped at its width, in text copied from a screen. */
-function rejoin(text: LinesWithLevels): LinesWithLevels {
-  const { lines } = text
-  let width = 0
-  for (const line of lines) {
-    if (line.length > WIDTH_MAX) return text
-    if (line.length > width && !HORIZONTAL_RULE.test(line)) width = line.length
-  }
-  if (width < WIDTH_MIN) return text
-  const isWrapped = (at: number): boolean => {
-    const line = lines[at] ?? ''
-    const next = lines[at + 1]
-    return (
-      line.length === width &&
-      !HORIZONTAL_RULE.test(line) &&
-      !TABLE.test(line) &&
-      next !== undefined &&
-      !startsNewLine(line, next) &&
-      !isWrapperLine(next) &&
-      !CARETS.test(lines[at + 2] ?? '')
-    )
-  }
-  // A repeated line is no evidence: agents often get the same output twice.
-  const { size } = new Set(lines.filter((_, at) => isWrapped(at)))
-  if (size === 0 || (size === 1 && !COMMON_WIDTHS.has(width))) return text
-  // Other rows were wrapped, so `fail` above `ed: reason` is one word rather than a message of the program "ed".
-  const splitsWord = (at: number): boolean =>
-    lines[at]?.length === width && /[a-z]$/.test(lines[at]) && WORD_END.test(lines[at + 1] ?? '')
-  return joinRows(text, (at) => isWrapped(at) || splitsWord(at))
-}
-
-/** Joins rows as if they were wrapped within words, and as if between words. Unlike `rejoin`, it needs no evidence. */
-export function unwrappedGuesses(rows: readonly string[]): readonly string[] {
-  const longest = Math.max(...rows.map((row) => (row.trim().includes(' ') ? row.length : 0)))
-  const width = COMMON_WIDTHS.values().find((one) => one >= longest) ?? Infinity
-  // A row that is one column short has lost a space at its end.
-  const within = (row: string): string => ['', ' '][width - row.length] ?? '\n'
-  // A space would turn a quoted name into data, which is not compared.
-  const endsInName = (row: string): boolean => row.length === width && /[\s(=[]['"`‘][^\s'"`’]*$/.test(row)
-  const between = (row: string, next: string): string =>
-    /^\S/.test(next) && row.length + next.search(/ |$/) >= width && !startsNewLine(row, next) && !endsInName(row)
-      ? ' '
-      : '\n'
-  return [within, between]
-    .map((gap) => rows.reduce((text, next, at) => text + gap(rows[at - 1] ?? '', next) + next))
-    .filter((text) => text !== rows.join('\n'))
-}
-
-/** The end of a sentence, or of a line that was cut to the width. A terminal seldom wraps exactly there. */
-const SENTENCE_END = /(?: [a-z]{5,20}|['"`)]|\.\.)\.$/
-
-/** Returns whether `next` is a line of its own. Two rows that start alike are taken to share a log prefix. */
-const startsNewLine = (row: string, next: string): boolean =>
-  OWN_LINE.test(next) || (SENTENCE_END.test(row) && !next.startsWith(' ')) || next.slice(0, 3) === row.slice(0, 3)
-
-/** Characters 0x80 to 0xff of the Windows code pages that UTF-8 is often misread as: 437, 850 and 1252. */
-const CODE_PAGES: readonly string[] = [
-  'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00a0',
-  'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0',
-  new TextDecoder('windows-1252').decode(Uint8Array.from({ length: 128 }, (_, at) => at + 128)),
-]
-const BYTES = CODE_PAGES.map((page) => new Map(Array.from(page, (char, at) => [char, at + 128])))
-
-/** A run of characters that begins like misread UTF-8. */
-const GARBLED = /[┬├ΓÔ≡∩´ÂÃâðï\u00ad][\u0080-\uffff]{1,200}/g
-const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-
-/** Repairs mojibake, UTF-8 that was decoded with a Windows code page: `ÔùÅ` becomes `●`. Runs in linear time. */
-const repaired = (text: string): string =>
-  text.replaceAll(GARBLED, (run) => {
-    for (const page of BYTES) {
-      // A failed decode is expensive, so first check that the second byte is a UTF-8 continuation byte.
-      if (((page.get(run.charAt(1)) ?? 0) & 0xc0) !== 0x80) continue
-      const bytes = Array.from(run, (char) => page.get(char))
-      if (bytes.includes(undefined)) continue
-      try {
-        return strict.decode(Uint8Array.from(bytes, (byte) => byte ?? 0))
-      } catch {
-        // Ordinary text, or another code page.
-      }
-    }
-    return run
-  })

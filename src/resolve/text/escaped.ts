@@ -163,13 +163,29 @@ const ENTITY = /&(?:#(x[\da-f]{1,4}|\d{1,5})|(amp|apos|gt|lt|nbsp|quot));/gi
 const NAMED: Readonly<Record<string, string>> = { amp: '&', apos: "'", gt: '>', lt: '<', nbsp: ' ', quot: '"' }
 
 /** Decodes the entities of HTML and XML. Those for line breaks and other control characters become spaces. */
-export const withoutEntities = (text: string): string =>
+const withoutEntities = (text: string): string =>
   text.replaceAll(ENTITY, (entity, code?: string, name = '') =>
     code === undefined ? (NAMED[name] ?? entity) : plain(String.fromCharCode(Number(`0${code}`))).trim() || ' ',
   )
 
 /** Separates lines that were one line of the input. */
 export const LINE_SEPARATOR = '\u2028'
+
+/** The start of a page or a block, unlike "<p> cannot contain <div>". */
+const PAGE = /^\s*<(?:!doctype html|html|pre|code|p)\b[^<>]{0,200}>(?! [a-z])/i
+const BREAK = /<br ?\/?>|<\/(?:title|h\d|p|pre|div)>/gi
+const TAG = /<[!/]?[a-z][^<>\n]{0,400}>/gi
+/** An escaped quote, unless a message speaks of it: "can be escaped with `&apos;`". It may be escaped again. */
+const ESCAPED_QUOTE = /(?<![`'])&(?:amp;){0,3}(?:quot|apos|#0?3[49]|#x27);/
+
+/** Returns the text that a browser shows for a page, or for output that was escaped for one. */
+export function withoutHtml(text: string): string {
+  const isPage = PAGE.test(text) || text.trimEnd().endsWith('</html>')
+  // Decoded quotes would end the strings of JSON.
+  if (!isPage && (!ESCAPED_QUOTE.test(text) || /": ?"/.test(text))) return text
+  const bare = isPage ? text.replaceAll(BREAK, LINE_SEPARATOR).replaceAll(TAG, '') : text
+  return withoutEntities(bare.replaceAll(/&(?:amp;){1,3}(?=#?\w{2,5};)/g, '&'))
+}
 
 const REPORT = /^\s*(?:<\?xml[^>]*>\s*)?<(?:testsuites?|testcase|failure)\b/
 /** A failure or the standard error of a test, with its attributes and its text; or anything else up to the next one. */

@@ -30,11 +30,11 @@ export function flatMapLines(
 }
 
 /** Appends the next line to each line that `goesOn`. A joined line has the level and the place of its first row. */
-export function joinRows(text: LinesWithLevels, goesOn: (at: number) => boolean, separator = ''): LinesWithLevels {
+export function joinRows(text: LinesWithLevels, goesOn: (at: number) => boolean): LinesWithLevels {
   const starts = [...text.lines.keys()].filter((at) => at === 0 || !goesOn(at - 1))
   return {
     ...picked(text, starts),
-    lines: starts.map((at, nth) => text.lines.slice(at, starts[nth + 1]).join(separator)),
+    lines: starts.map((at, nth) => text.lines.slice(at, starts[nth + 1]).join('')),
   }
 }
 
@@ -61,7 +61,3 @@ export function numericSeverity(level: number): Severity {
   if (level <= QUIET_MAX) return 'quiet'
   return level <= WARN_MAX ? 'warn' : 'error'
 }
-
-/** Level names as they appear before a message. */
-export const LEVEL =
-  '(?:TRACE|DEBUG|INFO|INFORMATION|NOTICE|WARN|WARNING|ERROR|ERR|SEVERE|FATAL|CRITICAL|CRIT|ALERT|EMERGENCY|PANIC|LOG|VERBOSE|FINE|CONFIG|TRC|DBG|INF|WRN|FTL|trace|debug|info|notice|warn|warning|error|fatal|critical|crit|alert|emerg)'

@@ -1,11 +1,7 @@
 import { prefilter } from '../../common/index.ts'
 import { LAYERS_MAX } from '../limits.ts'
-import { serviceTag, UNREACHED } from '../match/words.ts'
-import { indent } from '../parse/tool.ts'
-import { unescaped } from './escaped.ts'
+import { type Prefix, PREFIX_START, PREFIXES } from '../tables/prefixes.ts'
 import { picked, type Severity, severityOf, type LinesWithLevels } from './log-level.ts'
-import { SHAPES, type Shape } from './prefix-shapes.ts'
-import { saysLittle } from './response-body.ts'
 import { sharedPrefix } from './shared-prefix.ts'
 
 /** Share of lines that must have a prefix before it is removed. */
@@ -15,14 +11,16 @@ const UNIQUE_SHARE = 0.3
 /** Number of lines sampled to detect a prefix. */
 const PROBE_LINES = 400
 
+/** A prefix with its compiled pattern. */
+type Shape = Omit<Prefix, 'example' | 'start' | 'writer'> & { readonly pattern: RegExp }
+
+const SHAPES: readonly Shape[] = PREFIXES.map((row) => ({ ...row, pattern: new RegExp(`^${row.start}`) }))
 const likelyShapes = prefilter(SHAPES, ({ pattern }) => pattern)
 
 /** Removes the outermost prefix; undefined when none covers enough lines. */
 export function peel(text: LinesWithLevels): LinesWithLevels | undefined {
   const nonBlank = text.lines.filter((line) => line.trim() !== '' && !line.startsWith('Attaching to '))
   if (nonBlank.length === 0) return undefined
-  const task = turboTask(nonBlank)
-  if (task) return stripPrefix(task, text)
   const probe = nonBlank.length <= PROBE_LINES ? nonBlank : sample(nonBlank)
   const padded = probe.map(withTrailingSpace)
   for (const shape of likelyShapes(padded.join('\n'))) {
@@ -31,22 +29,12 @@ export function peel(text: LinesWithLevels): LinesWithLevels | undefined {
     const share = shape.unique === true && probe.length > 2 ? UNIQUE_SHARE : SHARE_MIN
     if (hits > 0 && hits >= probe.length * (probe.length < 3 ? 1 : share)) return stripPrefix(shape, text)
   }
-  const shared = probe.every((line) => INFO.pattern.test(line)) ? INFO : sharedPrefix(probe, SHARE_MIN)
-  return shared && stripPrefix(shared, text)
+  const pattern = probe.every((line) => INFO.test(line)) ? INFO : sharedPrefix(probe, SHARE_MIN)
+  return pattern && stripPrefix({ pattern }, text)
 }
 
 /** The level at which Maven, sbt and others log what another program prints. Among other levels it is no prefix. */
-const INFO: Shape = { layer: 'logger', pattern: /^\[(?<level>INFO|info)\]:?(?: |$)/ }
-
-/** The first line of a task of Turborepo in a project with one package. */
-const TURBO_TASK = /^([\w-]{1,60}): cache (?:miss|hit|bypass), /
-
-/** Returns the prefix of such tasks. Without that line, `install: ` could be the name of a program. */
-function turboTask(lines: readonly string[]): Shape | undefined {
-  const names = new Set(lines.slice(0, PROBE_LINES).flatMap((line) => TURBO_TASK.exec(line)?.[1] ?? []))
-  if (names.size === 0) return undefined
-  return { layer: 'turbo', pattern: new RegExp(`^(?<source>${[...names].join('|')}):(?: |$)`) }
-}
+const INFO = /^\[(?<level>INFO|info)\]:?(?: |$)/
 
 /** Longest line that could consist of only a prefix. */
 const EMPTY_CHARS_MAX = 240
@@ -77,26 +65,9 @@ function stripPrefix(shape: Shape, { lines, levels, origins }: LinesWithLevels):
   return groupBySource({ lines: out, levels: outLevels, origins }, sources)
 }
 
-/** A short message without a name, a host or a port. */
-const NAMELESS = /^[a-z](?:[a-z ,]|: (?! )){1,80}(?:\d{1,6} ?m?s|\([\w =:]{1,30}\))?\.?$/i
-
-/** Words with which the client of any service reports that it has no connection left. */
-const EXHAUSTED = /\bpool\b|too many connections/i
-
-/** The reason in the fields after a line of Monolog. They are kept if it says more than the message. */
-const FIELD_REASON = /(?:"err(?:or)?":"|\(code: -?\w{1,12}\): )((?:(?! at \S)[^"\\]|\\.){8,200})/
-
-/** Returns a line without its prefix. If only the prefix says which service it is about, that name stays. */
-function afterPrefix({ after, layer }: Shape, line: string, hit: RegExpExecArray): string {
+function afterPrefix({ after }: Shape, line: string, hit: RegExpExecArray): string {
   const rest = line.slice(hit[0].length)
-  const content = after === undefined ? rest : rest.replace(after, '')
-  const reason = unescaped(FIELD_REASON.exec(rest.slice(content.length))?.[1] ?? '')
-  if (!content.includes(reason) && !saysLittle(reason, content)) return rest
-  const needsName =
-    (layer === 'logger' || layer === 'bracket') &&
-    NAMELESS.test(content) &&
-    (UNREACHED.test(content) || EXHAUSTED.test(content))
-  return needsName ? `${serviceTag(hit[0]) ?? ''}${content}` : content
+  return after === undefined ? rest : rest.replace(after, '')
 }
 
 /** Groups the interleaved lines of several programs by program; the one that wrote last comes last. */
@@ -163,10 +134,6 @@ function peelOne(shape: Shape, lines: string[], levels: Severity[], at: number):
   return true
 }
 
-/** A cheap check for lines that may start with a prefix. */
-const PREFIX_START =
-  /^(?:[\d[(#<\ufeff]|[A-Z](?:[a-z]{2} [ \d]|, \[|\d{4}|[A-Z]+[:[]|tep #)|[VDIWEF]\/|[A-Z]{1,8} [(\d]|[\w.-]{1,90}\s*\||[@\w./-]{1,80}(?::| build| test)| {1,6}\[| {4}[\w.-]{1,80}: | {7}>|\S{3,200} \(\w{5,6}-exec|[^\t]{1,120}\t)/
-
 /** Marks a line so that readers skip it. */
 export const quiet = (line: string): string => (QUIET_LINE.test(line) ? line : `INFO ${line}`)
 
@@ -179,27 +146,35 @@ function sample(lines: readonly string[]): string[] {
   return Array.from({ length: PROBE_LINES }, (_, at) => lines[Math.floor(at * step)] ?? '')
 }
 
-/** The last line of the heading that pre-commit and prek print above the output of a hook. */
-const HOOK_HEADING = /^- (?:hook id: |exit code: |duration: |files were modified)/
-
-/** Removes the two spaces by which prek indents the output of a hook. */
-export function dedentHooks(text: LinesWithLevels): LinesWithLevels {
-  let isInHook = false
-  const lines = text.lines.map((line) => {
-    if (isInHook && (line === '' || line.startsWith('  '))) return line.slice(2)
-    isInHook = HOOK_HEADING.test(line)
-    return line
-  })
-  return { ...text, lines }
-}
-
 /** Removes the indentation that all lines share, as in quoted text. */
 export function dedent(text: LinesWithLevels): LinesWithLevels {
   let common = Infinity
   for (const line of text.lines) {
     if (line === '') continue
-    common = Math.min(common, indent(line))
+    common = Math.min(common, line.length - line.trimStart().length)
     if (common === 0) return text
   }
   return common === Infinity ? text : { ...text, lines: text.lines.map((line) => line.slice(common)) }
+}
+
+/** A time at the start of a line, with or without a date. */
+const TIME = /^\[?(?:(?:\d{4}-\d\d-\d\d|[A-Z][a-z]{2} \d\d?(?:, \d{4})?(?: @)?)[T ])?\d\d:\d\d:\d\d(?:[.,]\d{1,9})?/
+
+/** Turns the records around if their times never rise. Lines without a time stay below the line above them. */
+export function oldestFirst(text: LinesWithLevels): LinesWithLevels {
+  const records: number[][] = []
+  let [falls, last] = [0, '']
+  for (const [at, line] of text.lines.entries()) {
+    const time = TIME.exec(line)?.[0]
+    if (time === undefined && records.length === 0) return text
+    if (time === undefined) records.at(-1)?.push(at)
+    else {
+      if (last !== '' && time > last) return text
+      if (time < last) falls += 1
+      records.push([at])
+      last = time
+    }
+  }
+  // One fall may be midnight.
+  return falls < 2 ? text : picked(text, records.reverse().flat())
 }

@@ -1,9 +1,8 @@
 import { anyOf } from '../../common/index.ts'
-import { LEVEL } from './log-level.ts'
-import type { Shape } from './prefix-shapes.ts'
+import { LEVEL } from '../tables/prefixes.ts'
 
 /*
- * Finds the prefix of a collector that has no shape of its own, by what most lines of a text begin with. The lines are
+ * Finds the prefix of a collector that has no row of its own, by what most lines of a text begin with. The lines are
  * compared with 0 for each number and a space for each tab.
  */
 
@@ -30,19 +29,6 @@ const OF_COLLECTOR = /[a-z].*(?:[|│]|[>\]]:?)$|▸$|0:0:0|[a-z,] 0:0|^0>$/i
 
 const normalised = (text: string): string => text.replaceAll(/\d+/g, '0').replaceAll('\t', ' ')
 
-/** The text before a stack frame of Python or JavaScript. The rules of npm, node-gyp and pytest need their own. */
-const BEFORE_FRAME =
-  /^(?!npm |gyp |E ).{0,159}?\S(?=\s+(?:File "[^"]{1,300}", line \d|at .{0,300}(?:\.[cm]?[jt]s|node:\S{1,200}):\d))/
-
-/** Returns that text if a line without a frame has it too. It is a prefix even if it has a level or a sentence. */
-function beforeFrames(lines: readonly string[], start: string): string | undefined {
-  if (!/\w/.test(start)) return undefined
-  const before = lines.map((line) => BEFORE_FRAME.exec(line)?.[0])
-  const prefix = normalised(before.find(Boolean) ?? '')
-  const isShared = prefix !== '' && start.startsWith(prefix)
-  return isShared && lines.some((line, at) => !before[at] && normalised(line).startsWith(prefix)) ? prefix : undefined
-}
-
 /** Returns the longest start that a share of the lines have. */
 function sharedStart(lines: readonly string[], share: number): string {
   const starts = lines.map((line) => `${normalised(line.slice(0, PREFIX_CHARS_MAX))} `).sort()
@@ -58,14 +44,13 @@ function sharedStart(lines: readonly string[], share: number): string {
 }
 
 /**
- * Returns the shape of such a prefix. Messages may begin alike too, as in `rsync: …`. So it needs the sign of a
+ * Returns the pattern of such a prefix. Messages may begin alike too, as in `rsync: …`. So it needs the sign of a
  * collector, or a name before both plain and indented or empty lines, as a stack trace has them.
  */
-export function sharedPrefix(lines: readonly string[], share: number): Shape | undefined {
+export function sharedPrefix(lines: readonly string[], share: number): RegExp | undefined {
   if (lines.length < LINES_MIN) return undefined
   const start = sharedStart(lines, share)
-  const certain = beforeFrames(lines, start)
-  const prefix = certain ?? UP_TO_END.exec(start.split(CONTENT, 1)[0] ?? '')?.[0]
+  const prefix = UP_TO_END.exec(start.split(CONTENT, 1)[0] ?? '')?.[0]
   if (prefix === undefined) return undefined
   const source = `^${prefix.replaceAll(/[^]/g, (char) => STANDS_FOR[char] ?? RegExp.escape(char))}`
   const pattern = new RegExp(source)
@@ -74,7 +59,6 @@ export function sharedPrefix(lines: readonly string[], share: number): Shape | u
   // Most lines are only the prefix: it is a message that is repeated.
   if (2 * gaps.length < rests.length) return undefined
   const hasStructure = gaps.length < rests.length || new Set(gaps).size > 1
-  if (certain === undefined && !OF_COLLECTOR.test(prefix) && !(hasStructure && /[a-z]/i.test(prefix)))
-    return undefined
-  return { layer: 'shared', pattern: new RegExp(String.raw`${source}\s{0,${Math.min(...gaps)}}`) }
+  if (!OF_COLLECTOR.test(prefix) && !(hasStructure && /[a-z]/i.test(prefix))) return undefined
+  return new RegExp(String.raw`${source}\s{0,${Math.min(...gaps)}}`)
 }

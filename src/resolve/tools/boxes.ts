@@ -1,6 +1,6 @@
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { type ContextReader, endOf, findBelow, NO_COMMAND, placeIn, type Tool } from '../parse/tool.ts'
-import { PERSONAL } from '../text/personal.ts'
+import { PERSONAL } from '../tables/personal.ts'
 
 /** Reads a chain of `  × error`, `  ├─▶ cause`, `  ╰─▶ root cause`, and reports the last link. */
 const readArrowChain: ContextReader = (draft, lines, at) => {

@@ -1,5 +1,5 @@
 import { plain } from '../../common/index.ts'
-import { AWS_CALL } from '../clients.ts'
+import { AWS_CALL } from '../tables/clients.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
 import { continued, endOf, findAbove, findBelow, type ContextReader, type Tool } from '../parse/tool.ts'

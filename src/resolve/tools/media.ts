@@ -1,6 +1,6 @@
 import { KEYWORD } from '../parse/generic.ts'
 import { type ContextReader, endOf, findBelow, type Tool } from '../parse/tool.ts'
-import { FFMPEG_TAG } from '../text/prefix-shapes.ts'
+import { FFMPEG_TAG } from '../tables/prefixes.ts'
 
 /** The parts of FFmpeg that a line is from. */
 const FFMPEG_PART = String.raw`(?:\[${FFMPEG_TAG}\] ){1,2}`

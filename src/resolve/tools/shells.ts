@@ -1,7 +1,7 @@
 import { WEIGHT } from '../occurrence.ts'
 import { KEYWORD } from '../parse/generic.ts'
 import { type ContextReader, findBelow, NO_COMMAND, type Tool } from '../parse/tool.ts'
-import { FOREIGN_FAILURE } from '../text/translated.ts'
+import { FOREIGN_FAILURE } from '../tables/translations.ts'
 
 /** Messages that a shell prints when a signal ends a program. */
 const SIGNALS: Readonly<Record<string, string>> = {

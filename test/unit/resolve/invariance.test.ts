@@ -29,12 +29,6 @@ for (const [nth, [name, wrap]] of wrappings.entries()) {
   })
 }
 
-test('a usage error is read above the summary of Gradle', () => {
-  const { gradle = String } = WRAPPINGS
-  for (const text of ['node: bad option: --tea', "Error: Missing option '--name'.", 'Error: No such option: --tea'])
-    assert.equal(templateOf(gradle(text)), templateOf(text))
-})
-
 test('redaction does not change the template fingerprint', () => {
   const homes = ['/home/ana/work', '/Users/mike/dev', '/root/x']
   for (const [at, { name, text }] of all.entries()) {

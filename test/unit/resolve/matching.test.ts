@@ -7,7 +7,7 @@ import { bandOf } from '../../support/shared-fix.ts'
 
 function knownFor({ fixes, known: _known, topic: _topic, ...input }: MatchingCase): number | null {
   const items = fixes.map(({ action, error, title }) => fixOf({ text: error, fix: action, title }, 'titled'))
-  const [first] = knowing({ ...items })(input)
+  const [first] = knowing(Object.fromEntries(items.entries()))(input)
   return first?.band === 'known' ? Number(first.item) : null
 }
 

@@ -59,8 +59,8 @@ test('a line from Linux keeps its commands on another system', () => {
 })
 
 test('a hook names the system of alternative commands', () => {
-  const problem = understand({ text: 'Error: listen EADDRINUSE: address already in use :::3000' })
-  assert.match(fixForHook(starter.answer(problem, 1, false, { env: { os: 'win32' } })), /` \(PowerShell\)/)
+  const answer = answerTo('Error: listen EADDRINUSE: address already in use :::3000', { env: { os: 'win32' } })
+  assert.match(fixForHook(answer), /` \(PowerShell\)/)
 })
 
 test('the path of the Android SDK is written without a variable of an earlier command', () => {

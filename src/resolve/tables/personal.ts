@@ -1,5 +1,3 @@
-import { anyOf } from '../../common/index.ts'
-
 /* The words of a person around an error in a post. `described.ts` reads a single line that has both. */
 
 /** The words with which a person introduces an error: "When I deploy, I get this error:". */
@@ -21,8 +19,3 @@ export const ANNOUNCING = /^(?=.*\b(?:[Ii]|[Ww]e|[Mm]y|me|you)\b).{0,400}\b(?:th
 /** A sentence of the person who asks: "I cannot see why", "What am I missing?". */
 export const PERSONAL =
   /^(?:[A-Z][\w,.!' -]{0,200} )?(?:I(?:'m|'ve| [a-z]{2})|[Mm]y [a-z]{2}|am I\b)|\b(?:[Aa]ny (?:ideas?|help)|[Ww]hat|[Hh]ow|[Ww]hy)\b[\w,' -]{0,200}\?$/
-/** The start of a text in which a person writes about an error. */
-export const POST = anyOf([
-  INTRODUCTION,
-  /^(?:(?:Hi|Hello|Hey)\b.{0,30}\n{1,2})?(?:[\w,.!`' -]{1,200} )?(?:I|[Ww]e|[Mm]y)[ ']/,
-])

@@ -119,3 +119,14 @@ export const RULES: readonly (readonly [name: string, source: string])[] = [
   ['function', String.raw`(?<![\w$.])[A-Za-z_$][\w$]{0,80}(?:(?:\.|::|->)[A-Za-z_$<][\w$<>]{0,80}){0,10}\(\)`],
   ['dotted', String.raw`(?<![\w$./-])[A-Za-z_$][\w$]{0,80}(?:(?:\.|::)[A-Za-z_$][\w$]{0,80}){1,12}(?![\w(])`],
 ]
+
+/** A value for each placeholder, which the rules above mask as that placeholder again. */
+export const EXAMPLES: ReadonlyMap<string, string> = new Map([
+  ['q', "'x'"],
+  ['n', '7'],
+  ['path', '/x/y'],
+  ['url', 'https://x.example/y'],
+  ['host', '10.0.0.1:80'],
+  ['version', '1.2.3'],
+  ['package', 'x@1.2.3'],
+])

@@ -1,0 +1,58 @@
+import { failedTestOf, type Problem, type ProblemInput, shortenedOutput, understand } from '../resolve/index.ts'
+import { type ReadOutput, readOutput } from './read-output.ts'
+
+/*
+ * Reading a megabyte of log takes 0.2 s. So the node has another thread read a large text first, and holds the result
+ * here while the request runs. Reading is pure: a held result changes no answer.
+ */
+
+/** The results of reading a text. */
+export interface Reading {
+  readonly problem?: Problem
+  /** The part of the text that the capture of a fix keeps. */
+  readonly shortened?: string
+  /** What an item keeps of the text. */
+  readonly output?: ReadOutput
+}
+
+/** A text, and the result that its request will ask for. `shortened` comes with `problem`. */
+export interface TextToRead extends ProblemInput {
+  readonly needs: keyof Reading
+}
+
+/** Characters that are kept for a capture. */
+const SHORTENED_CHARS = 64 * 1024
+
+export function readText({ needs, ...input }: TextToRead): Reading {
+  const { text = '' } = input
+  if (needs === 'output') return { output: readOutput(text) }
+  const problem = understand(input)
+  if (needs === 'problem') return { problem }
+  const { primary } = problem
+  const shortened = primary ? shortenedOutput(text, primary.message, SHORTENED_CHARS, failedTestOf(problem)) : ''
+  return { problem, shortened }
+}
+
+const held = new Set<{ readonly input: ProblemInput; readonly reading: Reading }>()
+
+/** Holds a reading until the returned function is called. */
+export function holdReading(input: ProblemInput, reading: Reading): () => void {
+  const entry = { input, reading }
+  held.add(entry)
+  return () => void held.delete(entry)
+}
+
+export const isSameInput = (a: ProblemInput, b: ProblemInput): boolean =>
+  a.text === b.text && a.command === b.command && a.exitCode === b.exitCode && a.report === b.report
+
+/** Returns a held reading that has the needed result. */
+export const heldReading = ({ needs, ...asked }: TextToRead): Reading | undefined =>
+  held.values().find(({ input, reading }) => needs in reading && isSameInput(input, asked))?.reading
+
+/** Returns the part of a failed command's output that matters, if another thread has found it; else the whole. */
+export const shortenedIfHeld = (text: string): string =>
+  held.values().find(({ input, reading }) => reading.shortened && input.text === text)?.reading.shortened ?? text
+
+/** Returns what is stored of an output. */
+export const outputOf = (text: string): ReadOutput =>
+  heldReading({ text, needs: 'output' })?.output ?? readOutput(text)
