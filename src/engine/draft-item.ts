@@ -1,15 +1,4 @@
-import {
-  badInput,
-  type Fields,
-  isDeeper,
-  isObject,
-  issueText,
-  ITEM_BYTES_MAX,
-  ITEM_DEPTH_MAX,
-  ITEM_LIMITS,
-  SwarmError,
-  utf8Length,
-} from '../common/index.ts'
+import { badInput, type Fields, firstChars, isDeeper, isObject, issueText, ITEM_BYTES_MAX, ITEM_DEPTH_MAX, ITEM_LIMITS, SwarmError, utf8Length } from '../common/index.ts'
 import { plainDeep, redact, redactDeep, redactFix, summed } from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
 import { beforeRedaction, packagesNamed } from '../resolve/index.ts'
@@ -129,7 +118,7 @@ function withAvoided(guide: NewGuide, { action, avoid = [] }: DraftInput): NewGu
   const [first, ...later] = guide.steps
   if (!first || action !== undefined || avoid.length === 0) return guide
   const added = avoid.map(({ tried, why }) =>
-    `Does not help: ${tried}${why ? ` (${why})` : ''}`.slice(0, ITEM_LIMITS.stepPitfallMax),
+    firstChars(`Does not help: ${tried}${why ? ` (${why})` : ''}`, ITEM_LIMITS.stepPitfallMax),
   )
   const pitfalls = [...(first.pitfalls ?? []), ...added].slice(0, ITEM_LIMITS.stepPitfallEntriesMax)
   return { ...guide, steps: [{ ...first, pitfalls }, ...later] }
@@ -175,7 +164,7 @@ function asTitle(lines: readonly string[]): string {
   if (line.length <= ITEM_LIMITS.titleMax) return line
   // Readers redact the title again, and a placeholder that was cut grows back.
   for (let end = ITEM_LIMITS.titleMax - 1; ; end--) {
-    const title = `${line.slice(0, end)}…`
+    const title = `${firstChars(line, end)}…`
     if (redact(title).text.length <= ITEM_LIMITS.titleMax) return title
   }
 }

@@ -1,4 +1,4 @@
-import { ITEM_LIMITS } from '../common/index.ts'
+import { firstChars, ITEM_LIMITS, lastChars } from '../common/index.ts'
 import type { Item } from '../knowledge/index.ts'
 import { levelOf, redactedOutput, storedExcerpt, translated, understand } from '../resolve/index.ts'
 import { plain, type RedactedOutput, redactOutput } from '../safety/index.ts'
@@ -33,7 +33,7 @@ export function readError(clean: string): ReadError {
   const { detail, primary } = understand({ text: clean })
   const excerpt = primary ? storedExcerpt(detail, SAMPLE_MAX) : headAndTail(clean)
   // Reading decodes JSON and HTML, which can reveal a secret that was escaped.
-  const sample = clean.includes(excerpt) ? excerpt : redactOutput(excerpt).text.slice(0, SAMPLE_MAX)
+  const sample = clean.includes(excerpt) ? excerpt : firstChars(redactOutput(excerpt).text, SAMPLE_MAX)
   const whole = clean.trim()
   // The sample has English labels, which may be shorter.
   const isShortened = visibleLength(sample) < Math.min(visibleLength(whole), visibleLength(translated(whole)))
@@ -41,9 +41,9 @@ export function readError(clean: string): ReadError {
     error: {
       sample,
       tool: primary?.tool || undefined,
-      type: primary?.type?.slice(0, ITEM_LIMITS.typeMax) || undefined,
-      code: primary?.code?.slice(0, ITEM_LIMITS.codeMax) || undefined,
-      message: primary?.message.slice(0, ITEM_LIMITS.messageMax),
+      type: firstChars(primary?.type ?? '', ITEM_LIMITS.typeMax) || undefined,
+      code: firstChars(primary?.code ?? '', ITEM_LIMITS.codeMax) || undefined,
+      message: primary ? firstChars(primary.message, ITEM_LIMITS.messageMax) : undefined,
     },
     problem: primary?.fingerprints.find((print) => levelOf(print) === 'exact'),
     firstLine: whole.split('\n', 1).join(''),
@@ -52,6 +52,6 @@ export function readError(clean: string): ReadError {
 }
 
 const headAndTail = (text: string): string =>
-  text.length > SAMPLE_HEAD + SAMPLE_TAIL ? `${text.slice(0, SAMPLE_HEAD)}\n…\n${text.slice(-SAMPLE_TAIL)}` : text
+  text.length > SAMPLE_HEAD + SAMPLE_TAIL ? `${firstChars(text, SAMPLE_HEAD)}\n…\n${lastChars(text, SAMPLE_TAIL)}` : text
 
 const visibleLength = (text: string): number => plain(text).replaceAll(/\s/g, '').length

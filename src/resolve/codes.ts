@@ -9,7 +9,7 @@ export interface Code {
 }
 
 const UNAMBIGUOUS =
-  /^(?:TS\d{3,5}|E\d{4}|clippy::[\w:]+|rustdoc::\w+|ERR_[A-Z0-9_]+|CS\d{4}|MSB\d{4}|NU\d{4}|NETSDK\d{4}|YN\d{4}|C\d{4}|LNK\d{4}|FS\d{4}|BC\d{5}|CA\d{4}|SC\d{4}|DEP\d{4}|ORA-\d{5})$/
+  /^(?:TS\d{3,5}|E\d{4}|rustdoc::\w+|ERR_[A-Z0-9_]+|CS\d{4}|MSB\d{4}|NU\d{4}|NETSDK\d{4}|YN\d{4}|C\d{4}|LNK\d{4}|FS\d{4}|BC\d{5}|CA\d{4}|SC\d{4}|DEP\d{4}|ORA-\d{5})$/
 const SYSTEM = /^E(?:[A-Z]{3,}[A-Z0-9]*|2BIG|IO)$/
 const SQLSTATE = /^(?=.*\d)[0-9A-Z]{5}$/
 const SQL_TOOLS = /^(?:psql|postgres|postgresql|pg|node-postgres|node|psycopg2?|asyncpg|sqlalchemy|jdbc|sql)$/
@@ -30,12 +30,14 @@ export function normalCode(code: string | undefined, tool: string): Code | undef
   if (tool === 'tsc' && /^\d{4,5}$/.test(raw)) return { code: `TS${raw}`, strong: true }
   if (tool === 'curl' && /^\d{1,2}$/.test(raw)) return { code: `curl:${raw}`, strong: true }
   if (MEANINGLESS.test(shape)) return undefined
+  // An attribute has underscores where an option has hyphens.
+  if (shape.startsWith('clippy::')) return { code: shape.replaceAll('-', '_'), strong: true }
   if (UNAMBIGUOUS.test(shape)) return { code: shape, strong: !BROAD.test(shape) }
   if (/^(?:npm|yarn|pnpm)$/.test(tool) && /^E[A-Z0-9]+$/.test(shape)) return { code: `npm:${shape}`, strong: true }
   if (SYSTEM.test(shape)) return { code: shape, strong: false }
   if (SQL_TOOLS.test(tool) && SQLSTATE.test(shape)) return { code: `sql:${shape}`, strong: true }
   // gcc and clang use the same names for their warnings.
-  if (shape.startsWith('-W')) return { code: `cc:${shape}`, strong: false }
+  if (shape.startsWith('-W')) return { code: `cc:${shape.replaceAll(/.*,|(?<=^-W)error=/g, '')}`, strong: false }
   if (/^[A-Z][A-Z0-9]*_[A-Z0-9_]+$/.test(shape)) return { code: shape, strong: false }
   if (!/^[\w.:/@-]+$/.test(shape)) return undefined
   return { code: shape.startsWith(`${tool}:`) ? shape : `${tool}:${shape}`, strong: RULES.test(tool) }

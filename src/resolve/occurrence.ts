@@ -6,11 +6,11 @@ export interface Param {
 
 /**
  * - `primary`: the error that the search uses.
- * - `cause`: an error between the primary one and its root cause.
- * - `other`: another error of the text.
- * - `cascade`: a repetition or a consequence of an earlier error.
- * - `warning`: only a warning.
- * - `wrapper`: a message that another tool failed.
+ * - `other`: a clear error that is independent of the primary one, and of each earlier `other`.
+ * - `cause`: another exception in the chain of causes of an error that is listed before it.
+ * - `cascade`: a repetition or a consequence of an error, or a vague line beside it.
+ * - `warning`: a warning, or an error that the run survived.
+ * - `wrapper`: a message that something failed, without the reason.
  */
 export type Role = 'primary' | 'cause' | 'other' | 'cascade' | 'warning' | 'wrapper'
 
@@ -68,16 +68,12 @@ export interface Draft {
   /** First line and the line after the last, in the cleaned text. */
   readonly start: number
   readonly end: number
-  /** The lines within the span that quote the output of another program, which is read like a text of its own. */
-  readonly output?: { readonly from: number; readonly to: number; readonly indent?: string } | undefined
-  /** This exception was meant to be caught: a test raised it, or a library as a part of its normal work. */
-  readonly isInternal?: boolean
   /** The cause, printed within the span. */
   readonly cause?: Draft | undefined
 }
 
 /** An error in a text, with its template and role. Its `code` is canonical: `TS2307`, `npm:E404`, `curl:7`. */
-export interface Occurrence extends Omit<Draft, 'cause' | 'firstWins' | 'isInternal' | 'output' | 'wrapper'> {
+export interface Occurrence extends Omit<Draft, 'cause' | 'firstWins' | 'wrapper'> {
   /** True if the code identifies the problem by itself. */
   readonly strong: boolean
   readonly template: string

@@ -1,6 +1,6 @@
 import { type Draft, WEIGHT } from './occurrence.ts'
 import { parse } from './parse.ts'
-import { shortType } from './parse/tool.ts'
+import { shortType } from './parse/span.ts'
 
 /** An error as structured data. */
 export interface ErrorReport {

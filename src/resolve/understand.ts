@@ -5,7 +5,7 @@ import { fingerprints, type Level } from './fingerprint.ts'
 import { CONTEXT_LINES, MESSAGE_CHARS_MAX, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, TEXT_CHARS_MAX } from './limits.ts'
 import { type Cause, causeOf, causeTerms } from './match/causes.ts'
 import { hasManyCauses } from './match/generic.ts'
-import { hashesOf, hashOf, similarity, stableWords, templateWords } from './match/words.ts'
+import { hashesOf, hashOf, stableWords } from './match/words.ts'
 import { type Occurrence, WEIGHT } from './occurrence.ts'
 import { occurrenceOf, parse } from './parse.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
@@ -132,7 +132,7 @@ function understandUncached(input: ProblemInput): Problem {
   const reading = read(input)
   // Only an answer needs the further errors; indexing an item does not.
   const further = lazily(() =>
-    unrelated(reading.occurrences).map((one) => ({
+    reading.occurrences.filter(({ role }) => role === 'other').slice(0, ANSWERED_MAX - 1).map((one) => ({
       ...problemOf(input, { ...reading, occurrences: [one] }, 0),
       further: [],
     })),
@@ -245,18 +245,6 @@ function contextOf(around: readonly string[], vague: boolean): string {
 
 /** Errors of one output that are answered. */
 const ANSWERED_MAX = 3
-/** Similarity from which two messages are one error. */
-const RELATED_MIN = 0.5
-
-/** Returns the clear errors after the first that resemble no earlier one. */
-function unrelated(occurrences: readonly Occurrence[]): readonly Occurrence[] {
-  const chosen = occurrences.slice(0, 1)
-  for (const one of occurrences.slice(1, SUMMARIES_MAX)) {
-    const isNew = chosen.every(({ template }) => similarity(templateWords(template), templateWords(one.template)) < RELATED_MIN)
-    if (one.role === 'other' && one.weight >= WEIGHT.labelled && isNew) chosen.push(one)
-  }
-  return chosen.slice(1, ANSWERED_MAX)
-}
 
 /** Returns whether an error was found in the text. A closing line alone is none. */
 export const isRecognised = ({ detail: { lacksError, primary } }: Problem): boolean =>

@@ -1,37 +1,16 @@
 import { firstIssue } from '../clients.ts'
 import { SPAN_LINES_MAX } from '../limits.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
+import { BUNDLER_MESSAGE, CAUSE, HEAD, LOOSE_HEAD, MESSAGE_END, SELF_EXPLANATORY } from '../tools/exceptions.ts'
+import { PRISMA_REASON, STEP } from '../tools/shared.ts'
 import { frameOf, STACK } from './frames.ts'
-import { BUN_PROPERTY, endOf, indent, shortType, typeAndCode } from './tool.ts'
+import { endOf, indent, shortType } from './span.ts'
 
-const TYPE = String.raw`(?:[\w$]+\.)*[\w$]*(?:Error|Exception|Rejection|Warning)|(?:[a-z_]\w*\.)+[A-Z][\w$]*`
-/** Prefixes before the type: `Uncaught `, `Exception in thread "main" `, `Caused by: `. */
-const LEAD = String.raw`(?<lead>(?:\(node:\d+\) (?:UnhandledPromiseRejectionWarning: )?|Exception (?:during run: |in thread "[^"\n]{0,200}" )|Unhandled (?:[Ee]xception[.:]|Promise Rejection:) |error: (?=Uncaught )|Uncaught (?:\(in promise\) )?|\[!\] (?:\(\S{1,80} [\w-]{1,60}\) )?|\[[\w-]{1,30}\] |[⨯✖✘×] |<ref \*\d> |\[errors\]: \[ ?|\[cause\]:? |(?:cause|parent|driverError): |(?:Error|Failure|Cause|Suppressed|[Ss]tack|STACK)(?: [Tt]race| TRACE)?: (?=[\w.]{0,200}(?:Error|Exception)(?:: |$))|(?:(?:Error: )?\w{1,20}\.\${0,2}eval\w{0,10}|DOMException): (?=\w{0,60}Error: )|ERROR {2}(?=\[\w{0,60}Error: )|\[cause \d\]: |[Cc]aused by: |---> ){0,3})`
-/** First line of an exception: `TypeError [ERR_INVALID_ARG_TYPE]: message`. */
-const HEAD = new RegExp(
-  String.raw`^\s*${LEAD}(?<bracket>\[)?(?!driver(?:Adapter)?Error: )(?<type>${TYPE})(?: \[(?<label>[A-Za-z][\w-]+)\]| \(\w{1,40}\))?(?::? ?$|(?::|;.{0,400}? columnNumber: \d{1,7};) (?<message>.*)|(?= \{$))`,
-)
-/**
- * Like `HEAD`, but with any capitalized type name. Accepted only when a stack frame follows. Vite and ESLint print
- * labels between a message and its stack.
- */
-const LOOSE_HEAD = new RegExp(
-  String.raw`^\s*${LEAD}(?<bracket>\[)?(?!(?:File|Plugin|Rule): )(?<type>[A-Z][\w$.]{1,80}|error)(?: \[(?<label>[A-Za-z][\w-]+)\])?: (?<message>.*)$`,
-)
-const CAUSE = /^\s*(?:\[cause\]|\[errors\]|[Cc]aused by:(?: |$)|---> )/
 /** Gradle prints the cause on the next line, and Node.js the first error of an `AggregateError`. */
 const CAUSE_ALONE = /^\s*(?:Caused by:|\[errors\]: \[)$/
 /** Source lines that Vitest prints between an error and its cause. */
 const SOURCE = /^\s{1,12}\d{0,7}\||^$/
 const SOURCE_LINES_MAX = 10
-/** Messages to skip, mostly from bundlers: the actual errors follow, or the tool has its own rule for them. */
-const BUNDLER_MESSAGE =
-  /^(?:Turbopack build|Build|Transform) failed with \d+ errors?:?$|Unable to compile TypeScript:$|plugin-typescript TS\d|^Module not found: |^Could not find or load main class/
-/** Build tool messages that only say which step failed, or that the reason was printed above. */
-export const STEP =
-  /^(?:Execution failed for task|Could not (?:resolve all |determine the dependencies of )|A problem occurred (?:evaluating|configuring) |A failure occurred while executing|Process '.{0,600}' finished with non-zero|Compilation (?:failed|error)|There were failing tests|Failed to execute goal .{1,400}: Compilation failure|Internal compiler error|Manifest merger failed with multiple|Multiple build operations failed|A build operation failed|There was a failure while executing)/
-/** Types that are more informative than their cause, which is therefore dropped. */
-const SELF_EXPLANATORY = /^(?:NoClassDefFoundError|UnsupportedClassVersionError)$/
 /** Labels of a warning that is printed with a stack, as those of React and Ember are. */
 const WARNING_TYPE = /^(?:Warning|DEPRECATION)$/
 /** A type of Java's own library. */
@@ -48,7 +27,7 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
   if (!head) return undefined
   const inner = depth < CAUSES_MAX && innermostIn(lines, head)
   if (inner) return inner
-  const message = commandOutput(lines, head) ?? restOfMessage(lines, head, depth)
+  const message = restOfMessage(lines, head, depth)
   const frame = frameOf(lines[message.end])
   const hasStack = frame !== undefined || message.cause !== undefined
   if (depth === 0 && !hasStack && !head.needsNoStack) return undefined
@@ -58,7 +37,7 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
     message.cause ?? properties.cause ?? causeAt(lines, endOf(lines, properties.end, SOURCE, SOURCE_LINES_MAX), depth)
   const [tool, language] = frame ?? runtimeOf(head.type, cause)
   const { code, type } = typeAndCode(head.type, head.label)
-  const isStep = STEP.test(head.firstRow) || repeatsOutput(lines, head, stackEnd)
+  const isStep = STEP.test(head.firstRow)
   const weight = frame || cause || head.isCause ? WEIGHT.stack : WEIGHT.typed + 1
   return {
     by: 'tool',
@@ -71,22 +50,25 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
     weight: isStep ? WEIGHT.wrapper : WARNING_TYPE.test(head.type) ? WEIGHT.minor : weight,
     start: at,
     end: Math.max(properties.end, cause?.end ?? 0),
-    output: message.output,
     cause: SELF_EXPLANATORY.test(shortType(head.type)) ? undefined : cause,
   }
 }
 
-/** Returns whether an error of zx adds nothing to the output of its failed command, which it has as its message. */
-const repeatsOutput = (lines: readonly string[], { at, firstRow }: Head, stackEnd: number): boolean =>
-  /^ {4}exit code: \d+$/.test(lines[stackEnd] ?? '') &&
-  (firstRow === '' || lines.slice(Math.max(0, at - MESSAGE_LINES_MAX), at).includes(firstRow))
+/** Interprets the label in brackets: a code in `Error [ERR_X]`, the actual type in `DOMException [TimeoutError]`. */
+function typeAndCode(type: string, label = ''): Pick<Draft, 'code' | 'type'> {
+  const isCode = /^[A-Z][A-Z0-9_]+$/.test(label)
+  // The test runner of Node.js prints `TypeError [Error]` for an error with a code.
+  return {
+    type: label === '' || label === 'Error' || isCode ? shortType(type) : label,
+    code: isCode ? label : undefined,
+  }
+}
 
 /** Reads the first line of an exception. */
 function headAt(lines: readonly string[], at: number) {
   const line = lines[at] ?? ''
   const groups = (HEAD.exec(line) ?? (frameOf(lines[at + 1]) && LOOSE_HEAD.exec(line)))?.groups
-  // Bun prints the constants of a DOMException below its message.
-  if (!groups || line === 'DOMException {') return undefined
+  if (!groups) return undefined
   const { bracket, label, lead = '', message = '', type = '' } = groups
   // A bare type above carets is a line of source.
   if (BUNDLER_MESSAGE.test(message) || (message === '' && CARETS.test(lines[at + 1]?.trim() ?? ''))) return undefined
@@ -116,7 +98,7 @@ function causeAt(lines: readonly string[], at: number, depth: number): Draft | u
 }
 
 /** The part between an exception's first line and its stack: more rows of the message, and perhaps a cause. */
-type Message = Pick<Draft, 'cause' | 'end' | 'output'> & { readonly rows: readonly string[] }
+type Message = Pick<Draft, 'cause' | 'end'> & { readonly rows: readonly string[] }
 
 /** Reads a message up to its stack, its cause, or the next exception. */
 function restOfMessage(lines: readonly string[], { at, isWarning, line, type }: Head, depth: number): Message {
@@ -150,18 +132,6 @@ function runtimeOf(type: string, cause: Draft | undefined): readonly [tool: stri
   return [cause?.tool ?? 'node', cause?.language ?? 'javascript']
 }
 
-/** The first frame of the error that Node.js throws for a failed command. */
-const EXEC_FRAME = /^\s+at (?:genericNodeError|checkExecSyncError|ChildProcess\.exithandler) /
-const OUTPUT = new RegExp(`^(?!.*Command failed|${EXEC_FRAME.source})`)
-
-/** Reads the output of a failed command, which Node.js puts between its message and its stack. */
-function commandOutput(lines: readonly string[], { at, message }: Head): Message | undefined {
-  if (!message.startsWith('Command failed')) return undefined
-  const end = endOf(lines, at + 1, OUTPUT, SPAN_LINES_MAX)
-  if (!EXEC_FRAME.test(lines[end] ?? '')) return undefined
-  return { rows: lines.slice(at + 1, end).map((row) => row.trim()), end, output: { from: at + 1, to: end } }
-}
-
 type Properties = Pick<Draft, 'cause' | 'code' | 'end'>
 
 /** A property that holds another error. Vite's `runnerError` has only a stack. */
@@ -185,13 +155,6 @@ function propertiesFrom(lines: readonly string[], from: number, errorIndent: num
   return { code, cause, end: from }
 }
 
-/** A sentence, an error in the schema, or the error of the database below Prisma's heading for it. */
-export const PRISMA_REASON =
-  /^(?!Error occurred during query execution:$|.*:\d+:\d+$)(?:[A-Za-z][a-z']+ |error: [A-Z])|^ConnectorError\(/
-
-/** Lines that end the message: "Require stack:", diffs, source excerpts, links. */
-const MESSAGE_END =
-  /^$|^\[\d{4}-\d\d-\d\d|^[✖✘✗×❌⨯] |^Require stack:|^Warning Couldn't format source|^This file is being treated as |^[+-] |^(?:> ?)?\d{1,7} ?[|:] |^[\^╭╷]|^,-\[|^https?:|^\S{1,300} \(\d{1,7}:\d{1,7}\)$|^(?:At file|File|Plugin): |^This is most likely unintended|^Call log:$|^\(Session info: |^pptr:|^\S{1,100} \(<anonymous>\)$|^[\w./@-]{1,300}\.[a-z]{2,6}$/
 /** Carets that underline a line of source. */
 const CARETS = /^\^+$/
 /** Returns the informative part of a multi-line JavaScript message, at most four lines. */
@@ -207,9 +170,7 @@ function firstParagraph(messageLines: readonly string[]): string {
     /^Failed to .*[!:]$/.test(messageLines[0] ?? '') && messageLines[1] === ''
       ? messageLines.toSpliced(1, 1)
       : messageLines
-  const stop = lines.findIndex(
-    (line, at) => at > 0 && (MESSAGE_END.test(line) || BUN_PROPERTY.test(line) || CARETS.test(lines[at + 1] ?? '')),
-  )
+  const stop = lines.findIndex((line, at) => at > 0 && (MESSAGE_END.test(line) || CARETS.test(lines[at + 1] ?? '')))
   return lines
     .slice(0, stop === -1 ? 4 : Math.min(stop, 4))
     .join('\n')

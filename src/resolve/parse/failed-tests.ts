@@ -115,33 +115,3 @@ function nameIn(line: string): string | undefined {
   // Playwright adds a line number and a rule. pytest writes `Cart.sums` in a heading, and `Cart::sums` in its summary.
   return name?.replaceAll(/: ?\d+| ─+$/g, '').replaceAll('::', '.')
 }
-
-/** The mark of a test that passed. A heading above it is only a line of progress. */
-const PASSED = /^\s*[✓✔√] /
-/** The line with which Node.js, Mocha, pytest, RSpec and Minitest begin their reports, after all tests have run. */
-const REPORTS =
-  /^(?:✖ failing tests:| {2}\d{1,6} failing|={3,200} (?:ERRORS|FAILURES) ={3,200}|Failures:|Finished in .{1,80} assertions\/s\.)$/
-
-/** Returns the number of that line, or -1. Any heading above it is a line of progress. */
-export const reportsAt = (lines: readonly string[]): number => lines.findIndex((line) => REPORTS.test(line))
-
-/** Returns the error that is reported for each failed test, with the test's name. Errors that it logged follow that one. */
-export function failedTests(lines: readonly string[], errors: readonly Draft[]): ReadonlyMap<Draft, string> {
-  const failures = new Map<Draft, string>()
-  const inOrder = errors.toSorted((a, b) => a.start - b.start)
-  const first = reportsAt(lines) + 1
-  for (const [nth, error] of inOrder.entries()) {
-    const from = Math.max(error.start - HEADING_LINES, first, inOrder[nth - 1]?.end ?? 0)
-    const above = lines.slice(from, Math.min(error.end, error.start + 2))
-    const heading = above.findLast((line) => HEADING.test(line) || PASSED.test(line))
-    const name = HEADING.exec(heading ?? '')?.groups?.['name']
-    if (name !== undefined && !PASSED.test(lines[error.end] ?? '')) failures.set(error, name)
-  }
-  return failures
-}
-
-/** Lines that show that tests fail in another order in each run: a seed, or a worker of pytest-xdist. */
-const SHUFFLED =
-  /^(?:Run options: .{0,200}--seed|Randomized with seed|Using --randomly-seed|-test\.shuffle \d|Random [Ss]eed: |\[gw\d{1,3}\] )/
-
-export const isShuffled = (lines: readonly string[]): boolean => lines.some((line) => SHUFFLED.test(line))

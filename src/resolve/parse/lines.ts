@@ -1,9 +1,10 @@
 import { anyOf, BoundedMap, lazily, prefilter } from '../../common/index.ts'
 import { peeledForms } from '../text/prefix.ts'
+import { KEYWORD } from '../tools/shared.ts'
 import { TOOLS } from './all.ts'
 import { exception } from './exception.ts'
 import { STACK } from './frames.ts'
-import { generic, KEYWORD } from './generic.ts'
+import { generic } from './generic.ts'
 import { type Reader, readersOf } from './tool.ts'
 import { headless, isHeadless, traceback } from './traceback.ts'
 
@@ -39,7 +40,7 @@ const SIGNS = anyOf(
   [
     // "error" counts whole, so that `stderr` does not use up the share of `error:`.
     /\berror\b:?|error:|err|exce|\.exc\.|fail|fatal|fault|panic|traceback|assert|expected|reject|violation/,
-    /warn|deprecated|severe|critical|^E(?::| {2})|\sE[: ]|^└─ Cause: /,
+    /warn|deprecated|severe|critical|^E(?::| {2})|\sE[: ]/,
     KEYWORD,
     // Symbols, a response body, a type of Ruby, and a compiler's message
     /[✘❌✗⛔]|\{ ?["']|[a-z]::\w+: |:\d+:\d+: /,

@@ -2,7 +2,7 @@ import { anyOf } from '../../common/index.ts'
 import { CONTEXT_LINES } from '../limits.ts'
 import type { Draft } from '../occurrence.ts'
 import { isFrame, STACK } from './frames.ts'
-import { endOf } from './tool.ts'
+import { endOf } from './span.ts'
 
 /** Files of runtimes, standard libraries and test runners, which appear in the stacks of unrelated errors. */
 const RUNTIME =
@@ -182,10 +182,6 @@ export function placeOf(lines: readonly string[], error: Draft): Partial<Place> 
   if (file === undefined || line === undefined) return {}
   return { file: /^(?:[A-Za-z]:)?[/\\]/.test(file) ? basename(file) : file, line, routine }
 }
-
-/** Returns whether an error comes from a test or its helper, and not from the code that it tests. */
-export const isThrownInTest = (lines: readonly string[], error: Draft): boolean =>
-  TEST_FILE.test(error.file ?? ownPlace(lines, error)?.file ?? '')
 
 /** Files that configure a whole project, and so fix an error wherever it is reported. */
 const SETTINGS = [

@@ -1,4 +1,4 @@
-import { INPUT_BYTES_MAX } from '../../common/index.ts'
+import { firstChars, INPUT_BYTES_MAX } from '../../common/index.ts'
 import { HEAD_CHARS, HEAD_LINES, LAYERS_MAX, LINE_CHARS_MAX, TAIL_CHARS, TAIL_LINES } from '../limits.ts'
 import { rewriter } from '../rewrite.ts'
 import { DISPLAYS } from '../tables/displays.ts'
@@ -127,7 +127,7 @@ function markQuietLines({ lines, levels, origins }: LinesWithLevels): CleanedTex
   for (const [at, line] of lines.entries()) if (line.trim() !== '') distinctLevels.add(levels[at] ?? '')
   return {
     lines: lines.map((line, at) => {
-      const short = FENCE.test(line) ? '' : line.slice(0, LINE_CHARS_MAX)
+      const short = FENCE.test(line) ? '' : firstChars(line, LINE_CHARS_MAX)
       return levels[at] === 'quiet' && short.trim() !== '' ? quiet(short) : short
     }),
     levels: distinctLevels.size > 1 ? [...levels] : lines.map(() => ''),

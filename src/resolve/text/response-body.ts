@@ -1,4 +1,4 @@
-import { matchesIn, oneLine, terms } from '../../common/index.ts'
+import { firstChars, matchesIn, oneLine, terms } from '../../common/index.ts'
 import { LINE_CHARS_MAX } from '../limits.ts'
 import { BODY, VAGUE_WORDS } from '../tables/fields.ts'
 import { unescaped } from './escaped.ts'
@@ -42,7 +42,7 @@ function fieldsOf(text: string): { readonly fields: readonly Field[]; readonly l
   const keys: string[] = []
   const tokens = matchesIn(text.slice(0, LINE_CHARS_MAX), TOKEN)
   for (const { 0: token, 2: quoted, 3: colon, 4: bare = '', 5: bareColon, index } of tokens) {
-    const value = (quoted ?? bare).slice(0, VALUE_CHARS_MAX)
+    const value = firstChars(quoted ?? bare, VALUE_CHARS_MAX)
     if (token === '{' || token === '[') keys.push('')
     else if (token === '}' || token === ']') keys.pop()
     else if (colon ?? bareColon)

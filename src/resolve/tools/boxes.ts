@@ -1,194 +1,48 @@
-import { type Draft, WEIGHT } from '../occurrence.ts'
-import { type ContextReader, endOf, findBelow, NO_COMMAND, placeIn, type Tool } from '../parse/tool.ts'
-import { PERSONAL } from '../tables/personal.ts'
+import { WEIGHT } from '../occurrence.ts'
+import type { Near, Tool } from '../parse/tool.ts'
+import { NO_COMMAND } from './shared.ts'
 
-/** Reads a chain of `  × error`, `  ├─▶ cause`, `  ╰─▶ root cause`, and reports the last link. */
-const readArrowChain: ContextReader = (draft, lines, at) => {
-  const end = endOf(lines, at + 1, /^\s{0,40}(?:[│├╰|`]|$)|^\s{3,}(?!help: |note: |hint: )\S/, 60)
-  const block = lines.slice(at + 1, end)
-  const stop = block.findIndex(
-    (line) => line.trim() === '' || /^\s{0,40}(?:,-|╭─)|^\s*(?:help|note|hint): /.test(line),
-  )
-  const links = linksOf(draft.message, stop < 0 ? block : block.slice(0, stop))
-  const place = findBelow(lines, at + 1, /^\s{0,40}(?:,-|╭─)+\[\s?([^\s\]]{1,300}?):(\d{1,7}):\d{1,7}\s?\]/, 60)
-  const above = lines.slice(Math.max(0, at - 2), at).findLast((line) => line !== '') ?? ''
-  const code =
-    /^(?:Error: )?((?:ERR_PNPM_|[A-Z]{2,8}_)[A-Z0-9_]{2,60}|[a-z][\w-]{1,40}(?:::[\w-]{1,60}){1,4})\s*$/.exec(
-      above,
-    )?.[1]
-  const isLabelled = code !== undefined || lines[at]?.startsWith('Error: ') || /^Error: [a-z-]+$/.test(above)
-  if (links.length === 1 && !place && !isLabelled) return undefined
-  return {
-    ...draft,
-    tool: isOxlint(draft, lines) ? 'oxlint' : toolOfChain(links.join(' '), code, place?.[1]),
-    code,
-    message: links.at(-1) ?? '',
-    ...placeIn(place),
-    // Turborepo prints the reason for a warning in the same form.
-    weight: above.includes('Turborepo will still function') ? WEIGHT.warning : draft.weight,
-    end: stop < 0 || place ? end : at + 1 + stop,
-  }
+const NPM = String.raw`^\s*npm (?:error|ERR!)`
+/** npm prints one error as a block of such lines. */
+const NPM_ERROR = { pattern: new RegExp(NPM), block: /^\s*npm |^\s*$/ }
+const NPM_FIELD = String.raw`(?:errno|syscall|path|dest|file|cwd|command|code|signal|workspace|location|stack|host|port|hostname)\b|A complete log|Lifecycle script|in workspace|at location|(?:Linux|Darwin|Windows_NT|System \w+) \d|argv |(?:node|npm) +-?v|Please include the |\S*-debug(?:-\d+)?\.log$`
+const NPM_LABEL = String.raw`(?:E\d{3}|\d{3}|notarget|notsup|ERESOLVE|enoent|peer|nospc|engine|network|audit|JSON\.parse|EINVALIDPACKAGENAME)\b`
+/** The first line of the block that is no field. If the block was pasted as one line, the message follows the code. */
+const NPM_MESSAGE: Near = {
+  pattern: new RegExp(
+    String.raw`${NPM} +(?:code E[A-Z\d]+ )?(?!${NPM_FIELD}|${NPM_LABEL}$)(?:${NPM_LABEL} *)?(?<message>\S.*?)(?: while parsing ['"].*)?$`,
+  ),
+}
+/** An error of a script, which npm quotes. */
+const NPM_QUOTES = { ...NPM_ERROR, rank: WEIGHT.tool - 2 }
+
+/** The chain of `× error`, `├─▶ cause` and `╰─▶ root cause`. */
+const ARROWS = {
+  pattern:
+    /^(?:\s{0,6}×|\s{1,8}x|Error: {3}[×x]) (?<message>(?!.*did not run successfully|.*externally managed|Failed to build installable|Encountered error while)\S.{2,600})$/,
+  block: /^\s{0,40}[│├╰|`,╭]|^\s{3,}(?!help: |note: |hint: )\S/,
+  join: /^\s{0,40}(?:│ {1,40}| {4})(?!help: |note: |hint: |,-|╭─|\d+ [|│])([^\s│|].{0,600})$/,
+}
+const ROOT_ARROW: Near = {
+  last: true,
+  pattern: /^\s{0,40}(?:├─▶|╰─▶|\|->|`->|├─>|╰─>) (?: {1,4}[×x] )?(?<message>.{1,600})$/,
+}
+const BOX_PLACE: Near = {
+  below: 4,
+  pattern: /^\s{0,40}(?:,-|╭─)+\[\s?(?<file>[^\s\]]{1,300}?):(?<line>\d{1,7}):\d{1,7}\s?\]/,
 }
 
-/** Returns the messages of a chain, from its first one and the lines below that. */
-function linksOf(first: string, below: readonly string[]): readonly string[] {
-  const links = [first]
-  for (const line of below) {
-    const link = /^\s{0,40}(?:├─▶|╰─▶|\|->|`->|├─>|╰─>) (?: {1,4}[×x] )?(.{1,600})$/.exec(line)?.[1]
-    const continuation = /^\s{0,40}(?:[│|] {1,40}| {2})([^\s│|].{0,600})$/.exec(line)?.[1]
-    const last = links.at(-1) ?? ''
-    if (link !== undefined) links.push(link)
-    // Continues a wrapped line. No space is added after a break at `/` or `-`.
-    else if (continuation !== undefined)
-      links[links.length - 1] = `${last}${/[/-]$/.test(last) ? '' : ' '}${continuation}`
-  }
-  return links
-}
-
-/** Recognises oxlint, which names the rule (`eslint(no-debugger): `) and prints a summary below a syntax error. */
-const isOxlint = ({ message, start }: Draft, lines: readonly string[]): boolean =>
-  /^[a-z][\w-]{1,40}\([\w/-]{1,60}\): /.test(message) ||
-  findBelow(lines, start + 1, /^Found \d+ warnings? and \d+ errors?\.$/, 12) !== undefined
-
-function toolOfChain(text: string, code: string | undefined, file: string | undefined): string {
-  if (code?.startsWith('ERR_PNPM_')) return 'pnpm'
-  if (/\.[jt]sx?$/.test(file ?? '')) return 'swc'
-  if (/requirement|resolving|(?<!`|Module )build|distribution|wheel|`pyproject|Python|registry/.test(text))
-    return 'uv'
-  return file && !/\.(?:json|toml|ya?ml)$/.test(file) ? 'swc' : ''
-}
-
-/** Reads uv's chain of `error: message`, `  cause: cause`, `  cause: root cause`. */
-const readCauseList: ContextReader = (draft, lines, at) => {
-  if (!lines[at + 1]?.startsWith('  cause: ')) return undefined
-  const end = endOf(lines, at + 1, /^ {2}cause: |^ {3,}\S/, 60)
-  const block = lines.slice(at + 1, end)
-  const root = block.slice(block.findLastIndex((line) => line.startsWith('  cause: ')))
-  // A parse error quotes the source first and explains the problem below it.
-  const parts = root.filter((line) => !/^[\s\d]+\|/.test(line)).map((line) => line.replace(/^ {2}cause:/, '').trim())
-  const message = parts.join(' ').slice(0, 600)
-  // An OS error alone does not say which operation failed, so another rule reads the first line instead.
-  return /\(os error \d+\)$/.test(message) ? undefined : { ...draft, message, end }
-}
-
-/** A sentence goes on where it quotes the error of a cloud, or the output of a command. */
-const FIRST_SENTENCE =
-  /^.{10,400}?(?<!with error|exited with \d+|exit status \d+(?=\. Output: )|\. Output|^Call to function \S+ failed)[.!:](?= [A-Z]|$)/
-
-/** The start of its location, its source or its values, in a post that has lost the indentation. */
-const UNINDENTED = /^(?=on \S{1,200}\.tf\w{0,4} line \d|with \S{1,200},$|\d{1,6}: |[├│])/
-
-/** Reads a Terraform error: title, location, source excerpt and explanation. */
-const readTerraformError: ContextReader = (draft, lines, at) => {
-  const unboxed = (line: string): string => line.replace(/^[│╷╵] ?/, '').replace(UNINDENTED, '  ')
-  const end = endOf(lines, at + 1, /^(?!│? ?(?:Error|Warning): |exit status|Exited with code|╵|For more help)/, 60)
-  const below = lines.slice(at + 1, end).map(unboxed)
-  const place = below
-    .map((line) => /^\s{2,4}(?:on|with) (\S{1,200})(?: line (\d{1,6})|,)/.exec(line))
-    .find((hit) => hit !== null)
-  const explanation = below.filter((line) => !/^\s{2,4}(?:on|with) \S|^\s{1,8}\d{1,6}: |^\s+[├│]/.test(line))
-  const from = explanation.findIndex((line) => line.trim() !== '')
-  // Without a box, the line of another program may follow directly.
-  const to = explanation.findIndex(
-    (line, row) =>
-      row > from && (line.trim() === '' || (explanation[row - 1]?.endsWith('.') && /^[^A-Z\s]/.test(line))),
-  )
-  // The first paragraph explains the error; the rest is advice.
-  const paragraph =
-    from < 0
-      ? ''
-      : explanation
-          .slice(from, to < 0 ? undefined : to)
-          .map((line) => line.trim())
-          .join(' ')
-  // Many programs print `Error: message`, so more evidence of Terraform is needed.
-  const isTerraform =
-    place ||
-    (from === 1 && /\bregistry\.(?:terraform\.io|opentofu\.org)\//.test(paragraph)) ||
-    /Terraform|OpenTofu|state lock|^Backend |^Module not installed|^Inconsistent dependency|^Initialization required/.test(
-      draft.message,
-    )
-  const isLikely =
-    from === 1 &&
-    /^(?!#)\S+ \S+ \S/.test(paragraph) &&
-    !PERSONAL.test(paragraph) &&
-    // A usage error of click has no explanation below it.
-    !/^(?:Missing (?:option|argument)|Invalid value for) '/.test(draft.message) &&
-    /^(?:Failed to |Error |Unsupported |Invalid |Required |No (?!such )|Missing |Resource |Plugin |Provider |Saved plan|Cycle: |Reference |Duplicate |Argument |Unclosed |Could not (?!find or load )|[a-z]+ing )/.test(
-      draft.message,
-    )
-  if (!isTerraform && !isLikely) return undefined
-  const firstSentence = FIRST_SENTENCE.exec(paragraph)?.[0] ?? paragraph.slice(0, 400)
-  // A sentence that ends in a colon introduces details, unless it has a reason of its own before them.
-  const isReason = !/^(?:[^:]*:)?$/.test(firstSentence)
-  return {
-    ...draft,
-    message: isReason ? `${draft.message}: ${firstSentence.replace(/:$/, '')}` : draft.message,
-    ...(place?.[2] === undefined ? {} : { file: place[1], line: Number(place[2]) }),
-    weight: draft.message.startsWith('Terraform encountered problems') ? WEIGHT.minor : WEIGHT.tool,
-    end,
-  }
-}
-
-const LABEL =
-  /^(?:E\d{3}|\d{3}|notarget|notsup|ERESOLVE|enoent|peer|nospc|engine|network|audit|JSON\.parse|EINVALIDPACKAGENAME)\b\s*/
-const SKIP =
-  /^(?:errno|syscall|path|dest|file|cwd|command|code|signal|workspace|location|stack|host|port|hostname)\b|^A complete log|^\s*$|^Lifecycle script|^in workspace|^at location|^(?:Linux|Darwin|Windows_NT|System \w+) \d|^argv |^(?:node|npm) +-?v|^Please include the |^\S*(?:-debug(?:-\d+)?\.log)$/
-/** Other programs' errors that npm quotes, most specific first. */
-const QUOTED: readonly (readonly [tool: string, pattern: RegExp])[] = [
-  ['gcc', /^\S{1,300}:\d+:\d+: (?:fatal )?error: (.{3,400})$/],
-  [
-    'node-gyp',
-    /^gyp ERR! (?:stack Error: )?((?:Could not find any|You need to install|`?\w+`? not found|ENOENT|EACCES).{3,400})$/,
+const TERRAFORM = {
+  block: /^(?!│? ?(?:Error|Warning): |exit status|Exited with code|╵|For more help)/,
+  // The first sentence of the explanation, unless it only introduces details.
+  read: [
+    {
+      after: /^(?!.*Error message: )/,
+      pattern:
+        /^(?:│ )?(?!Error(?: message)?: |Lock Info:|on \S{1,200} line \d|with \S{1,200},$|\d{1,6}: )(?<reason>[^\s│├╷].*)/,
+    },
   ],
-  ['git', /^(?:remote: )?(?:fatal|error): ((?!Could not read from remote|\[Circular ).{3,400})$/],
-  ['npm', /^(?:<ref )?\S{0,60}\s?((?:\w+Error|Error|ERR!|error): .{3,400})$/],
-  ['bash', /^sh: (?:\d+: |line \d+: |(?=\S{1,200} (?:command )?not found$))(.{3,300})$/],
-  ['powershell', /^(The (?:token|term|string) .{3,400})$/],
-]
-const NOT_FOUND = /^(?<name>[\w.+/@-]{1,200}): (?:command )?not found$/
-
-/** Reads a block of `npm error` or `npm ERR!` lines as one error. */
-const readNpmBlock: ContextReader = (draft, lines, at) => {
-  const end = endOf(lines, at + 1, /^\s*npm |^\s*$/, 200)
-  const messages = lines
-    .slice(at, end)
-    .flatMap((line) => /^\s*npm (?:error|ERR!)(?: (.*)|$)/.exec(line)?.[1]?.trim() ?? [])
-    // When the block is pasted as one line, the message follows the code.
-    .flatMap((line) => /^(code E[A-Z\d]+) (\S.*)/.exec(line)?.slice(1) ?? line)
-  const codes = messages.flatMap((line, row) => (/^code\s+\S+$/.test(line) ? [row] : []))
-  // The next failure begins with its code.
-  const firstFailure = messages.slice(
-    0,
-    codes.find((row) => row > (codes[0] ?? 0) && messages[row] !== messages[codes[0] ?? 0]),
-  )
-  const code = firstFailure[codes[0] ?? -1]?.replace(/^code\s+/, '')
-  const details = firstFailure.filter((line) => !SKIP.test(line))
-  const [first = '', second = ''] = details
-    .map((line) => line.replace(LABEL, '').replace(/ while parsing ['"].*$/s, ''))
-    .filter((line) => line !== '')
-  // "Unknown cli flag:" has the flag in a list below.
-  const message = first.endsWith(':') && second.startsWith('- ') ? `${first}${second.slice(1)}` : first
-  const found = { ...draft, message, end }
-  // npm only repeats the exit code of the script it ran; the cause is in that script's output.
-  const isOfScript = code === undefined && (message === '' || /^\S{1,200}@\S{0,40} \S{1,80}: `/.test(message))
-  if (isOfScript || /^(?:\d{1,3}|ELIFECYCLE)$/.test(code ?? '')) {
-    const [quoted] = QUOTED.flatMap(([tool, pattern]) =>
-      details
-        .flatMap((line) => pattern.exec(line)?.[1] ?? [])
-        .map((text) => (tool === 'bash' ? text.replace(NOT_FOUND, NO_COMMAND) : text))
-        .map((text) => ({ ...draft, tool, message: text, weight: WEIGHT.tool - 2, end })),
-    )
-    return {
-      ...found,
-      message: message || 'Lifecycle script failed',
-      weight: WEIGHT.fallback,
-      wrapper: true,
-      cause: quoted,
-    }
-  }
-  const operation = firstFailure.map((line) => /^syscall\s+(\w+)/.exec(line)?.[1]).find((one) => one !== undefined)
-  return { ...found, code, operation, weight: code === undefined ? WEIGHT.typed - 2 : WEIGHT.tool }
+  join: /^(?:│ )?([^\s│╵].*)/,
 }
 
 /** Tools that print errors as blocks: npm, Terraform, and pnpm, uv, swc and oxlint. */
@@ -201,29 +55,193 @@ export const boxes: readonly Tool[] = [
     versions: { npm: /\bnpm(?:@|\/| version )<V>/ },
     family: 'javascript',
     language: 'javascript',
-    errors: [[/^\s*npm (?:error|ERR!)/, readNpmBlock]],
-    warnings: [/^npm warn install-scripts \d{1,4} packages? had (?<message>.*):$/],
+    errors: [
+      {
+        ...NPM_ERROR,
+        only: [{ pattern: new RegExp(String.raw`${NPM} code +(?!ELIFECYCLE|\d{1,3}$)(?<code>\S+)`) }],
+        read: [
+          NPM_MESSAGE,
+          { pattern: new RegExp(String.raw`${NPM} syscall +(?<operation>\w+)`) },
+          { after: /flags?:$/, pattern: new RegExp(`${NPM} +- (?<reason>.+)`) },
+        ],
+        example: 'npm error code ERESOLVE unable to resolve dependency tree',
+      },
+      {
+        ...NPM_QUOTES,
+        tool: 'gcc',
+        only: [
+          { pattern: new RegExp(String.raw`${NPM} \S{1,300}:\d+:\d+: (?:fatal )?error: (?<message>.{3,400})$`) },
+        ],
+        example: 'npm error ../src/cart.cc:3:10: fatal error: cairo.h: No such file or directory',
+      },
+      {
+        ...NPM_QUOTES,
+        tool: 'node-gyp',
+        only: [
+          {
+            pattern: new RegExp(
+              String.raw`${NPM} gyp ERR! (?:stack Error: )?(?<message>(?:Could not find any|You need to install|\x60?\w+\x60? not found|ENOENT|EACCES).{3,400})$`,
+            ),
+          },
+        ],
+        example: 'npm error gyp ERR! stack Error: Could not find any Python installation to use',
+      },
+      {
+        ...NPM_QUOTES,
+        tool: 'git',
+        only: [
+          {
+            pattern: new RegExp(
+              String.raw`${NPM} (?:remote: )?(?:fatal|error): (?!Could not read from remote|\[Circular )(?<message>.{3,400})$`,
+            ),
+          },
+        ],
+        example:
+          "npm error fatal: unable to access 'https://127.0.0.1:9/x.git/': Failed to connect to 127.0.0.1 port 9 after 0 ms: Couldn't connect to server",
+      },
+      {
+        ...NPM_QUOTES,
+        only: [
+          {
+            pattern: new RegExp(
+              String.raw`${NPM} +(?:<ref \S{1,9} )?(?<message>(?:[\w-]{1,40}: )?(?:\w{0,60}Error|ERR!|error): .{3,400})$`,
+            ),
+          },
+        ],
+        example: 'npm error   error: [Circular *1],',
+      },
+      {
+        ...NPM_QUOTES,
+        tool: 'bash',
+        message: NO_COMMAND,
+        only: [
+          {
+            pattern: new RegExp(
+              String.raw`${NPM} sh: (?:(?:line )?\d+: )?(?<name>[\w.+/@-]{1,200}): (?:command )?not found$`,
+            ),
+          },
+        ],
+        example: 'npm error sh: 1: patch-package: not found',
+      },
+      // npm only repeats the exit code of a script; the cause is in that script's output.
+      {
+        ...NPM_ERROR,
+        rank: WEIGHT.fallback,
+        isWrapper: true,
+        message: 'Lifecycle script failed',
+        only: [
+          { pattern: new RegExp(String.raw`${NPM} (?:code |Lifecycle script|\S{1,200}@\S{0,40} \S{1,80}: \x60)`) },
+        ],
+        example: 'npm ERR! site@1.2.0 build: `webpack --mode production`',
+      },
+      { ...NPM_ERROR, rank: WEIGHT.typed - 2, only: [NPM_MESSAGE], example: 'npm error   --install-strategy' },
+    ],
+    warnings: [
+      {
+        pattern: /^npm warn install-scripts \d{1,4} packages? had (?<message>.*):$/,
+        example:
+          'npm warn install-scripts 1 package had install scripts blocked because they are not covered by allowScripts:',
+      },
+    ],
   },
   {
     names: 'uv pnpm swc oxlint',
     isCompiler: true,
     errors: [
-      [
-        /^(?:\s{0,6}×|\s{1,8}x|Error: {3}[×x]) (?<message>(?!.*did not run successfully|.*externally managed|Failed to build installable|Encountered error while)\S.{2,600})$/,
-        readArrowChain,
-      ],
-      [/^error: \S/, readCauseList],
+      {
+        ...ARROWS,
+        tool: 'pnpm',
+        only: [{ above: 2, pattern: /^(?:Error: )?(?<code>ERR_PNPM_\w{2,60})\s*$/ }],
+        read: [ROOT_ARROW],
+        example: 'Error: ERR_PNPM_NO_SCRIPT\n  × Missing script: nope',
+      },
+      {
+        ...ARROWS,
+        tool: 'oxlint',
+        only: [BOX_PLACE, { pattern: /[×x] [a-z][\w-]{1,40}\([\w/-]{1,60}\): / }],
+        example: '  x eslint(no-debugger): `debugger` statement is not allowed\n   ,-[a.js:1:1]',
+      },
+      {
+        ...ARROWS,
+        tool: 'swc',
+        only: [BOX_PLACE],
+        read: [ROOT_ARROW],
+        unless: { below: 4, pattern: /\.(?:json|toml|ya?ml):\d/ },
+        example: '  x Unexpected token\n   ,-[b.js:1:9]',
+      },
+      {
+        ...ARROWS,
+        only: [
+          ROOT_ARROW,
+          { pattern: /requirement|resolving|(?<!`|Module )build|distribution|wheel|`pyproject|Python|registry/ },
+        ],
+        example:
+          '× Failed to build `shop @ file:///srv/shop`\n╰─▶ Call to `setuptools.build_meta.build_wheel` failed (exit status: 1)',
+      },
+      {
+        ...ARROWS,
+        tool: '',
+        only: [ROOT_ARROW],
+        example: ' x Missing tasks in project\n `->   x Could not find task `build` in project',
+      },
+      {
+        ...ARROWS,
+        tool: '',
+        only: [BOX_PLACE],
+        example: ' x Found `pipeline` field instead of `tasks`.\n  ,-[turbo.json:1:13]',
+      },
+      // An error of the system does not say which operation failed, so another row reads the first line instead.
+      {
+        pattern: /^error: \S/,
+        block: /^ {2}cause: |^ {3,}\S/,
+        only: [{ last: true, pattern: /^ {2}cause: (?<message>.+)/ }],
+        unless: { pattern: /\(os error \d+\)$/ },
+        join: /^ {3,}([^\s\d|].*)/,
+        example: 'error: Failed to parse: `pyproject.toml`\n  cause: TOML parse error at line 1, column 1',
+      },
     ],
   },
   {
     names: 'terraform tofu opentofu terragrunt',
+    // Of an explanation, only the first sentence counts.
+    aside: /(?<=: .{10,400})(?<!with error|exited with \d+\.|exit status \d+\.)(?<=[.!]) [A-Z].*|:$/g,
     standalone: 'terraform',
     runsOthers: 'apply destroy plan init',
     versions: { terraform: /^Terraform <V>/ },
     isCompiler: true,
     errors: [
-      [/^(?:Terraform|OpenTofu) has no command named (?<name>"[^"]{1,80}")/, 'there is no command named $<name>'],
-      [/^(?:[│╷╵>] ?)?Error: (?<message>.{3,300})$/, readTerraformError],
+      {
+        pattern: /^(?:Terraform|OpenTofu) has no command named (?<name>"[^"]{1,80}")/,
+        message: 'there is no command named $<name>',
+        example: 'Terraform has no command named "nope".',
+      },
+      // Many programs print `Error: message`, so more evidence of Terraform is needed.
+      {
+        pattern: /^(?:[│╷╵>] ?)?Error: (?<message>.{3,300})$/,
+        ...TERRAFORM,
+        only: [
+          {
+            below: 4,
+            pattern:
+              /^(?:│ )? {0,4}on (?<file>\S{1,200}) line (?<line>\d{1,6})|^(?:│ )? {2,4}with \S{1,200},$|\bregistry\.(?:terraform\.io|opentofu\.org)\//,
+          },
+        ],
+        example:
+          'Error: Call to unknown function\n  on main.tf line 1, in output "x":\nThere is no function named "nofunc".',
+      },
+      {
+        pattern:
+          /^(?:[│╷╵>] ?)?Error: (?!Terraform encountered)(?=.{0,300}(?:Terraform|OpenTofu|state lock)|Backend |Module not installed|Inconsistent dependency|Initialization required|Failed to (?:query available provider|install provider|load plugin|get existing workspaces))(?<message>.{3,300})$/,
+        ...TERRAFORM,
+        example: 'Error: Error acquiring the state lock',
+      },
+      {
+        pattern:
+          /^Error: (?<message>(?:Unsupported|Invalid|Missing required|Duplicate|Reference to) (?:argument|attribute|block|provider|resource|undeclared|reference|index|function).{0,200})$/,
+        ...TERRAFORM,
+        example: 'Error: Unsupported argument\nAn argument named "colour" is not expected here.',
+      },
+      { pattern: /^│ Error: (?<message>.{3,300})$/, ...TERRAFORM, example: '│ Error: Cycle: aws_vpc.a, aws_vpc.b' },
     ],
   },
 ]

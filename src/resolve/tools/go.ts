@@ -1,52 +1,14 @@
-import { SPAN_LINES_MAX } from '../limits.ts'
 import { WEIGHT } from '../occurrence.ts'
-import { type ContextReader, continued, endOf, findBelow, indexBelow, type Tool } from '../parse/tool.ts'
+import type { Tool } from '../parse/tool.ts'
+import { NEXT_LINE } from './shared.ts'
 
-/** Reads a Go panic or fatal error with its stack. */
-const readGoPanic: ContextReader = (draft, lines, at) => {
-  const end = endOf(
-    lines,
-    at + 1,
-    /^(?:$|\s|goroutine |runtime stack:|\[signal |created by |\.\.\.|[\w./*()[\]][\w./*)[\]%~-]*\(.*\)$)/,
-    SPAN_LINES_MAX,
-  )
-  const isDump = findBelow(lines, at + 1, /^(?:goroutine \d+ |runtime stack:|\[signal )/, 5) !== undefined
-  const type = (lines[at] ?? '').startsWith('fatal') ? 'fatal error' : 'panic'
-  return isDump || type === 'panic' ? { ...draft, type, weight: WEIGHT.stack, end } : undefined
-}
-/** Returns whether the test that printed a line passed. */
-const isFromPassingTest = (lines: readonly string[], at: number): boolean => {
-  const above = lines
-    .slice(Math.max(0, at - 30), at)
-    .findLast((line) => /^\s*--- (?:PASS|FAIL|SKIP)|^=== (?:RUN|NAME|CONT) /.test(line))
-  const verdict =
-    above?.includes('---') === true
-      ? above
-      : lines.slice(at, at + 60).find((line) => /^\s*--- (?:PASS|FAIL|SKIP)/.test(line))
-  return verdict !== undefined && !verdict.includes('FAIL')
-}
-
-/** Words of a failed check. Go prints these and the lines of `t.Log` in the same form. */
-const GO_FAILURE =
-  /^(?!warning)(?:.*\b(?:want(?:ed)?|got|expect(?:ed|ing)|should|must|err(?:or)?|fail\w*|mismatch|not)\b|.* != )/i
-const TESTIFY_ERROR = /^\s+Error: +\t/
+const STACK_BLOCK =
+  /^(?:$|\s|goroutine |runtime stack:|\[signal |created by |\.\.\.|[\w./*()[\]][\w./*)[\]%~-]*\(.*\)$)/
+const TEST_LINE = String.raw`^(?:\s+|(?=\S{1,320}:$))(?<file>[^\s:]{1,300}_test\.go):(?<line>\d{1,7}):`
+const TEST_BLOCK = /^\s+(?!\S+_test\.go:\d|--- )\S/
+const PASSED = { above: 1, below: 1, pattern: /^\s*--- (?:PASS|SKIP)/ }
 /** Go's own reports rank above the errors of other programs that its tests print. */
-const GO_WEIGHT = WEIGHT.tool + 2
-/** Weight of a line that a failed test probably only logged. */
-const GO_LOG_WEIGHT = WEIGHT.weak - 2
-
-/** Reads a line that a Go test printed. Testify leaves it empty, and prints a table below. */
-const readGoTestLine: ContextReader = (draft, lines, at) => {
-  const row = indexBelow(lines, at + 1, TESTIFY_ERROR, 11)
-  const isTable = draft.message === '' && row !== undefined
-  if (draft.message === '' && !isTable) return undefined
-  const read =
-    (isTable && continued({ ...draft, message: (lines[row] ?? '').replace(TESTIFY_ERROR, '') }, lines, row)) || draft
-  const end = endOf(lines, at + 1, /^\s+(?!\S+_test\.go:\d|--- )\S/, 12)
-  const isLast = /^\s*--- FAIL/.test(lines[end] ?? '')
-  const weight = isTable || GO_FAILURE.test(read.message) ? GO_WEIGHT : isLast ? WEIGHT.typed + 1 : GO_LOG_WEIGHT
-  return { ...read, end, firstWins: true, weight: isFromPassingTest(lines, at) ? 0 : weight }
-}
+const GO_RANK = WEIGHT.tool + 2
 
 /** Go's compiler, runtime, tests and modules. */
 export const go: readonly Tool[] = [
@@ -56,40 +18,87 @@ export const go: readonly Tool[] = [
     language: 'go',
     isCompiler: true,
     errors: [
-      [/^\s*panic: (?<message>.*?)(?: \[recovered(?:, repanicked)?\])?$/, readGoPanic],
-      [/^fatal error: (?<message>.*)$/, readGoPanic],
-      [
-        /^WARNING: DATA RACE$/,
-        (draft, lines, at) => ({
-          ...draft,
-          type: 'DATA RACE',
-          message: 'data race',
-          weight: WEIGHT.stack,
-          end: endOf(lines, at + 1, /^(?!={10})/, 80),
-        }),
-      ],
+      {
+        pattern: /^\s*panic: (?<message>.*?)(?: \[recovered(?:, repanicked)?\])?$/,
+        type: 'panic',
+        rank: WEIGHT.stack,
+        block: STACK_BLOCK,
+        example: 'panic: assignment to entry in nil map',
+      },
+      {
+        pattern: /^fatal error: (?<message>.*)$/,
+        type: 'fatal error',
+        rank: WEIGHT.stack,
+        block: STACK_BLOCK,
+        only: [{ below: 5, pattern: /^(?:goroutine \d+ |runtime stack:|\[signal )/ }],
+        example: 'fatal error: sync: unlock of unlocked mutex\ngoroutine 1 [running]:',
+      },
+      {
+        pattern: /^WARNING: DATA RACE$/,
+        type: 'DATA RACE',
+        message: 'data race',
+        rank: WEIGHT.stack,
+        block: /^(?!={10})/,
+        example: 'WARNING: DATA RACE',
+      },
       // Compiler errors have a column and test failures are indented; a line with neither is just a program's log
       // output.
-      [
-        /^(?:vet: )?(?<file>(?:[A-Za-z]:)?[^\s:]{1,300}(?:\.go(?=:\d+:\d|:\d+: .* \(\w+\)$)|go\.mod)):(?<line>\d{1,7})(?::\d{1,6})?: (?<message>.+?)(?: \((?:truncated|typecheck)\))?$/,
-        (draft, lines, at) => continued({ ...draft, firstWins: true, weight: GO_WEIGHT }, lines, at),
-      ],
-      [
-        /^(?:\s+|(?=\S{1,320}:$))(?<file>[^\s:]{1,300}_test\.go):(?<line>\d{1,7}):(?: (?<message>.+))?$/,
-        readGoTestLine,
-      ],
-      [
-        /^go: (?<message>(?!command not found|finding|downloading|found|added|upgraded|downgraded|removed|extracting|creating new|to add|copying|warning:|module cache).*)$/,
-        (draft, lines, at) => {
-          // A chain of modules that require each other ends with the reason.
-          const last = endOf(lines, at, / requires$/, 20)
-          return last > at
-            ? { ...draft, message: (lines[last] ?? '').trim(), end: Math.max(draft.end, last + 1) }
-            : continued(draft, lines, at)
-        },
-      ],
-      /^(?<message>(?:no Go files in|pattern \S{1,200}: |build constraints exclude all|no required module provides|cannot find (?:package|module|main)|package \S{1,200}(?: is not in|:| provided)|found packages|missing go\.sum|verifying \S{1,200}: |ambiguous import).*)$/,
-      /^\s+imports \S{1,300}(?: from \S{1,300})?: (?<message>import .*)$/,
+      {
+        pattern:
+          /^(?:vet: )?(?<file>(?:[A-Za-z]:)?[^\s:]{1,300}(?:\.go(?=:\d+:\d|:\d+: .* \(\w+\)$)|go\.mod)):(?<line>\d{1,7})(?::\d{1,6})?: (?<message>.+?)(?: \((?:truncated|typecheck)\))?$/,
+        rank: GO_RANK,
+        unfinished: true,
+        example: './main.go:2:23: undefined: total',
+      },
+      // Testify prints a table below an empty line.
+      {
+        pattern: new RegExp(`${TEST_LINE}$`),
+        rank: GO_RANK,
+        block: TEST_BLOCK,
+        only: [{ below: 11, pattern: /^\s+Error: +\t(?<message>.*)/ }],
+        unfinished: true,
+        example:
+          '    cart_test.go:32:\n        \tError:      \tReceived unexpected error:\n        \t            \tthe cart is closed',
+      },
+      // A failed check has the same form as a line of `t.Log`, so its words decide.
+      {
+        pattern: new RegExp(
+          String.raw`${TEST_LINE} (?!warning)(?=.*(?:\b(?:want(?:ed)?|got|expect(?:ed|ing)|should|must|err(?:or)?|fail\w*|mismatch|not)\b| != ))(?<message>.+)`,
+          'i',
+        ),
+        rank: GO_RANK,
+        block: TEST_BLOCK,
+        unless: PASSED,
+        example: '    cart_test.go:31: total = 3, want 4',
+      },
+      {
+        pattern: new RegExp(`${TEST_LINE} (?<message>.+)`),
+        rank: WEIGHT.weak - 2,
+        block: TEST_BLOCK,
+        unless: PASSED,
+        example: '    cart_test.go:4: cart is empty',
+      },
+      // A chain of modules that require each other ends with the reason.
+      {
+        pattern: /^go: .{1,600} requires$/,
+        only: [{ last: true, after: / requires$/, pattern: NEXT_LINE.pattern }],
+        example: 'go: example.com/a@v1.0.0 requires\n\texample.com/b@v1.2.0: missing go.sum entry; to add it:',
+      },
+      {
+        pattern:
+          /^go: (?<message>(?!command not found|finding|downloading|found|added|upgraded|downgraded|removed|extracting|creating new|to add|copying|warning:|module cache).*)$/,
+        unfinished: true,
+        example: 'go: updates to go.mod needed; to update it:',
+      },
+      {
+        pattern:
+          /^(?<message>(?:no Go files in|pattern \S{1,200}: |build constraints exclude all|no required module provides|cannot find (?:package|module|main)|package \S{1,200}(?: is not in|:| provided)|found packages|missing go\.sum|verifying \S{1,200}: |ambiguous import).*)$/,
+        example: 'no Go files in /srv/shop',
+      },
+      {
+        pattern: /^\s+imports \S{1,300}(?: from \S{1,300})?: (?<message>import .*)$/,
+        example: '\timports example.org/shop/a: import cycle not allowed',
+      },
     ],
     // The Go compiler does not quote names.
     wording: [

@@ -1,156 +1,11 @@
 import { WEIGHT } from '../occurrence.ts'
-import { STEP } from '../parse/exception.ts'
-import { isFrame } from '../parse/frames.ts'
-import {
-  type ContextReader,
-  continued,
-  endOf,
-  findAbove,
-  findBelow,
-  indexBelow,
-  placeIn,
-  type Tool,
-  type Wording,
-} from '../parse/tool.ts'
+import type { Near, Tool, Wording } from '../parse/tool.ts'
+import { JAVAC_REASON, NEXT_LINE, ONE_LINE, STEP } from './shared.ts'
 import { surefire } from './surefire.ts'
 
 const java = { family: 'java', language: 'java' } as const
-
-/** Lines of the standard output that CI services mix into the report. */
-const INTERLEAVED = /^(?:\d+ actionable task|Configuration cache entry )/
-
-/** Reads the chain of reasons below Gradle's "What went wrong". */
-const readWhatWentWrong: ContextReader = (draft, lines, at) => {
-  const end = endOf(lines, at + 1, /^(?!\* |BUILD FAILED|={10})/, 40)
-  const block = lines.slice(at + 1, end).filter((line) => line.trim() !== '' && !INTERLEAVED.test(line))
-  const reasons = block.flatMap((line, row) => {
-    const reason = row === 0 ? line : /^\s*> (.*)$/.exec(line)?.[1]
-    if (reason === undefined) return []
-    // After "startup failed:" and the like, the detail is indented below. After "like so:" it is only an example.
-    const below =
-      /:$| failed$|initialization error$/.test(reason) && !EXAMPLE.test(reason)
-        ? detailBelow(block.slice(row + 1))
-        : undefined
-    return [below ?? reason.trim()]
-  })
-  const rootCause = reasons.findLast((reason) => !STEP.test(reason))
-  const place = findAbove(lines, at, /^\w[\w ]{1,30} file '(.{1,300})' line: (\d{1,7})$/, 4)
-  const found = { ...draft, ...placeIn(place), end }
-  return rootCause === undefined
-    ? { ...found, message: reasons.at(-1) ?? '', weight: WEIGHT.fallback, wrapper: true }
-    : {
-        ...found,
-        ...(/^(?:\w+\.)+(?<type>\w+(?:Error|Exception)): (?<message>.+)$/s.exec(rootCause)?.groups ?? {
-          message: rootCause,
-        }),
-      }
-}
-/** Returns the detail below a reason: the text after a caret, or else the next line without its location. */
-function detailBelow(lines: readonly string[]): string | undefined {
-  const [next = ''] = lines
-  const afterCarets = lines.slice(0, 20).map((line) => /^\s*\^ (?!.* is deprecated)(.+)$/.exec(line)?.[1])
-  return (
-    afterCarets.find((one) => one !== undefined) ??
-    (/^\s+(?!>)\S/.test(next) ? next.trim().replace(/^(?:.{0,300}?:(?: |(?=\d))\d+: )?(?:error: )?/, '') : undefined)
-  )
-}
-const EXAMPLE = /\b(?:like so|like this|as follows|for example|e\.g\.|for instance|following(?: [\w-]+){0,4}):$/i
-
-/** An exception as Gradle shortens it below a failed test. */
-const SHORT_EXCEPTION = /^\s+(?:Caused by: )?(?:\w{1,80}\.){1,20}(?:\w{1,200}\$)?(\w{1,200})(?: at \S{1,200})?$/
-
-/** Reads a failed test with the type of its root cause. If its exception has a message, that is read on its own. */
-const readFailedTest: ContextReader = (draft, lines, at) => {
-  const type = SHORT_EXCEPTION.exec(lines[endOf(lines, at + 1, SHORT_EXCEPTION, 20) - 1] ?? '')?.[1]
-  return {
-    ...draft,
-    message: `test failed: ${draft.message}${type ? ` threw '${type}'` : ''}`,
-    end: /^\s+[\w.$]{1,300}: \S/.test(lines[at + 1] ?? '') ? at + 1 : draft.end,
-  }
-}
-
-/** Returns whether Maven wrote an `[ERROR]` line, a label that many loggers use. */
-const isMaven = (lines: readonly string[], at: number): boolean =>
-  /\b(?:pom|goal|plugins?|artifacts?|dependenc(?:y|ies)|repository|lifecycle|reactor|maven|project)\b/i.test(
-    lines[at] ?? '',
-  ) ||
-  lines
-    .slice(Math.max(0, at - 40), at + 40)
-    .some((line) =>
-      /^\[(?:INFO|ERROR)\] (?:BUILD |-{10}|Building |Scanning for|Total time|\[Help|Failed to execute)/.test(line),
-    )
-
-const MISSING_SYMBOL = /^(?:\[ERROR\])?\s*symbol: +(\S.*)/
-const BAD_CLASS_FILE = /^(?:\[ERROR\])?\s*(class file (?:for|has wrong version) .*)/
-
-/** Appends the missing symbol, which javac prints in one of the next `max` lines, or why it cannot read a class. */
-export function withSymbol(message: string, lines: readonly string[], at: number, max: number): string {
-  const hit = message.startsWith('cannot access ')
-    ? findBelow(lines, at + 1, BAD_CLASS_FILE, max + 1)
-    : message === 'cannot find symbol' && findBelow(lines, at + 1, MISSING_SYMBOL, max)
-  return hit ? `${message}: ${hit[1]}` : message
-}
-
-/** Since 3.9.8, Maven prints the reason for a missing dependency below this line, and not at its end. */
-const UNRESOLVED = /(?:Could not (?:resolve|collect) dependencies for project \S{1,300}|could not be resolved:?)$/
-const ARTIFACT_REASON =
-  /^\[ERROR\]\s{1,12}(?:Caused by: )?((?:The following artifacts|Could not (?:find|transfer) artifact|Cannot access|\S{1,300} (?:was not found in|failed to transfer from)) .*?)(?: -> \[Help \d\])?$/
-
-/** Reads the message of a failed goal, also from the lines below it. */
-const readFailedGoal: ContextReader = (draft, lines, at) => {
-  if (isFrame(draft.message) && draft.message.includes('(')) return { ...draft, weight: 0 }
-  const [, failedGoal, reason = draft.message] =
-    /^Failed to execute goal (?:(\S{1,200}) (?:\([^)\n]{0,100}\) )?)?on project \S{1,120}: (.*)$/.exec(
-      draft.message,
-    ) ?? []
-  if (
-    (draft.message !== '' && !isMaven(lines, at)) ||
-    /^(?:\w+\.){1,10}[A-Z]\w*(?:Error|Exception)\b/.test(draft.message)
-  )
-    return undefined
-  let message = reason.replace(/ -> \[Help \d+\]$/, '').trim()
-  // A plugin's multi-line message starts below an empty `[ERROR]` label.
-  const unfinished = message === '' ? /(?:)/ : /[:[]$/
-  for (let next = at + 1; next < at + 5 && unfinished.test(message); next++) {
-    const line = (lines[next] ?? '').trim()
-    if (/^\[[A-Z]+\]/.test(line) || isFrame(line) || (line === '' && message !== '')) break
-    message = `${message} ${line}`.trim()
-  }
-  if (message === '') return undefined
-  const row = UNRESOLVED.test(message) ? indexBelow(lines, at + 1, ARTIFACT_REASON, 6) : undefined
-  if (row !== undefined) message = `${message.replace(/:$/, '')}: ${ARTIFACT_REASON.exec(lines[row] ?? '')?.[1]}`
-  const isSummary =
-    /^(?:Compilation failure|There (?:are|were) test failures|Some Enforcer rules have failed|Failed to execute goal|Failed tests)/.test(
-      message,
-    )
-  const type = findBelow(lines, at, /\[Help 1\] https?:\/\/\S{1,200}\/(\w+Exception)$/, 40)?.[1]
-  return {
-    ...draft,
-    // Drops unhelpful types: a download fails for the same reason whether it is a plugin, a dependency or a parent
-    // POM, and the Mojo types are generic.
-    type: /^(?:Mojo(?:Execution|Failure)Exception|\w*ResolutionException)$/.test(type ?? '') ? undefined : type,
-    operation:
-      failedGoal
-        ?.split(':')
-        .filter((part) => !/^[\d.]+|\./.test(part))
-        .join(':') || undefined,
-    message,
-    // The failed rule or test is printed above. If it was cut off, this line must outrank the remaining warnings.
-    weight: /^(?:Some Enforcer rules|There \w+ test failures)/.test(message)
-      ? WEIGHT.weak + 2
-      : isSummary
-        ? WEIGHT.fallback + 2
-        : WEIGHT.tool - 1,
-    wrapper: isSummary,
-    end: row === undefined ? at + 1 : endOf(lines, row + 1, ARTIFACT_REASON, 20),
-  }
-}
 /** Summaries, headings and help. */
 const SUMMARY = String.raw`\[Help|To see the full|Re-run Maven|For more information|After correcting|-> \[Help|Some problems were|Error executing Maven\.$|\d+ problems? w\w+ encountered while|The build could not|\s+The project |\s*For project|COMPILATION ERROR|-{5,}|\s+Position: \d|SQL State |Error Code |Tests run:|Failures: ?$|Errors: ?$|There are test failures|Please refer to|See dump files|\s+mvn |BUILD |Crashed tests|\s*(?:location|symbol|required|found|reason):|T E S T S|Try downloading|realm = |strategy = |urls\[\d|Number of foreign imports|import: Entry\[|\s*\d+\) `
-
-const SCALA_MESSAGE = /^(?:\[error\])? +\| *([^\s^].*)$/
-const SCALATEST_FAILURE =
-  /^(?:\[info\])? *(?:(?:\w{1,40}\.){1,8}(?<type>\w{1,80}(?:Error|Exception)): )?(?<message>.{1,600}?)(?: \(\w{1,200}\.scala:\d{1,7}\))?$/
 
 /** Quotes the names in messages from javac, kotlinc and the JVM. */
 const WORDING: readonly Wording[] = [
@@ -166,6 +21,47 @@ const WORDING: readonly Wording[] = [
   [/^(?:[a-z]\w{0,40}\/){1,12}[A-Z][\w$]{1,200}$/, "'$&'"],
   [/^(Could not find or load main class )([\w.$/-]{1,200})$/, "$1'$2'"],
 ]
+/** Gradle's report: a line that says what failed, and a chain of reasons that begin with `>`. */
+const GRADLE_REPORT = {
+  pattern:
+    /^\* What went wrong:$|^(?:Execution failed for task|A problem occurred (?:evaluating|configuring)|Could not determine the dependencies of) /,
+  block: /^(?!\* |BUILD FAILED|={10})/,
+}
+const GRADLE_REASON = String.raw`(?!${STEP.source.slice(1)}|\d+ actionable task)(?:(?<type>(?:\w+\.)+\w+(?:Error|Exception)): )?(?<message>\S.*)`
+/** After "startup failed:" and the like, the detail is indented below. After "like so:" it is only an example. */
+const GRADLE_DETAIL: Near = {
+  last: true,
+  after:
+    /^(?:\s*> |\S)(?!.*\b(?:like so|like this|as follows|for example|e\.g\.|for instance|following(?: [\w-]+){0,4}):$).*(?::| failed|initialization error)$(?<!went wrong:)/i,
+  pattern:
+    /^\s+(?:[^\s>].{0,300}?:(?: |(?=\d))\d+: )?(?:error: |(?<type>[\w.]{1,200}(?:Error|Exception)): )?(?<message>[^\s>].*)/,
+}
+const GRADLE_CARET: Near = { pattern: /^\s*\^ (?!.* is deprecated)(?<message>.+)$/ }
+const GRADLE_PLACE: Near = { above: 4, pattern: /^\w[\w ]{1,30} file '(?<file>.{1,300})' line: (?<line>\d{1,7})$/ }
+
+const MAVEN = String.raw`^(?:\[ERROR\] )?\[(?:ERROR|FATAL)\] `
+const MAVEN_SOURCE = String.raw`${MAVEN}(?<file>(?:(?:[A-Za-z]:)?[/\\].{1,300}?|\S{1,300})\.(?:java|kt|scala|groovy)):\[(?<line>\d{1,7}),\d{1,6}\] (?:error: )?`
+const GOAL = String.raw`${MAVEN}Failed to execute goal (?:(?:[\w.-]{1,200}:(?<plugin>[\w.-]{1,80}):[\w.-]{1,40}(?<goal>:[\w-]{1,80})|\S{1,200}) (?:\([^)\n]{0,100}\) )?)?on project \S{1,120}: `
+const MAVEN_MESSAGE = String.raw`(?<message>\S.*?)(?: -> \[Help \d+\])?$`
+/** Since 3.9.8, Maven prints the reason for a missing dependency in a line of its own. */
+const ARTIFACT_REASON: Near = {
+  below: 6,
+  pattern:
+    /^\[ERROR\]\s{1,12}(?:Caused by: )?(?<reason>(?:The following artifacts|Could not (?:find|transfer) artifact|Cannot access|\S{1,300} (?:was not found in|failed to transfer from)) .*?)(?: -> \[Help \d\])?$/,
+}
+/** The type in the link to Maven's help, unless it is the same for unrelated faults. */
+const HELP_TYPE: Near = {
+  below: 40,
+  pattern:
+    /\[Help 1\] https?:\/\/\S{1,200}\/(?!Mojo(?:Execution|Failure)|\w*ResolutionException)(?<type>\w+Exception)$/,
+}
+const MAVEN_ERROR = {
+  operation: '$<plugin>$<goal>',
+  rank: WEIGHT.tool - 1,
+  block: ONE_LINE,
+  read: [HELP_TYPE],
+  unfinished: true,
+} as const
 
 /** The JVM and its build tools; `exception.ts` reads exceptions. */
 export const jvm: readonly Tool[] = [
@@ -177,42 +73,60 @@ export const jvm: readonly Tool[] = [
     wording: WORDING,
     aside: /, please define.*/g,
     errors: [
-      /^(?:Error: )?(?<message>(?:Could not find or load main class|Main method not found in class|Unable to access jarfile|no main manifest attribute|Unrecognized VM option|Unrecognized option:|Invalid (?:maximum|initial) heap size|Could not reserve enough space|JAVA_HOME(?! ?[=:])|The JAVA_HOME environment|Error opening zip file|Invalid or corrupt jarfile).*)$/,
-      [
-        /^#? ?A fatal error has been detected by the Java Runtime Environment:$/,
-        (draft, lines, at) => {
-          const signal = findBelow(lines, at, /^#? {0,2}(SIG[A-Z]{3,4}|EXCEPTION_\w{1,40}|Internal Error) \(/, 4)?.[1]
-          const library = findBelow(lines, at, /^#? ?[CV] {2}\[([^\]+]{1,100})/, 12)?.[1]
-          const message = `The Java runtime crashed with ${signal ?? 'a fatal error'}${library ? ` in '${library}'` : ''}`
-          return { ...draft, message, weight: WEIGHT.stack, end: endOf(lines, at, /^#/, 20) }
-        },
-      ],
-      [
-        /^#? ?(?<message>There is insufficient memory for the Java Runtime Environment to continue\.)$/,
-        (draft, lines, at) => ({ ...draft, weight: WEIGHT.stack, end: endOf(lines, at, /^#/, 30) }),
-      ],
+      {
+        pattern:
+          /^(?:Error: )?(?<message>(?:Could not find or load main class|Main method not found in class|Unable to access jarfile|no main manifest attribute|Unrecognized VM option|Unrecognized option:|Invalid (?:maximum|initial) heap size|Could not reserve enough space|JAVA_HOME(?! ?[=:])|The JAVA_HOME environment|Error opening zip file|Invalid or corrupt jarfile).*)$/,
+        example: "Unrecognized VM option 'NoSuchFlag'",
+      },
+      {
+        pattern: /^#? ?A fatal error has been detected by the Java Runtime Environment:$/,
+        rank: WEIGHT.stack,
+        block: /^#/,
+        message: "The Java runtime crashed with $<signal> in '$<library>'",
+        read: [
+          { pattern: /^#? {0,2}(?<signal>SIG[A-Z]{3,4}|EXCEPTION_\w{1,40}|Internal Error) \(/ },
+          { pattern: /^#? ?[CV] {2}\[(?<library>[^\]+]{1,100})/ },
+        ],
+        example:
+          '# A fatal error has been detected by the Java Runtime Environment:\n#  SIGSEGV (0xb) at pc=0x00007f3a1c0b2d10, pid=4711, tid=4712\n# C  [libacme.so+0x1d10]  add+0x10',
+      },
+      {
+        pattern: /^#? ?(?<message>There is insufficient memory for the Java Runtime Environment to continue\.)$/,
+        rank: WEIGHT.stack,
+        block: /^#/,
+        example: '# There is insufficient memory for the Java Runtime Environment to continue.',
+      },
       // Mockito prints a failed verification without a type.
-      [
-        /^(?:Exception in thread "\w{1,40}" )?(?<message>Wanted but not invoked:|Argument\(s\) are different! Wanted:)$/,
-        continued,
-      ],
+      {
+        pattern:
+          /^(?:Exception in thread "\w{1,40}" )?(?<message>Wanted but not invoked:|Argument\(s\) are different! Wanted:)$/,
+        unfinished: true,
+        example: 'Wanted but not invoked:\noven.bake();',
+      },
       // Spring logs an exception that it has turned into a response.
-      /\bResolved \[(?:\w{1,40}\.){1,8}(?<type>\w{1,80}Exception)(?:\$\w{1,40})?: (?<message>.{3,}?)\]?$/,
-      [
-        /^APPLICATION FAILED TO START$/,
-        (draft, lines, at) => {
-          const heading = indexBelow(lines, at + 1, /^Description:$/, 7)
-          if (heading === undefined) return undefined
-          const end = endOf(lines, heading + 1, /^(?!Action:)/, 12)
-          const rows = lines.slice(heading + 1, end).filter((line) => line !== '')
-          return { ...draft, tool: 'spring', message: rows.slice(0, 3).join(' '), weight: WEIGHT.stack + 1, end }
-        },
-      ],
+      {
+        pattern: /\bResolved \[(?:\w{1,40}\.){1,8}(?<type>\w{1,80}Exception)(?:\$\w{1,40})?: (?<message>.{3,}?)\]?$/,
+        example:
+          ".w.s.m.s.DefaultHandlerExceptionResolver : Resolved [org.springframework.web.HttpMediaTypeNotSupportedException: Content-Type 'text/plain' is not supported]",
+      },
+      {
+        pattern: /^APPLICATION FAILED TO START$/,
+        tool: 'spring',
+        rank: WEIGHT.stack + 1,
+        only: [{ below: 9, after: /^Description:$/, pattern: NEXT_LINE.pattern }],
+        join: /^(?!Action:)/,
+        example:
+          'APPLICATION FAILED TO START\nDescription:\nWeb server failed to start. Port 8080 was already in use.',
+      },
     ],
     wrappers: [
-      /^(?:Error: )?(?<message>Could not create the Java Virtual Machine|A fatal exception has occurred)\./,
+      {
+        pattern:
+          /^(?:Error: )?(?<message>Could not create the Java Virtual Machine|A fatal exception has occurred)\./,
+        example: 'Error: Could not create the Java Virtual Machine.',
+      },
       // Hibernate logs the codes of a database before its message.
-      /\b(?<message>SQL Error: -?\d{1,7}, SQLState: \w{4,5})$/,
+      { pattern: /\b(?<message>SQL Error: -?\d{1,7}, SQLState: \w{4,5})$/, example: 'SQL Error: 0, SQLState: 08001' },
     ],
   },
   {
@@ -220,16 +134,52 @@ export const jvm: readonly Tool[] = [
     names: 'gradle gradlew kotlin scala',
     versions: { gradle: /^(?:Welcome to )?Gradle <V>/ },
     errors: [
-      [/^\* What went wrong:$/, readWhatWentWrong],
+      {
+        ...GRADLE_REPORT,
+        only: [{ last: true, pattern: new RegExp(String.raw`^\s*> ${GRADLE_REASON}`) }],
+        read: [GRADLE_DETAIL, GRADLE_CARET, GRADLE_PLACE],
+        example: '* What went wrong:\n> cart is broken',
+      },
+      {
+        ...GRADLE_REPORT,
+        only: [{ after: /^\* What went wrong:$/, pattern: new RegExp(`^${GRADLE_REASON}`) }],
+        read: [GRADLE_DETAIL, GRADLE_CARET, GRADLE_PLACE],
+        example: "* What went wrong:\nCould not determine java version from '21.0.1'.",
+      },
+      {
+        ...GRADLE_REPORT,
+        rank: WEIGHT.fallback,
+        isWrapper: true,
+        only: [{ last: true, pattern: new RegExp(String.raw`^(?:\s*> )?(?<message>${STEP.source.slice(1)}.*)`) }],
+        example: '* What went wrong:\n   > Compilation error. See log for more details',
+      },
       // The same block, copied without its heading.
-      [
-        /^(?:Execution failed for task|A problem occurred (?:evaluating|configuring)|Could not determine the dependencies of) /,
-        (draft, lines, at) => (lines[at + 1]?.startsWith('> ') ? readWhatWentWrong(draft, lines, at - 1) : undefined),
-      ],
     ],
     weak: [
-      /^(?:Error: |Exception: )?(?<message>Gradle task \w{1,80} failed with exit code \d{1,4})$/,
-      [/^[\w.$]{1,200} > (?<message>.{1,300}) FAILED$/, readFailedTest],
+      {
+        pattern: /^(?:Error: |Exception: )?(?<message>Gradle task \w{1,80} failed with exit code \d{1,4})$/,
+        example: 'Error: Gradle task assembleDebug failed with exit code 1',
+      },
+      // If the exception of a test has a message, that is read by itself.
+      {
+        pattern: /^[\w.$]{1,200} > (?<message>.{1,300}) FAILED$/,
+        message: "test failed: $<message> threw '$<thrown>'",
+        block: /^\s+(?:Caused by: )?[\w.$]{1,300}(?: at \S{1,200})?$/,
+        only: [
+          {
+            last: true,
+            pattern:
+              /^\s+(?:Caused by: )?(?:\w{1,80}\.){1,20}(?:\w{1,200}\$)?(?<thrown>\w{1,200})(?: at \S{1,200})?$/,
+          },
+        ],
+        example: 'CartTest > adds() FAILED\n    java.lang.AssertionError at CartTest.java:8',
+      },
+      {
+        pattern: /^[\w.$]{1,200} > (?<message>.{1,300}) FAILED$/,
+        message: 'test failed: $<message>',
+        block: ONE_LINE,
+        example: 'CartTest > addsCoupon() FAILED',
+      },
     ],
     wording: [
       // The arguments differ in every build script.
@@ -239,9 +189,17 @@ export const jvm: readonly Tool[] = [
     ],
     wrappers: [
       // `> Task :test FAILED` is the only sign of failure when just stdout was captured, so it outranks warnings.
-      [/^(?:> Task )?(?<message>:[\w:-]{1,200} FAILED)$/, { weight: WEIGHT.aside + 2 }],
+      {
+        pattern: /^(?:> Task )?(?<message>:[\w:-]{1,200} FAILED)$/,
+        rank: WEIGHT.aside + 2,
+        example: '> Task :app:compileDebugKotlin FAILED',
+      },
       // Alone, the summary is vague, so that the text around it decides.
-      [/^(?:FAILURE: )?(?<message>Build failed with an exception|BUILD FAILED in \d.{0,20})/, { by: 'generic' }],
+      {
+        pattern: /^(?:FAILURE: )?(?<message>Build failed with an exception|BUILD FAILED in \d.{0,20})/,
+        by: 'generic',
+        example: 'FAILURE: Build failed with an exception.',
+      },
     ],
   },
   {
@@ -250,19 +208,37 @@ export const jvm: readonly Tool[] = [
     language: 'scala',
     isCompiler: true,
     errors: [
-      /^(?:\[error\] )?(?<file>\S{1,300}\.scala):(?<line>\d{1,7}):(?:\d{1,6}:)? (?!warning: |error: )(?<message>.+)$/,
+      {
+        pattern:
+          /^(?:\[error\] )?(?<file>\S{1,300}\.scala):(?<line>\d{1,7}):(?:\d{1,6}:)? (?!warning: |error: )(?<message>.+)$/,
+        example: '[error] /srv/shop/src/main/scala/Main.scala:5:3: not found: value cart',
+      },
       // Scala 3 prints the message below the source.
-      [
-        /^(?:\[error\] )?-- (?:\[(?<code>E\d{3})\] )?[\w ]{0,40}Error: (?<file>\S{1,300}\.scala):(?<line>\d{1,7}):/,
-        (draft, lines, at) => ({ ...draft, message: findBelow(lines, at + 1, SCALA_MESSAGE, 12)?.[1] ?? '' }),
-      ],
-      [
-        /^(?:\[info\] )?- .{1,300} \*{3} FAILED \*{3}/,
-        (draft, lines, at) => ({ ...draft, ...SCALATEST_FAILURE.exec(lines[at + 1] ?? '')?.groups, end: at + 2 }),
-      ],
+      {
+        pattern:
+          /^(?:\[error\] )?-- (?:\[(?<code>E\d{3})\] )?[\w ]{0,40}Error: (?<file>\S{1,300}\.scala):(?<line>\d{1,7}):/,
+        only: [{ below: 12, pattern: /^(?:\[error\])? +\| *(?<message>[^\s^].*)$/ }],
+        example:
+          '[error] -- [E006] Not Found Error: /srv/shop/src/main/scala/Main.scala:5:2 -------------\n[error]   |  Not found: cart',
+      },
+      {
+        pattern: /^(?:\[info\] )?- .{1,300} \*{3} FAILED \*{3}/,
+        only: [
+          {
+            below: 1,
+            pattern:
+              /^(?:\[info\])? *(?:(?<type>[\w.]{1,200}(?:Error|Exception)): )?(?<message>.{1,600}?)(?: \(\w{1,200}\.scala:\d{1,7}\))?$/,
+          },
+        ],
+        example: '[info] - adds an item *** FAILED ***\n[info]   3 did not equal 4 (CartSpec.scala:12)',
+      },
     ],
     wrappers: [
-      /^(?:\[error\] )?(?<message>Total time: \d+ s\b.*|\([\w ]{1,80}[/:][\w /:]{1,80}\) .*(?:failed|unsuccessful))$/,
+      {
+        pattern:
+          /^(?:\[error\] )?(?<message>Total time: \d+ s\b.*|\([\w ]{1,80}[/:][\w /:]{1,80}\) .*(?:failed|unsuccessful))$/,
+        example: '[error] (Compile / compileIncremental) Compilation failed',
+      },
     ],
     wording: [[/^([Nn]ot found: (?:(?:value|type|object) )?)(\w{1,200})$/, "$1'$2'"]],
   },
@@ -273,28 +249,100 @@ export const jvm: readonly Tool[] = [
     versions: { maven: /^Apache Maven <V>/ },
     isCompiler: true,
     errors: [
-      [
-        /^(?:\[ERROR\] )?\[(?:ERROR|FATAL)\] (?<file>(?:(?:[A-Za-z]:)?[/\\].{1,300}?|\S{1,300})\.(?:java|kt|scala|groovy)):\[(?<line>\d{1,7}),\d{1,6}\] (?:error: )?(?<message>.*)$/,
-        (draft, lines, at) => ({
-          ...draft,
-          tool: draft.file?.endsWith('.kt') ? 'kotlinc' : 'javac',
-          message: withSymbol(draft.message, lines, at, 1),
-          weight: WEIGHT.tool + 2,
-        }),
-      ],
-      [
-        new RegExp(
-          String.raw`^(?:\[ERROR\] )?\[(?:ERROR|FATAL)\](?: |$)(?<message>(?!\[ERROR\]|${SUMMARY}|\S{1,300} .*<<< (?:FAILURE|ERROR)!).*)$`,
+      {
+        pattern: new RegExp(`${MAVEN_SOURCE}(?<message>cannot (?:find symbol|access .*))$`),
+        tool: 'javac',
+        rank: WEIGHT.tool + 2,
+        read: [{ ...JAVAC_REASON, below: 2 }],
+        example: '[ERROR] /srv/shop/Cart.java:[3,9] cannot find symbol\n  symbol:   method ledger()',
+      },
+      {
+        pattern: new RegExp(`${MAVEN_SOURCE}(?<message>.*)$`),
+        rank: WEIGHT.tool + 2,
+        compilers: { java: 'javac', kotlin: 'kotlinc', scala: 'javac', groovy: 'javac' },
+        example: '[ERROR] /shop/Tea.java:[2,8] package scales does not exist',
+      },
+      // The failed rule or test is printed above. If it was cut off, this line must outrank the remaining warnings.
+      {
+        pattern: new RegExp(
+          String.raw`(?:${GOAL}|${MAVEN})(?=Some Enforcer rules|There \w+ test failures)${MAVEN_MESSAGE}`,
         ),
-        readFailedGoal,
-      ],
+        rank: WEIGHT.weak + 2,
+        isWrapper: true,
+        block: ONE_LINE,
+        example:
+          '[ERROR] Failed to execute goal org.apache.maven.plugins:maven-surefire-plugin:3.0.0:test (default-test) on project shop: There are test failures.',
+      },
+      {
+        pattern: new RegExp(`(?:${GOAL}|${MAVEN})(?=Compilation failure|Failed tests)${MAVEN_MESSAGE}`),
+        rank: WEIGHT.fallback + 2,
+        isWrapper: true,
+        block: ONE_LINE,
+        example: '[ERROR] Failed to execute goal on project shop: Compilation failure',
+      },
+      {
+        pattern: new RegExp(
+          String.raw`${GOAL}(?<message>Could not (?:resolve|collect) dependencies for project \S{1,300}|.{1,600} could not be resolved:?)$`,
+        ),
+        ...MAVEN_ERROR,
+        only: [ARTIFACT_REASON],
+        example:
+          '[ERROR] Failed to execute goal on project shop: Could not resolve dependencies for project shop:shop:jar:1\n[ERROR] \tCould not find artifact com.acme:money:jar:2.0 in acme (https://repo.example.com/maven)',
+      },
+      {
+        pattern: new RegExp(`${GOAL}${MAVEN_MESSAGE}`),
+        ...MAVEN_ERROR,
+        example:
+          '[ERROR] Failed to execute goal on project shop: Could not resolve dependencies for project shop:shop:jar:1: Could not find artifact com.acme:money:jar:2.0 in acme (https://repo.example.com/maven) -> [Help 1]',
+      },
+      // The reason follows in the next lines.
+      {
+        pattern: new RegExp(`${MAVEN}(?<message>Failed to execute goal .*)`),
+        rank: WEIGHT.fallback + 2,
+        isWrapper: true,
+        block: ONE_LINE,
+        example: '[ERROR] Failed to execute goal org.jetbrains.kotlin:kotlin-maven-plugin:2.0.21:compile',
+      },
+      // Many loggers have this label, so more evidence of Maven is needed.
+      {
+        pattern: new RegExp(
+          String.raw`${MAVEN}\s*(?=\S)(?!\[ERROR\]|${SUMMARY}|at \S.*\(|\S{1,300} .*<<< (?:FAILURE|ERROR)!|(?:\w+\.){1,10}[A-Z]\w*(?:Error|Exception)\b)${MAVEN_MESSAGE}`,
+        ),
+        ...MAVEN_ERROR,
+        only: [
+          {
+            above: 40,
+            below: 40,
+            pattern:
+              /^\[(?:INFO|ERROR)\] (?:BUILD |-{10}|Building |Scanning for|Total time|\[Help|Failed to execute)/,
+          },
+        ],
+        example: '[INFO] BUILD FAILURE\n[ERROR] first',
+      },
+      {
+        pattern: new RegExp(
+          String.raw`${MAVEN}\s*(?=.{0,600}\b(?:pom|POM|goal|[Pp]lugins?|artifacts?|dependenc(?:y|ies)|repository|lifecycle|reactor|[Mm]aven|project)\b)(?!\[ERROR\]|at \S)${MAVEN_MESSAGE}`,
+        ),
+        ...MAVEN_ERROR,
+        example: '[ERROR] Failed to execute goal',
+      },
+      // The message of a plugin may start below an empty label.
+      {
+        pattern: /^\[ERROR\] ?$/,
+        ...MAVEN_ERROR,
+        only: [{ below: 2, after: /^\[ERROR\] ?$/, pattern: /^\s*(?!\[[A-Z]+\]|at )(?<message>\S.*)/ }],
+        example: '[ERROR]\nSome dependencies of Maven Plugins are expected to be in provided scope.',
+      },
     ],
     wrappers: [
       // Headings and help text rank below every other line.
-      [
-        new RegExp(String.raw`^(?:\[ERROR\] )?\[(?:ERROR|FATAL)\] (?<message>(?:${SUMMARY}|\S{1,300} .*<<<).*)$`),
-        { weight: 1 },
-      ],
+      {
+        pattern: new RegExp(
+          String.raw`^(?:\[ERROR\] )?\[(?:ERROR|FATAL)\] (?<message>(?:${SUMMARY}|\S{1,300} .*<<<).*)$`,
+        ),
+        rank: 1,
+        example: '[ERROR] SQL State  : 42501',
+      },
     ],
     wording: [
       // Maven chains its reasons. The last is the actionable one; the others only say what needed the artifact.

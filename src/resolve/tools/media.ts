@@ -1,20 +1,9 @@
-import { KEYWORD } from '../parse/generic.ts'
-import { type ContextReader, endOf, findBelow, type Tool } from '../parse/tool.ts'
+import type { Tool } from '../parse/tool.ts'
 import { FFMPEG_TAG } from '../tables/prefixes.ts'
+import { KEYWORD } from './shared.ts'
 
 /** The parts of FFmpeg that a line is from. */
 const FFMPEG_PART = String.raw`(?:\[${FFMPEG_TAG}\] ){1,2}`
-const FROM_PART = new RegExp(`^${FFMPEG_PART}`)
-const FAILED = new RegExp(`^(?:${FFMPEG_PART})?(?:Error |Could not write |Conversion failed)`)
-/** Lines between a cause and the first failure that it leads to, such as a list of the supported formats. */
-const BETWEEN_LINES_MAX = 30
-
-/** Reads a complaint that a failure follows directly. FFmpeg prints the others when it succeeds too. */
-const readCause: ContextReader = (draft, lines, at) =>
-  (KEYWORD.test(draft.message) || /^(?:Error|No|Only) |\bnot\b/.test(draft.message)) &&
-  findBelow(lines, at + 1, FAILED, endOf(lines, at + 1, FROM_PART, BETWEEN_LINES_MAX) - at)
-    ? draft
-    : undefined
 
 export const media: readonly Tool[] = [
   {
@@ -23,11 +12,28 @@ export const media: readonly Tool[] = [
     isCompiler: true,
     aside: / \(\d{1,5}x\d{1,5}\)/g,
     errors: [
-      [new RegExp(`^${FFMPEG_PART}(?<message>.*)`), readCause],
-      /^(?<message>Stream map '.{0,80}' matches no streams)/,
+      // FFmpeg prints complaints when it succeeds too.
+      {
+        pattern: new RegExp(
+          String.raw`^${FFMPEG_PART}(?=Error |No |Only |.*(?:\bnot\b|${KEYWORD.source}))(?<message>.*)`,
+          'i',
+        ),
+        only: [
+          { below: 8, pattern: new RegExp(`^(?:${FFMPEG_PART})?(?:Error |Could not write |Conversion failed)`) },
+        ],
+        example: '[vost#0:0 @ 0x555c95b91300] Error selecting an encoder\nError opening output file o.mp4.',
+      },
+      {
+        pattern: /^(?<message>Stream map '.{0,80}' matches no streams)/,
+        example: "Stream map '' matches no streams.",
+      },
     ],
     wrappers: [
-      /^(?:\[.{1,120}\] )?(?<message>Error opening (?:in|out)put (?:files: .*|file .*\.$)|Conversion failed!|(?<=\] )(?:Task finished|Terminating thread) with (?:error|return) code.*|Error (?:sending frames to|while opening encoder|submitting a packet|initializing output stream) .*|Could not open encoder before EOF|Nothing was written into output file.*)/,
+      {
+        pattern:
+          /^(?:\[.{1,120}\] )?(?<message>Error opening (?:in|out)put (?:files: .*|file .*\.$)|Conversion failed!|(?<=\] )(?:Task finished|Terminating thread) with (?:error|return) code.*|Error (?:sending frames to|while opening encoder|submitting a packet|initializing output stream) .*|Could not open encoder before EOF|Nothing was written into output file.*)/,
+        example: 'Error opening output file o.mp4.',
+      },
     ],
   },
 ]

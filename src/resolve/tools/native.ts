@@ -1,32 +1,6 @@
 import { WEIGHT } from '../occurrence.ts'
-import { type ContextReader, continued, findAbove, findBelow, NO_COMMAND, type Tool } from '../parse/tool.ts'
-
-/** Reads the indented message below `CMake Error at CMakeLists.txt:3 (find_package):`. */
-const readCmakeMessage: ContextReader = (draft, lines, at) => {
-  const rest = lines.slice(at + 1, at + 13)
-  // A post without a fence has lost the indentation.
-  const isFlat = draft.message === '' && /^\S/.test(rest[0] ?? '')
-  const end = rest.findIndex(
-    (line) =>
-      /^\s*(?:--|See also|Call Stack|CMake (?:Error|Warning)\b.*:) /.test(line) || (!isFlat && /^\S/.test(line)),
-  )
-  const below = end < 0 ? rest : rest.slice(0, end)
-  const text = [draft.message, ...below.map((line) => line.trim())].filter((line) => line !== '').join(' ')
-  // Older versions name the package only above the error.
-  const missing =
-    text === 'A required package was not found' &&
-    findAbove(lines, at, /^[- ]{0,8}(?:No p|P)ackage '([^']{1,80})'/, 3)?.[1]
-  const message = missing ? `The following required packages were not found: - ${missing}` : text
-  // This message is a consequence of an earlier error.
-  const weight = /^CMAKE_\w+ not set, after/.test(message) ? WEIGHT.minor : WEIGHT.tool
-  return continued({ ...draft, message, weight, end: at + 1 + below.length }, lines, at + below.length)
-}
-
-/** Reads a low deployment target below CocoaPods' heading, unless the cause is the snapshot, `Podfile.lock`. */
-const readPodReason: ContextReader = (draft, lines, at) => {
-  const hit = findBelow(lines, at, /In snapshot|(Specs satisfying .*)/, 30)
-  return hit?.[1] ? { ...draft, message: hit[1], end: lines.indexOf(hit.input, at) + 1 } : undefined
-}
+import type { Tool } from '../parse/tool.ts'
+import { NO_COMMAND } from './shared.ts'
 
 /** A location in a Bazel file. `ERROR: ` is optional: after a timestamp, it is removed as a log level. */
 const BAZEL_PLACE = String.raw`^(?:ERROR: )?(?<file>\S{0,300}(?:\bBUILD|\bWORKSPACE|\.bazel|\.bzl)):(?<line>\d{1,7}):\d{1,7}: `
@@ -38,10 +12,20 @@ export const native: readonly Tool[] = [
     family: 'c',
     language: 'c',
     errors: [
-      /(?<message>(?:symbol lookup error|error while loading shared libraries): .*)$/,
+      {
+        pattern: /(?<message>(?:symbol lookup error|error while loading shared libraries): .*)$/,
+        example: './a: symbol lookup error: ./a: undefined symbol: cart',
+      },
       // The lines below list the places where dyld looked.
-      [/(?<message>Library not loaded: '?[^\s'"]{1,400}'?)/, { tool: 'dyld' }],
-      /^(?:\S{1,300}: ){1,2}(?<message>version [`'].{1,100}' not found) \(required by .*\)$/,
+      {
+        pattern: /(?<message>Library not loaded: '?[^\s'"]{1,400}'?)/,
+        tool: 'dyld',
+        example: 'dyld[7]: Library not loaded: @rpath/libomp.dylib',
+      },
+      {
+        pattern: /^(?:\S{1,300}: ){1,2}(?<message>version [`'].{1,100}' not found) \(required by .*\)$/,
+        example: "shop: /lib/x86_64-linux-gnu/libc.so.6: version `GLIBC_2.38' not found (required by shop)",
+      },
     ],
     wording: [[/^(Library not loaded: )\S{0,400}\/([\w+-]{1,80})[^\s/]{0,80}$/, "$1'$2'"]],
   },
@@ -52,12 +36,27 @@ export const native: readonly Tool[] = [
     language: 'c',
     isCompiler: true,
     errors: [
-      /^(?!\s*(?:Import|OS)Error: )(?=.{0,600}?(?:undefined |hidden s|unresolved e))(?:.{0,300}?(?:(?<file>[\w./+-]{1,200}\.\w{1,5}):(?<line>\d{1,7}): |\): |: ))?(?:error: |warning: )?(?<message>(?:undefined reference to|undefined symbol:|hidden symbol|unresolved external symbol) .*)$/,
+      {
+        pattern:
+          /^(?!\s*(?:Import|OS)Error: )(?=.{0,600}?(?:undefined |hidden s|unresolved e))(?:.{0,300}?(?:(?<file>[\w./+-]{1,200}\.\w{1,5}):(?<line>\d{1,7}): |\): |: ))?(?:error: |warning: )?(?<message>(?:undefined reference to|undefined symbol:|hidden symbol|unresolved external symbol) .*)$/,
+        example: 'ld.lld: error: undefined symbol: total',
+      },
 
-      /(?<message>(?:multiple definition of|duplicate symbol:?) [^;]{1,400})/,
+      {
+        pattern: /(?<message>(?:multiple definition of|duplicate symbol:?) [^;]{1,400})/,
+        example: 'ld.lld: error: duplicate symbol: total',
+      },
 
-      /^(?!.{0,300}warning: ).{0,300}?(?<message>relocation (?:R_|against|truncated).*)$/,
-      /^(?:\S*[\\/])?(?:[\w-]{0,40}-)?(?:ld|ld\.lld|lld|ld\.gold|ld\.bfd|ld64|mold)(?:\.exe)?: (?:error: |fatal error: )?(?<message>(?!command not found|.*in function|NOTE: |.{0,200}warning: ).*)$/,
+      {
+        pattern: /^(?!.{0,300}warning: ).{0,300}?(?<message>relocation (?:R_|against|truncated).*)$/,
+        example:
+          "/usr/bin/ld: a.o: relocation R_X86_64_PC32 against undefined symbol `x' can not be used when making a shared object; recompile with -fPIC",
+      },
+      {
+        pattern:
+          /^(?:\S*[\\/])?(?:[\w-]{0,40}-)?(?:ld|ld\.lld|lld|ld\.gold|ld\.bfd|ld64|mold)(?:\.exe)?: (?:error: |fatal error: )?(?<message>(?!command not found|.*in function|NOTE: |.{0,200}warning: ).*)$/,
+        example: '/usr/bin/ld: final link failed: bad value',
+      },
     ],
   },
   {
@@ -65,33 +64,70 @@ export const native: readonly Tool[] = [
     names: 'dtc',
     isCompiler: true,
     errors: [
-      /^(?:(?<file>[^\s:]{1,300})(?::(?<line>\d{1,7})[\d.-]{1,30})?: )?ERROR \([a-z]{1,20}(?:_[a-z]{1,20}){1,6}\): (?:\/\S{0,300}: )?(?<message>.{3,400})/,
+      {
+        pattern:
+          /^(?:(?<file>[^\s:]{1,300})(?::(?<line>\d{1,7})[\d.-]{1,30})?: )?ERROR \([a-z]{1,20}(?:_[a-z]{1,20}){1,6}\): (?:\/\S{0,300}: )?(?<message>.{3,400})/,
+        example: 'orders.dts:1.33-36: ERROR (duplicate_node_names): /orders: Duplicate node name',
+      },
     ],
   },
   {
     names: 'make gmake',
     errors: [
-      /^(?<file>[^\s:]{1,200}):(?<line>\d{1,7}): \*\*\* (?<message>.{0,600}?\S)\.? {0,4}Stop\.$/,
-      /^(?:g|mingw32-)?make(?:\[\d+\])?: \*\*\* (?!\[)(?<message>.{0,600}?\S)\.?(?: {0,4}Stop\.)?$/,
-      [/^g?make(?:\[\d+\])?: (?<name>[^\s:]{1,200}): (?:No such file or directory|Command not found)$/, NO_COMMAND],
+      {
+        pattern: /^(?<file>[^\s:]{1,200}):(?<line>\d{1,7}): \*\*\* (?<message>.{0,600}?\S)\.? {0,4}Stop\.$/,
+        example: 'Makefile:2: *** missing separator.  Stop.',
+      },
+      {
+        pattern: /^(?:g|mingw32-)?make(?:\[\d+\])?: \*\*\* (?!\[)(?<message>.{0,600}?\S)\.?(?: {0,4}Stop\.)?$/,
+        example: "make: *** No rule to make target 'biuld'.  Stop.",
+      },
+      {
+        pattern: /^g?make(?:\[\d+\])?: (?<name>[^\s:]{1,200}): (?:No such file or directory|Command not found)$/,
+        message: NO_COMMAND,
+        example: 'make: cartc: No such file or directory',
+      },
     ],
     wrappers: [
       // No other line reports the signal if make ran the program without a shell.
-      /^(?:g|mingw32-)?make(?:\[\d+\])?: \*\*\* \[.*\] (?<message>Killed|Segmentation fault)/,
-      /^(?:g|mingw32-)?make(?:\[\d+\])?: (?:\*\*\* \[(?<message>.*)\] (?:Error \d+.*|Interrupt|Terminated)|Target '.{1,200}' not remade.*|\*\*\* Waiting for unfinished jobs.*)$/,
-      /^\S{1,300}:\d{1,7}: (?<message>recipe for target '.{1,300}' failed)$/,
+      {
+        pattern: /^(?:g|mingw32-)?make(?:\[\d+\])?: \*\*\* \[.*\] (?<message>Killed|Segmentation fault)/,
+        example: 'make: *** [Makefile:2: all] Killed',
+      },
+      {
+        pattern:
+          /^(?:g|mingw32-)?make(?:\[\d+\])?: (?:\*\*\* \[(?<message>.*)\] (?:Error \d+.*|Interrupt|Terminated)|Target '.{1,200}' not remade.*|\*\*\* Waiting for unfinished jobs.*)$/,
+        example: 'make: *** [Makefile:2: all] Error 1',
+      },
+      {
+        pattern: /^\S{1,300}:\d{1,7}: (?<message>recipe for target '.{1,300}' failed)$/,
+        example: "Makefile:2: recipe for target 'all' failed",
+      },
     ],
   },
   {
     names: 'bazel bazelisk',
     isCompiler: true,
     wrappers: [
-      new RegExp(
-        String.raw`${BAZEL_PLACE}(?<message>.{1,600} (?:failed:? (?:\(|not all outputs|Worker process |\S{1,200} failed: error executing).*|fetch of repository \S{1,300}))$`,
-      ),
-      /^(?:ERROR: |FAILED: )?(?<message>Build did NOT complete.*|.{1,400} failed; build aborted.*|command succeeded, but .*|.{0,600}': Package '\S{0,300}' contains errors|Target \/\/\S+ failed to build)$/,
+      {
+        pattern: new RegExp(
+          String.raw`${BAZEL_PLACE}(?<message>.{1,600} (?:failed:? (?:\(|not all outputs|Worker process |\S{1,200} failed: error executing).*|fetch of repository \S{1,300}))$`,
+        ),
+        example: 'ERROR: /srv/shop/BUILD:3:10: Executing genrule //docs:docs failed: not all outputs were created',
+      },
+      {
+        pattern:
+          /^(?:ERROR: |FAILED: )?(?<message>Build did NOT complete.*|.{1,400} failed; build aborted.*|command succeeded, but .*|.{0,600}': Package '\S{0,300}' contains errors|Target \/\/\S+ failed to build)$/,
+        example: 'Target //services:billing failed to build',
+      },
     ],
-    errors: [new RegExp(String.raw`${BAZEL_PLACE}(?<message>(?!in \S+$).{3,})$`)],
+    errors: [
+      {
+        pattern: new RegExp(String.raw`${BAZEL_PLACE}(?<message>(?!in \S+$).{3,})$`),
+        example:
+          "ERROR: /home/dev/billing/services/BUILD:1:1: name 'go_binary' is not defined (did you mean 'cc_binary'?)",
+      },
+    ],
     // Removes the name of the user's target or action, if the rest of the message says what is wrong.
     aside:
       /^(?:(?:in|fetching) [\w ]{1,80} rule )?[@\w.+~-]{0,80}\/\/\S{1,300}: |^[A-Z].{1,300}? failed: (?=missing input|undeclared inclusion)| and referenced by '\S{1,300}'$/g,
@@ -99,23 +135,49 @@ export const native: readonly Tool[] = [
   {
     names: 'scons platformio pio',
     wrappers: [
-      /^(?:scons: )?\*\*\* \[(?<message>.{1,300})\] Error \d+$/,
-      /^scons: (?<message>building terminated because of errors)/,
+      { pattern: /^(?:scons: )?\*\*\* \[(?<message>.{1,300})\] Error \d+$/, example: 'scons: *** [deploy] Error 1' },
+      {
+        pattern: /^scons: (?<message>building terminated because of errors)/,
+        example: 'scons: building terminated because of errors.',
+      },
     ],
   },
-  { names: 'pod', errors: [[/(?:CocoaPods could not find compatible|\[!\] Unable to satisfy the) /, readPodReason]] },
+  {
+    names: 'pod',
+    errors: [
+      {
+        pattern: /(?:CocoaPods could not find compatible|\[!\] Unable to satisfy the) /,
+        only: [{ below: 30, pattern: /(?<message>Specs satisfying .*)/ }],
+        unless: { below: 4, pattern: /In snapshot/ },
+        example:
+          '[!] CocoaPods could not find compatible versions for pod "Firebase/CoreOnly":\nSpecs satisfying the `Firebase/CoreOnly (= 10.3.0)` dependency were found, but they required a higher minimum deployment target.',
+      },
+    ],
+  },
   {
     names: 'ninja',
-    errors: [/^ninja: (?:fatal|error): (?<message>.*)$/],
+    errors: [
+      { pattern: /^ninja: (?:fatal|error): (?<message>.*)$/, example: "ninja: error: unknown target 'biuld'" },
+    ],
     wrappers: [
-      /^(?<message>FAILED: (?:\[code=\d{1,4}\] |\S{0,300}(?:CMakeFiles|\.(?:o|obj|so|a)\b)).*)$/,
-      /^ninja: (?<message>build stopped: subcommand failed)/,
+      {
+        pattern: /^(?<message>FAILED: (?:\[code=\d{1,4}\] |\S{0,300}(?:CMakeFiles|\.(?:o|obj|so|a)\b)).*)$/,
+        example: 'FAILED: CMakeFiles/check_size /srv/shop/build/CMakeFiles/check_size',
+      },
+      {
+        pattern: /^ninja: (?<message>build stopped: subcommand failed)/,
+        example: 'ninja: build stopped: subcommand failed.',
+      },
     ],
   },
   {
     names: 'meson',
     errors: [
-      /^(?<file>\S{0,300}meson(?:\.build|_options\.txt|\.options)):(?<line>\d{1,7}):\d{1,6}: ERROR: (?<message>.*)$/,
+      {
+        pattern:
+          /^(?<file>\S{0,300}meson(?:\.build|_options\.txt|\.options)):(?<line>\d{1,7}):\d{1,6}: ERROR: (?<message>.*)$/,
+        example: 'meson.build:2:0: ERROR: File missing.c does not exist.',
+      },
     ],
   },
   {
@@ -123,10 +185,19 @@ export const native: readonly Tool[] = [
     versions: { cmake: /^cmake version <V>|running version <V>$/ },
     isCompiler: true,
     errors: [
-      [
-        /^\s{0,12}CMake (?:Fatal )?Error(?: (?:at|in) (?<file>(?:[A-Za-z]:)?[^:\n]{1,300})(?::(?<line>\d+))?)?(?: \((?<operation>\w+)\))?: ?(?<message>.*)$/,
-        readCmakeMessage,
-      ],
+      // This follows from an earlier error.
+      {
+        pattern: /^\s{0,12}CMake Error: (?<message>CMAKE_\w+ not set, after.*)/,
+        rank: WEIGHT.minor,
+        example: 'CMake Error: CMAKE_C_COMPILER not set, after EnableLanguage',
+      },
+      {
+        pattern:
+          /^\s{0,12}CMake (?:Fatal )?Error(?: (?:at|in) (?<file>(?:[A-Za-z]:)?[^:\n]{1,300})(?::(?<line>\d+))?)?(?: \((?<operation>\w+)\))?: ?(?<message>.*)$/,
+        join: /^$|^\s+(?!--|See also|Call Stack|CMake (?:Error|Warning)\b.*:)\S.*/,
+        read: [{ below: 2, after: /:$/, pattern: /^(?!--|CMake (?:Error|Warning))(?<reason>\S.*)/ }],
+        example: 'CMake Error at CMakeLists.txt:3 (message):\n  cart is not configured',
+      },
     ],
     wording: [[/(packages were not found:) - (\S{1,80})/, "$1 '$2'"]],
   },

@@ -1,5 +1,6 @@
 import { WEIGHT } from '../occurrence.ts'
-import { type ContextReader, endOf, findBelow, type Tool } from '../parse/tool.ts'
+import type { Tool } from '../parse/tool.ts'
+import { ONE_LINE } from './shared.ts'
 
 /* Reads the summary of failed tests in Maven's output. After `tail`, it is all that is left of their errors. */
 
@@ -16,63 +17,52 @@ const OLD_TEST = String.raw`(?<name>\w{1,200})(?:[^\w()][^()]{0,200})?\((?:\w{1,
 /** A row of the summary, up to its message. */
 export const SUREFIRE_ROW = new RegExp(`${START}(?:${TEST}|${OLD_TEST})`)
 
-const FAILURES = /^(?:\[ERROR\] )?(?:Failures|Failed tests):/
-const ERRORS = /^(?:\[ERROR\] )?(?:Errors|Tests in error):/
-const TOTALS = /^(?:\[ERROR\] )?Tests run: \d/
-/** A line that continues the message of a row. */
-const CONTINUATION = new RegExp(String.raw`^(?!\[[A-Z]{4,7}\]|Tests (?:run|in error):|${SUREFIRE_ROW.source})`)
-/** Lines in which the heading above a row, or the totals below it, are looked for. */
-const SUMMARY_LINES_MAX = 100
-const MESSAGE_LINES_MAX = 8
-
-/** Surefire removes "Exception" or "Error" from the name of a type. These are the common errors. */
-const ERROR_TYPE =
-  /^(?:NoClassDefFound|NoSuch(?:Method|Field)|AbstractMethod|IncompatibleClassChange|UnsupportedClassVersion|ExceptionInInitializer|UnsatisfiedLink|OutOfMemory|StackOverflow|Verify|Linkage|Assertion(?:Failed)?)$/
-
-/** The summary omits the type of a failed assertion. Its wording shows that of JUnit 5, and that of JUnit 4 or Hamcrest. */
-function assertionType(message: string): string | undefined {
-  if (/\bexpected: /.test(message)) return 'AssertionFailedError'
-  if (/\bexpected:<.{0,300}\[.{0,300}\]/.test(message)) return 'ComparisonFailure'
-  return /\bexpected:<|\bExpected: /.test(message) ? 'AssertionError' : undefined
-}
-
-const readRow: ContextReader = (draft, lines, at) => {
-  const row = SUREFIRE_ROW.exec(lines[at] ?? '')
-  const { line, name, suite } = row?.groups ?? {}
-  const text = lines[at]?.slice(row?.[0].length) ?? ''
-  const heading = lines
-    .slice(Math.max(0, at - SUMMARY_LINES_MAX), at + 1)
-    .findLast((one) => FAILURES.test(one) || ERRORS.test(one))
-  const hasType = text.startsWith('» ') || (line !== undefined && ERRORS.test(heading ?? ''))
-  if (!hasType && heading === undefined && !findBelow(lines, at + 1, TOTALS, SUMMARY_LINES_MAX)) return undefined
-  const [, type, first = text] = (hasType && /^(?:» )?(\w{1,80}) ?(.*)/.exec(text)) || []
-  const end = /^$|:$|^Multiple Failures /.test(first) ? endOf(lines, at + 1, CONTINUATION, MESSAGE_LINES_MAX) : at + 1
-  const rows = [first.replace(/^null$|\(\.\.\)$/, ''), ...lines.slice(at + 1, end).map((one) => one.trim())]
-  const message = rows.filter(Boolean).join(' ')
-  return {
-    by: 'tool',
-    tool: 'java',
-    language: draft.language,
-    type: type ? `${type}${ERROR_TYPE.test(type) ? 'Error' : 'Exception'}` : assertionType(message),
-    message: message || `test failed: '${suite}.${name}'`,
-    ...(line !== undefined && { file: `${suite}.java`, line: Number(line) }),
-    weight: WEIGHT.typed - 4,
-    start: at,
-    end,
-  }
-}
-
 export const surefire: Tool = {
   names: 'surefire failsafe',
   family: 'java',
   language: 'java',
   errors: [
-    [SUREFIRE_ROW, readRow],
+    // Surefire removes "Error" or "Exception" from the name of a type.
+    {
+      pattern: new RegExp(
+        String.raw`${SUREFIRE_ROW.source}» (?<type>NoClassDefFound|NoSuch(?:Method|Field)|AbstractMethod|UnsupportedClassVersion|ExceptionInInitializer|UnsatisfiedLink|OutOfMemory|StackOverflow)\b ?(?<message>.*)`,
+      ),
+      tool: 'java',
+      type: '$<type>Error',
+      rank: WEIGHT.typed - 4,
+      block: ONE_LINE,
+      example: '  CartTest>BaseTest.adds:8->fill:30 » NoClassDefFound shop/Tax',
+    },
+    {
+      pattern: new RegExp(String.raw`${SUREFIRE_ROW.source}» (?<type>\w{1,80}) ?(?<message>.*)`),
+      tool: 'java',
+      type: '$<type>Exception',
+      rank: WEIGHT.typed - 4,
+      block: ONE_LINE,
+      example: '[ERROR]   Run 1: CartTest.adds » Timeout No answer',
+    },
+    {
+      pattern: new RegExp(`(?=Failed tests: )${SUREFIRE_ROW.source}(?<message>.+)`),
+      tool: 'java',
+      rank: WEIGHT.typed - 4,
+      block: ONE_LINE,
+      example: 'Failed tests:   adds(shop.CartTest): the ledger is not open',
+    },
+    {
+      pattern: new RegExp(`${SUREFIRE_ROW.source}(?<message>.+)`),
+      tool: 'java',
+      rank: WEIGHT.typed - 4,
+      block: ONE_LINE,
+      only: [{ above: 100, pattern: /^(?:\[ERROR\] )?(?:Failures|Failed tests|Errors|Tests in error):/ }],
+      example: '[ERROR] Errors:\n[ERROR]   CartTest.adds:8 IllegalState Cart is locked',
+    },
     // The name of a test that ran several times, above a row for each run.
-    [
-      /^\[ERROR\] [\w$.]{1,300}/,
-      (draft, lines, at) => (/^\[\w{4,7}\] +Run 1: /.test(lines[at + 1] ?? '') ? { ...draft, weight: 0 } : undefined),
-    ],
+    {
+      pattern: /^\[ERROR\] [\w$.]{1,300}/,
+      rank: 0,
+      only: [{ below: 1, pattern: /^\[\w{4,7}\] +Run 1: / }],
+      example: '[ERROR] shop.CartTest.adds\n[ERROR]   Run 1: CartTest.adds » Timeout No answer',
+    },
   ],
-  wrappers: [/^(?<message>Failed tests|Tests in error):$/],
+  wrappers: [{ pattern: /^(?<message>Failed tests|Tests in error):$/, example: 'Tests in error:' }],
 }

@@ -34,7 +34,7 @@ async function checkedGateway(t: TestContext) {
 test('no answer of REST or MCP has half a character', async (t) => {
   const property = fc.asyncProperty(fillers, fc.integer({ min: 100, max: 900 }), async (fill, tokens) => {
     const { rest, tool } = await checkedGateway(t)
-    const error = `Error: the ledger refused ${fill(300)}`
+    const error = `Error: the ledger refused ${fill(5000)}`
     const [goal, question] = [`Rotate the ledger ${fill(80)}`, `where is the ledger ${fill(400)}`]
     const guide = { steps: [1, 2, 3].map(() => ({ do: fill(700), why: fill(250), pitfalls: [fill(250)] })) }
     const { id } = await rest('POST', '/v1/items', { title: fill(100), error, action: fill(1900), cause: fill(480) })
