@@ -5,7 +5,7 @@ import { related } from '../parse/all.ts'
 import { languagesDiffer } from '../parse/place.ts'
 import { hasTyped, type TypedWord } from '../plain.ts'
 import { sampleHash } from '../search/confirmed-sample.ts'
-import { type Meta, unpackMeta, type Variant } from '../search/meta.ts'
+import { type Meta, type Sample, unpackMeta, type Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail } from '../understand.ts'
 import { haveSameCause } from './causes.ts'
@@ -13,7 +13,7 @@ import { checksumsOf, haveSameMessage } from './checksums.ts'
 import { decidingNames, namesChecksum, subjectsOf } from './names.ts'
 import { type Section, sectionFinder } from './sections.ts'
 import { type Veto, vetoOf } from './vetoes.ts'
-import { areSameTemplate, differ, hashOf, idf, shareIn, similarity, templateWords, unpackWords, weightOf } from './words.ts'
+import { areSameTemplate, differ, hashOf, idf, isDistinctive, shareIn, similarity, templateWords, unpackWords, weightOf } from './words.ts'
 
 /* Turns a question and a candidate into the features that the model weighs. */
 
@@ -135,6 +135,14 @@ function coverages(message: readonly number[], items: readonly Stored[]): readon
 /** Share of the words around a message that a repeat of it may lack. */
 const REPEAT_LOSS_MAX = 0.1
 
+/** Returns whether an error has the message and the surroundings of a sample. Other values count only in a telling message. */
+function repeats({ deciding, detail, template }: Question, { builtIn, place }: Sample, features: Features): boolean {
+  const { exact, lostAround, newAround, otherType } = features
+  const isSame = exact === 1 || (features.template === 1 && deciding.length === 0 && isDistinctive(template))
+  if (builtIn) return isSame && !otherType && lostAround <= REPEAT_LOSS_MAX
+  return isSame && !otherType && Math.max(lostAround, newAround) <= REPEAT_LOSS_MAX && !differ(place, detail.place)
+}
+
 function comparison(question: Question, candidate: Candidate, standing: Standing): Comparison {
   const { detail } = question
   const item = withValues(question, unpacked(candidate.meta))
@@ -146,7 +154,7 @@ function comparison(question: Question, candidate: Candidate, standing: Standing
   const hasHelped = meta.helped?.includes(question.hash) === true
   const isSecondary = hits.some(({ at }) => at > 0)
   const features = featuresOf(question, { item, variant, candidate, isSecondary, isIdentical: levels.has('exact') }, standing)
-  const isRepeat = meta.sample ? features.exact === 1 && Math.max(features.lostAround, features.newAround) <= REPEAT_LOSS_MAX && !features.otherType && !differ(meta.sample.place, detail.place) : levels.has('exact')
+  const isRepeat = meta.sample ? repeats(question, meta.sample, features) : levels.has('exact')
   const veto = vetoOf(question, meta, features, hasHelped)
   return {
     candidate,
@@ -162,21 +170,26 @@ function comparison(question: Question, candidate: Candidate, standing: Standing
   }
 }
 
-/** Returns an item with the asked error in the place of its own, if that is the shape of this error. */
-function withValues({ checksum, detail, deciding, subjects }: Question, item: Stored): Stored {
+/**
+ * Returns an item with the asked values in its message, if it stands for that error: a built-in fix holds for any
+ * values, and a shape has a checksum of its own.
+ */
+function withValues({ checksum, deciding, detail, subjects, template }: Question, item: Stored): Stored {
   const { sample, variants } = item.meta
-  if (!sample?.checksum || !detail.primary || !haveSameMessage(sample.checksum, checksum().value)) return item
-  if (shareIn(item.message ?? [], detail.vocabulary) < 1) return item
-  const isWhole = sample.checksum === checksum().value
-  const { code, operation, params, strong, template, type } = detail.primary
-  const { library, place, test } = detail
+  if (!sample || !detail.primary) return item
+  const fits = sample.checksum
+    ? haveSameMessage(sample.checksum, checksum().value) && shareIn(item.message ?? [], detail.vocabulary) === 1
+    : sample.builtIn && areSameTemplate(template, variants[0].template)
+  if (!fits) return item
+  const { library, place, primary, test } = detail
+  const isWhole = sample.checksum !== undefined && sample.checksum === checksum().value
   const meta: Meta = {
     ...item.meta,
-    variants: [{ ...variants[0], code, operation, params, strong, template, type }],
+    variants: [{ ...variants[0], params: primary.params, template, ...(sample.checksum && { type: primary.type, code: primary.code }) }],
     sample: { ...sample, names: deciding, ...(isWhole && { library, place, test }) },
   }
-  const shown = isWhole ? detail.words : detail.message
-  return { ...item, meta, subjects, words: item.words.union(new Set(shown)), around: isWhole ? detail.around : item.around }
+  const words = item.words.union(new Set(isWhole ? detail.words : detail.message))
+  return { ...item, meta, subjects, words, around: isWhole ? detail.around : item.around }
 }
 
 interface Pair {
@@ -245,7 +258,7 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
     length: Math.log1p(section?.size ?? item.words.size) / 5,
     /** Rare names in the messages. */
     sameName: Number(subjects.some((word) => item.words.has(word)) || item.subjects.some(isAsked)),
-    newName: builtIn && isSameTemplate ? 0 : lacking(subjects, item.words),
+    newName: lacking(subjects, item.words),
     lostName: lacking(item.subjects, vocabulary),
     /** The lines around the errors. */
     around: shareIn(detail.words, item.words),
@@ -274,6 +287,7 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
     builtIn: Number(builtIn !== undefined),
     rarity: builtIn?.rarity ?? 0,
     builtInSame: Number(builtIn !== undefined && isSameTemplate),
+    lostBuiltIn: builtIn ? lacking(item.around, vocabulary) * worded : 0,
     phrase: Number(phrase !== undefined && question.text.includes(phrase)),
     special: Number(isSameTemplate && (builtIn?.names ?? builtIn?.near) !== undefined),
   }

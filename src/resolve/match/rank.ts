@@ -10,7 +10,8 @@ import { WEIGHTS } from './weights.ts'
 /** Least confidence of a known fix, and of a possible match. */
 export const KNOWN_MIN = 0.85
 export const SIMILAR_MIN = 0.1
-/** Greatest confidence of an item with a veto. */
+/** Least confidence of an item with a veto for its own error, and the greatest for any. */
+const LIKELY_MIN = 0.5
 const VETOED_MAX = 0.84
 
 /** The reason why an item was found: the same message, the same kind of problem, or words in common. */
@@ -40,13 +41,14 @@ export function judge(all: readonly Comparison[], weights: Weights): readonly Ju
 }
 
 /**
- * An item is known for the error that it was saved or confirmed for, and never with a veto. One of the team with the
- * same telling message is a possible match at least. All three keep the order of the model.
+ * An item is known for the error that it was saved or confirmed for, and never with a veto. With the same telling
+ * message it is a possible match at least. These bounds keep the order of the model.
  */
 function bounded({ features, hasHelped, isRepeat, mayHaveHelped, veto }: Comparison, confidence: number): number {
   if (!veto && (isRepeat || hasHelped)) return KNOWN_MIN + (1 - KNOWN_MIN) * confidence
-  const isWorthShowing = features.template && !features.builtIn && (features.exact || !features.generic)
-  const least = isWorthShowing || (mayHaveHelped && veto?.is !== 'failed') ? SIMILAR_MIN : 0
+  const isAlike = features.template && !features.builtIn && (features.exact || !features.generic)
+  const isFailed = veto?.is === 'failed'
+  const least = isRepeat && !isFailed ? LIKELY_MIN : isAlike || (mayHaveHelped && !isFailed) ? SIMILAR_MIN : 0
   return least + ((veto ? VETOED_MAX : 1) - least) * confidence
 }
 

@@ -1,3 +1,4 @@
+import { firstChars } from '../../common/index.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import type { CleanedText } from '../text/clean.ts'
 import { documentKind, isCode } from '../text/document-like.ts'
@@ -55,7 +56,7 @@ const CANDIDATE_LINES = 8
 
 /** Returns the last line with a word such as "no" or "bad": "flag provided but not defined: -x". */
 function lastComplaint(lines: readonly string[], rows: readonly number[]): Draft | undefined {
-  const textAt = (at: number): string => (lines[at] ?? '').slice(0, GUESS_CHARS_MAX)
+  const textAt = (at: number): string => firstChars(lines[at] ?? '', GUESS_CHARS_MAX)
   const start = rows.slice(-CANDIDATE_LINES).findLast((at) => isComplaint(textAt(at)))
   if (start === undefined || (documentKind(lines) && isCode(textAt(start)))) return undefined
   const message = textAt(start)
@@ -80,10 +81,7 @@ const SENTENCE = /^(?!.*\bdiffer\b)\p{L}\S* \S+ \S+ \S/u
 /** Uses a short text as the message. It counts as an error if the command failed and the text is a sentence. */
 function whole(lines: readonly string[], rows: readonly number[], hasFailed: boolean): Draft | undefined {
   if (rows.length === 0 || rows.length > WHOLE_LINES_MAX || lines.length > ENDING_LINES) return undefined
-  const message = rows
-    .map((at) => lines[at])
-    .join('\n')
-    .slice(0, GUESS_CHARS_MAX)
+  const message = firstChars(rows.map((at) => lines[at]).join('\n'), GUESS_CHARS_MAX)
   const by = hasFailed && SENTENCE.test(message) ? 'generic' : 'whole'
   return { by, tool: '', message, ...ofProgram(message), weight: WEIGHT.fallback, start: 0, end: lines.length }
 }

@@ -1,4 +1,4 @@
-import { prefilter } from '../../common/index.ts'
+import { firstChars, prefilter } from '../../common/index.ts'
 import { withoutBody } from '../clients.ts'
 import { type Draft, WEIGHT } from '../occurrence.ts'
 import { PERSONAL } from '../tables/personal.ts'
@@ -36,7 +36,7 @@ const AROUND_LINES = 12
 const EXCERPT_LINES_MAX = 20
 
 export function generic(lines: readonly string[], at: number): Draft | undefined {
-  const line = (lines[at] ?? '').slice(0, LINE_CHARS)
+  const line = firstChars(lines[at] ?? '', LINE_CHARS)
   if (isNoise(line) || SOURCE.test(line) || LOGGED_FRAME.test(line)) return undefined
   const from = Math.max(0, at - AROUND_LINES)
   const around = lines.slice(from, at + AROUND_LINES).with(at - from, line)

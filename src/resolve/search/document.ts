@@ -56,6 +56,8 @@ export function toDocument(item: Item, id: ItemId, row: number, facts: ItemFacts
   const prose = joined([...subject, ...remedy])
   const parsed = primary ? [...causeTerms(detail.cause), primary.message, primary.type, primary.code] : []
   const isTitled = !repeatsError(item, detail)
+  const examples = builtIn ? examplesIn(detail, item, builtIn) : new Set<string>()
+  const exampleHashes = new Set(hashesOf([...examples]))
   // The commands of a built-in fix have the names of its example.
   const said = joined([isTitled ? title : '', ...(builtIn ? [item.solution?.action, item.solution?.cause] : remedy)])
   const sample = error.sample ? sampleOf(item, detail, said, builtIn) : undefined
@@ -68,14 +70,14 @@ export function toDocument(item: Item, id: ItemId, row: number, facts: ItemFacts
     row,
     fingerprints: [...new Set(prints)].filter((one) => !isSpecial || !ANY_NAME.has(levelOf(one))).slice(0, DOCUMENT_FINGERPRINTS_MAX),
     terms: {
-      problem: column([...parsed, ...new Set(helped.map(textOf)), error.message, error.code, error.type, ...quotes]),
-      context: column([...subject, error.tool, detail.context]),
-      solution: column(remedy),
+      problem: column([...parsed, ...new Set(helped.map(textOf)), error.message, error.code, error.type, ...quotes], examples),
+      context: column([...subject, error.tool, detail.context], examples),
+      solution: column(remedy, examples),
     },
     meta: packMeta({
       v: 4,
       variants: [own, ...quotes.map((template) => ({ template, tool: own.tool, params: [] }))],
-      words: packWords([...detail.words, ...wordsIn(prose), ...hiraganaPairs(`${detail.context}\n${prose}`)], WORDS_MAX),
+      words: packWords([...detail.words, ...wordsIn(prose), ...hiraganaPairs(`${detail.context}\n${prose}`)].filter((word) => !exampleHashes.has(word)), WORDS_MAX),
       title: isTitled ? packWords(wordsIn(title), WORDS_MAX) : undefined,
       sections: advice === '' ? undefined : packSections(title, advice),
       helped: helped.length > 0 ? helped.map(sampleHash) : undefined,
@@ -152,8 +154,15 @@ export const bareDocument = (
 const isGiven = (part: string | undefined): part is string => part !== undefined
 const joined = (parts: readonly (string | undefined)[]): string => parts.filter(isGiven).join('\n')
 
-const column = (parts: readonly (string | undefined)[]): string =>
-  terms(withBigrams(firstChars(joined(parts), TEXT_CHARS_MAX), true), COLUMN_TERMS_MAX).join(' ')
+const column = (parts: readonly (string | undefined)[], except: ReadonlySet<string>): string =>
+  terms(withBigrams(firstChars(joined(parts), TEXT_CHARS_MAX), true), COLUMN_TERMS_MAX).filter((term) => !except.has(term)).join(' ')
+
+/** Returns the words of a built-in fix that are only examples of values. They must not find it. */
+function examplesIn({ primary }: Detail, { solution, title }: Item, { names = [], near, phrase }: Conditions): ReadonlySet<string> {
+  const meant = joined([title, solution?.action, solution?.cause, primary?.template, primary?.type, near, phrase, ...names])
+  const values = joined(primary?.params.flatMap(({ value }) => (value.includes(' ') ? [] : value)) ?? [])
+  return new Set(distinctTerms(values)).difference(new Set(distinctTerms(meant)))
+}
 
 /** Returns the words of a text. The placeholders of a shape are in no question. */
 const wordsIn = (text: string): readonly number[] => hashesOf(distinctTerms(text.replaceAll(/<[a-z]+>/g, ' ')))

@@ -37,7 +37,7 @@ test('no answer of REST or MCP has half a character', async (t) => {
     const error = `Error: the ledger refused ${fill(5000)}`
     const [goal, question] = [`Rotate the ledger ${fill(80)}`, `where is the ledger ${fill(400)}`]
     const guide = { steps: [1, 2, 3].map(() => ({ do: fill(700), why: fill(250), pitfalls: [fill(250)] })) }
-    const { id } = await rest('POST', '/v1/items', { title: fill(100), error, action: fill(1900), cause: fill(480) })
+    const { id } = await rest('POST', '/v1/items', { error, action: fill(1900), cause: fill(480) })
     assert.ok(id)
     assert.ok((await rest('POST', '/v1/items', { title: goal, guide })).id)
     await tool('share_knowledge', { title: `ledger ${fill(80)}`, text: `${question} ${fill(6000)}` })
