@@ -103,7 +103,8 @@ export const beam: readonly Tool[] = [
         example: 'Kernel pid terminated (application_controller) ({application_start_failure,shop})',
       },
     ],
-    aside: /^Could not start application \w{1,80}: \S{1,200}\.start\(.{1,200}?\) returned an error: (?=\S)/g,
+    aside:
+      /^Could not start application \w{1,80}: \S{1,200}\.start\(.{1,200}?\) returned an error: (?=\S)|(?<=Did you mean one of): \* .*/g,
     wording: [
       [
         /(no match of right hand side value:? |no case clause matching:? |no function clause matching (?:in )?)(?! ?\{:?error, ?:?\w{1,40}\})(.{1,300}?)\s*$/,

@@ -190,6 +190,18 @@ export const boxes: readonly Tool[] = [
         only: [BOX_PLACE],
         example: ' x Found `pipeline` field instead of `tasks`.\n  ,-[turbo.json:1:13]',
       },
+      // The reason for an error in a TOML file stands below the excerpt.
+      {
+        pattern: /^error: Failed to parse/,
+        block: /^ {2}cause: |^ {3,}\S/,
+        only: [
+          { pattern: /^ {2}cause: (?<message>TOML parse error .*)/ },
+          { last: true, pattern: /^ {3,}(?<why>[^\s\d|].*)/ },
+        ],
+        message: '$<message> $<why>',
+        example:
+          'error: Failed to parse: `uv.toml`\n  cause: TOML parse error at line 1, column 9\n         unclosed table',
+      },
       // An error of the system does not say which operation failed, so another row reads the first line instead.
       {
         pattern: /^error: \S/,
@@ -235,11 +247,16 @@ export const boxes: readonly Tool[] = [
         ...TERRAFORM,
         example: 'Error: Error acquiring the state lock',
       },
+      // Without its box, a usual title above a sentence. A usage error of click has no explanation.
       {
         pattern:
-          /^Error: (?<message>(?:Unsupported|Invalid|Missing required|Duplicate|Reference to) (?:argument|attribute|block|provider|resource|undeclared|reference|index|function).{0,200})$/,
+          /^Error: (?!(?:Missing (?:option|argument)|Invalid value for) ')(?<message>(?:Failed to|Error|Unsupported|Invalid|Required|No(?! such )|Missing|Resource|Plugin|Provider|Saved plan|Reference|Duplicate|Argument|Unclosed) .{3,300})$/,
         ...TERRAFORM,
-        example: 'Error: Unsupported argument\nAn argument named "colour" is not expected here.',
+        only: [
+          { below: 1, pattern: /^$/ },
+          { below: 2, pattern: /^(?!I\b)[A-Z]\S* \S+ \S/ },
+        ],
+        example: 'Error: No configuration files\n\nPlan requires configuration to be present.',
       },
       { pattern: /^│ Error: (?<message>.{3,300})$/, ...TERRAFORM, example: '│ Error: Cycle: aws_vpc.a, aws_vpc.b' },
     ],

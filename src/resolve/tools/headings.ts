@@ -189,7 +189,7 @@ export const HEADINGS: readonly Heading[] = [
     example: "A problem was found with the configuration of task ':jar'.\n  - File 'cart.txt' does not exist",
   },
   {
-    heading: /^- Problem: In version catalog /,
+    heading: /- Problem: In version catalog /,
     reason: /^ +Reason: (?:In file .{1,400}?, column \d+: )?(.+)/,
     below: 8,
     example: '- Problem: In version catalog libs, parsing failed.\n  Reason: Unexpected end of line',

@@ -391,6 +391,14 @@ export const javascript: readonly Tool[] = [
         example:
           '[webpack-cli] Invalid configuration object. Webpack has been initialized using a configuration object that does not match the API schema.',
       },
+      // The loader of Less shows the source first.
+      {
+        pattern: new RegExp(`${WEBPACK_LABEL}(?<message>Module build failed).*less-loader.*:$`),
+        block: WEBPACK_BLOCK,
+        only: [{ below: 8, last: true, after: /^ *\^$|^Less resolver error:$/, pattern: /^(?<reason>\S.*)/ }],
+        read: [PLACE_ABOVE],
+        example: 'Module build failed (from less-loader):\n  ^\nVariable @brand is undefined',
+      },
       // The error of a loader stands below the headings of the loaders.
       {
         pattern: new RegExp(`${WEBPACK_LABEL}(?<message>Module build failed).*:$`),

@@ -124,7 +124,7 @@ export const ruby: readonly Tool[] = [
       {
         pattern: new RegExp(String.raw`${RAISED}(?<message>.*?) ?\(${TYPE}\)$`),
         ...CRASH,
-        read: [SYNTAX_REASON],
+        read: [SYNTAX_REASON, { below: 2, after: /': +\([\w:]{1,200}\)$/, pattern: /^(?<message>[A-Z].*)/ }],
         example: "app.rb:1:in `<main>': first line (ArgumentError)",
       },
       {

@@ -63,10 +63,17 @@ export const TYPED_FORMS: readonly Row[] = [
     rank: WEIGHT.keyword + 8,
     example: 'Raw query failed. Code: `42501`. Message: `ERROR: permission denied for table carts`',
   },
+  // The same in two lines, as in Angular
+  {
+    pattern: /^\s*\w{1,80}Error: .{1,600}:$/,
+    rank: WEIGHT.typed,
+    only: [{ below: 1, pattern: /^\s+(?<type>\w{1,80}Error): (?<message>\S.*)/ }],
+    example: 'NullInjectorError: R3InjectorError(App):\n  NullInjectorError: No provider for HttpClient!',
+  },
   // An exception that repeats another one
   {
     pattern:
-      /^\s*[\w$.]{0,200}(?:Error|Exception): (?<type>[\w$.\\]{2,200}(?:Error|Exception)): (?<message>\S.{3,})$/,
+      /^\s*(?:ERROR: )?[\w$.]{0,200}(?:Error|Exception): (?<type>[\w$.\\]{2,200}(?:Error|Exception)): (?<message>\S.{3,})$/,
     rank: WEIGHT.typed,
     example: '    driverAdapterError: DriverAdapterError: TableDoesNotExist',
   },
@@ -127,6 +134,12 @@ export const TYPED_FORMS: readonly Row[] = [
     pattern: /^.{1,60}? ::error(?: .{1,400}?)?::(?<message>\S.{8,})$/,
     rank: WEIGHT.labelled,
     example: '▸ ::error file=/srv/shop/Shop.xcodeproj::Signing for "Shop" requires a development team.',
+  },
+  // Advice below a warning
+  {
+    pattern: /\b[Ww]arning: (?:Please|See|Make sure|Check|Try) /,
+    rank: 0,
+    example: 'perl: warning: Please check that your locale settings:',
   },
   {
     pattern:
