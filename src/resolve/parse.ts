@@ -83,7 +83,7 @@ function located(draft: Draft, lines: readonly string[]): Draft {
   return { ...found, code, language: found.language ?? languageOf(found.file) }
 }
 
-/** Occurrences kept per repeated message: the first ones, and the last. */
+/** Occurrences kept per repeated message: the first ones, and the last if it has other numbers or may be in another step. */
 const REPEATS_MAX = 4
 
 /** Reads each line. Returns the errors in their order, and their number with all repeats. */
@@ -100,6 +100,7 @@ function scan({ lines, levels }: CleanedText, steps: readonly Step[]): { drafts:
     const times = (counts.get(key) ?? 0) + 1
     counts.set(key, times)
     count += 1
+    if (times >= REPEATS_MAX && steps.length === 0 && draft.message === kept.get(`1 ${key}`)?.message) continue
     const slot = `${Math.min(times, REPEATS_MAX)} ${key}`
     kept.delete(slot)
     kept.set(slot, draft)
