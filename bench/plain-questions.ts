@@ -35,12 +35,14 @@ for (const [half, asked] of Map.groupBy(questions, (one) => one.half)) {
     return { question, fixes, found, place: found.findIndex((name) => fixes.includes(name)) }
   })
   const { some = [], none = [] } = Object.groupBy(rows, ({ fixes }) => (fixes.length > 0 ? 'some' : 'none'))
-  const share = (all: typeof rows, fits: (row: (typeof rows)[number]) => boolean): string => `${all.filter(fits).length} of ${all.length}`
+  const share = (all: typeof rows, fits: (row: (typeof rows)[number]) => boolean): string =>
+    `${all.filter(fits).length} of ${all.length}`
   console.log(
     `${half}: right fix first ${share(some, ({ place }) => place === 0)}, among three ${share(some, ({ place }) => place >= 0)}, rightly no answer ${share(none, ({ found }) => found.length === 0)}`,
   )
   // Misses of the held-out half are never shown, so that they cannot influence tuning.
   if (half === 'tune' && process.argv.includes('--wrong'))
     for (const { fixes, found, place, question } of rows)
-      if (fixes.length > 0 ? place !== 0 : found.length > 0) console.log(`  ${question} | ${fixes[0] ?? 'nothing'} | ${found.join(' ')}`)
+      if (fixes.length > 0 ? place !== 0 : found.length > 0)
+        console.log(`  ${question} | ${fixes[0] ?? 'nothing'} | ${found.join(' ')}`)
 }

@@ -91,9 +91,7 @@ function toItem({
       ...(patterns?.[0] === undefined ? {} : { message: patterns[0].slice(0, 4000) }),
       ...(tool === undefined ? {} : { tool }),
     },
-    ...(isFix && text
-      ? { solution: { action: text.slice(0, 4000) } }
-      : {}),
+    ...(isFix && text ? { solution: { action: text.slice(0, 4000) } } : {}),
     ...(!isFix && text ? { text: text.slice(0, 32_768) } : {}),
     provenance: { node: 'judge', source: 'import', at: 0 },
   })
@@ -130,7 +128,10 @@ async function answer(asked: Asked): Promise<object> {
   }
   const problem = understand({ text: asked.text, command: asked.command })
   if (starter) {
-    const { fixes } = resolveAlone({ builtIn: () => starter }, { text: asked.text, command: asked.command, limit: asked.k })
+    const { fixes } = resolveAlone(
+      { builtIn: () => starter },
+      { text: asked.text, command: asked.command, limit: asked.k },
+    )
     const results = fixes.map(({ confidence, id, solution, title }) => {
       const { action, cause = '', commands = [] } = solution ?? { action: '' }
       return { id, confidence, text: [title, action, cause, ...commands.map(({ run }) => run)].join('\n') }

@@ -8,7 +8,9 @@ import { join } from 'node:path'
 
 const [folder = join(import.meta.dirname, '../../shared/data/errors'), split = 'dev'] = process.argv.slice(2)
 if (!existsSync(join(folder, 'evaluate.mjs'))) {
-  process.stderr.write(`There is no evaluate.mjs in ${folder}.\nGive the folder of the evaluation sets: npm run eval -- FOLDER\n`)
+  process.stderr.write(
+    `There is no evaluate.mjs in ${folder}.\nGive the folder of the evaluation sets: npm run eval -- FOLDER\n`,
+  )
   process.exit(2)
 }
 

@@ -16,7 +16,7 @@ const ADAM = { step: 0.15, first: 0.9, second: 0.99 }
 const PENALTY = 3
 /** Inputs that speak against an item, and those that may do either. All others speak for it; no weight may say the opposite. */
 const AGAINST = /^(?:veto |other|lost|new|missing|uncovered|generic|length|rarity|ownTitle)/
-const EITHER = /^(?:bias|builtIn)/
+const EITHER = /^(?:bias|builtIn)$/
 
 export function fit(observations: readonly Observation[]): Weights {
   const places = new Map<`${Kind}/${Input}`, number>()
@@ -70,6 +70,7 @@ function addSlope(slope: Float64Array, weights: Float64Array, rows: readonly Row
   const right = odds.reduce((sum, one, at) => sum + (rows[at]?.isRight ? one : 0), 0)
   for (const [row, { isRight, places, values }] of rows.entries()) {
     const error = share * (odds[row] ?? 0) * (1 / all - (isRight ? 1 / right : 0))
-    for (let at = 0; at < places.length; at++) slope[places[at] ?? 0] = (slope[places[at] ?? 0] ?? 0) + error * (values[at] ?? 0)
+    for (let at = 0; at < places.length; at++)
+      slope[places[at] ?? 0] = (slope[places[at] ?? 0] ?? 0) + error * (values[at] ?? 0)
   }
 }

@@ -5,7 +5,14 @@ import { gunzipSync } from 'node:zlib'
 import { type ItemId, itemId } from '../src/common/index.ts'
 import { draftItem, instructionText } from '../src/engine/index.ts'
 import { Item } from '../src/knowledge/index.ts'
-import { type Candidate, type Problem, type ProblemInput, PYTHON_MODULES, toDocument, understand } from '../src/resolve/index.ts'
+import {
+  type Candidate,
+  type Problem,
+  type ProblemInput,
+  PYTHON_MODULES,
+  toDocument,
+  understand,
+} from '../src/resolve/index.ts'
 import { NO_REPOSITORY, shapeOfItem } from '../src/shape/index.ts'
 import { idOf, packOf, readEntries, readGuides, starterOf } from '../src/starter/index.ts'
 import type { Entry } from '../src/starter/pack.ts'
@@ -29,14 +36,41 @@ interface Row extends Readonly<Record<TextField, string>> {
   readonly looks_like?: string
 }
 type TextField =
-  | 'id' | 'family_id' | 'family' | 'query' | 'fix' | 'raw' | 'raw_noid' | 'variant' | 'kind' | 'log' | 'project' | 'dependency' | 'category'
-  | 'title' | 'text' | 'code' | 'cause' | 'set' | 'question' | 'half' | 'error' | 'action' | 'topic' | 'first' | 'goal' | 'guide'
+  | 'id'
+  | 'family_id'
+  | 'family'
+  | 'query'
+  | 'fix'
+  | 'raw'
+  | 'raw_noid'
+  | 'variant'
+  | 'kind'
+  | 'log'
+  | 'project'
+  | 'dependency'
+  | 'category'
+  | 'title'
+  | 'text'
+  | 'code'
+  | 'cause'
+  | 'set'
+  | 'question'
+  | 'half'
+  | 'error'
+  | 'action'
+  | 'topic'
+  | 'first'
+  | 'goal'
+  | 'guide'
 
 const ROOT = join(import.meta.dirname, '..')
 function read<Line = Row>(file: string): readonly Line[] {
   const bytes = readFileSync(file)
   const text = String(file.endsWith('.gz') ? gunzipSync(bytes) : bytes)
-  return text.trim().split('\n').map((line) => JSON.parse(line) as Line)
+  return text
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Line)
 }
 
 /** One report of a problem. A look-alike is a problem of its own that is never stored. */
@@ -63,7 +97,13 @@ export function fixOf({ fix, text, title }: Pick<Report, 'fix' | 'text' | 'title
   return Item.parse(draftItem({ ...given, source: 'cli' }, { node: 'train', at: 0 }).item)
 }
 
-const pageOf = ({ code, message, text, title, tool }: Readonly<Partial<Record<'code' | 'message' | 'text' | 'title' | 'tool', string | undefined>>>): Item =>
+const pageOf = ({
+  code,
+  message,
+  text,
+  title,
+  tool,
+}: Readonly<Partial<Record<'code' | 'message' | 'text' | 'title' | 'tool', string | undefined>>>): Item =>
   Item.parse({
     v: 1,
     kind: 'note',
@@ -81,7 +121,13 @@ function storeOf(items: readonly (readonly [id: string, item: Item])[]): Find {
   return ({ query }) => find(query)
 }
 
-function example(set: string, group: string, input: ProblemInput, find: Find, isRight: (id: ItemId) => boolean | undefined): Example {
+function example(
+  set: string,
+  group: string,
+  input: ProblemInput,
+  find: Find,
+  isRight: (id: ItemId) => boolean | undefined,
+): Example {
   const problem = understand(input)
   const candidates = find(problem)
   return { set, group, problem, candidates, right: candidates.flatMap(({ item }) => (isRight(item) ? item : [])) }
@@ -102,7 +148,12 @@ function* inSmallStore(set: string, whole: Example, turn: number): Generator<Exa
 
 /** Stores one report of each problem in each style, and asks the others. */
 function* ofReports(set: string, reports: readonly Report[], styles: readonly Style[] = STYLES): Generator<Example> {
-  const problems = [...Map.groupBy(reports.filter(({ isStored }) => isStored), ({ problem }) => problem).values()]
+  const problems = [
+    ...Map.groupBy(
+      reports.filter(({ isStored }) => isStored),
+      ({ problem }) => problem,
+    ).values(),
+  ]
   for (const [turn, style] of styles.entries()) {
     const stored = problems.flatMap((all) => all[turn % all.length] ?? [])
     const find = storeOf(stored.map((one) => [one.problem, fixOf(one, style)]))
@@ -120,7 +171,13 @@ function* ofReports(set: string, reports: readonly Report[], styles: readonly St
 
 const threads = (rows: readonly Row[]): readonly Report[] =>
   rows.map(({ accept, family, family_id: problem, fix, id, kind, looks_like: like, query: text }) => ({
-    id, problem, text, title: family, fix, accept, isStored: !like && kind !== 'prose',
+    id,
+    problem,
+    text,
+    title: family,
+    fix,
+    accept,
+    isStored: !like && kind !== 'prose',
   }))
 
 function* ofTeams(data: (name: string) => readonly Row[]): Generator<Example> {
@@ -129,16 +186,27 @@ function* ofTeams(data: (name: string) => readonly Row[]): Generator<Example> {
   const programs = data('d4_errors.dev').flatMap(({ accept, family: title, fix, id, raw, variant }) =>
     [raw, variant].map((text) => ({ id, problem: id, text, title, fix, accept, isStored: true })),
   )
-  const alike = data('d4_negatives.dev').map(({ id, raw: text }) => ({ id, problem: id, text, fix: '', isStored: false }))
+  const alike = data('d4_negatives.dev').map(({ id, raw: text }) => ({
+    id,
+    problem: id,
+    text,
+    fix: '',
+    isStored: false,
+  }))
   yield* ofReports('d4', [...programs, ...alike])
   const causes = read(join(ROOT, 'bench/other-programs.jsonl.gz'))
-  yield* ofReports('programs', causes.map(({ cause, ...one }) => ({ ...one, problem: cause, isStored: true })), ['titled', 'untitled'])
+  yield* ofReports(
+    'programs',
+    causes.map(({ cause, ...one }) => ({ ...one, problem: cause, isStored: true })),
+    ['titled', 'untitled'],
+  )
   const builds = data('d8_maven.dev')
   const find = storeOf(builds.map(({ id, log }) => [id, fixOf({ text: log, fix: 'See the change.' }, 'untitled')]))
   for (const { category, dependency, log, project } of builds) {
     const others = builds.filter((one) => one.project !== project)
     const elsewhere: Find = (problem) => find(problem).filter(({ item }) => others.some(({ id }) => id === item))
-    const isRight = (item: string): boolean => others.some((one) => one.id === item && one.dependency === dependency && one.category === category)
+    const isRight = (item: string): boolean =>
+      others.some((one) => one.id === item && one.dependency === dependency && one.category === category)
     yield example('d8', dependency, { text: log }, elsewhere, isRight)
   }
 }
@@ -147,9 +215,16 @@ function* ofTeams(data: (name: string) => readonly Row[]): Generator<Example> {
 const some = <Value>(all: readonly Value[]): readonly Value[] => all.filter((_, at) => at % 3 === 0)
 
 function* ofPages(data: (name: string) => readonly Row[]): Generator<Example> {
-  const sets = [['d1_rustc', 'rustc'], ['d1b_clippy', 'clippy'], ['d2_ts', 'tsc']] as const
+  const sets = [
+    ['d1_rustc', 'rustc'],
+    ['d1b_clippy', 'clippy'],
+    ['d2_ts', 'tsc'],
+  ] as const
   const pages = sets.flatMap(([name, tool]) =>
-    data(`${name}_items`).map(({ id, text, title }) => [id, pageOf({ code: id, message: tool === 'tsc' ? text : undefined, text, title, tool })] as const),
+    data(`${name}_items`).map(
+      ({ id, text, title }) =>
+        [id, pageOf({ code: id, message: tool === 'tsc' ? text : undefined, text, title, tool })] as const,
+    ),
   )
   const find = storeOf(pages)
   for (const [name] of sets)
@@ -166,24 +241,33 @@ function* ofTyped(): Generator<Example> {
   const rows = read(join(ROOT, 'bench/typed-questions.jsonl')).filter(({ set }) => set.startsWith('tune'))
   for (const [set, all] of Map.groupBy(rows, (row) => row.set)) {
     const fixes = all.filter(({ error }) => error)
-    const find = storeOf(fixes.map(({ action, error, id, title }) => [String(id), fixOf({ text: error, fix: action, title }, 'titled')]))
+    const find = storeOf(
+      fixes.map(({ action, error, id, title }) => [String(id), fixOf({ text: error, fix: action, title }, 'titled')]),
+    )
     for (const [at, { fixes: right, question: text }] of all.filter(({ question }) => question).entries()) {
-      const whole = example('typed', `${set} ${right[0] ?? text}`, { text }, find, (id) => right.map(String).includes(id))
+      const whole = example('typed', `${set} ${right[0] ?? text}`, { text }, find, (id) =>
+        right.map(String).includes(id),
+      )
       yield* [whole, ...inSmallStore('typed small', whole, at)]
     }
   }
   // The built-in guides stand for a team's pages: several on each, with a heading.
   const guides = readGuides(join(ROOT, 'knowledge'))
   const pages = [...Map.groupBy(guides, (_, at) => `page${at % PAGES}`)]
-  const section = ({ goal, steps, title }: (typeof guides)[number]): string => [`## ${title}`, goal, ...steps.map((step) => step.do)].join('\n\n')
-  const find = storeOf(pages.map(([id, some]) => [id, pageOf({ title: 'Handbook', text: some.map(section).join('\n\n') })]))
+  const section = ({ goal, steps, title }: (typeof guides)[number]): string =>
+    [`## ${title}`, goal, ...steps.map((step) => step.do)].join('\n\n')
+  const find = storeOf(
+    pages.map(([id, some]) => [id, pageOf({ title: 'Handbook', text: some.map(section).join('\n\n') })]),
+  )
   const named = guides.map(({ also: [goal = ''], id: guide }) => ({ goal, guide }))
   for (const [at, { goal, guide }] of [...goals(), ...named].entries()) {
-    const isRight = (id: string): boolean => pages.some(([page, some]) => page === id && some.some((one) => one.id === guide))
+    const isRight = (id: string): boolean =>
+      pages.some(([page, some]) => page === id && some.some((one) => one.id === guide))
     const whole = example('typed pages', goal, { text: `how do I ${goal}` }, find, isRight)
     yield* [whole, ...inSmallStore('typed small', whole, at)]
   }
-  for (const { question: text } of some(rows.filter(({ question }) => question))) yield example('typed pages', text, { text }, find, () => false)
+  for (const { question: text } of some(rows.filter(({ question }) => question)))
+    yield example('typed pages', text, { text }, find, () => false)
 }
 
 export interface MatchingCase extends ProblemInput {
@@ -194,8 +278,12 @@ export interface MatchingCase extends ProblemInput {
 }
 
 function* ofCases(): Generator<Example> {
-  for (const { fixes, known, topic, ...input } of read<MatchingCase>(join(ROOT, 'test/fixtures/cases/matching.jsonl'))) {
-    const find = storeOf(fixes.map(({ action, error, title }, at) => [String(at), fixOf({ text: error, fix: action, title }, 'titled')]))
+  for (const { fixes, known, topic, ...input } of read<MatchingCase>(
+    join(ROOT, 'test/fixtures/cases/matching.jsonl'),
+  )) {
+    const find = storeOf(
+      fixes.map(({ action, error, title }, at) => [String(at), fixOf({ text: error, fix: action, title }, 'titled')]),
+    )
     yield example('cases', `${topic} ${fixes[0]?.error.slice(0, 30)}`, input, find, (id) => id === String(known))
   }
 }
@@ -205,7 +293,8 @@ const OTHER_NAMES = [...PYTHON_MODULES.keys(), 'invoices', 'Ledger', 'orderTotal
 /** Returns an error with another name in the place of its example, if its fix holds for any. */
 function renamed({ fix, names, near, title }: Entry, text: string, name: string): string {
   const { value } = understand({ text }).primary?.params.find((one) => one.kind === 'name') ?? {}
-  const isExample = value && /^[\w-]{3,}$/.test(value) && !`${title} ${fix}`.toLowerCase().includes(value.toLowerCase())
+  const isExample =
+    value && /^[\w-]{3,}$/.test(value) && !`${title} ${fix}`.toLowerCase().includes(value.toLowerCase())
   return isExample && !names && !near ? text.replaceAll(value, name) : text
 }
 
@@ -213,11 +302,13 @@ function* ofBuiltIn(data: (name: string) => readonly Row[]): Generator<Example> 
   const entries = readEntries(join(ROOT, 'knowledge'))
   const starter = starterOf(packOf(entries).file)
   const find: Find = ({ query }) => starter.find(query)
-  const mentions = (facts: readonly string[] = []) => (id: ItemId): boolean => {
-    const { solution, title } = starter.items.get(id)?.item ?? {}
-    const text = `${title}\n${solution?.cause}\n${solution && instructionText(solution)}`
-    return facts.length > 0 && facts.every((fact) => new RegExp(fact.replace(/^\(\?i\)/, ''), 'is').test(text))
-  }
+  const mentions =
+    (facts: readonly string[] = []) =>
+    (id: ItemId): boolean => {
+      const { solution, title } = starter.items.get(id)?.item ?? {}
+      const text = `${title}\n${solution?.cause}\n${solution && instructionText(solution)}`
+      return facts.length > 0 && facts.every((fact) => new RegExp(fact.replace(/^\(\?i\)/, ''), 'is').test(text))
+    }
   for (const { id, must_mention: facts, query: text } of data('d10_dayone.dev'))
     yield example('built-in d10', id, { text }, find, mentions(facts))
   for (const { answer_facts: facts, family_id: problem, query: text } of data('d7_threads.dev'))

@@ -73,7 +73,17 @@ const ORIGIN = originId(nodeId('starter'), '00000000')
 /** Returns an item in the form that the store of a node has. */
 export const builtInHead = (id: ItemId, item: Item): StoredRevision => ({
   row: 1,
-  revision: { v: 1, item: id, origin: ORIGIN, seq: 1, hlc: 0, priority: 0, deleted: false, sig: '', body: JSON.stringify(item) },
+  revision: {
+    v: 1,
+    item: id,
+    origin: ORIGIN,
+    seq: 1,
+    hlc: 0,
+    priority: 0,
+    deleted: false,
+    sig: '',
+    body: JSON.stringify(item),
+  },
 })
 
 /** Returns the destructive commands of a built-in item, except those that only `avoid` names. A member could hide an order there. */
@@ -91,7 +101,15 @@ const NO_VERSION = '0'.repeat(16)
 
 function viewOfBuiltIn({ id, item }: BuiltInItem): (ItemView & { readonly copies: number }) | undefined {
   const view = viewOf(builtInHead(id, item))
-  return view && { ...view, destructive: advised(item, view.destructive), version: NO_VERSION, trust: trustOf(VERDICT), copies: 0 }
+  return (
+    view && {
+      ...view,
+      destructive: advised(item, view.destructive),
+      version: NO_VERSION,
+      trust: trustOf(VERDICT),
+      copies: 0,
+    }
+  )
 }
 
 export function* getAnyItem(node: RequestContext, id: ItemId): ReturnType<typeof getItem> {
@@ -105,7 +123,11 @@ export function* listAnyItems(node: RequestContext, input: ListInput): Steps<Ite
   if (!starter) return yield* listItems(node, input)
   const strange = Object.entries(others).find(([, value]) => value !== undefined && value !== false)
   if (strange)
-    throw new SwarmError('SWARM_BAD_INPUT', `built-in items cannot be filtered by \`${strange[0]}\``, 'Use q, kind, tool and tag.')
+    throw new SwarmError(
+      'SWARM_BAD_INPUT',
+      `built-in items cannot be filtered by \`${strange[0]}\``,
+      'Use q, kind, tool and tag.',
+    )
   const words = q.toLowerCase().split(/\s+/)
   const fitting = [...(node.builtIn()?.items.values() ?? [])].filter(
     ({ item }) =>

@@ -1,4 +1,16 @@
-import { badInput, type Fields, firstChars, isDeeper, isObject, issueText, ITEM_BYTES_MAX, ITEM_DEPTH_MAX, ITEM_LIMITS, SwarmError, utf8Length } from '../common/index.ts'
+import {
+  badInput,
+  type Fields,
+  firstChars,
+  isDeeper,
+  isObject,
+  issueText,
+  ITEM_BYTES_MAX,
+  ITEM_DEPTH_MAX,
+  ITEM_LIMITS,
+  SwarmError,
+  utf8Length,
+} from '../common/index.ts'
 import { plainDeep, redact, redactDeep, redactFix, summed } from '../safety/index.ts'
 import { Item } from '../knowledge/index.ts'
 import { beforeRedaction, packagesNamed } from '../resolve/index.ts'

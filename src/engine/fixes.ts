@@ -101,7 +101,9 @@ export const shownFields = (
   ...conditionsShown(item),
   trust: verdict.standing,
   ...doubtShown(verdict),
-  evidence: builtIn?.verified ? { ...evidenceOf(verdict), text: 'tested in a small project' } : evidenceShown(verdict, item),
+  evidence: builtIn?.verified
+    ? { ...evidenceOf(verdict), text: 'tested in a small project' }
+    : evidenceShown(verdict, item),
   ...(builtIn && { starter: true, destructive: advised(builtIn.item, item.destructive) }),
   ...(builtIn?.general && match.band !== 'known' && { general: true }),
 })
@@ -163,7 +165,11 @@ interface Asked extends Pick<BestMatches, 'declares'> {
   readonly problem: Problem
 }
 
-function adaptedItem({ builtIn }: WeightedMatch, { revision }: StoredRevision, { declares, problem }: Asked): AdaptedItem {
+function adaptedItem(
+  { builtIn }: WeightedMatch,
+  { revision }: StoredRevision,
+  { declares, problem }: Asked,
+): AdaptedItem {
   const { detail } = problem
   const read = readItem(revision)
   const item = read && filledIn(read, detail.primary)
@@ -171,9 +177,18 @@ function adaptedItem({ builtIn }: WeightedMatch, { revision }: StoredRevision, {
   const met = builtIn ? '' : `${read.error?.message}\n${instructionText(read.solution)}`
   const other = adapted(item, detail.primary)
   const solution = other && withoutGuesses(other.solution, met, detail, declares)
-  const adaptation = other && solution && { ...other, action: item.solution.action, isAction: instructionText(item.solution) !== instructionText(other.solution) }
+  const adaptation = other &&
+    solution && {
+      ...other,
+      action: item.solution.action,
+      isAction: instructionText(item.solution) !== instructionText(other.solution),
+    }
   if (builtIn) {
-    const own = withoutOtherNames(solution ?? withoutGuessedCommands(item.solution, detail, declares), item, detail.excerpt)
+    const own = withoutOtherNames(
+      solution ?? withoutGuessedCommands(item.solution, detail, declares),
+      item,
+      detail.excerpt,
+    )
     return { item: { ...item, solution: own }, adaptation }
   }
   // A slot may stand for a guess too.
@@ -283,7 +298,8 @@ const isLikely = (successes: number, trials: number): boolean => (successes + 1)
  */
 function withUsualFix(offers: readonly Offer[], { detail: { primary, program } }: Problem): readonly Offer[] {
   const others = offers.filter(
-    ({ weighed: { builtIn, match, verdict } }) => !builtIn && isForOtherName(match) && doubtShown(verdict).doubt !== 'guest',
+    ({ weighed: { builtIn, match, verdict } }) =>
+      !builtIn && isForOtherName(match) && doubtShown(verdict).doubt !== 'guest',
   )
   const isOpen = offers.every(({ weighed }) => weighed.band === 'similar')
   if (!primary || !isOpen || !isLikely(others.length, others.length)) return offers
@@ -329,7 +345,10 @@ const isExactFix = (fix: Fix): boolean =>
  * Turns matches into fixes, and counts those that would add nothing: repeats of an advice, and fixes for other names
  * or tests beside the one for this error.
  */
-function fixesOf(problem: Problem, { declares, failing, fits, heads, limit, matches, screenedMax, strict }: BestMatches) {
+function fixesOf(
+  problem: Problem,
+  { declares, failing, fits, heads, limit, matches, screenedMax, strict }: BestMatches,
+) {
   const asked = { problem, declares }
   const failed = offersOf([...matches, ...failing].filter(hasFailedHere), heads, asked)
   const given = new GivenAdvice(failed.map((one) => one.adapted().advice))
@@ -369,7 +388,8 @@ export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): An
   // Many pages may have a section on the subject of a how-to question. They leave a place for the best fix.
   // So do built-in fixes for the best one of the team.
   const isOpen = limit !== 1 && known.length === 0
-  const needsPlace = (fix: Fix): boolean => (isOpen ? isSoundFix(fix) && (!fix.starter || isHowTo(problem.detail)) : isKnownAdvice(fix))
+  const needsPlace = (fix: Fix): boolean =>
+    isOpen ? isSoundFix(fix) && (!fix.starter || isHowTo(problem.detail)) : isKnownAdvice(fix)
   const fixes = firstFixes(strict ? known : best, limit, needsPlace).map((fix) => withPassage(fix, problem))
   const avoid = failing.flatMap((weighed): FailedAttempt[] => {
     const { match, verdict } = weighed

@@ -10,7 +10,15 @@ import {
   TOPIC,
   unwrap,
 } from '../common/index.ts'
-import { goalQuery, lacksOnlyWords, match, planOf, readGoal, type ReadGoal, sharesSubject } from '../resolve/guide/index.ts'
+import {
+  goalQuery,
+  lacksOnlyWords,
+  match,
+  planOf,
+  readGoal,
+  type ReadGoal,
+  sharesSubject,
+} from '../resolve/guide/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
 import { FAILED_BEFORE, fitOf, type SearchQuery } from '../resolve/index.ts'
 import type { GuideInput } from './inputs.ts'
@@ -132,12 +140,17 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
   const guidesFor = (one: ReadGoal) => match(one, node.builtIn()?.guides ?? [], BUILT_IN_MIN)
   const builtIn = builtInGuides(found[0]?.band === 'known' ? [] : guidesFor(goal).slice(0, OTHERS_MAX + 1))
   const titleOf = ({ item }: Finding): string => guides.find(({ id }) => id === item)?.item.title ?? ''
-  const leadsTo = (one: Finding): readonly Finding[] => guidesFor(readGoal({ goal: titleOf(one), stack: stack ?? [] }))
+  const leadsTo = (one: Finding): readonly Finding[] =>
+    guidesFor(readGoal({ goal: titleOf(one), stack: stack ?? [] }))
   const all = inOrder(found, builtIn.offered, leadsTo)
-  const answer = yield* withCopies(node, unwrap(guideAnswer(all, new Map([...heads, ...builtIn.heads]), input.step, receipt)))
+  const answer = yield* withCopies(
+    node,
+    unwrap(guideAnswer(all, new Map([...heads, ...builtIn.heads]), input.step, receipt)),
+  )
   // Only the titles of other guides are shown, so a title must say why its guide is listed.
   const others = answer.others.filter(
-    ({ band, confidence, title }) => band !== 'similar' || confidence === answer.guide?.confidence || sharesSubject(goal, title),
+    ({ band, confidence, title }) =>
+      band !== 'similar' || confidence === answer.guide?.confidence || sharesSubject(goal, title),
   )
   return withLag({ ...answer, others, ...nodesOf(by, node) }, node)
 }
@@ -153,7 +166,9 @@ function offeredBuiltIn(builtIn: BuiltIn | undefined, matches: readonly Finding[
   const least = matches[0]?.band === 'known' ? BESIDE_KNOWN_MIN : 0
   const found = matches.flatMap((one) => {
     const guide = one.confidence >= least && builtIn?.items.get(one.item)
-    return builtIn && guide ? { weighed: asBuiltIn(one, guide), head: builtInHead(guide.id, builtIn.fitted(guide.item, '', { folder })) } : []
+    return builtIn && guide
+      ? { weighed: asBuiltIn(one, guide), head: builtInHead(guide.id, builtIn.fitted(guide.item, '', { folder })) }
+      : []
   })
   return { offered: found.map(({ weighed }) => weighed), heads: byItem(found.map(({ head }) => head)) }
 }
@@ -171,7 +186,8 @@ function inOrder(
   if (!ours || theirs?.band !== 'known') return [...shared, ...builtIn]
   const { doubt } = doubtShown(ours.verdict)
   const hasSameGoal = (): boolean =>
-    lacksOnlyWords(ours.match) && leadsTo(ours.match).some(({ confidence, item }) => item === theirs.match.item && confidence >= SAME_GOAL_MIN)
+    lacksOnlyWords(ours.match) &&
+    leadsTo(ours.match).some(({ confidence, item }) => item === theirs.match.item && confidence >= SAME_GOAL_MIN)
   const isFirst = doubt ? doubt === 'failed' && ours.match.level === 'exact' : hasSameGoal()
   return isFirst ? [...shared, ...builtIn] : [theirs, ...shared, ...builtIn.slice(1)]
 }

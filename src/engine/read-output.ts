@@ -52,6 +52,8 @@ export function readError(clean: string): ReadError {
 }
 
 const headAndTail = (text: string): string =>
-  text.length > SAMPLE_HEAD + SAMPLE_TAIL ? `${firstChars(text, SAMPLE_HEAD)}\n…\n${lastChars(text, SAMPLE_TAIL)}` : text
+  text.length > SAMPLE_HEAD + SAMPLE_TAIL
+    ? `${firstChars(text, SAMPLE_HEAD)}\n…\n${lastChars(text, SAMPLE_TAIL)}`
+    : text
 
 const visibleLength = (text: string): number => plain(text).replaceAll(/\s/g, '').length

@@ -1,4 +1,13 @@
-import { DAY_MS, firstChars, FIXES_MAX, type ItemId, lazily, roundedScore, type Steps, TOPIC } from '../common/index.ts'
+import {
+  DAY_MS,
+  firstChars,
+  FIXES_MAX,
+  type ItemId,
+  lazily,
+  roundedScore,
+  type Steps,
+  TOPIC,
+} from '../common/index.ts'
 import { outbound } from '../safety/index.ts'
 import { type Item, proseOf, type StoredRevision } from '../knowledge/index.ts'
 import {
@@ -61,7 +70,9 @@ export function* resolve(node: RequestContext, input: ResolveInput): Steps<Answe
   // Built-in fixes collect no outcomes.
   const withReceipt = ({ answer, met, question }: MadeAnswer): Answer => ({
     ...answer,
-    receipt: answer.fixes.every(({ starter }) => starter) ? null : node.trust.show(answer.fixes, caller, { met, question }),
+    receipt: answer.fixes.every(({ starter }) => starter)
+      ? null
+      : node.trust.show(answer.fixes, caller, { met, question }),
   })
   const made = yield* node.answers.once(input, function* () {
     const problem = problemOf(input)
@@ -100,7 +111,12 @@ export function resolveAlone(sources: Sources, input: ResolveInput): Answer {
   return withFurther(answerFrom(sources, input, problem), further)
 }
 
-function* makeAnswer(node: RequestContext, input: ResolveInput, problem: Problem, mayRetry = true): Steps<MadeAnswer> {
+function* makeAnswer(
+  node: RequestContext,
+  input: ResolveInput,
+  problem: Problem,
+  mayRetry = true,
+): Steps<MadeAnswer> {
   if (isEmpty(problem)) return { answer: answerOf(problem), met: undefined, missing: 0 }
 
   const audience = node.scopes.audience(input)
@@ -171,7 +187,9 @@ function answerFrom(sources: Sources, asked: ResolveInput, problem: Problem, sha
   const hinted = cause?.fix ? undefined : cause && answer.fixes.find(({ starter }) => starter)
   // The hint is added last, so that the names in it are not adapted.
   const withHint = (fix: Fix): Fix =>
-    fix === hinted && fix.solution ? { ...fix, solution: { ...fix.solution, action: `${cause?.solution.action} ${fix.solution.action}` } } : fix
+    fix === hinted && fix.solution
+      ? { ...fix, solution: { ...fix.solution, action: `${cause?.solution.action} ${fix.solution.action}` } }
+      : fix
   return { ...answer, fixes: answer.fixes.map(withHint) }
 }
 
@@ -179,14 +197,31 @@ function answerFrom(sources: Sources, asked: ResolveInput, problem: Problem, sha
 const BUILT_IN_MAX = 10
 
 /** Ranks the built-in fixes. `own`: the answer without them. */
-function builtInMatches(builtIn: BuiltIn, problem: Problem, input: ResolveInput, own: Answer, cause: ReturnType<Checkout['causeOf']>): Offered {
+function builtInMatches(
+  builtIn: BuiltIn,
+  problem: Problem,
+  input: ResolveInput,
+  own: Answer,
+  cause: ReturnType<Checkout['causeOf']>,
+): Offered {
   const proven = cause?.fix && builtIn.items.get(cause.fix)
   if (proven) {
-    const match = { item: proven.id, level: 'near', confidence: 1, band: 'known', why: ['the files of the project show the cause'], differs: [] } as const
-    return { offered: [asBuiltIn(match, proven)], heads: [builtInHead(proven.id, { ...proven.item, solution: cause.solution })] }
+    const match = {
+      item: proven.id,
+      level: 'near',
+      confidence: 1,
+      band: 'known',
+      why: ['the files of the project show the cause'],
+      differs: [],
+    } as const
+    return {
+      offered: [asBuiltIn(match, proven)],
+      heads: [builtInHead(proven.id, { ...proven.item, solution: cause.solution })],
+    }
   }
   const all = rank(problem, builtIn.find(problem.query), BUILT_IN_MAX)
-  const isSame = all[0]?.band === 'known' || own.fixes.some(({ band, doubt }) => band !== 'similar' && doubt !== 'failed')
+  const isSame =
+    all[0]?.band === 'known' || own.fixes.some(({ band, doubt }) => band !== 'similar' && doubt !== 'failed')
   // A copy that a member edited replaces the original.
   const copies = new Set(own.fixes.flatMap(({ doubt, title }) => (doubt === 'guest' ? [] : title)))
   const found = all.flatMap((match) => {
@@ -390,7 +425,9 @@ function inOrder(
   }
   const isKnown = ({ band, match: { item } }: WeightedMatch): number =>
     Number(band === 'known' && !fits.get(item)?.misfits.length)
-  const named = all.filter(({ builtIn, match }) => !builtIn && (match.why.includes(SAME_NAME) || match.level === 'exact'))
+  const named = all.filter(
+    ({ builtIn, match }) => !builtIn && (match.why.includes(SAME_NAME) || match.level === 'exact'),
+  )
   const below = Math.min(...named.map(score)) - SPECIFICITY_BONUS
   const placed = (one: WeightedMatch): number => {
     if (!one.builtIn) return score(one)
@@ -435,28 +472,28 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
     }
   }
   const shared = scores.map(asShown).flatMap((match): ExplainedCandidate[] => {
-        const head = heads.get(match.item)
-        const view = head && (viewOf(head, { error: false }) ?? newerView(head.revision))
-        if (!head || !view) return []
-        const item = readItem(head.revision)
-        if (audience.others && visibilityOf(item) === 'private') return []
-        const verdict = node.trust.verdict(match.item)
-        const misfits = fits.get(match.item)?.misfits ?? []
-        return [
-          {
-            ...match,
-            band: misfits.length > 0 && match.band === 'known' ? 'similar' : match.band,
-            differs: [...misfits, ...match.differs],
-            reading: null,
-            title: view.title,
-            kind: view.kind,
-            state: verdict.state,
-            ...(verdict.confirmed ? {} : doubtShown(verdict)),
-            belief: roundedBelief(verdict),
-            believed: roundedScore(match.confidence * verdict.belief),
-            held: verdict.why ?? (item ? whyNotOffered(problem, audience, item) : 'a newer version wrote it'),
-          },
-        ]
+    const head = heads.get(match.item)
+    const view = head && (viewOf(head, { error: false }) ?? newerView(head.revision))
+    if (!head || !view) return []
+    const item = readItem(head.revision)
+    if (audience.others && visibilityOf(item) === 'private') return []
+    const verdict = node.trust.verdict(match.item)
+    const misfits = fits.get(match.item)?.misfits ?? []
+    return [
+      {
+        ...match,
+        band: misfits.length > 0 && match.band === 'known' ? 'similar' : match.band,
+        differs: [...misfits, ...match.differs],
+        reading: null,
+        title: view.title,
+        kind: view.kind,
+        state: verdict.state,
+        ...(verdict.confirmed ? {} : doubtShown(verdict)),
+        belief: roundedBelief(verdict),
+        believed: roundedScore(match.confidence * verdict.belief),
+        held: verdict.why ?? (item ? whyNotOffered(problem, audience, item) : 'a newer version wrote it'),
+      },
+    ]
   })
   return {
     recognised: isRecognised(problem),
@@ -469,7 +506,11 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
 }
 
 /** Returns the built-in candidates that are strong enough to be shown. `fixes`: the team's answer. */
-function explainBuiltIn({ builtIn }: RequestContext, problem: Problem, fixes: readonly Fix[]): readonly ExplainedCandidate[] {
+function explainBuiltIn(
+  { builtIn }: RequestContext,
+  problem: Problem,
+  fixes: readonly Fix[],
+): readonly ExplainedCandidate[] {
   const source = builtIn()
   const held = fixes.some(isKnownFix) ? 'a shared fix is known' : null
   return scoreEach(problem, source?.find(problem.query) ?? []).flatMap((match) => {

@@ -230,7 +230,11 @@ export const hiddenItem = (id: ItemId): SwarmError =>
 
 export const noItem = ({ builtIn }: RequestContext, id: ItemId): SwarmError =>
   builtIn()?.items.has(id)
-    ? new SwarmError('SWARM_NOT_FOUND', `${id} is built into mcp-swarm, and has no versions and no visibility`, 'To change it, share a copy: `mcp-swarm knowledge edit`.')
+    ? new SwarmError(
+        'SWARM_NOT_FOUND',
+        `${id} is built into mcp-swarm, and has no versions and no visibility`,
+        'To change it, share a copy: `mcp-swarm knowledge edit`.',
+      )
     : new SwarmError('SWARM_NOT_FOUND', 'there is no such item', 'List items with `mcp-swarm knowledge`.')
 
 /** Returns the error for an item that is unknown, deleted or folded into another. */

@@ -496,8 +496,9 @@ function outputOfFailure(event: Event): string | undefined {
 }
 
 function againText(times: number, { fixes }: Answer): string {
-  const next = fixes.length > 0
-    ? 'Apply the known fix; if you have already, ask the user.'
-    : 'Call resolve_error for possible matches, or ask the user.'
+  const next =
+    fixes.length > 0
+      ? 'Apply the known fix; if you have already, ask the user.'
+      : 'Call resolve_error for possible matches, or ask the user.'
   return `This is the same failure for the ${times}${times === 3 ? 'rd' : 'th'} time in this session: do not repeat what was tried. ${next}`
 }

@@ -70,7 +70,10 @@ export function answerForTerminal(answer: Answer, terminal: Terminal, words = ''
     },
     fix: (fix) => fixText(fix, terminal),
     also: (other) =>
-      joinLines(`${paint('bold', 'another error')} in this output: ${firstLine(other.problem?.message ?? '', 120)}`, answerForTerminal(other, terminal)),
+      joinLines(
+        `${paint('bold', 'another error')} in this output: ${firstLine(other.problem?.message ?? '', 120)}`,
+        answerForTerminal(other, terminal),
+      ),
     possible: (possible, isAlone) => possibleText(possible, isAlone, terminal),
     held: paint('yellow', `${say.HELD}\n  see why, and decide: mcp-swarm knowledge review`),
     end: hints.map((hint) => hint && paint('dim', hint)),

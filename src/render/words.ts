@@ -19,7 +19,8 @@ export const HELD = 'waiting for review: what guests have shared about this erro
 
 /** Says what was found, and how sure it is. */
 export function bandText(found: Fix | Pick<FoundGuide, 'band' | 'of'>): string {
-  if (found.band === 'similar') return 'of' in found ? 'similar goal' : found.general ? 'general advice' : 'possible match'
+  if (found.band === 'similar')
+    return 'of' in found ? 'similar goal' : found.general ? 'general advice' : 'possible match'
   return `${found.band} ${'of' in found ? 'guide' : kindText(found)}`
 }
 

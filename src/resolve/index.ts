@@ -4,7 +4,16 @@ export { withoutGuessedCommands, withoutGuesses } from './installs.ts'
 export { PYTHON_MODULES } from './well-known-packages.ts'
 export { checksumsOf } from './match/checksums.ts'
 export { clusters } from './match/drain.ts'
-export { endsOf, type Environment, type Fit, fitOf, isFromWindows, isInRange, isVersion, platformsOf } from './match/fit.ts'
+export {
+  endsOf,
+  type Environment,
+  type Fit,
+  fitOf,
+  isFromWindows,
+  isInRange,
+  isVersion,
+  platformsOf,
+} from './match/fit.ts'
 export { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder, type Embedding } from './search/embedder.ts'
 export { timeFacets } from './search/facets.ts'
 export { type Level, levelOf } from './fingerprint.ts'
@@ -16,7 +25,16 @@ export type { Param, Role } from './occurrence.ts'
 export { kindOf, mask, type VariablePart, variablePartsOf } from './mask.ts'
 export { hasWhole } from './mentions.ts'
 export { packagesNamed } from './match/named-packages.ts'
-export { type CandidateScores, isShown, judged, KNOWN_MIN, type Match, rank, scoreEach, SIMILAR_MIN } from './match/rank.ts'
+export {
+  type CandidateScores,
+  isShown,
+  judged,
+  KNOWN_MIN,
+  type Match,
+  rank,
+  scoreEach,
+  SIMILAR_MIN,
+} from './match/rank.ts'
 export {
   FAILED_BEFORE,
   HELPED_BEFORE,

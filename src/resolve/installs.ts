@@ -42,15 +42,30 @@ export function withoutGuesses(
   )
   if (guesses.length === 0) return solution
   const isKnown = ({ isNpm, name }: (typeof guesses)[number]): boolean =>
-    (isNpm ? NPM_PACKAGES.has(name.replace('@types/', '')) : PYTHON_MODULES.has(name)) || isDeclared(name.replace('@types/', ''))
+    (isNpm ? NPM_PACKAGES.has(name.replace('@types/', '')) : PYTHON_MODULES.has(name)) ||
+    isDeclared(name.replace('@types/', ''))
   if (isImportedByPackage(detail) || !guesses.every(isKnown)) return undefined
   const named = (run: string): string =>
-    guesses.reduce((text, { isNpm, name }) => (isNpm ? text : text.replace(`install ${name}`, `install ${PYTHON_MODULES.get(name) ?? name}`)), run)
-  return { ...solution, action: named(solution.action), commands: solution.commands?.map((one) => ({ ...one, run: named(one.run) })) }
+    guesses.reduce(
+      (text, { isNpm, name }) =>
+        isNpm ? text : text.replace(`install ${name}`, `install ${PYTHON_MODULES.get(name) ?? name}`),
+      run,
+    )
+  return {
+    ...solution,
+    action: named(solution.action),
+    commands: solution.commands?.map((one) => ({ ...one, run: named(one.run) })),
+  }
 }
 
 /** Returns a solution without the commands for which `withoutGuesses` has no safe form. */
-export const withoutGuessedCommands = (solution: Solution, detail: Detail, isDeclared: (name: string) => boolean): Solution => ({
+export const withoutGuessedCommands = (
+  solution: Solution,
+  detail: Detail,
+  isDeclared: (name: string) => boolean,
+): Solution => ({
   ...solution,
-  commands: solution.commands?.flatMap((one) => withoutGuesses({ action: '', commands: [one] }, '', detail, isDeclared)?.commands ?? []),
+  commands: solution.commands?.flatMap(
+    (one) => withoutGuesses({ action: '', commands: [one] }, '', detail, isDeclared)?.commands ?? [],
+  ),
 })

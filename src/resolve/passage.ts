@@ -31,7 +31,18 @@ export function passageOf(markdown: string, { detail }: Problem, isKnown = false
   // Hidden comments are removed first, because a passage that begins inside one would show its text.
   const text = safeMarkdown(markdown)
   const blocks = blocksOf(text)
-  const sentences = sentencesOf(blocks, new Set(typed.length > 0 ? typed : rootsOf(detail.primary ? joinLines(detail.primary.code, detail.primary.type, detail.primary.message) : detail.context)))
+  const sentences = sentencesOf(
+    blocks,
+    new Set(
+      typed.length > 0
+        ? typed
+        : rootsOf(
+            detail.primary
+              ? joinLines(detail.primary.code, detail.primary.type, detail.primary.message)
+              : detail.context,
+          ),
+    ),
+  )
   const headings = sentences.filter(({ isHeading }) => isHeading)
   if (isKnown && hasOneTopic(headings)) return undefined
   const { end, heading, score, start } = bestPassage(sentences, typed.length > 0)

@@ -2,7 +2,14 @@ import { distinctTerms, firstChars, joinLines, lazily, remembering } from '../co
 import { redactOutput } from '../safety/index.ts'
 import { describedError } from './described.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
-import { CONTEXT_LINES, MESSAGE_CHARS_MAX, QUERY_FINGERPRINTS_MAX, QUERY_TERMS_MAX, SUMMARIES_MAX, TEXT_CHARS_MAX } from './limits.ts'
+import {
+  CONTEXT_LINES,
+  MESSAGE_CHARS_MAX,
+  QUERY_FINGERPRINTS_MAX,
+  QUERY_TERMS_MAX,
+  SUMMARIES_MAX,
+  TEXT_CHARS_MAX,
+} from './limits.ts'
 import { type Cause, causeOf, causeTerms } from './match/causes.ts'
 import { hasManyCauses } from './match/generic.ts'
 import { hashesOf, hashOf, stableWords } from './match/words.ts'
@@ -132,10 +139,13 @@ function understandUncached(input: ProblemInput): Problem {
   const reading = read(input)
   // Only an answer needs the further errors; indexing an item does not.
   const further = lazily(() =>
-    reading.occurrences.filter(({ role }) => role === 'other').slice(0, ANSWERED_MAX - 1).map((one) => ({
-      ...problemOf(input, { ...reading, occurrences: [one] }, 0),
-      further: [],
-    })),
+    reading.occurrences
+      .filter(({ role }) => role === 'other')
+      .slice(0, ANSWERED_MAX - 1)
+      .map((one) => ({
+        ...problemOf(input, { ...reading, occurrences: [one] }, 0),
+        further: [],
+      })),
   )
   return {
     ...problemOf(input, reading, CONTEXT_LINES),
@@ -165,13 +175,25 @@ function problemOf(input: ProblemInput, reading: Reading, margin: number): Omit<
   const context = contextOf(around, vague)
   const { code, message = context, template, type } = primary ?? {}
   const said = distinctTerms(joinLines(code, type, message))
-  const all = [...new Set([...distinctTerms(template ?? ''), ...said, ...distinctTerms(context), ...distinctTerms(asPrinted(context))])]
+  const all = [
+    ...new Set([
+      ...distinctTerms(template ?? ''),
+      ...said,
+      ...distinctTerms(context),
+      ...distinctTerms(asPrinted(context)),
+    ]),
+  ]
   const mayBeTyped = vague && input.exitCode === undefined && !input.report && isProse(input.text ?? '')
   const typed = mayBeTyped ? typedWords(context) : []
   const place = primary ? placeOf(lines, primary) : { ownLines: '' }
   const cause = causeOf(primary, place.ownLines)
   const saidHashes = hashesOf(said)
   const isNew = (word: number): boolean => !saidHashes.includes(word)
+  const [start = ''] = message.split('\n', 1)
+  const otherLines = context
+    .split('\n')
+    .filter((line) => !line.includes(start))
+    .join('\n')
   const prints = lookups(occurrences)
   const terms = [...causeTerms(cause), ...all, ...typed.flatMap(({ others }) => others.flat())]
   const summaries = occurrences.slice(0, SUMMARIES_MAX).map((one) => summary(one, origins))
@@ -193,7 +215,7 @@ function problemOf(input: ProblemInput, reading: Reading, margin: number): Omit<
       context,
       ...place,
       message: saidHashes,
-      around: stableWords(context).filter(isNew).slice(0, WORDS_MAX),
+      around: stableWords(otherLines).filter(isNew).slice(0, WORDS_MAX),
       details: primary ? stableWords(detailsOf(lines, primary)).filter(isNew) : [],
       words: hashesOf([...new Set([...said, ...distinctTerms(context)])].slice(0, WORDS_MAX)),
       vocabulary: new Set(hashesOf(all)),
@@ -221,7 +243,10 @@ const detailsOf = (lines: readonly string[], { end, language, start }: Occurrenc
         .replaceAll(/(['"`]).*?\1/g, '')
 
 /** Returns where an error arose. */
-function placeOf(lines: readonly string[], error: Occurrence): Pick<Detail, 'library' | 'ownLines' | 'place' | 'test' | 'thrower'> {
+function placeOf(
+  lines: readonly string[],
+  error: Occurrence,
+): Pick<Detail, 'library' | 'ownLines' | 'place' | 'test' | 'thrower'> {
   const ownLines = linesAround(lines, error, false, { margin: 0 }).join('\n')
   const [thrower, test] = [throwerOf(lines, error), testName(lines, error)]
   const { file, line, routine } = thrower ?? {}

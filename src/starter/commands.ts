@@ -61,21 +61,21 @@ const UNIX_ONLY =
 /** Returns a fix without the commands that are for other errors than this one, or for another system. */
 export function withCommandsFor(item: Item, error: string, caller: Caller): Item {
   let shells: readonly Shell[] | undefined
-    if (!item.solution?.commands) return item
-    const forLinux: { run: string; why: string }[] = []
-    const commands = item.solution.commands.flatMap(({ run, why = '' }) => {
-      const [before = '', words] = why.split(ONLY_FOR)
-      if (words?.split('|').some((word) => error.includes(word)) === false) return []
-      const label = before.trim()
-      if (!label) return UNIX_ONLY.test(run) && isFromWindows(error) ? [] : [{ run }]
-      if (LABELS[label]?.includes('Linux')) forLinux.push({ run, why: label })
-      shells ??= shellsOf(error, caller)
-      const fitting = shells.filter((shell) => LABELS[label]?.includes(shell))
-      if (fitting.length === 0) return []
-      // PowerShell is only a guess: the caller may use cmd.
-      return fitting.length < shells.length || label === 'PowerShell' ? [{ run, why: label }] : [{ run }]
-    })
-    // An error for which the caller's system has no command may come from a server, a container or WSL.
-    if (commands.length === 0 && platformsOf(error, undefined).length === 0) commands.push(...forLinux)
-    return { ...item, solution: { ...item.solution, commands } }
+  if (!item.solution?.commands) return item
+  const forLinux: { run: string; why: string }[] = []
+  const commands = item.solution.commands.flatMap(({ run, why = '' }) => {
+    const [before = '', words] = why.split(ONLY_FOR)
+    if (words?.split('|').some((word) => error.includes(word)) === false) return []
+    const label = before.trim()
+    if (!label) return UNIX_ONLY.test(run) && isFromWindows(error) ? [] : [{ run }]
+    if (LABELS[label]?.includes('Linux')) forLinux.push({ run, why: label })
+    shells ??= shellsOf(error, caller)
+    const fitting = shells.filter((shell) => LABELS[label]?.includes(shell))
+    if (fitting.length === 0) return []
+    // PowerShell is only a guess: the caller may use cmd.
+    return fitting.length < shells.length || label === 'PowerShell' ? [{ run, why: label }] : [{ run }]
+  })
+  // An error for which the caller's system has no command may come from a server, a container or WSL.
+  if (commands.length === 0 && platformsOf(error, undefined).length === 0) commands.push(...forLinux)
+  return { ...item, solution: { ...item.solution, commands } }
 }

@@ -3,7 +3,15 @@ import { dirname, join, relative, sep } from 'node:path'
 import { namesIn, readText } from '../common/files/index.ts'
 import type { Caller } from '../engine/index.ts'
 import { PYTHON_MODULES } from '../resolve/index.ts'
-import { dependenciesOf, emptySubmodule, isUnbuilt, nearest, oldNode, readSmall, stalePackage } from './project-files.ts'
+import {
+  dependenciesOf,
+  emptySubmodule,
+  isUnbuilt,
+  nearest,
+  oldNode,
+  readSmall,
+  stalePackage,
+} from './project-files.ts'
 import { filesOutside, isOtherProgram, lockfileOf } from './managers.ts'
 
 /* Recognises errors of an incomplete or outdated installation, for which the general fix would change correct code. */
@@ -43,8 +51,7 @@ export function notInstalled(message: string, caller: Caller): Finding | undefin
   const module = OF_PYTHON.exec(message)?.[1]
   const workspace = join(WORKSPACE.exec(text)?.[0] ?? '')
   try {
-    if (module)
-      return IN_BUILD.test(text) ? undefined : withVenv(module, folder, ofPython(module, folder, text))
+    if (module) return IN_BUILD.test(text) ? undefined : withVenv(module, folder, ofPython(module, folder, text))
     return (
       ofSubmodule(message, folder, text) ??
       ofNode(message, workspace.startsWith(folder + sep) ? workspace : folder, text)

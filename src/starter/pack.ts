@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { type ItemId, itemId, readJson, sha256, shortHash } from '../common/index.ts'
 import type { BuiltInItem } from '../engine/index.ts'
 import { Item } from '../knowledge/index.ts'
-import { BUILT_IN, type SearchDocument, toDocument } from '../resolve/index.ts'
+import { BUILT_IN, type SearchDocument, toDocument, understand } from '../resolve/index.ts'
 import { prepareSearch } from '../storage/index.ts'
 import { commandOf } from './commands.ts'
 import { type GuideEntry, packedGuide } from './guides.ts'
@@ -93,12 +93,20 @@ export function readEntries(folder: string): readonly Entry[] {
 /** Returns the id of the item of an entry. */
 export const idOf = (entry: string): ItemId => itemId(`k_${shortHash(`starter ${entry}`, 16)}`)
 
-/** Returns one document for each error of an entry. Their ids are that of the item, with a dot and a number. */
-function documentsOf(entry: Entry, row: number): readonly SearchDocument[] {
+const templateOf = (text: string): string => understand({ text }).primary?.template ?? text
+
+/**
+ * Returns one document for each error of an entry. Their ids are that of the item, with a dot and a number. `common`: the
+ * messages of general advice.
+ */
+function documentsOf(entry: Entry, row: number, common: ReadonlySet<string>): readonly SearchDocument[] {
   const { anyName, general, names, near, phrase, rarity, signs } = entry
   const builtIn = { anyName, general, names, near, phrase, rarity, signs }
-  return entry.errors.map((_, place) => ({
-    ...toDocument(itemOf(entry, place), `${idOf(entry.id)}.${place}` as ItemId, row, { builtIn }),
+  const isSpecial = (text: string): true | undefined => (!general && common.has(templateOf(text))) || undefined
+  return entry.errors.map((text, place) => ({
+    ...toDocument(itemOf(entry, place), `${idOf(entry.id)}.${place}` as ItemId, row, {
+      builtIn: { ...builtIn, isSpecial: isSpecial(text) },
+    }),
     facets: [],
   }))
 }
@@ -110,13 +118,23 @@ interface Content {
 }
 
 /** Returns the search index of the entries with all items in it, and the hash of these. */
-export function packOf(entries: readonly Entry[], guides: readonly GuideEntry[] = []): { readonly file: Buffer; readonly hash: string } {
+export function packOf(
+  entries: readonly Entry[],
+  guides: readonly GuideEntry[] = [],
+): { readonly file: Buffer; readonly hash: string } {
   const fixes = entries.map((entry) => {
     const { kind: _kind, provenance: _provenance, v: _v, ...item } = itemOf(entry, 0)
     return { id: idOf(entry.id), item, general: entry.general, verified: entry.verified }
   })
+  const common = new Set(entries.flatMap(({ errors, general }) => (general ? errors.map(templateOf) : [])))
   const content = JSON.stringify({ fixes, guides: guides.map((guide) => packedGuide(guide)) })
-  return { file: prepareSearch(entries.flatMap((entry, at) => documentsOf(entry, at + 1)), content), hash: sha256(content) }
+  return {
+    file: prepareSearch(
+      entries.flatMap((entry, at) => documentsOf(entry, at + 1, common)),
+      content,
+    ),
+    hash: sha256(content),
+  }
 }
 
 export function contentOf(text: string): Content {

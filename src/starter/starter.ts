@@ -19,7 +19,8 @@ function builtInOf({ attachment, find }: PreparedSearch): BuiltIn {
     guides,
     find: (query) =>
       find(query).map((candidate) => ({ ...candidate, item: candidate.item.replace(/\.\d+$/, '') as ItemId })),
-    fitted: (item, error, caller) => (item.kind === 'guide' ? withChecksFor(item, caller) : withCommandsFor(item, error, caller)),
+    fitted: (item, error, caller) =>
+      item.kind === 'guide' ? withChecksFor(item, caller) : withCommandsFor(item, error, caller),
   }
 }
 
@@ -44,7 +45,11 @@ function openStarter(): BuiltIn | undefined {
   const file = join(import.meta.dirname, 'starter.db')
   const pack = openPreparedSearch(file)
   if (sha256(pack.attachment) === STARTER_SHA256) return builtInOf(pack)
-  throw new SwarmError('SWARM_STORE_CORRUPT', `${file} belongs to another version of this program`, 'Install mcp-swarm again.')
+  throw new SwarmError(
+    'SWARM_STORE_CORRUPT',
+    `${file} belongs to another version of this program`,
+    'Install mcp-swarm again.',
+  )
 }
 
 /** Returns a function that opens the pack with the first question, so that a start does not wait for it. */

@@ -16,7 +16,12 @@ export function matchOf(
   const problem = understand({ text: asked })
   let matches: readonly Match[] = []
   const samples = (texts: readonly string[]) => texts.flatMap((text) => sampleOf(understand({ text })) ?? [])
-  index.index([toDocument(item, itemId('k_aaaaaaaaaaaaaaaa'), 1, { helped: samples(helped), failed: samples(failed) })], [], 1, unwrap)
+  index.index(
+    [toDocument(item, itemId('k_aaaaaaaaaaaaaaaa'), 1, { helped: samples(helped), failed: samples(failed) })],
+    [],
+    1,
+    unwrap,
+  )
   index.find(problem.query, (found) => (matches = rank(problem, unwrap(found))))
   void index.close()
   return matches[0]

@@ -1,6 +1,14 @@
 import { resolve } from 'node:path'
 import { isWithin, mainFolderOf, projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
-import { type Clock, firstChars, FIXES_MAX, type ItemId, RecentMap, type Visibility, warningAgainst } from '../../common/index.ts'
+import {
+  type Clock,
+  firstChars,
+  FIXES_MAX,
+  type ItemId,
+  RecentMap,
+  type Visibility,
+  warningAgainst,
+} from '../../common/index.ts'
 import {
   type Answer,
   shortenedIfHeld,

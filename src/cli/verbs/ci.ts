@@ -103,7 +103,10 @@ async function resolved(text: string, command: string, exitCode: number, post?: 
     if (answer) return answer
   }
   const builtIn = (await usesStarter()) ? lazyStarter(say) : () => undefined
-  const answer = resolveAlone({ builtIn, checkout: CHECKOUT }, { text, command, exitCode, env, folder: process.cwd() })
+  const answer = resolveAlone(
+    { builtIn, checkout: CHECKOUT },
+    { text, command, exitCode, env, folder: process.cwd() },
+  )
   if (post && answer.fixes.length === 0) return undefined
   say(`mcp-swarm ci: ${post ? '' : 'no node runs here, so '}your team's fixes were not searched`)
   return answer

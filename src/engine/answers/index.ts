@@ -99,7 +99,10 @@ export const Fix = z.object({
   solution: Solution.optional(),
   pitfall: z.literal(true).optional().describe('It says what not to do.'),
   starter: z.literal(true).optional().describe('Built into the program, not shared by a node.'),
-  general: z.literal(true).optional().describe('General advice: built in, for a message with many causes. It is never known.'),
+  general: z
+    .literal(true)
+    .optional()
+    .describe('General advice: built in, for a message with many causes. It is never known.'),
   adapted: z
     .object({ from: z.string(), to: z.string(), action: z.string() })
     .optional()

@@ -13,7 +13,18 @@ import { checksumsOf, haveSameMessage } from './checksums.ts'
 import { decidingNames, namesChecksum, subjectsOf } from './names.ts'
 import { type Section, sectionFinder } from './sections.ts'
 import { type Veto, vetoOf } from './vetoes.ts'
-import { areSameTemplate, differ, hashOf, idf, isDistinctive, shareIn, similarity, templateWords, unpackWords, weightOf } from './words.ts'
+import {
+  areSameTemplate,
+  differ,
+  hashOf,
+  idf,
+  isDistinctive,
+  shareIn,
+  similarity,
+  templateWords,
+  unpackWords,
+  weightOf,
+} from './words.ts'
 
 /* Turns a question and a candidate into the features that the model weighs. */
 
@@ -100,7 +111,11 @@ interface Standing {
 const LEAD_MAX = 0.6
 
 /** Compares an error with each candidate. Sections count only if `isTrusted`: a page with a heading for every subject would lead all answers. */
-export function compared(detail: Detail, candidates: readonly Candidate[], isTrusted: boolean): readonly Comparison[] {
+export function compared(
+  detail: Detail,
+  candidates: readonly Candidate[],
+  isTrusted: boolean,
+): readonly Comparison[] {
   const question = questionOf(detail)
   const items = candidates.map(({ meta }) => unpacked(meta))
   const best = Math.max(...candidates.map(({ score }) => score), Number.EPSILON)
@@ -109,7 +124,10 @@ export function compared(detail: Detail, candidates: readonly Candidate[], isTru
   const templates = items.map(({ meta }) => meta.variants[0].template)
   const lead = (at: number): number => {
     const { item, score = 0 } = candidates[at] ?? {}
-    const rivals = candidates.filter((one, other) => one.item !== item && (templates[at] !== question.template || templates[other] !== templates[at]))
+    const rivals = candidates.filter(
+      (one, other) =>
+        one.item !== item && (templates[at] !== question.template || templates[other] !== templates[at]),
+    )
     return Math.min(LEAD_MAX, (score - Math.max(0, ...rivals.map((one) => one.score))) / best)
   }
   const all = candidates.map((candidate, at) => {
@@ -119,7 +137,14 @@ export function compared(detail: Detail, candidates: readonly Candidate[], isTru
     return comparison(question, candidate, standing)
   })
   // A person may leave out the name that a built-in fix is for.
-  return all.filter(({ kind, veto }) => veto?.is !== 'condition' || kind === 'typed')
+  const fitting = all.filter(({ kind, veto }) => veto?.is !== 'condition' || kind === 'typed')
+  // Of several built-in fixes for one message, the model chooses.
+  const repeated = new Set(
+    fitting.flatMap(({ candidate, features, isRepeat, veto }) =>
+      isRepeat && features.builtIn && !veto ? candidate.item : [],
+    ),
+  )
+  return repeated.size > 1 ? fitting.map((one) => ({ ...one, isRepeat: false })) : fitting
 }
 
 /** Returns how much of a message each item has, as a share of the most that any has. Words that many have weigh less. */
@@ -127,7 +152,9 @@ function coverages(message: readonly number[], items: readonly Stored[]): readon
   const weights = message.map(
     (word) => weightOf([word]) * idf(items.filter(({ words }) => words.has(word)).length, items.length),
   )
-  const sums = items.map(({ words }) => message.reduce((sum, word, at) => sum + (words.has(word) ? (weights[at] ?? 0) : 0), 0))
+  const sums = items.map(({ words }) =>
+    message.reduce((sum, word, at) => sum + (words.has(word) ? (weights[at] ?? 0) : 0), 0),
+  )
   const most = Math.max(...sums, Number.EPSILON)
   return sums.map((sum) => sum / most)
 }
@@ -139,7 +166,8 @@ const REPEAT_LOSS_MAX = 0.1
 function repeats({ deciding, detail, template }: Question, { builtIn, place }: Sample, features: Features): boolean {
   const { exact, lostAround, newAround, otherType } = features
   const isSame = exact === 1 || (features.template === 1 && deciding.length === 0 && isDistinctive(template))
-  if (builtIn) return isSame && !otherType && lostAround <= REPEAT_LOSS_MAX
+  if (builtIn)
+    return isSame && !otherType && (lostAround <= REPEAT_LOSS_MAX || (detail.around.length === 0 && !builtIn.general))
   return isSame && !otherType && Math.max(lostAround, newAround) <= REPEAT_LOSS_MAX && !differ(place, detail.place)
 }
 
@@ -153,7 +181,7 @@ function comparison(question: Question, candidate: Candidate, standing: Standing
   const levels = new Set(hits.flatMap(({ at, level }) => (at === 0 ? level : [])))
   const hasHelped = meta.helped?.includes(question.hash) === true
   const isSecondary = hits.some(({ at }) => at > 0)
-  const features = featuresOf(question, { item, variant, candidate, isSecondary, isIdentical: levels.has('exact') }, standing)
+  const features = featuresOf(question, { item, variant, candidate, isSecondary }, standing)
   const isRepeat = meta.sample ? repeats(question, meta.sample, features) : levels.has('exact')
   const veto = vetoOf(question, meta, features, hasHelped)
   return {
@@ -185,7 +213,14 @@ function withValues({ checksum, deciding, detail, subjects, template }: Question
   const isWhole = sample.checksum !== undefined && sample.checksum === checksum().value
   const meta: Meta = {
     ...item.meta,
-    variants: [{ ...variants[0], params: primary.params, template, ...(sample.checksum && { type: primary.type, code: primary.code }) }],
+    variants: [
+      {
+        ...variants[0],
+        params: primary.params,
+        template,
+        ...(sample.checksum && { type: primary.type, code: primary.code }),
+      },
+    ],
     sample: { ...sample, names: deciding, ...(isWhole && { library, place, test }) },
   }
   const words = item.words.union(new Set(isWhole ? detail.words : detail.message))
@@ -198,31 +233,33 @@ interface Pair {
   readonly candidate: Candidate
   /** The item has a fingerprint of another error of the text. */
   readonly isSecondary: boolean
-  readonly isIdentical: boolean
 }
 
 /** Returns the weight of some words on a logarithmic scale: 0.6 for one rare word, 1.3 for ten. */
 const amount = (words: readonly number[]): number => Math.log1p(weightOf(words)) / 3
 
 /** Returns the share of some words that a text lacks. */
-const lacking = (words: readonly number[], text: ReadonlySet<number>): number => (words.length === 0 ? 0 : 1 - shareIn(words, text))
+const lacking = (words: readonly number[], text: ReadonlySet<number>): number =>
+  words.length === 0 ? 0 : 1 - shareIn(words, text)
 
 const shareOfOthers = (ours: readonly Param[], theirs: readonly Param[]): number =>
   ours.filter(({ value }, at) => value !== theirs[at]?.value).length / Math.max(1, ours.length)
 
 const hashesOfTyped = (words: readonly TypedWord[]): readonly number[] => words.map(({ word }) => hashOf(word))
 
-function featuresOf(question: Question, { candidate, isIdentical, isSecondary, item, variant }: Pair, standing: Standing) {
+function featuresOf(question: Question, { candidate, isSecondary, item, variant }: Pair, standing: Standing) {
   const { detail, subjects, template } = question
   const { primary, program, typed, vocabulary } = detail
-  const { builtIn, cause, language, library, place, test } = item.meta.sample ?? {}
+  const { builtIn, cause, language, place, test } = item.meta.sample ?? {}
   const { meaning = 0, spellings } = candidate
   const theirs = templateWords(variant.template)
   const message = item.message ?? theirs
   const isAsked = (word: number): boolean => vocabulary.has(word)
   const isUnasked = (word: number): boolean => !vocabulary.has(word)
   const isUnknown = (word: number): boolean => !item.words.has(word)
-  const isSameTemplate = areSameTemplate(template, variant.template) || (template + variant.template === '' && primary?.type === variant.type)
+  const isSameTemplate =
+    areSameTemplate(template, variant.template) ||
+    (template + variant.template === '' && primary?.type === variant.type)
   const isExact = isSameTemplate && question.names === namesChecksum(variant.params)
   const code = primary ? codeKeyOf(primary) : undefined
   const areForeign = (tool = ''): boolean => tool !== '' && variant.tool !== '' && !related(tool, variant.tool)
@@ -242,7 +279,6 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
     /** The same wording, and the same names in it. An embedding model may find the same meaning in other words. */
     template: Number(isSameTemplate),
     exact: Number(isExact),
-    identical: Number(isIdentical),
     otherValues: isSameTemplate ? shareOfOthers(primary?.params ?? [], variant.params) : 0,
     alike: Math.max(similarity(question.templateWords, theirs), meaning),
     secondary: Number(isSecondary),
@@ -253,7 +289,9 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
     missing: amount(theirs.filter(isUnasked)),
     /** The asked message in the item. */
     covered: Math.max(shareIn(asked, new Set(found)), meaning),
-    uncovered: amount(typed.length > 0 ? asked.filter((word) => !found.includes(word)) : question.templateWords.filter(isUnknown)),
+    uncovered: amount(
+      typed.length > 0 ? asked.filter((word) => !found.includes(word)) : question.templateWords.filter(isUnknown),
+    ),
     /** A long page has some words of any question. */
     length: Math.log1p(section?.size ?? item.words.size) / 5,
     /** Rare names in the messages. */
@@ -267,9 +305,9 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
     newAround: item.around.length === 0 ? 0 : lacking(detail.around, item.words) * worded,
     otherDetails: Math.min(lacking(item.details, vocabulary), lacking(detail.details, item.words)),
     libraries: shareIn(item.libraries, question.libraries),
-    lostLibrary: Number(library !== undefined && !question.text.includes(library.toLowerCase())),
-    otherLibrary: Number(differ(library, detail.library)),
-    samePlace: Number((place !== undefined && place === detail.place) || (test !== undefined && test === detail.test)),
+    samePlace: Number(
+      (place !== undefined && place === detail.place) || (test !== undefined && test === detail.test),
+    ),
     otherTest: Number(differ(test, detail.test)),
     /** The author's words show which words of the error matter. */
     title: section?.heading ?? shareIn(item.title, vocabulary),
@@ -286,7 +324,6 @@ function featuresOf(question: Question, { candidate, isIdentical, isSecondary, i
     otherProgram: Number(program.isStandalone && areForeign(program.name)),
     builtIn: Number(builtIn !== undefined),
     rarity: builtIn?.rarity ?? 0,
-    builtInSame: Number(builtIn !== undefined && isSameTemplate),
     lostBuiltIn: builtIn ? lacking(item.around, vocabulary) * worded : 0,
     phrase: Number(phrase !== undefined && question.text.includes(phrase)),
     special: Number(isSameTemplate && (builtIn?.names ?? builtIn?.near) !== undefined),

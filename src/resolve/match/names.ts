@@ -52,7 +52,8 @@ const WORKLOADS = 'container|pod|deployment|statefulset|job|release'
 const labelled = (kinds: string): RegExp =>
   new RegExp(String.raw`\b(?:${kinds})(?:e?s)?(?:\.apps)?(?: with)?(?: named?)?:? [(['"\x60]?$`, 'i')
 
-export const MISSING = /not ?(?:found|exist|available)|n't exist|no such|unknown|undefined|missing|(?:not|n't|unable to) (?:find|resolve|locate|open|load)/i
+export const MISSING =
+  /not ?(?:found|exist|available)|n't exist|no such|unknown|undefined|missing|(?:not|n't|unable to) (?:find|resolve|locate|open|load)/i
 const FORBIDDEN = /denied|deny|unauthorized|forbidden|not (?:authorized|allowed|permitted)|\bcannot \w+ resource/i
 const FAILING = /\b(?:failed|unhealthy|exited|crash\w*|back-?off|terminated|killed|deadline|not (?:running|ready))\b/i
 

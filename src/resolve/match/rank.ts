@@ -63,7 +63,12 @@ export const isShown = ({ confidence, features }: Judged, { detail }: Problem): 
 const MATCHES_MAX = 20
 
 /** Returns the matches for a problem, best first; none when nothing is known. */
-export const rank = (problem: Problem, candidates: readonly Candidate[], max = MATCHES_MAX, isTrusted = true): readonly Match[] =>
+export const rank = (
+  problem: Problem,
+  candidates: readonly Candidate[],
+  max = MATCHES_MAX,
+  isTrusted = true,
+): readonly Match[] =>
   judged(problem, candidates, isTrusted)
     .filter((one) => isShown(one, problem))
     .slice(0, max)
@@ -93,7 +98,11 @@ export interface CandidateScores extends Omit<Match, 'band' | 'row'> {
 }
 
 /** Returns how each candidate was judged, best first, including those that are not shown. */
-export const scoreEach = (problem: Problem, candidates: readonly Candidate[], isTrusted = true): readonly CandidateScores[] =>
+export const scoreEach = (
+  problem: Problem,
+  candidates: readonly Candidate[],
+  isTrusted = true,
+): readonly CandidateScores[] =>
   judged(problem, candidates, isTrusted).map((one) => {
     const { band, row: _row, ...match } = matchOf(one, problem)
     return {

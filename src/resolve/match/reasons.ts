@@ -51,7 +51,10 @@ export function reasonsFor(one: Comparison, { detail }: Problem, isKnown: boolea
     [isSame, values.length === 0 ? 'same message' : OTHER_VALUES],
     [hasHelped && !features.exact, HELPED_BEFORE],
     [features.cause && !isSame, detail.cause ? sameCause(detail.cause) : ''],
-    [features.code, variant.strong ? `same error code ${code}` : `same failure ${code} of the call ${variant.operation}`],
+    [
+      features.code,
+      variant.strong ? `same error code ${code}` : `same failure ${code} of the call ${variant.operation}`,
+    ],
     [type && variant.type === type, `same error type ${type}`],
     [features.secondary, 'another error of this text is known'],
     [!isSame && !isClose && (features.phrase || features.alike >= SIMILAR_MESSAGE_MIN), 'similar message'],
@@ -60,7 +63,11 @@ export function reasonsFor(one: Comparison, { detail }: Problem, isKnown: boolea
     [tool && variant.tool === tool, `same tool ${tool}`],
   ]
   const why = reasons.flatMap(([applies, reason]) => (applies ? reason : []))
-  const differs = [...other('error type', type, variant.type), ...other('code', bareCode(code), bareCode(variant.code)), ...values]
+  const differs = [
+    ...other('error type', type, variant.type),
+    ...other('code', bareCode(code), bareCode(variant.code)),
+    ...values,
+  ]
   if (!isKnown && detail.typed.length > 0 && !isSame)
     differs.push(...wordDifferences(detail.typed, new Set(unpackWords(meta.words)), candidate.spellings))
   else if (!isKnown && !isSame) differs.push(...other('word', ...(replacedWords(template, variant.template) ?? [])))
@@ -85,7 +92,17 @@ const other = (what: string, ours?: string, theirs?: string): readonly string[] 
 const bareCode = (code: string | undefined): string | undefined => code?.replace(/^[a-z]+:/, '')
 
 /** Kinds of values, by how often another one needs another fix. */
-const TELLING: readonly Param['kind'][] = ['name', 'package', 'function', 'version', 'port', 'host', 'url', 'path', 'number']
+const TELLING: readonly Param['kind'][] = [
+  'name',
+  'package',
+  'function',
+  'version',
+  'port',
+  'host',
+  'url',
+  'path',
+  'number',
+]
 
 /** Returns the differing values of two messages with one template. The same file in another folder is the same file. */
 const differences = (ours: readonly Param[], theirs: readonly Param[]): readonly string[] => [

@@ -40,17 +40,30 @@ export interface Section {
 }
 
 /** Returns a function that finds the section of a page with most words of a question. The page's title counts for each. */
-export function sectionFinder(typed: readonly TypedWord[]): (sections: NonNullable<Meta['sections']>) => Section | undefined {
-  const forms = typed.map((one) => ({ one, phrases: [[one.word], ...one.others].map((phrase) => hashesOf(rootsOf(phrase.join(' ')))) }))
+export function sectionFinder(
+  typed: readonly TypedWord[],
+): (sections: NonNullable<Meta['sections']>) => Section | undefined {
+  const forms = typed.map((one) => ({
+    one,
+    phrases: [[one.word], ...one.others].map((phrase) => hashesOf(rootsOf(phrase.join(' ')))),
+  }))
   const asked = new Set(forms.flatMap(({ phrases }) => phrases.flat()))
   const wordsIn = (roots: readonly number[]): readonly TypedWord[] =>
-    forms.flatMap(({ one, phrases }) => (phrases.some((phrase) => phrase.length > 0 && phrase.every((root) => roots.includes(root))) ? one : []))
-  const weight = ({ found, inHeading }: Section): number => weightOf(hashesOf([...found, ...inHeading].map(({ word }) => word)))
+    forms.flatMap(({ one, phrases }) =>
+      phrases.some((phrase) => phrase.length > 0 && phrase.every((root) => roots.includes(root))) ? one : [],
+    )
+  const weight = ({ found, inHeading }: Section): number =>
+    weightOf(hashesOf([...found, ...inHeading].map(({ word }) => word)))
   return (sections) => {
     const title = unpackWords(sections[0]?.[0] ?? '')
     const all = sections.map(([packed, text]) => {
       const [heading, roots] = [unpackWords(packed), unpackWords(text)]
-      return { found: wordsIn([...title, ...roots]), inHeading: wordsIn(heading), heading: shareIn(heading, asked), size: roots.length }
+      return {
+        found: wordsIn([...title, ...roots]),
+        inHeading: wordsIn(heading),
+        heading: shareIn(heading, asked),
+        size: roots.length,
+      }
     })
     return all.toSorted((a, b) => weight(b) - weight(a))[0]
   }

@@ -29,7 +29,11 @@ export function vetoOf(question: Question, meta: Meta, features: Features, hasHe
   if (sample && !sample.builtIn && hasOtherName(sample, deciding, text)) return { is: 'name' }
   if (features.otherDetails >= OTHER_DETAILS_MIN) return { is: 'details' }
   if (features.otherCode && !features.otherTool && !features.template) return { is: 'code' }
-  if (sample && !sample.builtIn && (detail.isGeneric ? !hasSameOrigin(question, sample, features) : sample.isVague && features.around < 1))
+  if (
+    sample &&
+    !sample.builtIn &&
+    (detail.isGeneric ? !hasSameOrigin(question, sample, features) : sample.isVague && features.around < 1)
+  )
     return { is: 'generic' }
   // One message must contain the other, apart from common words.
   const isContained = features.worded >= WORDED_MIN && Math.min(features.missing, features.uncovered) < RARE_WORD
@@ -57,7 +61,8 @@ const hasOtherName = ({ names }: Sample, deciding: readonly string[], text: stri
 /** Returns whether two errors arose in the same library, or in the same project: in one place, or with the same output. */
 function hasSameOrigin({ detail }: Question, sample: Sample, features: Features): boolean {
   if (differ(detail.place, sample.place) || differ(detail.library, sample.library)) return false
-  const isSameOutput = features.sharedAround > 0 && Math.max(features.lostAround, features.newAround) <= SAME_OUTPUT_MAX
+  const isSameOutput =
+    features.sharedAround > 0 && Math.max(features.lostAround, features.newAround) <= SAME_OUTPUT_MAX
   const isSameLibrary = sample.library !== undefined && (detail.library !== undefined || features.libraries > 0)
   return isSameLibrary || features.samePlace === 1 || sample.isOfProject === true || isSameOutput
 }

@@ -1,6 +1,6 @@
 import type { Item } from '../../knowledge/index.ts'
 import { riskOf } from '../../safety/index.ts'
-import { fileName } from '../match/names.ts'
+import { decidingNames, fileName } from '../match/names.ts'
 import { hasWord } from '../match/words.ts'
 import { hasWhole, instructionsOf } from '../mentions.ts'
 import type { Detail } from '../understand.ts'
@@ -19,20 +19,31 @@ const ARGUMENT = /(?<=[ ='"])[\w./][\w./@:-]{1,100}(?=$|[ '";])/g
  * Returns the values of an error that its solution is meant for, in lower case: those of the message that it names, the
  * files that it patches, and what a destructive command takes from the output.
  */
-export function boundTo({ excerpt, primary }: Detail, { solution, title }: Item, builtIn?: Conditions): readonly string[] {
+export function boundTo(
+  { excerpt, primary }: Detail,
+  { solution, title }: Item,
+  builtIn?: Conditions,
+): readonly string[] {
   if (builtIn?.anyName || builtIn?.names) return []
   const { message = '', params = [] } = primary ?? {}
   // The commands of a built-in fix have examples, which an answer replaces or leaves out.
   const said = (builtIn ? `${title}\n${solution?.action}` : instructionsOf(solution)).toLowerCase()
-  const values = params.flatMap(({ kind, value }) => (kind === 'path' ? fileName(value) : kind === 'number' ? [] : value))
+  const values = params.flatMap(({ kind, value }) =>
+    kind === 'path' ? fileName(value) : kind === 'number' ? [] : value,
+  )
   const named = [...values, ...(builtIn ? [] : (message.match(IDENTIFIER) ?? []))].filter(
     (value) => value.length >= VALUE_CHARS_MIN && hasWord(said, value.toLowerCase()),
   )
+  if (builtIn?.isSpecial && !builtIn.near && named.length === 0)
+    named.push(...(primary ? decidingNames(primary) : []))
   const patched = (solution?.patch?.match(/(?<=^\+\+\+ )\S+/gm) ?? []).map(fileName)
   const targets = (builtIn ? [] : (solution?.commands ?? []))
     .filter(({ run }) => riskOf(run) === 'destructive')
     .flatMap(({ run }) => run.match(ARGUMENT)?.slice(1) ?? [])
-  const shown = [...patched.filter((file) => hasWord(excerpt, file)), ...targets.filter((value) => hasWhole(excerpt, value))]
+  const shown = [
+    ...patched.filter((file) => hasWord(excerpt, file)),
+    ...targets.filter((value) => hasWhole(excerpt, value)),
+  ]
   const text = `${message}\n${excerpt}`.toLowerCase()
   return [...new Set([...named, ...shown].map((value) => value.toLowerCase()))]
     .filter((value) => hasWord(text, value))

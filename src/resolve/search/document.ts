@@ -1,4 +1,12 @@
-import { type ItemId, type NodeId, distinctTerms, firstChars, nodeId, terms, withBigrams } from '../../common/index.ts'
+import {
+  type ItemId,
+  type NodeId,
+  distinctTerms,
+  firstChars,
+  nodeId,
+  terms,
+  withBigrams,
+} from '../../common/index.ts'
 import { type Item, proseOf } from '../../knowledge/index.ts'
 import { type Code, normalCode } from '../codes.ts'
 import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
@@ -46,7 +54,9 @@ export function toDocument(item: Item, id: ItemId, row: number, facts: ItemFacts
   const { error = {}, title } = item
   const { code, detail, own, primary } = ownErrorOf(item)
   const { advice, quotes, remedy, subject } = textsOf(item)
-  const [helped = [], failed = []] = [facts.helped, facts.failed].map((all) => all?.slice(0, REPORTED_MAX).map(updated))
+  const [helped = [], failed = []] = [facts.helped, facts.failed].map((all) =>
+    all?.slice(0, REPORTED_MAX).map(updated),
+  )
   const prints = [
     ...(primary ? fingerprints(primary).values() : code ? codePrints(code) : []),
     ...(error.fingerprints ?? []).filter((one) => levelOf(one) !== undefined),
@@ -68,16 +78,26 @@ export function toDocument(item: Item, id: ItemId, row: number, facts: ItemFacts
   return {
     item: id,
     row,
-    fingerprints: [...new Set(prints)].filter((one) => !isSpecial || !ANY_NAME.has(levelOf(one))).slice(0, DOCUMENT_FINGERPRINTS_MAX),
+    fingerprints: [...new Set(prints)]
+      .filter((one) => !isSpecial || !ANY_NAME.has(levelOf(one)))
+      .slice(0, DOCUMENT_FINGERPRINTS_MAX),
     terms: {
-      problem: column([...parsed, ...new Set(helped.map(textOf)), error.message, error.code, error.type, ...quotes], examples),
+      problem: column(
+        [...parsed, ...new Set(helped.map(textOf)), error.message, error.code, error.type, ...quotes],
+        examples,
+      ),
       context: column([...subject, error.tool, detail.context], examples),
       solution: column(remedy, examples),
     },
     meta: packMeta({
       v: 4,
       variants: [own, ...quotes.map((template) => ({ template, tool: own.tool, params: [] }))],
-      words: packWords([...detail.words, ...wordsIn(prose), ...hiraganaPairs(`${detail.context}\n${prose}`)].filter((word) => !exampleHashes.has(word)), WORDS_MAX),
+      words: packWords(
+        [...detail.words, ...wordsIn(prose), ...hiraganaPairs(`${detail.context}\n${prose}`)].filter(
+          (word) => !exampleHashes.has(word),
+        ),
+        WORDS_MAX,
+      ),
       title: isTitled ? packWords(wordsIn(title), WORDS_MAX) : undefined,
       sections: advice === '' ? undefined : packSections(title, advice),
       helped: helped.length > 0 ? helped.map(sampleHash) : undefined,
@@ -155,11 +175,26 @@ const isGiven = (part: string | undefined): part is string => part !== undefined
 const joined = (parts: readonly (string | undefined)[]): string => parts.filter(isGiven).join('\n')
 
 const column = (parts: readonly (string | undefined)[], except: ReadonlySet<string>): string =>
-  terms(withBigrams(firstChars(joined(parts), TEXT_CHARS_MAX), true), COLUMN_TERMS_MAX).filter((term) => !except.has(term)).join(' ')
+  terms(withBigrams(firstChars(joined(parts), TEXT_CHARS_MAX), true), COLUMN_TERMS_MAX)
+    .filter((term) => !except.has(term))
+    .join(' ')
 
 /** Returns the words of a built-in fix that are only examples of values. They must not find it. */
-function examplesIn({ primary }: Detail, { solution, title }: Item, { names = [], near, phrase }: Conditions): ReadonlySet<string> {
-  const meant = joined([title, solution?.action, solution?.cause, primary?.template, primary?.type, near, phrase, ...names])
+function examplesIn(
+  { primary }: Detail,
+  { solution, title }: Item,
+  { names = [], near, phrase }: Conditions,
+): ReadonlySet<string> {
+  const meant = joined([
+    title,
+    solution?.action,
+    solution?.cause,
+    primary?.template,
+    primary?.type,
+    near,
+    phrase,
+    ...names,
+  ])
   const values = joined(primary?.params.flatMap(({ value }) => (value.includes(' ') ? [] : value)) ?? [])
   return new Set(distinctTerms(values)).difference(new Set(distinctTerms(meant)))
 }
@@ -186,7 +221,10 @@ function sampleOf(item: Item, detail: Detail, said: string, builtIn: Conditions 
   const topics = new Set(wordsIn(said))
   const bound = boundTo(detail, item, builtIn)
   // The other values of a built-in fix are only examples.
-  const stated = builtIn && primary ? joined([primary.code, primary.type, primary.template, ...bound]) : checksum && joined([message, type, code])
+  const stated =
+    builtIn && primary
+      ? joined([primary.code, primary.type, primary.template, ...bound])
+      : checksum && joined([message, type, code])
   return {
     message: packWords(stated ? wordsIn(stated) : detail.message, MESSAGE_WORDS_MAX),
     around: packWords(detail.around, WORDS_MAX),

@@ -42,6 +42,8 @@ export interface Conditions {
   readonly rarity?: number | undefined
   readonly anyName?: true | undefined
   readonly general?: true | undefined
+  /** Its message has general advice too, so it is for the names in its error. */
+  readonly isSpecial?: true | undefined
 }
 
 export interface Sample {

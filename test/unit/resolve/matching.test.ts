@@ -11,7 +11,9 @@ function knownFor({ fixes, known: _known, topic: _topic, ...input }: MatchingCas
   return first?.band === 'known' ? Number(first.item) : null
 }
 
-const { same = [], other = [] } = Object.groupBy(casesOf<MatchingCase>('matching'), ({ known }) => (known === null ? 'other' : 'same'))
+const { same = [], other = [] } = Object.groupBy(casesOf<MatchingCase>('matching'), ({ known }) =>
+  known === null ? 'other' : 'same',
+)
 
 test('a fix is mostly known for its problem', (t) => assertRate(t, same, 0.6, (one) => knownFor(one) === one.known))
 test('a fix is seldom known for a look-alike', (t) => assertRate(t, other, 0.8, (one) => knownFor(one) === null))
@@ -40,15 +42,23 @@ test('a fix is known behind another wrapper, and on another machine', () => {
       'conda install libstdcxx-ng',
     ],
   ]
-  for (const [error, asked, action = 'Ask the team.'] of pairs) assert.equal(bandOf({ error, action }, asked), 'known', asked)
+  for (const [error, asked, action = 'Ask the team.'] of pairs)
+    assert.equal(bandOf({ error, action }, asked), 'known', asked)
 })
 
 test('a fix is not known if a name, a value that it names, or the reason below the message differs', () => {
   const pairs: readonly Pair[] = [
     ['TypeError: crypto.hash is not a function', 'TypeError: crypto.createHash is not a function'],
-    ["ImportError: cannot import name 'url_quote' from 'werkzeug.urls'", "ImportError: cannot import name 'url_decode' from 'werkzeug.urls'"],
+    [
+      "ImportError: cannot import name 'url_quote' from 'werkzeug.urls'",
+      "ImportError: cannot import name 'url_decode' from 'werkzeug.urls'",
+    ],
     ["version `NSS_3.30' not found (required by ./chrome)", "version `GLIBCXX_3.4.29' not found (required by ./app)"],
-    ['a/a v1 requires ext-gd * -> it is missing from your system.', 'a/b v2 requires ext-gmp * -> it is missing from your system.', 'install gd'],
+    [
+      'a/a v1 requires ext-gd * -> it is missing from your system.',
+      'a/b v2 requires ext-gmp * -> it is missing from your system.',
+      'install gd',
+    ],
     [
       'FATAL:  database files are incompatible with server\nDETAIL:  The data directory was initialized by PostgreSQL version 16, which is not compatible with this version 17.',
       'FATAL:  database files are incompatible with server\nDETAIL:  The database cluster was initialized with CATALOG_VERSION_NO 202307071, but the server was compiled with CATALOG_VERSION_NO 202406281.',
@@ -73,19 +83,26 @@ test('a fix is not known if a name, a value that it names, or the reason below t
       '<frozen importlib._bootstrap>:219: RuntimeWarning: numpy.ndarray size changed, may indicate binary incompatibility. Expected 80 from C header, got 88 from PyObject',
     ],
   ]
-  for (const [error, asked, action = 'Ask the team.'] of pairs) assert.notEqual(bandOf({ error, action }, asked), 'known', asked)
+  for (const [error, asked, action = 'Ask the team.'] of pairs)
+    assert.notEqual(bandOf({ error, action }, asked), 'known', asked)
 })
 
 test('a fix is not known if its command would destroy something of another name', () => {
-  const locked = (release: string): string => `$ helm upgrade ${release} .\nError: UPGRADE FAILED: another operation (install/upgrade/rollback) is in progress`
-  const fix = { error: locked('preview'), action: 'Remove the release.', commands: [{ run: 'helm uninstall preview' }] }
+  const locked = (release: string): string =>
+    `$ helm upgrade ${release} .\nError: UPGRADE FAILED: another operation (install/upgrade/rollback) is in progress`
+  const fix = {
+    error: locked('preview'),
+    action: 'Remove the release.',
+    commands: [{ run: 'helm uninstall preview' }],
+  }
   assert.deepEqual([bandOf(fix, locked('preview')), bandOf(fix, locked('billing'))], ['known', 'similar'])
 })
 
 test('a fix for a generic message is known only in the same library or the same place', () => {
   const thrown = (file: string, routine = 'load'): string =>
     `TypeError: Cannot read properties of undefined (reading 'length')\n    at ${routine} (${file}:8:11)`
-  const band = (stored: string, asked: string): string | undefined => bandOf({ error: stored, action: 'Pin it.' }, asked)
+  const band = (stored: string, asked: string): string | undefined =>
+    bandOf({ error: stored, action: 'Pin it.' }, asked)
   assert.equal(band(thrown('/a/node_modules/chart/x.js'), thrown('/b/node_modules/chart/x.js')), 'known')
   assert.equal(band(thrown('/a/node_modules/chart/x.js'), thrown('/b/node_modules/tables/x.js')), 'similar')
   assert.equal(band(thrown('/a/src/cart.js'), thrown('/b/src/cart.js')), 'known')

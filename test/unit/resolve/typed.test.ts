@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { spellingsOf } from '../../../src/common/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
-import { starter } from '../../support/built-in.ts'
+import { answerTo } from '../../support/built-in.ts'
 import { matchOf } from '../../support/shared-fix.ts'
 
 const POD = {
@@ -72,7 +72,7 @@ test('built-in fixes are found by other spellings too', () => {
     ['ts 2307', /^TypeScript/],
     ['docker sock perms', /no permission/],
   ] as const)
-    assert.match(starter.answer(understand({ text }), 3).fixes[0]?.title ?? '', title, text)
+    assert.match(answerTo(text).fixes[0]?.title ?? '', title, text)
 })
 
 test('only a likely slip in a word is corrected', () => {

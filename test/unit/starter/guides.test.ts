@@ -4,33 +4,40 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { type Fields, itemId, SwarmError, tokenBound } from '../../../src/common/index.ts'
+import { type Fields, itemId, tokenBound } from '../../../src/common/index.ts'
 import { guideForTerminal } from '../../../src/render/index.ts'
 import { isTechnology } from '../../../src/resolve/concepts/index.ts'
 import { riskOf } from '../../../src/safety/index.ts'
-import {
-  type Engine,
-  GUIDE_TOKENS,
-  type GuideAnswer,
-  type GuideInput,
-  guideWithinBudget,
-} from '../../../src/engine/index.ts'
+import { GUIDE_TOKENS, type GuideAnswer, type GuideInput, guideWithinBudget } from '../../../src/engine/index.ts'
 import { guideForAgent } from '../../../src/render/index.ts'
-import { NO_FAULTS, simulate } from '../../../src/simulation/index.ts'
+import { guide as answerGoal } from '../../../src/engine/guide.ts'
 import { commandOf } from '../../../src/starter/guides.ts'
-import { orBuiltIn, packOf, readGuides, Starter, withStarter } from '../../../src/starter/index.ts'
-import { asker } from '../../support/real-gateway.ts'
+import { readGuides } from '../../../src/starter/index.ts'
+import { nodeWithBuiltIns, starter } from '../../support/built-in.ts'
+import { finish, nodeContext, steps as atOnce } from '../../support/node-context.ts'
 
 const entries = readGuides(join(import.meta.dirname, '../../../knowledge'))
-const pack = packOf([], entries)
-const { guides } = pack
-const starter = new Starter(pack)
+const { guides } = starter
+const alone = nodeWithBuiltIns()
+/** Answers as a node without shared guides does. */
+const guideFor = (input: GuideInput): GuideAnswer =>
+  finish(
+    answerGoal(
+      nodeContext({
+        builtIn: () => starter,
+        lookUp: () => atOnce({ by: [], matches: [] }),
+        heads: () => atOnce([]),
+        conflicts: () => atOnce([]),
+      }),
+      input,
+    ),
+  )
 
 test('guides have unique names, and each one is found first by its alternative name', () => {
   assert.equal(new Set(entries.map(({ id }) => id)).size, entries.length)
   const missed = entries.flatMap(({ also, for: needs, title }) => {
     const goal = also.at(-1) ?? title
-    return starter.guide({ goal, stack: Object.keys(needs) }).guide?.title === title ? [] : [`${goal} (${title})`]
+    return guideFor({ goal, stack: Object.keys(needs) }).guide?.title === title ? [] : [`${goal} (${title})`]
   })
   assert.deepEqual(missed, [])
 })
@@ -69,69 +76,23 @@ test('a search skips lockfiles, minified and binary files', (t) => {
 })
 
 test('guides that share only a technology are not named beside a known one', () => {
-  assert.deepEqual(starter.guide({ goal: GOAL }).others, [])
+  assert.deepEqual(guideFor({ goal: GOAL }).others, [])
 })
 
-const NOTHING: GuideAnswer = { match: 'none', guide: null, others: [], receipt: null }
 const GOAL = 'Add dark mode to a React app'
 const OURS = 'Our dark theme'
-const asks = (answer: GuideAnswer): Engine['ask'] =>
-  withStarter(
-    (_kind: string, input: unknown) =>
-      (input as GuideInput).id === undefined
-        ? Promise.resolve(answer)
-        : Promise.reject(new SwarmError('SWARM_NOT_FOUND', 'none')),
-    () => starter,
-  )
+const steps = [{ do: 'Edit theme.css' }]
 
-test('a known guide of a user is shown alone, a similar one beside the built-in ones', async () => {
-  const own = starter.guide({ goal: GOAL }).guide
-  assert.ok(own)
-  const shared = (band: 'known' | 'similar', suspicious: readonly string[] = []): GuideAnswer => ({
-    ...NOTHING,
-    guide: {
-      ...own,
-      id: itemId('k_aaaaaaaaaaaaaaaa'),
-      title: OURS,
-      band,
-      suspicious,
-      differs: ['it is for vue, not react'],
-    },
-    receipt: 'r_1',
-  })
-  assert.equal((await asks(shared('known'))('guide', { goal: GOAL })).guide?.title, OURS)
-  const both = await asks(shared('similar'))('guide', { goal: GOAL })
-  assert.deepEqual([both.guide?.title, both.others[0]?.title, both.receipt], [GOAL, OURS, null])
-  assert.deepEqual(
-    orBuiltIn(() => starter, 'guide', { goal: GOAL }, shared('similar')),
-    both,
-    'a durable request',
-  )
-  const { others } = await asks(shared('similar', ['it addresses an agent']))('guide', { goal: GOAL })
-  assert.ok(others.every(({ title }) => title !== OURS))
-  assert.equal((await asks(NOTHING)('guide', { goal: GOAL })).guide?.starter, true)
-  assert.equal((await asks(NOTHING)('guide', { goal: 'tame a dragon' })).guide, null)
-})
-
-test("the team's guide for the same goal comes before a known built-in one", async () => {
-  const own = starter.guide({ goal: GOAL }).guide
-  assert.ok(own)
-  const titles = async (more: Partial<typeof own>): Promise<unknown> => {
-    const guide = {
-      ...own,
-      id: itemId('k_aaaaaaaaaaaaaaaa'),
-      title: OURS,
-      band: 'similar' as const,
-      ...more,
-    }
-    const both = await asks({ ...NOTHING, guide })('guide', { goal: GOAL })
-    return [both.guide?.title, both.others[0]?.title]
-  }
-  assert.deepEqual(await titles({ differs: ['it says nothing about react'] }), [OURS, GOAL])
-  assert.deepEqual(await titles({ differs: ['it is for vue, not react'] }), [GOAL, OURS])
-  const failed = { band: 'unconfirmed', doubt: 'failed' } as const
-  assert.deepEqual(await titles({ ...failed, match: 'exact' }), [OURS, GOAL])
-  assert.deepEqual(await titles({ ...failed, match: 'near' }), [GOAL, OURS])
+test('a known guide of the team is shown alone, and one for another stack beside the built-in one', async () => {
+  const ask = nodeWithBuiltIns()
+  assert.partialDeepStrictEqual(await ask('guide', { goal: GOAL }), { guide: { starter: true }, receipt: null })
+  assert.equal((await ask('guide', { goal: 'tame a dragon' })).guide, null)
+  await ask('share', { title: 'Add dark mode to a Vue app', guide: { steps }, source: 'cli' })
+  const both = await ask('guide', { goal: GOAL })
+  assert.deepEqual([both.guide?.title, both.others[0]?.title], [GOAL, 'Add dark mode to a Vue app'])
+  await ask('share', { title: OURS, guide: { goal: GOAL, steps }, source: 'cli' })
+  const { guide, others } = await ask('guide', { goal: GOAL })
+  assert.deepEqual([guide?.title, others.some(({ title }) => title === GOAL)], [OURS, false])
 })
 
 test("the team's guide comes first for a goal in other words", async () => {
@@ -141,25 +102,10 @@ test("the team's guide comes first for a goal in other words", async () => {
   assert.equal((await ask('guide', { goal: 'throttle requests', stack: ['express'] })).guide?.title, title)
 })
 
-test("a guest's guide is listed beside a known built-in one, and comes before a similar one", async () => {
-  const shown = async (goal: string): Promise<unknown> => {
-    const own = starter.guide({ goal }).guide
-    assert.ok(own)
-    const id = itemId('k_aaaaaaaaaaaaaaaa')
-    const guide = { ...own, id, title: 'Our way', band: 'unconfirmed', doubt: 'guest' } as const
-    const both = await asks({ ...NOTHING, guide })('guide', { goal })
-    return [both.guide?.id === id, both.others.some((other) => other.id === id)]
-  }
-  assert.deepEqual(await shown(GOAL), [false, true])
-  assert.deepEqual(await shown('react native navigation'), [true, false])
-})
-
 /** Returns a real node with the built-in guides, and the id of one. */
 function editable() {
-  const world = simulate({ seed: 1, nodes: 1, faults: NO_FAULTS })
-  world.run(200)
-  const ask = withStarter(asker(world, 'a'), () => starter)
-  const id = starter.guide({ goal: GOAL }).guide?.id
+  const ask = nodeWithBuiltIns()
+  const id = guideFor({ goal: GOAL }).guide?.id
   assert.ok(id)
   const edit = (patch: Fields, expected?: string) => ask('edit', { id, patch, expected, source: 'cli' })
   return { ask, edit, id }
@@ -184,43 +130,27 @@ test('an edit of a built-in item is refused if the caller has not seen the curre
   await assert.rejects(edit({ title: 'Theirs' }, version), new RegExp(`edited copy, ${copy.id}`))
 })
 
-test('a similar guide of a user that did not help gives way to a built-in one', async () => {
-  const goal = 'react native navigation'
-  const own = starter.guide({ goal }).guide
-  assert.equal(own?.band, 'similar')
-  const ours = { ...own, id: itemId('k_aaaaaaaaaaaaaaaa'), differs: ['it did not help before'] }
-  const { guide, others } = await asks({ ...NOTHING, guide: ours })('guide', { goal })
-  assert.deepEqual([guide?.id, others.some(({ id }) => id === ours.id)], [own.id, false])
-})
-
 test('other guides are listed only if their titles name a subject of the goal', async () => {
-  const titles = async (goal: string, shared = NOTHING): Promise<readonly string[]> =>
-    (await asks(shared)('guide', { goal })).others.map(({ title }) => title)
+  const titles = async (goal: string): Promise<readonly string[]> =>
+    (await alone('guide', { goal })).others.map(({ title }) => title)
   assert.deepEqual(await titles('publish an npm package'), [])
   assert.deepEqual(await titles('set up eslint and prettier'), [
     'Lint, format and type-check Python with ruff and mypy',
   ])
   assert.notDeepEqual(await titles('react'), [], 'a technology alone')
-  const others = ['Our dark theme', 'Our React app'].map(
-    (title) => ({ id: itemId('k_aaaaaaaaaaaaaaaa'), title, confidence: 0.6, band: 'similar' }) as const,
-  )
-  assert.deepEqual(await titles(GOAL, { ...starter.guide({ goal: GOAL }), others }), ['Our dark theme'])
-  const runbook = { id: itemId('k_aaaaaaaaaaaaaaaa'), title: 'Runbook 7', confidence: 1, band: 'known' } as const
-  const forSameGoal = { ...starter.guide({ goal: GOAL }), others: [runbook] }
-  assert.deepEqual(await titles(GOAL, forSameGoal), ['Runbook 7'], 'a guide for the same goal, whatever its title')
 })
 
 test('a built-in guide can be read by its id, one step at a time', async () => {
-  const own = starter.guide({ goal: GOAL }).guide
+  const own = guideFor({ goal: GOAL }).guide
   assert.ok(own)
-  const { guide } = await asks(NOTHING)('guide', { id: own.id, step: 2 })
+  const { guide } = await alone('guide', { id: own.id, step: 2 })
   assert.deepEqual([guide?.steps.map(({ n }) => n), guide?.of], [[2], own.steps.length])
-  await assert.rejects(asks(NOTHING)('guide', { id: own.id, step: 99 }), /no step 99/)
-  await assert.rejects(asks(NOTHING)('guide', { id: itemId('k_bbbbbbbbbbbbbbbb') }), /none/)
+  await assert.rejects(alone('guide', { id: own.id, step: 99 }), /no step 99/)
+  await assert.rejects(alone('guide', { id: itemId('k_bbbbbbbbbbbbbbbb') }), /no guide/)
 })
 
 test('one word that several guides are about finds no certain guide', () => {
-  const bandFor = (goal: string): string | undefined => starter.guide({ goal, stack: ['node'] }).guide?.band
+  const bandFor = (goal: string): string | undefined => guideFor({ goal, stack: ['node'] }).guide?.band
   for (const goal of ['docker', 'tests', 'login', 'port in use']) assert.equal(bandFor(goal), 'similar', goal)
   assert.equal(bandFor('dark mode'), 'known')
 })
@@ -277,7 +207,7 @@ test('a dependency is found in any package of the repository, and a keyword is n
 
 test('long checks of a built-in guide give way to its steps and pitfalls', () => {
   const cost = (answer: GuideAnswer): number => tokenBound(guideForAgent(answer))
-  const whole = starter.guide({ goal: 'password reset by email' })
+  const whole = guideFor({ goal: 'password reset by email' })
   const { guide, omitted } = guideWithinBudget(whole, GUIDE_TOKENS, cost)
   assert.ok(omitted?.includes('checks of steps'))
   assert.deepEqual(
@@ -288,17 +218,17 @@ test('long checks of a built-in guide give way to its steps and pitfalls', () =>
 
 test('the terminal names only the pattern of a search, unless it shows one step', () => {
   const shown = (input: GuideInput): string =>
-    guideForTerminal(starter.guide(input), { paint: (_, text) => text, now: 0 }, '')
+    guideForTerminal(guideFor(input), { paint: (_, text) => text, now: 0 }, '')
   const whole = shown({ goal: 'Limit how often clients may call a Fastify API' })
   assert.match(whole, /check: a search for '429', then npm test/)
   const all = entries.map(({ title }) => shown({ goal: title })).join('')
   assert.doesNotMatch(all, /--and|':!|--all-match|! a search|a search for '\*/)
-  const id = starter.guide({ goal: GOAL }).guide?.id
+  const id = guideFor({ goal: GOAL }).guide?.id
   assert.match(shown({ id, step: 1 }), /check: git grep/)
 })
 
 test('an agent is told how to get a check that was left out', () => {
-  const whole = starter.guide({ goal: 'password reset by email' })
+  const whole = guideFor({ goal: 'password reset by email' })
   const cut = guideWithinBudget(whole, GUIDE_TOKENS, (answer) => tokenBound(guideForAgent(answer)))
   assert.match(guideForAgent(cut), /For a check call guide_feature with guide k_\w+ and its step/)
 })
@@ -314,7 +244,7 @@ test('a search in tests skips files whose names only contain "test" or "spec"', 
 })
 
 test('"back up" is the verb of a backup, and has nothing to do with backing services', () => {
-  const { guide } = starter.guide({ goal: 'how to back up the database', stack: ['docker'] })
+  const { guide } = guideFor({ goal: 'how to back up the database', stack: ['docker'] })
   assert.match(guide?.title ?? '', /^Back up /)
 })
 
@@ -324,13 +254,13 @@ test('writing an MCP server and connecting one each have a known guide', () => {
     ['build an MCP server', 'Write'],
     ['add MCP server to Cursor', 'Connect'],
   ] as const) {
-    const { guide } = starter.guide({ goal })
+    const { guide } = guideFor({ goal })
     assert.deepEqual([guide?.title.split(' ')[0], guide?.band], [verb, 'known'], goal)
   }
 })
 
 test('OpenID is one word, not "open" and "id"', () => {
-  assert.match(starter.guide({ goal: 'write an OpenID Connect server' }).guide?.title ?? '', /OpenID/)
+  assert.match(guideFor({ goal: 'write an OpenID Connect server' }).guide?.title ?? '', /OpenID/)
 })
 
 test('a check passes after the work of its step, also if other files that it searches are missing', (t) => {
@@ -351,7 +281,7 @@ test('a check passes after the work of its step, also if other files that it sea
 test('a question about backups gets the guide for backups, not one that mentions them', () => {
   const goal = 'How do I back up the production database?'
   for (const stack of [[], ['node'], ['node', 'pg'], ['python', 'mysql']]) {
-    const { guide, others } = starter.guide({ goal, stack })
+    const { guide, others } = guideFor({ goal, stack })
     assert.match(guide?.title ?? '', /^Back up /)
     assert.ok(others.every(({ band }) => band !== 'known'))
   }
@@ -364,7 +294,7 @@ test('a built-in guide is not known in a project with an older major version', (
     ['add rate limiting', 'fastify@4', 'fastify@5'],
     ['set up eslint and prettier', 'eslint@8', 'eslint@10'],
   ] as const) {
-    const bands = [older, current].map((name) => starter.guide({ goal, stack: ['node', name] }).guide?.band)
+    const bands = [older, current].map((name) => guideFor({ goal, stack: ['node', name] }).guide?.band)
     assert.deepEqual(bands, ['similar', 'known'], goal)
   }
 })

@@ -118,7 +118,10 @@ test('requirements.txt counts for whole names without a condition', () => {
 
 test("the checks of a guide run in the project's environment", () => {
   const guide = starter.guides.find(({ item }) => item.title.includes('FastAPI service')) ?? assert.fail()
-  assert.match(JSON.stringify(starter.fitted(guide.item, '', { folder: project({ 'uv.lock': '' }) })), /uv run python -m pytest/)
+  assert.match(
+    JSON.stringify(starter.fitted(guide.item, '', { folder: project({ 'uv.lock': '' }) })),
+    /uv run python -m pytest/,
+  )
 })
 
 test('a hook does not show the command of a fix that a pitfall warns against', () => {
@@ -134,7 +137,10 @@ test('a shared fix for another package manager says so, also in a hook', () => {
   const folder = project({ 'pnpm-lock.yaml': '', 'requirements.txt': '' })
   const noteFor = (run: string): string | undefined => {
     const solution = { action: 'Install it.', commands: [{ run }] }
-    const fix = CHECKOUT.fitted({ ...fixFor(noModule('yaml')), band: 'known', starter: undefined, solution }, { folder })
+    const fix = CHECKOUT.fitted(
+      { ...fixFor(noModule('yaml')), band: 'known', starter: undefined, solution },
+      { folder },
+    )
     return /^Package manager: (.*)\.$/m.exec(fixForHook({ fixes: [fix], receipt: null } as never))?.[1]
   }
   assert.equal(noteFor('npm i dayjs'), 'pnpm here, known fix uses npm')
@@ -310,15 +316,21 @@ test('a hint does not turn a possible match into a known fix', () => {
 
 test('a name of the error is installed only if it is well known or declared, and the project imports it', () => {
   const installs = (text: string, folder?: string): readonly string[] =>
-    answerFor(text, { folder }).fixes.flatMap(({ solution }) => solution?.commands?.flatMap(({ run }) => (/ install \w/.test(run) ? run : [])) ?? [])
+    answerFor(text, { folder }).fixes.flatMap(
+      ({ solution }) => solution?.commands?.flatMap(({ run }) => (/ install \w/.test(run) ? run : [])) ?? [],
+    )
   assert.deepEqual(installs(NO_DAYJS), ['npm install dayjs'])
   assert.deepEqual(installs(noModule('sklearn')), ['python -m pip install scikit-learn'])
   assert.deepEqual(installs("Error: Cannot find module 'expresss'"), [])
   assert.deepEqual(installs(noModule('proxy_server')), [])
   assert.deepEqual(installs(traced('numpy', '/srv/app.py')), ['python -m pip install numpy'])
-  assert.deepEqual(installs(traced('numpy', '/srv/app.py', '/srv/venv/lib/python3.13/site-packages/litellm/cli.py')), [])
+  assert.deepEqual(
+    installs(traced('numpy', '/srv/app.py', '/srv/venv/lib/python3.13/site-packages/litellm/cli.py')),
+    [],
+  )
   assert.deepEqual(installs(`${NO_DAYJS}\nRequire stack:\n- /srv/node_modules/chart/index.js`), [])
-  const types = "a.ts(1,1): error TS7016: Could not find a declaration file for module 'tariffs'. '/srv/node_modules/tariffs/index.js' implicitly has an 'any' type."
+  const types =
+    "a.ts(1,1): error TS7016: Could not find a declaration file for module 'tariffs'. '/srv/node_modules/tariffs/index.js' implicitly has an 'any' type."
   assert.doesNotMatch(answerTo(types), /@types/)
   assert.match(answerTo(types, project({ 'package.json': '{"dependencies":{"tariffs":"1"}}' })), /@types\/tariffs/)
 })

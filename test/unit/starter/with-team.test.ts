@@ -29,19 +29,32 @@ test('a known fix of the team is shown alone, and a note before the known built-
 
 test('general advice stands below a fix of the team with a rare name of the error', async () => {
   const ask = nodeWithBuiltIns()
-  const { id } = await ask('share', { error: 'TypeError: chalk.red is not a function', action: 'Stay on version 4', source })
+  const { id } = await ask('share', {
+    error: 'TypeError: chalk.red is not a function',
+    action: 'Stay on version 4',
+    source,
+  })
   const { fixes, verdict } = await ask('resolve', { text: 'TypeError: chalk.green is not a function' })
   assert.deepEqual([verdict, fixes[0]?.id, fixes[1]?.general], ['possible', id, true])
 })
 
 test('each of three unrelated errors gets its known fix and its own receipt', async () => {
   const ask = nodeWithBuiltIns()
-  const errors = ['Error: tariff table is older than its schema', 'RangeError: route pattern lacks a wildcard name', PORT]
+  const errors = [
+    'Error: tariff table is older than its schema',
+    'RangeError: route pattern lacks a wildcard name',
+    PORT,
+  ]
   for (const error of errors.slice(0, 2)) await ask('share', { error, action: `Mend ${error.split(' ')[1]}`, source })
-  const text = errors.map((error, at) => `✖ test ${at} (3ms)\n  ${error}\n      at run (/srv/src/f${at}.js:8:11)\n`).join('\n')
+  const text = errors
+    .map((error, at) => `✖ test ${at} (3ms)\n  ${error}\n      at run (/srv/src/f${at}.js:8:11)\n`)
+    .join('\n')
   const answer = await ask('resolve', { text })
   const all = [answer, ...(answer.also ?? [])]
-  assert.deepEqual(all.map(({ verdict }) => verdict), ['known', 'known', 'known'])
+  assert.deepEqual(
+    all.map(({ verdict }) => verdict),
+    ['known', 'known', 'known'],
+  )
   assert.equal(new Set(all.map(({ receipt }) => receipt)).size, 3)
   for (const part of [/Mend tariff/, /Mend route/, /lsof/]) assert.match(answerForAgent(answer), part)
 })
@@ -66,7 +79,8 @@ test("a colleague's fix installs another name of the error only if that is well 
   const missing = (name: string): string => `Error: Cannot find module '${name}'`
   await ask('share', { error: missing('left-pad'), action: 'npm install left-pad', source })
   await ask('share', { error: missing('tariffs'), action: 'npm install {module}', source })
-  const textFor = async (name: string): Promise<string> => answerForAgent(await ask('resolve', { text: missing(name) }))
+  const textFor = async (name: string): Promise<string> =>
+    answerForAgent(await ask('resolve', { text: missing(name) }))
   assert.match(await textFor('left-pad'), /^Known fix[^]*npm install left-pad/)
   assert.match(await textFor('tariffs'), /^Known fix[^]*npm install tariffs/)
   assert.match(await textFor('dayjs'), /npm install dayjs/)
@@ -94,7 +108,10 @@ test('an outcome needs its item if the answer also had a built-in fix, which tak
 test('built-in fixes are listed apart, by their texts', async () => {
   const ask = nodeWithBuiltIns()
   assert.deepEqual((await ask('list', { limit: 5 })).items, [])
-  assert.match((await ask('list', { starter: true, tool: 'tsc', q: 'ts2307', limit: 1 })).items[0]?.title ?? '', /TS2307/)
+  assert.match(
+    (await ask('list', { starter: true, tool: 'tsc', q: 'ts2307', limit: 1 })).items[0]?.title ?? '',
+    /TS2307/,
+  )
   const next = await ask('list', { starter: true, tool: 'tsc', limit: 5, cursor: '5' })
   assert.deepEqual([next.items.length, next.next], [5, '10'])
   assert.deepEqual((await ask('list', { starter: true, q: '"provenance"', limit: 1 })).items, [])
