@@ -454,7 +454,7 @@ function surestFirst(fixes: readonly Fix[]): readonly Fix[] {
     if (band === 'known') return adapted && !hasExact ? 'adapted' : isRepeated(fix) ? 'repeated' : 'known'
     if (suspicious.length > 0) return 'suspicious'
     if (hasFailed(fix)) return 'failed here'
-    return adapted && band === 'unconfirmed' ? 'adapted, unconfirmed' : 'other'
+    return adapted && !fix.starter ? 'adapted, unconfirmed' : 'other'
   }
   const places = new Map(fixes.map((fix) => [fix, PLACES.indexOf(placeOf(fix))]))
   return fixes.toSorted((a, b) => (places.get(a) ?? 0) - (places.get(b) ?? 0))

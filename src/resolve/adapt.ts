@@ -374,7 +374,7 @@ export function withoutOtherNames<Solution extends Commands>(
     // A value with a space is a command that the error recommends.
     .filter(({ value }) => !value.includes(' '))
     .flatMap(({ kind, value }) =>
-      REPLACEABLE.has(kind) && !asked.includes(value) && !hasWhole(fixText, value) ? [value] : [],
+      REPLACEABLE.has(kind) && !hasWhole(asked, value) && !hasWhole(fixText, value) ? [value] : [],
     )
   const isOwn = ({ run }: { readonly run: string }): boolean => !names.some((name) => hasWhole(run, name))
   const [from, to] = [params.find(({ kind }) => kind === 'port')?.value, busyPort(asked)]

@@ -1,4 +1,5 @@
-import type { Comparison, Feature, Kind } from './compare.ts'
+import type { Comparison, Kind } from './compare.ts'
+import type { Feature } from './features.ts'
 import { areSameTemplate } from './words.ts'
 
 /*

@@ -102,11 +102,12 @@ export function decidingNames(error: Pick<Occurrence, 'message' | 'params' | 'te
   const { params, template } = error
   const isAbout = [MISSING, FORBIDDEN, UNREACHED].some((pattern) => pattern.test(template))
   if (!isAbout && weightOf(templateWords(template)) >= EXPLAINING_WEIGHT_MIN) return []
+  // The first value is what is missing or forbidden; later files and addresses say where it was needed.
+  const subject = params.find((one) => NAMING.has(one.kind) || placeOf(one))
   return params.flatMap((param) => {
     const { kind, value } = param
     if (NAMING.has(kind)) return GENERATED.test(value) || isOwnName(error, param) ? [] : bareName(value)
-    // The first file or address is the one that is missing or forbidden; later ones say where it was needed.
-    return isAbout && param === params.find(placeOf) ? (placeOf(param)?.toLowerCase() ?? []) : []
+    return isAbout && param === subject ? (placeOf(param)?.toLowerCase() ?? []) : []
   })
 }
 

@@ -104,14 +104,14 @@ const TELLING: readonly Param['kind'][] = [
   'number',
 ]
 
-/** Returns the differing values of two messages with one template. The same file in another folder is the same file. */
+/** Returns the differing values of two messages with one template. Folders, lines and the port of a host do not count. */
 const differences = (ours: readonly Param[], theirs: readonly Param[]): readonly string[] => [
   ...new Set(
     TELLING.flatMap((kind) =>
       ours.flatMap((param, at) => {
         const { value = '' } = theirs[at] ?? {}
-        const isSameFile = kind === 'path' && fileName(param.value) === fileName(value)
-        return param.kind === kind && theirs[at]?.kind === kind && !isSameFile ? other(kind, param.value, value) : []
+        const isSame = (kind === 'path' || kind === 'host') && fileName(param.value) === fileName(value)
+        return param.kind === kind && theirs[at]?.kind === kind && !isSame ? other(kind, param.value, value) : []
       }),
     ),
   ),

@@ -1,6 +1,7 @@
 import { isOneLine } from '../plain.ts'
 import type { Conditions, Meta, Sample } from '../search/meta.ts'
-import type { Features, Question } from './compare.ts'
+import type { Features } from './features.ts'
+import type { Question } from './sides.ts'
 import { differ, hasWord } from './words.ts'
 
 /** A reason why an item is not known, however well it scores. Another system is judged later, by `fit.ts`. */
@@ -17,29 +18,34 @@ const SAME_OUTPUT_MAX = 0.1
 const OTHER_DETAILS_MIN = 0.5
 
 export function vetoOf(question: Question, meta: Meta, features: Features, hasHelped: boolean): Veto | undefined {
-  const { deciding, detail, hash, text } = question
-  const { sample } = meta
+  const { detail, hash, text } = question
+  const { bound = [], builtIn } = meta.sample ?? {}
   if (meta.failed?.includes(hash)) return { is: 'failed' }
-  if (sample?.builtIn && !holds(sample.builtIn, question, features)) return { is: 'condition' }
-  const value = sample?.bound.find((one) => !hasWord(text, one))
-  if (value !== undefined) return sample?.builtIn ? { is: 'condition' } : { is: 'value', value }
-  if (sample?.builtIn?.general) return { is: 'general' }
+  const value = bound.find((one) => !hasWord(text, one))
+  if (builtIn && (value !== undefined || !holds(builtIn, question, features))) return { is: 'condition' }
+  if (value !== undefined) return { is: 'value', value }
+  if (builtIn?.general) return { is: 'general' }
   if (features.otherTest && detail.isGeneric) return { is: 'test' }
-  if (hasHelped && !detail.isGeneric) return undefined
-  if (sample && !sample.builtIn && hasOtherName(sample, deciding, text)) return { is: 'name' }
+  return hasHelped && !detail.isGeneric ? undefined : otherProblem(question, meta.sample, features)
+}
+
+/** Returns what shows that an item is for another problem. A report that it helped overrules this. */
+function otherProblem(question: Question, sample: Sample | undefined, features: Features): Veto | undefined {
+  const saved = sample?.builtIn ? undefined : sample
+  if (saved && hasOtherName(saved, question)) return { is: 'name' }
   if (features.otherDetails >= OTHER_DETAILS_MIN) return { is: 'details' }
   if (features.otherCode && !features.otherTool && !features.template) return { is: 'code' }
-  if (
-    sample &&
-    !sample.builtIn &&
-    (detail.isGeneric ? !hasSameOrigin(question, sample, features) : sample.isVague && features.around < 1)
-  )
-    return { is: 'generic' }
+  if (saved && mayHaveOtherCause(question, saved, features)) return { is: 'generic' }
   // One message must contain the other, apart from common words.
   const isContained = features.worded >= WORDED_MIN && Math.min(features.missing, features.uncovered) < RARE_WORD
   const isIdentified = features.template || features.phrase || (sample ? isContained : features.code)
   return isIdentified ? undefined : { is: 'words' }
 }
+
+const mayHaveOtherCause = (question: Question, sample: Sample, features: Features): boolean =>
+  question.detail.isGeneric
+    ? !hasSameOrigin(question, sample, features)
+    : sample.isVague === true && features.around < 1
 
 /** Returns whether an error meets the conditions of a built-in fix. The first value of a message is its subject. */
 function holds({ names, near, signs }: Conditions, { detail, text }: Question, { template }: Features): boolean {
@@ -55,7 +61,7 @@ function holds({ names, near, signs }: Conditions, { detail, text }: Question, {
 }
 
 /** Returns whether the text lacks a name of the item's problem, and has one of its own in that place. */
-const hasOtherName = ({ names }: Sample, deciding: readonly string[], text: string): boolean =>
+const hasOtherName = ({ names }: Sample, { deciding, text }: Question): boolean =>
   names.some((name) => !hasWord(text, name)) && deciding.some((name) => !names.includes(name))
 
 /** Returns whether two errors arose in the same library, or in the same project: in one place, or with the same output. */

@@ -6,7 +6,7 @@ import { hasWhole, instructionsOf } from '../mentions.ts'
 import type { Detail } from '../understand.ts'
 import type { Conditions } from './meta.ts'
 
-/** Shorter values occur in any sentence. */
+/** Shorter values occur in any sentence, apart from ports. */
 const VALUE_CHARS_MIN = 3
 /** An item's meta in the index is limited. */
 const BOUND_MAX = 8
@@ -32,7 +32,7 @@ export function boundTo(
     kind === 'path' ? fileName(value) : kind === 'number' ? [] : value,
   )
   const named = [...values, ...(builtIn ? [] : (message.match(IDENTIFIER) ?? []))].filter(
-    (value) => value.length >= VALUE_CHARS_MIN && hasWord(said, value.toLowerCase()),
+    (value) => (value.length >= VALUE_CHARS_MIN || /^\d\d$/.test(value)) && hasWord(said, value.toLowerCase()),
   )
   if (builtIn?.isSpecial && !builtIn.near && named.length === 0)
     named.push(...(primary ? decidingNames(primary) : []))

@@ -1,0 +1,81 @@
+import { lazily, remembering } from '../../common/index.ts'
+import { sampleHash } from '../search/confirmed-sample.ts'
+import { type Meta, unpackMeta } from '../search/meta.ts'
+import type { Detail } from '../understand.ts'
+import { checksumsOf, haveSameMessage } from './checksums.ts'
+import { decidingNames, namesChecksum, subjectsOf } from './names.ts'
+import { areSameTemplate, shareIn, templateWords, unpackWords } from './words.ts'
+
+/* The two sides of a comparison: the asked error, and a stored item. */
+
+/** An item with its words unpacked. Cached, because items that resemble many errors are candidates again and again. */
+export const unpacked = remembering(
+  (text) => {
+    const meta = unpackMeta(text)
+    const { around = '', details = '', libraries = '', message, topics = '' } = meta.sample ?? {}
+    return {
+      meta,
+      words: new Set(unpackWords(meta.words)),
+      title: unpackWords(meta.title ?? ''),
+      message: message === undefined ? undefined : unpackWords(message),
+      around: unpackWords(around),
+      details: unpackWords(details),
+      libraries: unpackWords(libraries),
+      topics: unpackWords(topics),
+      subjects: meta.sample?.builtIn ? [] : subjectsOf(meta.variants[0].params),
+    }
+  },
+  { charsMax: 16_000, totalMax: 600_000 },
+)
+export type Stored = ReturnType<typeof unpacked>
+
+/** Prepares the facts of an error that are the same for all candidates. */
+export function questionOf(detail: Detail) {
+  const { params = [], template = '' } = detail.primary ?? {}
+  const names = namesChecksum(params)
+  return {
+    detail,
+    template,
+    templateWords: templateWords(template),
+    names,
+    deciding: detail.primary ? decidingNames(detail.primary) : [],
+    subjects: subjectsOf(params),
+    libraries: new Set(detail.libraries),
+    hash: sampleHash({ template, names }),
+    nameless: sampleHash({ template }),
+    checksum: lazily(() => ({ value: checksumsOf(detail) })),
+    /** The output and the command, in lower case. */
+    text: `${detail.program.name}\n${detail.primary?.message}\n${detail.excerpt}`.toLowerCase(),
+  }
+}
+export type Question = ReturnType<typeof questionOf>
+
+/**
+ * Returns an item with the asked values in its message, if it stands for that error: a built-in fix holds for any
+ * values, and a shape has a checksum of its own.
+ */
+export function withValues({ checksum, deciding, detail, subjects, template }: Question, item: Stored): Stored {
+  const { sample, variants } = item.meta
+  if (!sample || !detail.primary) return item
+  const fits = sample.checksum
+    ? haveSameMessage(sample.checksum, checksum().value) && shareIn(item.message ?? [], detail.vocabulary) === 1
+    : sample.builtIn && areSameTemplate(template, variants[0].template)
+  if (!fits) return item
+  const { library, place, primary, test } = detail
+  const isWhole = sample.checksum !== undefined && sample.checksum === checksum().value
+  const meta: Meta = {
+    ...item.meta,
+    variants: [
+      {
+        ...variants[0],
+        params: primary.params,
+        template,
+        ...(sample.checksum && { type: primary.type, code: primary.code }),
+      },
+    ],
+    sample: { ...sample, names: deciding, ...(isWhole && { library, place, test }) },
+  }
+  const words = item.words.union(new Set(isWhole ? detail.words : detail.message))
+  return { ...item, meta, subjects, words, around: isWhole ? detail.around : item.around }
+}
+
