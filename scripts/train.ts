@@ -54,7 +54,7 @@ const answers = [...Map.groupBy(all, ({ fold }) => fold)].flatMap(([fold, asked]
 })
 console.table(
   Object.fromEntries(
-    [...Map.groupBy(answers, ({ set }) => set)].toSorted().map(([set, rows]) => {
+    [...Map.groupBy(answers, ({ set }) => set)].map(([set, rows]) => {
       const count = (test: (row: (typeof rows)[number]) => boolean): number => rows.filter(test).length
       const figures = {
         asked: rows.length,

@@ -64,14 +64,15 @@ type TextField =
   | 'guide'
 
 const ROOT = join(import.meta.dirname, '..')
-function read<Line = Row>(file: string): readonly Line[] {
+function linesOf(file: string): readonly unknown[] {
   const bytes = readFileSync(file)
   const text = String(file.endsWith('.gz') ? gunzipSync(bytes) : bytes)
   return text
     .trim()
     .split('\n')
-    .map((line) => JSON.parse(line) as Line)
+    .map((line): unknown => JSON.parse(line))
 }
+const read = (file: string): readonly Row[] => linesOf(file) as readonly Row[]
 
 /** One report of a problem. A look-alike is a problem of its own that is never stored. */
 interface Report {
@@ -242,11 +243,14 @@ function* ofTyped(): Generator<Example> {
   for (const [set, all] of Map.groupBy(rows, (row) => row.set)) {
     const fixes = all.filter(({ error }) => error)
     const find = storeOf(
-      fixes.map(({ action, error, id, title }) => [String(id), fixOf({ text: error, fix: action, title }, 'titled')]),
+      fixes.map(({ action, error, id, title }) => [
+        JSON.stringify(id),
+        fixOf({ text: error, fix: action, title }, 'titled'),
+      ]),
     )
     for (const [at, { fixes: right, question: text }] of all.filter(({ question }) => question).entries()) {
       const whole = example('typed', `${set} ${right[0] ?? text}`, { text }, find, (id) =>
-        right.map(String).includes(id),
+        right.some((one) => JSON.stringify(one) === id),
       )
       yield* [whole, ...inSmallStore('typed small', whole, at)]
     }
@@ -278,9 +282,8 @@ export interface MatchingCase extends ProblemInput {
 }
 
 function* ofCases(): Generator<Example> {
-  for (const { fixes, known, topic, ...input } of read<MatchingCase>(
-    join(ROOT, 'test/fixtures/cases/matching.jsonl'),
-  )) {
+  const cases = linesOf(join(ROOT, 'test/fixtures/cases/matching.jsonl')) as readonly MatchingCase[]
+  for (const { fixes, known, topic, ...input } of cases) {
     const find = storeOf(
       fixes.map(({ action, error, title }, at) => [String(at), fixOf({ text: error, fix: action, title }, 'titled')]),
     )

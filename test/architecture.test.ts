@@ -156,7 +156,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'node/config': { may: ['cluster/membership', 'common', 'common/files'], packages: ['zod', 'yaml'] },
   'node/telemetry': { may: ['common', 'safety'], packages: ['pino'] },
   starter: {
-    may: ['common', 'common/files', 'engine', 'knowledge', 'resolve', 'resolve/guide', 'safety'],
+    may: ['common', 'common/files', 'engine', 'knowledge', 'resolve', 'resolve/guide', 'safety', 'storage'],
     packages: ['yaml', 'zod'],
   },
   'agents/capture': {

@@ -80,21 +80,6 @@ export function withoutBigrams(words: readonly string[]): readonly string[] {
   return joined
 }
 
-/** A run of letters: in Chinese and Japanese a clause, with the Latin names in it. */
-const CLAUSE = /[\p{L}\p{M}]+/gu
-
-/**
- * Returns whether each text has a Chinese or Japanese clause that the other lacks. Shared pairs of characters do not show
- * that two clauses mean the same: one character can negate a sentence.
- */
-export function clausesDiffer(a: string, b: string): boolean {
-  if (ASCII.test(a) || ASCII.test(b)) return false
-  const [first, second] = [a, b].map((text) => text.normalize('NFKC').toLowerCase()) as [string, string]
-  const hasOwn = (text: string, other: string): boolean =>
-    (text.match(CLAUSE) ?? []).some((clause) => clause.search(UNSPACED) >= 0 && !other.includes(clause))
-  return hasOwn(first, second) && hasOwn(second, first)
-}
-
 /** Like `terms` with bigrams, without duplicates, in order of first appearance. */
 export const distinctTerms = (text: string): string[] => [...new Set(terms(withBigrams(text)))]
 

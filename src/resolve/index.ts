@@ -25,16 +25,7 @@ export type { Param, Role } from './occurrence.ts'
 export { kindOf, mask, type VariablePart, variablePartsOf } from './mask.ts'
 export { hasWhole } from './mentions.ts'
 export { packagesNamed } from './match/named-packages.ts'
-export {
-  type CandidateScores,
-  isShown,
-  judged,
-  KNOWN_MIN,
-  type Match,
-  rank,
-  scoreEach,
-  SIMILAR_MIN,
-} from './match/rank.ts'
+export { type CandidateScores, judged, KNOWN_MIN, type Match, rank, scoreEach, SIMILAR_MIN } from './match/rank.ts'
 export {
   FAILED_BEFORE,
   HELPED_BEFORE,

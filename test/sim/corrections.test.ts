@@ -314,12 +314,12 @@ test('an adapted fix is known once it has worked for that name', () => {
   const world = simulate({ seed: 26, nodes: 1 }).run(20)
   const missing = (name: string): string => `ModuleNotFoundError: No module named '${name}'`
   world.share('a', { error: missing('arrow'), action: 'Install arrow', commands: [{ run: 'pip install arrow' }] })
-  const { fixes, receipt } = world.resolve('a', missing('humanize'))
+  const { fixes, receipt } = world.resolve('a', missing('pandas'))
   assert.equal(fixes[0]?.band, 'similar')
   world.wait('a', 'outcome', { of: receipt ?? '', result: 'worked', verified: true })
-  const [fix] = settle(world).resolve('a', missing('humanize')).fixes
-  assert.deepEqual([fix?.band, fix?.solution?.action], ['known', 'Install humanize'])
-  assert.equal(world.resolve('a', missing('humanise')).fixes[0]?.band, 'similar')
+  const [fix] = settle(world).resolve('a', missing('pandas')).fixes
+  assert.deepEqual([fix?.band, fix?.solution?.action], ['known', 'Install pandas'])
+  assert.equal(world.resolve('a', missing('scipy')).fixes[0]?.band, 'similar')
 })
 
 test('a hook points to an action that says more than its commands', () => {

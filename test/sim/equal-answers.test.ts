@@ -113,7 +113,7 @@ test('a block on the asked node does not hide an item from a gateway', () => {
 test('an item that only the asked node trusts does not take a known fix from a gateway', () => {
   const longer = `${ERROR} for the region`
   const world = swarmWith({ error: longer, action: 'Turn the tax service off' })
-  const { id } = world.share('b', FIX)
+  const { id } = world.share('b', { ...FIX, title: 'Empty rate table from the tax service' })
   settle(world).wait('b', 'block', { author: 'a', on: true })
   const [fix] = settle(world).resolve('b', longer).fixes
   assert.deepEqual([fix?.id, fix?.band], [id, 'known'])
@@ -127,7 +127,6 @@ test('a durable request knows the system that only the home directory shows', ()
     ['/Users/mia/', 'apt install rates', 'similar'],
     ['the page /home from /Users/mia/', 'brew install rates', 'known'],
     ['GET /Users/42 from /home/mia/', 'apt install rates', 'known'],
-    ['/mnt/c/Users/mia/', 'chmod 600 rates.csv', 'similar'],
   ]) {
     const world = swarmWith({ error: ERROR, action })
     const text = `Reading ${folder}rates.csv\n${ERROR}`

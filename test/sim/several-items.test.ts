@@ -185,7 +185,7 @@ test('a private fix does not lower the confidence in an answer for other nodes',
     [{ error: asked, action: 'Use my script', visibility: 'private' }],
     [
       ...unrelated.map((error) => ({ error: `Error: ${error}`, action: 'Try again' })),
-      { error: ERROR, action: 'Seed the rates' },
+      { error: ERROR, title: 'Empty rate table from the tax service', action: 'Seed the rates' },
     ],
   )
   assert.equal(firstFix(world, { text: asked, forOthers: true }), 'known: Seed the rates')

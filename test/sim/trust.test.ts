@@ -622,7 +622,13 @@ test("a guest's fix in the words of the question leaves a member's fix known", (
   world.run(20)
   for (const other of [GOOD, BAD, THIRD]) share(world, 'a', other, 'try again')
   const asked = 'FATAL: invoice sync failed: the tax service returned an empty rate table again'
-  const good = share(world, 'a', 'FATAL: invoice sync failed: tax service returned an empty rate table', 'seed them')
+  const error = 'FATAL: invoice sync failed: tax service returned an empty rate table'
+  const { id: good } = world.wait('a', 'share', {
+    source: 'cli',
+    error,
+    title: 'Empty rate table from the tax service',
+    action: 'seed them',
+  })
   share(world, 'b', asked, 'drop the table')
   assert.deepEqual(shownTo(settle(world), 'a', asked), ['known: seed them', 'unconfirmed: drop the table'])
   const { candidates } = world.wait('a', 'explain', { text: asked })

@@ -66,16 +66,14 @@ function ranked(
   notes: readonly string[] = [],
 ): readonly Match[] {
   const [best, ...others] = guides
-    .map((guide) => ({ ...judge(goal, guide, notes), stack: guideWords(guide).stack }))
+    .map((guide) => ({ ...judge(goal, guide, notes), guide: guideWords(guide) }))
     .filter(({ found }) => found.confidence >= similarMin)
     .sort((a, b) => b.logit - a.logit || (a.found.item < b.found.item ? -1 : 1))
     .slice(0, MATCHES_MAX)
   if (!best) return []
   // One word, such as `tests` or `docker`, is the subject of several guides, and does not say which one is meant.
   const close = goal.words.filter(isSubject).length === 1 ? KNOWN_MIN : best.found.confidence - TIED
-  const isAmbiguous = others.some(
-    ({ found, stack }) => found.confidence >= close && stack.symmetricDifference(best.stack).size > 0,
-  )
+  const isAmbiguous = others.some(({ found, guide }) => found.confidence >= close && !haveSameGoal(guide, best.guide))
   return [best, ...others].map(({ found }) => {
     // A guide that fits less well than a hint is a hint too.
     const confidence = Math.min(found.confidence, best.found.confidence)
@@ -83,6 +81,11 @@ function ranked(
     return { ...found, confidence, band: isKnown ? 'known' : 'similar' }
   })
 }
+
+const haveSameGoal = (a: GuideWords, b: GuideWords): boolean =>
+  a.stack.symmetricDifference(b.stack).size === 0 &&
+  String([...a.needs]) === String([...b.needs]) &&
+  !isReversed(a.tokens[0] ?? [], b.tokens[0] ?? [])
 
 /** Returns corrections for the words that no guide has, if one slip leads to a word in the name of a guide. */
 function correctionsOf({ words }: ReadGoal, guides: readonly GuideWords[]): ReadonlyMap<string, string> {

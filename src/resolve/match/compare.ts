@@ -123,4 +123,3 @@ function comparison(question: Question, candidate: Candidate, standing: Standing
     features,
   }
 }
-

@@ -13,9 +13,6 @@ const GENERATED = /^(?=.*\d)[\da-f]{7,}(?:(?:-[\da-f]{4}){3}-[\da-f]{12})?$|^(?!
 const unversioned = (name: string): string => name.toLowerCase().replaceAll(/(?:[ @_-]|==)?v?\d+(?:\.\d+)+/g, '')
 const bareName = (name: string): string => unversioned(name.replace(/ ?\([^()]*\)$/, ''))
 
-export const hasNames = (params: readonly Param[]): boolean =>
-  params.some(({ kind, value }) => NAMING.has(kind) && !value.includes(' ') && !GENERATED.test(value))
-
 /** Length of a checksum. 15 bits tell apart the names seen in one message, but are too few to reveal a name. */
 const CHECKSUM_CHARS = 3
 

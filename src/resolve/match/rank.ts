@@ -9,7 +9,7 @@ import { WEIGHTS } from './weights.ts'
 
 /** Least confidence of a known fix, and of a possible match. */
 export const KNOWN_MIN = 0.85
-export const SIMILAR_MIN = 0.1
+export const SIMILAR_MIN = 0.125
 /** Least confidence of an item with a veto for its own error, and the greatest for any. */
 const LIKELY_MIN = 0.5
 const VETOED_MAX = 0.84

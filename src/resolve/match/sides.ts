@@ -78,4 +78,3 @@ export function withValues({ checksum, deciding, detail, subjects, template }: Q
   const words = item.words.union(new Set(isWhole ? detail.words : detail.message))
   return { ...item, meta, subjects, words, around: isWhole ? detail.around : item.around }
 }
-

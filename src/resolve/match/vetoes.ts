@@ -36,10 +36,18 @@ function otherProblem(question: Question, sample: Sample | undefined, features: 
   if (features.otherDetails >= OTHER_DETAILS_MIN) return { is: 'details' }
   if (features.otherCode && !features.otherTool && !features.template) return { is: 'code' }
   if (saved && mayHaveOtherCause(question, saved, features)) return { is: 'generic' }
-  // One message must contain the other, apart from common words.
-  const isContained = features.worded >= WORDED_MIN && Math.min(features.missing, features.uncovered) < RARE_WORD
-  const isIdentified = features.template || features.phrase || (sample ? isContained : features.code)
-  return isIdentified ? undefined : { is: 'words' }
+  return isIdentified(sample, features) ? undefined : { is: 'words' }
+}
+
+/**
+ * Returns whether the text has an item's message. That of a saved fix must be there whole, with its names. That of a
+ * built-in one may contain the asked one or be a part of it, apart from common words. A page needs the same code.
+ */
+function isIdentified(sample: Sample | undefined, features: Features): boolean {
+  const { code, missing, phrase, secondary, stated, template, uncovered, worded } = features
+  if (template || phrase) return true
+  if (!sample?.builtIn) return sample ? stated === 1 && !secondary : code === 1
+  return worded >= WORDED_MIN && Math.min(missing, uncovered) < RARE_WORD
 }
 
 const mayHaveOtherCause = (question: Question, sample: Sample, features: Features): boolean =>

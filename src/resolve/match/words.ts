@@ -123,10 +123,6 @@ const folded = byTemplate((template) =>
 /** Messages about a service that cannot be reached. */
 export const UNREACHED = /refused|connect call failed|timed? ?out|(?:not|n't|failed to|unable to) (?:connect|reach)/i
 
-/** Databases and brokers by the names that they and their clients have; one group for each. */
-export const PRODUCTS =
-  /(postgres|psycopg)|(mysql|mariadb)|(redis(?!t)|valkey)|(mongo)|(sqlite)|(kafka)|(rabbitmq)|(elasticsearch|opensearch)|(memcached)|(cassandra)|(clickhouse)/i
-
 /** Headings, and reasons of the operating system: each has many causes. */
 export const REASON =
   /(?::|permission denied|access is denied|no such file or directory|connection refused|exec format error|timed out|operation not permitted)(?: \(os error \d+)?[^\w:]*$/i

@@ -74,8 +74,6 @@ export function related(a: string, b: string): boolean {
   )
 }
 
-export const languageOfTool = (name: string): string | undefined => BY_NAME.get(name)?.language
-
 /** Cache for `wordingOf`. */
 const WORDINGS = new Map<string, readonly Wording[]>()
 /** Returns the wordings of a tool, including those of its family. */

@@ -98,16 +98,6 @@ export function testName(lines: readonly string[], error: Draft): string | undef
   return nameIn(nested ?? rows[0] ?? '')
 }
 
-/** Tests in the summary of a run whose names are read. */
-const LISTED_MAX = 100
-
-/** Returns the names of the last failed tests. */
-export const testNames = (lines: readonly string[]): readonly string[] =>
-  lines
-    .filter(namesFailedTest)
-    .slice(-LISTED_MAX)
-    .flatMap((line) => nameIn(line) ?? [])
-
 function nameIn(line: string): string | undefined {
   // A stored heading is redacted.
   const heading = redactOutput(line).text

@@ -11,9 +11,6 @@ import { isNoise } from './noise.ts'
 import { endOf } from './span.ts'
 import { type Reader, readersOf, type Row } from './tool.ts'
 
-export { ADVICE, EXCERPT } from '../tools/noise.ts'
-export { KEYWORD } from '../tools/shared.ts'
-
 /* Reads the errors of unknown programs. */
 
 type Reading = Pick<Draft, 'message' | 'weight'> & Partial<Draft>

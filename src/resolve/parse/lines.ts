@@ -42,8 +42,8 @@ const SIGNS = anyOf(
     /\berror\b:?|error:|err|exce|\.exc\.|fail|fatal|fault|panic|traceback|assert|expected|reject|violation/,
     /warn|deprecated|severe|critical|^E(?::| {2})|\sE[: ]/,
     KEYWORD,
-    // Symbols, a response body, a type of Ruby, and a compiler's message
-    /[✘❌✗⛔]|\{ ?["']|[a-z]::\w+: |:\d+:\d+: /,
+    // Symbols, a response body or printed object, a type of Ruby, and a compiler's message
+    /[✘❌✗⛔]|\{ ?["']|^message: '|[a-z]::\w+: |:\d+:\d+: /,
   ],
   { flags: 'gi' },
 )

@@ -1,7 +1,6 @@
 import { anyOf } from '../../common/index.ts'
-import { CONTEXT_LINES } from '../limits.ts'
 import type { Draft } from '../occurrence.ts'
-import { isFrame, STACK } from './frames.ts'
+import { STACK } from './frames.ts'
 import { endOf } from './span.ts'
 
 /** Files of runtimes, standard libraries and test runners, which appear in the stacks of unrelated errors. */
@@ -101,29 +100,6 @@ export function throwerOf(lines: readonly string[], error: Draft): Thrower | und
   return INSTALLED.test(file) ? { file: basename(file) } : { file: basename(file), line, routine }
 }
 
-/** Types of the errors that JavaScript itself, or an assertion, puts into words. */
-const BUILT_IN_TYPE = /^(?:(?:Type|Reference|Syntax|Range|URI|Assertion|Abort|Timeout)Error|DOMException)$/
-
-/** A frame of a browser that may be a library's: a file of a bundle, or one whose folder the console does not show. */
-const BUNDLED = /https?:\/\/[^/]{1,260}\/(?!src\/)|[ (][^\s/\\(]{1,200}:\d{1,7}\)?$/
-
-/**
- * Returns whether the project's own code threw an error, and so chose its words. Only the stacks of JavaScript and
- * Python show that: those of the JVM and .NET do not say which frames are a library's.
- */
-export function hasOwnWords(lines: readonly string[], { code, end, language, start, type }: Draft): boolean {
-  if (type === undefined || code !== undefined) return false
-  const own = lines.slice(start, Math.min(end, start + LINES_MAX))
-  const innermost = language === 'python' ? own.findLastIndex(isFrame) : own.findIndex(isFrame)
-  const isThrown =
-    language === 'python'
-      ? /^\s+raise \w/.test(own[innermost + 1] ?? '')
-      : /^(?:java|type)script$/.test(language ?? '') &&
-        !BUILT_IN_TYPE.test(type) &&
-        !BUNDLED.test(own[innermost] ?? '')
-  return isThrown && placesIn(own.slice(innermost, innermost + 1)).some(({ file }) => !INSTALLED.test(file))
-}
-
 /** The name in the path of a package of npm, Python, Ruby, Cargo or Composer. Packages may be nested: the last counts. */
 const PACKAGE = new RegExp(
   String.raw`^.*(?:node_modules/(?<name>(?:@[\w.-]+/)?\w[\w.-]*)/|(?:site|dist)-packages/(?<name>\w+)|(?:/gems|/registry/src/[^/]+)/(?<name>[\w-]+?)-\d|vendor/(?<name>[\w.-]+/[\w.-]+)/.*\.php$)`,
@@ -143,23 +119,6 @@ export function packagesIn(stack: string, language: string | undefined): readonl
     return name === undefined && (RUNTIME.test(file) || LAUNCHER.test(file)) ? [] : [name]
   })
   return language === 'python' ? packages.toReversed() : packages
-}
-
-/** A file of tests: `test_cart.py`, `cart.spec.ts`, `CartTest.java`, `tests/cart.rs`. */
-const TEST_FILE = /(?:^|[/\\_.-])(?:tests?|specs?)[/\\_.-]|[a-z\d](?:Tests?|Spec|IT)\.\w{1,7}$/
-
-/** Returns the outermost location of an error in a file of tests: the test itself, and not its helper. */
-export function placeInTest(lines: readonly string[], error: Draft): Place | undefined {
-  const { end, file, language, line } = error
-  const isTest = (place: Place): boolean => TEST_FILE.test(place.file) && !INSTALLED.test(place.file)
-  const own = file && line && TEST_FILE.test(file) ? { file, line } : undefined
-  return (
-    placesWithin(lines, error)
-      .filter(isTest)
-      .at(language === 'python' ? 0 : -1) ??
-    own ??
-    placesIn(lines.slice(end, end + CONTEXT_LINES)).find(isTest)
-  )
 }
 
 /** The heading of pytest's next test, whose first frame follows directly in the short format. */

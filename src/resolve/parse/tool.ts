@@ -5,8 +5,6 @@ import { endOf, shortType } from './span.ts'
 
 /* The interpreter of the tables in `../tools`. */
 
-export { indent } from './span.ts'
-
 /** A search for a line near the error. Without `above` and `below`, it covers the lines of the error itself. */
 export interface Near {
   readonly pattern: RegExp

@@ -14,8 +14,6 @@ export const INTRODUCTION = new RegExp(
     .map(({ source }) => source)
     .join(''),
 )
-/** A sentence in which a person announces an error that follows later: "I got this error after the upgrade". */
-export const ANNOUNCING = /^(?=.*\b(?:[Ii]|[Ww]e|[Mm]y|me|you)\b).{0,400}\b(?:this|these|following|an) errors?\b/
 /** A sentence of the person who asks: "I cannot see why", "What am I missing?". */
 export const PERSONAL =
   /^(?:[A-Z][\w,.!' -]{0,200} )?(?:I(?:'m|'ve| [a-z]{2})|[Mm]y [a-z]{2}|am I\b)|\b(?:[Aa]ny (?:ideas?|help)|[Ww]hat|[Hh]ow|[Ww]hy)\b[\w,' -]{0,200}\?$/

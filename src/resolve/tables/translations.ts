@@ -299,8 +299,3 @@ export const FOREIGN_FAILURE = anyOf(
   ],
   { flags: 'i' },
 )
-/** Signs of a message that is not in English. */
-export const FOREIGN = anyOf(
-  [FOREIGN_FAILURE, /[à-öø-ӿぁ-鿿가-힣]| (?:der|das|ist|wird|les?|la|une?|el|del|para) /],
-  { flags: 'i' },
-)

@@ -93,7 +93,7 @@ export const OTHER_VERSIONS: readonly Rewrite[] = [
   {
     pattern: /^(No matching version found for \S{1,200}) while fetching it from \S{1,400}$/,
     to: '$1',
-    example: 'No matching version found for ms@99.0.0 while fetching it from https://registry.npmjs.org/',
+    example: 'No matching version found for ms@99.0.0 while fetching it from https://registry.example.com/',
   },
   {
     pattern: /^(Preset \S{1,200} not found) relative to rootDir .*/,

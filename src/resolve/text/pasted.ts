@@ -52,14 +52,3 @@ function withoutNumbers(rows: readonly string[]): readonly string[] {
 }
 
 export const FENCE = /^\s*(?:```|~~~)[\w+.-]*\s*$/
-
-/** Returns the numbers of the lines between the fences of a post, counted from 0. */
-export function fencedLines(text: string): ReadonlySet<number> {
-  const fenced = new Set<number>()
-  if (text.length > PASTED_CHARS_MAX) return fenced
-  let isInside = false
-  for (const [at, line] of text.split('\n').entries())
-    if (FENCE.test(line)) isInside = !isInside
-    else if (isInside) fenced.add(at)
-  return fenced
-}

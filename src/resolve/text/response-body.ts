@@ -120,29 +120,6 @@ export function bodyIn(text: string): Body | undefined {
 
 const BODY_LINES_MAX = 80
 
-/** Node.js prints an error of axios with the socket and the request, which takes more than a thousand lines. */
-const PROPERTY_LINES_MAX = 3_000
-/** The property `response.data`, or `data`. The body of the request is printed as a string. */
-const BODY_PROPERTY = /^ {2,4}(?:data|body): (?=\{)/
-
-/** Reads the body among the properties of an error that Node.js printed at this line; `end` is the line after it. */
-export function bodyInProperties(
-  lines: readonly string[],
-  start: number,
-): (Body & { readonly end: number }) | undefined {
-  for (let at = start + 1; at < start + PROPERTY_LINES_MAX && lines[at]?.startsWith('  '); at++) {
-    if (!BODY_PROPERTY.test(lines[at] ?? '')) continue
-    const text = lines
-      .slice(at, at + BODY_LINES_MAX)
-      .join('\n')
-      .replace(BODY_PROPERTY, '')
-    const { fields, length } = fieldsOf(text)
-    const body = bodyOf(fields)
-    return body && { ...body, end: at + text.slice(0, length).split('\n').length }
-  }
-  return undefined
-}
-
 /** A line of indented JSON, after its first. */
 const JSON_LINE = /^\s*(?:["{}[\]]|(?:-?\d[\d.]*|true|false|null)?,?$)/
 

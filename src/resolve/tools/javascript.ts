@@ -210,7 +210,7 @@ export const javascript: readonly Tool[] = [
       {
         pattern:
           /^\s*(?:● {2})?(?<message>No tests? (?:files )?found, exiting with code 1|process\.exit called with .{1,20})/,
-        example: '●  process.exit called with "1"',
+        example: 'No tests found, exiting with code 1',
       },
       {
         pattern:

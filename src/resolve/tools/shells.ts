@@ -339,6 +339,3 @@ export const shells: readonly Tool[] = [
     ],
   },
 ]
-
-/** Returns whether a program is a shell, or one of the Unix programs that scripts are made of. */
-export const isUnixProgram = (name: string): boolean => `|[|sh|bash|dash|zsh|${UNIX_PROGRAMS}|`.includes(`|${name}|`)

@@ -161,6 +161,3 @@ export const tests: readonly Tool[] = [
     ],
   },
 ]
-
-/** Returns whether a tool is one of these, whose errors always come from a test. */
-export const isTestRunner = (tool: string): boolean => tests.some(({ names }) => names.split(' ')[0] === tool)

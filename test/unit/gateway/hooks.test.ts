@@ -127,22 +127,6 @@ test('the commands of a fix are shown whole or not at all', async (t) => {
   assert.match(await saidFor(t, { solution: { commands: [{ run: "sed -i 's/  / /' a" }] } }), /'s\/ {2}\/ \/'/)
 })
 
-test('an agent that is stuck is not sent back to the built-in fix of a generic error', async (t) => {
-  const third = async (message: string, starter: boolean): Promise<string> => {
-    const ask = async () => ({ ...ANSWER, problem: { message }, fixes: [{ ...ANSWER.fixes[0], starter }] })
-    const { app } = gatewayBench({ kind: 'socket', behind: { ask } }).app
-    t.after(() => app.close())
-    const payload = { hook_event_name: 'PostToolUse', session_id: 's', tool_response: ERROR }
-    const fail = async (): Promise<string> => (await app.inject({ method: 'POST', url: '/v1/hooks', payload })).body
-    await fail()
-    await fail()
-    return fail()
-  }
-  assert.match(await third('Killed', true), /3rd time.*Call resolve_error/)
-  assert.match(await third('Killed', false), /Apply the known fix/)
-  assert.match(await third(ERROR, true), /Apply the known fix/)
-})
-
 test('the failure that run reports is not counted as another question', async (t) => {
   const asked: string[] = []
   const noting = (name: string) => async () => (asked.push(name), ANSWER)

@@ -91,7 +91,11 @@ for (const [what, item] of [
     const { send } = realGateway()
     for (const error of ['disk quota exceeded', 'cannot parse the manifest', 'socket closed by the gateway'])
       await send('POST', '/v1/items', { error: `Error: ${error}`, action: 'Try again' })
-    await send('POST', '/v1/items', { error: EMPTY_TABLE, action: 'Seed the tax rates' })
+    await send('POST', '/v1/items', {
+      error: EMPTY_TABLE,
+      title: 'Empty rate table from the tax service',
+      action: 'Seed the tax rates',
+    })
     await send('POST', '/v1/items', item)
     const asked = { error: 'FATAL: invoice sync failed: the tax service returned an empty rate table again' }
     const { fixes } = (await send('POST', '/v1/resolve', asked)).json<Answer>()

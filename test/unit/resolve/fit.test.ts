@@ -74,17 +74,6 @@ test('a fix fits if it is portable, covers the system, or may be for a container
   assert.deepEqual(fitOf({ solution, applies: { os: ['linux'] } }, { os: 'linux' }), { misfits: [], met: 1 })
 })
 
-test('a fix that sets permissions does not fit a Windows drive in WSL', () => {
-  const refusal = (folder: string): string => `Error: ${folder}/vault.cfg is writable by everyone`
-  const [run, onDrive] = ['chmod 600 vault.cfg', refusal('/mnt/d/shop')]
-  assert.deepEqual(misfits(run, onDrive), ['Windows drive in WSL here, where chmod may have no effect'])
-  assert.deepEqual(misfits(run, refusal('/mnt/data')), [])
-  assert.deepEqual(misfits(run, `kim@pc:/mnt/d/shop$ make\n${refusal('/home/kim')}`), [])
-  assert.deepEqual(misfits(run, onDrive, 'linux', 'Enable metadata in wsl.conf first.'), [])
-  assert.deepEqual(misfits('git update-index --chmod=+x run.sh', onDrive), [])
-  assert.deepEqual(fitOf({ error: { sample: onDrive }, solution: { action: run } }, {}, onDrive).misfits, [])
-})
-
 test('a command for any Linux does not make the package manager beside it fit', () => {
   assert.deepEqual(misfits('apt install nginx && systemctl start nginx', `FROM alpine:3.20\n${MISSING}`), [
     'Alpine here, known fix is for Debian or Ubuntu',

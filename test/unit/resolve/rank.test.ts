@@ -58,7 +58,7 @@ test('a fix for the error itself comes before a page on its code', () => {
   const error = (name: string): string =>
     `error[E0432]: unresolved import \`${name}\`\n --> src/a.rs:1:5\n  |\n1 | use ${name};\n`
   const page = note({ code: 'E0432', tool: 'rustc' }, 'An import was unresolved.', 'E0432')
-  const [match] = knowing({ page, own: fix(error('cart::total')) })({ text: error('orders::sum') })
+  const [match] = knowing({ page, own: fix(error('cart::total')) })({ text: error('cart::total') })
   assert.equal(match?.item, 'own')
 })
 

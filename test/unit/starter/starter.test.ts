@@ -77,7 +77,7 @@ test('each fix marked as verified has a trial that passed', () => {
 const EVERYDAY: readonly (readonly [string, RegExp])[] = [
   ["Error: Cannot find module 'axios'", /npm install/],
   ['bash: line 1: jq: command not found', /PATH/],
-  ["main.py:3:1: error: TypeError: greet() got an unexpected keyword argument 'nme'", /signature/],
+  ["TypeError: greet() got an unexpected keyword argument 'nme'", /signature/],
   [
     'npm error code ERESOLVE\nnpm error ERESOLVE could not resolve\nnpm error While resolving: vue-grid@3.1.0',
     /peer|version/,
