@@ -10,21 +10,10 @@ import { type ItemView, viewOf } from './item-view.ts'
 import { type ItemPage, type ListInput, listItems } from './list.ts'
 import type { RequestContext } from './request-context.ts'
 import { share } from './share.ts'
-import { trustOf, type WeightedMatch } from './trust-service.ts'
+import { type BuiltInItem, trustOf, type WeightedMatch } from './trust-service.ts'
 import { getItem } from './versions.ts'
 
 /* Items that come with the program. They answer like those of the swarm, but are neither stored, counted nor copied. */
-
-export interface BuiltInItem {
-  readonly id: ItemId
-  readonly item: Item
-  /** Its message has many unrelated causes, so it is never known. */
-  readonly general?: true | undefined
-  /** It was tried on a small project. */
-  readonly verified?: true | undefined
-  /** Other names of a guide's goal. */
-  readonly also?: readonly string[]
-}
 
 /** The parts of a request that show where its error occurred. */
 export type Caller = Pick<ResolveInput, 'command' | 'env' | 'folder' | 'text'>

@@ -18,6 +18,7 @@ import {
 import {
   type Claim,
   isNewer,
+  type Item,
   type KnowledgeStore,
   newRecordId,
   type Revision,
@@ -48,7 +49,6 @@ import {
   type Written,
 } from '../knowledge/trust/index.ts'
 import type { Evidence, Fix, ItemTrust } from './answers/index.ts'
-import type { BuiltInItem } from './built-in.ts'
 import { type AnswerRecord, Receipts } from './receipts.ts'
 
 /** Size of the cache of conflict counts. */
@@ -159,6 +159,18 @@ const HELPED_KEPT_MS = 10_000
 
 /** Most that outcomes add to or take from the weight of a match, as a share of it. */
 const OUTCOMES_SHARE = 0.15
+
+/** An item that comes with the program. */
+export interface BuiltInItem {
+  readonly id: ItemId
+  readonly item: Item
+  /** Its message has many unrelated causes, so it is never known. */
+  readonly general?: true | undefined
+  /** It was tried on a small project. */
+  readonly verified?: true | undefined
+  /** Other names of a guide's goal. */
+  readonly also?: readonly string[]
+}
 
 /** A match with the judgement of its item. */
 export interface WeightedMatch {

@@ -102,7 +102,7 @@ const templateOf = (text: string): string => understand({ text }).primary?.templ
 function documentsOf(entry: Entry, row: number, common: ReadonlySet<string>): readonly SearchDocument[] {
   const { anyName, general, names, near, phrase, rarity, signs } = entry
   const builtIn = { anyName, general, names, near, phrase, rarity, signs }
-  const isSpecial = (text: string): true | undefined => (!general && common.has(templateOf(text))) || undefined
+  const isSpecial = (text: string): true | undefined => common.has(templateOf(text)) || undefined
   return entry.errors.map((text, place) => ({
     ...toDocument(itemOf(entry, place), `${idOf(entry.id)}.${place}` as ItemId, row, {
       builtIn: { ...builtIn, isSpecial: isSpecial(text) },

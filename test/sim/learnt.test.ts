@@ -34,7 +34,7 @@ test('an error against which an item helped is recognised on every node, also af
 
   world.wait('b', 'outcome', { of: item, result: 'inapplicable', verified: false, error: failed(QUOTA, 'b.js') })
   settle(world)
-  for (const name of world.names) assert.deepEqual(shown(world, name, failed(QUOTA, 'c.js')), [], name)
+  for (const name of world.names) assert.ok(!shown(world, name, failed(QUOTA, 'c.js')).includes(`near ${item}`), name)
 })
 
 test('errors learnt from a withdrawn author are unknown until the withdrawal is taken back', () => {

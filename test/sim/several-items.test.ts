@@ -228,7 +228,7 @@ test('a suspicious guide neither replaces a clean one nor is listed beside it', 
 })
 
 test('a possible match that is suspicious or did not help comes after the others', () => {
-  const asked = 'FATAL: invoice sync failed: tax service certificate has expired'
+  const asked = 'FATAL: invoice sync failed: tax service returned an expired certificate'
   const own = [INSTRUCTION, 'Restart the service'].map((action) => ({ error: ERROR, action }))
   const world = swarmWith(own, [{ error: ERROR, action: 'Seed the rates' }])
   const { fixes, receipt } = world.resolve('a', asked)

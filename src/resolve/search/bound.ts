@@ -24,7 +24,7 @@ export function boundTo(
   { solution, title }: Item,
   builtIn?: Conditions,
 ): readonly string[] {
-  if (builtIn?.anyName || builtIn?.names) return []
+  if (builtIn?.anyName || builtIn?.general || builtIn?.names) return []
   const { message = '', params = [] } = primary ?? {}
   // The commands of a built-in fix have examples, which an answer replaces or leaves out.
   const said = (builtIn ? `${title}\n${solution?.action}` : instructionsOf(solution)).toLowerCase()

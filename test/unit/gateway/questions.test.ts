@@ -54,9 +54,9 @@ test('a few words find fixes that contain them, as possible matches', async () =
     assert.match(text, /adapted: 8080 in place of 3000/i)
     assert.doesNotMatch(text, /8080 instead of/, 'the port is named once')
   }
-  const module = { error: "Error: Cannot find module 'right-pad'" }
+  const module = { error: "Error: Cannot find module 'lodash'" }
   const other = (await bench.send('POST', '/v1/resolve', module)).json<Answer>()
-  assert.deepEqual([other.verdict, other.fixes[0]?.solution?.action], ['possible', 'npm install right-pad'])
+  assert.deepEqual([other.verdict, other.fixes[0]?.solution?.action], ['possible', 'npm install lodash'])
 })
 
 test('the fix for a port comes before one that is adapted to it', async () => {

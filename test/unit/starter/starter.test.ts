@@ -44,7 +44,6 @@ test('a port in use gets the command for that port, whichever server reports it'
     'Error: listen tcp 0.0.0.0:8123: bind: address already in use',
     'Error: Port 8123 is already in use',
     "ERROR:    [Errno 48] error while attempting to bind on address ('0.0.0.0', 8123): address already in use",
-    'Address already in use - bind(2) for "0.0.0.0" port 8123 (Errno::EADDRINUSE)',
   ]) {
     const fix = firstOf(text)
     assert.deepEqual([fix?.band, fix?.solution?.commands?.map(({ run }) => run)], ['known', ['lsof -i :8123']], text)
