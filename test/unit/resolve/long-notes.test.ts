@@ -97,7 +97,10 @@ test('a how-to question gets the page with a heading about it, but no changelog 
   const fix = { title: 'Stop the other process', error: 'listen EADDRINUSE', action: 'Or change the server port.' }
   const changes = page('Changelog', 'Fixes.\n## Change the server port\n')
   const shown = shownFor('how do I change the server port', [changes, fix, OPTIONS, ...PAGES])
-  assert.deepEqual(shown.toSorted((a = '', b = '') => a.localeCompare(b)), ['Options', fix.title])
+  assert.deepEqual(
+    shown.toSorted((a = '', b = '') => a.localeCompare(b)),
+    ['Options', fix.title],
+  )
 })
 
 test('a section far down a page is found by other forms of its words', () => {
