@@ -1,11 +1,10 @@
 import { asShared, type ItemId, leavesOf, nodeId, originId, type Steps, SwarmError } from '../common/index.ts'
 import type { Item, StoredRevision } from '../knowledge/index.ts'
 import { UNTRIED } from '../knowledge/trust/index.ts'
-import type { Candidate, Problem, SearchQuery } from '../resolve/index.ts'
 import type { Finding } from '../router/index.ts'
-import type { Changed, Fix } from './answers/index.ts'
+import type { Changed } from './answers/index.ts'
 import { deleteItem, type Edit, edited, editItem, type ItemChange } from './edit.ts'
-import type { NewItem, ResolveInput } from './inputs.ts'
+import type { NewItem } from './inputs.ts'
 import { type ItemView, viewOf } from './item-view.ts'
 import { type ItemPage, type ListInput, listItems } from './list.ts'
 import type { RequestContext } from './request-context.ts'
@@ -14,29 +13,6 @@ import { type BuiltInItem, trustOf, type WeightedMatch } from './trust-service.t
 import { getItem } from './versions.ts'
 
 /* Items that come with the program. They answer like those of the swarm, but are neither stored, counted nor copied. */
-
-/** The parts of a request that show where its error occurred. */
-export type Caller = Pick<ResolveInput, 'command' | 'env' | 'folder' | 'text'>
-
-export interface BuiltIn {
-  readonly items: ReadonlyMap<ItemId, BuiltInItem>
-  readonly guides: readonly BuiltInItem[]
-  /** Searches the errors of the fixes. A fix is a candidate once for each of its errors. */
-  find(query: SearchQuery): readonly Candidate[]
-  /** Returns an item with the commands that fit an error, its system and the caller's project. */
-  fitted(item: Item, error: string, caller: Caller): Item
-}
-
-/** Reads the files of a caller's project. */
-export interface Checkout {
-  /** Returns whether its manifest or lockfile lists a package. */
-  declares(name: string, caller: Caller): boolean
-  /** Returns the cause that its files show for an error. With `fix`, that is proven; without, it is a hint. */
-  causeOf(problem: Problem, caller: Caller): { readonly fix?: ItemId; readonly solution: Solution } | undefined
-  /** Returns a built-in fix with the commands of its package manager, and a shared one with a mark if it uses another. */
-  fitted(fix: Fix, caller: Caller): Fix
-}
-type Solution = NonNullable<Item['solution']>
 
 /** Reviewed with the program, so it is trusted; no member of the swarm has tried it. */
 const VERDICT: WeightedMatch['verdict'] = {

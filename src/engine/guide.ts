@@ -22,7 +22,8 @@ import {
 import type { Item, StoredRevision } from '../knowledge/index.ts'
 import { FAILED_BEFORE, fitOf, type SearchQuery } from '../resolve/index.ts'
 import type { GuideInput } from './inputs.ts'
-import { asBuiltIn, type BuiltIn, builtInHead, builtInOf } from './built-in.ts'
+import { asBuiltIn, builtInHead, builtInOf } from './built-in.ts'
+import type { BuiltIn } from './built-in-ports.ts'
 import { withDoubts, withLag } from './catch-up.ts'
 import { byItem, readItem, viewOf } from './item-view.ts'
 import type { WeightedMatch } from './trust-service.ts'
@@ -150,7 +151,9 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
   // Only the titles of other guides are shown, so a title must say why its guide is listed.
   const others = answer.others.filter(
     ({ band, confidence, title }) =>
-      band !== 'similar' || confidence === answer.guide?.confidence || sharesSubject(goal, title),
+      band !== 'similar' ||
+      (!answer.guide?.starter && confidence === answer.guide?.confidence) ||
+      sharesSubject(goal, title),
   )
   return withLag({ ...answer, others, ...nodesOf(by, node) }, node)
 }

@@ -18,7 +18,7 @@ import type { RaftFound, RaftStore, Timing } from '../raft/index.ts'
 import type { Embedder, SearchIndex } from '../resolve/index.ts'
 import type { Transport } from '../network/index.ts'
 import type { ModuleCall } from '../router/index.ts'
-import type { BuiltIn, Checkout } from './built-in.ts'
+import type { BuiltIn, Checkout } from './built-in-ports.ts'
 import type { TrustParts } from './trust-service.ts'
 import type { SharingSettings } from './scopes.ts'
 

@@ -10,7 +10,7 @@ import {
 import type { ReconcileEffect } from '../knowledge/reconcile/index.ts'
 import type { BrowsePage, BrowseQuery, Candidate, SearchQuery } from '../resolve/index.ts'
 import type { AnswerCache } from './answer-cache.ts'
-import type { BuiltIn, Checkout } from './built-in.ts'
+import type { BuiltIn, Checkout } from './built-in-ports.ts'
 import type { TaskMessage, TaskService } from '../router/tasks/index.ts'
 import type { Draft, GcWatermarkEffect, ReplicaEffect, Revision, StoredRevision } from '../knowledge/index.ts'
 import type { Admission, AdmissionEffect } from '../cluster/admission/index.ts'

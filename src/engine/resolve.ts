@@ -41,7 +41,8 @@ import {
   type NodeResult,
   TEXT_CHARS_MAX,
 } from '../router/index.ts'
-import { asBuiltIn, type BuiltIn, builtInHead, type Checkout } from './built-in.ts'
+import { asBuiltIn, builtInHead } from './built-in.ts'
+import type { BuiltIn, Checkout } from './built-in-ports.ts'
 import { type MadeAnswer, problemOf } from './answer-cache.ts'
 import { withDoubts, withLag } from './catch-up.ts'
 import { findCandidates, offeredOf, scoredApart, trustGroups } from './candidates.ts'

@@ -43,7 +43,7 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   assert.match((await home.cli(['ask', `in /Users/kim/shop\n${missing}`])).stdout, /^ {2}brew install libpq/m)
   assert.match(
     (await home.cli(['ask', `PS C:\\shop> pip install psycopg2\n${missing}`])).stdout,
-    /possible matches.*\n.*\(Windows here, known fix is for macOS\)/,
+    /possible matches.*\(Windows here, known fix is for macOS\)/s,
   )
   const indented =
     '  File "/srv/shop/nightly.py", line 6, in rates\n    load()\nValueError: the rate table is empty\n'

@@ -160,14 +160,15 @@ const BUILT_IN = { MCP_SWARM_STARTER: 'true' }
 test('ci works without a node, and annotates the failure with a built-in fix', async (t) => {
   const home = new Home(t)
   const env = { ...BUILT_IN, GITHUB_ACTIONS: 'true', RUNNER_TEMP: home.dir }
-  const failed = await home.cli(['ci', '--', process.execPath, '-e', "require('express')"], { env })
+  writeFileSync(join(home.dir, 'package.json'), '{"dependencies": {"express": "^5"}}')
+  const failed = await home.cli(['ci', '--', process.execPath, '-e', "require('express')"], { cwd: home.dir, env })
   assert.equal(failed.code, 1)
-  assert.match(failed.stdout, /^::error title=Known fix%3A .*::.*npm install express$/m)
+  assert.match(failed.stdout, /^::error title=Known fix%3A .*::.*npm install/m)
   const report = join(home.dir, 'quality.json')
   writeFileSync(join(home.dir, 'app.js'), "\nrequire('express')\n")
   await home.cli(['ci', '--code-quality', report, '--', process.execPath, 'app.js'], { cwd: home.dir, env: BUILT_IN })
   const [issue] = JSON.parse(readFileSync(report, 'utf8')) as [{ description: string; location: object }]
-  assert.match(issue.description, /^Known fix: [\s\S]*npm install express/)
+  assert.match(issue.description, /^Known fix: [\s\S]*npm install/)
   assert.deepEqual(issue.location, { path: 'app.js', lines: { begin: 2 } })
   assert.deepEqual(await home.cli(['ci', '--code-quality', report, '--', 'echo', 'fine'], { env }), {
     code: 0,

@@ -12,8 +12,9 @@ const [SPACE, QUOTA] = ['ENOSPC: no space left on device', 'EDQUOT: disk quota e
 const share = (world: World, name: string, action: string): ItemId =>
   world.wait(name, 'share', { source: 'cli', error: failed(SPACE, 'a.js'), action }).id
 const settle = (world: World): World => world.run(20).runUntil((now) => now.replicasEqual(), { ticksMax: 600 })
+/** Returns the items that are shown for more than some common words. */
 const shown = (world: World, name: string, text: string): string[] =>
-  world.resolve(name, text).fixes.map(({ id, match }) => `${match} ${id}`)
+  world.resolve(name, text).fixes.flatMap(({ id, match }) => (match === 'lexical' ? [] : `${match} ${id}`))
 
 test('an error against which an item helped is recognised on every node, also after a restart', () => {
   const world = simulate({ seed: 5, nodes: 3 })
@@ -34,7 +35,7 @@ test('an error against which an item helped is recognised on every node, also af
 
   world.wait('b', 'outcome', { of: item, result: 'inapplicable', verified: false, error: failed(QUOTA, 'b.js') })
   settle(world)
-  for (const name of world.names) assert.ok(!shown(world, name, failed(QUOTA, 'c.js')).includes(`near ${item}`), name)
+  for (const name of world.names) assert.deepEqual(shown(world, name, failed(QUOTA, 'c.js')), [], name)
 })
 
 test('errors learnt from a withdrawn author are unknown until the withdrawal is taken back', () => {
