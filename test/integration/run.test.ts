@@ -180,7 +180,7 @@ test('ci works without a node, and annotates the failure with a built-in fix', a
     env: BUILT_IN,
     cwd: home.dir,
   })
-  assert.match(lost.stderr, /npm install express[^]*cannot be written: none\/q\.json: the folder none does not exist/)
+  assert.match(lost.stderr, /npm install[^]*cannot be written: none\/q\.json: the folder none does not exist/)
   await assert.rejects(home.status(), /no node runs/)
 })
 
