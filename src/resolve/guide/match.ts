@@ -74,10 +74,11 @@ function ranked(
   // One word, such as `tests` or `docker`, is the subject of several guides, and does not say which one is meant.
   const close = goal.words.filter(isSubject).length === 1 ? KNOWN_MIN : best.found.confidence - TIED
   const isAmbiguous = others.some(({ found, guide }) => found.confidence >= close && !haveSameGoal(guide, best.guide))
-  return [best, ...others].map(({ found }) => {
+  return [best, ...others].map(({ found, guide }) => {
     // A guide that fits less well than a hint is a hint too.
     const confidence = Math.min(found.confidence, best.found.confidence)
-    const isKnown = confidence >= KNOWN_MIN && (!isAmbiguous || found.level === 'exact')
+    const isMeant = found.level === 'exact' || (!isAmbiguous && haveSameGoal(guide, best.guide))
+    const isKnown = confidence >= KNOWN_MIN && isMeant
     return { ...found, confidence, band: isKnown ? 'known' : 'similar' }
   })
 }

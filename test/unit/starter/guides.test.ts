@@ -132,7 +132,7 @@ test('an edit of a built-in item is refused if the caller has not seen the curre
 
 test('other guides are listed only if their titles name a subject of the goal', async () => {
   const titles = async (goal: string): Promise<readonly string[]> =>
-    (await alone('guide', { goal })).others.flatMap(({ band, title }) => (band === 'similar' ? title : []))
+    (await alone('guide', { goal })).others.map(({ title }) => title)
   assert.deepEqual(await titles('set up eslint and prettier'), [
     'Lint, format and type-check Python with ruff and mypy',
   ])
