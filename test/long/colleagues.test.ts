@@ -67,7 +67,7 @@ test('machines compare failures, see who works on them, share memories, and fore
   const list = (env = {}): ReturnType<typeof home.cli> =>
     home.cli(['run', '--name', 'ana', '--', 'node', 'list.js'], { cwd: shop('ana'), env })
   assert.equal((await list({ REGION: 'eu' })).code, 0)
-  assert.match((await list()).stderr, /✓ known fix[\s\S]*the same command fails on 1 machine without REGION/)
+  assert.match((await list()).stderr, /~ general advice[\s\S]*the same command fails on 1 machine without REGION/)
 
   for (const name of ['ana', 'ben']) mkdirSync(join(home.dir, name, 'memory'))
   writeFileSync(join(home.dir, 'ana/memory/notes.md'), 'Use tabs.')

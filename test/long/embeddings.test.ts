@@ -46,10 +46,11 @@ test('a node embeds public texts, continues after a restart, and starts again wi
   assert.ok(!server.texts.some((text) => text.includes('kumquat')))
 
   await t.test('a question is embedded once, and the answer shows the effect', async () => {
-    const { candidates } = await home.json<Explanation>(on('explain'), { input: THERE })
-    assert.ok(candidates[0]?.weights.some(({ name, adds }) => name === 'meaning' && adds > 0))
+    const input = THERE.replace('Cannot find', 'Could not locate')
+    const { candidates } = await home.json<Explanation>(on('explain'), { input })
+    assert.ok(candidates[0]?.why.includes('close in meaning'), JSON.stringify(candidates[0]))
     const calls = server.asked.length
-    assert.deepEqual((await home.json<Explanation>(on('explain'), { input: THERE })).candidates, candidates)
+    assert.deepEqual((await home.json<Explanation>(on('explain'), { input })).candidates, candidates)
     assert.equal(server.asked.length, calls)
   })
 
