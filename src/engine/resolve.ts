@@ -96,7 +96,8 @@ function withFurther(answer: Answer, further: readonly Answer[]): Answer {
   )
   if (also.length === 0) return answer
   const fixes = answer.fixes.filter(({ id }) => also.every((one) => one.fixes[0]?.id !== id))
-  return { ...answer, ...(fixes.length === 0 && { verdict: 'nothing', match: 'none', receipt: null }), fixes, also }
+  const receipt = fixes.every(({ starter }) => starter) ? null : answer.receipt
+  return { ...answer, ...(fixes.length === 0 && { verdict: 'nothing', match: 'none' }), fixes, also, receipt }
 }
 
 /** The sources of an answer besides the swarm. */

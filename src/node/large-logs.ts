@@ -3,8 +3,8 @@ import { Worker } from 'node:worker_threads'
 import { SwarmError } from '../common/index.ts'
 import { type Ask, holdReading, heldReading, overriding, type Reading, type TextToRead } from '../engine/index.ts'
 
-/** Longest text that the main thread reads, in about 50 ms. Starting a thread takes longer. UTF-16 units. */
-const MAIN_THREAD_CHARS_MAX = 256 * 1024
+/** Longest text that the main thread reads, in about 100 ms. Starting a thread takes longer. UTF-16 units. */
+const MAIN_THREAD_CHARS_MAX = 1024 * 1024
 /** Large texts that may wait for the thread; each is in memory meanwhile. */
 const WAITING_MAX = 32
 /** Time for which a reading outlasts its request: hooks and `run` need it again at once. Milliseconds. */

@@ -152,8 +152,10 @@ function verdictOf({ guide, memories, resolve }: Answers): Answer['verdict'] {
  * For keywords such as "terraform", its fixes and memories stay too.
  */
 function bestOf(all: Answers, text: string): Answers {
-  if (verdictOf(all) !== 'known') return all
   const { guide, memories, resolve } = all
+  // Beside a fix of the team for a complaint, a built-in guide with some of its words is noise.
+  const isNoise = guide?.guide?.starter && isComplaint(text) && resolve.fixes.some(isCloseFix)
+  if (verdictOf(all) !== 'known') return isNoise ? { ...all, guide: null } : all
   const none = { verdict: 'nothing' as const, match: 'none' as const, fixes: [], more: 0, receipt: null }
   const isBuiltIn = guide?.guide?.starter && !memories.some(isKnown)
   const isKeywords = areKeywords(text)

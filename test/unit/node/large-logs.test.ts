@@ -12,7 +12,7 @@ import { readingLargeLogs } from '../../../src/node/large-logs.ts'
 import { understand } from '../../../src/resolve/index.ts'
 
 const ERROR = 'Error: listen EADDRINUSE: address already in use :::3000'
-const log = (name: string): string => `${`${name} handled a request in 3 ms\n`.repeat(12_000)}${ERROR}`
+const log = (name: string): string => `${`${name} handled a request in 3 ms\n`.repeat(40_000)}${ERROR}`
 
 test('a small question that is sent after a large one reaches the engine first', async () => {
   const answered: (string | undefined)[] = []

@@ -56,6 +56,7 @@ test('each of three unrelated errors gets its known fix and its own receipt', as
     ['known', 'known', 'known'],
   )
   assert.equal(new Set(all.map(({ receipt }) => receipt)).size, 3)
+  assert.equal(answer.receipt, null, 'the built-in fix has none')
   for (const part of [/Mend tariff/, /Mend route/, /lsof/]) assert.match(answerForAgent(answer), part)
 })
 
