@@ -20,7 +20,7 @@ export function preventHangAtExit(): void {
 
 /** Exit codes for errors that a restart cannot fix: a wrong flag, token or setting. */
 export const FINAL_EXITS: readonly number[] = [2, 5, 78]
-/** Variable that marks the node of a launch agent. Earlier releases would refuse a flag. */
+/** Variable that marks the node of a launch agent. */
 export const LAUNCHD_VARIABLE = 'LAUNCHD_RUNS_MCP_SWARM'
 
 /** Ends the node of a launch agent with 0 after a final error: launchd restarts it after any other code. */

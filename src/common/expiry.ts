@@ -25,7 +25,7 @@ function lanKeyWarning(keys: readonly ListedKey[], now: number): string | undefi
   return last - now < API_NOTICE_MS ? `the last API key for other machines expires on ${dayText(last)}` : undefined
 }
 
-/** The dates of the API's certificate, as `GET /v1/status` gives them. Older nodes omit them. */
+/** The dates of the API's certificate, as `GET /v1/status` gives them. */
 interface Validity {
   readonly valid_from?: string | undefined
   readonly expires?: string | null | undefined

@@ -33,7 +33,7 @@ export function projectName(remote: string): string | undefined {
     .replace(/\.git$/, '')
     .replace(/^(?:scm|v3)\/(?=[^/]+\/)/, '')
     .replace('/_git/', '/')
-    // Names in Azure DevOps may have spaces, but no plus signs. Older nodes refuse a name with `%20`.
+    // Names in Azure DevOps may have spaces, but no plus signs. Stored project keys derive from this form.
     .replaceAll(' ', '+')
   return name === '' || place === '' || /[\s\\]/.test(place) ? undefined : `${name}/${place}`
 }

@@ -18,7 +18,7 @@ export interface EraseInput {
   readonly expected?: string | undefined
 }
 
-/** Longest wait for connected nodes; one of an earlier release never confirms. Ticks. */
+/** Longest wait for connected nodes to confirm. Ticks. */
 const WAIT_TICKS_MAX = 50
 
 /** Writes the erasure of an item, unless there is one for all its texts. `Eraser` applies it on each node. */

@@ -14,7 +14,7 @@ import type { Collected, Numbers, SeqRanges, SideTableEntry } from './store.ts'
  * 4. A member with another sum was away. It drops the revisions that the others collected, and replicates as usual
  *    the ones that they never had. So no deleted item is resurrected, and no write is lost.
  * 5. An item that several nodes wrote keeps all versions, because an old one counts again when later authors are
- *    blocked. The watermark says whether this rule applies: it does if all members know it.
+ *    blocked. A stored watermark may predate this rule, so its sum says whether the rule applies.
  * 6. Parts of a swarm that have collected separately may have no majority for a removal, and no common watermark. So
  *    every node also drops what the author reports as collected or, if the author is away, what any full member does.
  * 7. Under rule 6 an author keeps its current versions, and gives them back to the others. So a wrong report erases
@@ -27,7 +27,7 @@ export interface GcWatermark {
   readonly sum: string
 }
 
-/** Suffix of a watermark's sum for rule 5. A release without that rule sees another sum, and follows rule 4. */
+/** Suffix of a watermark's sum for rule 5. */
 const KEEPS_CONTESTED = '+contested'
 
 /** Retry interval of a node whose sum differs, ticks of 100 ms. */
@@ -224,8 +224,6 @@ interface Round {
   readonly members: readonly NodeId[]
   readonly sums: Map<NodeId, string>
   readonly since: number
-  /** True while every member that has answered knows rule 5. */
-  keepsContested: boolean
 }
 
 /**
@@ -263,20 +261,13 @@ export class GcWatermarkJob {
       return []
     }
     this.#id += 1
-    this.#round = {
-      id: this.#id,
-      until,
-      members: view.members,
-      sums: new Map(),
-      since: this.#second,
-      keepsContested: true,
-    }
+    this.#round = { id: this.#id, until, members: view.members, sums: new Map(), since: this.#second }
     return view.members.map((to) => ({ do: 'send', to, message: { kind: 'cut', id: this.#id, until } }))
   }
 
   answered(
     from: NodeId,
-    { id, keepsContested = false, sum, until, why }: Extract<KnowledgeMessage, { kind: 'cut-sum' }>,
+    { id, sum, until, why }: Extract<KnowledgeMessage, { kind: 'cut-sum' }>,
   ): readonly GcWatermarkEffect[] {
     const round = this.#round
     if (!round || round.id !== id || round.until !== until || !round.members.includes(from)) return []
@@ -285,7 +276,6 @@ export class GcWatermarkJob {
       return []
     }
     round.sums.set(from, sum)
-    round.keepsContested &&= keepsContested
     if (round.sums.size < round.members.length) return []
     const [first, ...others] = new Set(round.sums.values())
     if (first === undefined || others.length > 0) {
@@ -293,7 +283,7 @@ export class GcWatermarkJob {
       return []
     }
     this.#end(null)
-    return [{ do: 'agree', mark: { stamp: until, sum: round.keepsContested ? first + KEEPS_CONTESTED : first } }]
+    return [{ do: 'agree', mark: { stamp: until, sum: first + KEEPS_CONTESTED } }]
   }
 
   #end(why: string | null): void {

@@ -41,10 +41,7 @@ export const Heads = z.object({
   reply: z.boolean(),
   /** Position from 1 and number of the messages, if the vector needs several. Each has other origins. */
   part: z.tuple([seq, seq.max(PARTS_MAX)]).exactOptional(),
-  /**
-   * Replaces `collected` in a part. Releases up to 0.2.0 would drop only the revisions that one part names, and consider the
-   * watermark applied.
-   */
+  /** Replaces `collected` in a part. */
   partCollected: z.int().nonnegative().exactOptional(),
 })
 
@@ -63,10 +60,7 @@ export const WantReply = z.object({
   id: seq,
   covered: z.int().min(0).max(PAGE_REVISIONS_MAX),
   revisions: z.array(Revision).max(PAGE_REVISIONS_MAX),
-  /**
-   * Sent unasked: revisions of the receiver that lost their number. Earlier releases ignore the field; they would write
-   * these revisions again after every restart.
-   */
+  /** Sent unasked: revisions of the receiver that lost their number. */
   lost: z.array(Revision).max(PAGE_REVISIONS_MAX).optional(),
 })
 
@@ -88,7 +82,7 @@ export const CutSum = z.object({
   until: z.int().nonnegative(),
   sum: z.string().max(SUM_LENGTH_MAX).nullable(),
   why: z.string().max(SUM_LENGTH_MAX).exactOptional(),
-  /** True if the sender can keep all versions of items that several nodes wrote. Releases up to 0.2.0 trim them. */
+  /** Always true beside a sum. Without it, some peers of wire version 1 would trim items that several nodes wrote. */
   keepsContested: z.boolean().exactOptional(),
 })
 
@@ -120,9 +114,8 @@ export function partsOf(
 }
 
 /**
- * Splits a version vector and its collected part into entries. An origin's first ranges go last, because release 0.1.0
- * reads only the last entry of each origin. If not all fit, the collected numbers that the peer (`theirs`) does not
- * know come first: it would ask for them forever.
+ * Splits a version vector and its collected part into entries. If not all fit, the collected numbers that the peer
+ * (`theirs`) does not know come first: it would ask for them forever.
  */
 function onWire(
   have: Numbers,
@@ -140,7 +133,7 @@ function onWire(
     for (let at = 0; at === 0 || (at < all.length && room >= RANGES_MAX); at += RANGES_MAX) {
       const part = all.slice(at, at + RANGES_MAX).map(([first, last]): [number, number] => [first, last])
       if (at > 0) room -= part.length
-      entries.unshift([from, part])
+      entries.push([from, part])
     }
     return entries
   }

@@ -63,12 +63,12 @@ export const GivenMemory = z.strictObject({
     .optional(),
   /**
    * For an import, which replaces nothing newer: the time of the answer, milliseconds since 1970. Null if unknown;
-   * any stored version then stays. Nodes of release 0.1.0 refuse this field.
+   * any stored version then stays.
    */
   answered: z.int().min(0).nullable().optional(),
   /** True when the caller chose no visibility, so that an earlier answer's applies. Never sent to another node. */
   inherits: z.boolean().optional(),
-  /** Pins a new version, also one that must wait for the store. Earlier releases refuse this field. */
+  /** Pins a new version, also one that must wait for the store. */
   pinned: z.boolean().optional(),
 })
 export type GivenMemory = z.infer<typeof GivenMemory>

@@ -29,8 +29,8 @@ const BeaconPayload = z.object({
   /** Founding time of the sender's swarm (milliseconds since 1970), and whether it has one user on one machine. */
   founded: z.int().catch(0),
   alone: z.boolean().catch(false),
-  /** Id of the sender's process. Missing in version 0.1.0. */
-  boot: z.string().max(32).optional().catch(undefined),
+  /** Id of the sender's process. */
+  boot: z.string().max(32),
   /** Multiaddrs besides the one this packet came from. */
   addresses,
 })
@@ -143,7 +143,7 @@ export function startBeacon(options: BeaconOptions): DiscoverySource {
     if (id === self) {
       // An address with a zone means nothing to a person.
       const host = hasZone ? addresses[0]?.split('/')[2] : address
-      if (read.is === 'peer' && theirs !== undefined && theirs !== boot) options.copied(host ?? address)
+      if (read.is === 'peer' && theirs !== boot) options.copied(host ?? address)
       return
     }
     const all = hasZone ? addresses : [multiaddrText(address, tcp, false), ...addresses]

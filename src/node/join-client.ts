@@ -10,7 +10,6 @@ import {
   PENDING_ITSELF,
   proveTicket,
   SAME_SWARM,
-  UNREADABLE,
   words,
 } from '../cluster/admission/index.ts'
 import { createIdentity, type JoinToken, type NodeKey, swarmTag } from '../network/index.ts'
@@ -234,13 +233,7 @@ export class JoinClient {
       this.#ownSwarmAt.add(entry)
       return 'not-admitted'
     }
-    if (unlessAlone && why !== MAY_NOT_ADMIT) {
-      if (why === UNREADABLE)
-        this.#setAnswer(
-          `${hostAndPort(address)} runs an earlier release. To join its swarm: ${restartCommand(this.#parts)} --join with the address of a full member`,
-        )
-      return 'alone'
-    }
+    if (unlessAlone && why !== MAY_NOT_ADMIT) return 'alone'
     if (isSelf) {
       this.#selfAt.add(entry)
       return 'self'

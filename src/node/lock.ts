@@ -4,7 +4,7 @@ import { lockInKernel } from '../storage/index.ts'
 
 /**
  * Takes the lock of a node's folder, like `takeLock`. A pid from another container is meaningless here, so such a
- * process counts as running while it holds the kernel's lock or, as in release 0.1.0, listens on the node's socket.
+ * process counts as running while it holds the kernel's lock or listens on the node's socket.
  */
 export async function lockNode(
   paths: Pick<NodePaths, 'lock' | 'socket'>,

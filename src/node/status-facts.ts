@@ -53,7 +53,7 @@ export function statusFacts(
       has_key: admission.hasKey,
       key: {
         held_by_peer: admission.appointing.holder !== undefined,
-        too_old: admission.tooOld,
+        too_old: [],
         lost: admission.hasLostKey,
       },
       certificate: {

@@ -57,9 +57,6 @@ export const WorkReply = z.object({
 })
 export type WorkReply = z.infer<typeof WorkReply>
 
-/** Cancels a question. Sent by release 0.1.0 only. */
-const WorkOff = z.object({ kind: z.literal('work-off'), id: count })
-
 /** Sent at the start of a connection, and when a node starts or stops draining. */
 export const Load = z.object({
   kind: z.literal('load'),
@@ -70,7 +67,7 @@ export const Load = z.object({
 export type Load = z.infer<typeof Load>
 
 /** Messages of the router. */
-export const routerMessages = [Work, WorkReply, WorkOff, Load] as const
+export const routerMessages = [Work, WorkReply, Load] as const
 export type RouterMessage = z.infer<(typeof routerMessages)[number]>
 
 /** Longest text in a question to another node: its frame must stay below 1 MiB in any encoding. */
@@ -86,8 +83,6 @@ const text = z.string().max(TEXT_CHARS_MAX)
 const projects = {
   /** Keys of the project, see `Scopes.keys`. */
   projects: z.array(z.string().max(200)).max(PROJECTS_MAX).optional(),
-  /** URL of the project, from nodes of 0.1.0. */
-  project: z.string().max(2_000).optional(),
 }
 
 /** Id of the request at the node that asks. */

@@ -407,8 +407,6 @@ export class Router {
         const { draining: isDraining, modules } = message
         return void Object.assign(this.#peerOf(from), { isDraining, modules })
       }
-      case 'work-off':
-      // Needs no handling: a peer that stopped waiting ignores a late reply.
     }
   }
 

@@ -104,6 +104,6 @@ test('waking does not replace a leader with a round trip of 400 ms', () => {
 
 test('the digest of revocations, which each peer sends every minute, does not wake a node', () => {
   const { engine } = idleSwarm(1).world.node(WORKER)
-  engine?.accept({ kind: 'frame', peer: nodeId('a'), frame: encode({ kind: 'roll', digest: '' }) })
+  engine?.accept({ kind: 'frame', peer: nodeId('a'), frame: encode({ kind: 'roll', holds: false, digest: '' }) })
   assert.ok(engine && engine.idleTicks > 0)
 })

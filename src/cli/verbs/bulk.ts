@@ -222,14 +222,7 @@ const memories = (count: number): string => counted(count, 'memory', 'memories')
 
 export async function memoryExport(named: string | undefined, flags: Flags<'memory export'>): Promise<number> {
   const project = await projectHere()
-  const write = (all?: true) => writeLines('GET /v1/memory/export', { project, all }, named, flags)
-  const { file, lines } = await write(true).catch(async (error: unknown) => {
-    // A running node of 0.1.0 refuses `all`.
-    if (asSwarmError(error).code !== 'SWARM_BAD_INPUT') throw error
-    const written = await write()
-    say('  memories of other projects are missing, because the node is older: stop it, start it, and export again')
-    return written
-  })
+  const { file, lines } = await writeLines('GET /v1/memory/export', { project, all: true }, named, flags)
   const { memory } = await runningNode(flags)
     .then(memoryOf)
     .catch(() => ({ memory: undefined }))
@@ -381,9 +374,7 @@ export async function restore(file: string, flags: Flags<'restore'>): Promise<nu
     ({ added, at, items, known, node: { name }, refused }) =>
       `restored from the backup of ${at} by ${plain(name)}: ${counted(added, 'new revision')}, ${known} known already, ${refused} refused\n  ${counted(items, 'item')} in all; items that are newer here were kept`,
     [
-      // An older node does not count private items separately.
-      reply.refused > 0 &&
-        reply.refused !== reply.refused_private &&
+      reply.refused > reply.refused_private &&
         '  refused: damaged rows, invalid signatures, or private items of another node',
       reply.refused_private > 0 && `  ${privateRefused(reply.node.name)}`,
       reply.swarm !== swarm.fingerprint &&

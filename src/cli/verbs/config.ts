@@ -63,7 +63,7 @@ export async function configList(flags: Flags<'config list'>): Promise<number> {
 async function ownSettings(flags: Common): Promise<readonly ShownSetting[]> {
   const loaded = await configHere({ name: flags.name }, flags)
   const node = pickNode(flags)
-  return (node.holder && (await runningSettings(node))) ?? shownSettings(loaded)
+  return node.holder ? runningSettings(node) : shownSettings(loaded)
 }
 
 /** Returns a note for each setting of a running node that the user's file has changed since the start. */
@@ -80,15 +80,9 @@ async function pendingOf(running: readonly ShownSetting[], flags: Common): Promi
   })
 }
 
-/** Returns the settings in use; undefined for a node of an earlier version, which cannot list them. */
-export async function runningSettings(node: LocalNode): Promise<readonly ShownSetting[] | undefined> {
-  try {
-    return (await call(node, 'GET /v1/config')).settings as readonly ShownSetting[]
-  } catch (error) {
-    if (asSwarmError(error).code === 'SWARM_NOT_FOUND') return undefined
-    throw error
-  }
-}
+/** Returns the settings in use. */
+export const runningSettings = async (node: LocalNode): Promise<readonly ShownSetting[]> =>
+  (await call(node, 'GET /v1/config')).settings as readonly ShownSetting[]
 
 /** Content of `started.json`. Secrets are hidden, as in `mcp-swarm config`. */
 export interface SavedSettings {

@@ -303,7 +303,7 @@ async function running(node: LocalNode, state: StatePaths): Promise<readonly Che
       // A node that was not met since the start may be a full member.
       ...fullMembers(nodes, status.swarm.open && unreached.length === 0),
       ...lostFiles(node, state),
-      // An older node lacks these routes, and the line "configuration" reports an invalid file.
+      // The line "configuration" reports an invalid file.
       ...(await changedSettings(node).catch(() => [])),
       ...(await personality(node).catch(() => [])),
       ...(await sharedFolders(node).catch(() => [])),
@@ -618,18 +618,9 @@ export function fullMembers(
   ]
 }
 
-/** Warns if the swarm key is lost, or some members could not accept a replacement. */
+/** Warns if the swarm key is lost. */
 function swarmKey({ swarm: { key } }: Status): readonly Check[] {
-  if (key?.lost) return [warning(LOST_KEY.name, LOST_KEY.why, LOST_KEY.next)]
-  const old = key?.too_old ?? []
-  if (old.length === 0 || key?.held_by_peer) return []
-  return [
-    warning(
-      'swarm key',
-      `${plain(old.join(', '))} cannot accept a new key if this one is lost`,
-      'update mcp-swarm there; until then keep a copy of swarm.key',
-    ),
-  ]
+  return key.lost ? [warning(LOST_KEY.name, LOST_KEY.why, LOST_KEY.next)] : []
 }
 
 /** A missing leader is only a warning, because only coordination needs one. */

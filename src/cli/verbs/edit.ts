@@ -184,7 +184,7 @@ async function knowledgeErase(id: string, flags: Flags<'knowledge delete'>): Pro
   const text = [
     changed ? `erased ${id}` : `${id} was erased already`,
     offline && `  not yet on ${offline}: offline nodes erase it when they return`,
-    connected && `  not yet on ${connected}: busy, or of an earlier release that erases it after an upgrade`,
+    connected && `  not yet on ${connected}: busy nodes erase it shortly`,
     pending.length === 0 && '  every node has erased it',
   ]
   return show(flags, reply, () => text.filter(Boolean).join('\n'), [

@@ -4,7 +4,7 @@ import { basename, dirname, isAbsolute, join, posix } from 'node:path'
 import { byVersion, type Locked, lockedPackages, lockfileNames } from '../../agents/capture/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
 import { projectHere, readText, repositoryOf } from '../../common/files/index.ts'
-import { asSwarmError, codeOf, decodeConsole, orUndefined, SwarmError } from '../../common/index.ts'
+import { codeOf, decodeConsole, orUndefined, SwarmError } from '../../common/index.ts'
 import { annotate, postTo, reportIssues } from '../ci-report.ts'
 import { projectHeader, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
@@ -96,12 +96,7 @@ async function askAbout(changes: Changes, language: string, flags: Flags<'foreca
   let reply = NOTHING
   for (let at = 0; at < all.length; at += CHANGES_MAX) {
     const packages = Object.fromEntries(all.slice(at, at + CHANGES_MAX))
-    const part = await post('/v1/forecast', { packages, language }, headers).catch((error: unknown) => {
-      // A node of an earlier release refuses `language`.
-      if (asSwarmError(error).code !== 'SWARM_BAD_INPUT') throw error
-      return post('/v1/forecast', { packages }, headers)
-    })
-    reply = joined(reply, part)
+    reply = joined(reply, await post('/v1/forecast', { packages, language }, headers))
   }
   return reply
 }

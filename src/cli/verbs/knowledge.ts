@@ -1,4 +1,4 @@
-import { asSwarmError, firstChars, SwarmError } from '../../common/index.ts'
+import { firstChars, SwarmError } from '../../common/index.ts'
 import { projectHere } from '../../common/files/index.ts'
 import type { ItemView, SimilarGroup } from '../../engine/index.ts'
 import { copiesText, firstLine, itemForTerminal, itemMarks } from '../../render/index.ts'
@@ -324,12 +324,7 @@ export async function knowledgeFold(id: string, flags: Flags<'knowledge fold'>):
     ({ self, standing }) => self && standing === 'guest',
   )
   const body = { item: stays, result: 'worked', error: sample }
-  await call(flags, 'POST /v1/outcomes', { body, query: { folded: id } }).catch((error: unknown) => {
-    // A running node of an earlier release refuses the parameter `folded`, without naming the item.
-    const { code, why } = asSwarmError(error)
-    if (code !== 'SWARM_BAD_INPUT' || why.includes(id)) throw error
-    return call(flags, 'POST /v1/outcomes', { body })
-  })
+  await call(flags, 'POST /v1/outcomes', { body, query: { folded: id } })
   const { counts, follows, note, version } = await change(flags, 'DELETE /v1/items/:id', id)
   const remedy = counts ? 'to keep a fix for it, bring the item back, and ask' : 'ask'
   return show(

@@ -96,8 +96,7 @@ export function nodesTable({ nodes: listed, view }: Nodes): string {
   const rows = listed.map((node) => [
     `${plain(node.name)}${node.self ? ' (this)' : ''}`,
     node.role,
-    // Missing from a node of 0.1.0 that runs on after an update.
-    node.standing ?? '-',
+    node.standing,
     isGone(node) ? '-' : (node.stage ?? '-'),
     paint(COLOURS[node.health], node.health),
     isGone(node) || node.rtt_ms === null

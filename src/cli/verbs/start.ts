@@ -383,9 +383,9 @@ export function givenSettings(flags: Flags<'start'>): readonly ShownSetting[] {
 
 /** Returns the settings for which the running node has another value. */
 async function differing(node: LocalNode, wanted: readonly ShownSetting[]): Promise<readonly ShownSetting[]> {
-  const running = wanted.length > 0 ? await runningSettings(node) : undefined
+  const running = wanted.length > 0 ? await runningSettings(node) : []
   return wanted.map(withAbsoluteFile).filter(({ key, value }) => {
-    const now = running?.find((one) => one.key === key)
+    const now = running.find((one) => one.key === key)
     return now !== undefined && JSON.stringify(withAbsoluteFile(now).value) !== JSON.stringify(value)
   })
 }
@@ -443,12 +443,6 @@ export async function restart(flags: Flags<'restart'>): Promise<number> {
   const isNode = node.holder.started !== '' || (await accepts(node.paths.socket))
   const saved = isNode ? savedSettings(node) : undefined
   const running = saved?.settings ?? (await runningSettings(node))
-  if (!running)
-    throw new SwarmError(
-      'SWARM_CONFLICT',
-      `"${node.name}" runs an old version that does not report its settings`,
-      `Stop and start it: mcp-swarm stop ${nodeFlags(node)} && mcp-swarm start ${nodeFlags(node)} --detach, with its flags.`,
-    )
   const earlier = running.filter(({ from }) => from === COMMAND_LINE)
   const kept = earlier.filter(({ key }) => !given.some((one) => one.key === key))
   keepVariables(running)

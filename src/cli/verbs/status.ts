@@ -42,13 +42,9 @@ function memberText({ certificate, excluded }: Status['swarm']): string {
   return excluded ? paint('red', 'no') : `until ${until}, as ${may}`
 }
 
-/** Warns of a lost swarm key, or advises a backup of it while some members are too old to accept a replacement. */
-function keyText({ state_dir: dir, swarm }: Status, flags: string): string | false {
-  if (swarm.key?.lost) return paint('yellow', `${LOST_KEY.why}: ${LOST_KEY.next}${flags}`)
-  const old = swarm.key?.too_old ?? []
-  const text = `keep a copy of ${dir}/swarm.key: ${plain(old.join(', '))} cannot accept a new key if it is lost`
-  return swarm.has_key && old.length > 0 && paint('yellow', text)
-}
+/** Warns of a lost swarm key. */
+const keyText = ({ swarm }: Status, flags: string): string | false =>
+  swarm.key.lost === true && paint('yellow', `${LOST_KEY.why}: ${LOST_KEY.next}${flags}`)
 
 /** Counts the items that `knowledge list` shows, and the hidden ones separately. */
 export const itemsText = ({ hidden = 0, items }: Pick<Status['knowledge'], 'hidden' | 'items'>): string =>

@@ -46,16 +46,7 @@ import {
   type StoredAdmission,
   TRUST_LIST_PAGE,
 } from './messages.ts'
-import {
-  CERTIFICATE_MS,
-  chainEnd,
-  issue,
-  type Issued,
-  type Issuer,
-  issuerOf,
-  Renewal,
-  DELEGATION_GAIN_MS,
-} from './renewal.ts'
+import { chainEnd, issue, type Issued, type Issuer, issuerOf, Renewal, DELEGATION_GAIN_MS } from './renewal.ts'
 
 /*
  * The admission core: decides which nodes become members, stay members, or are removed.
@@ -74,7 +65,7 @@ const HOLDER_MS = 3_000
 /** Reply to a peer that is a member but showed no certificate. */
 export const SAME_SWARM = 'it is a member of this swarm already'
 /** Reply to an invalid request, such as one with a field of a later release. */
-export const UNREADABLE = 'the request cannot be read'
+const UNREADABLE = 'the request cannot be read'
 /** Reply to a request that names another swarm. */
 export const OTHER_SWARM = 'this is another swarm'
 /** Reply of a member that may not admit others, such as a worker. */
@@ -190,10 +181,6 @@ export class Admission {
   get admitsUntil(): number | null {
     return this.#issuer && !this.hasKey ? chainEnd(this.#issuer.mandates) : null
   }
-  /** Names of connected nodes whose version is too old to accept an appointed key. */
-  get tooOld(): readonly string[] {
-    return this.#connected.filter(({ node }) => this.appointing.isOld(node)).map(({ name }) => name)
-  }
   /** True when this node can admit others at the moment. */
   get mayAdmit(): boolean {
     return this.#issuer !== null
@@ -263,7 +250,6 @@ export class Admission {
     if (now >= this.#nextCheckAt || this.#nextCheckAt - now > CHECK_EVERY_MS) {
       this.#nextCheckAt = now + CHECK_EVERY_MS
       this.#disconnectInvalid()
-      this.#renewLegacyMembers()
       this.#warnOfKey(now)
       // A full queue may have dropped an earlier message: this bounds the delay of a revocation.
       for (const peer of this.#up) this.#sendDigest(peer)
@@ -595,15 +581,6 @@ export class Admission {
       `${name} has joined ${how}. If no member approved it: mcp-swarm nodes remove ${node} --revoke, then mcp-swarm nodes rekey --grace 1m`,
     )
     this.#audit('member-admitted', `node ${swarm}`, name, `${node}: ${how}`)
-  }
-
-  /** Renews the delegations of members that run version 0.1.0, which never asks for one. */
-  #renewLegacyMembers(): void {
-    const issuer = this.#issuer
-    if (!issuer) return
-    const soon = this.#parts.clock.now() + CERTIFICATE_MS / 3
-    if (chainEnd(issuer.mandates) < soon + DELEGATION_GAIN_MS) return
-    for (const member of this.#connected) if (chainEnd(member.mandates) < soon) this.#renewFor(issuer, member)
   }
 
   #accept(issued: Issued): void {

@@ -40,8 +40,8 @@ export interface KeyRecoveryParts {
 
 export class KeyRecovery {
   readonly #parts: KeyRecoveryParts
-  /** Connected nodes: true if one holds the swarm's key, undefined if it does not understand appointments. */
-  readonly #peers = new Map<NodeId, boolean | undefined>()
+  /** Connected nodes: those that have sent a digest, and whether each holds the swarm's key. */
+  readonly #peers = new Map<NodeId, boolean>()
   #round: Round | null = null
   #signed: { readonly maker: NodeId; readonly at: number } | null = null
 
@@ -49,19 +49,11 @@ export class KeyRecovery {
     this.#parts = parts
   }
 
-  heard(peer: NodeId, holds: boolean | undefined): void {
+  heard(peer: NodeId, holds: boolean): void {
     this.#peers.set(peer, holds)
   }
   down(peer: NodeId): void {
     this.#peers.delete(peer)
-  }
-  /** True when a connected peer understands appointments; version 0.1.0 does not. */
-  reads(peer: NodeId): boolean {
-    return this.#peers.get(peer) !== undefined
-  }
-  /** True when a peer has shown that it does not understand them. */
-  isOld(peer: NodeId): boolean {
-    return this.#peers.has(peer) && !this.reads(peer)
   }
   /** True when the holder of the old key is neither this node nor connected. */
   get agrees(): boolean {
@@ -72,7 +64,7 @@ export class KeyRecovery {
     return [...this.#peers].find(([, holds]) => holds)?.[0]
   }
 
-  /** Asks the members to sign the key `to`. `connected` lists all connected members, to detect older versions. */
+  /** Asks the members to sign the key `to`. `connected` lists all connected members. */
   start(to: NodeId, graceMs: number, connected: readonly Certificate[], done: Done<Appointment>): void {
     const { authority, clock, electors, issuer, signer } = this.#parts
     const refuse = (why: string, next: string): void => done(failed(new SwarmError('SWARM_CONFLICT', why, next)))
@@ -88,13 +80,7 @@ export class KeyRecovery {
       const why = `the swarm's key is not on this machine, but on ${nameOf(this.holder)}`
       return done(failed(new SwarmError('SWARM_FORBIDDEN', why, 'Run it there.')))
     }
-    const old = connected.filter(({ node }) => this.isOld(node)).map(({ name }) => name)
-    if (old.length > 0)
-      return refuse(
-        `${old.join(', ')} runs an older version that would not accept a key signed by the members`,
-        'Update mcp-swarm there first, or stop that node.',
-      )
-    // A silent peer may have the swarm's key, or be of an older version.
+    // A silent peer may have the swarm's key.
     const silent = connected.filter(({ node }) => !this.#peers.has(node)).map(({ name }) => name)
     if (silent.length > 0)
       return refuse(
@@ -103,7 +89,7 @@ export class KeyRecovery {
       )
     const at = clock.now()
     const wish: DraftAppointment = { swarm: authority.swarm, from: authority.root, to, at, until: at + graceMs }
-    const asked = electors().flatMap(({ node }) => (this.reads(node) ? [node] : []))
+    const asked = electors().flatMap(({ node }) => (this.#peers.has(node) ? [node] : []))
     const votes = [signAppointment(wish, mine.mandates, signer)]
     this.#signed = { maker: signer.self, at }
     this.#round = { wish, votes, waiting: new Set(asked), ends: at + VOTE_TIMEOUT_MS, done }

@@ -39,7 +39,7 @@ const RIVAL_KEY_MS = 90 * 86_400_000
 export interface TrustLists {
   readonly revocations: Revocation[]
   readonly successions: Succession[]
-  /** Left out when empty: version 0.1.0 refuses the field. */
+  /** Left out when empty. */
   readonly appointments?: Appointment[] | undefined
 }
 
@@ -288,7 +288,7 @@ const Shown = z.strictObject({
   certificate: Certificate,
   /** Lets a peer that was offline follow the rotations to the current key. */
   successions: z.array(Succession).max(64),
-  /** Sent only if the certificate chains to an appointed key, which version 0.1.0 refuses anyway. */
+  /** Sent only if the certificate chains to an appointed key. */
   appointments: z.array(Appointment).max(64).optional(),
 })
 type Shown = z.infer<typeof Shown>

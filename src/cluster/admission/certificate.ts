@@ -52,7 +52,7 @@ export const Vote = z.strictObject({
 })
 export type Vote = z.infer<typeof Vote>
 
-/** A replacement for a lost swarm key, signed by members. Unknown to version 0.1.0. */
+/** A replacement for a lost swarm key, signed by members. */
 export const Appointment = z.strictObject({
   swarm: node,
   from: node,

@@ -1,4 +1,4 @@
-export { Admission, MAY_NOT_ADMIT, OTHER_SWARM, SAME_SWARM, UNREADABLE } from './admission.ts'
+export { Admission, MAY_NOT_ADMIT, OTHER_SWARM, SAME_SWARM } from './admission.ts'
 export {
   type AdmissionEffect,
   type AdmissionMessage,

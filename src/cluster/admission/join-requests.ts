@@ -46,7 +46,7 @@ export const JoinRequest = z.strictObject({
   role: z.enum(ROLES),
   version: z.string().max(40),
   ticket: z.strictObject({ ticket: Ticket, proof: signature }).nullable(),
-  /** The sender does not want to join a lone node. Earlier releases refuse a request with this field. */
+  /** The sender does not want to join a lone node. */
   unlessAlone: z.literal(true).optional(),
 })
 export type JoinRequest = z.infer<typeof JoinRequest>
@@ -64,7 +64,7 @@ export const Membership = z.strictObject({
   mandates: z.array(IssuerDelegation).max(DELEGATIONS_MAX).nullable(),
   revocations: z.array(Revocation).max(4_096),
   successions: z.array(Succession).max(64),
-  /** Left out when empty: version 0.1.0 refuses unknown fields. */
+  /** Left out when empty. */
   appointments: z.array(Appointment).max(64).optional(),
 })
 export type Membership = z.infer<typeof Membership>

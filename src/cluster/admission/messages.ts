@@ -19,10 +19,10 @@ export const TRUST_LIST_PAGE = 64
 const TrustListDigest = z.object({
   kind: z.literal('roll'),
   digest: z.string().max(64),
-  /** The sender's certificate, when it was renewed during this connection. Version 0.1.0 neither sends nor reads it. */
+  /** The sender's certificate, when it was renewed during this connection. */
   certificate: Certificate.optional(),
-  /** True when the sender has the swarm's key. Version 0.1.0 does not send it and does not read appointments. */
-  holds: z.boolean().optional(),
+  /** True when the sender has the swarm's key. */
+  holds: z.boolean(),
 })
 /** The sender's revocations and keys, or one page of them. */
 const TrustListPage = z.object({

@@ -32,7 +32,7 @@ export function rankOf({ lineage, mature }: { readonly lineage: ClusterHistory; 
   return { mature, root: lineage.root, depth: lineage.depth, id: lineage.id }
 }
 
-/** A fencing token, which comes with each assigned job. Nodes of release 0.1.0 refuse lower ones. */
+/** A fencing token, which comes with each assigned job. */
 export interface Token {
   readonly gen: number
   readonly lineage: HistoryId

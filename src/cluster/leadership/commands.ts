@@ -216,11 +216,11 @@ export const Command = z.discriminatedUnion('do', [
 ])
 export type Command = z.infer<typeof Command>
 
-/** Maximum length of an entry's key, UTF-16 units. Every release disconnects the sender of a longer one. */
-const ENTRY_KEY_MAX = 80
+/** Maximum length of an entry's key, UTF-16 units. A peer disconnects the sender of a longer one. */
+export const ENTRY_KEY_MAX = 80
 /** Shortens keys from logs of version 0.1.0, which have up to 96 units; the beginning still identifies them. */
 export const shortKey = (key: string): string => key.slice(0, ENTRY_KEY_MAX)
 
-/** True when members of every release can read the entry. */
+/** True when the other members can read the entry. */
 export const isReadable = (key: string, command: Command): boolean =>
   key.length > 0 && key.length <= ENTRY_KEY_MAX && Command.safeParse(command).success

@@ -5,8 +5,8 @@ import type { Decision } from './messages.ts'
 import { datedKey, type SwarmState } from './state.ts'
 
 /*
- * Carries drains and removals through a merge; for each node the later decision wins. Older releases refuse new fields
- * in a legacy, so decisions are sent beside it, and the absorbing leader repeats them as ordinary commands.
+ * Carries drains and removals through a merge; for each node the later decision wins. The fields of a legacy
+ * are fixed, so decisions are sent beside it, and the absorbing leader repeats them as ordinary commands.
  */
 
 const entryOf = ({ roster }: SwarmState, node: NodeId) => Object.values(roster).find((one) => one.node === node)

@@ -219,7 +219,7 @@ export class GroupMember {
     this.#compactIfDue()
   }
 
-  /** Returns false when this member does not lead, or when members of another release could not read the entry. */
+  /** Returns false when this member does not lead, or when the other members could not read the entry. */
   propose(key: string, command: Command): boolean {
     if (!isReadable(key, command)) {
       this.#parts.emit({ do: 'note', level: 'warn', text: `"${command.do}" was not written to the log: not valid` })

@@ -3,22 +3,21 @@ import { type AuditEvent, NODE_NAME, type NodeId } from '../../common/index.ts'
 import { node, ROLES } from '../membership/index.ts'
 import type { RaftBatch, RaftMessage, RaftState } from '../../raft/index.ts'
 import { ClusterHistory, count, historyId, member } from './cluster-history.ts'
-import { Command, DECISIONS_MAX, Enrolled, Legacy, shortKey, topic, TOPICS_MAX } from './commands.ts'
+import { Command, DECISIONS_MAX, Enrolled, ENTRY_KEY_MAX, Legacy, topic, TOPICS_MAX } from './commands.ts'
 
 const id = z.string().min(1).max(80)
 /** Sum of the limits of settings and roster, plus headroom. UTF-16 units. */
 const STATE_UNITS_MAX = 800 * 1024
 /** A command or a whole state as JSON text, parsed where it is used. */
 const text = z.string().max(STATE_UNITS_MAX)
-/** A field that older versions omit and ignore. */
+/** A flag that is false when it is missing. */
 const flag = z.boolean().optional()
 const MEMBERS_MAX = 32
 const members = z.array(member).max(MEMBERS_MAX)
 
 const Config = z.object({ voters: members, outgoing: members, learners: members, learnersNext: members })
 
-/** Nodes of version 0.1.0 send longer keys than they accept. */
-const entryKey = z.string().min(1).max(200).overwrite(shortKey)
+const entryKey = z.string().min(1).max(ENTRY_KEY_MAX)
 
 const Body = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('noop') }),
@@ -86,7 +85,7 @@ const Presence = z.object({
   lot: z.string().max(64),
   /** Topics that its operator assigned to it. */
   topics: z.array(topic).max(TOPICS_MAX),
-  /** Always empty; version 0.1.0 requires the field. */
+  /** Always empty; peers of wire version 1 require the field. */
   talents: z.array(z.tuple([topic, count, count])).max(TOPICS_MAX),
   /** True when the machine recently slept for an hour or more. */
   sleeps: flag,
@@ -128,7 +127,7 @@ const Decision = z.object({
   removed: flag,
 })
 export type Decision = z.infer<typeof Decision>
-/** Sent with a legacy. Older versions omit and ignore the field. */
+/** Sent with a legacy. */
 const decisions = z.array(Decision).max(DECISIONS_MAX).optional()
 
 /** Asks to be enrolled. `legacy`: the sender's data from a history that has no leader. */

@@ -52,7 +52,7 @@ export const mayBring = (from: NodeId, role: Role | undefined, rights: Rights): 
 
 /**
  * Filters the data that a node brings from another history. A setting that a node wrote after its revocation loses, on
- * either side. The leader changes the entry and not how it is applied, so that older releases get the same state.
+ * either side. The leader changes the entry and not how it is applied, so that all members get the same state.
  */
 export function legacyFrom(
   from: NodeId,

@@ -101,10 +101,10 @@ export interface SwarmState {
   topics: Readonly<Record<string, readonly NodeId[]>>
   readonly jobs: Record<string, { readonly node: NodeId; readonly token: Token }>
   bans: readonly NodeId[]
-  /** Nodes that left or were removed, newest last. For display only, because older versions do not update it. */
+  /** Nodes that left or were removed, newest last. For display only, because stored states may lack it. */
   dropped?: readonly NodeId[]
   /**
-   * Time of each node's last drain or removal, for merges. Older versions do not update it, so the outcome of an entry
+   * Time of each node's last drain or removal, for merges. Stored states may lack it, so the outcome of an entry
    * must not depend on it.
    */
   decided?: readonly (readonly [node: NodeId, at: number])[]
@@ -180,7 +180,7 @@ export function apply(
   return outcome
 }
 
-/** Appends the time of a drain or removal to its key, because older releases refuse new fields in a command. */
+/** Appends the time of a drain or removal to its key, because the fields of a command are fixed. */
 export const datedKey = (key: string, at: number): string => `${key} @${Math.floor(at)}`
 
 function recordDecision(state: SwarmState, key: string, command: Command): void {

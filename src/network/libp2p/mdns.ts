@@ -24,16 +24,11 @@ interface MdnsParts {
   readonly peerCount: () => number
 }
 
-/**
- * Returns the mDNS services of a swarm. RFC 6335 allows a service name of 15 characters, and strict resolvers drop
- * longer ones; nodes of version 0.1.0 know only the long name, which is queried less often.
- */
-export function mdnsServices(
-  tag: string,
-  parts: MdnsParts,
-): ((components: MulticastDNSComponents) => PeerDiscovery)[] {
-  const named = (name: string, everyMs: number) => (components: MulticastDNSComponents) => {
-    const serviceTag = `_${name}._udp.local`
+/** Returns the mDNS service of a swarm. */
+export function mdnsService(tag: string, parts: MdnsParts): (components: MulticastDNSComponents) => PeerDiscovery {
+  // RFC 6335 allows a service name of 15 characters, and strict resolvers drop longer ones.
+  const serviceTag = `_mcps-${tag.slice(0, 10)}._udp.local`
+  return (components) => {
     const service = mdns({ serviceTag, interval: NEVER_MS })(components) as PeerDiscovery & {
       readonly mdns?: MdnsSocket
       _onMdnsQuery: OnQuery
@@ -43,11 +38,10 @@ export function mdnsServices(
     service._onMdnsQuery = (packet) => packet.questions[0]?.name === serviceTag && answer(packet)
     let stop: (() => void) | undefined
     return Object.assign(service, {
-      afterStart: () => void (stop = service.mdns && queryInTurns(service.mdns, serviceTag, everyMs, parts)),
+      afterStart: () => void (stop = service.mdns && queryInTurns(service.mdns, serviceTag, MDNS_MS, parts)),
       beforeStop: () => stop?.(),
     })
   }
-  return [named(`mcps-${tag.slice(0, 10)}`, MDNS_MS), named(`mcpswarm-${tag}`, 3 * MDNS_MS)]
 }
 
 /**

@@ -26,7 +26,7 @@ import { DIALS_MAX } from '../redial.ts'
 import type { SwarmSecrets } from '../secrets.ts'
 import type { Gate, Timers } from '../transport.ts'
 import { hostOf } from './join-dialler.ts'
-import { mdnsServices } from './mdns.ts'
+import { mdnsService } from './mdns.ts'
 import { withFewWindowUpdates } from './patches.ts'
 import { directAddresses, type Relays, relayService } from './relay.ts'
 import { type HandshakeEvents, memberHandshake } from './handshake.ts'
@@ -125,7 +125,7 @@ export async function createNode(parts: NodeParts): Promise<Node> {
     connectionMonitor: { enabled: false },
     // libp2p counts from the first sight of an address, even one in daily use. `recentPeers` removes old peers instead.
     peerStore: { maxAddressAge: Infinity, maxPeerAge: Infinity },
-    peerDiscovery: options.mdns === false ? [] : mdnsOf(parts),
+    peerDiscovery: options.mdns === false ? [] : [mdnsOf(parts)],
     services: {
       listeners: (components: { transportManager: Listeners }) => void (listeners = components.transportManager),
       identify: identify(streams),
@@ -215,10 +215,10 @@ const gossipOptions: Parameters<typeof gossipsub>[0] = {
   },
 }
 
-const mdnsOf = (parts: NodeParts): ReturnType<typeof mdnsServices> =>
-  mdnsServices(parts.secrets.tag, { ...parts, random: parts.options.random }).map(
-    (service) => (components) => forwardPeers(parts, 'mdns', service(components)),
-  )
+function mdnsOf(parts: NodeParts): ReturnType<typeof mdnsService> {
+  const service = mdnsService(parts.secrets.tag, { ...parts, random: parts.options.random })
+  return (components) => forwardPeers(parts, 'mdns', service(components))
+}
 
 function dhtOf(parts: NodeParts, kad: typeof Kad, components: KadDHTComponents): KadDHT {
   const dht = kad.kadDHT({

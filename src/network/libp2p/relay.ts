@@ -76,7 +76,7 @@ export class Relays {
 
   async #reserve(relay: NodeId): Promise<void> {
     this.#relays.add(relay)
-    // A member of an older release does not relay.
+    // The member may refuse, or be gone by now.
     await this.#reservations?.addRelay(peerIdFromString(relay), 'configured').catch(() => this.#relays.delete(relay))
   }
 }

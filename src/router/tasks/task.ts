@@ -22,7 +22,7 @@ export type TaskState = (typeof TASK_STATES)[number]
 export const INPUT_BYTES_MAX = 320 * 1024
 /** The answer, or the reason why there is none. UTF-8 bytes, quoted as on the wire. */
 export const ANSWER_BYTES_MAX = 512 * 1024
-/** Earlier holders that a task names; release 0.1.0 accepts no more. */
+/** Earlier holders that a task names; peers accept no more. */
 export const OTHERS_MAX = 16
 
 const node = z.string().refine((text): text is NodeId => isNodeId(text))
@@ -81,7 +81,7 @@ export const TaskHead = Task.pick({
 }).extend({
   /** True when the version is on two disks, or on one if there is no holder. */
   placed: z.boolean(),
-  /** True when the owner has sealed this version. Read by release 0.1.0. */
+  /** True when the owner has sealed this version. Nothing reads it, but peers of wire version 1 require it. */
   settled: z.boolean(),
 })
 export type TaskHead = Readonly<z.infer<typeof TaskHead>>

@@ -504,7 +504,7 @@ export abstract class Tasks {
     this.#live.add(earlier.task.id)
   }
 
-  /** Compares a peer's version with the local one. The peer is the owner, the holder, or runs release 0.1.0. */
+  /** Compares a peer's version with the local one. The peer is the owner or the holder. */
   #receiveHead(from: NodeId, head: Omit<TaskHead, 'settled'>): void {
     const { self } = this.parts
     const mine = this.index.get(head.id)
@@ -515,8 +515,6 @@ export abstract class Tasks {
       this.#mergeFlags(mine, head)
       if (owner !== self) return void (mine.disk === step && marks.push([id, head.epoch, step]))
       this.#confirmed(from, head)
-      // Release 0.1.0 compares an ended task until it hears that all is settled.
-      if (isOver(head) && holder === from && !head.placed) heads.add(id)
     } else if (!beats(mine.task, head)) {
       // Asks the owner for a full copy of its version.
       if (head.holder === self && head.owner === from) return void lacks.add(id)

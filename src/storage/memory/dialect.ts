@@ -95,7 +95,7 @@ export const IS_CURRENT = sql`newest = 1 AND forgotten = 0`
 export const rowsOf = async <Row>(db: MemoryDb, query: RawBuilder<Row>): Promise<readonly Row[]> =>
   (await query.execute(db)).rows
 
-/** Returns the terms of a text, and its pairs of Chinese or Japanese characters. Release 0.1.0 searches only for the former. */
+/** Returns the terms of a text, and its pairs of Chinese or Japanese characters. */
 function termsIn(text: string): readonly string[] {
   const paired = withBigrams(text, true)
   return [...terms(text, TERMS_MAX), ...(paired === text ? [] : terms(paired, TERMS_MAX))]

@@ -131,38 +131,37 @@ longTest("forecast takes the project's own version in yarn.lock from package.jso
   assert.deepEqual(asked, { language: 'javascript', packages: { a: { from: '5.0.0', to: '7.0.0' } } })
 })
 
-longTest(
-  'forecast asks about each language, and about nested copies; an earlier node is asked without the language',
-  async (t) => {
-    const asked: unknown[] = []
-    const home = await homeWith(t, (request, reply) => {
-      if (request.url === '/v1/status') return void reply.end(BEHIND)
-      void json(request).then((body) => {
-        asked.push(body)
-        if ((body as { language?: string }).language !== 'python') return reply.end('{"packages":[],"missing":[]}')
-        return reply.writeHead(400).end('{"code":"SWARM_BAD_INPUT","detail":"there is no field `language`"}')
-      })
+longTest('forecast asks about each language, and about nested copies', async (t) => {
+  const asked: unknown[] = []
+  const home = await homeWith(t, (request, reply) => {
+    if (request.url === '/v1/status') return void reply.end(BEHIND)
+    void json(request).then((body) => {
+      asked.push(body)
+      reply.end('{"packages":[],"missing":[]}')
     })
-    const git = (...args: string[]) =>
-      execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: home.dir })
-    const write = (version: string): void => {
-      const packages = {
-        'node_modules/redis': { version: '3.0.0' },
-        'node_modules/a/node_modules/redis': { version },
-      }
-      writeFileSync(join(home.dir, 'package-lock.json'), JSON.stringify({ packages }))
-      writeFileSync(join(home.dir, 'requirements.txt'), `redis==${version}\n`)
+  })
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: home.dir })
+  const write = (version: string): void => {
+    const packages = {
+      'node_modules/redis': { version: '3.0.0' },
+      'node_modules/a/node_modules/redis': { version },
     }
-    git('init', '-q')
-    write('4.0.0')
-    git('add', 'package-lock.json', 'requirements.txt')
-    git('commit', '-qm', 'start')
-    write('5.0.0')
-    assert.match((await home.cli(['forecast', ...NODE])).stdout, /^2 packages changed/)
-    const packages = { redis: { from: '4.0.0', to: '5.0.0' } }
-    assert.deepEqual(asked, [{ packages, language: 'javascript' }, { packages, language: 'python' }, { packages }])
-  },
-)
+    writeFileSync(join(home.dir, 'package-lock.json'), JSON.stringify({ packages }))
+    writeFileSync(join(home.dir, 'requirements.txt'), `redis==${version}\n`)
+  }
+  git('init', '-q')
+  write('4.0.0')
+  git('add', 'package-lock.json', 'requirements.txt')
+  git('commit', '-qm', 'start')
+  write('5.0.0')
+  assert.match((await home.cli(['forecast', ...NODE])).stdout, /^2 packages changed/)
+  const packages = { redis: { from: '4.0.0', to: '5.0.0' } }
+  assert.deepEqual(asked, [
+    { packages, language: 'javascript' },
+    { packages, language: 'python' },
+  ])
+})
 
 longTest('forecast counts no downgrade when one of two copies of a package comes or goes', async (t) => {
   const home = new Home(t)

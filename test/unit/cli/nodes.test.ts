@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { nodesTable, unreachedLines } from '../../../src/cli/verbs/nodes.ts'
+import { unreachedLines } from '../../../src/cli/verbs/nodes.ts'
 
 const lost = (id: string, name: string, host: string): Parameters<typeof unreachedLines>[0]['unreached'][number] => ({
   id,
@@ -22,12 +22,4 @@ test('nodes that do not answer have one line for each machine, by name', () => {
   assert.deepEqual(unreachedLines({ nodes: connected, unreached }), [
     'not reached: ben at /ip4/10.0.0.3/tcp/7801 (there is no route to it)',
   ])
-})
-
-test('the table shows the reply of a node of 0.1.0, which has no standing and no stage', () => {
-  const since = new Date().toISOString()
-  const node = { id: '12D3a', name: 'ben', role: 'auto', version: '0.1.0', health: 'healthy', self: true, since }
-  const nodes = [{ ...node, rtt_ms: 0, items: 3, ahead: null, behind: null, heard: null }]
-  const reply = { view: { name: 'ben', health_score: 0 }, nodes } as unknown as Parameters<typeof nodesTable>[0]
-  assert.match(nodesTable(reply), /ben \(this\) +auto +- +- +healthy .* 0\.1\.0/)
 })

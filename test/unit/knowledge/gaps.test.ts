@@ -45,11 +45,6 @@ test('pulls span gaps that the version vector had no room for, until a page lack
   assert.deepEqual(of(replica.receive(peer, { kind: 'page', id: 1, revisions: held }), 'send'), [])
 })
 
-test('a release that reads one entry for each origin gets the first thousand ranges', () => {
-  const ranges = new Map(headsWith(2_500).gone).get(ORIGIN) ?? []
-  assert.deepEqual([ranges.length, ranges[0]], [1_000, [2, 2]])
-})
-
 longTest('a version vector with too many gaps is cut to fit into a frame', () => {
   assert.ok(encode(headsWith(100_000, 1_000_001)).length < FRAME_BYTES_MAX)
 })
@@ -77,23 +72,20 @@ longTest('a version vector of 20,000 origins is sent in parts, and counts when a
   assert.equal(replica.missing, origins.length)
 })
 
-longTest('only a node that joins the parts of a version vector drops what they report as collected', () => {
+longTest('a node drops what all parts of a version vector report as collected', () => {
   const origins = Array.from({ length: 10_001 }, (_, at) => originId(nodeId(`n${at}`), '00000001'))
   const sender = newReplica('a', undefined, {
     gone: { sure: new Map(origins.map((origin) => [origin, [[1, 1] as const]])), reported: new Map() },
     sideTable: [{ kind: 'mark', key: 'collected-up-to', body: '100 agreed' }],
   })
   const parts = of(sender.up(nodeId('b')), 'send').map(({ message }) => message)
-  const dropped = [Heads, Heads.omit({ part: true, partCollected: true })].map((schema) => {
-    const replica = newReplica('b', undefined, {
-      have: new Map(origins.map((origin) => [origin, [[1, 1] as const]])),
-    })
-    replica.up(nodeId('a'))
-    for (const part of parts) replica.receive(nodeId('a'), schema.parse(part))
-    replica.setWatermark({ stamp: 100, sum: 'agreed' })
-    replica.summed(100, null, ok('0'.repeat(64)))
-    return of(Array.from({ length: 50 }, () => replica.tick()).flat(), 'drop').find(({ until }) => until > 0)?.numbers
-      .length
+  const replica = newReplica('b', undefined, {
+    have: new Map(origins.map((origin) => [origin, [[1, 1] as const]])),
   })
-  assert.deepEqual(dropped, [origins.length, undefined])
+  replica.up(nodeId('a'))
+  for (const part of parts) replica.receive(nodeId('a'), Heads.parse(part))
+  replica.setWatermark({ stamp: 100, sum: 'agreed' })
+  replica.summed(100, null, ok('0'.repeat(64)))
+  const drop = of(Array.from({ length: 50 }, () => replica.tick()).flat(), 'drop').find(({ until }) => until > 0)
+  assert.equal(drop?.numbers.length, origins.length)
 })

@@ -42,19 +42,22 @@ test('a node that was away drops everything without a pause between the steps', 
   assert.equal(gc.agreed, 100)
 })
 
-test('items of several nodes keep their versions only if all members can keep them', () => {
-  for (const ability of [{}, { keepsContested: true }]) {
-    const [a, b, job, gc] = [nodeId('a'), nodeId('b'), new GcWatermarkJob(), new GarbageCollection([])]
-    const view = { now: 2, keepMs: 1, members: [a, b], connected: () => true, current: null }
-    job.tick(view)
-    job.tick(view)
-    const answer = { kind: 'cut-sum', id: 1, until: 1024, sum: 'same' } as const
-    job.answered(a, { ...answer, ...ability })
-    const [agreed] = job.answered(b, { ...answer, keepsContested: true })
-    assert.ok(agreed?.do === 'agree')
-    gc.set(agreed.mark)
-    assert.deepEqual(gc.summed(ok('same')), [{ do: 'collect', until: 1024, ...ability }])
-  }
+test('items of several nodes keep their versions, except under a stored watermark without that rule', () => {
+  const [a, job] = [nodeId('a'), new GcWatermarkJob()]
+  const view = { now: 2, keepMs: 1, members: [a], connected: () => true, current: null }
+  job.tick(view)
+  job.tick(view)
+  const [agreed] = job.answered(a, { kind: 'cut-sum', id: 1, until: 1024, sum: 'same' })
+  assert.ok(agreed?.do === 'agree')
+  const calls = [agreed.mark, { stamp: 1024, sum: 'same' }].flatMap((mark) => {
+    const gc = new GarbageCollection([])
+    gc.set(mark)
+    return gc.summed(ok('same'))
+  })
+  assert.deepEqual(calls, [
+    { do: 'collect', until: 1024, keepsContested: true },
+    { do: 'collect', until: 1024 },
+  ])
 })
 
 test('the job names no absent member once a merge has brought a later watermark', () => {

@@ -21,6 +21,7 @@ const theirs = deriveSecrets(generateNodeKey().self, groupKeyOf(randomBytes(32))
 const words: BeaconPayload = {
   v: 1,
   id: nodeId('12D3KooWabc'),
+  boot: 'first',
   tcp: 7801,
   ask: true,
   founded: 5,

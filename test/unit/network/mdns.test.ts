@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { EventEmitter } from 'node:events'
 import { test, type TestContext } from 'node:test'
 import { seededRandom } from '../../../src/common/index.ts'
-import { MDNS_MS, mdnsServices, type MdnsSocket, queryInTurns } from '../../../src/network/libp2p/mdns.ts'
+import { MDNS_MS, mdnsService, type MdnsSocket, queryInTurns } from '../../../src/network/libp2p/mdns.ts'
 import { systemTimers } from '../../../src/network/transport.ts'
 
 const NAME = '_mcps-test._udp.local'
@@ -57,7 +57,7 @@ test('the last node goes on asking, also while other services are asked for, unt
 test("other programs' queries do not make the node list its addresses", (t) => {
   const getAddresses = t.mock.fn(() => [])
   const log = Object.assign(() => {}, { trace: () => {} })
-  const [create] = mdnsServices('0123456789ab', { peerCount: () => 0, random: seededRandom(1), timers: systemTimers })
+  const create = mdnsService('0123456789ab', { peerCount: () => 0, random: seededRandom(1), timers: systemTimers })
   const service = create?.({ addressManager: { getAddresses }, logger: { forComponent: () => log } } as never)
   // The library passes the queries of its open socket to this method.
   const opened = Object.assign(service as unknown as { _onMdnsQuery(packet: object): void }, { mdns: {} })

@@ -143,19 +143,7 @@ test('a restart keeps the successor and the revocations that an appointed key si
   assert.deepEqual([authority.root, authority.isRevoked(founder.self)], [one.authority.root, true])
 })
 
-test('a member counts as too old only after it has sent a message of an older release', () => {
-  const [one, other] = new Members(2).all
-  assert.ok(one && other)
-  const { name, node } = other.certificate
-  one.up(node)
-  assert.deepEqual(one.tooOld, [])
-  one.receive(node, { kind: 'roll', digest: other.authority.digest })
-  assert.deepEqual(one.tooOld, [name])
-  one.receive(node, { kind: 'roll', digest: other.authority.digest, holds: false })
-  assert.deepEqual(one.tooOld, [])
-})
-
-test('a member that has not answered since it connected is not called an older version', () => {
+test('no key is replaced while a connected member has not answered', () => {
   const members = new Members(4)
   members.connect(1, 2)
   const [, one, , silent] = members.all

@@ -13,8 +13,8 @@ import { type Entry, timings } from '../../../../src/raft/index.ts'
 import { decode, encode } from '../../../../src/engine/index.ts'
 
 /*
- * The entries that 0.1.0 reads, with its limits. They are copied, so that changes of the product's schema do not
- * change them: a node of 0.1.0 disconnects a peer that sends any other entry.
+ * The entries of wire version 1, with their limits. They are copied, so that changes of the product's schema do not
+ * change them: a released node disconnects a peer that sends any other entry.
  */
 const KEY_MAX = 80
 const member = z.string().refine(isMemberId)
@@ -160,7 +160,7 @@ function leading(keep: readonly Entry[] = []) {
   return group
 }
 
-test('0.1.0 can read every kind of proposed entry', () => {
+test('a released node can read every kind of proposed entry', () => {
   const { seat, written } = leading()
   for (const [kind, command] of Object.entries(commands)) assert.ok(seat.propose(`${kind} 1`, command), kind)
   const proposed = written.flatMap(({ body }) => (body.kind === 'data' ? [JSON.parse(body.data) as unknown] : []))
@@ -168,7 +168,7 @@ test('0.1.0 can read every kind of proposed entry', () => {
   for (const command of proposed) assert.deepEqual(Released.parse(command), command)
 })
 
-test('an entry that 0.1.0 cannot read is not proposed', () => {
+test('an entry that a released node cannot read is not proposed', () => {
   const { seat, written } = leading()
   const before = written.length
   assert.equal(seat.propose('k'.repeat(KEY_MAX + 1), commands.mature), false)
@@ -176,7 +176,7 @@ test('an entry that 0.1.0 cannot read is not proposed', () => {
   assert.equal(written.length, before)
 })
 
-test('a node with a changed role is enrolled by an entry that 0.1.0 can read', () => {
+test('a node with a changed role is enrolled by an entry that a released node can read', () => {
   const { seat, settle, written } = leading()
   const duties = new LeaderDuties({
     local: seat,
@@ -194,7 +194,7 @@ test('a node with a changed role is enrolled by an entry that 0.1.0 can read', (
   for (const { body } of written) assert.ok(body.kind !== 'data' || body.key.length <= KEY_MAX, JSON.stringify(body))
 })
 
-test('a longer key written by 0.1.0 is read and passed on in a readable form', () => {
+test('a longer key that 0.1.0 stored is read and passed on in a readable form', () => {
   const long = `enrol ${newMember(b, random)} 12345678`
   const entry: Entry = {
     index: 2,
@@ -205,7 +205,7 @@ test('a longer key written by 0.1.0 is read and passed on in a readable form', (
   const [kept] = seat.raft.log.slice(2, 2, 2)
   assert.ok(kept?.body.kind === 'data' && long.startsWith(kept.body.key) && kept.body.key.length === KEY_MAX)
   assert.ok(seat.state.mature)
-  const fetched = { kind: 'fetched', lineage: home.id, from: 1, entries: [entry], whole: null } as const
+  const fetched = { kind: 'fetched', lineage: home.id, from: 1, entries: [kept], whole: null } as const
   const received = decode(encode(fetched as never))
   assert.ok(received.ok && received.value.kind === 'fetched')
   assert.deepEqual(received.value.entries, [kept])
