@@ -1,5 +1,5 @@
 import { codeOf, errorTable, SwarmError } from '../common/index.ts'
-import { errorJson, explained, outJson, printError } from './print.ts'
+import { errorJson, explained, out, outJson, printError } from './print.ts'
 
 const NODE_MAJOR_MIN = 26
 const args = process.argv.slice(2)
@@ -58,6 +58,10 @@ async function runVerb(): Promise<void> {
   ])
   const [verb = ''] = args
   const program = createProgram(/^(?:-.*|help|completion|)$/.test(verb) ? undefined : verb)
+  if (verb === 'help' && args[1] === 'all') {
+    out((await import('./help.ts')).allCommands(program))
+    return leave(0)
+  }
   try {
     // Commander's own `help` ignores a subcommand.
     const isHelp =

@@ -15,6 +15,7 @@ import {
   type ValuesOf,
   withDefault,
 } from './flags.ts'
+import { EVERYDAY } from './help.ts'
 
 /* All commands with their arguments and flags. */
 
@@ -26,7 +27,7 @@ export type Flags<Name extends string> = Common &
   ValuesOf<Extract<(typeof COMMANDS)[number], { usage: Name | `${Name} ${'<' | '['}${string}` }>['parts']>
 
 export interface CommandRow<Verb, Usage = string, Own = Parts> {
-  /** Heading of the command in `--help`; undefined for a subcommand. */
+  /** Heading of the command in `help all`; undefined for a subcommand. */
   readonly group: string | undefined
   /** The name, and arguments that need no explanation. */
   readonly usage: Usage
@@ -44,7 +45,7 @@ const grouped =
     verb?: Verb,
     parts = {} as Own,
   ): CommandRow<Verb, Usage, Own> => ({ group, usage, about, verb, parts })
-const everyday = grouped('Everyday:')
+const everyday = grouped(EVERYDAY)
 const knowledgeCommand = grouped('Knowledge:')
 const nodeCommand = grouped('Node:')
 const swarmCommand = grouped('Swarm:')
@@ -144,12 +145,7 @@ export const COMMANDS = [
     // Passed by `--detach` to the background process, which no supervisor watches.
     '--restart-after-fault': ['', (flag) => flag.hideHelp()],
   }),
-  nodeCommand(
-    'restart',
-    'restart the node in the background; new flags are added to its current ones',
-    'start.restart',
-    START_FLAGS,
-  ),
+  nodeCommand('restart', 'restart the node in the background, adding any new flags', 'start.restart', START_FLAGS),
   nodeCommand('service', 'run the node as a service of systemd or macOS', 'service.serviceStatus', SCOPE_FLAGS),
   sub('service install', 'install and start the service; takes the flags of `start`', 'service.serviceInstall', {
     ...START_FLAGS,
@@ -199,11 +195,7 @@ export const COMMANDS = [
   sub('nodes rekey', 'replace the key of the swarm', 'nodes.rekey', {
     '--grace <time>': ['how long the old key stays valid: 90s, 12h, up to 365d (default: 7d)', read(duration)],
   }),
-  sub(
-    'nodes new-identity',
-    'give a stopped node a new identity, after it was copied, renamed or revoked',
-    'nodes.newIdentity',
-  ),
+  sub('nodes new-identity', 'give a copied, renamed or revoked node a new identity', 'nodes.newIdentity'),
   sub('nodes drain', 'take a node out of service, or return it with --off', 'nodes.nodesDrain', {
     '<node>': 'name or id of the node',
     '--off': 'return it to service',
@@ -251,7 +243,7 @@ export const COMMANDS = [
     '--since <time>': 'only lines since this date or age: 2026-11-22T16:00:00Z, 10m, 7d',
     '--level <level>': ['lowest level shown', LEVEL],
   }),
-  nodeCommand('report', 'show errors that recur in the swarm, and the time that known fixes saved', 'status.report', {
+  nodeCommand('report', 'show recurring errors, and the time that known fixes saved', 'status.report', {
     '--days <count>': ['number of days, 1 to 7 (default: 7)', read(count)],
     '--week': 'the last 7 days',
   }),
@@ -316,34 +308,23 @@ export const COMMANDS = [
     '<command...>': 'the command and its arguments, after --',
     '--no-pty': 'do not run the command in a pseudo-terminal',
   }),
-  knowledgeCommand(
-    'compare',
-    'show what differs between machines where a command fails and passes',
-    'compare.compare',
-    { '<command...>': 'the command and its arguments, after --' },
-  ),
-  knowledgeCommand(
-    'forecast',
-    'show which changed packages broke other projects, before you upgrade',
-    'forecast.forecast',
-    {
-      '[range]': 'Git revision or range, such as main...HEAD, or the old lockfile (default: HEAD)',
-      '[file]': 'the new lockfile',
-      '--node <url>': 'address of the node to ask; its API key is read from SWARM_API_KEY',
-      '--code-quality <file>': 'write the result as a GitLab Code Quality report',
-    },
-  ),
-  knowledgeCommand('ci', 'run a build command in CI, and annotate its failure with the known fix', 'ci.ci', {
+  knowledgeCommand('compare', 'compare the machines where a command fails and passes', 'compare.compare', {
+    '<command...>': 'the command and its arguments, after --',
+  }),
+  knowledgeCommand('forecast', 'show which of your package upgrades broke other projects', 'forecast.forecast', {
+    '[range]': 'Git revision or range, such as main...HEAD, or the old lockfile (default: HEAD)',
+    '[file]': 'the new lockfile',
+    '--node <url>': 'address of the node to ask; its API key is read from SWARM_API_KEY',
+    '--code-quality <file>': 'write the result as a GitLab Code Quality report',
+  }),
+  knowledgeCommand('ci', 'run a build in CI, and annotate its failure with the known fix', 'ci.ci', {
     '<command...>': 'the command and its arguments, after --',
     '--node <url>': 'address of the node to ask; its API key is read from SWARM_API_KEY',
     '--code-quality <file>': 'write the known fix as a GitLab Code Quality report',
   }),
-  knowledgeCommand(
-    'learn',
-    'import fixes from past sessions of coding agents and from the Git history of this project',
-    'learn.learn',
-    { '--yes': 'save all found fixes without asking' },
-  ),
+  knowledgeCommand('learn', 'import fixes from past agent sessions and the Git history', 'learn.learn', {
+    '--yes': 'save all found fixes without asking',
+  }),
   everyday('share', 'save a fix, guide or note for everyone (flags, JSON file or pipe)', 'share.share', {
     '[file]': 'JSON file (- is standard input)',
     ...ITEM_FLAGS,
@@ -356,7 +337,7 @@ export const COMMANDS = [
     '--project': 'offer it only in clones of this project',
     '--visibility <who>': ['who can see it', VISIBILITY],
   }),
-  knowledgeCommand('knowledge', 'list, edit and search the shared knowledge'),
+  knowledgeCommand('knowledge', 'list (the default), search and edit the shared knowledge'),
   sub('knowledge list', 'list items, newest first; filter them by flags', 'knowledge.knowledgeList', LIST_FLAGS),
   sub(
     'knowledge search <words...>',
@@ -407,22 +388,17 @@ export const COMMANDS = [
   }),
   sub(
     'knowledge conflicts [id]',
-    'list items edited on two nodes at once; with an id, compare their versions',
+    'list items edited on two nodes at once, or compare the versions',
     'versions.knowledgeConflicts',
   ),
-  sub(
-    'knowledge merge <id>',
-    'resolve a conflict: pick a version, or merge in $EDITOR or from a file',
-    'versions.knowledgeMerge',
-    {
-      '--take <version>': 'use the text of this version',
-      '--from <file>': 'use the text in this JSON file (- is standard input)',
-      '--expected <versions>': [
-        'fail if the current version is another one; with a list (A,B), if any version is',
-        read(list),
-      ],
-    },
-  ),
+  sub('knowledge merge <id>', 'resolve a conflict by picking or merging versions', 'versions.knowledgeMerge', {
+    '--take <version>': 'use the text of this version',
+    '--from <file>': 'use the text in this JSON file (- is standard input)',
+    '--expected <versions>': [
+      'fail if the current version is another one; with a list (A,B), if any version is',
+      read(list),
+    ],
+  }),
   sub('knowledge dismiss <id>', 'keep the current version and drop a conflicting one', 'versions.knowledgeDismiss', {
     '<version>': 'a version, or its first characters',
   }),
@@ -447,18 +423,13 @@ export const COMMANDS = [
     '--private': 'include private items of this node',
     '--force': 'replace an existing file',
   }),
-  knowledgeCommand(
-    'import',
-    'import items from JSON lines, Markdown notes or other memory tools',
-    'bulk.importItems',
-    {
-      '[file]': 'file written by `mcp-swarm export`, or a folder of notes (default: standard input)',
-      '--visibility <who>': ['who can see them, also those that are private in the file', VISIBILITY],
-      '--project': 'offer them only in clones of this project; private items stay private',
-      '--restore': 'replace newer and deleted items too',
-      '--prune': 'delete the items of Markdown sections and pages that were removed',
-    },
-  ),
+  knowledgeCommand('import', 'import items from JSON lines, Markdown or other memory tools', 'bulk.importItems', {
+    '[file]': 'file written by `mcp-swarm export`, or a folder of notes (default: standard input)',
+    '--visibility <who>': ['who can see them, also those that are private in the file', VISIBILITY],
+    '--project': 'offer them only in clones of this project; private items stay private',
+    '--restore': 'replace newer and deleted items too',
+    '--prune': 'delete the items of Markdown sections and pages that were removed',
+  }),
   knowledgeCommand('outcome', 'report whether a fix worked', 'trust.outcome', {
     '<of>': 'receipt of an answer (r_…) or id of an item (k_…)',
     '<result>': [
@@ -477,34 +448,18 @@ export const COMMANDS = [
     '--show <id>': 'show the effect of a purge on this node',
     '--undo <id>': 'undo a purge',
   }),
-  knowledgeCommand(
-    'block',
-    'ignore an author on your nodes; without an author, list the blocked ones',
-    'trust.block',
-    { '[author]': 'name or id of a node, or the owner of several' },
-  ),
+  knowledgeCommand('block', 'ignore an author on your nodes, or list the blocked ones', 'trust.block', {
+    '[author]': 'name or id of a node, or the owner of several',
+  }),
   knowledgeCommand('unblock', 'unblock an author', 'trust.unblock', { '<author>': 'the author, as it was blocked' }),
-  knowledgeCommand(
-    'project',
-    'show whether the errors and fixes of this repository reach the team',
-    'project.project',
-  ),
+  knowledgeCommand('project', 'show whether errors and fixes from here reach the team', 'project.project'),
   sub('project list', 'list your repositories, and which are team projects', 'project.projectList'),
-  sub(
-    'project share',
-    'make this repository a team project, and share the fixes that waited',
-    'project.projectShare',
-  ),
+  sub('project share', 'make this repository a team project, and share its waiting fixes', 'project.projectShare'),
   sub('project keep', 'keep everything of this repository on this machine', 'project.projectKeep'),
-  sub(
-    'project withdraw',
-    'erase from other nodes your captured fixes that would not be shared today',
-    'project.projectWithdraw',
-    {
-      '--yes': 'do not ask',
-    },
-  ),
-  memoryCommand('folders', "synchronise agents' memories and instructions across your machines", 'folders.folders'),
+  sub('project withdraw', 'erase your captured fixes that should not be on other nodes', 'project.projectWithdraw', {
+    '--yes': 'do not ask',
+  }),
+  memoryCommand('folders', "keep agents' memories and instructions equal on your machines", 'folders.folders'),
   sub('folders add <path>', 'share a folder or file with your other machines', 'folders.foldersAdd', {
     '--as <name>': 'its name on all machines (default: the path in your home directory)',
     '--key <file>': 'file with the key of another machine of yours (- is standard input)',
@@ -512,14 +467,9 @@ export const COMMANDS = [
   sub('folders remove', 'stop sharing a folder; its files stay', 'folders.foldersRemove', {
     '<path>': 'path or name',
   }),
-  sub(
-    'folders confirm',
-    'delete on your other machines the many files that were deleted here',
-    'folders.foldersConfirm',
-    {
-      '<path>': 'path or name',
-    },
-  ),
+  sub('folders confirm', 'apply a waiting deletion of many files to your other machines', 'folders.foldersConfirm', {
+    '<path>': 'path or name',
+  }),
   sub('folders restore', 'get back the files whose deletion waits for a confirmation', 'folders.foldersRestore', {
     '<path>': 'path or name',
   }),
@@ -572,7 +522,7 @@ export const COMMANDS = [
   sub('personality list', 'list all personalities', 'personality.personalityList'),
   sub(
     'personality show [name]',
-    'show a personality with its prompt (default: the one used in this folder)',
+    'show a personality with its prompt (default: the one used here)',
     'personality.personalityShow',
     {
       '--lang <language>': 'language, if the personality has it: de, pt-BR',
@@ -588,7 +538,7 @@ export const COMMANDS = [
   }),
   sub(
     'personality edit <name>',
-    'change a personality, also a built-in one, in your editor or from a file',
+    'change a personality in your editor or from a file',
     'personality.personalityEdit',
     {
       '-f, --from <file>': 'read it from this file, YAML or JSON (- is standard input)',
@@ -638,7 +588,7 @@ export const COMMANDS = [
     '--seconds <count>': ['duration, 1 to 600 (default: 20)', read(between(1, 600))],
   }),
   tool('top', 'show the nodes and the newest requests, refreshed every second', 'status.top'),
-  tool('bugreport', 'write a file with the state of the node and its log, without secrets', 'bugreport.bugreport', {
+  tool('bugreport', 'write the state and log of the node to a file, redacted', 'bugreport.bugreport', {
     '[file]': 'default: mcp-swarm-report-DATE.txt in this folder',
   }),
   tool('uninstall', 'remove all files, the service and the settings of agents', 'uninstall.uninstall', {

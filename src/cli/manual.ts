@@ -1,23 +1,24 @@
 /**
- * Extra help for `--help` and docs/cli.md, by command name: paragraphs on behaviour that the flags do not show, then an
- * example, which starts at the first line that begins with `$`.
+ * The manual, by command name: paragraphs on behaviour that the flags do not show, then an example, which starts at the
+ * first line that begins with `$`. `--help` shows the first paragraph and the commands of the example; docs/cli.md and
+ * the manual page show everything.
  */
 export const MANUAL: Readonly<Record<string, string>> = {
-  ask: `Searches fixes, guides and past questions together. A text of more than 3 lines or 500 characters is treated as the output of a program, and only fixes are searched. A question also finds the section of an imported page that is about it, which is shown above a built-in guide, or below it if it fits less well.
-
-Exit code 4: nothing known.
+  ask: `Searches fixes, guides and past questions together. A text of more than 3 lines or 500 characters is treated as the output of a program, and only fixes are searched. A question also finds the section of an imported page that is about it. Exit code 4: nothing known.
 $ mcp-swarm ask "how do we release"
 ✓ known guide  Release a new version of the shop
   1/3  Update CHANGELOG.md
   2/3  git tag vX.Y.Z && git push --tags
   3/3  Approve the deployment in CI`,
-  resolve: `The error can be piped in, typed, or read from a file; UTF-8, UTF-16 and Windows-1252 are accepted, and errors in the Chinese, Japanese, Korean and Russian code pages. It may be quoted or escaped, have line numbers, or be a JUnit report or a Jupyter notebook. A few words work too, even misspelt or unfinished ones: mcp-swarm resolve EADDRINUSE.
+  resolve: `The error can be piped in, typed, or read from a file. A few words work too: mcp-swarm resolve EADDRINUSE. The answer is a known fix, up to three possible matches, or "nothing known". Exit code 4: nothing known, or no error in the text.
+
+The text may be UTF-8 or UTF-16. It may be quoted or escaped, have line numbers, or be a JUnit report or a Jupyter notebook.
 
 "known fix": almost certainly the same problem. "unconfirmed fix": the same, but from a guest and not confirmed yet, or it failed for you, or often for others. "possible matches": up to three fixes of similar problems; check which one is yours. A fix marked "adapted" was saved for another name, port or path, and shows yours instead.
 
 A mark after a command says what it may do: network, writes or destructive.
 
-Input over 7 MiB is cut to its first 3 MiB and last 4 MiB. Exit code 4: nothing known, or no error in the text.
+Input over 7 MiB is cut to its first 3 MiB and last 4 MiB.
 $ npm test 2>&1 | mcp-swarm resolve
 ✓ known fix  Cannot find module 'left-pad'
   Install the missing package
@@ -26,13 +27,13 @@ $ npm test 2>&1 | mcp-swarm resolve
   why: same message, same tool node (exact, confidence 1.00)
   evidence: worked 7 of 8 times for 4 people
   from: alpha, 3 min ago, k_yvw2vwkqqwz2kkru`,
-  guide: `Searches shared guides, then 118 built-in ones. The project's languages and tools are read from its manifests in this folder or up to four folders above, and in parts such as frontend/ and apps/*; only their names and major versions are sent to the node. A guide for another major version is never known. The first steps of a built-in guide are marked "may be done" if their checks find something here. Unless a guide of the team is known, the team's page that fits the goal best is named first.
+  guide: `Searches the team's guides, then the built-in ones, for the languages and tools of this project. --check shows which steps are done here. Exit code 4: no guide. 5: checks refused.
+
+The project's languages and tools are read from its manifests in this folder or up to four folders above, and in parts such as frontend/ and apps/*; only their names and major versions are sent to the node. A guide for another major version is never known. The first steps of a built-in guide are marked "may be done" if their checks find something here. Unless a guide of the team is known, the team's page that fits the goal best is named first.
 
 --check runs the check of each step in this project, with sh (on Windows, the Bash of Git). Most checks of built-in guides search for a word, so look at the line that they found; --step shows the whole command. A step is done, open (nothing found), failed, or unchecked (no check, a redacted value in it, or it needs --allow). Read-only checks time out after 10 s, others after 5 minutes. Destructive commands never run, and checks of an unconfirmed guide only with --allow. Exit code 0 if all steps are done, otherwise 1.
 
 --from-commits makes a draft with one step per commit. Edit it, then save it: mcp-swarm share guide.json.
-
-Exit code 4: no guide. 5: checks refused.
 $ mcp-swarm guide "support a dark theme in our frontend"
 ✓ known guide  Add dark mode to a React app
   1/5  Move every colour into CSS custom properties on \`:root\`.
@@ -43,30 +44,32 @@ $ mcp-swarm guide k_d4v6rgefcb76ryp2 --check --allow writes
 Start a Fastify API with tests: 3 of 5 steps done`,
   explain: `Shows the errors found in the text, their fingerprints, and every item that was compared, with the parts of its confidence. Lists the three best matching built-in fixes too. Exit code 4: no error in the text.
 $ mcp-swarm explain build.log`,
-  run: `The exit code is that of the command: 126 if it cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command runs in a pseudo-terminal, unless it is started with &. Ctrl-Z and fg work there; bg needs --no-pty. The command does not inherit descriptor 3, which make uses for parallel jobs. It gets your environment unchanged; NODE_OPTIONS applies only to it.
+  run: `If the same command succeeds later, what made the difference is saved as a fix, and shared if this is a team project. The exit code is that of the command. Put the flags of run before the command.
 
-If the same command succeeds later, what made the difference is saved as a fix: commands that succeeded in between, edited files, an added option that configures the build (--features, -tags), or a runner before the command (uv run, bundle exec). Nothing is saved if the cause is unclear. This needs git; set capture to ask or off to change it.
+The exit code is 126 if the command cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command runs in a pseudo-terminal, unless it is started with &. Ctrl-Z and fg work there; bg needs --no-pty. The command does not inherit descriptor 3, which make uses for parallel jobs. It gets your environment unchanged; NODE_OPTIONS applies only to it.
+
+A saved fix has the commands that succeeded in between, edited files, an added option that configures the build (--features, -tags), or a runner before the command (uv run, bundle exec). Nothing is saved if the cause is unclear. This needs git; set capture to ask or off to change it.
 
 In a team project (see "project"), commands, plain settings and the dependencies in build files are shared, without the output and the values. Elsewhere the fix stays on this machine. Other edits, up to 30 lines, stay on this machine until "knowledge publish". Ignored files, logs and the settings of editors and agents do not count as edits.
 
 Each project keeps 50 captured edits of source code; older ones are deleted unless they helped again, or were edited or published.
-
-Put the flags of run before the command.
 $ mcp-swarm run -- npm test
 …the output of npm test…
 
 ✗ npm test exited 1
 ✓ known fix  Cannot find module 'left-pad'
   npm install left-pad`,
-  compare: `Does not run the command. It compares the last failure and the last success of the command on each connected machine, as "run" and the hooks of agents recorded them: system, versions of runtimes and of the lockfile's packages, hashes of configuration files, and names of environment variables, never their values. Machines that fail with another error are left out. Other machines are asked only in a team project, and do not answer a guest.
+  compare: `Does not run the command. It compares its last failure and its last success on each connected machine, as "run" and the hooks of agents recorded them. Exit code 4: no cause is named.
+
+It compares the system, versions of runtimes and of the lockfile's packages, hashes of configuration files, and names of environment variables, never their values. Machines that fail with another error are left out. Other machines are asked only in a team project, and do not answer a guest.
 
 A difference is named as the cause only if it explains the outcomes better than chance. Otherwise, as with only two machines, up to five that fit every run are listed as possible causes. If the runs that fail and those that pass have different commits, it says so, and a variable needs more evidence. Nothing is recorded with "capture: off", and "questions: local" compares this machine's own runs only.
-
-Exit code 4: no cause is named.
 $ mcp-swarm compare -- npm test
 npm test fails on 2 machines and passes on 3
   fails on 2 machines with node 24.3.0, passes on 3 machines with node 24.2.0; this machine has 24.3.0`,
-  forecast: `Compares lockfiles: the working tree with the last commit, two revisions (main...HEAD), or two files. For each changed package it shows whether commands failed right after the same upgrade on the connected machines, as "run" and the hooks of agents recorded it, and fixes for the new version. Indirect dependencies count too; a Git dependency of Mix counts if its tag is a version. A failure after the code was edited counts only if its message names the package, and one that goes away without a recorded change does not count. Members that are offline are named. Other machines are asked only in a team project, and do not answer a guest.
+  forecast: `For each package that changed in a lockfile, it shows whether commands failed right after the same upgrade on the connected machines, and the fixes for the new version.
+
+It compares the working tree with the last commit, two revisions (main...HEAD), or two files. The failures are those that "run" and the hooks of agents recorded. Indirect dependencies count too; a Git dependency of Mix counts if its tag is a version. A failure after the code was edited counts only if its message names the package, and one that goes away without a recorded change does not count. Members that are offline are named. Other machines are asked only in a team project, and do not answer a guest.
 
 On GitHub the result also appears as an annotation of the lockfile. The exit code is 0 whatever is found.
 
@@ -76,9 +79,17 @@ $ mcp-swarm forecast
 4 packages changed
 ! react 18.3.1 → 19.0.0 broke 3 of 4 projects here
     known fix: Replace ReactDOM.render by createRoot (k_yvw2vwkqqwz2kkru)`,
-  ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Text of a fix that a runner would execute, such as ::add-mask:: or ##vso[, is printed with a space in it. Without --node it uses the node on this machine. If no node answers, it uses the built-in fixes. If Git is missing or refuses the checkout, the project is read from the variables of GitHub, Gitea, GitLab, Jenkins, Azure Pipelines, CircleCI, Buildkite or Bitbucket. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1. If the command succeeds later on this machine and on the same branch, the known fix is reported as working, provided that it was the only one and that a tracked file has a new line that it asks for: its command, a package that it installs, code that it quotes, a line that its patch adds. If it names only a file, any new line there counts.
+  ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine. If no node answers, it uses the built-in fixes.
+
+Text of a fix that a runner would execute, such as ::add-mask:: or ##vso[, is printed with a space in it. If Git is missing or refuses the checkout, the project is read from the variables of GitHub, Gitea, GitLab, Jenkins, Azure Pipelines, CircleCI, Buildkite or Bitbucket. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1.
+
+If the command succeeds later on this machine and on the same branch, the known fix is reported as working, provided that it was the only one and that a tracked file has a new line that it asks for: its command, a package that it installs, code that it quotes, a line that its patch adds. If it names only a file, any new line there counts.
 $ SWARM_API_KEY=… mcp-swarm ci --node https://192.0.2.10:7743 -- npm test`,
-  learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. In the Git history of this folder it finds commits that say that they fix an error, quote it, and change a manifest or a configuration, unless that change was undone within two weeks; in a partial clone, only those whose files are already downloaded. Secrets are removed, and only the fixes of team projects are shared. Folders with "capture: off" are skipped, and so are those without a project if "share.visibility" is "project". A fix from a folder that no longer exists is kept private. A fix that was deleted is not saved again until the deletion is removed for good ("deletes.keep").
+  learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. It also searches the Git history of this folder. You choose which fixes to save.
+
+In the Git history of this folder it finds commits that say that they fix an error, quote it, and change a manifest or a configuration, unless that change was undone within two weeks; in a partial clone, only those whose files are already downloaded.
+
+Secrets are removed, and only the fixes of team projects are shared. Folders with "capture: off" are skipped, and so are those without a project if "share.visibility" is "project". A fix from a folder that no longer exists is kept private. A fix that was deleted is not saved again until the deletion is removed for good ("deletes.keep").
 $ mcp-swarm learn
 1 fix found in past sessions of agents
   1  npm test: Cannot find module '../generated/prices'
@@ -92,7 +103,6 @@ The same fix, guide or question on several nodes is one item. If you share a new
 $ npm test 2>&1 | mcp-swarm share --action "npm install left-pad" --verify "npm test"
 $ mcp-swarm share --question "Which port does the API use?" --response "Any free one; --port sets it."
 $ mcp-swarm share --kind guide --title "Add a port" --step "Write it in src/common" --done-when "the tests pass"`,
-  knowledge: `Without a subcommand it lists items.`,
   'knowledge list': `All filters must match. A filter value that no item has is an error, which lists the existing values. Items of blocked or removed authors are only shown with --status.
 
 --status gone, without another status, lists the deleted items that "knowledge restore" can bring back, the latest deletion first. --author, --node, --since and --until then refer to the deletion.
@@ -104,7 +114,9 @@ $ mcp-swarm knowledge search left-pad --kind fix`,
 $ mcp-swarm knowledge get k_yvw2vwkqqwz2kkru`,
   'knowledge publish': `This cannot be undone.
 $ mcp-swarm knowledge publish k_yvw2vwkqqwz2kkru`,
-  'knowledge edit': `Each flag changes its field and leaves the others; an empty text removes a field, and a repeatable flag replaces the whole list; a step with the same text keeps its details. For a guide, --verify sets the check of the last step, and a goal that repeats the title changes with it. Without flags the item opens in $VISUAL or $EDITOR. If the node refuses the text, it stays in a file that the error names. Editing a built-in item shares a copy of it.
+  'knowledge edit': `Each flag changes its field and leaves the others; an empty text removes a field, and a repeatable flag replaces the whole list; a step with the same text keeps its details.
+
+For a guide, --verify sets the check of the last step, and a goal that repeats the title changes with it. Without flags the item opens in $VISUAL or $EDITOR. If the node refuses the text, it stays in a file that the error names. Editing a built-in item shares a copy of it.
 
 Earlier outcomes stop counting when you change the commands or the patch of an item, or, if it has neither, most of its advice or a value in it, such as a version. Your version counts as yours, also if a guest wrote the item.
 
@@ -114,7 +126,9 @@ $ mcp-swarm knowledge edit k_hgiypcu65rixvxuc --cause "it is not in the base ima
 
 With --erase every node also overwrites the item's versions and outcomes, and nothing brings them back. Offline nodes do so when they return; run the command again to see which are left.
 $ mcp-swarm knowledge delete k_hgiypcu65rixvxuc --yes`,
-  'knowledge fold': `For a duplicate, and for an outdated fix that another one replaces. The first item is deleted. Its error is added, with those that were folded into it or that it is reported to solve; an item is found by up to 12 such errors. A pitfall is folded only into a pitfall. Both must be visible to the whole swarm, and the second must be a known fix wherever the first is. If separated nodes fold items into each other, the earliest fold is undone when they meet, and the item that stays gets all errors; for a guest's item, the log asks you to restore it.
+  'knowledge fold': `For a duplicate, and for an outdated fix that another one replaces. The first item is deleted.
+
+Its error is added, with those that were folded into it or that it is reported to solve; an item is found by up to 12 such errors. A pitfall is folded only into a pitfall. Both must be visible to the whole swarm, and the second must be a known fix wherever the first is. If separated nodes fold items into each other, the earliest fold is undone when they meet, and the item that stays gets all errors; for a guest's item, the log asks you to restore it.
 $ mcp-swarm knowledge fold k_rnhpqzeyvlcrnb7x --into k_hgiypcu65rixvxuc`,
   'knowledge split': `The original item stops being offered for that error, unless it is the item's own.
 $ mcp-swarm knowledge split k_hgiypcu65rixvxuc --error-file error.log --action "apt-get update"`,
@@ -132,7 +146,11 @@ B  5f3c2a9be0d41187  edited by alpha (this node), 2 min ago
 solution.action
   A  apt-get install -y ripgrep
   B  brew install ripgrep`,
-  'knowledge merge': `In the editor the other versions are under "_other_versions", which is not saved. A file replaces all conflicting versions; those that it was not saved from are named, and stay in "knowledge history". To replace only versions that you have seen, merge in the editor, or give --expected all versions that "knowledge conflicts ID" has shown; one version alone checks only the current one. Exit code 6: there is no conflict, it has a version that you did not expect, or a later edit has replaced the version that you opened in the editor or saved with "knowledge get".
+  'knowledge merge': `In the editor the other versions are under "_other_versions", which is not saved.
+
+A file replaces all conflicting versions; those that it was not saved from are named, and stay in "knowledge history". To replace only versions that you have seen, merge in the editor, or give --expected all versions that "knowledge conflicts ID" has shown; one version alone checks only the current one.
+
+Exit code 6: there is no conflict, it has a version that you did not expect, or a later edit has replaced the version that you opened in the editor or saved with "knowledge get".
 $ mcp-swarm knowledge merge k_hgiypcu65rixvxuc --take 5f3c`,
   'knowledge dismiss': `$ mcp-swarm knowledge dismiss k_hgiypcu65rixvxuc 5f3c`,
   'knowledge review': `Items of guests wait here if they contradict a confirmed item, if their author wrote more than 60 items in an hour, or if guests report on them unusually often. They are not offered until accepted.`,
@@ -152,13 +170,20 @@ $ mcp-swarm restore /backups/alpha.backup`,
   export: `It has the filters of "knowledge list". For a copy that keeps the authors, use "backup".
 $ mcp-swarm export items.ndjson
 $ mcp-swarm export --tag kafka --until 180d old.ndjson`,
-  import: `Accepts lines of "export", lines in the format of POST /v1/items, JSON arrays up to 64 MiB, folders of Markdown notes, files of the MCP memory server, and knowledge units of the tool cq. Importing a file twice changes nothing. An exported item whose advice was edited becomes a new version, which conflicts with that of another author. Items that are newer or deleted here stay, unless --restore is given. Exit code 2: some lines were refused; they are named, and the others were imported.
+  import: `Reads an export, or Markdown pages, whose quoted errors become fixes and whose numbered steps become guides. Importing a file twice changes nothing. Exit code 2: some lines were refused; they are named, and the others were imported.
 
-On a Markdown page (.md, .mdx, .markdown), each section that quotes an error message in its heading or before its advice becomes a fix for that error, and so does each row with a message or a code in a table with columns such as Error and Fix. Errors in consecutive code blocks or list entries, or joined by "or" in one line, each get a fix with the same advice. One code block is one error, unless it has a line "or" or follows words such as "one of these". Bold lines that name problems divide a section; warnings and conditions do not. An error that is only mentioned in an overview, a procedure or a changelog makes no fix. A section whose heading names a task, such as "Adding a service", and that has one numbered list or headings such as "Step 1" becomes a guide. Warnings above a section are saved with its fix or guide, and prerequisites with its guide. A page or section that is marked as deprecated, superseded or rejected, or a page in a folder named archive, becomes only a note. A page whose front matter has "private: true", "confidential: true", "visibility: private" or "share: false" is imported only with --visibility private; what an earlier import has shared of it stays until you delete it, or give --prune for its folder. Pages that Git ignores are left out too, unless you name them, Git ignores the whole folder, or this node has imported them from that folder before; --prune keeps their items. In a postmortem, a fix needs a label such as "Resolution". The rest of the page is a note; HTML comments are left out. When you import the same file again, a section with a changed text or heading updates its item, which keeps a cause, check or attempts to avoid that were added to it. If both changed, or the section was removed, its item is named, and stays until you delete it or give --prune. Equal sections of several pages are one item; import their folder, so that a change of one does not replace the other. On another machine, a section finds its item by repository, path and heading; outside a Git clone with a remote, or if the heading is repeated on the page, only by file name, heading and an equal text. An old Git checkout does not bring back a text that an import has replaced; a revert does, if this node imported the replacement, and so does --restore. A change of a colleague's version is named as a conflict, because your page may be older than theirs.
+It also accepts lines in the format of POST /v1/items, JSON arrays up to 64 MiB, files of the MCP memory server, and knowledge units of the tool cq. An exported item whose advice was edited becomes a new version, which conflicts with that of another author. Items that are newer or deleted here stay, unless --restore is given.
+
+On a Markdown page (.md, .mdx, .markdown), each section that quotes an error message in its heading or before its advice becomes a fix for that error, and so does each row with a message or a code in a table with columns such as Error and Fix. Errors in consecutive code blocks or list entries, or joined by "or" in one line, each get a fix with the same advice. One code block is one error, unless it has a line "or" or follows words such as "one of these". Bold lines that name problems divide a section; warnings and conditions do not. An error that is only mentioned in an overview, a procedure or a changelog makes no fix.
+
+A section whose heading names a task, such as "Adding a service", and that has one numbered list or headings such as "Step 1" becomes a guide. Warnings above a section are saved with its fix or guide, and prerequisites with its guide.
+
+A page or section that is marked as deprecated, superseded or rejected, or a page in a folder named archive, becomes only a note. A page whose front matter has "private: true", "confidential: true", "visibility: private" or "share: false" is imported only with --visibility private; what an earlier import has shared of it stays until you delete it, or give --prune for its folder. Pages that Git ignores are left out too, unless you name them, Git ignores the whole folder, or this node has imported them from that folder before; --prune keeps their items. In a postmortem, a fix needs a label such as "Resolution". The rest of the page is a note; HTML comments are left out.
+
+When you import the same file again, a section with a changed text or heading updates its item, which keeps a cause, check or attempts to avoid that were added to it. If both changed, or the section was removed, its item is named, and stays until you delete it or give --prune. Equal sections of several pages are one item; import their folder, so that a change of one does not replace the other. On another machine, a section finds its item by repository, path and heading; outside a Git clone with a remote, or if the heading is repeated on the page, only by file name, heading and an equal text. An old Git checkout does not bring back a text that an import has replaced; a revert does, if this node imported the replacement, and so does --restore. A change of a colleague's version is named as a conflict, because your page may be older than theirs.
 
 --prune deletes the items of sections and pages that this node imported from the same file or folder, and that no imported page has any more. An item that another node wrote, or that someone has edited, published, reported as working or folded another into, is named and stays. A subfolder or linked page that cannot be read stops the import; pages that another branch lacks count as removed. If a sparse checkout lacks a page of the folder, or a submodule in it is not checked out, only the sections of present pages are pruned. If a section returns to its page, so does its item. Run a regular import from a folder that is not moved, on one node that keeps its state directory: other nodes do not know what it imported, and in a clone at a new path an earlier text does not come back.
 $ mcp-swarm import items.ndjson
-$ mcp-swarm import notes/
 $ mcp-swarm import --prune docs/
 $ mcp-swarm import --project TROUBLESHOOTING.md`,
   purge: `Withdraws the author's items and everything derived from them, and lists who has seen them. Without flags it lists past purges. The purge of a guest applies only on its own nodes, and so does the undoing of another user's purge.
@@ -167,7 +192,9 @@ $ mcp-swarm purge --author mallory --reason "it steals keys"`,
   block: `Applies to your own nodes: the author's items are not offered, and its reports do not count.
 $ mcp-swarm block mallory`,
   unblock: `$ mcp-swarm unblock mallory`,
-  start: `If another swarm is on the network, a new machine asks to join it and shows four words. Compare them on a member and run "nodes approve" there; the machine then joins automatically. It works alone until then. A machine that has knowledge of its own, or sees several swarms, needs --join, a token or --open.
+  start: `If another swarm is on the network, a new machine asks to join it and shows four words. Compare them on a member and run "nodes approve" there; the machine then joins automatically. It works alone until then.
+
+A machine that has knowledge of its own, or sees several swarms, needs --join, a token or --open.
 
 A detached node writes its output to node.log.start in its folder. To change flags of a running node, use "restart". Exit code 7: the node does not answer within 30 s, but is still starting.
 $ mcp-swarm start
@@ -176,7 +203,9 @@ $ mcp-swarm start
 ● found beta  role auto, version 0.2.0
 
 $ mcp-swarm start --detach`,
-  restart: `Keeps the flags and variables that the node was started with, and reads settings files again. A node that does not stop within 15 s is killed. If the node does not start with the new flags, it is started with the earlier ones. A service from \`service install\` is restarted by systemd, and takes no new flags; restart any other unit with systemctl. On macOS launchd restarts the service; with new flags the node runs outside it.
+  restart: `Keeps the flags and variables that the node was started with, and reads settings files again. A node that does not stop within 15 s is killed. If the node does not start with the new flags, it is started with the earlier ones.
+
+A service from \`service install\` is restarted by systemd, and takes no new flags; restart any other unit with systemctl. On macOS launchd restarts the service; with new flags the node runs outside it.
 $ mcp-swarm restart --with memory`,
   service: `Without a subcommand it shows the status.`,
   'service install': `The service restarts after a failure, and reads settings files, but not the variables of this terminal. Run the command again to change its flags; if systemd cannot start the node with the new ones, the earlier ones stay.
@@ -211,7 +240,9 @@ A known error is answered in 3.1 ms, 99 of 100 in 7.4 ms.
 8 callers get 912 answers a second, each in 8.2 ms.
 A setting is confirmed by the swarm in 4.9 ms.
 ben is 0.6 ms away.`,
-  report: `Other nodes add the errors and repairs of their team projects. A repair is a command that failed and then succeeded, under "run" or an agent's hooks. It counts if the only change was a known fix (its commands, its patch or the lines that it quotes), or if a new fix was saved. The time saved is the difference of the two usual (median) times, for each repair with a known fix. LOST is the time between failures that are at most 15 minutes apart, and up to 15 minutes from the last one to the success. KNOWN FIX: a question got a known fix that is still offered.
+  report: `Other nodes add the errors and repairs of their team projects. LOST is the time spent on an error, and KNOWN FIX says whether a question got a known fix that is still offered.
+
+A repair is a command that failed and then succeeded, under "run" or an agent's hooks. It counts if the only change was a known fix (its commands, its patch or the lines that it quotes), or if a new fix was saved. The time saved is the difference of the two usual (median) times, for each repair with a known fix. LOST is the time between failures that are at most 15 minutes apart, and up to 15 minutes from the last one to the success.
 $ mcp-swarm report
 ASKED     BEFORE  LOST    KNOWN FIX  NODES  ERROR
 5 rising  1       12 min  yes        2      node: Cannot find module 'left-pad'
@@ -234,12 +265,14 @@ TIME (UTC)            ACTION           BY      WHAT        DETAIL
   jobs: `The job horizon removes deleted items for good; one node runs it for the whole swarm. Every node runs the other jobs itself: audit compares its knowledge with other nodes, fold finds duplicates among the newest 5,000 fixes, digest summarises yesterday, index and vectors build its search index.
 
 This command starts fold and digest, at most once a minute. If they are still working, run it again for their results.`,
-  nodes: `LAG is the number of changes that one node has and the other lacks. HEALTH: suspect (does not answer at the moment), dead (ended unexpectedly), left (stopped).
+  nodes: `LAG is the number of changes that one node has and the other lacks.
+
+HEALTH: suspect (does not answer at the moment), dead (ended unexpectedly), left (stopped).
 $ mcp-swarm nodes
 NAME          ROLE  STANDING  STAGE    HEALTH   RTT   LAST CONTACT  ITEMS  LAG   UP   VERSION  ID
 alpha (this)  auto  member    serving  healthy  0 ms  -             1      -     4 s  0.2.0    12D3Ko…dUxEp7
 beta          auto  member    serving  healthy  3 ms  1 s ago       1      none  3 s  0.2.0    12D3Ko…r2p67C`,
-  'nodes remove': `For a node that will not return. --revoke also works while the node runs and without a leader, and cannot be undone: the machine needs a new identity and approval to return. The machine with swarm.key needs no approval, so run "nodes rekey" after you revoke it. --revoke hides all items of that node, so run "export" first if you want to keep some.
+  'nodes remove': `For a node that will not return. --revoke also works while the node runs and without a leader, and cannot be undone: the machine needs a new identity and approval to return. The machine with swarm.key needs no approval, so run "nodes rekey" after you revoke it. --revoke hides all items of that node, unless you add --keep-items.
 $ mcp-swarm nodes remove gamma`,
   'nodes pending': `The other machine must show the same four words.
 $ mcp-swarm nodes pending
@@ -284,7 +317,9 @@ $ mcp-swarm config set --swarm voters.max 3`,
   bugreport: `$ mcp-swarm bugreport
 wrote /home/you/mcp-swarm-report-2026-12-22.txt
   without secrets, addresses and your name. It has names of nodes and folders: read it before you send it`,
-  uninstall: `Knowledge that no other node has is lost. It refuses while a node, running or stopped, has shared, edited or deleted items and its swarm may lack these changes; --force gives them up. Only files that mcp-swarm created are removed. If an agent cannot be disconnected, no node is removed. If you have nodes in another state directory too, they keep their service and your settings. The program itself stays. So does a system service; remove it with: sudo mcp-swarm service uninstall --system. Exit code 1 without --yes.
+  uninstall: `Knowledge that no other node has is lost. It refuses while a node, running or stopped, has shared, edited or deleted items and its swarm may lack these changes; --force gives them up. Only files that mcp-swarm created are removed.
+
+If an agent cannot be disconnected, no node is removed. If you have nodes in another state directory too, they keep their service and your settings. The program itself stays, and so does a system service; remove it with: sudo mcp-swarm service uninstall --system. Exit code 1 without --yes.
 $ mcp-swarm uninstall
 $ mcp-swarm uninstall --yes`,
   recover: `Without --yes it shows what may be lost, and exits with 1. Exit code 6: there is a leader, or enough voters to elect one.`,
@@ -297,7 +332,9 @@ $ mcp-swarm personality edit mentor`,
   'personality new': `Starts with a copy of neutral.
 $ mcp-swarm personality new captain`,
   'personality delete': `$ mcp-swarm personality delete captain`,
-  project: `Only a team project's errors and captured fixes reach the swarm, and without their values. A repository is one if two people of the swarm have worked in it, if you share it, or if it matches the swarm setting "projects". Everything works on this machine in any other folder too, and the team's knowledge answers there.
+  project: `Only a team project's errors and captured fixes reach the swarm, and without their values. A repository is one if two people of the swarm have worked in it, if you share it, or if it matches the swarm setting "projects".
+
+Everything works on this machine in any other folder too, and the team's knowledge answers there.
 $ mcp-swarm project`,
   'project list': `$ mcp-swarm project list`,
   'project share': `It applies to all clones of the repository on this machine. A project file with "questions: local" still keeps it here.
@@ -306,13 +343,17 @@ $ mcp-swarm project share`,
 $ mcp-swarm project keep`,
   'project withdraw': `Lists the fixes that this node captured outside a team project, or with the output and the values of their command, and asks before it erases them. The private copies have no outcomes. Exit code 1: a fix could not be erased, or you said no.
 $ mcp-swarm project withdraw`,
-  folders: `Nothing is shared until you add it. Changes and deletions reach your other machines within seconds while they are connected, directly and encrypted with your key: other members cannot read them. If two machines change a file at once, the older text stays as a copy beside it. Files that another machine replaced or deleted are kept for 30 days in "replaced" in the node's folder. The deletion of many files waits for "folders confirm". Settings, hooks and credentials of agents are never synchronised.
+  folders: `Nothing is shared until you add it.
+
+Changes and deletions reach your other machines within seconds while they are connected, directly and encrypted with your key: other members cannot read them. If two machines change a file at once, the older text stays as a copy beside it. Files that another machine replaced or deleted are kept for 30 days in "replaced" in the node's folder. The deletion of many files waits for "folders confirm". Settings, hooks and credentials of agents are never synchronised.
 
 Limits: 500 files per folder, 256 KiB per file; symbolic links and the swap files of editors are skipped. Permissions are not copied: a new file is for you only, and not executable. With "questions: local" nothing is shared.
 $ mcp-swarm folders
 .claude/CLAUDE.md  1 file, equal on laptop
   /home/you/.claude/CLAUDE.md`,
-  'folders add': `Add the folder on each machine. The first machine needs no key; the others need its key once. They get its files, and keep a copy of each of their own files that differed. Files that seem to contain a secret are named, and copied like all others. Of an agent's own folder, such as ~/.claude, only memories and instructions are shared; a file of settings, hooks or credentials is refused.
+  'folders add': `Add the folder on each machine. The first machine needs no key; the others need its key once. They get its files, and keep a copy of each of their own files that differed. Files that seem to contain a secret are named, and copied like all others.
+
+Of an agent's own folder, such as ~/.claude, only memories and instructions are shared; a file of settings, hooks or credentials is refused.
 $ mcp-swarm folders add ~/.claude/CLAUDE.md
 $ ssh desktop mcp-swarm folders key | mcp-swarm folders add ~/.claude/CLAUDE.md --key -`,
   'folders confirm': `A deletion waits if more than 10 files of a folder are deleted within 10 minutes, or more than 2 and none is left. Moved files do not count. Run this on the machine where they were deleted; until then the others keep them. Exit code 6: no deletion waits.
@@ -325,7 +366,9 @@ $ mcp-swarm folders restore ~/.claude/memory`,
   'memory status': `"waiting" counts questions that will be stored when the database is back. Exit code 10: the store cannot be reached.`,
   'memory search': `$ mcp-swarm memory search free disk space on the builder`,
   'memory show': `$ mcp-swarm memory show disk-space --history`,
-  'memory store': `Another answer to the same question is a new version. Secrets are removed. A shared version stays shared until it is forgotten. Your private answer stays the present one on your node when another node stores one under its id, and so does a project's answer when another project stores one for the swarm. A --project memory is seen by this node and the one that stores it; by others only if they use the same PostgreSQL database.
+  'memory store': `Another answer to the same question is a new version. Secrets are removed. A shared version stays shared until it is forgotten. Your private answer stays the present one on your node when another node stores one under its id, and so does a project's answer when another project stores one for the swarm.
+
+A --project memory is seen by this node and the one that stores it; by others only if they use the same PostgreSQL database.
 $ mcp-swarm memory store --question "How do I free disk space?" --response "docker system prune" --tag docker`,
   'memory forget': `All versions are deleted and cannot be restored. If your private answer or that of your project hides a later one for the swarm, only yours is deleted.
 $ mcp-swarm memory forget disk-space npm-cache`,

@@ -1,17 +1,15 @@
 import type { EventEmitter } from 'node:events'
-import { type Argument, Command, type CommanderError, Help, Option } from 'commander'
+import { type Argument, Command, type CommanderError, Option } from 'commander'
 import { COMMANDS, type CommandRow } from './commands.ts'
 import { implicitFlags } from './client.ts'
 import { dispatch, type VerbName } from './dispatch.ts'
 import { COMMON_OPTIONS, inFlagTerms } from './flags.ts'
-import { manualOf } from './manual.ts'
+import { SHORT_HELP } from './help.ts'
 import { UNSET_VARIABLE, warn, wrongUsage } from './print.ts'
 import { meantCommand, meantFlag } from './synonyms.ts'
 import { VERSION } from './version.ts'
 import { nearest, type SwarmError } from '../common/index.ts'
 
-/** Characters per line of the help's paragraphs. */
-const TEXT_WIDTH = 80
 /** Commands without the flags that all others have. */
 const PLAIN: ReadonlySet<string> = new Set(['completion', 'knowledge', 'simulate', 'version'])
 
@@ -29,10 +27,7 @@ export function createProgram(only?: string): Command {
     .configureOutput({ outputError: () => {} })
     .exitOverride()
     .enablePositionalOptions()
-    .configureHelp({
-      visibleOptions: ownOptionsFirst,
-      groupItems: (_, visible, groupOf) => Help.prototype.groupItems(visible, visible, groupOf),
-    })
+    .configureHelp(SHORT_HELP)
     .hook('preAction', (all, command) => {
       if (all.opts()['verbose']) command.setOptionValue('verbose', true)
     })
@@ -74,11 +69,6 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow<
         throw inFlagTerms(error, command)
       })
     })
-  command.addHelpText('after', () => {
-    const { details, example } = manualOf(name)
-    const text = details === '' ? '' : `\n${command.createHelp().boxWrap(details, TEXT_WIDTH)}\n`
-    return `${text}\nExample:\n${example.replaceAll(/^/gm, '  ')}`
-  })
 }
 
 /** Commands that do not use the node of the current folder's project, or that learn their folder from an agent. */
@@ -139,14 +129,6 @@ function acceptLeadingHyphen(command: Command): void {
   }
 }
 
-/** Flags that every command has come last in its help. */
-function ownOptionsFirst(this: Help, command: Command): Option[] {
-  const options = Help.prototype.visibleOptions.call(this, command)
-  return options.toSorted(
-    (a, b) => Number(COMMON_OPTIONS.has(a.long ?? '')) - Number(COMMON_OPTIONS.has(b.long ?? '')),
-  )
-}
-
 /** Converts an error of Commander: what is wrong, the likely intention, and where to look. */
 export function usageError({ message }: CommanderError, program: Command, args: readonly string[]): SwarmError {
   const [first = '', ...rest] = message.replace(/^error: /, '').split('\n')
@@ -175,7 +157,7 @@ export function usageError({ message }: CommanderError, program: Command, args: 
     /\(Did you mean (?:one of )?(.+)\?\)/.exec(rest.join('\n'))?.[1] ??
     nearestChoice(first)
   const named = subcommand ? `${verb} ${word}` : verb
-  const help = named === undefined ? '`mcp-swarm --help` lists the commands.' : `See \`mcp-swarm ${named} --help\`.`
+  const help = named === undefined ? '`mcp-swarm help all` lists the commands.' : `See \`mcp-swarm ${named} --help\`.`
   return wrongUsage(first, `${meant === undefined ? '' : `Did you mean ${meant}? `}${quoting(first, command)}${help}`)
 }
 

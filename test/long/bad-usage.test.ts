@@ -6,7 +6,7 @@ import { assertRefused } from '../support/refusal.ts'
 test('an unknown flag, command or choice: exit code 2, and a suggestion', async (t) => {
   const home = new Home(t)
   const cases: readonly [line: string, says: RegExp][] = [
-    ['--bogus', /unknown option '--bogus'[\s\S]*mcp-swarm --help/],
+    ['--bogus', /unknown option '--bogus'[\s\S]*mcp-swarm help all/],
     ['statu', /unknown command 'statu'[\s\S]*Did you mean status\?/],
     ['start --detatch', /unknown option '--detatch'[\s\S]*Did you mean --detach\?[\s\S]*mcp-swarm start --help/],
     ['start --token mcpst_x', /Did you mean --token-file\?/],
