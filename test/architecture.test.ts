@@ -212,7 +212,7 @@ const WAYS_OUT: readonly (readonly [way: RegExp, files: readonly string[]])[] = 
   [/\bnew pg\.(?:Pool|Client)\(/, ['src/storage/memory/pg-pool.ts']],
   [/\bhttps?\.request\(/, ['src/cli/client.ts']],
   [/\bkind: 'work',/, ['src/router/router.ts']],
-  [/\btransport\.(?:send|publish)\(/, ['src/engine/engine.ts', 'src/simulation/sim-node.ts']],
+  [/\btransport\.(?:send|publish)\(/, ['src/engine/effects.ts', 'src/simulation/sim-node.ts']],
 ]
 /** Ports for text, with the type that only `outbound` creates. */
 const PORTS = {

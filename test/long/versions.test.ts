@@ -32,11 +32,11 @@ const CHANGES: readonly (readonly [file: string, find: string, replace: string])
     '  digest: z.string().max(64), mood: z.literal("fine").optional(),',
   ],
   [
-    'src/engine/engine.ts',
-    'this.#limiter.tick()\n',
-    `this.#limiter.tick()
-        for (const peer of this.#parts.transport.peers()) for (let n = 0; n < 10; n++)
-          this.#parts.transport.send(peer, new TextEncoder().encode('{"v":1,"m":{"kind":"of-later","x":1}}'), 'control')
+    'src/engine/upkeep.ts',
+    'limiter.tick()\n',
+    `limiter.tick()
+        for (const peer of parts.transport.peers()) for (let n = 0; n < 10; n++)
+          parts.transport.send(peer, new TextEncoder().encode('{"v":1,"m":{"kind":"of-later","x":1}}'), 'control')
 `,
   ],
 ]
