@@ -109,7 +109,7 @@ The first source that has a value wins. Lists are replaced, not merged.
 
 1. flags of \`mcp-swarm start\`
 2. environment variables; an empty one counts as not set, and lists are separated by commas
-3. \`.mcp-swarm.yaml\` in the working directory; it [can set only a few](security.md#configuration-in-a-project), and most of them also apply to the folders below
+3. \`.mcp-swarm.yaml\` in the working directory; it [can set only a few](privacy.md#configuration-in-a-project), and most of them also apply to the folders below
 4. your settings file: \`MCP_SWARM_CONFIG\`, else \`$XDG_CONFIG_HOME/mcp-swarm/config.yaml\`, else \`~/.config/mcp-swarm/config.yaml\`
 5. \`config.yaml\` in \`$CONFIGURATION_DIRECTORY\` (set by systemd) or \`/etc/mcp-swarm\`
 6. the default
@@ -132,7 +132,7 @@ ${rows.join('\n')}
 A port of 0 means any free one. A configured port that is in use is an error.
 
 Other variables: \`MCP_SWARM_STATE_DIR\` (or \`--state-dir\`) is the folder of all files, see
-[operating](operating.md#the-state-directory); \`NO_COLOR\` disables colours.
+[the state directory](files.md); \`NO_COLOR\` disables colours.
 `
 }
 

@@ -8,7 +8,7 @@ import { type Log, openLog } from './telemetry/index.ts'
 
 /**
  * Names of events in the field `event` of log lines. Alerts and scripts match on them, so a name never changes its meaning.
- * `docs/operating.md` has the same table.
+ * `docs/running.md` has the same table.
  */
 export const LOG_EVENTS = {
   started: 'the node answers requests',

@@ -51,7 +51,7 @@ export async function configList(flags: Flags<'config list'>): Promise<number> {
   }
   return show(flags, await call(flags, 'GET /v1/settings'), ({ settings }) =>
     settings.length === 0
-      ? 'no setting of the swarm was changed from its default (see docs/operating.md)'
+      ? 'no setting of the swarm was changed from its default (see docs/leader.md)'
       : columns(
           ['KEY', 'VALUE', 'VERSION', 'SET'],
           settings.map(({ at, key, value, version }) => [plain(key), valueText(value), version, ageText(at)]),
@@ -190,7 +190,7 @@ function remindOfRestart(flags: Common, changed: Changed): number {
     warn(
       withNext(
         what,
-        `To rename it, see "A new name" in docs/operating.md. To keep this node: mcp-swarm config set name ${node.name}`,
+        `To rename it, see "A new name" in docs/machines.md. To keep this node: mcp-swarm config set name ${node.name}`,
       ),
     )
     return 0

@@ -605,7 +605,7 @@ export function fullMembers(
       warning(
         'guests',
         'no full member is connected, and guests can neither admit machines nor renew their certificates',
-        'start a full member; if all are lost, move to a new swarm: see "Another machine" in docs/operating.md',
+        'start a full member; if all are lost, move to a new swarm: see "Move to another swarm" in docs/machines.md',
       ),
     ]
   if (!needsSecond || nodes.length === 1 || full.some(({ self }) => !self)) return []

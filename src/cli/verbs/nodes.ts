@@ -313,7 +313,7 @@ export async function newIdentity(flags: Common): Promise<number> {
     return show(flags, { schema: 1, name, id, member: isMember }, () => `${name} has a new identity: ${id}`, [
       `Start it: ${startCommand({ name, paths, holder: undefined })}`,
       `${isMember ? 'If it was revoked,' : 'Then'} approve it on a member: mcp-swarm nodes pending`,
-      'Private memories on a PostgreSQL server stay with the former identity; see "A new identity" in docs/operating.md.',
+      'Private memories on a PostgreSQL server stay with the former identity; see "A new identity" in docs/machines.md.',
     ])
   } finally {
     release()

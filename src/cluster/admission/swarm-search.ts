@@ -96,7 +96,7 @@ export class SwarmSearch {
       if (!alone)
         return {
           targets: [],
-          waits: `the token is for swarm ${token.tag}, but this swarm has members on other machines, and a machine can be in one swarm only. To move this machine, see "Another machine" in docs/operating.md`,
+          waits: `the token is for swarm ${token.tag}, but this swarm has members on other machines, and a machine can be in one swarm only. To move this machine, see "Move to another swarm" in docs/machines.md`,
         }
       const given = [...join, ...token.addresses].slice(0, TARGETS_MAX)
       const targets = [...new Set([...targetsOfRound(this.#nodesOf(token.tag), round), ...given])]

@@ -20,7 +20,7 @@ const TRIES_MAX = 3
 const RETRY_MS = 250
 /** 32 vectors of 8,192 numbers are 5 MiB of JSON. Bytes. */
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024
-/** Longest text that is sent, as docs/security.md promises. UTF-16 units. */
+/** Longest text that is sent, as docs/privacy.md promises. UTF-16 units. */
 const TEXT_CHARS_MAX = 2_000
 
 type Urgency = Parameters<Embedder['embed']>[1]

@@ -5,7 +5,7 @@ import { itemId } from '../../../src/common/index.ts'
 import { LOG_EVENTS, writeEvent } from '../../../src/node/event-log.ts'
 
 test('the docs list every log event with its meaning', () => {
-  const manual = readFileSync('docs/operating.md', 'utf8')
+  const manual = readFileSync('docs/running.md', 'utf8')
   const [, table = ''] = manual.split('| `event` | Meaning |\n|---|---|\n')
   const rows = table.split('\n\n')[0]?.trim().split('\n')
   assert.deepEqual(
