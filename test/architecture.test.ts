@@ -8,7 +8,7 @@ import { test } from 'node:test'
  * files or network of its own. Anything not listed is refused.
  */
 const modules: Readonly<Record<string, Rules>> = {
-  common: { may: [], packages: [], pure: true },
+  common: { may: [], packages: ['@exodus/bytes'], pure: true },
   'common/files': { may: ['common'], packages: [] },
   raft: { may: ['common'], packages: [], pure: true },
   'cluster/membership': { may: ['common'], packages: ['zod'], pure: true },

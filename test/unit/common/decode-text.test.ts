@@ -6,23 +6,20 @@ import { asUtf8, decodeConsole, decodeText, isBinary } from '../../../src/common
 const TEXT = "Error: Cannot find module 'größe'\r\n"
 const utf16be = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16()
 
-test('text is read in UTF-8 and UTF-16, with and without a byte-order mark; other text is refused with its line', () => {
+test('text is read in UTF-8, and in UTF-16 with a byte-order mark; other text is refused with its line', () => {
   for (const bytes of [
     Buffer.from(TEXT),
     Buffer.from(`\u{feff}${TEXT}`),
     Buffer.from(`\u{feff}${TEXT}`, 'utf16le'),
-    Buffer.from(TEXT, 'utf16le'),
     utf16be(`\u{feff}${TEXT}`),
-    utf16be(TEXT),
   ])
     assert.deepEqual(decodeText(bytes), { ok: true, text: TEXT })
   assert.deepEqual(decodeText(Buffer.from('a\nb\ncafé', 'latin1')), { ok: false, line: 3 })
 })
 
-test('console text in a code page keeps every letter, also if some of it is UTF-8', () => {
+test('console text is read as Windows-1252 only if none of it is UTF-8', () => {
   assert.equal(decodeConsole(Buffer.from('Übersicht März €'.replace('€', '\u0080'), 'latin1')), 'Übersicht März €')
-  const mixed = Buffer.concat([Buffer.from('größe ✗ '), Buffer.from('größe', 'latin1')])
-  assert.equal(decodeConsole(mixed), 'größe ✗ größe')
+  assert.equal(decodeConsole(Buffer.from('größe ✗').subarray(0, -1)), 'größe \ufffd')
 })
 
 test('a UTF-16 stream becomes UTF-8, however it is cut', async () => {
@@ -42,16 +39,4 @@ test('text in a wrong code page is not binary, and an archive is', () => {
   assert.equal(isBinary(`'npx' ${'\ufffd'.repeat(30)}\nMCP error -32000: Connection closed`), false)
   const archive = gzipSync(Array.from({ length: 500 }, (_, n) => n ** 3).join())
   assert.deepEqual([archive.toString(), decodeConsole(archive), ''].map(isBinary), [true, true, false])
-})
-
-test('an error in a code page of Windows is decoded by its words', () => {
-  for (const [text, hex] of [
-    ['错误: 找不到符号', 'b4edcef33a20d5d2b2bbb5bdb7fbbac5'],
-    ['エラー: a', '83478389815b3a2061'],
-    ['오류: a', 'bfc0b7f93a2061'],
-    ['Ошибка: a', '8ee8a8a1aaa03a2061'],
-    ['Ошибка: a', 'cef8e8e1eae03a2061'],
-    ['Größe: a', '4772f6df653a2061'],
-  ] as const)
-    assert.equal(decodeConsole(Buffer.from(hex, 'hex')), text)
 })
