@@ -3,7 +3,7 @@
  * answer.
  */
 import fastify from 'fastify'
-import { ResolveBody } from '../src/gateway/schema.ts'
+import { ResolveBody } from '../src/operations/questions.ts'
 
 const answer: unknown = JSON.parse(process.argv[2] ?? '{}')
 const app = fastify()

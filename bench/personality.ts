@@ -2,7 +2,7 @@
  * Measures what the module `personality` adds to an answer: `node bench/personality.ts [--asks 6000] [--calls
  * 200000]`.
  */
-import { Personalities } from '../src/gateway/personality.ts'
+import { Personalities } from '../src/operations/personalities.ts'
 import { realGateway } from '../test/support/real-gateway.ts'
 import { type Status, until } from '../test/support/cli.ts'
 import { gardener } from '../test/support/voices.ts'

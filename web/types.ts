@@ -1,5 +1,5 @@
 import type { Answer, Fix, GuideAnswer, ItemTrust } from '../src/engine/answers/index.ts'
-import type { ReplyOf as Reply } from '../src/gateway/contract/all.ts'
+import type { ReplyOf as Reply } from '../src/operations/table.ts'
 
 /* Types of the API's replies, derived from the node's own declarations. */
 

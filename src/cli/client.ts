@@ -40,7 +40,7 @@ import {
 import { UNSET_VARIABLE, wrongUsage } from './print.ts'
 import { systemFolder, type Unit, unitAt, unitCommand, unitFor } from './units.ts'
 import type { ItemPage, ItemView } from '../engine/index.ts'
-import type { ProblemDocument, ReplyOf } from '../gateway/index.ts'
+import type { ProblemDocument, ReplyOf } from '../operations/index.ts'
 
 /** Flags of every command. */
 export interface Common {

@@ -19,25 +19,22 @@ import {
   sha256,
   SwarmError,
 } from '../common/index.ts'
+import { noteWork, type Parts, Personalities, routeOf } from '../operations/index.ts'
 import { guard, type ListenerKind } from './auth-hooks.ts'
-import { fromFastify, logFault, refuseGarbage, sendProblem, trackRequests } from './problem.ts'
-import { MERGE_PATCH, requestIdIn } from './http.ts'
+import {
+  fromFastify,
+  logFault,
+  MERGE_PATCH,
+  refuseGarbage,
+  requestIdIn,
+  sendProblem,
+  trackRequests,
+} from './http/index.ts'
 import { liveSocketOptions, mountLive } from './live-routes.ts'
-import type { ListenerParts } from './parts.ts'
-import { mountActivity } from './activity.ts'
-import { mountBulk } from './bulk.ts'
-import { mountEvidence, mountItems } from './items.ts'
-import { mountHooks } from './hooks.ts'
-import { mountMemories } from './memories.ts'
-import { mountNode } from './node.ts'
+import { mountOperations } from './mount.ts'
 import { mountPages } from './pages.ts'
-import { mountPersonality, Personalities } from './personality.ts'
-import { mountProjects, noteWork } from './projects.ts'
-import { mountQuestions } from './questions.ts'
-import { mountTasks } from './tasks.ts'
-import { mounting, routeOf } from './routes.ts'
-import { mountSwarm } from './swarm.ts'
-import { mountAccess } from './access-routes.ts'
+import type { ListenerParts } from './parts.ts'
+import { mountProbes } from './probes.ts'
 
 const BODY_BYTES_MAX = 1024 * 1024
 /** Longest parameter in a path: the name of a shared folder. Fastify's default of 100 is too short for a question id too. */
@@ -135,38 +132,21 @@ export function createApp(kind: ListenerKind, parts: ListenerParts, serve?: Fast
     if (kind === 'socket') app.addHook('onResponse', (request) => noteWork(parts, request))
     mountLive(app, parts)
   })
-  mountAll(app, parts)
+  const all = { ...parts, personalities: new Personalities(parts) }
+  mountPages(app, parts)
+  mountProbes(app, parts)
+  mountOperations(app, all)
   app.all('/.well-known/*', (request) => {
     throw notFound([], request.method, request.url)
   })
-  const closeMcp = mountMcpLazily(app, parts)
+  const closeMcp = mountMcpLazily(app, all)
   return { app, routes: () => [...new Set(routes.map(({ name }) => name))], closeMcp }
 }
 
 const RESTORE_FOLDER = 'Restore its permissions or its mount; the node then continues without a restart.'
 
-/** Mounts the REST interface, version 1. `docs/api.md` describes paths and bodies. */
-function mountAll(app: FastifyInstance, parts: ListenerParts): void {
-  const mount = mounting(app, parts)
-  const personalities = new Personalities(parts)
-  mountPages(app, parts)
-  mountNode(app, mount, parts)
-  mountAccess(mount, parts)
-  mountActivity(mount, parts)
-  mountSwarm(mount, parts)
-  mountQuestions(mount, parts, personalities)
-  mountHooks(mount, parts)
-  mountItems(mount, parts, personalities)
-  mountEvidence(mount, parts, personalities)
-  mountProjects(mount, parts)
-  mountBulk(mount, parts)
-  mountPersonality(mount, parts, personalities)
-  mountMemories(mount, parts)
-  mountTasks(mount, parts)
-}
-
 /** MCP takes 20 MiB and 80 ms to load, so it is loaded with the first MCP request. */
-function mountMcpLazily(app: FastifyInstance, parts: ListenerParts): () => Promise<void> {
+function mountMcpLazily(app: FastifyInstance, parts: ListenerParts & Parts): () => Promise<void> {
   let mounted: { handle(request: FastifyRequest): Promise<Response>; close(): Promise<void> } | undefined
   void app.register((scope, _options, done) => {
     // The handler parses the body itself, so that its errors are JSON-RPC, as clients expect.

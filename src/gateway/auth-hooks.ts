@@ -1,10 +1,10 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { HOOK_MEDIA_TYPE, sha256, SwarmError } from '../common/index.ts'
+import { costOf, routeOf, takesLines } from '../operations/index.ts'
 import { covers } from './access/index.ts'
-import { sha256, HOOK_MEDIA_TYPE, SwarmError } from '../common/index.ts'
-import { BODY_MS, type Caller, cookieIn, headerIn, MERGE_PATCH, NDJSON, OWNER, SESSION_HEADER } from './http.ts'
+import { BODY_MS, type Caller, cookieIn, headerIn, MERGE_PATCH, NDJSON, OWNER, SESSION_HEADER } from './http/index.ts'
 import type { ListenerParts } from './parts.ts'
-import { costOf, routeOf, takesLines } from './routes.ts'
 
 /** `socket`: the owner's Unix socket. `loopback`: 127.0.0.1, plain HTTP. `lan`: other machines, over TLS. */
 export type ListenerKind = 'socket' | 'loopback' | 'lan'

@@ -1,6 +1,6 @@
 import type { FastifyReply, FastifyRequest, RouteOptions } from 'fastify'
 import { type Clock, DAY_MS, sha256, SwarmError } from '../common/index.ts'
-import { idempotencyKeyIn } from './http.ts'
+import { idempotencyKeyIn } from './http/index.ts'
 
 /** Lifetime of a stored response; a later retry is a new request. Milliseconds. */
 const KEPT_MS = DAY_MS

@@ -3,14 +3,13 @@ import type { WebSocket } from '@fastify/websocket'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { asSwarmError, badInput, readJson, SwarmError } from '../common/index.ts'
+import { LiveMessage, LiveQuery } from '../operations/index.ts'
 import { covers } from './access/index.ts'
 import { hasAccess } from './auth-hooks.ts'
-import { openStream, readBody, readQuery, subscriberOf } from './http.ts'
+import { DETAILS_LOGGED, openStream, readBody, readQuery, subscriberOf } from './http/index.ts'
 import type { Connection, Subscription } from './live.ts'
-import { isForAdmin } from './live/index.ts'
+import { LIVE_PROTOCOL, isForAdmin } from './live/index.ts'
 import type { ListenerParts } from './parts.ts'
-import { DETAILS_LOGGED } from './problem.ts'
-import { LiveMessage, LiveQuery } from './schema.ts'
 
 /** Throws SWARM_BAD_JSON, SWARM_BAD_INPUT. */
 function readMessage(text: string): z.output<typeof LiveMessage> {
@@ -29,8 +28,6 @@ function subscriptionIn(query: unknown, lastEventId: string | undefined): Subscr
   return { ...subscription, since: epoch === undefined ? { epoch: '?', seq: 0 } : { epoch, seq: Number(seq) } }
 }
 
-/** Name of the WebSocket subprotocol; a page sends its ticket as a second one. */
-export const LIVE_PROTOCOL = 'mcp-swarm.live.1'
 /** Fits a hundred request ids. */
 const MESSAGE_BYTES_MAX = 16 * 1024
 /** A client that does not answer the close frame is cut off. Milliseconds. */

@@ -1,20 +1,19 @@
 import { type Clock, Coalescer, type Fields } from '../common/index.ts'
 import type { Member, NodeEvent } from '../engine/index.ts'
-import type { ProblemDocument } from './contract/all.ts'
+import { nodesView, type ProblemDocument, type StatusFacts } from '../operations/index.ts'
 import {
   type Entry,
   Feed,
-  type NewEntry,
   isForAdmin,
   isTable,
   maySee,
+  type NewEntry,
+  type Subscriber,
   TABLE_TOPICS,
   type TableTopic,
   type Topic,
-  type Subscriber,
 } from './live/index.ts'
 import { metricRows } from './metrics.ts'
-import { nodesView, type StatusFacts } from './views.ts'
 
 /** A longer answer is omitted from the event and must be fetched from its request. Characters of JSON. */
 const ANSWER_CHARS_MAX = 256 * 1024

@@ -35,9 +35,34 @@ import {
   GUIDE_TOKENS,
   guideWithinBudget,
   proseOf,
+  ShareBody,
   withinBudget,
 } from '../engine/index.ts'
 import type { GivenMemory, MemoryView } from '../memory/index.ts'
+import {
+  budgetedGuide,
+  budgetedView,
+  findGuide,
+  ForgetInput,
+  givenOf,
+  GuideBody,
+  guideInput,
+  OutcomeBody,
+  outcomeInput,
+  type Parts,
+  placeIn,
+  RecallInput,
+  reportOutcome,
+  ResolveBody,
+  resolveError,
+  resolveInput,
+  shareItem,
+  shown,
+  SpeakAs,
+  statusView,
+  StoreBody,
+  suggestedItems,
+} from '../operations/index.ts'
 import { occasionOf } from '../personality/index.ts'
 import {
   answerForAgent,
@@ -50,9 +75,18 @@ import {
 } from '../render/index.ts'
 import { inbound } from '../safety/index.ts'
 import { covers } from './access/index.ts'
-import { folderOf, headerIn, OWNER, projectIn, SESSION_HEADER } from './http.ts'
-import { outcomeInput, reportOutcome, shareItem } from './items.ts'
-import type { Cost, Limits } from './limits.ts'
+import {
+  type Cost,
+  DETAILS_LOGGED,
+  folderOf,
+  headerIn,
+  type Limits,
+  logFault,
+  OWNER,
+  projectIn,
+  SESSION_HEADER,
+} from './http/index.ts'
+import { validateArguments, withoutEmptyParams } from './mcp-arguments.ts'
 import {
   instructionsFor,
   ITEM_RESOURCE,
@@ -64,33 +98,8 @@ import {
   type ToolDefinition,
   TOOLS,
 } from './mcp/index.ts'
-import { validateArguments, withoutEmptyParams } from './mcp-arguments.ts'
-import { givenOf, shown } from './memories.ts'
+import { type ToolName, toolScopes } from './mount.ts'
 import type { GatewayParts, ListenerParts } from './parts.ts'
-import { DETAILS_LOGGED, logFault } from './problem.ts'
-import {
-  budgetedGuide,
-  budgetedView,
-  findGuide,
-  guideInput,
-  resolveError,
-  resolveInput,
-  suggestedItems,
-} from './questions.ts'
-import { placeIn } from './projects.ts'
-import { type ToolName, toolScopes } from './routes.ts'
-import {
-  ForgetInput,
-  GuideBody,
-  OutcomeBody,
-  RecallInput,
-  ResolveBody,
-  ShareBody,
-  SpeakAs,
-  StoreBody,
-} from './schema.ts'
-import { Personalities } from './personality.ts'
-import { statusView } from './views.ts'
 
 const MCP_BODY_BYTES_MAX = 20 * 1024 * 1024
 /** Token budget for an answer that the session has seen; commands and receipt are never trimmed. */
@@ -131,14 +140,12 @@ const SCHEMAS = Object.fromEntries(
 const errorArguments = z.object({ error: z.string().min(1).describe(PROMPTS.fix_error.argument.description) })
 
 /** Serves MCP over Streamable HTTP, for clients of 2026-07-28 and of the older versions with a handshake. */
-export function createMcp(parts: ListenerParts) {
-  const personalities = new Personalities(parts)
+export function createMcp(parts: ListenerParts & Parts) {
   const seen = new RecentMap<string, true>(SHOWN_MAX)
   const bus = new ToolChanges(parts.memory.isThere)
   const handler = createMcpHandler(
     ({ authInfo }) =>
-      parts.mcpServer?.(bus) ??
-      createServer(parts, authInfo?.extra?.['request'] as FastifyRequest, personalities, seen),
+      parts.mcpServer?.(bus) ?? createServer(parts, authInfo?.extra?.['request'] as FastifyRequest, seen),
     {
       bus,
       maxRequestBodySize: MCP_BODY_BYTES_MAX,
@@ -216,12 +223,11 @@ interface ToolReply {
 
 /** Creates the server for one request. `seen`: fixes that are already in the context of a session. */
 function createServer(
-  parts: ListenerParts,
+  parts: ListenerParts & Parts,
   request: FastifyRequest,
-  personalities: Personalities,
   seen: RecentMap<string, true>,
 ): McpServer {
-  const { ask, audit, limits, memory, version } = parts
+  const { ask, audit, limits, memory, personalities, version } = parts
   const { caller, headers } = request
   const take = meterOf(limits, caller.allowance)
   // The bridge names its project, session and client. A tool's own `project` argument takes precedence.

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { extname, join } from 'node:path'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { sha256, SwarmError } from '../common/index.ts'
-import { tagged } from './http.ts'
+import { tagged } from './http/index.ts'
 
 /*
  * The dashboard, the OpenAPI document, and Swagger UI to read it: served from local files so that they work without a
@@ -119,7 +119,7 @@ let made: { readonly etag: string; readonly text: string } | undefined
 
 async function documentOf(version: string): Promise<NonNullable<typeof made>> {
   if (made === undefined) {
-    const { openapi } = await import('./contract/openapi.ts')
+    const { openapi } = await import('./openapi.ts')
     const text = JSON.stringify(openapi(version))
     made = { text, etag: `"${sha256(text).slice(0, 16)}"` }
   }

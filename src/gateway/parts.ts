@@ -1,133 +1,14 @@
 import type { McpServer, ServerEventBus } from '@modelcontextprotocol/server'
-import type { z } from 'zod'
-import type { Keyring, Sessions } from './access/index.ts'
-import type { AuditEvent, AuditFilter, AuditPage, Clock, LogLevel, Visibility } from '../common/index.ts'
-import type { Boundary, Exposed, Projects } from '../agents/projects/index.ts'
-import type { Folders } from '../agents/folders/index.ts'
-import type { Capture } from '../agents/capture/index.ts'
-import type { MemoryOp, MemoryReplies, MemoryStatus } from '../memory/index.ts'
-import type { Comparison } from './comparison.ts'
-import type { ReplyOf } from './contract/all.ts'
-import type { Live } from './live.ts'
-import type { Limits } from './limits.ts'
+import type { NodeParts } from '../operations/index.ts'
+import type { Limits } from './http/index.ts'
 import type { IdempotencyCache } from './idempotency.ts'
-import type { Reports } from './reports.ts'
-import type { SettingsFileBody, TokenBody } from './schema.ts'
-import type { Traffic } from './traffic.ts'
-import type { StatusFacts } from './views.ts'
-import type { Load } from './load.ts'
-import type { Ask } from '../engine/index.ts'
-
-/** The audit log. */
-export interface AuditPort {
-  /** Resolves when the event is on disk. */
-  record(auditEvent: AuditEvent): Promise<void>
-  read(filter: AuditFilter): Promise<AuditPage>
-}
-
-/** Operations that create keys, which need randomness that the pure cores lack. */
-export interface SwarmKeys {
-  /** Creates a join token; its text is returned once. */
-  token(options: NewTokenInput): Promise<MadeToken>
-  /** Gives the swarm a new key. Resolves with the end of the old key's validity, milliseconds since 1970. */
-  rekey(options: { readonly graceMs: number; readonly actor: string }): Promise<{ readonly until: number }>
-}
-
-type NewTokenInput = Omit<z.output<typeof TokenBody>, 'ttl_ms'> & {
-  readonly ttlMs: number
-  readonly actor: string
-}
-
-type MadeToken = Omit<ReplyOf<'POST /v1/tokens'>, 'expires' | 'schema'> & { readonly expires: number }
-
-/** A backup that was made or found. */
-export type BackupView = Omit<ReplyOf<'POST /v1/backups'>, 'schema'>
-export type RestoreView = Omit<ReplyOf<'POST /v1/restore'>, 'schema'>
-
-export interface RestoreOptions {
-  readonly file: string
-  readonly anySwarm: boolean
-  /** True to restore private items whichever node made the backup. */
-  readonly withPrivate: boolean
-}
-
-export interface BackupPort {
-  /** Without a name the file goes into the node's own folder. */
-  make(options: { readonly file: string | undefined; readonly force: boolean }): Promise<BackupView>
-  restore(options: RestoreOptions): Promise<RestoreView>
-}
-
-/** The user's settings file. Changes take effect at the next start. */
-export interface SettingsFilePort {
-  read(): Promise<SettingsFileView>
-  /** Validates and applies the change, keeping the previous version. Throws SWARM_BAD_CONFIG. */
-  write(change: z.output<typeof SettingsFileBody>): Promise<void>
-}
-
-type SettingsFileView = Omit<ReplyOf<'GET /v1/config/file'>, 'schema' | 'text'> & { readonly text: string }
-
-/** Access to memories: here, or on a node that has the module. */
-export interface MemoryPort {
-  ask<Op extends MemoryOp['op']>(op: Extract<MemoryOp, { op: Op }>): Promise<MemoryReplies[Op]>
-  /** Returns the keys of a project by the URL of its Git remote; empty without one. */
-  projects(url: string | undefined): string[]
-  /** Returns the names of the projects that callers have named; empty on a node without the module. */
-  projectNames(): readonly string[]
-  /** Default visibility of memories and items: the setting `share.visibility`. */
-  readonly visibility: Visibility
-  /** True when a node with the module can be reached. */
-  readonly isThere: () => boolean
-  /** Status of this node's own module; null without one. */
-  status(): Promise<MemoryStatus | null>
-}
+import type { Live } from './live.ts'
 
 /** Everything that the gateway needs from the node. */
-export interface GatewayParts {
-  readonly ask: Ask
-  /** Like `ask`, but does not count or remember the question again. */
-  readonly askAgain: Ask
-  readonly facts: () => Promise<StatusFacts>
-  /** Wakes an idle Raft group, so that a caller who watches the leader sees its failure at once. */
-  readonly checkLeader?: () => void
-  readonly audit: AuditPort
-  readonly swarmKeys: SwarmKeys
-  readonly backups: BackupPort
-  /** `speaks`: the personality module is enabled. `voice`: this node's own personality; empty if it has none. */
-  readonly personality?: { readonly speaks: boolean; readonly voice: string }
+export interface GatewayParts extends Omit<NodeParts, 'limits'> {
   readonly live: Live
-  readonly load: Load
-  readonly traffic: Traffic
-  readonly reports: Pick<Reports, 'all' | 'stages' | 'withElsewhere'>
-  readonly comparison: Pick<Comparison, 'compare' | 'forecast' | 'record' | 'solved' | 'withDifferences'>
-  readonly folders: Pick<Folders, 'add' | 'confirm' | 'key' | 'list' | 'remove'>
-  readonly memory: MemoryPort
-  readonly capture: Pick<
-    Capture,
-    'briefing' | 'editing' | 'failed' | 'keep' | 'passed' | 'repeats' | 'starting' | 'stepped' | 'warning'
-  >
-  readonly boundary: Pick<
-    Boundary,
-    'failed' | 'isTeam' | 'projectOf' | 'release' | 'report' | 'save' | 'waitingIn' | 'withoutValues'
-  >
-  readonly projects: Pick<Projects, 'decide' | 'list' | 'nameOf' | 'view' | 'visit'>
-  /** Returns the captured fixes of this node that other nodes should not have. */
-  readonly exposed: () => Promise<readonly Exposed[]>
-  /** Returns the socket of another node of this machine, if a project file names that for the folder. */
-  readonly otherNodeOf: (folder: string) => string | undefined
-  /** Returns why the fixes of commands in a folder are not captured. */
-  readonly whyCaptureOff: (folder: string) => Promise<string | undefined>
-  /** Returns why the node's folder cannot be read; undefined if it can. */
-  readonly unreadable?: () => string | undefined
-  /** Every setting of this node with its origin. */
-  readonly settings: ReplyOf<'GET /v1/config'>['settings']
-  readonly settingsFile: SettingsFilePort
-  readonly keys: Keyring
-  readonly sessions: Sessions
-  readonly clock: Clock
-  readonly version: string
   /** Replaces the MCP server, for the conformance suite. */
   readonly mcpServer?: (bus: ServerEventBus) => McpServer
-  readonly log: (level: LogLevel, text: string) => void
 }
 
 /** The node's parts, with the state and settings that all listeners share. */

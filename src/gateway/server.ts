@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyServerFactory } from 'fastify'
 import { asSwarmError, codeOf, type ErrorCode, messageOf, SwarmError } from '../common/index.ts'
 import { type App, createApp, HTTP_SERVER } from './app.ts'
-import { type LimitOptions, Limits } from './limits.ts'
+import { type LimitOptions, Limits } from './http/index.ts'
 import { IdempotencyCache } from './idempotency.ts'
 import type { GatewayParts, ListenerParts } from './parts.ts'
 

@@ -4,7 +4,7 @@ import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../agents/runs
 import { newestLines } from '../common/files/index.ts'
 import { type NodeId, nodeId } from '../common/index.ts'
 import type { Ask } from '../engine/index.ts'
-import { Comparison, Reports } from '../gateway/index.ts'
+import { Comparison, Reports } from '../reports/index.ts'
 import { isRecorded, modeOf, whyOff } from './capture.ts'
 import { journalOf, type StartContext } from './context.ts'
 import { isAtLeast, reportPeers } from './gateway-ports.ts'

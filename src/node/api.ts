@@ -1,14 +1,8 @@
 import { type NodePaths, tryRemove } from '../common/files/index.ts'
 import { SwarmError } from '../common/index.ts'
 import type { Keyring } from '../gateway/access/index.ts'
-import {
-  type AwaitedFixes,
-  countingErrors,
-  type Gateway,
-  type GatewayParts,
-  openGateway,
-  remembering,
-} from '../gateway/index.ts'
+import { type Gateway, type GatewayParts, openGateway } from '../gateway/index.ts'
+import { type AwaitedFixes, countingErrors, remembering } from '../reports/index.ts'
 import { systemTimers } from '../network/index.ts'
 import { withAdviser } from './adviser/index.ts'
 import type { Config } from './config/index.ts'

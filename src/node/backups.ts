@@ -22,7 +22,7 @@ import {
   type RestoreOptions,
   type RestoreView,
   retryOnOverload,
-} from '../gateway/index.ts'
+} from '../operations/index.ts'
 import { type CopySource, isDraft, type MadeBackup, makeBackup, type Manifest, readBackup } from '../storage/index.ts'
 
 /** Revisions restored per batch: a few milliseconds of signature checks, after which other work can run. */

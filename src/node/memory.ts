@@ -27,7 +27,8 @@ import { formerIds } from './membership.ts'
 import { outbound, type Redacted } from '../safety/index.ts'
 import { type Ask, type Engine, type EngineParts, type ItemView, Scopes } from '../engine/index.ts'
 import { OutboxFile } from '../common/files/index.ts'
-import { isOutdated, type MemoryPort, type QuestionRecorder } from '../gateway/index.ts'
+import type { MemoryPort } from '../operations/index.ts'
+import { isOutdated, type QuestionRecorder } from '../reports/index.ts'
 import {
   type Asker,
   type Draft,

@@ -10,7 +10,7 @@ import {
   tryRemove,
   unfinished,
 } from '../common/files/index.ts'
-import type { RestoreOptions } from '../gateway/index.ts'
+import type { RestoreOptions } from '../operations/index.ts'
 import { hasToken, type MemoryStore, moveMemories } from '../memory/index.ts'
 import { lockNode } from './lock.ts'
 import { memoryUrl } from './memory.ts'

@@ -4,7 +4,7 @@ import { chmodSync, existsSync, readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { routes } from '../../src/gateway/routes.ts'
+import { operations } from '../../src/operations/table.ts'
 import { Home } from '../support/cli.ts'
 import { closed } from '../support/closed.ts'
 import { listenersOf } from '../support/listeners.ts'
@@ -66,7 +66,7 @@ async function stateOf({ home }: Victim): Promise<string> {
   return JSON.stringify([entries, knowledge.digest, keys])
 }
 
-const paths = Object.keys(routes).map((route) => {
+const paths = [...operations.keys()].map((route) => {
   const [method = '', pattern = ''] = route.split(' ')
   return `${method === '*' ? 'POST' : method} ${pattern.replaceAll(/:\w+/g, 'x').replace('*', 'x')}`
 })

@@ -3,13 +3,13 @@ import { idOf, Keyring, mintId, mintKey, type Scope, Sessions } from '../../src/
 import { type AuditEvent, type Clock, SwarmError } from '../../src/common/index.ts'
 import { createApp } from '../../src/gateway/app.ts'
 import type { ListenerKind } from '../../src/gateway/auth-hooks.ts'
-import { Limits } from '../../src/gateway/limits.ts'
+import { Limits } from '../../src/gateway/http/limits.ts'
 import { Live, tablesOf } from '../../src/gateway/live.ts'
 import { IdempotencyCache } from '../../src/gateway/idempotency.ts'
-import { Traffic } from '../../src/gateway/traffic.ts'
-import type { MemoryPort } from '../../src/gateway/parts.ts'
+import { Traffic } from '../../src/reports/traffic.ts'
+import type { MemoryPort } from '../../src/operations/parts.ts'
 import type { GatewayParts } from '../../src/gateway/parts.ts'
-import { Load } from '../../src/gateway/load.ts'
+import { Load } from '../../src/gateway/http/load.ts'
 import { openBoundary } from './boundary.ts'
 
 /** A memory whose server cannot be reached. */

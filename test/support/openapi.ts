@@ -1,6 +1,6 @@
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import { contracts } from '../../src/gateway/contract/all.ts'
-import { openapi } from '../../src/gateway/contract/openapi.ts'
+import { operations } from '../../src/operations/table.ts'
+import { openapi } from '../../src/gateway/openapi.ts'
 
 /** The parts of a node's answer that the document describes. */
 export interface Heard {
@@ -24,11 +24,13 @@ const isTime = (text: string): boolean => /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(text
 const pointer = (...path: readonly string[]): string =>
   path.map((step) => `/${encodeURIComponent(step.replaceAll('~', '~0').replaceAll('/', '~1'))}`).join('')
 
-const patterns = Object.keys(contracts).map((route) => {
-  const [method = '', path = ''] = route.split(' ')
-  const pattern = new RegExp(`^${path.replaceAll(/:\w+/g, '[^/]+').replaceAll('.', '\\.')}/?$`)
-  return { route, method, pattern, open: (path.match(/:/g) ?? []).length }
-})
+const patterns = [...operations.keys()]
+  .filter((route) => !operations.get(route)?.unlisted)
+  .map((route) => {
+    const [method = '', path = ''] = route.split(' ')
+    const pattern = new RegExp(`^${path.replaceAll(/:\w+/g, '[^/]+').replaceAll('.', '\\.')}/?$`)
+    return { route, method, pattern, open: (path.match(/:/g) ?? []).length }
+  })
 
 /** Statuses that any request with a body can get. The document lists them for routes that expect a body. */
 const OF_ANY_BODY: ReadonlySet<number> = new Set([413, 415])
@@ -57,7 +59,8 @@ export function answerJudge(): (heard: Heard) => string | undefined {
     const operation = document.paths[at]?.[verb]
     if (operation === undefined) return `${route} is not in the document`
     const said = operation.responses[status]
-    if (said === undefined && contracts[route]?.body === undefined && OF_ANY_BODY.has(status)) return undefined
+    if (said === undefined && operations.get(route)?.consumes === undefined && OF_ANY_BODY.has(status))
+      return undefined
     if (said === undefined) return `${route} answered ${status}, of which the document says nothing`
     const name = said.$ref?.split('/').at(-1)
     const { content } = name === undefined ? said : (document.components.responses[name] ?? {})

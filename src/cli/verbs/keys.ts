@@ -10,7 +10,7 @@ import {
   type Scope,
   SCOPES,
 } from '../../gateway/access/index.ts'
-import type { RouteName } from '../../gateway/index.ts'
+import type { RouteName } from '../../operations/index.ts'
 import { openAuditLog } from '../../node/audit/index.ts'
 import { call, type CallOptions, type Common, knownNodes, pickNode, START_OR_NAME, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
@@ -145,10 +145,10 @@ async function ask<Answer>(
   offline: (ring: Keyring) => KeyChange<Answer>,
 ): Promise<Answer> {
   const node = pickNode(flags)
-  if (node.holder && node.holder.command !== 'keys') return call<string>(node, route, asked)
+  if (node.holder && node.holder.command !== 'keys') return call(node, route, asked) as Promise<Answer>
   if (!existsSync(node.paths.dir))
     throw new SwarmError('SWARM_NO_NODE', `there is no node "${node.name}" here`, START_OR_NAME)
-  const { checkBody } = await import('../../gateway/index.ts')
+  const { checkBody } = await import('../../operations/index.ts')
   checkBody(route, asked.body)
   const { name, paths } = node
   const clock = { now: () => Date.now() }

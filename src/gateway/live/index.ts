@@ -164,3 +164,6 @@ export class Feed {
 
 export const maySee = ({ isAdmin, key }: Subscriber, { by, isForAdmin: hidden }: Entry): boolean =>
   isAdmin || (!hidden && (by === undefined || by === key))
+
+/** Name of the WebSocket subprotocol; a page sends its ticket as a second one. */
+export const LIVE_PROTOCOL = 'mcp-swarm.live.1'

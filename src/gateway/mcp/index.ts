@@ -1,6 +1,6 @@
 /*
  * Tool definitions. Models read them with every request, so they are brief and declare only the fields that most calls
- * need. The gateway also accepts all other fields of the REST API (`gateway/schema.ts`). They are plain data, so the
+ * need. The gateway also accepts all other fields of the REST API (`operations/table.ts`). They are plain data, so the
  * `mcp-swarm mcp` bridge can answer before it has loaded anything else.
  */
 

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
-import { routes } from '../../../src/gateway/routes.ts'
+import { operations } from '../../../src/operations/table.ts'
 
-const PATHS = Object.keys(routes).map((route) => route.split(' ')[1] ?? '/')
+const PATHS = [...operations.keys()].map((route) => route.split(' ')[1] ?? '/')
 const line = fc.oneof(
   fc
     .constantFrom('GET', 'POST', 'PUT', 'DELETE', 'TRACE', 'CONNECT', 'PRI', 'get', 'G E T', '')

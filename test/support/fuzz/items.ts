@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
-import { routes } from '../../../src/gateway/routes.ts'
-import { GuideBody, ResolveBody } from '../../../src/gateway/schema.ts'
+import { operations } from '../../../src/operations/table.ts'
+import { GuideBody, ResolveBody } from '../../../src/operations/questions.ts'
 import type { Home } from '../cli.ts'
 import type { HttpCase } from './send.ts'
 import { text, valuesOf } from './values.ts'
@@ -47,7 +47,7 @@ export function itemCases(ids: readonly string[]): fc.Arbitrary<HttpCase> {
     fc.record({ kind: fc.constant('guide'), input: guide }),
     fc.record({ kind: fc.constantFrom('resolve', 'explain'), input: error }),
   )
-  const route = fc.constantFrom(...Object.keys(routes).filter((one) => /\/(?:items|review)\/:id/.test(one)))
+  const route = fc.constantFrom(...[...operations.keys()].filter((one) => /\/(?:items|review)\/:id/.test(one)))
   return fc.oneof(
     question.map((body) => requestTo('POST /v1/requests', body)),
     question.map(({ input, kind }) => requestTo(`POST /v1/${kind}`, input)),

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
-import { ResolveBody, ShareBody } from '../../../src/gateway/schema.ts'
-import { toolScopes } from '../../../src/gateway/routes.ts'
+import { ShareBody } from '../../../src/engine/index.ts'
+import { ResolveBody } from '../../../src/operations/questions.ts'
+import { toolScopes } from '../../../src/gateway/mount.ts'
 import type { HttpCase } from './send.ts'
 import { junk, rarely, text, valuesOf } from './values.ts'
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { z } from 'zod'
-import { routeOf, routes } from '../../../src/gateway/routes.ts'
+import { operations, routeOf } from '../../../src/operations/table.ts'
 import type { HttpCase } from './send.ts'
 import { junk, rarely, text, valuesOf } from './values.ts'
 
@@ -102,7 +102,8 @@ function requestTo(route: string): fc.Arbitrary<HttpCase> {
 
 /** A request to any route in the table, so that new routes are covered automatically. */
 export const restCases: fc.Arbitrary<HttpCase> = fc.oneof(
-  ...Object.keys(routes)
+  ...operations
+    .keys()
     .filter((route) => !LAST_ROUTES.has(route) && route !== '* /mcp')
     .map(requestTo),
   fc.record({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { contracts } from '../../../src/gateway/contract/all.ts'
+import { operations } from '../../../src/operations/table.ts'
 import { answerJudge } from '../../support/openapi.ts'
 import { realMemory } from '../../support/real-memory.ts'
 import { realGateway } from '../../support/real-gateway.ts'
@@ -243,7 +243,9 @@ test('real answers match the contract of every route', async (t) => {
   await send('POST /v1/compare', '/v1/compare', { command: 'npm test' })
 
   assert.deepEqual(wrong, [])
-  const unseen = Object.keys(contracts).filter((route) => !good.has(route) && !ELSEWHERE.has(route))
+  const unseen = [...operations.keys()].filter(
+    (route) => !operations.get(route)?.unlisted && !good.has(route) && !ELSEWHERE.has(route),
+  )
   assert.deepEqual(unseen, [])
 })
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LEARN_AGENT } from '../../../src/common/index.ts'
 import { type Ask, type NodeEvent, problemOf, shortenedQuestion } from '../../../src/engine/index.ts'
-import { AwaitedFixes } from '../../../src/gateway/awaited-fixes.ts'
+import { AwaitedFixes } from '../../../src/reports/awaited-fixes.ts'
 
 test('a fix that arrives for an open error is reported, but no note', async () => {
   const told: NodeEvent[] = []

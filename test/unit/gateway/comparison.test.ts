@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { Runs, Upgrades } from '../../../src/agents/runs/index.ts'
-import { Comparison, Reports, Traffic } from '../../../src/gateway/index.ts'
+import { Comparison, Reports, Traffic } from '../../../src/reports/index.ts'
 import { HandClock } from '../../support/gateway.ts'
 import { longTest } from '../../support/effort.ts'
 

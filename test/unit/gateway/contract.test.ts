@@ -1,27 +1,15 @@
 import assert from 'node:assert/strict'
-import { globSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { Validator } from '@seriousme/openapi-schema-validator'
-import { contracts } from '../../../src/gateway/contract/all.ts'
-import { openapi, operationIdOf } from '../../../src/gateway/contract/openapi.ts'
-import { routes } from '../../../src/gateway/routes.ts'
+import { openapi, operationIdOf } from '../../../src/gateway/openapi.ts'
+import { operations } from '../../../src/operations/table.ts'
 import { gatewayBench } from '../../support/gateway.ts'
 
 const host = 'localhost'
 
-test('every route has a contract, and every contract a route', () => {
-  // This route only tells clients that there is nothing.
-  const wanted = Object.keys(routes).filter((route) => route !== '* /.well-known/*')
-  assert.deepEqual(Object.keys(contracts).sort(), wanted.sort())
-  const ids = Object.keys(contracts).map(operationIdOf)
+test('every operation has a name of its own for generated clients', () => {
+  const ids = [...operations.keys()].map(operationIdOf)
   assert.equal(new Set(ids).size, ids.length)
-})
-
-test('contracts are loaded only for the OpenAPI document', () => {
-  const eager = globSync('src/gateway/*.ts').filter((file) =>
-    /^(?:im|ex)port \{[^}]* from '\.\/contract\//m.test(readFileSync(file, 'utf8')),
-  )
-  assert.deepEqual(eager, [])
 })
 
 test('a query is accepted where the route has one', async () => {

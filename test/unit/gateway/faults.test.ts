@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { test } from 'node:test'
-import { BODY_MS } from '../../../src/gateway/http.ts'
-import { answerFault } from '../../../src/gateway/problem.ts'
+import { BODY_MS } from '../../../src/gateway/http/request.ts'
+import { answerFault } from '../../../src/gateway/http/problem.ts'
 import { gatewayBench } from '../../support/gateway.ts'
 
 const OVER_MCP_BYTES = 20 * 1024 * 1024 + 1

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { test } from 'node:test'
-import { addressGroup } from '../../../src/gateway/limits.ts'
+import { addressGroup } from '../../../src/gateway/http/limits.ts'
 import { until } from '../../support/cli.ts'
 import { gatewayBench } from '../../support/gateway.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { openCursor, sealCursor } from '../../../src/gateway/http.ts'
+import { openCursor, sealCursor } from '../../../src/gateway/http/request.ts'
 import { gatewayBench } from '../../support/gateway.ts'
 import { asker, realGateway } from '../../support/real-gateway.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { type Client, type Frame, type Connection, Live, type Subscription } from '../../../src/gateway/live.ts'
+import { type Client, type Connection, type Frame, Live, type Subscription } from '../../../src/gateway/live.ts'
 import { HandClock } from '../../support/gateway.ts'
 import { effort } from '../../support/effort.ts'
 

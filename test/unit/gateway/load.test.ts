@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import type { LightMyRequestResponse } from 'fastify'
 import { SwarmError } from '../../../src/common/index.ts'
 import { type Bench, gatewayBench, keyId } from '../../support/gateway.ts'
-import { Load } from '../../../src/gateway/load.ts'
+import { Load } from '../../../src/gateway/http/load.ts'
 
 const host = 'localhost'
 const JSON_TYPE = { 'content-type': 'application/json' }

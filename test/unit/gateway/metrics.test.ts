@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { nodeId } from '../../../src/common/index.ts'
-import { Traffic } from '../../../src/gateway/traffic.ts'
+import { Traffic } from '../../../src/reports/traffic.ts'
 import { metricsText } from '../../../src/gateway/metrics.ts'
-import type { StatusFacts } from '../../../src/gateway/views.ts'
+import type { StatusFacts } from '../../../src/operations/views.ts'
 
 const coordination = {
   leader: { id: nodeId('a'), name: 'alpha' },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { nextOf } from '../../../src/gateway/http.ts'
+import { nextOf } from '../../../src/gateway/http/request.ts'
 
 test('the link to the next page keeps all parameters, also after a question mark in a value', () => {
   let link = ''

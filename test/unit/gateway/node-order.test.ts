@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { nodesOf } from '../../../src/gateway/activity.ts'
-import { nodesView } from '../../../src/gateway/views.ts'
+import { nodesOf } from '../../../src/operations/activity.ts'
+import { nodesView } from '../../../src/operations/views.ts'
 
 const member = (name: string, health = 'healthy') => ({ id: name, name, health, since: 0, healthSince: 0 })
 

@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { terminal } from '../../../src/cli/print.ts'
 import type { Answer, GuideAnswer } from '../../../src/engine/index.ts'
 import { answerForAgent, answerForTerminal } from '../../../src/render/index.ts'
-import { suggestedItems } from '../../../src/gateway/questions.ts'
+import { suggestedItems } from '../../../src/operations/changes.ts'
 import { realGateway } from '../../support/real-gateway.ts'
 
 /**

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { LEARN_AGENT } from '../../../src/common/index.ts'
 import type { Answer } from '../../../src/engine/index.ts'
 import type { GatewayParts } from '../../../src/gateway/parts.ts'
-import { remembering } from '../../../src/gateway/question-recorder.ts'
+import { remembering } from '../../../src/reports/question-recorder.ts'
 import type { GivenMemory } from '../../../src/memory/index.ts'
 
 type Shown = NonNullable<Answer['fixes'][number]['visibility']>

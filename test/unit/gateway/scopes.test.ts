@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { covers, type Scope, SCOPES } from '../../../src/gateway/access/index.ts'
 import { auditActions } from '../../../src/common/index.ts'
-import { routeOf, routes, takesLines, toolScopes } from '../../../src/gateway/routes.ts'
+import { toolScopes } from '../../../src/gateway/mount.ts'
+import { operations, routeOf, takesLines } from '../../../src/operations/table.ts'
 import { gatewayBench, keyId } from '../../support/gateway.ts'
 import { realGateway } from '../../support/real-gateway.ts'
 
@@ -24,7 +25,7 @@ const typeOf = (route: string): string =>
 test('every route has a scope in the table', async () => {
   const { app } = gatewayBench()
   await app.app.ready()
-  assert.deepEqual([...app.routes()].sort(), Object.keys(routes).sort())
+  assert.deepEqual([...app.routes()].sort(), [...operations.keys()].sort())
 })
 
 test('a route without a scope needs admin', async () => {
@@ -66,7 +67,7 @@ test('each key can use exactly the routes of its scope', async () => {
   const { app, asked, auditEvents, key } = gatewayBench({ readsPerMinute: 10_000, writesPerMinute: 10_000 })
   for (const scope of SCOPES) {
     const opened = key(scope)
-    for (const [route, { scope: need }] of Object.entries(routes)) {
+    for (const [route, { scope: need }] of operations) {
       const headers = { host, 'x-api-key': opened, 'content-type': typeOf(route) }
       asked.length = 0
       const before = auditEvents.filter(({ action }) => action !== 'key-used').length
@@ -89,7 +90,7 @@ test('each key can use exactly the routes of its scope', async () => {
 
 test('without a valid key only open routes answer', async () => {
   const { app, clock } = gatewayBench()
-  for (const [route, { scope: need }] of Object.entries(routes)) {
+  for (const [route, { scope: need }] of operations) {
     const { method, url } = requestTo(route)
     for (const key of [undefined, `mcps_00000000_${'k'.repeat(43)}`]) {
       clock.pass(60_000)

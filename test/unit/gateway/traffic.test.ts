@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { SwarmError } from '../../../src/common/index.ts'
-import { Traffic, withinMs } from '../../../src/gateway/traffic.ts'
+import { Traffic, withinMs } from '../../../src/reports/traffic.ts'
 
 const START = Date.parse('2026-12-22T10:00:30Z')
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { FairShare } from '../../../../src/gateway/load.ts'
+import { FairShare } from '../../../../src/gateway/http/load.ts'
 import * as fc from 'fast-check'
 
 const enter = (share: FairShare, name: string, count: number): (() => void)[] =>

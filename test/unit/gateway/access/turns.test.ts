@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { FairQueue } from '../../../../src/gateway/load.ts'
+import { FairQueue } from '../../../../src/gateway/http/load.ts'
 
 test('a caller with one request does not wait for all requests of another', () => {
   const turns = new FairQueue(2)

@@ -1,0 +1,23 @@
+import { z } from 'zod'
+import { TEXT } from './fields.ts'
+import { handlerOf, HookBody, HookQuery } from './hook-events.ts'
+import { operation } from './operation.ts'
+
+export const hooksOperations = [
+  operation('POST /v1/hooks', {
+    summary: 'Receive a hook event of a coding agent, and return what the agent should see.',
+    scope: 'read',
+    query: HookQuery,
+    body: HookBody,
+    reads: true,
+    ...TEXT,
+    answer: z.object({
+      hookSpecificOutput: z
+        .object({ hookEventName: z.string(), additionalContext: z.string() })
+        .optional()
+        .describe('Missing if there is nothing to show.'),
+      draft: z.string().optional().describe('A fix to save if the user agrees.'),
+    }),
+    handle: (call, parts) => handlerOf(parts)(call),
+  }),
+]

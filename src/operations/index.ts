@@ -1,0 +1,46 @@
+export { noteWork, placeIn } from './caller-project.ts'
+export { suggestedItems } from './changes.ts'
+export { LiveQuery } from './fields.ts'
+export { warmUp } from './hook-events.ts'
+export { shareItem } from './items.ts'
+export { ForgetInput, givenOf, RecallInput, shown, StoreBody } from './memories.ts'
+export { type AnswerHeader, type Call, type Contract, type Operation, type RequestHeader, TAGS } from './operation.ts'
+export type {
+  BackupPort,
+  BackupView,
+  MemoryPort,
+  NodeParts,
+  Parts,
+  RestoreOptions,
+  RestoreView,
+  SettingsFilePort,
+  SwarmKeys,
+} from './parts.ts'
+export { Personalities } from './personalities.ts'
+export { SpeakAs } from './personality.ts'
+export {
+  budgetedGuide,
+  budgetedView,
+  findGuide,
+  GuideBody,
+  guideInput,
+  Report,
+  ResolveBody,
+  resolveError,
+  resolveInput,
+} from './questions.ts'
+export { LiveMessage } from './served.ts'
+export { NAMED, Problem, type ProblemDocument, replyShape } from './shapes.ts'
+export {
+  checkBody,
+  costOf,
+  operations,
+  type ReplyOf,
+  type RouteName,
+  routeOf,
+  takesIdempotencyKey,
+  takesLines,
+} from './table.ts'
+export { retryOnOverload } from './transfer.ts'
+export { OutcomeBody, outcomeInput, reportOutcome } from './trust.ts'
+export { type BackupFacts, degradedBy, nodesView, type StatusFacts, statusView } from './views.ts'

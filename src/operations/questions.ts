@@ -1,0 +1,300 @@
+import type { FastifyRequest } from 'fastify'
+import { z } from 'zod'
+import { bareCommand, environmentOf } from '../agents/capture/index.ts'
+import type { CommandPlace } from '../agents/runs/index.ts'
+import {
+  badInput,
+  FIXES_MAX,
+  INPUT_BYTES_MAX,
+  isAutomatic,
+  isBinary,
+  joinLines,
+  pastedId,
+  SwarmError,
+  tokenBound,
+} from '../common/index.ts'
+import {
+  type Answer,
+  type ErrorReport,
+  type GuideAnswer,
+  type GuideInput,
+  guideWithinBudget,
+  type ResolveInput,
+  withinBudget,
+} from '../engine/index.ts'
+import { folderOf, OWNER, placeOf, SCHEMA } from '../gateway/http/index.ts'
+import { occasionOf } from '../personality/index.ts'
+import { brief, isTeamNote } from '../render/index.ts'
+import { HOOK_MS_MAX } from '../reports/index.ts'
+import { isKept, originOf, placeIn } from './caller-project.ts'
+import { int, itemRef, line, project, TEXT } from './fields.ts'
+import { operation } from './operation.ts'
+import type { Parts } from './parts.ts'
+import { AnswerReply, ExplanationReply, GuideReply } from './shapes.ts'
+
+const agent = line(100).optional().describe('Agent that asks; stored with what it was shown.')
+
+/** Below 50 tokens an answer is useless, and none exceeds 100,000. */
+const maxTokens = int(50, 100_000).describe(
+  'Maximum size of the answer in tokens; the least important parts are left out and named.',
+)
+
+export const Report: z.ZodType<ErrorReport> = z
+  .object({
+    type: z.string().max(200).optional(),
+    message: z.string().max(65_536).default(''),
+    stack: z.string().max(262_144).optional(),
+    code: z.string().max(200).optional(),
+    tool: z.string().max(60).optional(),
+    language: z.string().max(60).optional(),
+    get cause() {
+      return Report.optional()
+    },
+  })
+  .refine((report) => [report.message, report.type, report.code, report.stack].some((text) => text?.trim()), {
+    message: 'one of `message`, `type`, `code` and `stack` is needed',
+  })
+  .describe('The error as an object instead of printed text: message, type, code or stack.')
+
+const versions = z
+  .record(z.string().max(120), z.string().max(60))
+  .refine((all) => Object.keys(all).length <= 300, 'at most 300 names')
+const Env = z
+  .strictObject({
+    os: line(30).optional(),
+    arch: line(30).optional(),
+    runtime: versions.optional(),
+    packages: versions.optional(),
+  })
+  .describe('Where it happened: os, arch, versions of runtimes and packages. Fixes for other versions come last.')
+
+export const ResolveBody = z
+  .strictObject({
+    error: z.string().max(INPUT_BYTES_MAX).optional().describe('Terminal output with the error, unchanged.'),
+    report: Report.optional(),
+    command: line(4000).optional().describe('The command that failed, e.g. `npm test`.'),
+    exit_code: z.int().optional(),
+    env: Env.optional(),
+    max_fixes: int(1, FIXES_MAX).default(3).describe('Maximum number of fixes.'),
+    strict: z.boolean().optional().describe('Only known fixes, no possible matches.'),
+    max_tokens: maxTokens.optional(),
+    project,
+    agent,
+  })
+  .refine((body) => body.error !== undefined || body.report !== undefined, {
+    message: 'either `error` (text) or `report` is needed',
+    path: ['error'],
+  })
+
+export const GuideBody = z
+  .strictObject({
+    goal: line(2000).optional().describe('What to build, in plain words: "add dark mode to the settings page".'),
+    guide: itemRef.optional().describe('Id of a guide (k_…) instead of a goal, to get its next step.'),
+    stack: z
+      .array(line(60))
+      .max(32)
+      .optional()
+      .describe(
+        'Languages, frameworks and tools of the project, perhaps with major versions: ["typescript", "react@19"].',
+      ),
+    env: Env.pick({ os: true })
+      .optional()
+      .describe('The system of the project. Guides for another one are only similar.'),
+    step: int(1, 1000).optional().describe('Only this step, counted from 1.'),
+    max_tokens: maxTokens.optional(),
+    project,
+    agent,
+  })
+  .refine((body) => body.goal !== undefined || body.guide !== undefined, {
+    message: 'either `goal` (words) or `guide` (an id) is needed',
+    path: ['goal'],
+  })
+
+/** Token limit of the passage of a page beside a guide. */
+const PASSAGE_TOKENS = 70
+
+/** Token limit of each line of a possible match in short form. */
+const OTHER_TOKENS = 24
+
+export const questionsOperations = [
+  operation('POST /v1/resolve', {
+    summary: 'Find the known fix for an error.',
+    scope: 'read',
+    body: ResolveBody,
+    reads: true,
+    ...TEXT,
+    answer: AnswerReply,
+    handle: async ({ body, request }, parts) => {
+      const answer = await resolveError(parts, request, resolveInput(body, 'api'))
+      const view = budgetedView(answer, parts.personalities.budget(body.max_tokens))
+      return parts.personalities.withMessage(view, body, occasionOf(answer.fixes[0]), body.max_tokens)
+    },
+  }),
+  operation('POST /v1/explain', {
+    summary: 'Explain how an error was parsed and matched.',
+    scope: 'read',
+    body: ResolveBody,
+    reads: true,
+    ...TEXT,
+    answer: ExplanationReply,
+    handle: async ({ body, request }, { ask }) =>
+      ask('explain', await withEnvironment(resolveInput(body, 'api'), request)),
+  }),
+  operation('POST /v1/guide', {
+    summary: 'Find a guide for a goal.',
+    scope: 'read',
+    body: GuideBody,
+    reads: true,
+    answer: GuideReply,
+    errors: ['SWARM_NOT_FOUND'],
+    handle: async ({ body, request }, parts) => {
+      const answer = await findGuide(parts, request, guideInput(body, 'api'))
+      const view = budgetedGuide(answer, parts.personalities.budget(body.max_tokens))
+      return parts.personalities.withMessage(view, body, occasionOf(answer.guide), body.max_tokens)
+    },
+  }),
+]
+
+/** Answers a question about an error, for REST and MCP. */
+export async function resolveError(parts: Parts, request: FastifyRequest, input: ResolveInput): Promise<Answer> {
+  const asked = await withEnvironment({ ...input, trace: request.id }, request)
+  const where = { ...placeIn(request, asked.folder), isTyped: isTyped(input) }
+  const [origin, isLocal] = await Promise.all([originOf(parts, request, where), staysHere(parts, request, input)])
+  if (asked.folder !== undefined && input.via === 'mcp')
+    parts.boundary.failed(asked.folder, joinLines(input.command, input.text))
+  const answer = await parts.ask('resolve', { ...asked, origin, isLocal })
+  return aboutUnknown(parts, answer, { origin, place: placeOf(request, input.command) })
+}
+
+const isTyped = ({ agent, via }: GuideInput): boolean => via !== 'mcp' && !isAutomatic(agent)
+
+/** Returns whether only this node may see a question: no person has typed it, or its project is kept. */
+const staysHere = async (parts: Parts, request: FastifyRequest, input: GuideInput): Promise<boolean> =>
+  request.caller === OWNER && (!isTyped(input) || (await isKept(parts, request)))
+
+/** Answers a goal, for REST and MCP. A caller that names its folder runs on this machine's system. */
+export async function findGuide(parts: Parts, request: FastifyRequest, input: GuideInput): Promise<GuideAnswer> {
+  const folder = folderOf(request)
+  const os = input.env?.os ?? (folder === undefined ? undefined : process.platform)
+  const isLocal = await staysHere(parts, request, input)
+  const answer = await parts.ask('guide', {
+    ...input,
+    ...(os && { env: { os } }),
+    folder,
+    isLocal,
+    trace: request.id,
+  })
+  return withPage(parts, input, answer)
+}
+
+/** Adds the team's best page about a goal, which is no guide but may say how it is done here. */
+async function withPage({ askAgain }: Parts, input: GuideInput, answer: GuideAnswer): Promise<GuideAnswer> {
+  const { agent, goal, id, project, step, via } = input
+  const { guide, others } = answer
+  const isSettled = guide?.band === 'known' && !guide.starter
+  if (goal === undefined || id !== undefined || step !== undefined || isSettled) return answer
+  const { fixes } = await askAgain('resolve', { text: goal, isLocal: true, agent, project, via })
+  const note = fixes.find((fix) => isTeamNote(fix) && ![guide, ...others].some((one) => one?.id === fix.id))
+  if (!note) return answer
+  const { fix: passage, problem: title } = brief(note, PASSAGE_TOKENS)
+  return { ...answer, page: { id: note.id, title, passage } }
+}
+
+/** Adds what other nodes know about an error that has no known fix. Both lookups run in parallel. */
+export async function aboutUnknown(
+  { comparison, reports }: Pick<Parts, 'comparison' | 'reports'>,
+  answer: Answer,
+  { origin, place }: { readonly origin: string | undefined; readonly place: CommandPlace | undefined },
+  isHook = false,
+): Promise<Answer> {
+  if (answer.verdict === 'known' && !place) return answer
+  const [elsewhere, compared] = await Promise.all([
+    reports.withElsewhere(answer, origin, isHook ? HOOK_MS_MAX : undefined),
+    comparison.withDifferences(answer, place && { ...place, origin }, isHook),
+  ])
+  return { ...elsewhere, ...compared }
+}
+
+/**
+ * Converts the API's input to the engine's. `via`: the interface used. Throws SWARM_EMPTY_INPUT for blank text,
+ * SWARM_BAD_INPUT for binary data.
+ */
+export const resolveInput = (body: z.output<typeof ResolveBody>, via: 'api' | 'mcp'): ResolveInput => ({
+  text: body.error === undefined ? undefined : textIn(body.error, body.report !== undefined),
+  report: body.report,
+  command: body.command,
+  exitCode: body.exit_code,
+  env: body.env,
+  limit: body.max_fixes,
+  strict: body.strict,
+  project: body.project,
+  via,
+  agent: body.agent,
+})
+
+/** Adds the caller's folder, and the packages installed there unless the question lists them. */
+async function withEnvironment(input: ResolveInput, request: FastifyRequest): Promise<ResolveInput> {
+  const cwd = folderOf(request)
+  if (cwd === undefined) return input
+  // The command may begin with `cd`.
+  const folder = bareCommand({ command: input.command ?? '', cwd }).cwd
+  if (input.env?.packages !== undefined) return { ...input, folder }
+  return { ...input, folder, env: { ...(await environmentOf(cwd, input.text ?? '')), ...input.env } }
+}
+
+function textIn(text: string, hasReport: boolean): string {
+  if (text.trim() === '' && !hasReport)
+    throw new SwarmError(
+      'SWARM_EMPTY_INPUT',
+      text === '' ? 'no text was sent' : 'the text contains only white space',
+      'Send the output of the failed command, including standard error.',
+    )
+  if (isBinary(text)) throw badInput('this is binary data, not text', 'Send the text that the command printed.')
+  return text
+}
+
+export const guideInput = (body: z.output<typeof GuideBody>, via: 'api' | 'mcp'): GuideInput => ({
+  goal: body.goal,
+  // Agents pass an id as the goal, as they do with the error of `resolve_error`.
+  id: body.guide ?? (via === 'mcp' ? pastedId(body.goal) : undefined),
+  stack: body.stack,
+  env: body.env,
+  step: body.step,
+  project: body.project,
+  via,
+  agent: body.agent,
+})
+
+const within = <Reply extends object>(
+  answer: Reply,
+  tokensMax: number,
+  cut: (answer: Reply, tokensMax: number, count: (one: Reply) => number) => Reply,
+): Reply & { readonly schema: number } => {
+  const view = (one: Reply): Reply & { readonly schema: number } => ({ schema: SCHEMA, ...one })
+  return view(
+    tokensMax === Infinity ? answer : cut(answer, tokensMax, (one) => tokenBound(JSON.stringify(view(one)))),
+  )
+}
+
+/**
+ * Returns the answer within the token budget. Some agents read only this JSON, so it keeps all possible matches if it
+ * can, and what follows a note or a built-in fix about the same problem.
+ */
+export function budgetedView(answer: Answer, tokensMax = Infinity): object {
+  const whole = within(answer, tokensMax, withinBudget)
+  const [first, second] = answer.fixes
+  const isSettled =
+    answer.verdict === 'known' && first?.solution && !(first.starter && second?.band === 'unconfirmed')
+  if (isSettled || whole.fixes.length === answer.fixes.length) return whole
+  // The short form has no place for a warning.
+  const others = answer.fixes
+    .slice(1)
+    .filter(({ suspicious }) => suspicious.length === 0)
+    .map((fix) => ({ id: fix.id, ...brief(fix, OTHER_TOKENS) }))
+  const more = answer.more + answer.fixes.length - 1
+  const short = within({ ...answer, fixes: answer.fixes.slice(0, 1), more, others }, tokensMax, withinBudget)
+  const isActionWhole = short.fixes[0]?.solution?.action === answer.fixes[0]?.solution?.action
+  return isActionWhole && tokenBound(JSON.stringify(short)) <= tokensMax ? short : whole
+}
+export const budgetedGuide = (answer: GuideAnswer, tokensMax = Infinity): object =>
+  within(answer, tokensMax, guideWithinBudget)

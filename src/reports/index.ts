@@ -1,0 +1,17 @@
+export { AwaitedFixes } from './awaited-fixes.ts'
+export { comparedShape, Comparison, HOOK_MS_MAX } from './comparison.ts'
+export { BY_KEY, countingErrors, dayOf, ERROR_LINES_MAX, ErrorCounts, sharedMessage } from './error-counts.ts'
+export { isOutdated, type QuestionRecorder, remembering } from './question-recorder.ts'
+export { CHANGES_MAX, type NodeReport, type ReportPeers, Reports } from './reports.ts'
+export {
+  add,
+  BOUNDS_MS,
+  KINDS,
+  type RecentRequest,
+  recentShape,
+  type Step,
+  tallies,
+  Tally,
+  Traffic,
+  withinMs,
+} from './traffic.ts'
