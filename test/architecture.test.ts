@@ -200,17 +200,18 @@ const modules: Readonly<Record<string, Rules>> = {
     may: ['common', 'common/files', 'engine', 'knowledge', 'resolve', 'resolve/guide', 'safety', 'storage'],
     packages: ['yaml', 'zod'],
   },
+  'agents/clients': { may: ['common', 'common/files'], packages: ['better-sqlite3'] },
   'agents/capture': {
-    may: ['common', 'common/files', 'engine', 'resolve', 'safety'],
+    may: ['agents/clients', 'common', 'common/files', 'engine', 'resolve', 'safety'],
     packages: ['smol-toml', 'yaml'],
   },
-  'agents/folders': { may: ['common', 'common/files', 'safety'], packages: ['zod'] },
+  'agents/folders': { may: ['agents/clients', 'common', 'common/files', 'safety'], packages: ['zod'] },
   'agents/projects': {
     may: ['agents/capture', 'common', 'common/files', 'engine', 'safety', 'shape'],
     packages: ['zod'],
   },
-  'agents/runs': { may: ['agents/capture', 'common', 'common/files'], packages: [] },
-  'agents/connect': { may: ['common', 'common/files'], packages: ['jsonc-parser', 'smol-toml'] },
+  'agents/runs': { may: ['agents/capture', 'agents/clients', 'common', 'common/files'], packages: [] },
+  'agents/connect': { may: ['agents/clients', 'common', 'common/files'], packages: ['jsonc-parser', 'smol-toml'] },
   cli: {
     may: [
       'agents/capture',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { runInNewContext } from 'node:vm'
-import { textIn, withoutWrapping } from '../../src/agents/capture/hook-forms.ts'
+import { textIn, withoutWrapping } from '../../src/agents/capture/index.ts'
 import { publicLines } from '../../src/agents/capture/public-lines.ts'
 import { isOnlyEditing } from '../../src/agents/capture/steps.ts'
 import type { FileChange } from '../../src/agents/capture/workspace.ts'

@@ -1,3 +1,4 @@
+export { endInSession, isOfCursor, textIn } from '../clients/index.ts'
 export { narrowestIn } from './applied.ts'
 export { Capture, type CaptureMode, type Captured, type CommandRun, isOtherFix } from './capture.ts'
 export { causeInWords, fixOf } from './cause.ts'
@@ -6,19 +7,15 @@ export { History, HISTORY_MAX, redactedHistoryLine } from './history.ts'
 export { commitOf, isEditedSince, isProject, Workspace } from './workspace.ts'
 export {
   editedIn,
-  endInSession,
   exitCodeIn,
   HOOK_CLIENTS,
   hookAnswer,
-  type HookClient,
   hookEvents,
-  isOfCursor,
   isStillRunning,
   leavesSandbox,
   looksFailed,
   ranUntilTimeout,
   savedOutput,
-  textIn,
   withoutWrapping,
 } from './hook-forms.ts'
 export {

@@ -13,6 +13,7 @@ import { homedir } from 'node:os'
 import { basename, dirname, join, parse, relative, resolve, sep } from 'node:path'
 import { isWithin, readText, relativePath, repositoryOf, runGit, upFrom } from '../../common/files/index.ts'
 import { DAY_MS, readJson, shortHash } from '../../common/index.ts'
+import { AGENT_FOLDERS } from '../clients/index.ts'
 import { type Command, GENERATED, inAnyClone } from './steps.ts'
 
 /*
@@ -37,11 +38,11 @@ const KEPT_MS = 4 * DAY_MS
  * Files left out of snapshots: generated files, secrets, and files that editors, agents, servers and other version
  * control systems write in the background.
  */
-export const SKIPPED =
-  `node_modules target .venv venv __pycache__ *.pyc .env* *.pem *.key *.log nohup.out .DS_Store *.swp *~
-  .ipynb_checkpoints .idea .vscode .claude .cline .codex .cursor .gemini .opencode .qwen .hg .jj .sl .svn`.split(
-    /\s+/,
-  )
+export const SKIPPED = [
+  ...'node_modules target .venv venv __pycache__ *.pyc .env* *.pem *.key *.log nohup.out'.split(' '),
+  ...'.DS_Store *.swp *~ .ipynb_checkpoints .idea .hg .jj .sl .svn'.split(' '),
+  ...AGENT_FOLDERS,
+]
 
 /** Files of settings and keys. */
 const SETTINGS =

@@ -10,7 +10,7 @@ import {
 } from 'jsonc-parser'
 import { parse as parseToml, stringify as stringifyToml, TomlError } from 'smol-toml'
 import { fields, isObject, SwarmError } from '../../common/index.ts'
-import { type EntryTarget, HOOK } from './clients.ts'
+import { type EntryTarget, HOOK } from '../clients/index.ts'
 
 /*
  * Adds one entry to a settings file, or removes it. Comments, order, indentation and every other key stay as

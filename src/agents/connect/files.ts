@@ -27,7 +27,8 @@ import {
   statePaths,
   tryRemove,
 } from '../../common/files/index.ts'
-import { type Client, CLIENTS, entryTarget, hookTargets, type Place, type Scope, type Server } from './clients.ts'
+import { type Client, CLIENTS, type Place, type Scope, type Server } from '../clients/index.ts'
+import { entryTarget, hookTargets } from './clients.ts'
 import {
   entryIn,
   hasFormatOf,

@@ -1,13 +1,5 @@
-export {
-  type Client,
-  CLIENTS,
-  type HookCommand,
-  isInstalled,
-  type Place,
-  placeHere,
-  type Scope,
-  type Server,
-} from './clients.ts'
+export { type Client, CLIENTS, type HookCommand, type Place, type Scope, type Server } from '../clients/index.ts'
+export { isInstalled, placeHere } from './clients.ts'
 export { carryOut, type Change, clientsNamed, connecting, Connections, hasOtherOwner, isChanged } from './files.ts'
 export { hasHooks, inspect, isConnected } from './inspect.ts'
 export { type SelfTestResult, tryServer } from './self-test.ts'

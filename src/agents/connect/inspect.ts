@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { readText } from '../../common/files/index.ts'
 import { asSwarmError, HOOK_MEDIA_TYPE, orUndefined, shellWord } from '../../common/index.ts'
-import { type Client, entryTarget, hookTargets, type Place, readByCodex, type Scope } from './clients.ts'
+import type { Client, Place, Scope } from '../clients/index.ts'
+import { entryTarget, hookTargets } from './clients.ts'
 import { entryIn, hasFormatOf, hasHook, serverOf } from './entry.ts'
 import { textOf } from './files.ts'
 import { hasUserText, hiddenBy } from './hidden-instructions.ts'
@@ -79,13 +80,13 @@ export const hasHooks = (client: Client, scope: Scope, place: Place): boolean =>
   hookTargets(client, scope, place).some(({ file }) => hasHook(readText(file)))
 
 /** Reports a file of instructions that hides one of the user's, or that the client does not read. */
-function checkInstructions({ id }: Client, place: Place, file: string, fault: (why: string, next?: string) => void) {
+function checkInstructions(client: Client, place: Place, file: string, fault: (why: string, next?: string) => void) {
   const hidden = existsSync(file) && !hasUserText(file) ? hiddenBy(file, place) : undefined
   const next = `delete ${file}, which has only the lines of mcp-swarm, and connect again`
   if (hidden) fault(`${hidden.reader.title} reads ${file} instead of ${hidden.file}`, next)
-  const read = id === 'codex' ? readByCodex(file) : file
+  const read = client.readsInstead?.(file) ?? file
   if (read !== file && !hasBlock(readText(read)))
-    fault(`Codex reads ${read} instead of ${file}, which has the instructions of mcp-swarm`)
+    fault(`${client.title} reads ${read} instead of ${file}, which has the instructions of mcp-swarm`)
 }
 
 /** Returns why the server's command or the hooks in a file cannot work; undefined if they can. */

@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { TEST_AGENT } from '../../common/index.ts'
-import type { Server } from './clients.ts'
+import type { Server } from '../clients/index.ts'
 
 export interface SelfTestResult {
   /** Time to the first answer of the server. Milliseconds. */

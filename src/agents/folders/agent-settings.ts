@@ -1,7 +1,7 @@
 import { readdirSync, realpathSync } from 'node:fs'
 import { join, sep } from 'node:path'
-import { agentHomes } from '../../common/files/index.ts'
 import { orUndefined } from '../../common/index.ts'
+import { AGENT_FOLDERS, anyPattern, CLIENTS } from '../clients/index.ts'
 
 /*
  * Recognises the settings, hooks and credentials of coding agents, which belong to one machine. Agents add such files
@@ -13,16 +13,13 @@ import { orUndefined } from '../../common/index.ts'
 const IN_AGENT_FOLDER = new RegExp(
   `^.*/(?:${[
     // Includes a second account such as `.claude-work`, and `.vscode-server`.
-    String.raw`\.(?:claude|cline|codex|copilot|cursor|gemini|opencode|qwen|vscode)(?:[-_.][^/]*)?`,
-    String.raw`(?:\.config|\.local/share)/(?:cursor|github-copilot|opencode)`,
-    String.raw`(?:code|code - insiders|code-server|cursor)/user`,
-    String.raw`\.github/copilot`,
+    `(?:${AGENT_FOLDERS.map(RegExp.escape).join('|')})(?:[-_.][^/]*)?`,
+    anyPattern(CLIENTS.map(({ settingsFolders }) => settingsFolders)),
   ].join('|')})(/.*)`,
   's',
 )
 /** Settings and hooks outside these folders, with their backups. */
-const ELSEWHERE =
-  /\/(?:\.claude\.json|\.mcp\.json|opencode\.json|cline_mcp_settings\.json)[^/]*$|\/(?:\.github|\.clinerules|cline)\/hooks\//
+const ELSEWHERE = new RegExp(anyPattern(CLIENTS.map(({ settingsFiles }) => settingsFiles)))
 /** Subfolders of an agent's folder with programs that it runs unasked. */
 const PROGRAMS = /^\/(?:extensions|hooks|plugins?)\//
 /** Files of an agent's folder that are memories or instructions. */
@@ -47,14 +44,14 @@ export function agentSettings(home: string, env: Readonly<NodeJS.ProcessEnv>): I
   const add = (path: string | undefined, usual: string): void => {
     if (path) moved.push([comparable(orUndefined(() => realpathSync(path)) ?? path), comparable(usual)])
   }
-  for (const [agent, folder] of Object.entries(agentHomes(home, env))) {
-    add(folder, `/.${agent}`)
+  for (const client of CLIENTS) {
+    for (const [path, usual] of client.moved?.({ env, home }) ?? []) add(path, usual)
+    if (!client.home) continue
+    const [folder, usual] = [client.home.of({ env, home }), `/${client.home.name}`]
+    add(folder, usual)
     for (const entry of orUndefined(() => readdirSync(folder, { withFileTypes: true })) ?? [])
-      if (entry.isSymbolicLink()) add(join(folder, entry.name), `/.${agent}/${entry.name}`)
+      if (entry.isSymbolicLink()) add(join(folder, entry.name), `${usual}/${entry.name}`)
   }
-  add(join(home, '.claude.json'), '/.claude.json')
-  add(env['CLINE_DATA_DIR'], '/.cline/data')
-  add(env['CLINE_MCP_SETTINGS_PATH'], '/cline_mcp_settings.json')
   return (given) => {
     const path = comparable(given)
     return (

@@ -6,6 +6,7 @@ import { promisify } from 'node:util'
 import { RecentMap, shortHash } from '../../common/index.ts'
 import { projectHere, relativePath, repositoryOf } from '../../common/files/index.ts'
 import { bareCommand, commitOf, installedIn, isTrivial, type Versions } from '../capture/index.ts'
+import { anyPattern, CLIENTS } from '../clients/index.ts'
 import type { Facts, Observed } from './differences.ts'
 
 /* Reads the environment in which a command ran: versions, hashes of configuration files, and names of variables. */
@@ -53,7 +54,8 @@ const CONFIGURATION =
 const ENV_FILE = /^\.env(?:\.[\w-]+)?$/
 /** Variables of terminals, sessions and editors, which differ everywhere and change nothing. */
 const SESSION =
-  /^(?:_|PWD|OLDPWD|SHLVL|TERM|COLUMNS|LINES|LS_COLORS|HOME|USER|USERNAME|LOGNAME|SHELL|HOSTNAME|HOSTTYPE|MAIL|NAME|DISPLAY|WINDOWID|WAYLAND_DISPLAY|XAUTHORITY|PATH|MANPATH|INFOPATH|TMPDIR|EDITOR|VISUAL|PAGER|COLORTERM|COLORFGBG|SUDO_.*|SSH_.*|XDG_.*|DBUS_.*|GNOME_.*|KDE_.*|GTK_.*|QT_.*|GPG_.*|TERM_.*|LESS.*|P?S[1-4]|PROMPT.*|WT_.*|WSL.*|TMUX.*|STY|VTE_.*|ITERM_.*|KITTY_.*|ALACRITTY_.*|VSCODE_.*|CURSOR_.*|CLAUDE.*|CODEX_.*|NO_COLOR|FORCE_COLOR|CLICOLOR.*|GIT_(?:EDITOR|PAGER|TERMINAL_PROMPT)|GEMINI_.*|OPENCODE.*|npm_.*|INIT_CWD|INVOCATION_ID|JOURNAL_STREAM|MEMORY_PRESSURE_.*|(?:MCP_)?SWARM_.*|__.*)$/
+  /^(?:_|PWD|OLDPWD|SHLVL|TERM|COLUMNS|LINES|LS_COLORS|HOME|USER|USERNAME|LOGNAME|SHELL|HOSTNAME|HOSTTYPE|MAIL|NAME|DISPLAY|WINDOWID|WAYLAND_DISPLAY|XAUTHORITY|PATH|MANPATH|INFOPATH|TMPDIR|EDITOR|VISUAL|PAGER|COLORTERM|COLORFGBG|SUDO_.*|SSH_.*|XDG_.*|DBUS_.*|GNOME_.*|KDE_.*|GTK_.*|QT_.*|GPG_.*|TERM_.*|LESS.*|P?S[1-4]|PROMPT.*|WT_.*|WSL.*|TMUX.*|STY|VTE_.*|ITERM_.*|KITTY_.*|ALACRITTY_.*|NO_COLOR|FORCE_COLOR|CLICOLOR.*|GIT_(?:EDITOR|PAGER|TERMINAL_PROMPT)|npm_.*|INIT_CWD|INVOCATION_ID|JOURNAL_STREAM|MEMORY_PRESSURE_.*|(?:MCP_)?SWARM_.*|__.*)$/
+const OF_AGENT = new RegExp(`^${anyPattern(CLIENTS.map(({ variables }) => variables))}$`)
 
 /** Returns a command as a person would type it; undefined for one whose result says nothing about an environment. */
 export function plainCommand(place: CommandPlace): CommandPlace | undefined {
@@ -121,7 +123,7 @@ const byName = ([a]: readonly [string, string], [b]: readonly [string, string]):
 
 const setIn = (names: readonly string[]): readonly (readonly [string, string])[] =>
   [...new Set(names)]
-    .filter((name) => /^[A-Za-z]\w{0,79}$/.test(name) && !SESSION.test(name))
+    .filter((name) => /^[A-Za-z]\w{0,79}$/.test(name) && !SESSION.test(name) && !OF_AGENT.test(name))
     .toSorted()
     .slice(0, VARIABLES_MAX)
     .map((name) => [name, 'set'])

@@ -1,4 +1,3 @@
-export { agentHomes } from './agent-homes.ts'
 export { makeDirectory, namesIn, readText, textIfThere, tryRemove } from './basics.ts'
 export { lockFile } from './edit-lock.ts'
 export { noteStateDir, stateDirsElsewhere } from './elsewhere.ts'

@@ -1,0 +1,161 @@
+import type { Fields } from '../../common/index.ts'
+import type { SessionEvent, UserTurn } from './session.ts'
+
+/* Describes a coding agent. Each agent has a file in this folder, and a row in `list.ts`. */
+
+/** Command with which a client starts this program. */
+export interface Server {
+  readonly command: string
+  readonly args: readonly string[]
+  /** Variables that the commands need and clients do not pass on. */
+  readonly env: Readonly<Record<string, string>>
+  /** Undefined if no hooks are wanted. */
+  readonly hook: HookCommand | undefined
+}
+
+/**
+ * Returns the shell command that posts an event from standard input to the node. `form` is the id of the client whose
+ * `hookAnswer` formats the answer; the default is Claude Code's format.
+ */
+export type HookCommand = (form?: string) => string
+
+export type Scope = 'user' | 'project'
+
+export interface User {
+  readonly home: string
+  readonly env: Readonly<NodeJS.ProcessEnv>
+}
+
+/** A user in a project. */
+export interface Place extends User {
+  readonly project: string
+  readonly platform: NodeJS.Platform
+}
+
+/** The folder in which a client keeps its own files. */
+export interface Home {
+  /** Its name in a project, and usually in the home directory: `.claude`. */
+  readonly name: string
+  /** Returns the user's folder, which a variable may have moved. */
+  of(user: User): string
+}
+
+/** An entry in a settings file of a client. */
+export interface EntryTarget {
+  readonly file: string
+  readonly format: 'json' | 'toml'
+  readonly path: readonly string[]
+  readonly entry: object
+}
+
+/** A file that only mcp-swarm writes. */
+export interface FileTarget {
+  readonly file: string
+  readonly text: string
+}
+/** One hook in a list of hooks; `start` is the text of a new file. */
+export type HookTarget = FileTarget | (EntryTarget & { readonly start?: string })
+
+export interface Client extends Settings, PrivateFiles, HookForms, Sessions {
+  readonly id: string
+  readonly title: string
+}
+
+/** Tells `connect` and `doctor` where and how a client is set up. */
+interface Settings {
+  /** Programs that show that the client is installed. */
+  readonly programs: readonly string[]
+  folders(place: Place): readonly string[]
+  /** Returns the entry for the MCP server, or undefined if the client has no file for this scope. */
+  entry(scope: Scope, place: Place, server: Server): EntryTarget | undefined
+  /** Returns more files of the user that need the same entry. */
+  otherFiles?(place: Place): readonly string[]
+  /** Returns the hooks for commands and for the start of a session. */
+  hooks?(scope: Scope, place: Place, hook: HookCommand): readonly HookTarget[]
+  /** Message about a step that the user must take before the client runs new hooks. */
+  readonly afterHooks?: string
+  /** Returns true while the user has not taken that step for any hook. `written`: the files that `connect` wrote. */
+  skipsHooks?(place: Place, written: readonly string[]): boolean
+  /** Returns the instructions file that the client reads at the start of a session. */
+  instructions(scope: Scope, place: Place): string | undefined
+  /** Returns the file that the client reads instead of an instructions file, or that file itself. */
+  readsInstead?(file: string): string
+  /**
+   * Returns the instructions that the client reads only while `file` does not exist, the nearest first. `isOfUser` is
+   * true if `file` is in the user's folder of any client.
+   */
+  fallbacks?(file: string, place: Place, isOfUser: boolean): readonly string[]
+}
+
+/** Names what belongs to one machine, and so is neither synchronised nor captured. Patterns are for lower-case paths. */
+interface PrivateFiles {
+  readonly home?: Home
+  /** The name of its folder in a project, if it has no `home`. */
+  readonly projectFolder?: string
+  /** Its other folders. */
+  readonly settingsFolders?: RegExp
+  /** Its settings and hooks outside these folders, with their backups. */
+  readonly settingsFiles?: RegExp
+  /** Returns files and folders that a variable or a link may have moved, each with a usual path. */
+  moved?(user: User): readonly (readonly [path: string | undefined, usual: string])[]
+  /** Names of the variables that it sets for its commands. They say nothing about a machine. */
+  readonly variables?: RegExp
+}
+
+/**
+ * Describes how a client's hooks differ from Claude Code's. An event does not name its client, so the members of all
+ * clients see every event, and each must leave the events of others alone.
+ */
+interface HookForms {
+  /** Returns events with the fields of Claude Code for an event of an entirely different form. */
+  hookEvents?(given: Fields): readonly Fields[] | undefined
+  /** Returns the fields of Claude Code that the client names or fills differently. Undefined keeps a field, null drops it. */
+  hookFields?(event: Fields, output: OutputReader): Fields
+  /** Returns `text` as the client expects it. `usual` is the answer for Claude Code. */
+  hookAnswer?(text: string, usual: object): object
+  /** Returns the files that an event of an edit tool names. */
+  editedIn?(event: Fields): readonly string[] | undefined
+  /** Returns whether the arguments of its shell tool ask to run the command outside the sandbox. */
+  leavesSandbox?(args: Fields): boolean
+  /** Returns the file in which it saved an output that is too long for the event. */
+  savedOutput?(response: unknown): SavedOutput | undefined
+  readonly output?: OutputForms
+}
+
+export interface SavedOutput {
+  readonly file: string
+  /** Its real path must match, if a command could have printed the notice that names it. */
+  readonly allowed?: RegExp
+  /** Returns the tool's response with the content of the file. */
+  response(content: string): unknown
+}
+
+/** Text that a client adds around the output of a command. Lists match at the start of a line. */
+export interface OutputForms {
+  /** Blocks of any length, which are removed first. */
+  readonly block?: RegExp
+  /** Whole lines that are removed, in any case. */
+  readonly lines?: readonly RegExp[]
+  /** Beginnings of lines that are removed, in any case. */
+  readonly prefixes?: readonly RegExp[]
+  /** Notices for a command that runs in the background, was cancelled, or whose output is cut off. */
+  readonly unfinished?: readonly RegExp[]
+  /** Beginnings of results in a session for a command that never started or that the user stopped. */
+  readonly notStarted?: readonly RegExp[]
+  /** Corrects the exit code that a line such as `Exit code 1` states. */
+  exitCode?(output: string, stated: number | undefined): number | undefined
+}
+
+/** Reads output by the `OutputForms` of all clients. */
+export interface OutputReader {
+  exitCodeIn(output: string): number | undefined
+  withoutWrapping(output: string): string
+}
+
+/** Reads a client's transcripts. */
+interface Sessions {
+  /** Yields the events of each past session of a user. Unreadable files are skipped. */
+  sessions?(user: User, output: OutputReader): Iterable<readonly SessionEvent[]>
+  /** Returns what the user said or ran in a line of its transcript, for which it calls no hook. */
+  userTurn?(line: Fields): UserTurn
+}

@@ -1,0 +1,79 @@
+import { join } from 'node:path'
+import { fields } from '../../common/index.ts'
+import type { Client, FileTarget, HookCommand, Place, SavedOutput, Scope } from './client.ts'
+import { isEditTool, parsed, patchedFiles, textIn } from './events.ts'
+import { commandHook, dotFolder, fileOf, json, plainEntry, stdioEntry, topFileOf } from './settings.ts'
+
+const HOME = dotFolder('.copilot', 'COPILOT_HOME')
+
+/** Copilot CLI's last line. It overrides an exit code that the command printed, as in a log of CI. */
+const COMPLETED = /^<shellId: \d+ completed with exit code (-?\d+)>$/m
+
+export const copilot: Client = {
+  id: 'copilot',
+  title: 'Copilot CLI',
+  programs: ['copilot'],
+  folders: (place) => [HOME.of(place)],
+  entry: (scope, place, server) =>
+    scope === 'user'
+      ? json(fileOf(HOME, scope, place, 'mcp-config.json'), ['mcpServers'], {
+          type: 'local',
+          ...plainEntry(server),
+          tools: ['*'],
+        })
+      : // The same entry as Claude Code's, which reads the same file.
+        json(join(place.project, '.mcp.json'), ['mcpServers'], stdioEntry(server)),
+  hooks: copilotHooks,
+  instructions: (scope, place) =>
+    topFileOf(HOME, scope, place, scope === 'user' ? 'copilot-instructions.md' : 'AGENTS.md'),
+  home: HOME,
+  settingsFolders: /(?:\.config|\.local\/share)\/github-copilot|\.github\/copilot/,
+  settingsFiles: /\/\.github\/hooks\//,
+  hookFields(event, output) {
+    const response = event['tool_response'] ?? event['tool_result']
+    // Copilot CLI waits 30 s for a command. `read_bash` brings its end, which counts as a failure of an unknown command.
+    const isLateFailure = event['tool_name'] === 'read_bash' && output.exitCodeIn(textIn(response))
+    return { tool_response: response, tool_name: isLateFailure ? null : undefined }
+  },
+  // VS Code reads the same file of hooks, and Claude Code's form.
+  hookAnswer: (text, usual) => ({ ...usual, additionalContext: text }),
+  editedIn(event) {
+    if (!isEditTool(event)) return undefined
+    const { path } = fields(parsed(event['tool_input']))
+    return typeof path === 'string' ? [path] : patchedFiles(event['tool_input'])
+  },
+  savedOutput: savedIn(/^Output too large to read at once \([^\n/]*: (\/.*)/, /-copilot-tool-output-[\w-]+\.txt$/),
+  output: {
+    lines: [/<shellId: \d+ completed with exit code \d+>/],
+    unfinished: [/<command (?:started in|with shellId)/],
+    exitCode(output, stated) {
+      const last = COMPLETED.exec(output)?.[1]
+      return last === undefined ? stated : Number(last)
+    },
+  },
+}
+
+/** Copilot CLI and VS Code read the same hook folders. */
+export function copilotHooks(scope: Scope, place: Place, hook: HookCommand): readonly FileTarget[] {
+  const folder = scope === 'user' ? HOME.of(place) : join(place.project, '.github')
+  const entry = commandHook(hook('copilot'))
+  const hooks = {
+    SessionStart: [entry],
+    PreToolUse: [{ ...entry, matcher: 'Bash|bash' }],
+    // Copilot CLI runs the edits and commands of one turn at the same time.
+    PostToolUse: [{ ...entry, matcher: 'Bash|bash|read_bash|Edit|Write' }],
+  }
+  return [
+    { file: join(folder, 'hooks', 'mcp-swarm.json'), text: `${JSON.stringify({ version: 1, hooks }, null, 2)}\n` },
+  ]
+}
+
+/** Returns a reader of the notice that names the file with a long output. */
+export function savedIn(notice: RegExp, allowed: RegExp): (response: unknown) => SavedOutput | undefined {
+  return (response) => {
+    const shown = textIn(response)
+    const file = notice.exec(shown)?.[1]
+    // The last line says how the command ended.
+    return file ? { file, allowed, response: (content) => content + (/\n<.*>$/.exec(shown)?.[0] ?? '') } : undefined
+  }
+}

@@ -1,0 +1,49 @@
+import { type Fields, fields } from '../../common/index.ts'
+import type { Client } from './client.ts'
+import { first, parsed, textIn } from './events.ts'
+import { dotFolder, fileOf, HOOK_S_MAX, inProjectOnly, json, plainEntry } from './settings.ts'
+
+const HOME = dotFolder('.cursor')
+
+export const cursor: Client = {
+  id: 'cursor',
+  title: 'Cursor',
+  programs: ['cursor', 'cursor-agent'],
+  folders: (place) => [HOME.of(place)],
+  entry: (scope, place, server) => json(fileOf(HOME, scope, place, 'mcp.json'), ['mcpServers'], plainEntry(server)),
+  hooks: (scope, place, hook) =>
+    ['sessionStart', 'postToolUse', 'postToolUseFailure'].map((event) => ({
+      file: fileOf(HOME, scope, place, 'hooks.json'),
+      format: 'json',
+      path: ['hooks', event],
+      entry: {
+        command: hook('cursor'),
+        ...(event === 'sessionStart' ? {} : { matcher: 'Shell' }),
+        timeout: HOOK_S_MAX,
+      },
+      start: '{\n  "version": 1\n}\n',
+    })),
+  // Cursor keeps user-level rules in its settings, not in a file.
+  instructions: inProjectOnly,
+  home: HOME,
+  settingsFolders: /(?:\.config|\.local\/share)\/cursor|cursor\/user/,
+  variables: /CURSOR_.*/,
+  hookFields,
+  hookAnswer: (text) => ({ additional_context: text }),
+}
+
+/** Returns whether an event comes from Cursor, which runs Claude Code's hooks as well as its own. */
+export const isOfCursor = (event: Fields): boolean => 'workspace_roots' in event
+
+/** Cursor writes the output as JSON, with the exit code. */
+function hookFields(event: Fields): Fields {
+  const output = fields(parsed(event['tool_output']))
+  return {
+    session_id: event['session_id'] ?? event['conversation_id'],
+    cwd: event['cwd'] || first(event['workspace_roots']),
+    tool_response: 'exitCode' in output ? textIn(output) : (event['tool_response'] ?? event['tool_output']),
+    is_interrupt: event['failure_type'] === 'permission_denied' || undefined,
+    error: event['error'] ?? event['error_message'] ?? (output['exitCode'] ? textIn(output) : undefined),
+    exit_code: event['exit_code'] ?? output['exitCode'],
+  }
+}

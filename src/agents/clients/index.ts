@@ -1,0 +1,7 @@
+export type { Client, EntryTarget, HookCommand, HookTarget, OutputForms, Place, Scope, Server } from './client.ts'
+export { endInSession } from './codex.ts'
+export { isOfCursor } from './cursor.ts'
+export { defined, folderOf, parsed, textIn } from './events.ts'
+export { AGENT_FOLDERS, anyPattern, CLIENTS } from './list.ts'
+export { saysUserActed, type SessionEvent, timeOf, UNSEEN } from './session.ts'
+export { HOOK } from './settings.ts'

@@ -1,0 +1,61 @@
+import { join } from 'node:path'
+import type { Client, EntryTarget, Home, Place, Scope, Server } from './client.ts'
+
+/* Parts of settings that several clients have in common. */
+
+/** Matches our hook command, wherever the program is installed. */
+export const HOOK = /\/\/localhost\/v1\/hooks\b|mcp-swarm\S* hook\b/
+
+/** The key of the entry, and its name in every client. */
+export const SERVER_NAME = 'mcp-swarm'
+/** Time after which a client ends a hook. Above the hook's own limits: 0.3 s, or 13 s for a node that is starting. Seconds. */
+export const HOOK_S_MAX = 15
+
+export const withEnv = (server: Server, key = 'env'): object =>
+  Object.keys(server.env).length > 0 ? { [key]: server.env } : {}
+export const plainEntry = (server: Server): Readonly<Record<string, unknown>> => ({
+  command: server.command,
+  args: server.args,
+  ...withEnv(server),
+})
+export const stdioEntry = (server: Server): object => ({ type: 'stdio', ...plainEntry(server) })
+export const commandHook = (command: string): object => ({ type: 'command', command, timeout: HOOK_S_MAX })
+
+export const json = (file: string, path: readonly string[], entry: EntryTarget['entry']): EntryTarget => ({
+  file,
+  format: 'json',
+  path: [...path, SERVER_NAME],
+  entry,
+})
+
+/** Returns hooks for `events` of the tool `matcher`, and for the start of a session. */
+export const hooksAt = (
+  file: string,
+  events: readonly string[],
+  matcher: string,
+  hook: object,
+): readonly EntryTarget[] =>
+  [...events, 'SessionStart'].map((event) => ({
+    file,
+    format: 'json',
+    path: ['hooks', event],
+    entry: { ...(event === 'SessionStart' ? {} : { matcher }), hooks: [hook] },
+  }))
+
+/** Returns the folder `name` in the home directory, unless `variable` names another. */
+export const dotFolder = (name: string, variable?: string): Home => ({
+  name,
+  of: ({ env, home }) => (variable && env[variable]) || join(home, name),
+})
+
+/** Returns a path in the client's folder, such as `~/.claude` for the user or `.claude` in the project. */
+export const fileOf = (home: Home, scope: Scope, place: Place, ...path: readonly string[]): string =>
+  join(scope === 'user' ? home.of(place) : join(place.project, home.name), ...path)
+
+/** Returns a path in the client's folder for the user scope, and in the project root for the project scope. */
+export const topFileOf = (home: Home, scope: Scope, place: Place, name: string): string =>
+  join(scope === 'user' ? home.of(place) : place.project, name)
+
+/** Returns AGENTS.md, for clients without a user-level instructions file. */
+export const inProjectOnly: Client['instructions'] = (scope, { project }) =>
+  scope === 'user' ? undefined : join(project, 'AGENTS.md')
