@@ -1,6 +1,7 @@
 /**
  * Measures lines that are made to be slow for the patterns of `src/resolve`, a megabyte of each: `node
- * bench/resolve-hostile.ts [pattern of file names]`. Prints those above 60 ms of processor time.
+ * bench/resolve-hostile.ts [pattern of file names]`. Prints those above 60 ms of processor time, and exits
+ * with 1 if one takes over a second, as a pattern that backtracks does.
  */
 import { join } from 'node:path'
 import { parse } from '../src/resolve/parse.ts'
@@ -9,6 +10,7 @@ import { hostileLines, patternsIn } from '../test/support/hostile-lines.ts'
 const MEGABYTE = 1024 * 1024
 const LINE_CHARS = 8 * 1024
 const SHOWN_MS = 60
+const LIMIT_MS = 1_000
 const only = new RegExp(process.argv[2] ?? '')
 
 function cost(text: string): number {
@@ -32,3 +34,4 @@ for (const [line, where] of lines) {
 process.stdout.write(`${patterns.length} patterns, ${lines.size} lines\n`)
 for (const [took, what] of rows.toSorted((a, b) => b[0] - a[0]))
   process.stdout.write(`${Math.round(took)} ms ${what}\n`)
+if (rows.some(([took]) => took > LIMIT_MS)) process.exitCode = 1

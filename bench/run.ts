@@ -15,7 +15,6 @@ const DEFAULT_BENCHES = [
   'cli',
   'memory',
   'spread',
-  'resolve-http',
   'built-in',
   'gateway',
   'gateway-workers',
@@ -27,11 +26,10 @@ const DEFAULT_BENCHES = [
   'write',
   'search',
   'reconcile',
-  'replicate',
   'bootstrap',
 ]
 /** Files that benches import or start. */
-const HELPERS = ['added', 'files-counter', 'gateway-echo', 'live-anchor', 'nodes', 'run', 'support', 'texts']
+const HELPERS = ['added', 'gateway-echo', 'live-anchor', 'nodes', 'run', 'support', 'texts']
 const benches = globSync('*.ts', { cwd: import.meta.dirname })
   .map((file) => basename(file, '.ts'))
   .filter((one) => !HELPERS.includes(one))

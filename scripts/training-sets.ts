@@ -195,7 +195,7 @@ function* ofTeams(data: (name: string) => readonly Row[]): Generator<Example> {
     isStored: false,
   }))
   yield* ofReports('d4', [...programs, ...alike])
-  const causes = read(join(ROOT, 'bench/other-programs.jsonl.gz'))
+  const causes = read(join(ROOT, 'test/fixtures/questions/other-programs.jsonl.gz'))
   yield* ofReports(
     'programs',
     causes.map(({ cause, ...one }) => ({ ...one, problem: cause, isStored: true })),
@@ -239,7 +239,9 @@ const PAGES = 30
 const goals = (): readonly Row[] => read(join(ROOT, 'bench/guide-goals.jsonl')).filter(({ half }) => half === 'tune')
 
 function* ofTyped(): Generator<Example> {
-  const rows = read(join(ROOT, 'bench/typed-questions.jsonl')).filter(({ set }) => set.startsWith('tune'))
+  const rows = read(join(ROOT, 'test/fixtures/questions/typed-questions.jsonl')).filter(({ set }) =>
+    set.startsWith('tune'),
+  )
   for (const [set, all] of Map.groupBy(rows, (row) => row.set)) {
     const fixes = all.filter(({ error }) => error)
     const find = storeOf(
@@ -319,7 +321,7 @@ function* ofBuiltIn(data: (name: string) => readonly Row[]): Generator<Example> 
   for (const { id, must_mention: facts, variant: text } of data('d4_errors.dev'))
     yield example('built-in d4', id, { text }, find, mentions(facts))
   for (const name of ['plain-questions', 'keywords'])
-    for (const { fixes, half, question: text } of read(join(ROOT, `bench/${name}.jsonl`)))
+    for (const { fixes, half, question: text } of read(join(ROOT, `test/fixtures/questions/${name}.jsonl`)))
       if (half === 'tune') yield example('built-in typed', text, { text }, find, (id) => fixes.map(idOf).includes(id))
   for (const { first, topic: _topic, ...input } of read(join(ROOT, 'test/fixtures/cases/built-in.jsonl')))
     yield example('built-in cases', first ?? input.text, input, find, (id) => id === idOf(first))

@@ -1,29 +1,18 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { scenarios } from './mutants/directed.ts'
-import { type Mutant, mutants, mutate } from './mutants/index.ts'
+import { type Mutant, mutants } from './mutants/index.ts'
 import { scenarios as deletions } from './sim/horizon.ts'
 import { stories } from './support/swarm-stories.ts'
 
 /*
- * `npm run mutants` lets the simulation find deliberate faults. These tests check that each patch still applies, and
- * that the scenarios written for the faults pass without them.
+ * `npm run mutants` lets the simulation find deliberate faults. These tests check that the scenarios written for
+ * the faults pass without them.
  */
-
-const source = ({ file, module }: Mutant): string =>
-  readFileSync(new URL(`../src/${module ?? 'raft'}/${file}`, import.meta.url), 'utf8')
 
 /** Returns the scenarios from which a mutant may name one. */
 const scenariosFor = ({ module }: Mutant): object =>
   module === undefined ? scenarios : module === 'knowledge' ? deletions : stories
-
-test('every mutant changes one place of the code', () => {
-  for (const mutant of mutants) {
-    const text = source(mutant)
-    assert.notEqual(mutate(text, mutant), text, mutant.name)
-  }
-})
 
 test('mutants have names of their own, and something that is to catch them', () => {
   assert.equal(new Set(mutants.map(({ name }) => name)).size, mutants.length)

@@ -8,7 +8,7 @@ import { membership } from './membership.ts'
 import type { Mutant } from './mutant.ts'
 import { replication } from './replication.ts'
 
-export { type Mutant, mutate } from './mutant.ts'
+export type { Mutant } from './mutant.ts'
 
 export const mutants: readonly Mutant[] = [
   ...durability,

@@ -37,17 +37,6 @@ test('the body limit of a reverse proxy leads to its setting', async (t) => {
   await assert.rejects(async () => post?.('/v1/resolve', {}), { next: /client_max_body_size/ })
 })
 
-test('ci is not slowed down by a very long word in the output', () => {
-  const began = performance.now()
-  const { file, line } = issueOf(
-    { id: 'k_1', title: 'Zork' } as Fix,
-    '',
-    `${'a'.repeat(100_000)} at ./package.json:3`,
-  )
-  assert.deepEqual([file, line], ['package.json', 3])
-  assert.ok(performance.now() - began < 2_000)
-})
-
 test('an issue is at the file of the error, also in colour, and not at that of a warning near it', () => {
   const output = 'README.md:10:3 warning: unused link\nError: sealed\n    at run (\x1b[96mpackage.json\x1b[0m:3:1)'
   const { file, line } = issueOf({ id: 'k_1', title: 'Zork' } as Fix, '', output, 'sealed')

@@ -314,14 +314,6 @@ test('the pages of a folder include MDX', (t) => {
   assert.throws(() => markdownFiles(folder, true), /d\.md cannot be read/)
 })
 
-test('long lines take time in proportion to their length', () => {
-  const before = process.cpuUsage()
-  itemsOfPage('help', `# Error ${'“a'.repeat(50_000)}\nText`)
-  itemsOfPage('help', `# Help\n${'this error is '.repeat(20_000)}${'\n'.repeat(20_000)}Text`)
-  // About 0.1 s; with quadratic patterns, over 20 s.
-  assert.ok(process.cpuUsage(before).user < 3_000_000)
-})
-
 test('invisible spaces do not hide front matter or a heading', () => {
   const page =
     '--- \ntitle: Übersicht \n--- \nIntro\n\n##\u00a0Port\n```\nError: the port is already in use\n```\nStop it.'

@@ -489,13 +489,6 @@ test('a slow command of Copilot CLI gets its fix when the agent reads the failur
   assert.deepEqual(shown, [true, false, false])
 })
 
-test('a long line that looks like the notice of a saved output does not hang the node', async () => {
-  const line = `Large tool result (${': /chat-session-resources/'.repeat(1_000)}`
-  const before = process.cpuUsage()
-  assert.deepEqual(await savedOutput({ tool_response: line }), {})
-  assert.ok(process.cpuUsage(before).user < 1_000_000, 'a pattern that backtracks takes many seconds')
-})
-
 test('the exit code of Copilot CLI overrides one in the output', async (t) => {
   const ended = (printed: number, real: number): object => ({
     tool_response: `${ERROR}\nExit code ${printed}\n<shellId: 0 completed with exit code ${real}>`,

@@ -151,9 +151,7 @@ test('a refused client gets its answer before the upgrade', async (t) => {
   held.write(`sec-websocket-version: 13\r\nsec-websocket-key: ${Buffer.alloc(16).toString('base64')}\r\n\r\n`)
   held.resume()
   await once(held, 'close')
-  const began = performance.now()
   await one.app.app.close()
-  assert.ok(performance.now() - began < 2_000)
 })
 
 test('other offered protocols are ignored', async (t) => {

@@ -578,3 +578,7 @@ test('a task or script that is named after emptying a database is destructive', 
   ])
     assert.notEqual(riskOf(command), 'destructive', command)
 })
+
+test('nesting that overflows the stack of the parser gets a risk', () => {
+  for (const open of ['"$(a ', 'coproc ']) assert.notEqual(riskOf(open.repeat(1150)), 'none')
+})

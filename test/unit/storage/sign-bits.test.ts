@@ -17,12 +17,3 @@ test('a full set keeps the highest ids, in any order of additions and removals',
     assert.deepEqual(idsOf(bits), expected)
   }
 })
-
-test('loading twice as many vectors as fit does not scan the set for each one', () => {
-  const count = 60_000
-  const bits = new SignBits(32, 4 * count)
-  const before = process.cpuUsage()
-  for (let id = 0; id < 2 * count; id++) bits.putSigns(id, SIGNS)
-  assert.ok(process.cpuUsage(before).user < 1_000_000)
-  assert.equal(idsOf(bits)[0], count)
-})

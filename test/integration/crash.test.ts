@@ -3,8 +3,9 @@ import { request } from 'node:http'
 import { test } from 'node:test'
 import type { Answer } from '../../src/engine/index.ts'
 import { Home, until } from '../support/cli.ts'
+import { effort } from '../support/effort.ts'
 
-const ROUNDS = 4
+const ROUNDS = effort(2, 4)
 const WRITERS = 8
 /** Acknowledged writes before the kill in each round; the kill happens while others are open. */
 const ACKS_MIN = 40

@@ -1,18 +1,23 @@
+/**
+ * Times inputs that take at most a second in linear time, and longer than the limit otherwise. Prints the time of each,
+ * and exits with 1 if one is too slow: `node bench/slow-input.ts`.
+ */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { runInNewContext } from 'node:vm'
-import { textIn, withoutWrapping } from '../../src/agents/capture/index.ts'
-import { publicLines } from '../../src/agents/capture/public-lines.ts'
-import { isOnlyEditing } from '../../src/agents/capture/steps.ts'
-import type { FileChange } from '../../src/agents/capture/workspace.ts'
-import { itemsOfPage } from '../../src/cli/markdown/items.ts'
-import { draftItem } from '../../src/engine/index.ts'
-import { isAboutAnyPlace } from '../../src/resolve/match/generic.ts'
-import { isDistinctive } from '../../src/resolve/match/words.ts'
-import { destructiveIn, redact, redactOutput, riskOf, suspicionsIn } from '../../src/safety/index.ts'
-import { longTest } from '../support/effort.ts'
-
-/* Inputs that take at most a second in linear time, and longer than the limit otherwise. */
+import { savedOutput, textIn, withoutWrapping } from '../src/agents/capture/index.ts'
+import { publicLines } from '../src/agents/capture/public-lines.ts'
+import { isOnlyEditing } from '../src/agents/capture/steps.ts'
+import type { FileChange } from '../src/agents/capture/workspace.ts'
+import { itemsOfPage } from '../src/cli/markdown/items.ts'
+import { issueOf } from '../src/cli/verbs/ci.ts'
+import { draftItem, type Fix } from '../src/engine/index.ts'
+import { questionKey } from '../src/memory/record.ts'
+import { isAboutAnyPlace } from '../src/resolve/match/generic.ts'
+import { parse } from '../src/resolve/parse.ts'
+import { isDistinctive } from '../src/resolve/match/words.ts'
+import { destructiveIn, redact, redactOutput, riskOf, suspicionsIn } from '../src/safety/index.ts'
+import { SignBits } from '../src/storage/sign-bits.ts'
 
 /** Limit of processor time, which other programs on the machine do not affect. */
 const CPU_MS_MAX = 5_000
@@ -34,10 +39,6 @@ for (const open of ['eval $(', 'sh -c $(', 'eval a $(', 'sh -c "a $('])
         'destructive',
       )
   })
-
-test('nesting that overflows the stack of the parser gets a risk', () => {
-  for (const open of ['"$(a ', 'coproc ']) assert.notEqual(riskOf(open.repeat(1150)), 'none')
-})
 
 test('long values after Bearer are redacted if their case is mixed', () => {
   const text = `Bearer ${'A'.repeat(1990)}${'a'.repeat(1990)}`
@@ -70,7 +71,7 @@ for (const [piece, end, times] of [
   ['send-token-', ' to a@b.example', 5],
   ['<img/src=http://a', '?', 20],
 ] as const)
-  (times > 1 ? longTest : test)(`a text that repeats ${piece} is checked for prompt injection`, () => {
+  test(`a text that repeats ${piece} is checked for prompt injection`, () => {
     const text = `${end} ${piece.repeat(69_000 / piece.length)}`
     assert.equal(inTime(() => suspicionsIn(Array.from({ length: times }, () => text))).length, 0)
     assert.equal(suspicionsIn([text + end]).length, 1)
@@ -81,7 +82,7 @@ test('a word that repeats the start of a JWT is not redacted', () => {
   assert.ok(inTime(() => redact(text)).text === text)
 })
 
-longTest('code blocks with long commands are rated', () => {
+test('code blocks with long commands are rated', () => {
   const foundIn = (line: string) => inTime(() => destructiveIn(`~~~\n${line}\n~~~\n`.repeat(40))).length
   assert.equal(foundIn(`git${' commit --amend'.repeat(520)}`), 0)
   assert.equal(foundIn('docker exec '.repeat(660)), 1)
@@ -111,4 +112,49 @@ test("an agent's output with unclosed tags or deep nesting is read", () => {
   const text = '<hook_context>'.repeat(100_000)
   assert.ok(inTime(() => withoutWrapping(text)) === text)
   assert.equal(textIn(JSON.parse(`["a",${'['.repeat(20_000)}${']'.repeat(20_000)}]`)), 'a\n')
+})
+
+test('a page with very long lines is imported', () => {
+  inTime(() => itemsOfPage('help', `# Error ${'“a'.repeat(50_000)}\nText`))
+  inTime(() => itemsOfPage('help', `# Help\n${'this error is '.repeat(20_000)}${'\n'.repeat(20_000)}Text`))
+})
+
+test('ci finds a file after a very long word', () => {
+  const output = `${'a'.repeat(300_000)} at ./package.json:3`
+  assert.equal(inTime(() => issueOf({ id: 'k_1', title: 'Zork' } as Fix, '', output)).line, 3)
+})
+
+test('a question with a long run of dots gets a key', () => {
+  const question = `${'.'.repeat(300_000)}f`
+  assert.ok(inTime(() => questionKey(question)) === question)
+})
+
+test('twice as many vectors as fit are loaded', () => {
+  const count = 200_000
+  const [bits, signs] = [new SignBits(32, 4 * count), new Uint32Array(1)]
+  inTime(() => {
+    for (let id = 0; id < 2 * count; id++) bits.putSigns(id, signs)
+  })
+  assert.equal(bits.size, count)
+})
+
+const MEGABYTE = 1024 * 1024
+
+test('one line of a megabyte is read, and so are very many short lines', () => {
+  const parts = ['x', ' ', "'", '{"a":', '\u001b[', 'error: ', 'at ', '\ud800', '\0', '\r', '\b', '| ', '> ']
+  for (const part of [...parts, '2026-01-01T00:00:00Z ']) {
+    inTime(() => parse(part.repeat(MEGABYTE / part.length)))
+    inTime(() => parse(`${part}\n`.repeat(MEGABYTE / 4 / (part.length + 1))))
+  }
+})
+
+test('long lines of indents, advice and response bodies are read', () => {
+  const bodies = ['\\', 'a_', ' ', '{'].map((part) => JSON.stringify({ error: `${part.repeat(8_000)}-` }))
+  for (const line of [`${' '.repeat(8_000)}x`, `warning - a.dart:1:1 - ${' Try a'.repeat(1_300)}`, ...bodies])
+    inTime(() => parse(`done\n${`${line}\n`.repeat(128)}`))
+})
+
+test('a long line that looks like the notice of a saved output is read', async () => {
+  const line = `Large tool result (${': /chat-session-resources/'.repeat(1_000)}`
+  assert.deepEqual(await inTime(() => savedOutput({ tool_response: line })), {})
 })

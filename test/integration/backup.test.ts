@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, wri
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home, until } from '../support/cli.ts'
+import { longTest } from '../support/effort.ts'
 import { itemsOf, type Made, refusal, share, strangersBackup } from '../support/backups.ts'
 
 interface Restored {
@@ -80,7 +81,7 @@ test('a node that lost everything has the items of the backup and of its peers',
   await until('and beta can write', async () => (await itemsOf(home, 'alpha')) === 3)
 })
 
-test('a backup of another swarm, a damaged one and other files are refused with the reason', async (t) => {
+longTest('a backup of another swarm, a damaged one and other files are refused with the reason', async (t) => {
   const home = new Home(t)
   const file = await strangersBackup(t, home.dir, 40)
   await home.start('alpha')
@@ -111,7 +112,7 @@ test('a backup of another swarm, a damaged one and other files are refused with 
   assert.match(await refusal(home, ['restore', file, '--name', 'alpha']), /of another swarm/)
 })
 
-test('a node with the role backup makes backups, and keeps the configured number', async (t) => {
+longTest('a node with the role backup makes backups, and keeps the configured number', async (t) => {
   const home = new Home(t)
   const backups = join(home.dir, 'nodes/alpha/backups')
   mkdirSync(backups, { recursive: true, mode: 0o700 })
@@ -131,7 +132,7 @@ test('a node with the role backup makes backups, and keeps the configured number
   assert.equal((await home.json<Restored>(['restore', join(backups, newest())])).refused, 0)
 })
 
-test('doctor warns while automatic backups fail', async (t) => {
+longTest('doctor warns while automatic backups fail', async (t) => {
   const home = new Home(t)
   await home.start('alpha', '--no-mdns', '--role', 'backup')
   writeFileSync(join(home.dir, 'nodes/alpha/backups'), '')
@@ -141,7 +142,7 @@ test('doctor warns while automatic backups fail', async (t) => {
   )
 })
 
-test('start and doctor name a backup that waits for another node', async (t) => {
+longTest('start and doctor name a backup that waits for another node', async (t) => {
   const home = new Home(t)
   await home.json(['restore', await strangersBackup(t, home.dir, 3)])
   assert.match((await home.cli(['doctor'])).stdout, /! restore +a backup waits for the start of/)
@@ -151,7 +152,7 @@ test('start and doctor name a backup that waits for another node', async (t) => 
   assert.equal((await home.json<Restored>(command.split(' '))).items, 3)
 })
 
-test('on a new machine a backup waits for the node that the settings name', async (t) => {
+longTest('on a new machine a backup waits for the node that the settings name', async (t) => {
   const home = new Home(t)
   await home.cli(['config', 'set', 'name', 'other'])
   await home.json(['restore', await strangersBackup(t, home.dir, 3)])

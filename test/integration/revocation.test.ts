@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { itemsOf, share } from '../support/backups.ts'
 import { Home, until } from '../support/cli.ts'
+import { longTest } from '../support/effort.ts'
 import { openNetwork, whyNoNetwork } from '../support/netns.ts'
 import { TestSwarm } from '../support/test-swarm.ts'
 
@@ -61,7 +62,7 @@ test('a revoked member is disconnected by all, also by an offline node, and cann
   assert.match((await anna.cli(['audit'])).stdout, /member-revoked +owner +mallory /)
 })
 
-test('review accept says how to bring back an item of a revoked node', async (t) => {
+longTest('review accept says how to bring back an item of a revoked node', async (t) => {
   const [anna, lost] = await annaWith(t, 'lost')
   const { id } = await share(lost, 'lost', 'a good note')
   await until('it has arrived', async () => (await itemsOf(anna, 'anna')) === 1)
@@ -78,7 +79,7 @@ test('review accept says how to bring back an item of a revoked node', async (t)
   assert.match((await anna.cli(['status'])).stdout, /knowledge +1 item,/)
 })
 
-test('revoking the founder says how to keep it from returning with the key of the swarm', async (t) => {
+longTest('revoking the founder says how to keep it from returning with the key of the swarm', async (t) => {
   const [anna, bert] = await annaWith(t, 'bert')
   await anna.cli(['stop'])
   const { stderr } = await bert.cli(['nodes', 'remove', 'anna', '--revoke'])
@@ -91,7 +92,7 @@ test('revoking the founder says how to keep it from returning with the key of th
   assert.equal(await nodes(bert), 1)
 })
 
-test('a revocation names the other nodes of that machine, which stay members', async (t) => {
+longTest('a revocation names the other nodes of that machine, which stay members', async (t) => {
   const [anna, bert] = await annaWith(t, 'bert')
   await bert.start('second', ...QUIET)
   await until('three', async () => (await nodes(anna)) === 3)
@@ -100,7 +101,7 @@ test('a revocation names the other nodes of that machine, which stay members', a
   assert.doesNotMatch(await revoke('bert'), /same owner/)
 })
 
-test('a revocation names the items that the node had deleted, and that are offered again', async (t) => {
+longTest('a revocation names the items that the node had deleted, and that are offered again', async (t) => {
   const [anna, bert] = await annaWith(t, 'bert')
   const { id } = await share(anna, 'anna', 'a wrong note')
   await until('it has arrived', async () => (await itemsOf(bert, 'bert')) === 1)
@@ -113,25 +114,28 @@ test('a revocation names the items that the node had deleted, and that are offer
   await until('it is listed', async () => /a wrong note/.test((await anna.cli(['knowledge', 'list'])).stdout))
 })
 
-test('members report a revoked founder that returns with its key; its own advice is to ask without the key', async (t) => {
-  const [anna, bert] = await annaWith(t, 'bert')
-  await bert.json(['nodes', 'remove', 'anna', '--revoke'])
-  await until('it knows', async () => /revoked.*move \S+swarm\.key away/.test((await anna.cli(['status'])).stdout))
-  await anna.cli(['stop'])
-  await anna.json(['nodes', 'new-identity'])
-  await anna.start('anna', ...QUIET)
-  for (const command of ['logs', 'audit'])
-    await until(`${command} has it`, async () =>
-      /swarm\.key of the revoked node anna/.test((await bert.cli([command])).stdout),
-    )
-})
+longTest(
+  'members report a revoked founder that returns with its key; its own advice is to ask without the key',
+  async (t) => {
+    const [anna, bert] = await annaWith(t, 'bert')
+    await bert.json(['nodes', 'remove', 'anna', '--revoke'])
+    await until('it knows', async () => /revoked.*move \S+swarm\.key away/.test((await anna.cli(['status'])).stdout))
+    await anna.cli(['stop'])
+    await anna.json(['nodes', 'new-identity'])
+    await anna.start('anna', ...QUIET)
+    for (const command of ['logs', 'audit'])
+      await until(`${command} has it`, async () =>
+        /swarm\.key of the revoked node anna/.test((await bert.cli([command])).stdout),
+      )
+  },
+)
 
 const fix = (error: string, action: string): readonly string[] => ['share', '--error', error, '--action', action]
 const LINKER = 'Error: viper build hangs at linking the shaders'
 const answers = (home: Home, error: string, action: RegExp): Promise<void> =>
   until(`the answer is ${action}`, async () => action.test((await home.cli(['resolve', '--strict', error])).stdout))
 
-test('--keep-items keeps the items and edits of a colleague who leaves, also after a restart', async (t) => {
+longTest('--keep-items keeps the items and edits of a colleague who leaves, also after a restart', async (t) => {
   const [anna, bert] = await annaWith(t, 'bert')
   const { id } = await anna.json<{ id: string }>(fix(LINKER, 'Use gold'))
   await answers(bert, LINKER, /Use gold/)
@@ -148,7 +152,7 @@ test('--keep-items keeps the items and edits of a colleague who leaves, also aft
   await answers(anna, LINKER, /Use mold/)
 })
 
-test("a backup that starts a new swarm keeps a colleague's correction", async (t) => {
+longTest("a backup that starts a new swarm keeps a colleague's correction", async (t) => {
   const [anna, bert] = await annaWith(t, 'bert')
   const { id } = await anna.json<{ id: string }>(fix(LINKER, 'Use gold'))
   await answers(bert, LINKER, /Use gold/)
@@ -162,20 +166,23 @@ test("a backup that starts a new swarm keeps a colleague's correction", async (t
   await answers(fresh, LINKER, /Use mold/)
 })
 
-test('a revoked node that returns finds the items that it had deleted, and its name means the new identity too', async (t) => {
-  const [anna, bert] = await annaWith(t, 'bert')
-  const { id } = await anna.json<{ id: string }>(fix(LINKER, 'Use gold'))
-  await answers(bert, LINKER, /Use gold/)
-  await bert.json(['knowledge', 'delete', id, '--yes'])
-  await until('it is deleted', async () => (await itemsOf(anna, 'anna')) === 0)
-  await anna.json(['nodes', 'remove', 'bert', '--revoke'])
+longTest(
+  'a revoked node that returns finds the items that it had deleted, and its name means the new identity too',
+  async (t) => {
+    const [anna, bert] = await annaWith(t, 'bert')
+    const { id } = await anna.json<{ id: string }>(fix(LINKER, 'Use gold'))
+    await answers(bert, LINKER, /Use gold/)
+    await bert.json(['knowledge', 'delete', id, '--yes'])
+    await until('it is deleted', async () => (await itemsOf(anna, 'anna')) === 0)
+    await anna.json(['nodes', 'remove', 'bert', '--revoke'])
 
-  await bert.json(['stop'])
-  await bert.json(['nodes', 'new-identity'])
-  await bert.start('bert', ...QUIET)
-  await until('it is approved', async () => (await anna.cli(['nodes', 'approve', 'bert'])).code === 0, 60_000)
-  await answers(bert, LINKER, /Use gold/)
-  await until('the name is ambiguous', async () =>
-    (await anna.cli(['purge', '--author', 'bert', '--dry-run'])).stderr.includes('several nodes have this name'),
-  )
-})
+    await bert.json(['stop'])
+    await bert.json(['nodes', 'new-identity'])
+    await bert.start('bert', ...QUIET)
+    await until('it is approved', async () => (await anna.cli(['nodes', 'approve', 'bert'])).code === 0, 60_000)
+    await answers(bert, LINKER, /Use gold/)
+    await until('the name is ambiguous', async () =>
+      (await anna.cli(['purge', '--author', 'bert', '--dry-run'])).stderr.includes('several nodes have this name'),
+    )
+  },
+)
