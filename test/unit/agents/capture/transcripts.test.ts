@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { DatabaseSync } from 'node:sqlite'
 import { test, type TestContext } from 'node:test'
+import Database from 'better-sqlite3'
 import { causeInWords, fixOf, pastFixes, transcripts } from '../../../../src/agents/capture/index.ts'
 
 const time = (minute: number): string => `2026-12-22T05:${String(minute).padStart(2, '0')}:00.000Z`
@@ -275,7 +275,8 @@ test('a session of Gemini CLI that is one document is read', (t) => {
 test('commands and patches of OpenCode are read from its database in XDG_DATA_HOME', (t) => {
   const { home } = sessions(t)
   mkdirSync(join(home, 'opencode'))
-  using database = new DatabaseSync(join(home, 'opencode', 'opencode.db'))
+  const database = new Database(join(home, 'opencode', 'opencode.db'))
+  t.after(() => database.close())
   database.exec(`CREATE TABLE session (id, directory); INSERT INTO session VALUES ('s', '/shop');
     CREATE TABLE part (session_id, time_created, data)`)
   const input = { command: 'make', workdir: 'lib' }
