@@ -20,7 +20,7 @@ import { leaderView, syncStatus } from './node-status.ts'
 import type { EngineParts } from './parts.ts'
 import { peerDown, peerUp, readFrame } from './peer-inputs.ts'
 import { purgedNote } from './purges.ts'
-import { answer, isAboutTasks, type Request, type RequestMap } from './requests.ts'
+import { answer, isAboutTasks, type Request, type RequestMap, writesKnowledge } from './requests.ts'
 import { BEAT_MS } from './ticker.ts'
 import { Upkeep } from './upkeep.ts'
 
@@ -103,7 +103,9 @@ export class Engine {
 
   request(request: Request, done: Done<unknown>): void {
     const settle = this.#loop.runner.add(done)
-    const refusal = this.#loop.isStopped ? stopping() : WRITING.has(request.kind) && this.#cores.parts.overloaded?.()
+    const refusal = this.#loop.isStopped
+      ? stopping()
+      : writesKnowledge(request.kind) && this.#cores.parts.overloaded?.()
     if (refusal) settle(failed(refusal))
     else if (!this.accept({ kind: 'request', request, settle }))
       settle(failed(new SwarmError('SWARM_OVERLOADED', `${INBOX_MAX} tasks are waiting`, 'Try again in a moment.')))
@@ -260,20 +262,3 @@ export class Engine {
     runner.start(settle, answer(this.#cores.context, kind, input))
   }
 }
-
-/** Requests that write a revision on this node; they are refused while it is overloaded. */
-const WRITING: ReadonlySet<string> = new Set<Request['kind']>([
-  'share',
-  'widen',
-  'edit',
-  'delete',
-  'erase',
-  'restore-version',
-  'merge',
-  'dismiss',
-  'outcome',
-  'purge',
-  'undo-purge',
-  'block',
-  'decide',
-])

@@ -36,14 +36,8 @@ import {
 } from './swarm-requests.ts'
 import { blockAuthor, getPurge, listBlocked, listPurges, purge, undoPurge } from './purges.ts'
 
-/** The handler of each kind of request. A handler is a generator, or a plain function if it never waits. */
-const handlers = {
-  resolve,
-  guide,
-  explain,
-  get: getAnyItem,
-  list: listAnyItems,
-  'catch-up': catchUp,
+/** Requests that write an item or its outcome. Their replies have a note for the author. */
+const changes = {
   share,
   widen: publish,
   edit: editAnyItem,
@@ -52,17 +46,48 @@ const handlers = {
   'restore-version': restoreVersion,
   merge: mergeVersions,
   dismiss: dismissVersion,
-  versions: itemHistory,
-  version: itemVersion,
-  conflicts: listConflicts,
   outcome: reportOutcome,
-  review: listReview,
+}
+
+/** Requests that write whose items are trusted. */
+const verdicts = {
   decide: decideReview,
   purge,
   'undo-purge': undoPurge,
+  block: blockAuthor,
+}
+
+/** Requests that the leader decides, and that have no effect unless the swarm accepts this node. */
+const decisions = {
+  'write-setting': writeSetting,
+  'remove-node': removeNode,
+  'drain-node': drainNode,
+  'set-guest': setGuest,
+}
+
+export const isChange = (kind: string): boolean => Object.hasOwn(changes, kind)
+export const isDecision = (kind: string): boolean => Object.hasOwn(decisions, kind)
+/** Returns whether a request writes a revision on this node. Such requests are refused while it is overloaded. */
+export const writesKnowledge = (kind: string): boolean => isChange(kind) || Object.hasOwn(verdicts, kind)
+
+/** The handler of each kind of request. A handler is a generator, or a plain function if it never waits. */
+const handlers = {
+  ...changes,
+  ...verdicts,
+  ...decisions,
+
+  resolve,
+  guide,
+  explain,
+  get: getAnyItem,
+  list: listAnyItems,
+  'catch-up': catchUp,
+  versions: itemHistory,
+  version: itemVersion,
+  conflicts: listConflicts,
+  review: listReview,
   'get-purge': getPurge,
   purges: listPurges,
-  block: blockAuthor,
   blocks: listBlocked,
 
   jobs: (node: RequestContext) => node.jobs(),
@@ -70,10 +95,7 @@ const handlers = {
   settings: listSettings,
   documents: listDocuments,
   setting: readSetting,
-  'write-setting': writeSetting,
   'step-down': stepDown,
-  'remove-node': removeNode,
-  'drain-node': drainNode,
   recover,
   leave,
 
@@ -83,7 +105,6 @@ const handlers = {
   ignore,
   'refuse-join': block,
   ticket: createTicket,
-  'set-guest': setGuest,
   revoke,
   rekey,
 
@@ -120,16 +141,6 @@ export type Ask = <Kind extends keyof RequestMap>(
   kind: Kind,
   input: RequestMap[Kind]['input'],
 ) => Promise<RequestMap[Kind]['reply']>
-
-type Overrides = {
-  readonly [Kind in keyof RequestMap]?: (input: RequestMap[Kind]['input']) => Promise<RequestMap[Kind]['reply']>
-}
-
-/** Returns an `Ask` that gives some kinds of requests to `overrides`, and all others to `ask`. */
-export const overriding =
-  (ask: Ask, overrides: Overrides): Ask =>
-  (kind, input) =>
-    overrides[kind]?.(input) ?? ask(kind, input)
 
 const TASK_REQUESTS: ReadonlySet<string> = new Set(['post-request', 'get-request', 'list-requests', 'cancel-request'])
 export const isAboutTasks = (kind: string): boolean => TASK_REQUESTS.has(kind)

@@ -2,19 +2,12 @@ import { type NodePaths, tryRemove } from '../common/files/index.ts'
 import { SwarmError } from '../common/index.ts'
 import type { Keyring } from '../gateway/access/index.ts'
 import { type Gateway, type GatewayParts, openGateway } from '../gateway/index.ts'
-import { type AwaitedFixes, countingErrors, remembering } from '../reports/index.ts'
 import { systemTimers } from '../network/index.ts'
-import { withAdviser } from './adviser/index.ts'
 import type { Config } from './config/index.ts'
-import { type NodeContext, type StartContext, trying } from './context.ts'
-import { notingExclusion, settingsPort, swarmKeysPort } from './gateway-ports.ts'
+import { type StartContext, trying } from './context.ts'
+import { settingsPort, swarmKeysPort } from './gateway-ports.ts'
 import { expiryCheck, type Lan } from './lan.ts'
-import { readingLargeLogs } from './large-logs.ts'
-import { memoryNodeChooser } from './memory-node.ts'
-import { memoryFor } from './memory.ts'
-import type { Modules } from './modules.ts'
 import type { Core } from './start-engine.ts'
-import type { Admitted } from './swarm-entry.ts'
 
 const API_PORT = 7700
 /** Ports tried after the usual one. */
@@ -22,28 +15,6 @@ const API_PORTS = 100
 const EXPIRY_CHECK_MS = 60_000
 /** Interval for saving the keys' last-use times. Milliseconds. */
 const USE_WRITE_MS = 5 * 60_000
-
-/**
- * Returns the ways from the gateway to the engine. `askAgain` adds drafts to its answers; `ask` also
- * counts and remembers the question.
- */
-export function requestChain(
-  context: NodeContext,
-  parts: Admitted & Core & Modules & { awaited: AwaitedFixes },
-): Pick<GatewayParts, 'ask' | 'askAgain' | 'memory'> {
-  const { config, remark } = context
-  const { adviser, awaited, engine, entry, errors, key, sharing, starter, traffic } = parts
-  const askAgain = readingLargeLogs(withAdviser(engine.ask.bind(engine), adviser, (text) => remark('warn', text)))
-  const { memory, remembered } = memoryFor(
-    key.self,
-    sharing,
-    { service: parts.memory, engine, config, memoryNode: memoryNodeChooser(engine, context) },
-    (item) => starter()?.items.has(item) === true,
-    askAgain,
-  )
-  const counted = traffic.counted(countingErrors(remembered ? remembering(askAgain, remembered) : askAgain, errors))
-  return { ask: notingExclusion(awaited.noting(counted), entry), askAgain, memory }
-}
 
 /** The parts of the gateway that `openApi` does not create itself. */
 type ApiParts = Omit<

@@ -10,7 +10,7 @@ import {
   shortHash,
   SwarmError,
 } from '../common/index.ts'
-import type { Ask, Engine, EngineParts, RequestMap, NodeStatus } from '../engine/index.ts'
+import type { Engine, EngineParts, NodeStatus } from '../engine/index.ts'
 import { lockFile, type NodePaths, type StatePaths } from '../common/files/index.ts'
 import type { SettingsFilePort, SwarmKeys } from '../operations/index.ts'
 import type { ReportPeers, Reports } from '../reports/index.ts'
@@ -77,35 +77,6 @@ export const withExclusion = (status: NodeStatus, { exclusion }: SwarmEntry): No
   exclusion && status.stage !== 'draining' && status.stage !== 'stopped'
     ? { ...status, stage: 'degraded', reason: [exclusion, status.reason].filter(Boolean).join('; ') }
     : status
-
-/** Requests that write for the whole swarm, and whose reply has a note for the author. */
-const WRITES = new Set<keyof RequestMap>([
-  'share',
-  'widen',
-  'edit',
-  'delete',
-  'erase',
-  'restore-version',
-  'merge',
-  'outcome',
-])
-/** Requests that an excluded node would confirm as its own leader, without any effect on the swarm. */
-const DECISIONS = new Set<keyof RequestMap>(['write-setting', 'drain-node', 'remove-node', 'set-guest'])
-
-/** Tells the author of a write, whether user or agent, if the swarm does not accept this node. */
-export const notingExclusion =
-  (ask: Ask, entry: SwarmEntry): Ask =>
-  async (kind, input) => {
-    if (entry.exclusion && DECISIONS.has(kind))
-      throw new SwarmError('SWARM_FORBIDDEN', entry.exclusion, 'Run it on a member, or see `mcp-swarm status`.')
-    const reply = await ask(kind, input)
-    if (!entry.exclusion || !WRITES.has(kind)) return reply
-    const { note, visibility } = reply as { readonly note?: string | null; readonly visibility?: string }
-    if (visibility === 'private') return reply
-    return Object.assign({}, reply, {
-      note: `not sent to other nodes, because ${entry.exclusion}${note ? `; ${note}` : ''}`,
-    })
-  }
 
 /** The settings file as `mcp-swarm config` reads and writes it. */
 export const settingsPort = (): SettingsFilePort => {

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { SwarmError } from '../common/index.ts'
-import { type Ask, holdReading, heldReading, overriding, type Reading, type TextToRead } from '../engine/index.ts'
+import { holdReading, heldReading, type Reading, type Request, type TextToRead } from '../engine/index.ts'
 
 /** Longest text that the main thread reads, in about 100 ms. Starting a thread takes longer. UTF-16 units. */
 const MAIN_THREAD_CHARS_MAX = 1024 * 1024
@@ -19,43 +19,35 @@ async function readInThread(text: TextToRead): Promise<Reading> {
   return reading
 }
 
-/** Returns an `Ask` that reads large texts in another thread, one at a time, before the engine gets their requests. */
-export function readingLargeLogs(ask: Ask): Ask {
-  let last: Promise<unknown> = Promise.resolve()
-  let waiting = 0
+/** Returns the error text of a request, and what the engine will need of it. */
+function textOf({ input, kind }: Request): TextToRead | undefined {
+  if (kind === 'outcome') return { text: input.error, needs: 'problem' }
+  if (kind === 'share') return input.imported ? undefined : { text: input.error, needs: 'output' }
+  if (kind !== 'resolve' && kind !== 'explain') return undefined
+  const { agent, command, exitCode, report, text } = input
+  // The failure that a hook reports is also stored, for the capture of its fix.
+  return { command, exitCode, report, text, needs: kind === 'resolve' && agent === 'hook' ? 'shortened' : 'problem' }
+}
 
-  async function afterReading<Reply>(text: TextToRead, request: () => Promise<Reply>): Promise<Reply> {
-    if (waiting >= WAITING_MAX)
+/** Reads large texts in another thread, one at a time. */
+export class LargeLogs {
+  #last: Promise<unknown> = Promise.resolve()
+  #waiting = 0
+
+  /** Calls `answering` when the text of a request is read, or at once if it is short. */
+  async afterReading<Reply>(request: Request, answering: () => Promise<Reply>): Promise<Reply> {
+    const text = textOf(request)
+    if (!text?.text || text.text.length <= MAIN_THREAD_CHARS_MAX) return answering()
+    if (this.#waiting >= WAITING_MAX)
       throw new SwarmError(
         'SWARM_OVERLOADED',
-        `${waiting} large logs are waiting to be read`,
+        `${this.#waiting} large logs are waiting to be read`,
         'Try again in a moment.',
       )
-    waiting += 1
-    const turn = last.then(async () => holdReading(text, heldReading(text) ?? (await readInThread(text))))
-    last = turn.catch(() => {})
-    const release = await turn.finally(() => (waiting -= 1))
-    return request().finally(() => setTimeout(release, HELD_MS).unref())
+    this.#waiting += 1
+    const turn = this.#last.then(async () => holdReading(text, heldReading(text) ?? (await readInThread(text))))
+    this.#last = turn.catch(() => {})
+    const release = await turn.finally(() => (this.#waiting -= 1))
+    return answering().finally(() => setTimeout(release, HELD_MS).unref())
   }
-
-  const reading = <Reply>(text: TextToRead, request: () => Promise<Reply>): Promise<Reply> =>
-    (text.text?.length ?? 0) > MAIN_THREAD_CHARS_MAX ? afterReading(text, request) : request()
-
-  return overriding(ask, {
-    resolve: (input) => {
-      const { agent, command, exitCode, report, text } = input
-      // The failure that a hook reports is also stored, for the capture of its fix.
-      const needs = agent === 'hook' ? 'shortened' : 'problem'
-      return reading({ command, exitCode, report, text, needs }, () => ask('resolve', input))
-    },
-    explain: (input) => {
-      const { command, exitCode, report, text } = input
-      return reading({ command, exitCode, report, text, needs: 'problem' }, () => ask('explain', input))
-    },
-    outcome: (input) => reading({ text: input.error, needs: 'problem' }, () => ask('outcome', input)),
-    share: (input) =>
-      input.imported
-        ? ask('share', input)
-        : reading({ text: input.error, needs: 'output' }, () => ask('share', input)),
-  })
 }

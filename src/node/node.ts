@@ -8,7 +8,8 @@ import { warmUp } from '../operations/index.ts'
 import { AwaitedFixes, type Reports } from '../reports/index.ts'
 import { loadOrCreateIdentity } from '../network/index.ts'
 import { openAgentServices } from './agent-services.ts'
-import { openApi, requestChain } from './api.ts'
+import { openApi } from './api.ts'
+import { wayOfRequests } from './requests.ts'
 import { createBackups } from './backups.ts'
 import type { Config, ShownSetting } from './config/index.ts'
 import { cleanupOf, type NodeContext, type StartContext, trying } from './context.ts'
@@ -137,7 +138,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     isIndexing: () => engine.status().indexLag,
     tell: emit,
   })
-  const requests = requestChain(context, { ...running, ...modules, awaited })
+  const requests = wayOfRequests(context, { ...running, ...modules, awaited })
   const services = await openAgentServices(context, { ...running, self, ask: requests.askAgain })
   options.beforeListening?.()
   gateway = await openApi(context, core, lan, {

@@ -5,7 +5,6 @@ import {
   type Ask,
   isKnownFix,
   type NodeEvent,
-  overriding,
   type ResolveInput,
   shortenedQuestion,
 } from '../engine/index.ts'
@@ -42,18 +41,9 @@ export class AwaitedFixes {
     this.#parts = parts
   }
 
-  /** Wraps `ask` so that questions without a known fix are remembered. */
-  noting(ask: Ask): Ask {
-    return overriding(ask, {
-      resolve: async (input) => {
-        const answer = await ask('resolve', input)
-        if (isUserQuestion(input.agent)) this.#note(input, answer)
-        return answer
-      },
-    })
-  }
-
-  #note(input: ResolveInput, { fixes, problem }: Answer): void {
+  /** Remembers a user's question if it has no known fix. */
+  note(input: ResolveInput, { fixes, problem }: Answer): void {
+    if (!isUserQuestion(input.agent)) return
     const isFixed = fixes.some(isKnownFix)
     if (problem === null || (isFixed && this.#questions.size === 0)) return
     const form = formOf(problem)

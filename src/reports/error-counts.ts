@@ -11,7 +11,7 @@ import {
   shortHash,
 } from '../common/index.ts'
 import { count } from '../engine/answers/index.ts'
-import { type Answer, type Ask, isComplaint, isKnownFix, overriding, type ResolveInput } from '../engine/index.ts'
+import { type Answer, isComplaint, isKnownFix, type ResolveInput } from '../engine/index.ts'
 import { redact } from '../safety/index.ts'
 import { withoutValues } from '../shape/index.ts'
 
@@ -257,17 +257,7 @@ export const formOf = ({ message, tool }: NonNullable<Answer['problem']>): strin
   shortHash(`${tool ?? ''}\n${normalise(redact(message).text)}`, FORM_CHARS)
 
 /** Returns false for the product's own questions, and for a goal or a question typed into `ask`. */
-function isFailure({ agent, text = '' }: ResolveInput, { problem }: Answer): boolean {
+export function isFailure({ agent, text = '' }: ResolveInput, { problem }: Answer): boolean {
   if (agent !== ASK_AGENT) return isUserQuestion(agent)
   return Boolean(problem?.tool ?? problem?.type ?? problem?.code) || text.includes('\n') || isComplaint(text)
 }
-
-/** Wraps `ask` so that its answered questions are counted. */
-export const countingErrors = (ask: Ask, errors: ErrorCounts): Ask =>
-  overriding(ask, {
-    async resolve(input) {
-      const answer = await ask('resolve', input)
-      if (isFailure(input, answer)) errors.count(answer, input.origin)
-      return answer
-    },
-  })

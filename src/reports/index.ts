@@ -1,7 +1,7 @@
 export { AwaitedFixes } from './awaited-fixes.ts'
 export { comparedShape, Comparison, HOOK_MS_MAX } from './comparison.ts'
-export { BY_KEY, countingErrors, dayOf, ERROR_LINES_MAX, ErrorCounts, sharedMessage } from './error-counts.ts'
-export { isOutdated, type QuestionRecorder, remembering } from './question-recorder.ts'
+export { BY_KEY, dayOf, ERROR_LINES_MAX, ErrorCounts, isFailure, sharedMessage } from './error-counts.ts'
+export { isOutdated, type QuestionRecorder, withMemory } from './question-recorder.ts'
 export { CHANGES_MAX, type NodeReport, type ReportPeers, Reports } from './reports.ts'
 export {
   add,

@@ -1,14 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { firstChars, isUserQuestion, joinLines, lastChars, remembering as cached } from '../common/index.ts'
+import { firstChars, isUserQuestion, joinLines, lastChars, remembering } from '../common/index.ts'
 import {
   type Answer,
-  type Ask,
   conditionsShown,
   type Fix,
   type GuideAnswer,
   type GuideInput,
   type ItemView,
-  overriding,
   proseOf,
   type ResolveInput,
 } from '../engine/index.ts'
@@ -35,42 +33,36 @@ const QUESTION_CHARS = 2_000
 const RESPONSE_CHARS = 8_000
 
 /**
- * Wraps `ask` with the memory. Similar past questions are looked up in parallel, and listed if they had a different
+ * Answers a question with the memory. Similar past questions are looked up in parallel, and listed if they had a different
  * answer. Questions with a known answer are then stored in the background.
  */
-export function remembering(ask: Ask, memory: QuestionRecorder): Ask {
-  const around = async <Reply extends Answer | GuideAnswer>(
-    asked: AskedQuestion,
-    answering: () => Promise<Reply>,
-  ): Promise<Reply> => {
-    const visibility = memory.visibilityFor(asked.project)
-    if (visibility === null || !isUserQuestion(asked.agent)) return answering()
-    const projects = memory.projects(asked.project)
-    const question = questionIn(asked)
-    const recalling = question === '' ? Promise.resolve([]) : recalled(memory, question, projects)
-    const [answer, past] = await Promise.all([answering(), recalling])
-    const shown = 'guide' in answer ? answer.guide : answer.fixes[0]
-    // Answers from private items are not stored, because other nodes may read the memory's database. Nor is a project's
-    // item stored as a private memory, which would be recalled in every project.
-    const isNarrower =
-      shown?.visibility === 'private' || (shown?.visibility === 'project' && visibility === 'private')
-    const pair = isNarrower ? null : pairOf(asked, answer)
-    // A stored line does not resemble a whole log, so the search is repeated with the extracted line.
-    const errorLine = 'fixes' in answer && answer.problem ? lineOf(answer.problem) : ''
-    const known = past.length > 0 || errorLine === '' ? past : await recalled(memory, errorLine, projects)
-    if (pair) {
-      const isForProject = visibility === 'project' || (visibility === 'swarm' && shown?.visibility === 'project')
-      const seenBy = isForProject ? (projects.length > 0 ? 'project' : 'private') : visibility
-      const kept = { ...pair, projects, visibility: seenBy } as const
-      void memory.keep({ ...kept, source: 'request', ...(asked.agent ? { agent: asked.agent } : {}) })
-    }
-    const added = adding(known, answer)
-    return added.length === 0 ? answer : { ...answer, recalled: added }
+export async function withMemory<Reply extends Answer | GuideAnswer>(
+  memory: QuestionRecorder,
+  asked: AskedQuestion,
+  answering: () => Promise<Reply>,
+): Promise<Reply> {
+  const visibility = memory.visibilityFor(asked.project)
+  if (visibility === null || !isUserQuestion(asked.agent)) return answering()
+  const projects = memory.projects(asked.project)
+  const question = questionIn(asked)
+  const recalling = question === '' ? Promise.resolve([]) : recalled(memory, question, projects)
+  const [answer, past] = await Promise.all([answering(), recalling])
+  const shown = 'guide' in answer ? answer.guide : answer.fixes[0]
+  // Answers from private items are not stored, because other nodes may read the memory's database. Nor is a project's
+  // item stored as a private memory, which would be recalled in every project.
+  const isNarrower = shown?.visibility === 'private' || (shown?.visibility === 'project' && visibility === 'private')
+  const pair = isNarrower ? null : pairOf(asked, answer)
+  // A stored line does not resemble a whole log, so the search is repeated with the extracted line.
+  const errorLine = 'fixes' in answer && answer.problem ? lineOf(answer.problem) : ''
+  const known = past.length > 0 || errorLine === '' ? past : await recalled(memory, errorLine, projects)
+  if (pair) {
+    const isForProject = visibility === 'project' || (visibility === 'swarm' && shown?.visibility === 'project')
+    const seenBy = isForProject ? (projects.length > 0 ? 'project' : 'private') : visibility
+    const kept = { ...pair, projects, visibility: seenBy } as const
+    void memory.keep({ ...kept, source: 'request', ...(asked.agent ? { agent: asked.agent } : {}) })
   }
-  return overriding(ask, {
-    resolve: (input) => around(input, () => ask('resolve', input)),
-    guide: (input) => around(input, () => ask('guide', input)),
-  })
+  const added = adding(known, answer)
+  return added.length === 0 ? answer : { ...answer, recalled: added }
 }
 
 type AskedQuestion = ResolveInput & GuideInput
@@ -99,7 +91,7 @@ function adding(past: readonly Recalled[], answer: Answer | GuideAnswer): NonNul
 }
 
 /** Redacts an error, which may go to a database or an embedding endpoint. Many callers may ask about it at once. */
-const redacted = cached((text) => redactOutput(text).text, { charsMax: QUESTION_CHARS, totalMax: 100_000 })
+const redacted = remembering((text) => redactOutput(text).text, { charsMax: QUESTION_CHARS, totalMax: 100_000 })
 
 /** Uses the end of a log, where a command says why it failed. */
 const questionIn = ({ goal, report, text }: AskedQuestion): string =>

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { type Clock, SwarmError } from '../common/index.ts'
 import { count, type DeepReadonly, list } from '../engine/answers/index.ts'
-import { type Answer, type Ask, type GuideAnswer, verdictOf } from '../engine/index.ts'
+import { type Answer, type GuideAnswer, verdictOf } from '../engine/index.ts'
 
 /** Kinds of requests that are counted separately; all others count as `other`. */
 export const KINDS = ['resolve', 'guide', 'share', 'outcome', 'other'] as const
@@ -65,20 +65,18 @@ export class Traffic {
     this.#clock = clock
   }
 
-  /** Wraps `ask` so that its requests are counted. */
-  counted(ask: Ask): Ask {
-    return async (kind, input) => {
-      const begun = performance.now()
-      const end = (reply: object | undefined, error?: unknown): void =>
-        this.count(isKind(kind) ? kind : 'other', performance.now() - begun, reply, error)
-      try {
-        const reply = await ask(kind, input)
-        end(reply)
-        return reply
-      } catch (error) {
-        end(undefined, error)
-        throw error
-      }
+  /** Counts a request of this kind when it ends. */
+  async counted<Reply extends object>(kind: string, answering: () => Promise<Reply>): Promise<Reply> {
+    const begun = performance.now()
+    const end = (reply: object | undefined, error?: unknown): void =>
+      this.count(isKind(kind) ? kind : 'other', performance.now() - begun, reply, error)
+    try {
+      const reply = await answering()
+      end(reply)
+      return reply
+    } catch (error) {
+      end(undefined, error)
+      throw error
     }
   }
 

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { asSwarmError, type EndpointOptions, fetchFailure, plainDeep, SwarmError } from '../../common/index.ts'
 import { type Outbound, outbound, riskOf } from '../../safety/index.ts'
-import { type Ask, type DraftedGuide, type GuideAnswer, type GuideInput, overriding } from '../../engine/index.ts'
+import type { DraftedGuide, GuideAnswer, GuideInput } from '../../engine/index.ts'
 
 const STEPS_MAX = 10
 /** Enough for ten steps with commands. */
@@ -101,22 +101,21 @@ const unusable = (why: string): SwarmError =>
   new SwarmError('SWARM_ADVISER', `the adviser drafted no guide: ${why}`, 'Check adviser.url and adviser.model.')
 
 /**
- * Adds a draft to answers for goals without a guide. If the adviser fails, the answer is still returned and `note` gets
+ * Adds a draft to the answer for a goal without a guide. If the adviser fails, the answer is still returned and `note` gets
  * the reason.
  */
-export function withAdviser(ask: Ask, adviser: Adviser | undefined, note: (text: string) => void): Ask {
-  if (!adviser) return ask
-  const guide = async (input: GuideInput): Promise<GuideAnswer> => {
-    const answer = await ask('guide', input)
-    if (answer.guide || !input.goal) return answer
-    const stack = input.stack?.length ? `\nStack: ${input.stack.join(', ')}` : ''
-    try {
-      const draft = await adviser.draft(outbound('endpoint', 'swarm', `${input.goal}${stack}`).value)
-      return { ...answer, draft }
-    } catch (error) {
-      note(asSwarmError(error).message)
-      return answer
-    }
+export async function withDraft(
+  adviser: Adviser,
+  { goal, stack = [] }: GuideInput,
+  answer: GuideAnswer,
+  note: (text: string) => void,
+): Promise<GuideAnswer> {
+  if (answer.guide || !goal) return answer
+  const text = stack.length > 0 ? `${goal}\nStack: ${stack.join(', ')}` : goal
+  try {
+    return { ...answer, draft: await adviser.draft(outbound('endpoint', 'swarm', text).value) }
+  } catch (error) {
+    note(asSwarmError(error).message)
+    return answer
   }
-  return overriding(ask, { guide })
 }

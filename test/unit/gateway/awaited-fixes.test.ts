@@ -23,7 +23,7 @@ test('a fix that arrives for an open error is reported, but no note', async () =
     isIndexing: () => false,
     tell: (event) => told.push(event),
   })
-  await awaited.noting(ask)('resolve', { text: 'it broke' })
+  awaited.note({ text: 'it broke' }, await ask('resolve', {}))
   await awaited.learned()
   fixes = []
   await awaited.learned()
@@ -41,13 +41,13 @@ test('a fix that arrives for an open error is reported, but no note', async () =
 
   const known = fixes
   fixes = [note]
-  await awaited.noting(ask)('resolve', { text: 'it broke', agent: LEARN_AGENT })
+  awaited.note({ text: 'it broke', agent: LEARN_AGENT }, await ask('resolve', {}))
   fixes = known
   await awaited.learned()
   assert.equal(told.length, 1, 'the past errors that `learn` looks up are not open')
 
   fixes = [note]
-  await awaited.noting(ask)('resolve', { text: 'it broke' })
+  awaited.note({ text: 'it broke' }, await ask('resolve', {}))
   now += 8 * 3_600_000
   fixes = known
   await awaited.learned()

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { itemId } from '../../../src/common/index.ts'
 import type { Answer } from '../../../src/engine/index.ts'
-import { countingErrors, dayOf, ErrorCounts, formOf } from '../../../src/reports/error-counts.ts'
+import { dayOf, ErrorCounts, formOf, isFailure } from '../../../src/reports/error-counts.ts'
 import { Reports } from '../../../src/reports/reports.ts'
 import { Traffic } from '../../../src/reports/traffic.ts'
 import { errorsOf, nodesOf, repairsOf } from '../../../src/operations/activity.ts'
@@ -235,13 +235,12 @@ test('an error that only private items answered is not in the reports for other 
   assert.deepEqual(await seenBy('ben'), ['asked of others before'])
 })
 
-test('past errors that `learn` asks about are not counted', async () => {
-  const errors = new ErrorCounts(new HandClock(), { lines: [], append: () => {} }, () => true)
-  const ask = countingErrors(async () => answer('no schema'), errors)
-  await ask('resolve', { text: 'no schema', via: 'api', agent: 'mcp-swarm learn' })
-  assert.equal(errors.since(0, 10).length, 0)
-  await ask('resolve', { text: 'no schema', via: 'api' })
-  assert.equal(errors.since(0, 10).length, 1)
+test('past errors that `learn` asks about are not counted', () => {
+  assert.equal(
+    isFailure({ text: 'no schema', via: 'api', agent: 'mcp-swarm learn' }, answer('no schema') as never),
+    false,
+  )
+  assert.equal(isFailure({ text: 'no schema', via: 'api' }, answer('no schema') as never), true)
 })
 
 test('the former identity of a machine that answered is not named as missing', () => {

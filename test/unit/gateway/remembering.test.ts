@@ -2,11 +2,13 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LEARN_AGENT } from '../../../src/common/index.ts'
 import type { Answer } from '../../../src/engine/index.ts'
-import type { GatewayParts } from '../../../src/gateway/parts.ts'
-import { remembering } from '../../../src/reports/question-recorder.ts'
+import { type QuestionRecorder, withMemory } from '../../../src/reports/question-recorder.ts'
 import type { GivenMemory } from '../../../src/memory/index.ts'
 
 type Shown = NonNullable<Answer['fixes'][number]['visibility']>
+
+const answering = (answer: object, recorder: QuestionRecorder) => (input: Parameters<typeof withMemory>[1]) =>
+  withMemory(recorder, input, async () => answer as Answer)
 
 /** Returns what is stored about an answer whose fix has this visibility. */
 async function keptOf(
@@ -26,13 +28,13 @@ async function keptOf(
   }
   const answer = { problem: { tool: 'node', type: 'TypeError', code: null, message: 'it fails' }, fixes: [fix] }
   let kept: GivenMemory | undefined
-  const ask = remembering(((): Promise<unknown> => Promise.resolve(answer)) as GatewayParts['ask'], {
+  const ask = answering(answer, {
     recall: () => Promise.resolve([]),
     keep: (memory) => Promise.resolve(void (kept = memory)),
     projects: () => ['p_1'],
     visibilityFor: () => requests,
   })
-  await ask('resolve', { text: 'it fails', agent })
+  await ask({ text: 'it fails', agent })
   return kept
 }
 
@@ -41,14 +43,14 @@ test('only a whole, known guide is remembered as the answer, with its warnings',
   const steps = [{ do: 'Tag it', pitfalls: ['Pull first'] }]
   for (const band of ['similar', 'unconfirmed', 'known']) {
     const answer = { guide: { id: 'k_1', title: band, band, steps, text: 'Not on Fridays.' }, others: [] }
-    const ask = remembering(((): Promise<unknown> => Promise.resolve(answer)) as GatewayParts['ask'], {
+    const ask = answering(answer, {
       recall: () => Promise.resolve([]),
       keep: (memory) => Promise.resolve(void kept.push(memory)),
       projects: () => [],
       visibilityFor: () => 'swarm',
     })
-    await ask('guide', { goal: 'release the shop' })
-    await ask('guide', { goal: 'release the shop', step: 1 })
+    await ask({ goal: 'release the shop' })
+    await ask({ goal: 'release the shop', step: 1 })
   }
   assert.deepEqual(
     kept.map(({ response }) => response),

@@ -47,11 +47,11 @@ test('percentiles come from duration classes', () => {
 
 test('counting does not change answers', async () => {
   const traffic = new Traffic({ now: () => START })
-  const ask = traffic.counted((kind: string) =>
-    kind === 'get' ? Promise.reject(new Error('no')) : Promise.resolve({ fixes: [] } as never),
+  assert.deepEqual(await traffic.counted('resolve', async () => ({ fixes: [] })), { fixes: [] })
+  await assert.rejects(
+    traffic.counted('get', () => Promise.reject(new Error('no'))),
+    /no/,
   )
-  assert.deepEqual(await ask('resolve', {}), { fixes: [] })
-  await assert.rejects(ask('get', 'k' as never), /no/)
   assert.deepEqual([traffic.total.resolve.asked, traffic.total.other.failed], [1, 1])
 })
 
@@ -60,8 +60,7 @@ test('the last 100 requests are listed with result and nodes, newest first and w
   const problem = { tool: 'npm', type: null, code: 'ERESOLVE', message: 'secret' }
   const nodes = [{ id: 'b', name: 'beta', found: 1, ms: 12 }]
   traffic.count('resolve', 20.4, { fixes: [{ band: 'similar', title: 'secret' }], problem, nodes })
-  const refuse = traffic.counted(() => Promise.reject(new SwarmError('SWARM_NOT_FOUND', 'secret')))
-  await assert.rejects(refuse('outcome', {} as never))
+  await assert.rejects(traffic.counted('outcome', () => Promise.reject(new SwarmError('SWARM_NOT_FOUND', 'secret'))))
   traffic.count('other', 1, {})
 
   const [failed, found, ...more] = traffic.recent

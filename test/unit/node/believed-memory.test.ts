@@ -3,7 +3,7 @@ import { test, type TestContext } from 'node:test'
 import { type Memory, renderMemory } from '../../../src/cli/verbs/memory.ts'
 import type { Ask } from '../../../src/engine/index.ts'
 import type { MemoryPort } from '../../../src/operations/index.ts'
-import { remembering } from '../../../src/reports/question-recorder.ts'
+import { type QuestionRecorder, withMemory } from '../../../src/reports/question-recorder.ts'
 import type { MemoryReplies } from '../../../src/memory/index.ts'
 import { memoryFor, trustedMemories } from '../../../src/node/memory.ts'
 import { asker, realGateway } from '../../support/real-gateway.ts'
@@ -181,12 +181,14 @@ test('a search does not find the text that a remembered fix or guide had before 
       ask('get', id).then((item) => ({ ...item, provenance: { ...item.provenance, at: Infinity } }) as never),
   })
   const kept: Promise<unknown>[] = []
-  const asking = remembering(ask, {
+  const recorder: QuestionRecorder = {
     recall: async () => [],
     keep: async (given) => void kept.push(memory.ask({ op: 'store', memory: given })),
     projects: () => [],
     visibilityFor: () => 'private',
-  })
+  }
+  const asking = (kind: 'guide' | 'resolve', input: { text?: string; goal?: string }) =>
+    withMemory(recorder, input, () => ask(kind, input))
   const error = 'Error: the mixer is out of range'
   const share = async (item: object): Promise<string> =>
     `/v1/items/${(await send('POST', '/v1/items', item)).json<{ readonly id: string }>().id}`

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { NodeStatus } from '../../../src/engine/index.ts'
-import { notingExclusion, withExclusion } from '../../../src/node/gateway-ports.ts'
+import { withExclusion } from '../../../src/node/gateway-ports.ts'
+import { markedAsUnsent } from '../../../src/node/requests.ts'
 import type { SwarmEntry } from '../../../src/node/swarm-entry.ts'
 
 const entry = { exclusion: 'it was revoked' } as SwarmEntry
@@ -13,9 +14,7 @@ test('an excluded node keeps the stages in which it is not ready', () => {
   assert.deepEqual(stages, ['degraded', 'draining', 'stopped'])
 })
 
-test('an excluded node does not suggest that it would have sent a private item', async () => {
-  const share = (visibility: string) =>
-    notingExclusion(() => Promise.resolve({ visibility } as never), entry)('share', {} as never)
-  assert.match((await share('swarm')).note ?? '', /^not sent/)
-  assert.equal((await share('private')).note, undefined)
+test('an excluded node does not suggest that it would have sent a private item', () => {
+  assert.match(markedAsUnsent({ visibility: 'swarm' }, 'it is revoked').note ?? '', /^not sent/)
+  assert.equal(markedAsUnsent({ visibility: 'private' }, 'it is revoked').note, undefined)
 })

@@ -1,14 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import {
-  type Ask,
-  draftItem,
-  heldReading,
-  problemOf,
-  type ResolveInput,
-  shortenedIfHeld,
-} from '../../../src/engine/index.ts'
-import { readingLargeLogs } from '../../../src/node/large-logs.ts'
+import { draftItem, heldReading, problemOf, type ResolveInput, shortenedIfHeld } from '../../../src/engine/index.ts'
+import { LargeLogs } from '../../../src/node/large-logs.ts'
 import { understand } from '../../../src/resolve/index.ts'
 
 const ERROR = 'Error: listen EADDRINUSE: address already in use :::3000'
@@ -16,8 +9,9 @@ const log = (name: string): string => `${`${name} handled a request in 3 ms\n`.r
 
 test('a small question that is sent after a large one reaches the engine first', async () => {
   const answered: (string | undefined)[] = []
-  const engine = async (_kind: string, input: ResolveInput): Promise<void> => void answered.push(input.command)
-  const ask = readingLargeLogs(engine as Ask)
+  const logs = new LargeLogs()
+  const ask = (kind: 'explain' | 'resolve', input: ResolveInput): Promise<unknown> =>
+    logs.afterReading({ kind, input }, async () => answered.push(input.command))
   await Promise.all([
     ask('resolve', { text: log('web'), command: 'large' }),
     ask('explain', { text: log('api'), command: 'large too' }),
@@ -28,7 +22,7 @@ test('a small question that is sent after a large one reaches the engine first',
 
 test('the engine gets the problem that the thread has read, also after other questions', async () => {
   const input = { text: log('shop'), command: 'npm start', exitCode: 1 }
-  await readingLargeLogs((async () => {}) as Ask)('resolve', input)
+  await new LargeLogs().afterReading({ kind: 'resolve', input }, async () => {})
   problemOf({ text: ERROR })
   assert.equal(problemOf(input), heldReading({ ...input, needs: 'problem' })?.problem)
   assert.deepEqual(problemOf(input).primary, understand(input).primary)
@@ -36,7 +30,7 @@ test('the engine gets the problem that the thread has read, also after other que
 
 test('the capture of a fix gets only the end of a large log from a hook', async () => {
   const text = log('hook')
-  await readingLargeLogs((async () => {}) as Ask)('resolve', { text, agent: 'hook' })
+  await new LargeLogs().afterReading({ kind: 'resolve', input: { text, agent: 'hook' } }, async () => {})
   assert.equal(shortenedIfHeld(text), text.slice(-64 * 1024))
 })
 
@@ -45,7 +39,7 @@ test('a large log is shared as the same item, with its secrets removed from the 
   const input = { source: 'cli', error, action: 'Log in with Xk39fQ2vLm' } as const
   const draft = () => draftItem(input, { node: 'a', at: 0 })
   const direct = draft()
-  await readingLargeLogs((async () => {}) as Ask)('share', input)
+  await new LargeLogs().afterReading({ kind: 'share', input }, async () => {})
   assert.ok(heldReading({ text: error, needs: 'output' }))
   assert.deepEqual(draft(), direct)
   assert.doesNotMatch(JSON.stringify(direct), /Xk39/)

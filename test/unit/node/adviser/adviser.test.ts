@@ -5,7 +5,7 @@ import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
-import { Adviser, withAdviser } from '../../../../src/node/adviser/index.ts'
+import { Adviser, withDraft } from '../../../../src/node/adviser/index.ts'
 import type { GuideAnswer } from '../../../../src/engine/index.ts'
 import { selfSigned } from '../../../../src/gateway/tls/self-signed.ts'
 
@@ -42,12 +42,7 @@ const STEPS =
 /** Asks for an unknown guide, and returns the answer and the log lines. */
 async function drafted(adviser: Adviser, goal: string): Promise<{ answer: GuideAnswer; notes: string[] }> {
   const notes: string[] = []
-  const ask = withAdviser(
-    () => Promise.resolve(NONE as never),
-    adviser,
-    (text) => notes.push(text),
-  )
-  return { answer: await ask('guide', { goal, stack: ['go'] }), notes }
+  return { answer: await withDraft(adviser, { goal, stack: ['go'] }, NONE, (text) => notes.push(text)), notes }
 }
 
 test("a goal without a guide gets a draft with the model's name, and each command its risk", async (t) => {
@@ -93,12 +88,7 @@ test('an answer that stops halfway is logged as a time-out of the adviser', asyn
 test('no draft is made if a guide is known', async (t) => {
   const { adviser, asked } = await endpoint(t, STEPS)
   const known = { ...NONE, guide: { id: 'k' } }
-  const ask = withAdviser(
-    () => Promise.resolve(known as never),
-    adviser,
-    () => {},
-  )
-  assert.deepEqual(await ask('guide', { goal: 'x' }), known)
+  assert.deepEqual(await withDraft(adviser, { goal: 'x' }, known as never, () => {}), known)
   assert.equal(asked.length, 0)
 })
 

@@ -1,0 +1,70 @@
+import { SwarmError } from '../common/index.ts'
+import { type Answer, type Ask, type GuideAnswer, isChange, isDecision, type Request } from '../engine/index.ts'
+import type { GatewayParts } from '../gateway/index.ts'
+import { type AwaitedFixes, isFailure, withMemory } from '../reports/index.ts'
+import { withDraft } from './adviser/index.ts'
+import type { NodeContext } from './context.ts'
+import { LargeLogs } from './large-logs.ts'
+import { memoryNodeChooser } from './memory-node.ts'
+import { memoryFor } from './memory.ts'
+import type { Modules } from './modules.ts'
+import type { Core } from './start-engine.ts'
+import type { Admitted } from './swarm-entry.ts'
+
+/** Returns the way of a request from its operation to the engine, and back. `askAgain` leaves no trace of a question. */
+export function wayOfRequests(
+  context: NodeContext,
+  parts: Admitted & Core & Modules & { awaited: AwaitedFixes },
+): Pick<GatewayParts, 'ask' | 'askAgain' | 'memory'> {
+  const { config, remark } = context
+  const { adviser, awaited, engine, entry, errors, key, sharing, starter, traffic } = parts
+  const largeLogs = new LargeLogs()
+
+  async function ask(request: Request): Promise<object> {
+    const { input, kind } = request
+    // An excluded node would confirm a decision as its own leader, without any effect on the swarm.
+    if (entry.exclusion && isDecision(kind))
+      throw new SwarmError('SWARM_FORBIDDEN', entry.exclusion, 'Run it on a member, or see `mcp-swarm status`.')
+    const reply = await traffic.counted(kind, () =>
+      remembered && (kind === 'resolve' || kind === 'guide')
+        ? withMemory(remembered, input, () => answer(request) as Promise<Answer | GuideAnswer>)
+        : answer(request),
+    )
+    if (kind === 'resolve') {
+      if (isFailure(input, reply as Answer)) errors.count(reply as Answer, input.origin)
+      awaited.note(input, reply as Answer)
+    }
+    return entry.exclusion && isChange(kind) ? markedAsUnsent(reply, entry.exclusion) : reply
+  }
+
+  async function answer(request: Request): Promise<object> {
+    const { input, kind } = request
+    const reply = await largeLogs.afterReading(request, () => engine.ask(kind, input))
+    if (kind !== 'guide' || !adviser) return reply
+    return withDraft(adviser, input, reply as GuideAnswer, (text) => remark('warn', text))
+  }
+
+  const askAgain = asAsk(answer)
+  const { memory, remembered } = memoryFor(
+    key.self,
+    sharing,
+    { service: parts.memory, engine, config, memoryNode: memoryNodeChooser(engine, context) },
+    (item) => starter()?.items.has(item) === true,
+    askAgain,
+  )
+  return { ask: asAsk(ask), askAgain, memory }
+}
+
+const asAsk = (answer: (request: Request) => Promise<object>): Ask =>
+  ((kind, input) => answer({ kind, input } as Request)) as Ask
+
+interface Noted {
+  readonly note?: string | null
+  readonly visibility?: string
+}
+
+/** Tells the author of a change that the swarm does not accept this node. */
+export function markedAsUnsent(reply: Noted, exclusion: string): Noted {
+  if (reply.visibility === 'private') return reply
+  return { ...reply, note: `not sent to other nodes, because ${exclusion}${reply.note ? `; ${reply.note}` : ''}` }
+}
