@@ -185,6 +185,32 @@ test('pages that messages point to exist', () => {
   assert.deepEqual(wrong, [])
 })
 
+test('sections that messages point to exist', () => {
+  const wrong = globSync('src/**/*.ts').flatMap((file) =>
+    [...read(file).matchAll(/"(?<title>[^"]+)" in (?<page>docs\/\w+\.md)/g)]
+      .filter(({ groups }) => !read(groups?.['page'] ?? '').includes(`# ${groups?.['title']}\n`))
+      .map(([pointer]) => `${file}: ${pointer}`),
+  )
+  assert.deepEqual(wrong, [])
+})
+
+test('the README links to every page of the manual', () => {
+  const readme = read('README.md')
+  assert.deepEqual(
+    globSync('docs/*.md').filter((page) => !readme.includes(`](${page})`)),
+    [],
+  )
+})
+
+test('tests and benches that the manual cites exist', () => {
+  const wrong = globSync('docs/*.md').flatMap((page) =>
+    [...read(page).matchAll(/[\w/-]+\.test\.ts|bench\/[\w-]+\.ts/g)]
+      .filter(([file]) => !existsSync(file) && !existsSync(join('test', file)))
+      .map(([file]) => `${page}: ${file}`),
+  )
+  assert.deepEqual(wrong, [])
+})
+
 test('one version', () => {
   assert.equal(VERSION, (JSON.parse(read('package.json')) as { version: string }).version)
   const files = ['README.md', 'deploy/README.md', 'deploy/Dockerfile', 'deploy/compose/swarm.yaml']
