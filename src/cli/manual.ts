@@ -12,7 +12,7 @@ $ mcp-swarm ask "how do we release"
   3/3  Approve the deployment in CI`,
   resolve: `The error can be piped in, typed, or read from a file. A few words work too: mcp-swarm resolve EADDRINUSE. The answer is a known fix, up to three possible matches, or "nothing known". Exit code 4: nothing known, or no error in the text.
 
-The text may be UTF-8 or UTF-16. It may be quoted or escaped, have line numbers, or be a JUnit report or a Jupyter notebook.
+The text may be UTF-8, UTF-16 or Windows-1252. It may be quoted or escaped, have line numbers, or be a JUnit report or a Jupyter notebook.
 
 "known fix": almost certainly the same problem. "unconfirmed fix": the same, but from a guest and not confirmed yet, or it failed for you, or often for others. "possible matches": up to three fixes of similar problems; check which one is yours. A fix marked "adapted" was saved for another name, port or path, and shows yours instead.
 
