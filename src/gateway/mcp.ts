@@ -14,66 +14,8 @@ import {
 } from '@modelcontextprotocol/server'
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import {
-  asSwarmError,
-  badInput,
-  CAUTION,
-  firstChars,
-  isItemId,
-  joinLines,
-  joinParagraphs,
-  MEMORY_SAME,
-  RecentMap,
-  SwarmError,
-  tokenBound,
-} from '../common/index.ts'
-import {
-  type Answer,
-  ANSWER_TOKENS,
-  conditionsShown,
-  type Fix,
-  GUIDE_TOKENS,
-  guideWithinBudget,
-  proseOf,
-  ShareBody,
-  withinBudget,
-} from '../engine/index.ts'
-import type { GivenMemory, MemoryView } from '../memory/index.ts'
-import {
-  budgetedGuide,
-  budgetedView,
-  findGuide,
-  ForgetInput,
-  givenOf,
-  GuideBody,
-  guideInput,
-  OutcomeBody,
-  outcomeInput,
-  type Parts,
-  placeIn,
-  RecallInput,
-  reportOutcome,
-  ResolveBody,
-  resolveError,
-  resolveInput,
-  shareItem,
-  shown,
-  SpeakAs,
-  statusView,
-  StoreBody,
-  suggestedItems,
-} from '../operations/index.ts'
-import { occasionOf } from '../personality/index.ts'
-import {
-  answerForAgent,
-  guideForAgent,
-  itemForAgent,
-  memoriesForAgent,
-  repeatForAgent,
-  reportedForAgent,
-  sharedForAgent,
-} from '../render/index.ts'
-import { inbound } from '../safety/index.ts'
+import { asSwarmError, isItemId, joinLines, RecentMap, SwarmError } from '../common/index.ts'
+import { type Parts, SpeakAs, statusView, suggestedItems, type ToolCall, tools } from '../operations/index.ts'
 import { covers } from './access/index.ts'
 import {
   type Cost,
@@ -82,61 +24,31 @@ import {
   headerIn,
   type Limits,
   logFault,
-  OWNER,
   projectIn,
   SESSION_HEADER,
 } from './http/index.ts'
 import { validateArguments, withoutEmptyParams } from './mcp-arguments.ts'
-import {
-  instructionsFor,
-  ITEM_RESOURCE,
-  LIST_TTL_MS,
-  MEMORY_TOOLS,
-  PROMPTS,
-  RESOURCES,
-  SERVER_NAME,
-  type ToolDefinition,
-  TOOLS,
-} from './mcp/index.ts'
-import { type ToolName, toolScopes } from './mount.ts'
+import { instructionsFor, ITEM_RESOURCE, LIST_TTL_MS, PROMPTS, RESOURCES, SERVER_NAME } from './mcp/index.ts'
 import type { GatewayParts, ListenerParts } from './parts.ts'
 
 const MCP_BODY_BYTES_MAX = 20 * 1024 * 1024
-/** Token budget for an answer that the session has seen; commands and receipt are never trimmed. */
-const AGAIN_TOKENS = 50
-/** Budget for three possible matches as JSON, by the upper bound `tokenBound`; that is under 400 real tokens. */
-const POSSIBLE_TOKENS = 500
 const SHOWN_MAX = 10_000
 /** Interval for checking the list of tools while a client subscribes to its changes. Milliseconds. */
 const TOOLS_CHECK_MS = 1_000
-/** Memories that `recall` returns by default, and characters of each response when there are several. */
-const RECALLED = 3
-const SHORT_CHARS = 600
 /** Maximum number of completions that clients show. */
 const COMPLETIONS_MAX = 100
 
-const DEFINITIONS = { ...TOOLS, ...MEMORY_TOOLS }
-const INPUTS = {
-  resolve_error: ResolveBody,
-  guide_feature: GuideBody,
-  report_outcome: OutcomeBody,
-  share_knowledge: ShareBody.omit({ source: true }),
-  recall: RecallInput,
-  remember: StoreBody,
-  forget: ForgetInput,
-} as const satisfies Readonly<Record<ToolName, z.ZodType>>
 /**
- * These schemas validate the input; clients see the shorter ones of the definitions. Created once: a server is created per
- * request, and building schemas is most of its cost.
+ * The tools with schemas that validate all their input, and show clients the shorter one of the definition. They are
+ * created once: a server is created per request, and building schemas is most of its cost.
  */
-const SCHEMAS = Object.fromEntries(
-  Object.entries(INPUTS).map(([name, schema]) => {
-    const { inputSchema } = DEFINITIONS[name as ToolName]
-    const jsonSchema = { input: () => inputSchema, output: () => inputSchema }
-    const validate = (given: unknown) => validateArguments(schema, given)
-    return [name, { '~standard': { ...schema['~standard'], jsonSchema, validate } }]
-  }),
-) as unknown as Readonly<Record<ToolName, StandardSchemaWithJSON>>
+const TOOLS = tools.map((tool) => {
+  const { definition, input } = tool
+  const jsonSchema = { input: () => definition.inputSchema, output: () => definition.inputSchema }
+  const validate = (given: unknown) => validateArguments(input, given)
+  const inputSchema = { '~standard': { ...input['~standard'], jsonSchema, validate } }
+  return { ...tool, inputSchema: inputSchema as unknown as StandardSchemaWithJSON }
+})
 const errorArguments = z.object({ error: z.string().min(1).describe(PROMPTS.fix_error.argument.description) })
 
 /** Serves MCP over Streamable HTTP, for clients of 2026-07-28 and of the older versions with a handshake. */
@@ -213,13 +125,7 @@ function meterOf(limits: Limits, allowance: string | null): (cost: Cost) => void
   }
 }
 
-const mayWrite = ({ caller }: FastifyRequest): boolean => covers(caller.scopes, toolScopes.report_outcome)
-
-type ToolInput<Name extends ToolName> = z.output<(typeof INPUTS)[Name]>
-interface ToolReply {
-  readonly structuredContent: object
-  readonly text: string
-}
+const mayWrite = ({ caller }: FastifyRequest): boolean => covers(caller.scopes, 'contribute')
 
 /** Creates the server for one request. `seen`: fixes that are already in the context of a session. */
 function createServer(
@@ -227,10 +133,9 @@ function createServer(
   request: FastifyRequest,
   seen: RecentMap<string, true>,
 ): McpServer {
-  const { ask, audit, limits, memory, personalities, version } = parts
+  const { limits, memory, personalities, version } = parts
   const { caller, headers } = request
   const take = meterOf(limits, caller.allowance)
-  // The bridge names its project, session and client. A tool's own `project` argument takes precedence.
   const project = projectIn(headers)
   const session = headerIn(headers, 'mcp-swarm-session', /^[\w-]{8,64}$/)
   // Chooses the personality; models do not send the argument `agent`, which is not declared.
@@ -245,18 +150,15 @@ function createServer(
   )
   // With a receipt, the text of an answer says to call report_outcome.
   const receipt = mayWrite(request) ? {} : { receipt: null }
-  /** Adds a tool if the caller may use it. A failure is answered with its code and what to do. */
-  const offer = <Name extends ToolName>(
-    name: Name,
-    work: (input: ToolInput<Name>, context: ServerContext) => Promise<ToolReply>,
-  ): void => {
-    if (!covers(caller.scopes, toolScopes[name])) return
-    const definition: ToolDefinition = DEFINITIONS[name]
-    const inputSchema: StandardSchemaWithJSON = SCHEMAS[name]
+  // A caller sees only the tools that it may use. A failure is answered with its code and what to do.
+  for (const tool of TOOLS) {
+    const { definition, inputSchema, name, needsMemory, scope } = tool
+    if (!covers(caller.scopes, scope) || (needsMemory && !memory.isThere())) continue
     server.registerTool(name, { ...definition, inputSchema }, async (input: unknown, context: ServerContext) => {
       try {
-        take(toolScopes[name] === 'read' ? 'read' : 'write')
-        const { structuredContent, text } = await work(input as ToolInput<Name>, context)
+        take(scope === 'read' ? 'read' : 'write')
+        const call = { agent, project, receipt, request, seen, session, withProgress: progressIn(context) }
+        const { structuredContent, text } = await tool.run(input as never, call, parts)
         return { content: [{ type: 'text' as const, text }], structuredContent: { ...structuredContent } }
       } catch (thrown) {
         const error = asSwarmError(thrown)
@@ -268,117 +170,6 @@ function createServer(
     })
   }
 
-  offer('resolve_error', async (given, context) => {
-    // An agent in a sandbox cannot use the command line for this.
-    const id = typeof given.error === 'string' ? given.error.trim() : ''
-    if (isItemId(id)) {
-      const item = await ask('get', id)
-      const advice = item.newer ? {} : { solution: item.solution, text: proseOf(item) }
-      const text = itemForAgent(item, { ...conditionsShown(item), ...advice })
-      return { structuredContent: { ...item, error: undefined }, text }
-    }
-    const asked = { ...given, project: given.project ?? project }
-    const answer = await withProgress(context, resolveError(parts, request, resolveInput(asked, 'mcp')))
-    // Only known fixes are shortened: the short form has no place for a doubt or a warning.
-    const fixes = answer.fixes.filter(({ band }) => band === 'known')
-    const places = session === undefined ? [] : fixes.map(({ from, id }) => `${session} ${id} ${from.at}`)
-    // The short form refers to the item by its id, which would give the original instead of an adapted fix.
-    // Several fixes without commands would all look the same.
-    const isPlain = ({ adapted, differs, doubt, pitfall, solution, text }: Fix): boolean =>
-      !pitfall &&
-      !adapted &&
-      !doubt &&
-      differs.length === 0 &&
-      (solution?.commands?.length
-        ? ![solution.action, text].some((one) => CAUTION.test(one ?? ''))
-        : fixes.length === 1)
-    const mayShorten = given.max_tokens === undefined && fixes.every(isPlain)
-    const isAgain = mayShorten && places.length > 0 && places.every((place) => seen.get(place))
-    for (const place of places) seen.set(place, true)
-    const tokensMax = given.max_tokens ?? (isAgain ? AGAIN_TOKENS : ANSWER_TOKENS)
-    const tokens = personalities.budget(tokensMax)
-    const written = (one: Answer): string => answerForAgent({ ...one, ...receipt }, tokens)
-    const text = isAgain
-      ? repeatForAgent({ ...answer, ...receipt, fixes })
-      : written(withinBudget(answer, tokens, (one) => tokenBound(written(one))))
-    const needsMore = answer.verdict === 'possible' && given.max_tokens === undefined
-    return {
-      structuredContent: budgetedView(answer, needsMore ? POSSIBLE_TOKENS : tokensMax),
-      text: await personalities.prefixed(text, { agent, ...asked }, occasionOf(answer.fixes[0]), tokensMax),
-    }
-  })
-  offer('guide_feature', async (given, context) => {
-    const asked = { ...given, project: given.project ?? project }
-    const answer = await withProgress(context, findGuide(parts, request, guideInput(asked, 'mcp')))
-    const tokensMax = given.max_tokens ?? GUIDE_TOKENS
-    const shown = guideWithinBudget(answer, personalities.budget(tokensMax), (one) => tokenBound(guideForAgent(one)))
-    return {
-      // JSON takes more tokens than text. Cut to the same default, it would lose the pitfalls.
-      structuredContent: budgetedGuide(given.max_tokens === undefined ? shown : answer, given.max_tokens),
-      text: await personalities.prefixed(
-        guideForAgent({ ...shown, ...receipt }),
-        { agent, ...asked },
-        occasionOf(answer.guide),
-        tokensMax,
-      ),
-    }
-  })
-  offer('report_outcome', async (given) => {
-    const reported = await reportOutcome(parts, request, outcomeInput(given, caller), false)
-    const text = await personalities.prefixed(
-      reportedForAgent(reported),
-      { agent: given.agent ?? agent, project },
-      'done',
-    )
-    return { structuredContent: reported, text }
-  })
-  offer('share_knowledge', async (input) => {
-    const given = { project, ...input, source: 'agent' as const }
-    const shared = await shareItem(parts, request, given)
-    // Agents name a project and expect it to limit who sees the item.
-    const isWider = input.project !== undefined && input.visibility === undefined && shared.visibility === 'swarm'
-    const text = `${sharedForAgent(shared)}${isWider ? ' The whole swarm sees it; visibility "project" limits an item to its project.' : ''}`
-    return { structuredContent: shared, text: await personalities.prefixed(text, { agent, ...given }, 'done') }
-  })
-  // The memory tools exist only while a node with that module is reachable.
-  if (memory.isThere()) {
-    offer('recall', async ({ limit = RECALLED, query, question_id: questionId, tag, ...given }) => {
-      const projects = memory.projects(given.project ?? project)
-      if (questionId !== undefined) {
-        const { memory: known } = await memory.ask({ op: 'get', questionId, projects })
-        const memories = known && !known.forgotten ? [known] : []
-        return { structuredContent: { memories: memories.map(shown) }, text: memoriesText(memories, Infinity) }
-      }
-      if (query === undefined) throw badInput('neither a query nor a question_id is given', 'Give one of them.')
-      const { hits } = await memory.ask({ op: 'search', text: query, mode: 'hybrid', projects, limit, tag })
-      const memories = hits.map(({ response, score, ...one }) => ({
-        ...shown({ ...one, response: firstChars(response, SHORT_CHARS) }),
-        ...(response.length > SHORT_CHARS && { cut: true }),
-        score,
-      }))
-      return { structuredContent: { memories }, text: memoriesText(hits, SHORT_CHARS) }
-    })
-    offer('remember', async (given) => {
-      const asked = await givenOf(memory, request, { ...given, project: given.project ?? project }, 'mcp')
-      const kept = caller === OWNER ? await withinBoundary(parts, request, asked) : asked
-      const stored = await memory.ask({ op: 'store', memory: kept })
-      const how =
-        stored.is === 'same' ? 'Known already as' : stored.is === 'queued' ? 'Waits to be kept as' : 'Kept as'
-      const stays = stored.stays ? ` It stays shared with the ${stored.stays} until it is forgotten.` : ''
-      const isWider = given.project !== undefined && given.visibility === undefined && kept.visibility === 'swarm'
-      const wider = isWider ? ' The whole swarm sees it; visibility "project" limits a memory to its project.' : ''
-      const found = stored.redacted.map(({ count, kind }) => `${count} × ${kind}`).join(', ')
-      const redacted = found && ` Redacted: ${found}.`
-      return { structuredContent: stored, text: `${how} ${stored.question_id}.${stays || wider}${redacted}` }
-    })
-    offer('forget', async ({ question_id: questionId, ...given }) => {
-      const projects = memory.projects(given.project ?? project)
-      const { done } = await memory.ask({ op: 'forget', questionId, projects })
-      if (done) await audit.record({ action: 'memory-forgotten', subject: questionId, actor: caller.actor })
-      const text = done ? `Forgotten: ${questionId}.` : `There is no ${questionId}.`
-      return { structuredContent: { question_id: questionId, forgotten: done }, text }
-    })
-  }
   offerContext(server, parts, request, () => take('read'))
   if (personalities.isOn)
     server.registerPrompt(
@@ -400,55 +191,23 @@ function createServer(
   return server
 }
 
-/** Returns an agent's memory as others may get it: only from a team project, and without the values of its failures. */
-async function withinBoundary(
-  { boundary }: GatewayParts,
-  request: FastifyRequest,
-  memory: GivenMemory,
-): Promise<GivenMemory> {
-  const place = placeIn(request)
-  if (memory.visibility === 'private' || !(await boundary.isTeam(place)))
-    return { ...memory, visibility: 'private', inherits: false }
-  const { context, question, response } = memory
-  const { fields } = await boundary.withoutValues({ question, response, ...(context && { context }) }, place)
-  return { ...memory, ...fields }
-}
-
-/** Screens and renders memories, each response cut after `charsMax`. */
-const memoriesText = (memories: readonly (MemoryView & { readonly score?: number })[], charsMax: number): string =>
-  memoriesForAgent(
-    memories.map(({ by_guest: isByGuest, context, question, question_id: id, response, score = 1, warning }) => ({
-      id,
-      isByGuest,
-      warning,
-      isOther: score < MEMORY_SAME,
-      isCut: Math.max(response.length, context?.length ?? 0) > charsMax,
-      ...inbound(
-        joinParagraphs(
-          question,
-          firstChars(response, charsMax),
-          context && `Context: ${firstChars(context, charsMax)}`,
-        ),
-      ),
-    })),
-  )
-
 /** Interval of progress messages. Milliseconds. */
 const PROGRESS_MS = 500
 
-/** Reports progress to a client that asked for it, while other nodes are asked. */
-async function withProgress<Reply>({ mcpReq }: ServerContext, work: Promise<Reply>): Promise<Reply> {
-  const progressToken = mcpReq._meta?.progressToken
-  if (progressToken === undefined) return work
-  let progress = 0
-  const timer = setInterval(() => {
-    progress += 1
-    const params = { progressToken, progress, message: 'Looking on other nodes' }
-    // Stops once the client has disconnected.
-    mcpReq.notify({ method: 'notifications/progress', params }).catch(() => clearInterval(timer))
-  }, PROGRESS_MS)
-  return work.finally(() => clearInterval(timer))
-}
+const progressIn =
+  ({ mcpReq }: ServerContext): ToolCall['withProgress'] =>
+  async (work) => {
+    const progressToken = mcpReq._meta?.progressToken
+    if (progressToken === undefined) return work
+    let progress = 0
+    const timer = setInterval(() => {
+      progress += 1
+      const params = { progressToken, progress, message: 'Looking on other nodes' }
+      // Stops once the client has disconnected.
+      mcpReq.notify({ method: 'notifications/progress', params }).catch(() => clearInterval(timer))
+    }, PROGRESS_MS)
+    return work.finally(() => clearInterval(timer))
+  }
 
 /** Adds resources, prompts and their completions. */
 function offerContext(

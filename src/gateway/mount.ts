@@ -8,23 +8,9 @@ import {
   takesIdempotencyKey,
   takesLines,
 } from '../operations/index.ts'
-import type { Scope } from './access/index.ts'
 import { LINE_BODIES_BYTES_MAX, linesOf, readBody, readQuery, SCHEMA } from './http/index.ts'
 import { idempotencyHooks } from './idempotency.ts'
 import type { ListenerParts } from './parts.ts'
-
-/** A caller sees only the tools that it may use. */
-export const toolScopes = {
-  resolve_error: 'read',
-  guide_feature: 'read',
-  report_outcome: 'contribute',
-  share_knowledge: 'contribute',
-  recall: 'read',
-  remember: 'contribute',
-  forget: 'contribute',
-} as const satisfies Readonly<Record<string, Scope>>
-
-export type ToolName = keyof typeof toolScopes
 
 /** Mounts every operation that has a handler. The others are served by the gateway itself. */
 export function mountOperations(app: FastifyInstance, parts: ListenerParts & Parts): void {

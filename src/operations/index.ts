@@ -1,9 +1,7 @@
-export { noteWork, placeIn } from './caller-project.ts'
+export { noteWork } from './caller-project.ts'
 export { suggestedItems } from './changes.ts'
 export { LiveQuery } from './fields.ts'
 export { warmUp } from './hook-events.ts'
-export { shareItem } from './items.ts'
-export { ForgetInput, givenOf, RecallInput, shown, StoreBody } from './memories.ts'
 export { type AnswerHeader, type Call, type Contract, type Operation, type RequestHeader, TAGS } from './operation.ts'
 export type {
   BackupPort,
@@ -18,17 +16,7 @@ export type {
 } from './parts.ts'
 export { Personalities } from './personalities.ts'
 export { SpeakAs } from './personality.ts'
-export {
-  budgetedGuide,
-  budgetedView,
-  findGuide,
-  GuideBody,
-  guideInput,
-  Report,
-  ResolveBody,
-  resolveError,
-  resolveInput,
-} from './questions.ts'
+export { Report } from './questions.ts'
 export { LiveMessage } from './served.ts'
 export { NAMED, Problem, type ProblemDocument, replyShape } from './shapes.ts'
 export {
@@ -40,7 +28,8 @@ export {
   routeOf,
   takesIdempotencyKey,
   takesLines,
+  tools,
 } from './table.ts'
 export { retryOnOverload } from './transfer.ts'
-export { OutcomeBody, outcomeInput, reportOutcome } from './trust.ts'
 export { type BackupFacts, degradedBy, nodesView, type StatusFacts, statusView } from './views.ts'
+export type { ToolCall } from './tool.ts'

@@ -33,11 +33,13 @@ import {
   versionInTag,
   versionsIn,
 } from '../gateway/http/index.ts'
+import { sharedForAgent } from '../render/index.ts'
 import { placeIn } from './caller-project.ts'
 import { cursor, filters, flag, givenVersion, line, project, TEXT, whole } from './fields.ts'
 import { type Call, type Contract, operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { ChangedReply, ItemReply, ItemText, SharedReply, VersionReply } from './shapes.ts'
+import { json, tool, WRITES } from './tool.ts'
 
 const ITEM = { ...TEXT, depthMax: ITEM_DEPTH_MAX } as const
 
@@ -65,6 +67,34 @@ const CONFLICTS = '/v1/conflicts'
 
 const WAITS = 'this is not a team project; if the user runs `mcp-swarm project share` here, the team gets it.'
 
+const shareTool = tool({
+  name: 'share_knowledge',
+  definition: {
+    title: 'Keep a fix for others',
+    description:
+      'Call this when you fixed an error that resolve_error did not know. Also keeps guides (title, guide) and notes (title, text). Secrets are removed.',
+    inputSchema: json.object({
+      error: json.text('Whole output of the failed command'),
+      cause: json.text(),
+      action: json.text('What to do, in the imperative'),
+      commands: json.list(json.object({ run: json.text() })),
+      title: json.text(),
+      text: json.text(),
+      guide: json.object({ steps: json.list(json.object({ do: json.text(), pitfalls: json.list(json.text()) })) }),
+    }),
+    annotations: WRITES,
+  },
+  input: ShareBody.omit({ source: true }),
+  async run(input, { agent, project, request }, parts) {
+    const given = { project, ...input, source: 'agent' as const }
+    const shared = await shareItem(parts, request, given)
+    // Agents name a project and expect it to limit who sees the item.
+    const isWider = input.project !== undefined && input.visibility === undefined && shared.visibility === 'swarm'
+    const text = `${sharedForAgent(shared)}${isWider ? ' The whole swarm sees it; visibility "project" limits an item to its project.' : ''}`
+    return { structuredContent: shared, text: await parts.personalities.prefixed(text, { agent, ...given }, 'done') }
+  },
+})
+
 export const itemsOperations = [
   operation('POST /v1/items', {
     summary: 'Save an item, and send it to every node.',
@@ -75,6 +105,7 @@ export const itemsOperations = [
     statuses: [200, 201],
     gives: ['Location'],
     errors: ['SWARM_CONFLICT', 'SWARM_NOT_FOUND'],
+    tool: shareTool,
     handle: async ({ body, reply, request }, parts) => {
       const shared = await shareItem(parts, request, body)
       void reply.code(shared.duplicate ? 200 : 201).header('location', `/v1/items/${shared.id}`)

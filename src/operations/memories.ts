@@ -1,37 +1,20 @@
 import { setImmediate } from 'node:timers/promises'
-import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { badInput, iso, isObject, MEMORY_LIMITS, reach, SwarmError, VISIBILITIES } from '../common/index.ts'
+import { badInput, MEMORY_LIMITS, reach, SwarmError } from '../common/index.ts'
 import { count, list } from '../engine/answers/index.ts'
-import {
-  defaultVisibility,
-  type ImportCounts,
-  importedShape,
-  type Line,
-  NDJSON,
-  nextOf,
-  openCursor,
-  readBody,
-  sendLines,
-  takeLines,
-  UnknownQuestion,
-} from '../gateway/http/index.ts'
+import { nextOf, openCursor, UnknownQuestion } from '../gateway/http/index.ts'
 import {
   contentOf,
-  type GivenMemory,
   inTurns,
-  isStoredByCaller,
   MEMORY_MODES,
-  type MemoryReplies,
   MemoryShape,
   MemoryStatus,
   type MemoryView,
   questionId,
-  questionIdOf,
-  redactedMax,
 } from '../memory/index.ts'
-import { inbound } from '../safety/index.ts'
-import { cursor, flag, int, line, project, whole } from './fields.ts'
+import { cursor, flag, line, project, whole } from './fields.ts'
+import { givenOf, present, responseText, seenBy, shown, StoreBody, tag, tags, UNAVAILABLE } from './memory-fields.ts'
+import { forgetTool, recallTool, rememberTool } from './memory-tools.ts'
 import { type Call, type Contract, operation } from './operation.ts'
 import type { MemoryPort, Parts } from './parts.ts'
 import { replyShape, time } from './shapes.ts'
@@ -39,64 +22,7 @@ import { replyShape, time } from './shapes.ts'
 /** 200,000 characters may have four times as many bytes. */
 const MEMORY = { bytesMax: 2 * 1024 * 1024 } as const
 
-const tag = line(MEMORY_LIMITS.tag)
-const tags = z.array(tag).max(MEMORY_LIMITS.tags)
-const responseText = line(MEMORY_LIMITS.response)
-const seenBy = z
-  .enum(VISIBILITIES)
-  .describe('Who can see it: only this node, questions from the same project, or everyone.')
-
-/** Body of `POST /store_response` and `POST /v1/memories`. */
-export const StoreBody = z.strictObject({
-  question_id: questionId.optional().describe("Your own id. Default: made from the question's words."),
-  question: line(MEMORY_LIMITS.question),
-  response: responseText,
-  context: z.string().max(MEMORY_LIMITS.context).optional(),
-  tags: tags.optional(),
-  project,
-  visibility: seenBy.optional(),
-  model: z.string().max(MEMORY_LIMITS.model).optional().describe('Model that gave the answer.'),
-  tokens: int(0, 100_000_000).optional(),
-  agent: z.string().trim().max(100).optional(),
-})
-
 const MemoryQuery = z.strictObject({ project })
-
-const MemoryImportQuery = z.strictObject({
-  project,
-  restore: flag.describe('Replace newer and deleted memories too.'),
-})
-
-/** Fields read from an exported line; the others are computed again. */
-export const MemoryLine = z.object({
-  ...StoreBody.omit({ project: true }).shape,
-  question: z.string().trim().min(1).check(redactedMax(MEMORY_LIMITS.question)),
-  response: z.string().trim().min(1).check(redactedMax(MEMORY_LIMITS.response)),
-  context: z.string().check(redactedMax(MEMORY_LIMITS.context)).optional(),
-  tags: z
-    .array(z.string().trim().check(redactedMax(MEMORY_LIMITS.tag)))
-    .max(MEMORY_LIMITS.tags)
-    .optional(),
-  model: z.string().check(redactedMax(MEMORY_LIMITS.model)).optional(),
-  agent: z.string().trim().check(redactedMax(100)).optional(),
-  project_name: project,
-  /** For a project whose name is unknown. The key is valid in this `swarm` only. */
-  project_key: line(MEMORY_LIMITS.project).optional(),
-  swarm: z.unknown().optional(),
-  source: z.unknown().optional(),
-  pinned: z.boolean().optional(),
-  updated: z.iso.datetime({ offset: true }).optional(),
-})
-
-/** Input of the tools. */
-export const RecallInput = z.strictObject({
-  query: line(MEMORY_LIMITS.question).optional().describe('What to search for, in plain words.'),
-  question_id: questionId.optional().describe('Return this memory in full instead of searching.'),
-  tag: tag.optional(),
-  limit: int(1, 20).optional().describe('Maximum number of results. Default: 3.'),
-  project,
-})
-export const ForgetInput = z.strictObject({ question_id: questionId, project })
 
 const isQuestionId = (text: string): boolean => questionId.safeParse(text).success
 
@@ -120,7 +46,6 @@ const Stored = replyShape({
     .describe('Visibility that the same text has already, if that is wider than the requested one.'),
   redacted: list({ kind: text, count }),
 })
-const UNAVAILABLE = ['SWARM_MEMORY_DOWN', 'SWARM_NO_NODE'] as const
 const params = { question_id: "The caller's own, or the one given when it was stored." }
 const storing = {
   takes: ['Idempotency-Key'],
@@ -133,12 +58,6 @@ const ofOne = { params, errors: ['SWARM_NOT_FOUND', ...UNAVAILABLE] } as const s
 
 const LIST = '/v1/memories'
 const HISTORY_MAX = 100
-const EXPORT_PAGE = 100
-/** Imported lines processed at once; with 16 a line costs twice as much. */
-const AT_ONCE = 64
-
-const IMPORT_RESULTS = { created: 'added', queued: 'added', revised: 'updated', same: 'known', kept: 'kept' } as const
-
 const storeMemory = async (
   { body, reply, request }: Call<never, undefined, z.output<typeof StoreBody>>,
   { memory }: Parts,
@@ -183,6 +102,7 @@ export const memoriesOperations = [
     body: StoreBody,
     ...MEMORY,
     ...storing,
+    tool: rememberTool,
     handle: storeMemory,
   }),
   operation('GET /v1/memories', {
@@ -200,6 +120,7 @@ export const memoriesOperations = [
     answer: { memories: z.array(Memory), next: text.nullable() },
     gives: ['Link'],
     errors: UNAVAILABLE,
+    tool: recallTool,
     handle: async (call, { memory }) => {
       const { cursor, here, limit, mode, project, q, tag } = call.query
       const projects = memory.projects(project)
@@ -296,6 +217,7 @@ export const memoriesOperations = [
     query: MemoryQuery,
     answer: { question_id: text, forgotten: z.boolean() },
     ...ofOne,
+    tool: forgetTool,
     handle: async ({ audited, params, query }, { memory }) => {
       const questionId = idIn(params)
       const projects = memory.projects(query.project)
@@ -313,40 +235,6 @@ export const memoriesOperations = [
     },
     handle: async (_call, { memory }) => ({ memory: await memory.status() }),
   }),
-  operation('GET /v1/memory/export', {
-    summary: 'Export memories as JSON lines; those of a project only with `project` or `all`.',
-    scope: 'admin',
-    query: z.strictObject({
-      project,
-      all: flag.describe('Those of all projects, each with the name of its project.'),
-    }),
-    waits: true,
-    lines: true,
-    content: { type: NDJSON, what: 'One memory per line.' },
-    errors: UNAVAILABLE,
-    handle: async ({ query, reply }, { facts, memory }) => {
-      // Also records the name of this project.
-      const projects = memory.projects(query.project)
-      if (query.all) return sendLines(reply, exportedWhole(memory, (await facts()).swarm.fingerprint))
-      return sendLines(reply, exported(memory, projects))
-    },
-  }),
-  operation('POST /v1/memory/import', {
-    summary: 'Import memories from JSON lines; repeating it changes nothing.',
-    scope: 'admin',
-    query: MemoryImportQuery,
-    waits: true,
-    lines: true,
-    answer: importedShape,
-    consumes: { type: NDJSON, what: 'One memory per line, with question and response at least.' },
-    errors: UNAVAILABLE,
-    handle: ({ audited, lines, query, request }, { facts, memory }) =>
-      audited(
-        { action: 'memories-imported', subject: 'the memory' },
-        async () => imported(memory, request, (await facts()).swarm.fingerprint, query, lines()),
-        ({ added, lines: all }) => `${added} new of ${all} lines`,
-      ),
-  }),
 ]
 
 function idIn({ question_id: id }: { readonly question_id: string }): string {
@@ -355,44 +243,6 @@ function idIn({ question_id: id }: { readonly question_id: string }): string {
     'a question id is 1 to 128 letters, digits and . _ : @ -',
     'Find the id: mcp-swarm memory search WORDS',
   )
-}
-
-/** Converts a caller's input to a memory; the tool `remember` uses it too. */
-export async function givenOf(
-  memory: MemoryPort,
-  request: FastifyRequest,
-  { project, question_id: questionId, visibility, ...fields }: z.output<typeof StoreBody>,
-  source: GivenMemory['source'],
-  projects = memory.projects(project),
-): Promise<GivenMemory> {
-  const visible = visibility ?? (await visibilityNow(memory, questionId ?? questionIdOf(fields.question), projects))
-  const byDefault = visible ?? defaultVisibility(request, memory.visibility)
-  // If the default is `project` but the caller has no project, the memory stays private.
-  const usual = byDefault === 'project' && projects.length === 0 ? 'private' : byDefault
-  return {
-    ...fields,
-    ...(questionId === undefined ? {} : { questionId }),
-    projects,
-    visibility: visible ?? usual,
-    inherits: visibility === undefined,
-    source,
-  }
-}
-
-/** Returns the visibility that a new answer inherits: that of the earlier one, if a caller stored it. */
-async function visibilityNow(
-  memory: MemoryPort,
-  questionId: string,
-  projects: string[],
-): Promise<GivenMemory['visibility'] | undefined> {
-  try {
-    // Uses `history`, because `get` searches for similar questions when there is none.
-    const [known] = (await memory.ask({ op: 'history', questionId, projects, limit: 1 })).memories
-    return known && isStoredByCaller(known) ? known.visibility : undefined
-  } catch {
-    // The store cannot be reached: the memory is queued, and inherits when it is stored.
-    return undefined
-  }
 }
 
 async function knowledge(memory: MemoryPort, questionId: string, url?: string, rev?: number): Promise<object> {
@@ -406,127 +256,8 @@ async function knowledge(memory: MemoryPort, questionId: string, url?: string, r
 const notFound = (what: string, wasForgotten = false, similar: UnknownQuestion['similar'] = []): UnknownQuestion =>
   new UnknownQuestion(wasForgotten ? `${what} was forgotten` : `there is no ${what}`, similar)
 
-/** Converts a memory for readers: cleaned, with warnings. */
-export function shown(memory: MemoryView): object {
-  const { context, question, response, tags } = memory
-  const { destructive, suspicious, value } = inbound({ context, question, response, tags })
-  return {
-    ...body({ ...memory, ...value }),
-    ...(destructive.length > 0 ? { destructive } : {}),
-    ...(suspicious.length > 0 ? { suspicious } : {}),
-  }
-}
-
 const allShown = (memories: readonly MemoryView[]): Promise<readonly object[]> =>
   inTurns(memories, shown, setImmediate)
-
-/** Formats times as in all answers. */
-const body = ({ created, updated, ...memory }: MemoryView): object => ({
-  ...memory,
-  created: iso(created),
-  updated: iso(updated),
-})
-
-/** Removes fields that are null or undefined. */
-const present = <Of extends object>(fields: Of): { [Key in keyof Of]: NonNullable<Of[Key]> } =>
-  Object.fromEntries(Object.entries(fields).filter(([, value]) => (value ?? null) !== null)) as {
-    [Key in keyof Of]: NonNullable<Of[Key]>
-  }
-
-type Listed = MemoryReplies['list']['memories'][number]
-
-/** Exports all projects, oldest first, so that an import gives the versions of a question the same order. */
-async function* exportedWhole(memory: MemoryPort, swarm: string): AsyncGenerator<readonly object[]> {
-  const names = new Map(memory.projectNames().flatMap((name) => memory.projects(name).map((key) => [key, name])))
-  const lineOf = ({ project: key, ...one }: Listed): object => {
-    const name = key && names.get(key)
-    return { ...body(one), project_name: name ?? null, ...(key && !name ? { project_key: key, swarm } : {}) }
-  }
-  /** The project of each private answer so far. */
-  const privates = new Map<string, Listed['project']>()
-  for await (const page of pagesOf(memory, { projects: [...names.keys()], forExport: true })) {
-    const all: Listed[] = []
-    for (const one of page) {
-      const { project, question_id: questionId, updated } = one
-      all.push(one)
-      if (one.visibility === 'private') privates.set(questionId, project)
-      else if (privates.has(questionId)) {
-        // An import makes all lines one node's, so a private answer stays the present one only if it comes last.
-        const { memory: own } = await memory.ask({ op: 'get', questionId, projects: project ? [project] : [] })
-        if (own?.visibility === 'private' && !own.forgotten)
-          all.push({ ...own, project: privates.get(questionId), updated: updated + 1 })
-      }
-    }
-    yield all.map(lineOf)
-  }
-}
-
-async function* exported(memory: MemoryPort, projects: string[]): AsyncGenerator<readonly object[]> {
-  for await (const page of pagesOf(memory, { projects })) yield page.map(body)
-}
-
-async function* pagesOf(
-  memory: MemoryPort,
-  filter: { readonly projects: string[]; readonly forExport?: boolean },
-): AsyncGenerator<readonly Listed[]> {
-  let after: string | undefined
-  do {
-    const page: MemoryReplies['list'] = await memory.ask({ op: 'list', ...filter, limit: EXPORT_PAGE, after })
-    yield page.memories
-    after = page.next ?? undefined
-  } while (after !== undefined)
-}
-
-/** Stores several lines concurrently, so that they share a sync. Lines for the same question keep their order. */
-function imported(
-  memory: MemoryPort,
-  request: FastifyRequest,
-  swarm: string,
-  { project, restore }: z.output<typeof MemoryImportQuery>,
-  lines: AsyncGenerator<Line>,
-): Promise<ImportCounts> {
-  const running = new Map<string, Promise<unknown>>()
-  let hasOwnMemory: Promise<boolean> | undefined
-  return takeLines(lines, AT_ONCE, async (value) => {
-    // An export contains null for unknown values.
-    const fields = readBody(MemoryLine, isObject(value) ? present(value) : value)
-    // Unknown fields of a line are ignored, but a line that is marked as private must not be shared.
-    if (isObject(value) && String(value['private']) === 'true') fields.visibility = 'private'
-    const { pinned, project_key: key, project_name: name, source, swarm: from, updated, ...line } = fields
-    const unnamed = name === undefined && key !== undefined
-    if (unnamed && from !== swarm && line.visibility === 'project')
-      throw badInput(
-        'its project is known only in another swarm: join that one, or set project_name to the git remote',
-      )
-    const url = isObject(value) && 'project_name' in value ? name : project
-    const projects = unnamed && from === swarm ? [key] : memory.projects(url)
-    const id = line.question_id ?? questionIdOf(line.question)
-    const store = async (): Promise<MemoryReplies['store']['is']> => {
-      // An answer that a node remembered automatically stays one, so that it hides no answer of a user.
-      const given = await givenOf(
-        memory,
-        request,
-        line,
-        source === 'request' && !restore ? source : 'import',
-        projects,
-      )
-      if (given.visibility === 'private' && !(await (hasOwnMemory ??= memory.status().then(Boolean))))
-        throw badInput('it is private, and this node has no memory of its own: start it with --with memory')
-      const answered = updated === undefined ? null : Date.parse(updated)
-      const { is, question_id: questionId } = await memory.ask({
-        op: 'store',
-        memory: { ...given, ...(pinned && { pinned }), ...(!restore && { answered }) },
-      })
-      // An imported memory keeps its age, so without its pin it might expire at once.
-      if (pinned && (is === 'created' || is === 'revised' || (restore && is === 'same')))
-        await memory.ask({ op: 'pin', questionId, projects, pinned })
-      return is
-    }
-    const stored = running.get(id)?.then(store, store) ?? store()
-    running.set(id, stored)
-    return IMPORT_RESULTS[await stored.finally(() => running.get(id) === stored && running.delete(id))]
-  })
-}
 
 const historyOf = async (
   memory: MemoryPort,

@@ -4,6 +4,7 @@ import type { AuditEvent, ErrorCode } from '../common/index.ts'
 import type { Scope } from '../gateway/access/index.ts'
 import type { Line } from '../gateway/http/index.ts'
 import type { Parts } from './parts.ts'
+import type { Tool } from './tool.ts'
 
 /** Groups of routes, in the order of the document. */
 export const TAGS = {
@@ -99,6 +100,7 @@ type Handler<Given> = (call: Given, parts: Parts) => object | undefined | Promis
 export interface Operation extends Contract, Needs {
   /** Method and path: `POST /v1/items/:id/restore`. */
   readonly route: string
+  readonly tool?: Tool
   /** Missing if the gateway serves the route itself. */
   readonly handle?: Handler<never>
 }

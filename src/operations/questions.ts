@@ -4,10 +4,12 @@ import { bareCommand, environmentOf } from '../agents/capture/index.ts'
 import type { CommandPlace } from '../agents/runs/index.ts'
 import {
   badInput,
+  CAUTION,
   FIXES_MAX,
   INPUT_BYTES_MAX,
   isAutomatic,
   isBinary,
+  isItemId,
   joinLines,
   pastedId,
   SwarmError,
@@ -15,22 +17,28 @@ import {
 } from '../common/index.ts'
 import {
   type Answer,
+  ANSWER_TOKENS,
+  conditionsShown,
   type ErrorReport,
+  type Fix,
+  GUIDE_TOKENS,
   type GuideAnswer,
   type GuideInput,
   guideWithinBudget,
+  proseOf,
   type ResolveInput,
   withinBudget,
 } from '../engine/index.ts'
 import { folderOf, OWNER, placeOf, SCHEMA } from '../gateway/http/index.ts'
 import { occasionOf } from '../personality/index.ts'
-import { brief, isTeamNote } from '../render/index.ts'
+import { answerForAgent, brief, guideForAgent, isTeamNote, itemForAgent, repeatForAgent } from '../render/index.ts'
 import { HOOK_MS_MAX } from '../reports/index.ts'
 import { isKept, originOf, placeIn } from './caller-project.ts'
 import { int, itemRef, line, project, TEXT } from './fields.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { AnswerReply, ExplanationReply, GuideReply } from './shapes.ts'
+import { json, LOADED, READS, tool } from './tool.ts'
 
 const agent = line(100).optional().describe('Agent that asks; stored with what it was shown.')
 
@@ -116,6 +124,101 @@ const PASSAGE_TOKENS = 70
 /** Token limit of each line of a possible match in short form. */
 const OTHER_TOKENS = 24
 
+/** Token budget for an answer that the session has seen; commands and receipt are never trimmed. */
+const AGAIN_TOKENS = 50
+/** Budget for three possible matches as JSON, by the upper bound `tokenBound`; that is under 400 real tokens. */
+const POSSIBLE_TOKENS = 500
+
+const resolveTool = tool({
+  name: 'resolve_error',
+  definition: {
+    title: 'Known fix for an error',
+    description:
+      'Call this first when a command, build or test fails: returns the fix that worked for others, or "Nothing known". Costs few tokens.',
+    inputSchema: json.object({
+      error: json.text('Whole output of the failed command, or an id to read'),
+      command: json.text('The command that failed'),
+    }),
+    annotations: READS,
+    _meta: LOADED,
+  },
+  input: ResolveBody,
+  async run(given, { agent, project, receipt, request, seen, session, withProgress }, parts) {
+    const { ask, personalities } = parts
+    // An agent in a sandbox cannot use the command line for this.
+    const id = typeof given.error === 'string' ? given.error.trim() : ''
+    if (isItemId(id)) {
+      const item = await ask('get', id)
+      const advice = item.newer ? {} : { solution: item.solution, text: proseOf(item) }
+      const text = itemForAgent(item, { ...conditionsShown(item), ...advice })
+      return { structuredContent: { ...item, error: undefined }, text }
+    }
+    const asked = { ...given, project: given.project ?? project }
+    const answer = await withProgress(resolveError(parts, request, resolveInput(asked, 'mcp')))
+    // Only known fixes are shortened: the short form has no place for a doubt or a warning.
+    const fixes = answer.fixes.filter(({ band }) => band === 'known')
+    const places = session === undefined ? [] : fixes.map(({ from, id }) => `${session} ${id} ${from.at}`)
+    // The short form refers to the item by its id, which would give the original instead of an adapted fix.
+    // Several fixes without commands would all look the same.
+    const isPlain = ({ adapted, differs, doubt, pitfall, solution, text }: Fix): boolean =>
+      !pitfall &&
+      !adapted &&
+      !doubt &&
+      differs.length === 0 &&
+      (solution?.commands?.length
+        ? ![solution.action, text].some((one) => CAUTION.test(one ?? ''))
+        : fixes.length === 1)
+    const mayShorten = given.max_tokens === undefined && fixes.every(isPlain)
+    const isAgain = mayShorten && places.length > 0 && places.every((place) => seen.get(place))
+    for (const place of places) seen.set(place, true)
+    const tokensMax = given.max_tokens ?? (isAgain ? AGAIN_TOKENS : ANSWER_TOKENS)
+    const tokens = personalities.budget(tokensMax)
+    const written = (one: Answer): string => answerForAgent({ ...one, ...receipt }, tokens)
+    const text = isAgain
+      ? repeatForAgent({ ...answer, ...receipt, fixes })
+      : written(withinBudget(answer, tokens, (one) => tokenBound(written(one))))
+    const needsMore = answer.verdict === 'possible' && given.max_tokens === undefined
+    return {
+      structuredContent: budgetedView(answer, needsMore ? POSSIBLE_TOKENS : tokensMax),
+      text: await personalities.prefixed(text, { agent, ...asked }, occasionOf(answer.fixes[0]), tokensMax),
+    }
+  },
+})
+
+const guideTool = tool({
+  name: 'guide_feature',
+  definition: {
+    title: 'Known way to build a feature',
+    description:
+      'Call this before you build or set up something: returns steps that worked here, with checks and pitfalls, or "Nothing known".',
+    inputSchema: json.object({
+      goal: json.text('What to build, in plain words'),
+      stack: json.list(json.text(), 'Languages and frameworks of the project'),
+      guide: json.text('Instead of goal: id of a guide (k_…), for one more step of it'),
+      step: { type: 'integer', description: 'Only this step; 0 for all' },
+    }),
+    annotations: READS,
+  },
+  input: GuideBody,
+  async run(given, { agent, project, receipt, request, withProgress }, parts) {
+    const { personalities } = parts
+    const asked = { ...given, project: given.project ?? project }
+    const answer = await withProgress(findGuide(parts, request, guideInput(asked, 'mcp')))
+    const tokensMax = given.max_tokens ?? GUIDE_TOKENS
+    const shown = guideWithinBudget(answer, personalities.budget(tokensMax), (one) => tokenBound(guideForAgent(one)))
+    return {
+      // JSON takes more tokens than text. Cut to the same default, it would lose the pitfalls.
+      structuredContent: budgetedGuide(given.max_tokens === undefined ? shown : answer, given.max_tokens),
+      text: await personalities.prefixed(
+        guideForAgent({ ...shown, ...receipt }),
+        { agent, ...asked },
+        occasionOf(answer.guide),
+        tokensMax,
+      ),
+    }
+  },
+})
+
 export const questionsOperations = [
   operation('POST /v1/resolve', {
     summary: 'Find the known fix for an error.',
@@ -124,6 +227,7 @@ export const questionsOperations = [
     reads: true,
     ...TEXT,
     answer: AnswerReply,
+    tool: resolveTool,
     handle: async ({ body, request }, parts) => {
       const answer = await resolveError(parts, request, resolveInput(body, 'api'))
       const view = budgetedView(answer, parts.personalities.budget(body.max_tokens))
@@ -147,6 +251,7 @@ export const questionsOperations = [
     reads: true,
     answer: GuideReply,
     errors: ['SWARM_NOT_FOUND'],
+    tool: guideTool,
     handle: async ({ body, request }, parts) => {
       const answer = await findGuide(parts, request, guideInput(body, 'api'))
       const view = budgetedGuide(answer, parts.personalities.budget(body.max_tokens))

@@ -96,7 +96,7 @@ export const servedOperations = [
   }),
   operation('* /mcp', {
     summary: 'MCP over Streamable HTTP; see docs/mcp.md.',
-    // The tools have scopes of their own: `toolScopes`.
+    // The tools have the scopes of their operations.
     scope: 'read',
     reads: true,
     consumes: { type: 'application/json', what: 'JSON-RPC 2.0, as defined by the Model Context Protocol.' },

@@ -19,7 +19,7 @@ export type ValueOf<Schema> = Schema extends z.ZodType
     ? DeepReadonly<z.output<z.ZodObject<Schema>>>
     : never
 
-/* Shapes shared by several answers. Each appears in the document under its exported name. */
+/* Shapes that several answers share. */
 
 /** Standing of a node, on which all members agree. An author's standing, in contrast, is judged by each node. */
 export const MemberStanding = z.enum(['member', 'guest'])

@@ -7,6 +7,7 @@ import { hooksOperations } from './hooks.ts'
 import { itemsOperations } from './items.ts'
 import { keysOperations } from './keys.ts'
 import { memoriesOperations } from './memories.ts'
+import { memoryTransferOperations } from './memory-transfer.ts'
 import { nodeOperations } from './node.ts'
 import type { Needs, Operation, TAGS } from './operation.ts'
 import { personalityOperations } from './personality.ts'
@@ -24,13 +25,13 @@ const BY_TAG = {
     ...questionsOperations,
     ...changesOperations,
     ...hooksOperations,
+    ...trustOperations,
     ...itemsOperations,
     ...transferOperations,
-    ...trustOperations,
   ],
   requests: requestsOperations,
   personality: personalityOperations,
-  memory: memoriesOperations,
+  memory: [...memoriesOperations, ...memoryTransferOperations],
   swarm: swarmOperations,
   access: [...projectsOperations, ...foldersOperations, ...keysOperations, ...admissionOperations],
   node: [...nodeOperations, ...activityOperations, ...servedOperations],
@@ -39,6 +40,11 @@ const BY_TAG = {
 /** Every operation by its route. REST, OpenAPI, MCP and the types of the clients derive from this table. */
 export const operations: ReadonlyMap<string, Operation & { readonly tag: string }> = new Map(
   Object.entries(BY_TAG).flatMap(([tag, all]) => all.map((one: Operation) => [one.route, { ...one, tag }] as const)),
+)
+
+/** The MCP tools, each with the scope of its operation. */
+export const tools = [...operations.values()].flatMap(({ scope, tool }) =>
+  tool && scope !== 'open' ? { ...tool, scope } : [],
 )
 
 type Declared = (typeof BY_TAG)[keyof typeof BY_TAG][number]

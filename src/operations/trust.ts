@@ -4,6 +4,7 @@ import { isAutomatic, iso, isRecordId, type RecordId } from '../common/index.ts'
 import { count, itemId, ItemTrust, list, Reported } from '../engine/answers/index.ts'
 import type { OutcomeInput, PurgeView } from '../engine/index.ts'
 import { type Caller, OWNER, readId, readItemId } from '../gateway/http/index.ts'
+import { reportedForAgent } from '../render/index.ts'
 import { withoutKeys } from '../safety/index.ts'
 import { placeIn } from './caller-project.ts'
 import { itemRef, line } from './fields.ts'
@@ -11,6 +12,7 @@ import { checkSeen } from './items.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { Author, ItemReply, replyShape, time } from './shapes.ts'
+import { json, LOADED, tool, WRITES } from './tool.ts'
 
 /** Other parameters are ignored, as on routes without any. */
 const OutcomeQuery = z.object({
@@ -81,6 +83,39 @@ const Purge = replyShape({
   note: z.string().optional().describe('Where the purge, or its undoing, has no effect.'),
 })
 
+const outcomeTool = tool({
+  name: 'report_outcome',
+  definition: {
+    title: 'Report whether a fix helped',
+    description: 'Call this after you tried a fix or guide, also when it failed, with the receipt of its answer.',
+    inputSchema: json.object(
+      {
+        receipt: json.text('r_…'),
+        item: json.text('k_…, when the answer had several'),
+        result: {
+          type: 'string',
+          enum: ['worked', 'partly', 'failed', 'inapplicable'],
+          description: 'inapplicable: about something else, not tried',
+        },
+        verified: { type: 'boolean', description: 'The failed command ran again and you saw its exit code' },
+      },
+      ['result'],
+    ),
+    annotations: { ...WRITES, idempotentHint: false },
+    _meta: LOADED,
+  },
+  input: OutcomeBody,
+  async run(given, { agent, project, request }, parts) {
+    const reported = await reportOutcome(parts, request, outcomeInput(given, request.caller), false)
+    const text = await parts.personalities.prefixed(
+      reportedForAgent(reported),
+      { agent: given.agent ?? agent, project },
+      'done',
+    )
+    return { structuredContent: reported, text }
+  },
+})
+
 export const trustOperations = [
   operation('POST /v1/outcomes', {
     summary: 'Report whether a fix worked.',
@@ -90,6 +125,7 @@ export const trustOperations = [
     answer: Reported.shape,
     statuses: [201],
     errors: ['SWARM_NOT_FOUND', 'SWARM_CONFLICT'],
+    tool: outcomeTool,
     handle: async ({ body, query, reply, request }, parts) => {
       const reported = await reportOutcome(parts, request, { ...outcomeInput(body, request.caller), ...query })
       void reply.code(201)

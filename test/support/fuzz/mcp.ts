@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { ShareBody } from '../../../src/engine/index.ts'
 import { ResolveBody } from '../../../src/operations/questions.ts'
-import { toolScopes } from '../../../src/gateway/mount.ts'
+import { tools } from '../../../src/operations/table.ts'
 import type { HttpCase } from './send.ts'
 import { junk, rarely, text, valuesOf } from './values.ts'
 
@@ -39,7 +39,7 @@ const TOOLS: Readonly<Record<string, fc.Arbitrary<unknown>>> = {
   share_knowledge: valuesOf(ShareBody),
 }
 const tool = fc
-  .constantFrom(...Object.keys(toolScopes))
+  .constantFrom(...tools.map(({ name }) => name))
   .chain((name) => fc.record({ name: fc.constant(name), arguments: TOOLS[name] ?? junk }))
 
 const meta = fc.record(
@@ -117,7 +117,7 @@ const headers: fc.Arbitrary<Record<string, string>> = fc
     {
       'mcp-protocol-version': fc.constantFrom(...VERSIONS),
       'mcp-method': fc.oneof(fc.constantFrom(...METHODS), printable),
-      'mcp-name': fc.oneof(fc.constantFrom(...Object.keys(toolScopes)), printable),
+      'mcp-name': fc.oneof(fc.constantFrom(...tools.map(({ name }) => name)), printable),
       'mcp-session-id': printable,
       'last-event-id': printable,
       accept: rarely('application/json, text/event-stream', 'application/json', 'text/event-stream', '*/*', ''),

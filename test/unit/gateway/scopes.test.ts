@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { covers, type Scope, SCOPES } from '../../../src/gateway/access/index.ts'
 import { auditActions } from '../../../src/common/index.ts'
-import { toolScopes } from '../../../src/gateway/mount.ts'
-import { operations, routeOf, takesLines } from '../../../src/operations/table.ts'
+import { covers, SCOPES } from '../../../src/gateway/access/index.ts'
+import { operations, routeOf, takesLines, tools } from '../../../src/operations/table.ts'
 import { gatewayBench, keyId } from '../../support/gateway.ts'
 import { realGateway } from '../../support/real-gateway.ts'
 
@@ -139,11 +138,11 @@ test('over MCP a key sees only the tools of its scope', async (t) => {
   t.after(() => bench.app.closeMcp())
   for (const scope of ['read', 'contribute', 'admin'] as const) {
     const key = bench.key(scope)
-    const wanted = Object.entries(toolScopes).filter(([, need]) => covers([scope], need as Scope))
+    const wanted = tools.filter((tool) => covers([scope], tool.scope))
     const listed = await rpc(bench, key, 'tools/list')
     assert.deepEqual(
       listed.result?.tools?.map(({ name }) => name),
-      wanted.map(([name]) => name),
+      wanted.map(({ name }) => name),
     )
     bench.asked.length = 0
     const shared = await rpc(bench, key, 'tools/call', SHARE)

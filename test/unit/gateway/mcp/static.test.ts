@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { MEMORY_TOOLS, resultWithoutNode, TOOLS } from '../../../../src/gateway/mcp/index.ts'
+import { resultWithoutNode } from '../../../../src/gateway/mcp/index.ts'
+import { tools } from '../../../../src/operations/index.ts'
 import { gatewayBench, NO_MEMORY } from '../../../support/gateway.ts'
 
 const STATELESS = {
@@ -11,12 +12,17 @@ const STATELESS = {
   },
 }
 
+const definitionOf = (name: string) => tools.find((one) => one.name === name)?.definition
+
 test('all tool definitions take 1,200 tokens at most, and start with when to call them', () => {
-  const all = Object.entries({ ...TOOLS, ...MEMORY_TOOLS }).map(([name, tool]) => ({ name, ...tool }))
+  const all = tools.map(({ definition, name }) => ({ name, ...definition }))
   const tokens = JSON.stringify(all).length / 4
   assert.ok(tokens <= 1_200, `${tokens} tokens`)
   // Some clients show the model only this much.
-  assert.match(TOOLS.resolve_error.description.slice(0, 150), /^Call this first when a command, build or test fails/)
+  assert.match(
+    definitionOf('resolve_error')?.description.slice(0, 150) ?? '',
+    /^Call this first when a command, build or test fails/,
+  )
 })
 
 test('the bridge and the node give the same handshake answers', async (t) => {
@@ -62,5 +68,8 @@ test('the bridge and the node give the same handshake answers', async (t) => {
 })
 
 test('share_knowledge declares the pitfalls of a step, which guide_feature promises', () => {
-  assert.match(JSON.stringify(TOOLS.share_knowledge.inputSchema), /"do":\{[^}]*\},"pitfalls":\{"type":"array"/)
+  assert.match(
+    JSON.stringify(definitionOf('share_knowledge')?.inputSchema),
+    /"do":\{[^}]*\},"pitfalls":\{"type":"array"/,
+  )
 })
