@@ -18,6 +18,7 @@ import type { Loop } from './loop.ts'
 import { LearnedReporter, Stage } from './node-status.ts'
 import type { EngineParts } from './parts.ts'
 import { PeerRateLimiter } from './peer-rate-limiter.ts'
+import { reportModule, serveReport } from './peer-reports.ts'
 import type { RequestContext } from './request-context.ts'
 import type { Request } from './requests.ts'
 import { resolveForPeer } from './resolve.ts'
@@ -135,7 +136,7 @@ export function createCores(
     self: identity.self,
     role,
     clock,
-    modules: parts.modules ?? [],
+    modules: [...(parts.modules ?? []), ...(parts.reporter ? [reportModule(identity.self)] : [])],
     questions: parts.questions ?? 'redacted',
     // The digest leaves out private items.
     findsTheSame: (result) =>
@@ -147,7 +148,10 @@ export function createCores(
       if (input.trace !== undefined) loop.note('debug', `request ${input.trace}: searches for another node`)
       loop.run(about === 'error' ? resolveForPeer(context, input) : guideForPeer(context, input), done)
     },
-    serve: parts.serve,
+    serve: (call) =>
+      parts.reporter && call.module === reportModule(identity.self)
+        ? serveReport(parts.reporter, call, guestSince(call.from) !== undefined)
+        : parts.serve?.(call),
   })
   const tasks = createTasks(parts, {
     members,

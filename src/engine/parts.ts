@@ -1,5 +1,6 @@
-import type { NodeEvent } from './node-status.ts'
 import type { Admission, AdmissionEffect } from '../cluster/admission/index.ts'
+import type { CoordinatorParts } from '../cluster/leadership/index.ts'
+import type { Role } from '../cluster/membership/index.ts'
 import {
   type Clock,
   type Done,
@@ -10,17 +11,17 @@ import {
   type Result,
   SwarmError,
 } from '../common/index.ts'
-import type { CoordinatorParts } from '../cluster/leadership/index.ts'
-import type { StoredTask, TaskKind, TaskStore } from '../router/tasks/index.ts'
 import type { KnowledgeStore, Scrubbable } from '../knowledge/index.ts'
-import type { Role } from '../cluster/membership/index.ts'
+import type { Transport } from '../network/index.ts'
 import type { RaftFound, RaftStore, Timing } from '../raft/index.ts'
 import type { Embedder, SearchIndex } from '../resolve/index.ts'
-import type { Transport } from '../network/index.ts'
 import type { ModuleCall } from '../router/index.ts'
+import type { StoredTask, TaskKind, TaskStore } from '../router/tasks/index.ts'
 import type { BuiltIn, Checkout } from './built-in-ports.ts'
-import type { TrustParts } from './trust-service.ts'
+import type { NodeEvent } from './node-status.ts'
+import type { Reporter } from './peer-reports.ts'
 import type { SharingSettings } from './scopes.ts'
+import type { TrustParts } from './trust-service.ts'
 
 interface StoredAnswers extends Scrubbable {
   /** Returns the ids of the tasks whose answer names one of these items. */
@@ -93,6 +94,8 @@ export interface EngineParts {
   readonly modules?: readonly string[]
   /** Answers a peer's call to a module. `done` must be called once, and may be called asynchronously. */
   readonly serve?: (call: ModuleCall) => void
+  /** Answers the questions of other nodes about what only this one knows. */
+  readonly reporter?: Reporter | undefined
   /** Calls `resume` in the next turn of the event loop. Absent in simulations, where work takes no time. */
   readonly pause?: (resume: () => void) => void
   /** Called before an input that needs the elapsed time delivered first: see `Ticker`. */

@@ -3,24 +3,24 @@ import type { ModuleQuestion } from '../router/index.ts'
 import {
   approve,
   block,
-  ignore,
-  handleJoinRequest,
-  listPending,
   createTicket,
+  handleJoinRequest,
+  ignore,
+  listPending,
   rekey,
   revoke,
   setGuest,
 } from './admitting.ts'
-import { catchUp, withLagHint } from './catch-up.ts'
 import { deleteAnyItem, editAnyItem, getAnyItem, listAnyItems } from './built-in.ts'
+import { catchUp, withLagHint } from './catch-up.ts'
 import { dismissVersion, mergeVersions, restoreVersion } from './edit.ts'
 import { eraseItem } from './erase.ts'
-import { itemHistory, itemVersion, listConflicts } from './versions.ts'
-import { cancelTask, getTask, listTasks, postTask } from './task-requests.ts'
-import { explain, resolve } from './resolve.ts'
 import { guide } from './guide.ts'
 import { adopt, decideReview, listReview, reportOutcome } from './outcomes.ts'
+import { askReport } from './peer-reports.ts'
+import { blockAuthor, getPurge, listBlocked, listPurges, purge, undoPurge } from './purges.ts'
 import type { RequestContext, Restored, RestoreInput } from './request-context.ts'
+import { explain, resolve } from './resolve.ts'
 import { publish, share } from './share.ts'
 import {
   drainNode,
@@ -34,7 +34,8 @@ import {
   stepDown,
   writeSetting,
 } from './swarm-requests.ts'
-import { blockAuthor, getPurge, listBlocked, listPurges, purge, undoPurge } from './purges.ts'
+import { cancelTask, getTask, listTasks, postTask } from './task-requests.ts'
+import { itemHistory, itemVersion, listConflicts } from './versions.ts'
 
 /** Requests that write an item or its outcome. Their replies have a note for the author. */
 const changes = {
@@ -109,6 +110,7 @@ const handlers = {
   rekey,
 
   'ask-module': ({ askModule }: RequestContext, question: ModuleQuestion): Steps<object> => askModule(question),
+  'ask-report': askReport,
   'trusted-work': ({ trust }: RequestContext) => trust.trustedWork(),
   adopt,
   restore: (node: RequestContext, input: RestoreInput): Steps<Restored> => node.restore(input),

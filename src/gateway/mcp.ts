@@ -10,7 +10,6 @@ import {
   ResourceNotFoundError,
   ResourceTemplate,
   type ServerContext,
-  type StandardSchemaWithJSON,
 } from '@modelcontextprotocol/server'
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
@@ -47,7 +46,7 @@ const TOOLS = tools.map((tool) => {
   const jsonSchema = { input: () => definition.inputSchema, output: () => definition.inputSchema }
   const validate = (given: unknown) => validateArguments(input, given)
   const inputSchema = { '~standard': { ...input['~standard'], jsonSchema, validate } }
-  return { ...tool, inputSchema: inputSchema as unknown as StandardSchemaWithJSON }
+  return { ...tool, inputSchema }
 })
 const errorArguments = z.object({ error: z.string().min(1).describe(PROMPTS.fix_error.argument.description) })
 

@@ -1,24 +1,13 @@
-import { rolesFor, ticketId } from '../cluster/admission/index.ts'
-import {
-  failed,
-  LOG_LEVELS,
-  type LogLevel,
-  naturalOrder,
-  type NodeId,
-  nodeId,
-  ok,
-  shortHash,
-  SwarmError,
-} from '../common/index.ts'
-import type { Engine, EngineParts, NodeStatus } from '../engine/index.ts'
-import { lockFile, type NodePaths, type StatePaths } from '../common/files/index.ts'
-import type { SettingsFilePort, SwarmKeys } from '../operations/index.ts'
-import type { ReportPeers, Reports } from '../reports/index.ts'
-import { createIdentity, encodeToken, generateNodeKey } from '../network/index.ts'
-import { dropPrepared, prepareRoot, readRoot, replaceRoot } from './membership.ts'
 import { readFileSync } from 'node:fs'
+import { rolesFor, ticketId } from '../cluster/admission/index.ts'
+import { lockFile, type NodePaths, type StatePaths } from '../common/files/index.ts'
+import { LOG_LEVELS, type LogLevel, naturalOrder, nodeId, SwarmError } from '../common/index.ts'
+import { type Engine, type NodeStatus, reportModule } from '../engine/index.ts'
+import { createIdentity, encodeToken, generateNodeKey } from '../network/index.ts'
+import type { SettingsFilePort, SwarmKeys } from '../operations/index.ts'
+import type { ReportPeers } from '../reports/index.ts'
 import { loadConfig, readSources, SettingsFile, shownSettings, userSettingsFile } from './config/index.ts'
-import { outbound } from '../safety/index.ts'
+import { dropPrepared, prepareRoot, readRoot, replaceRoot } from './membership.ts'
 import { placeCheck } from './state-dir.ts'
 import type { SwarmEntry } from './swarm-entry.ts'
 
@@ -101,15 +90,7 @@ export const settingsPort = (): SettingsFilePort => {
   }
 }
 
-/*
- * Reports from other nodes. Each node offers a module with a unique name, so a call to that module reaches exactly that
- * node. Older releases have no such module and are not asked.
- */
-
-/** Returns the name of a node's report module. Module names may contain only letters and hyphens. */
-export const reportModule = (node: string): string =>
-  `node-${shortHash(node, 20).replaceAll(/\d/g, (digit) => 'ghijklmnop'.charAt(Number(digit)))}`
-
+/** Returns the way to the reports of other nodes. */
 export const reportPeers = (engine: Engine): ReportPeers => ({
   list: () =>
     engine
@@ -117,27 +98,8 @@ export const reportPeers = (engine: Engine): ReportPeers => ({
       .members.filter(({ health, id }) => health === 'healthy' && engine.knowsModule(reportModule(id), [id]))
       .map(({ id, name }) => ({ id, name }))
       .sort((a, b) => naturalOrder(a.name, b.name)),
-  ask: (id, asked) =>
-    engine.ask('ask-module', {
-      module: reportModule(id),
-      input: outbound('peers', 'swarm', asked).value,
-      reporter: nodeId(id),
-    }),
+  ask: (id, question) => engine.ask('ask-report', { node: nodeId(id), question }),
 })
-
-/** Answers the reports that other nodes ask for, without secrets. */
-export function serveReports(
-  reports: () => Reports,
-  isGuest: (node: NodeId) => boolean,
-): NonNullable<EngineParts['serve']> {
-  return ({ done, from, input }) => {
-    try {
-      done(ok(outbound('peers', 'swarm', reports().answer(input, isGuest(nodeId(from)), from)).value))
-    } catch {
-      done(failed(new SwarmError('SWARM_BAD_INPUT', 'this node has no such report')))
-    }
-  }
-}
 
 /** Returns true for lines of the log that have this level or a higher one. */
 export function isAtLeast(level: LogLevel): (line: string) => boolean {

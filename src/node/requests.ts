@@ -55,8 +55,10 @@ export function wayOfRequests(
   return { ask: asAsk(ask), askAgain, memory }
 }
 
-const asAsk = (answer: (request: Request) => Promise<object>): Ask =>
-  ((kind, input) => answer({ kind, input } as Request)) as Ask
+const asAsk =
+  (answer: (request: Request) => Promise<object>): Ask =>
+  (kind, input) =>
+    answer({ kind, input } as Request)
 
 interface Noted {
   readonly note?: string | null

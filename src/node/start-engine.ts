@@ -10,7 +10,6 @@ import { createIdentity, encodeGroupKey, systemTimers } from '../network/index.t
 import { timings } from '../raft/index.ts'
 import { CHECKOUT } from '../starter/index.ts'
 import { journalOf, type NodeContext, type StartContext, trying } from './context.ts'
-import { reportModule, serveReports } from './gateway-ports.ts'
 import { keepMembership } from './membership.ts'
 import { answered, serveMemory } from './memory.ts'
 import type { Modules } from './modules.ts'
@@ -63,8 +62,6 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
   const timing = timings[config.coordination.timing]
   let ticker: Ticker | undefined
   const isGuest = (node: NodeId): boolean => engine.guestSince(node) !== undefined
-  const memoryServed = serveMemory(memory, isGuest)
-  const reportServed = serveReports(parts.reports, isGuest)
   const engine: Engine = new Engine(
     {
       ...(await storagePorts(context, data, stored, key.self)),
@@ -92,8 +89,9 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
       uptime: () => uptime() * 1000,
       reconcile: { shared: encodeGroupKey(group), secret: (bytes) => randomBytes(bytes) },
       sharing,
-      serve: (asked) => (asked.module === 'memory' ? memoryServed(asked) : reportServed(asked)),
-      modules: [...names, reportModule(key.self)],
+      serve: serveMemory(memory, isGuest),
+      reporter: (question, asker) => parts.reports().answer(question, asker.isGuest, asker.id),
+      modules: names,
       questions: config.questions,
       pause: setImmediate,
       catchUp: () => ticker?.catchUp(),

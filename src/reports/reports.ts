@@ -173,7 +173,7 @@ interface ReportParts {
 export interface NodeReport<Name extends ReportName> {
   readonly node: string
   readonly name: string
-  /** Undefined if the node did not answer or runs an older release. */
+  /** Undefined if the node did not answer. */
   readonly reply: Report<Name> | undefined
 }
 
@@ -271,7 +271,7 @@ export class Reports {
     return [{ node: self.id, name: self.name, reply: this.own(name, input) }, ...(await Promise.all(others))]
   }
 
-  /** Returns the report of a peer; undefined if it does not answer in time, or is of an older version. */
+  /** Returns the report of a peer; undefined if it does not answer in time. */
   async one<Name extends ReportName>(
     id: string,
     name: Name,

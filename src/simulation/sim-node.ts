@@ -48,6 +48,7 @@ export interface SimNodeParts {
   readonly trust?: TrustParts
   readonly questions?: EngineParts['questions']
   readonly builtIn?: EngineParts['builtIn']
+  readonly reporter?: EngineParts['reporter']
   /** Revisions on its disk at the first start. */
   readonly disk?: readonly Revision[]
   /** Called when the process ended between two effects. */
@@ -204,6 +205,7 @@ export class SimNode {
         timing: timings.lan,
         topics: [],
         ...(this.#parts.questions ? { questions: this.#parts.questions } : {}),
+        reporter: this.#parts.reporter,
         ...(this.#parts.builtIn && { builtIn: this.#parts.builtIn }),
         indexedRow: 0,
         origin: this.#origin(),

@@ -44,6 +44,8 @@ export interface WorldOptions {
   /** Controls whether nodes ask peers when they have no answer. */
   readonly questions?: NonNullable<SimNodeParts['questions']>
   readonly builtIn?: NonNullable<SimNodeParts['builtIn']>
+  /** Answers the questions about what only one node knows. */
+  readonly reporter?: (node: NodeId) => SimNodeParts['reporter']
   /** Revisions on a node's disk before its first start. */
   readonly disk?: (node: NodeId) => readonly Revision[]
 }
@@ -62,7 +64,7 @@ export class World {
   readonly #network: SimNetwork
   readonly #nodes = new Map<NodeId, SimNode>()
   readonly #gone = new Set<NodeId>()
-  readonly #ports: Pick<WorldOptions, 'admission' | 'builtIn' | 'disk' | 'questions' | 'trust'>
+  readonly #ports: Pick<WorldOptions, 'admission' | 'builtIn' | 'disk' | 'questions' | 'reporter' | 'trust'>
   #faults: Faults
 
   constructor(options: WorldOptions) {
@@ -321,6 +323,7 @@ export class World {
       ...(this.#ports.admission ? { admission: this.#ports.admission } : {}),
       ...(this.#ports.trust ? { trust: this.#ports.trust(id) } : {}),
       builtIn: this.#ports.builtIn,
+      reporter: this.#ports.reporter?.(id),
       ...(this.#ports.questions ? { questions: this.#ports.questions } : {}),
       ...(this.#ports.disk ? { disk: this.#ports.disk(id) } : {}),
       onEvent: (event) => this.#record(id, event),
