@@ -174,22 +174,21 @@ const FoldedCheck = (check: NonNullable<Solution['verify']>): JSX.Element => (
   </details>
 )
 
-export const SolutionText = ({
-  solution: { action, avoid = [], cause, commands = [], patch, verify },
-}: {
-  readonly solution: Solution
-}): JSX.Element => (
-  <>
-    <Text text={cause} />
-    <Text kind="lead" text={action} />
-    {patch && <pre>{patch}</pre>}
-    {commands.map((command) => (
-      <Command key={command.run} {...command} />
-    ))}
-    {verify && <Check {...verify} />}
-    <Paragraphs lines={avoid.map(({ tried, why }) => say.avoidText(tried, why))} />
-  </>
-)
+export function SolutionText({ solution }: { readonly solution: Solution }): JSX.Element {
+  const { action, cause, commands = [], patch, verify } = solution
+  return (
+    <>
+      <Text text={cause} />
+      <Text kind="lead" text={action} />
+      {patch && <pre>{patch}</pre>}
+      {commands.map((command) => (
+        <Command key={command.run} {...command} />
+      ))}
+      {verify && <Check {...verify} />}
+      <Paragraphs lines={say.detailLines(solution)} />
+    </>
+  )
+}
 
 const Check = ({ expect, ...command }: NonNullable<Solution['verify']>): JSX.Element => (
   <Command {...command} why={`checks that it worked${expect ? `; ${say.LABELS.expect}${expect}` : ''}`} />

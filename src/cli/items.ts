@@ -18,19 +18,39 @@ import { plain, redactedText, show, warn, wrongUsage } from './print.ts'
 
 /* Shared by the commands that write items: the flags that describe one, JSON input, and changes. */
 
+type SolutionFlags = Flags<'share'> | Flags<'knowledge edit'>
+
+/** The flags that describe a solution: the field that each one fills, and for a list the field of its entries. */
+const SOLUTION_FLAGS = [
+  { flag: 'action', field: 'action' },
+  { flag: 'cause', field: 'cause' },
+  { flag: 'run', field: 'commands', entry: 'run' },
+  { flag: 'verify', field: 'verify' },
+  { flag: 'avoid', field: 'avoid', entry: 'tried' },
+] as const
+
+/** Returns the fields of a solution that the flags give. With `empty`, that stands for a flag with an empty value. */
+export function solutionIn(flags: SolutionFlags, empty?: null): Fields {
+  return Object.fromEntries(
+    SOLUTION_FLAGS.flatMap((one): [string, unknown][] => {
+      const given = flags[one.flag]
+      if (given === undefined) return []
+      const texts = [given].flat()
+      if (empty === null && texts.every((text) => text === '')) return [[one.field, empty]]
+      return [[one.field, 'entry' in one ? texts.map((text) => ({ [one.entry]: text })) : given]]
+    }),
+  )
+}
+
 /** Flags that describe an item in `share` and `knowledge edit`. */
 const ITEM_FLAGS = [
   'error',
   'errorFile',
-  'action',
-  'cause',
+  ...SOLUTION_FLAGS.map(({ flag }) => flag),
   'title',
   'kind',
   'text',
   'tag',
-  'run',
-  'verify',
-  'avoid',
   'slug',
   'goal',
   'step',

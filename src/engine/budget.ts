@@ -1,4 +1,5 @@
 import { blocksOf, type Fields, firstChars, isRemedy } from '../common/index.ts'
+import { DETAIL_FIELDS } from '../knowledge/index.ts'
 import type { Answer, Fix, FoundGuide, GuideAnswer } from './answers/index.ts'
 
 /*
@@ -92,6 +93,9 @@ const COMMON_CUTS: readonly Cut[] = [
   ['past questions', 'recalled', remove],
 ]
 
+/** Details of a fix go early, except its check, which stays, and `avoid`, which has a cut of its own. */
+const EXPLANATIONS = DETAIL_FIELDS.filter((field) => field !== 'verify' && field !== 'avoid')
+
 const CUTS: readonly Cut[] = [
   ...COMMON_CUTS,
   ['counts', 'fixes.*', withoutCounts],
@@ -102,7 +106,7 @@ const CUTS: readonly Cut[] = [
   ['text', 'fixes.0', onlyPassage],
   ...[1_200, 500, 200].map((max): Cut => ['text', 'fixes.0.text', shorterNote(max)]),
   ['why it failed', 'fixes.0.failure_note', shorter(120)],
-  ['cause', 'fixes.0.solution.cause', remove],
+  ...EXPLANATIONS.map((field): Cut => [field, `fixes.0.solution.${field}`, remove]),
   ['why it matched', 'fixes.0.why', firstOnly],
   ['action', 'fixes.0.solution', shorterAction(400, true)],
   ['reasons', 'fixes.0.solution.commands.*.why', remove],

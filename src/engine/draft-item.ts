@@ -12,7 +12,7 @@ import {
   utf8Length,
 } from '../common/index.ts'
 import { plainDeep, redact, redactDeep, redactFix, summed } from '../safety/index.ts'
-import { Item } from '../knowledge/index.ts'
+import { Item, pickFields, SOLUTION_FIELDS } from '../knowledge/index.ts'
 import { beforeRedaction, packagesNamed } from '../resolve/index.ts'
 import type { NewGuide, NewItem } from './inputs.ts'
 import { withRisks } from './item-view.ts'
@@ -107,10 +107,13 @@ function kindOf({ action, guide, kind, qa }: DraftInput): Item['kind'] {
 }
 
 /** Returns the solution of an item. For a guide with only other parts of one, its title stands for the action. */
-function solutionOf({ action, avoid, cause, commands, guide, patch, verify }: DraftInput, title: string) {
-  if (action !== undefined) return withRisks(withCheck({ cause, action, patch, commands, verify, avoid }))
+function solutionOf(input: DraftInput, title: string) {
+  const { action, commands, guide, verify } = input
+  if (action !== undefined) return withRisks(withCheck(pickFields(input, SOLUTION_FIELDS)))
+  // The steps take what they can: see `withAvoided` and `withLastCheck`.
   const check = guide?.steps.at(-1)?.verify === undefined ? undefined : verify
-  const parts = { cause, patch, commands: commands?.length ? commands : undefined, verify: check }
+  const rest = { ...input, avoid: undefined, commands: commands?.length ? commands : undefined, verify: check }
+  const parts = pickFields(rest, SOLUTION_FIELDS)
   return guide && Object.values(parts).some(Boolean) ? withRisks(withCheck({ ...parts, action: title })) : undefined
 }
 

@@ -1,90 +1,59 @@
 import { z } from 'zod'
 import { INPUT_BYTES_MAX, ITEM_LIMITS as MAX, VISIBILITIES } from '../common/index.ts'
-import { ITEM_KINDS } from '../knowledge/index.ts'
-import { RISKS } from '../safety/index.ts'
+import {
+  Applies,
+  Check,
+  COMMON_FIELDS,
+  GuideBody,
+  inputFields,
+  ITEM_KINDS,
+  QaBody,
+  Solution,
+  Step,
+} from '../knowledge/index.ts'
 
 /*
- * The input schema for new items. It uses the item's own limits; the complete item is validated again before it is
- * written.
+ * The input schema for new items. It has the item's own fields, with those of the solution at the top. Only fields that a
+ * caller gives differently are named here. The complete item is validated again before it is written.
  */
 
 const line = (max: number): z.ZodString => z.string().trim().min(1).max(max)
-const lines = (max: number, entriesMax: number): z.ZodOptional<z.ZodArray<z.ZodString>> =>
-  z.array(line(max)).max(entriesMax).optional()
 
-const Check = z.union([
-  line(MAX.commandMax),
-  z.strictObject({ run: line(MAX.commandMax), expect: line(MAX.expectMax).optional() }),
-])
+const GivenCheck = z
+  .union([Check.shape.run, z.strictObject(inputFields(Check.omit({ risk: true }).shape))])
+  .optional()
+
+const GivenStep = z.strictObject({
+  ...inputFields(Step.shape),
+  id: line(MAX.stepIdMax).optional().describe('Default: step-1, step-2, …'),
+  verify: GivenCheck.describe('A command that succeeds once the step is done.'),
+})
 
 const Guide = z.strictObject({
-  goal: line(MAX.goalMax).optional().describe('The result. Default: the title.'),
-  done_when: lines(MAX.conditionMax, MAX.conditionEntriesMax).describe('How to see that it is done.'),
-  steps: z
-    .array(
-      z.strictObject({
-        id: line(MAX.stepIdMax).optional().describe('Default: step-1, step-2, …'),
-        do: line(MAX.stepMax).describe('What to do, in the imperative.'),
-        why: line(MAX.stepWhyMax).optional(),
-        files: lines(MAX.fileMax, MAX.fileEntriesMax),
-        verify: Check.optional().describe('A command that succeeds once the step is done.'),
-        pitfalls: lines(MAX.stepPitfallMax, MAX.stepPitfallEntriesMax),
-      }),
-    )
-    .min(1)
-    .max(MAX.stepEntriesMax),
-  alternatives: z
-    .array(z.strictObject({ name: line(MAX.alternativeMax), when: line(MAX.alternativeWhenMax) }))
-    .max(MAX.alternativeEntriesMax)
-    .optional(),
+  ...inputFields(GuideBody.shape),
+  goal: GuideBody.shape.goal.optional().describe('The result. Default: the title.'),
+  steps: z.array(GivenStep).min(1).max(MAX.stepEntriesMax),
 })
+
+const { patch, ...solution } = inputFields(Solution.shape)
 
 export const ShareBody = z.strictObject({
   kind: z
     .enum(ITEM_KINDS)
     .optional()
     .describe('Default: guide or qa with the field of that name, fix when there is an action, else note.'),
-  title: line(MAX.titleMax).optional().describe('One line. Default: the error message.'),
-  tags: lines(MAX.tagMax, MAX.tagEntriesMax),
+  title: COMMON_FIELDS.title.optional().describe('One line. Default: the error message.'),
+  tags: COMMON_FIELDS.tags,
   error: z.string().max(INPUT_BYTES_MAX).optional().describe('Terminal output with the error that this fixes.'),
-  cause: line(MAX.causeMax).optional().describe('Why it happens, in one sentence.'),
-  action: line(MAX.actionMax).optional().describe('What to do, in the imperative.'),
-  commands: z
-    .array(
-      z.strictObject({
-        run: line(MAX.commandMax),
-        why: line(MAX.commandWhyMax).optional(),
-        risk: z.enum(RISKS).optional(),
-      }),
-    )
-    .max(MAX.commandEntriesMax)
-    .optional(),
-  verify: Check.optional().describe('A command that succeeds once the error is fixed.'),
-  avoid: z
-    .array(z.strictObject({ tried: line(MAX.avoidMax), why: line(MAX.avoidMax).optional() }))
-    .max(MAX.avoidEntriesMax)
-    .optional()
-    .describe('What was tried and did not help.'),
-  patch: z.string().max(MAX.patchMax).optional().describe('Unified diff with relative paths.'),
+  ...solution,
+  action: solution.action.optional().describe('What to do, in the imperative.'),
+  verify: GivenCheck.describe('A command that succeeds once the error is fixed.'),
+  patch,
   text: z.string().trim().min(1).max(MAX.textMax).optional().describe('Free text of a note.'),
   slug: line(MAX.slugMax).optional().describe('Short name of a guide; the same name is the same guide.'),
   guide: Guide.optional().describe('How to get something done, in steps that can be checked.'),
-  qa: z
-    .strictObject({
-      question: line(MAX.questionMax),
-      response: line(MAX.responseMax),
-      model: line(MAX.modelMax).optional(),
-    })
-    .optional()
-    .describe('A question and its answer.'),
-  applies: z
-    .looseObject({
-      languages: lines(MAX.languageMax, MAX.languageEntriesMax),
-      packages: z.record(z.string().max(MAX.packageNameMax), line(MAX.versionMax)).optional(),
-      runtime: z.record(z.string().max(MAX.runtimeNameMax), line(MAX.versionMax)).optional(),
-      os: lines(MAX.systemMax, MAX.systemEntriesMax),
-      arch: lines(MAX.systemMax, MAX.systemEntriesMax),
-    })
+  qa: z.strictObject(inputFields(QaBody.shape)).optional().describe('A question and its answer.'),
+  applies: Applies
     // Other unknown fields are kept, but ignoring these would publish the item.
     .refine(
       (applies) => !applies['private'] && (applies['visibility'] ?? 'swarm') === 'swarm',

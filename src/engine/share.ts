@@ -11,7 +11,17 @@ import {
   withBigrams,
   wordsOf,
 } from '../common/index.ts'
-import { folded, following, type Item, millisOf, newItemId, type Revision, revisionId } from '../knowledge/index.ts'
+import {
+  DETAIL_FIELDS,
+  folded,
+  following,
+  type Item,
+  millisOf,
+  newItemId,
+  pickFields,
+  type Revision,
+  revisionId,
+} from '../knowledge/index.ts'
 import {
   type Candidate,
   isClosingLine,
@@ -205,8 +215,8 @@ function* writeOtherText(
 /** Returns the new text of a page's section with the fields that no page has, and that a user has added to its item. */
 function withAddedByHand(section: Item, { solution: old }: Item): Item {
   if (!section.solution || !old) return section
-  const { avoid = old.avoid, cause = old.cause, verify = old.verify } = section.solution
-  return { ...section, solution: { ...section.solution, avoid, cause, verify } }
+  const details = { ...pickFields(old, DETAIL_FIELDS), ...pickFields(section.solution, DETAIL_FIELDS) }
+  return { ...section, solution: { ...section.solution, ...details } }
 }
 
 /**

@@ -1,5 +1,5 @@
-import { blocksOf, distinctTerms, sha256 } from '../common/index.ts'
-import { type Item, SOLUTION_ID_CHARS } from '../knowledge/index.ts'
+import { blocksOf, distinctTerms, isObject, sha256 } from '../common/index.ts'
+import { DETAIL_FIELDS, type Item, pickFields, SOLUTION_ID_CHARS } from '../knowledge/index.ts'
 
 /** Advice that keeps less than this share of its words is other advice. */
 const KEPT_SHARE_MIN = 0.5
@@ -66,10 +66,14 @@ export function withSolutionId(old: Item, next: Item): Item {
 export const saysOther = (known: Item, given: Item): boolean =>
   adviceOf(known) !== adviceOf(given) || instructionsOf(known) !== instructionsOf(given)
 
+/** Returns what identifies a detail, or an entry of its list: its first field, such as `run` or `tried`. */
+const keyOf = (detail: unknown): unknown => (isObject(detail) ? Object.values(detail)[0] : detail)
+const entriesOf = (detail: unknown): readonly unknown[] => [detail ?? []].flat()
+
 /** Returns the fields of a fix that another one with the same action lacks, or has with other values. */
 export function addedFields(known: Item, { applies, solution: given, text }: Item): readonly string[] {
   if (!given || !known.solution) return []
-  const { avoid = [], cause, commands, patch, verify } = known.solution
+  const { commands, patch } = known.solution
   const isAdded = {
     commands: given.commands?.length && runsOf(given.commands) !== runsOf(commands),
     patch: given.patch && given.patch !== patch,
@@ -78,25 +82,26 @@ export function addedFields(known: Item, { applies, solution: given, text }: Ite
     applies: (['os', 'arch', 'runtime'] as const).some(
       (key) => applies?.[key] && JSON.stringify(applies[key]) !== JSON.stringify(known.applies?.[key]),
     ),
-    cause: given.cause && given.cause !== cause,
-    verify: given.verify && given.verify.run !== verify?.run,
-    avoid: given.avoid?.some(({ tried }) => !avoid.some((one) => one.tried === tried)),
   }
-  return Object.entries(isAdded).flatMap(([field, added]) => (added ? [field] : []))
+  const details = DETAIL_FIELDS.filter((field) => {
+    const keys = entriesOf(known.solution?.[field]).map(keyOf)
+    return entriesOf(given[field]).some((one) => !keys.includes(keyOf(one)))
+  })
+  return [...Object.entries(isAdded).flatMap(([field, added]) => (added ? [field] : [])), ...details]
 }
 
-/** Returns a fix with these fields of another one. Attempts to avoid are added to its own. */
+/** Returns a fix with these fields of another one. A list of details, such as `avoid`, is added to its own. */
 export function withFields(known: Item, given: Item, fields: readonly string[]): Item {
   if (!known.solution) return known
-  const taken = (from: object = {}): object =>
-    Object.fromEntries(Object.entries(from).filter(([field]) => fields.includes(field)))
-  const attempts = [...(known.solution.avoid ?? []), ...(given.solution?.avoid ?? [])]
-  const avoid = [...new Map(attempts.map((one) => [one.tried, one])).values()]
-  const solution = { ...known.solution, ...taken(given.solution), ...(avoid.length > 0 ? { avoid } : {}) }
+  const solution = { ...known.solution, ...pickFields(given.solution ?? {}, fields) }
+  for (const field of DETAIL_FIELDS.filter((one) => Array.isArray(solution[one]))) {
+    const entries = [known.solution[field], given.solution?.[field]].flatMap(entriesOf)
+    Object.assign(solution, { [field]: [...new Map(entries.map((one) => [keyOf(one), one])).values()] })
+  }
   const { derived_from } = known.provenance
   return {
     ...known,
-    ...taken(given),
+    ...pickFields(given, fields),
     solution,
     provenance: { ...given.provenance, ...(derived_from && { derived_from }) },
   }

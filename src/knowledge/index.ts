@@ -25,17 +25,30 @@ export {
   Pull,
   type ReplicaEffect,
 } from './messages.ts'
+export { answerFields, inputFields } from './item-schema.ts'
 export {
+  Applies,
+  Check,
+  COMMON_FIELDS,
+  DETAIL_FIELDS,
   folded,
+  GuideBody,
   Item,
   ITEM_KINDS,
   itemJsonSchema,
   kindJsonSchemas,
   newItemId,
+  pickFields,
   proseOf,
+  QaBody,
+  Risk,
   slugOf,
+  Solution,
+  SOLUTION_FIELDS,
   SOLUTION_ID_CHARS,
+  Step,
   unknownFields,
+  withSolutionTexts,
 } from './item.ts'
 export {
   type Decision,

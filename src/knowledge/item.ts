@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import {
-  isObject,
+  type Fields,
   ITEM_LIMITS as MAX,
   type ItemId,
   itemId,
@@ -8,8 +8,12 @@ import {
   shortHash,
   VISIBILITIES,
 } from '../common/index.ts'
+import { fieldsOutside, notes, type Rewrite, withTexts } from './item-schema.ts'
 
-/* The schema of an item, one per kind; unknown fields are kept. `docs/schema` is generated from these objects. */
+/*
+ * The schema of an item, one per kind; unknown fields are kept. `docs/schema` and the schemas of inputs and answers are
+ * derived from these objects. The order of the fields is that of the signed text, and must not change.
+ */
 
 export const ITEM_KINDS = ['fix', 'guide', 'pitfall', 'note', 'qa'] as const
 export type ItemKind = (typeof ITEM_KINDS)[number]
@@ -24,17 +28,17 @@ const texts = (max: number, entriesMax: number): z.ZodOptional<z.ZodArray<z.ZodS
   z.array(short(max)).max(entriesMax).optional()
 
 /** The risk of a command. Every reader classifies it again and uses the higher risk. */
-const Risk = z.enum(['none', 'writes', 'network', 'destructive'])
+export const Risk = z.enum(['none', 'writes', 'network', 'destructive'])
 
 const Command = z.looseObject({
-  run: short(MAX.commandMax).describe('Can contain slots.'),
+  run: short(MAX.commandMax).describe('Can contain slots.').register(notes, { text: 'shell' }),
   why: short(MAX.commandWhyMax).optional(),
   risk: Risk.optional(),
 })
 /** A command that succeeds when the step or fix is done. */
-const Check = z.looseObject({
-  run: short(MAX.commandMax),
-  expect: short(MAX.expectMax).optional(),
+export const Check = z.looseObject({
+  run: short(MAX.commandMax).register(notes, { text: 'shell' }),
+  expect: short(MAX.expectMax).optional().register(notes, { text: 'literal' }),
   risk: Risk.optional(),
 })
 
@@ -53,31 +57,56 @@ const ItemError = z.looseObject({
 
 /** Values that differ between occurrences can be written as slots. */
 const SLOTS = 'Slots such as {module} or {port} are filled from the error in the question: docs/api.md, Slots.'
-const Solution = z.looseObject({
-  cause: short(MAX.causeMax).optional(),
+export const Solution = z.looseObject({
+  cause: short(MAX.causeMax).optional().register(notes, { help: 'Why it happens, in one sentence.' }),
   action: short(MAX.actionMax).describe(SLOTS),
-  patch: z.string().max(MAX.patchMax).optional(),
+  patch: z
+    .string()
+    .max(MAX.patchMax)
+    .optional()
+    .register(notes, { help: 'Unified diff with relative paths.', text: 'literal' }),
   commands: z.array(Command).max(MAX.commandEntriesMax).optional(),
   verify: Check.optional(),
   avoid: z
-    .array(z.looseObject({ tried: short(MAX.avoidMax), why: short(MAX.avoidMax).optional() }))
+    .array(
+      z.looseObject({
+        tried: short(MAX.avoidMax),
+        why: short(MAX.avoidMax).optional().register(notes, { text: 'literal' }),
+      }),
+    )
     .max(MAX.avoidEntriesMax)
-    .optional(),
+    .optional()
+    .register(notes, { help: 'What was tried and did not help.' }),
 })
+export type Solution = z.infer<typeof Solution>
 
-const Step = z.looseObject({
+export const SOLUTION_FIELDS = Solution.keyof().options
+/** The fields that explain a solution. It is the same solution with other details. */
+export const DETAIL_FIELDS = Solution.omit({ action: true, commands: true, patch: true }).keyof().options
+
+/** Returns those of these fields that have a value. */
+export const pickFields = (from: object, names: readonly string[]): Fields =>
+  Object.fromEntries(Object.entries(from).filter(([name, value]) => names.includes(name) && value !== undefined))
+
+/** Returns a solution with its prose and its command lines rewritten. */
+export const withSolutionTexts = (solution: Solution, rewrite: Rewrite): Solution =>
+  withTexts(Solution, solution, rewrite) as Solution
+
+export const Step = z.looseObject({
   /** Names the step in reports and edits; stable when steps are reordered. */
   id: short(MAX.stepIdMax).regex(STEP_ID, 'lower-case letters, digits, - and _'),
-  do: short(MAX.stepMax),
+  do: short(MAX.stepMax).register(notes, { help: 'What to do, in the imperative.' }),
   why: short(MAX.stepWhyMax).optional(),
   files: texts(MAX.fileMax, MAX.fileEntriesMax),
   verify: Check.optional(),
   pitfalls: texts(MAX.stepPitfallMax, MAX.stepPitfallEntriesMax),
 })
 
-const GuideBody = z.looseObject({
+export const GuideBody = z.looseObject({
   goal: short(MAX.goalMax),
-  done_when: texts(MAX.conditionMax, MAX.conditionEntriesMax),
+  done_when: texts(MAX.conditionMax, MAX.conditionEntriesMax).register(notes, {
+    help: 'How to see that it is done.',
+  }),
   steps: z
     .array(Step)
     .min(1)
@@ -89,14 +118,14 @@ const GuideBody = z.looseObject({
     .optional(),
 })
 
-const QaBody = z.looseObject({
+export const QaBody = z.looseObject({
   question: short(MAX.questionMax),
   response: short(MAX.responseMax),
   /** The model that answered, if one did. */
   model: short(MAX.modelMax).optional(),
 })
 
-const Applies = z.looseObject({
+export const Applies = z.looseObject({
   languages: texts(MAX.languageMax, MAX.languageEntriesMax),
   packages: z.record(z.string().max(MAX.packageNameMax), short(MAX.versionMax)).optional(),
   runtime: z.record(z.string().max(MAX.runtimeNameMax), short(MAX.versionMax)).optional(),
@@ -126,7 +155,7 @@ const Provenance = z.looseObject({
 })
 
 /** Fields of every kind. */
-const common = {
+export const COMMON_FIELDS = {
   v: z.literal(1),
   title: short(MAX.titleMax),
   tags: texts(MAX.tagMax, MAX.tagEntriesMax),
@@ -143,32 +172,24 @@ const common = {
 }
 
 export const Item = z.discriminatedUnion('kind', [
-  z.looseObject({ kind: z.literal('fix'), ...common }),
+  z.looseObject({ kind: z.literal('fix'), ...COMMON_FIELDS }),
   z.looseObject({
     kind: z.literal('guide'),
-    ...common,
+    ...COMMON_FIELDS,
     /** The name of the item; derived from its title unless given. */
     slug: short(MAX.slugMax).regex(SLUG, 'words of letters and digits, joined by -').optional(),
     guide: GuideBody.optional(),
   }),
-  z.looseObject({ kind: z.literal('pitfall'), ...common }),
-  z.looseObject({ kind: z.literal('note'), ...common }),
-  z.looseObject({ kind: z.literal('qa'), ...common, qa: QaBody.optional() }),
+  z.looseObject({ kind: z.literal('pitfall'), ...COMMON_FIELDS }),
+  z.looseObject({ kind: z.literal('note'), ...COMMON_FIELDS }),
+  z.looseObject({ kind: z.literal('qa'), ...COMMON_FIELDS, qa: QaBody.optional() }),
 ])
 export type Item = z.infer<typeof Item>
 
 /** Returns the paths of the fields that this version keeps but does not use: `solution.comands`. */
 export function unknownFields(item: Item): readonly string[] {
-  const walk = (schema: unknown, value: unknown, path: readonly string[]): string[] => {
-    if (schema === undefined) return [path.join('.')]
-    if (schema instanceof z.ZodOptional) return walk(schema.unwrap(), value, path)
-    if (schema instanceof z.ZodArray && Array.isArray(value))
-      return value.flatMap((one) => walk(schema.element, one, path))
-    if (!(schema instanceof z.ZodObject) || !isObject(value)) return []
-    return Object.entries(value).flatMap(([field, inner]) => walk(schema.shape[field], inner, [...path, field]))
-  }
   const ofKind = Item.options.find(({ shape }) => shape.kind.value === item.kind)
-  return walk(ofKind, item, [])
+  return fieldsOutside(ofKind, item)
 }
 
 const DRAFT = 'https://json-schema.org/draft/2020-12/schema'

@@ -23,22 +23,22 @@ import {
   notesFromPeers,
   type Wording,
 } from './layout.ts'
-import { commandText, failedText, kindText, otherDifferences } from './words.ts'
+import { commandText, failedText, kindText, otherDifferences, LABELS } from './words.ts'
 
 /* Text for agents. It names MCP tools. This program's own text stands outside a frame, and text of others inside. */
 
 const stepLine = ({ do: what, why }: Pick<Guide['steps'][number], 'do' | 'why'>, n: number): string =>
   `${n}. ${what}${why ? ` (${why})` : ''}`
 
+const capitalised = (label: string): string => label.charAt(0).toUpperCase() + label.slice(1)
+
 const WORDING: Wording = {
   labels: {
-    cause: 'Cause: ',
+    ...(Object.fromEntries(
+      Object.entries(LABELS).map(([name, label]) => [name, capitalised(label)]),
+    ) as typeof LABELS),
     check: 'Then check:\n$ ',
-    expect: 'Expect: ',
-    avoid: 'Does not help: ',
     goal: 'Goal: ',
-    doneWhen: 'Done when: ',
-    instead: 'Instead: ',
   },
   prose: (text) => text,
   // Agents would copy a mark with the command. Destructive commands are listed separately.

@@ -56,10 +56,11 @@ const TEAM_NOTE_MIN = 0.3
 export const isTeamNote = ({ confidence, doubt, solution, suspicious }: Fix, least = TEAM_NOTE_MIN): boolean =>
   !solution && !doubt && suspicious.length === 0 && confidence >= least
 
-/** Returns whether `avoid`, `cause` or the text, which a brief leaves out, say when not to use the fix. */
+/** Returns whether the details or the text, which a brief leaves out, say when not to use the fix. */
 function hasCondition({ solution, starter, text = '' }: Described): boolean {
   if (starter || !solution) return false
-  const left = [solution.avoid, solution.cause, text.includes(solution.action) ? '' : text]
+  const { action, commands: _commands, patch: _patch, verify: _verify, ...details } = solution
+  const left = [Object.values(details), text.includes(action) ? '' : text]
   return /\b(?:never|only (?:if|when|on|in|for|applies)|unless|do not (?:run|use)|don't (?:run|use))\b/i.test(
     JSON.stringify(left),
   )

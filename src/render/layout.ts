@@ -1,6 +1,6 @@
 import { joinLines, joinParagraphs, type Part } from '../common/index.ts'
 import type { Answer, DraftedGuide, Fix, FoundGuide } from '../engine/index.ts'
-import { avoidText, commandText, endLines, filesText, type LABELS, pitfallText } from './words.ts'
+import { commandText, detailLines, endLines, filesText, type LABELS, pitfallText } from './words.ts'
 
 /* The parts of an answer, a fix and a guide, and their order. `terminal.ts` and `agent.ts` supply the words. */
 
@@ -78,7 +78,7 @@ const GIT_HEADER = /^(?:diff --git |index [\da-f]+\.\.).*\n/gm
 /** Lays out an item's advice. Each command gets its own line, so that it can be copied. */
 export function layOutAdvice({ solution, text }: Advice, { fixMark, labels, prose }: Wording): string {
   if (!solution) return prose(text ?? '')
-  const { action, avoid = [], cause, commands = [], patch, verify } = solution
+  const { action, cause, commands = [], patch, verify } = solution
   return joinLines(
     prose(action),
     cause && `${labels.cause}${prose(cause)}`,
@@ -86,7 +86,7 @@ export function layOutAdvice({ solution, text }: Advice, { fixMark, labels, pros
     ...commands.map((one) => `$ ${commandText(one)}${fixMark(one.risk)}`),
     verify && `${labels.check}${verify.run}${fixMark(verify.risk)}`,
     verify?.expect && `${labels.expect}${verify.expect}`,
-    ...avoid.map(({ tried, why }) => avoidText(tried, why, labels.avoid)),
+    ...detailLines(solution, labels),
     // Skips the text if it contains the action, as in an imported note.
     text?.includes(action) === false && prose(text),
   )

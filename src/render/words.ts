@@ -84,6 +84,9 @@ export const checkText = (run: string): string =>
 
 export const avoidText = (tried: string, why?: string | null, label = LABELS.avoid): string =>
   `${label}${tried}${why ? ` (${why})` : ''}`
+/** Returns the lines that follow the commands and the check of a fix, for people and agents alike. */
+export const detailLines = ({ avoid = [] }: NonNullable<Fix['solution']>, labels = LABELS): readonly string[] =>
+  avoid.map(({ tried, why }) => avoidText(tried, why, labels.avoid))
 export const filesText = (files: readonly string[]): string => `files: ${files.join(', ')}`
 export const pitfallText = (pitfall: string): string => `beware: ${pitfall}`
 export const suspiciousText = (reason: string): string => `suspicious: it ${reason}`

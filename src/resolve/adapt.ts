@@ -1,6 +1,6 @@
 import { matchesIn, remembering } from '../common/index.ts'
 import { destructiveIn, riskOf, worse } from '../safety/index.ts'
-import type { Item } from '../knowledge/index.ts'
+import { DETAIL_FIELDS, type Item } from '../knowledge/index.ts'
 import { SUMMARIES_MAX } from './limits.ts'
 import { isAboutAnyPlace } from './match/generic.ts'
 import { fileName, isOwnName, isSharedName } from './match/names.ts'
@@ -147,8 +147,8 @@ function hasNewValue(solution: Adapted['solution'], { params, template }: Occurr
   )
 }
 
-const textOf = ({ action, avoid, cause, commands, verify }: Adapted['solution']): string =>
-  JSON.stringify([action, commands, verify, cause, avoid])
+const textOf = (solution: Adapted['solution']): string =>
+  JSON.stringify([solution.action, solution.commands, ...DETAIL_FIELDS.map((field) => solution[field])])
 
 /** Returns the values that differ at the same position in two messages; none when the messages are not similar. */
 function differences(known: Occurrence, asked: Occurrence): readonly Substitution[] {

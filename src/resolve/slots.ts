@@ -1,4 +1,4 @@
-import type { Item } from '../knowledge/index.ts'
+import { type Item, type Solution, withSolutionTexts } from '../knowledge/index.ts'
 import { mask } from './mask.ts'
 import type { Occurrence, Param } from './occurrence.ts'
 import { understand } from './understand.ts'
@@ -7,8 +7,6 @@ import { understand } from './understand.ts'
  * A solution may have slots: `npm install {module}`. They are filled with values of the asked error. A fix with an
  * unfilled slot is not shown.
  */
-
-type Solution = NonNullable<Item['solution']>
 
 /**
  * Each line: slot names | the kinds of values that fill them. The slot names are also the labels that mark such a
@@ -132,25 +130,15 @@ const UNUSABLE = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]|<[a-z-]+>/
 const isUsable = (value: string): boolean => value !== '' && value.length <= VALUE_CHARS_MAX && !UNUSABLE.test(value)
 
 /** Returns a solution with `shell` applied to its commands and `prose` to its other texts. */
-export const rewritten = (
-  { action, avoid, cause, commands, verify, ...rest }: Solution,
+export function rewritten(
+  solution: Solution,
   prose: (text: string) => string,
   shell: (text: string) => string,
-): Solution => ({
-  ...rest,
-  action: prose(action),
-  ...(cause === undefined ? {} : { cause: prose(cause) }),
-  ...(commands
-    ? {
-        commands: commands.map(({ run, why }) => ({
-          run: shell(run),
-          ...(why === undefined ? {} : { why: prose(why) }),
-        })),
-      }
-    : {}),
-  ...(verify ? { verify: { ...verify, run: shell(verify.run) } } : {}),
-  ...(avoid ? { avoid: avoid.map((one) => ({ ...one, tried: prose(one.tried) })) } : {}),
-})
+): Solution {
+  const next = withSolutionTexts(solution, { prose, shell })
+  // The risk was that of the old command; the reader rates the new one.
+  return next.commands ? { ...next, commands: next.commands.map(({ risk: _risk, ...command }) => command) } : next
+}
 
 /**
  * Returns the item with its slots filled from the asked error, or unchanged if it has none. Returns undefined if a

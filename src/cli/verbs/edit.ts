@@ -12,6 +12,7 @@ import {
   readObject,
   showChanged,
   versionIn,
+  solutionIn,
 } from '../items.ts'
 import { cannotCombine, plain, say, show, wrongUsage } from '../print.ts'
 import { answerTo, editText, isAtTerminal, requireTerminal } from '../text-editor.ts'
@@ -61,10 +62,11 @@ export async function knowledgeEdit(id: string, flags: Flags<'knowledge edit'>):
 
 /** Returns the patch that the flags describe. An empty value removes the field. */
 async function patchOf(id: string, flags: Flags<'knowledge edit'>): Promise<Fields> {
-  const { action, avoid, cause, doneWhen, errorFile, goal, question, response, run, step, tag, text, title, verify } =
-    flags
+  const { doneWhen, errorFile, goal, question, response, step, tag, text, title } = flags
+  const solution = solutionIn(flags, null)
   const error = errorFile === undefined ? await givenError(flags) : (await readInput(errorFile)).text
-  const needsItem = [step, verify, avoid, cause, run, title].some((one) => one !== undefined)
+  const needsItem =
+    step !== undefined || title !== undefined || Object.keys(solution).some((field) => field !== 'action')
   const item = needsItem ? await getItem(id, flags) : undefined
   const implied = item && !item.newer && item.kind === 'guide' ? impliedByGuide(item, flags) : {}
   return (
@@ -74,11 +76,9 @@ async function patchOf(id: string, flags: Flags<'knowledge edit'>): Promise<Fiel
       error: cleared(error),
       tags: list(tag, (one) => one),
       solution: withoutUndefined({
-        action: cleared(action ?? implied.action),
-        cause: cleared(cause),
-        verify: implied.hasCheck ? undefined : cleared(verify),
-        commands: list(run, (one) => ({ run: one })),
-        avoid: list(avoid, (tried) => ({ tried })),
+        ...solution,
+        ...(implied.action !== undefined && { action: implied.action }),
+        ...(implied.hasCheck && { verify: undefined }),
       }),
       guide: withoutUndefined({
         goal: cleared(goal ?? implied.goal),
@@ -104,16 +104,15 @@ type Guide = Extract<Reply<'GET /v1/items/:id'>, { readonly kind: 'guide' }>
  * Returns the changes that make flags mean for a guide what they mean in `share`: the title stands for a missing goal
  * and action, and --verify is the check of the last step.
  */
-function impliedByGuide(
-  { guide, solution, title: oldTitle }: Guide,
-  { action, avoid = [], cause, run = [], step, title, verify }: Flags<'knowledge edit'>,
-): Implied {
+function impliedByGuide({ guide, solution, title: oldTitle }: Guide, flags: Flags<'knowledge edit'>): Implied {
+  const { action, step, title, verify } = flags
   const steps = step && withStepDetails(guide?.steps ?? [], step)
   if (!guide) return { steps }
   const hasAction = action !== undefined || (solution !== undefined && solution.action !== oldTitle)
   const hasCheck = verify !== undefined && !hasAction && solution?.verify === undefined && steps !== null
   const all: readonly Fields[] = steps ?? guide.steps
-  const needsAction = solution ? title : [cause, ...avoid, ...run].some(Boolean)
+  const { verify: _verify, ...others } = solutionIn(flags, null)
+  const needsAction = solution ? title : Object.values(others).some(Boolean)
   return {
     action: !hasAction && needsAction ? title || oldTitle : undefined,
     goal: title && guide.goal === oldTitle ? title : undefined,

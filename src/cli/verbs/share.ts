@@ -6,7 +6,7 @@ import { answeringNode, call, type Common } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { visibilityIn } from '../flags.ts'
 import { givenError, readInput } from '../input.ts'
-import { firstGiven, getItem, readObject, weaknessOf } from '../items.ts'
+import { firstGiven, getItem, readObject, solutionIn, weaknessOf } from '../items.ts'
 import { type Part, plain, redactedText, say, sayMessage, show, wrongUsage } from '../print.ts'
 
 /** Flags that each supply enough content for an item. */
@@ -72,7 +72,7 @@ async function foldHints(flags: Common, id: string, knownId: string): Promise<re
 const VISIBILITY_NOTES = { private: '  on this machine only', project: '  for this project only', swarm: '' } as const
 
 async function fromFlags(flags: Flags<'share'>): Promise<object> {
-  const { action, cause, errorFile, kind, question, response, slug, step, text, title, verify } = flags
+  const { action, errorFile, kind, question, response, slug, step, text, title } = flags
   const isPiped = errorFile !== undefined || !process.stdin.isTTY
   const error = (await givenError(flags)) ?? (isPiped ? await pipedError(errorFile) : undefined)
   if (question !== undefined && response === undefined)
@@ -94,16 +94,12 @@ async function fromFlags(flags: Flags<'share'>): Promise<object> {
   const steps = step?.map((words) => ({ do: words }))
   return {
     error,
-    action,
-    cause,
+    ...solutionIn(flags),
     kind,
     slug,
     text,
     title,
-    verify,
     tags: flags.tag,
-    commands: flags.run?.map((run) => ({ run })),
-    avoid: flags.avoid?.map((tried) => ({ tried })),
     guide: steps && { goal: flags.goal, done_when: flags.doneWhen, steps },
     qa: question === undefined ? undefined : { question, response },
   }

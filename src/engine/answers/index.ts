@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { type ItemId, type NodeId, VISIBILITIES } from '../../common/index.ts'
+import { answerFields, GuideBody, Risk, Solution as StoredSolution, Step } from '../../knowledge/index.ts'
 import { ITEM_STATES } from '../../knowledge/trust/index.ts'
 
 /*
@@ -27,7 +28,6 @@ export const version = z.string().regex(/^[0-9a-f]{16}$/)
 const nodeId = z.string() as unknown as z.ZodType<NodeId>
 
 const texts = z.array(z.string())
-const risk = z.enum(['none', 'writes', 'network', 'destructive'])
 /** Standing of an author on this node; `new` is a guest. */
 export const standing = z.enum(['local', 'same-owner', 'member', 'new', 'quarantined', 'blocked', 'withdrawn'])
 /** `known`: the same problem. `unconfirmed`: the same, without a confirmation yet. `similar`: compare `differs`. */
@@ -41,17 +41,7 @@ const doubt = z
 const level = z.enum(['exact', 'near', 'lexical'])
 const foundBy = z.enum(['exact', 'near', 'lexical', 'none'])
 
-const Command = z.object({ run: z.string(), why: z.string().optional(), risk: risk.optional() })
-const Check = z.object({ run: z.string(), expect: z.string().optional(), risk: risk.optional() })
-
-export const Solution = z.object({
-  cause: z.string().optional(),
-  action: z.string(),
-  patch: z.string().optional(),
-  commands: z.array(Command).optional(),
-  verify: Check.optional(),
-  avoid: list({ tried: z.string(), why: z.string().optional() }).optional(),
-})
+export const Solution = z.object(answerFields(StoredSolution.shape))
 
 /** Summary of the outcomes reported for an item. */
 export const Evidence = z.object({
@@ -217,17 +207,9 @@ const FoundGuide = Fix.omit({ adapted: true, passage: true, copies: true, failur
   copies: count.optional().describe('Number of conflicting versions; missing if there are none.'),
   goal: z.string(),
   done_when: texts,
-  steps: list({
-    n: z.int(),
-    id: z.string(),
-    do: z.string(),
-    why: z.string().optional(),
-    files: texts.optional(),
-    verify: Check.optional(),
-    pitfalls: texts.optional(),
-  }),
+  steps: list({ n: z.int(), ...answerFields(Step.shape) }),
   of: count.describe('Number of steps.'),
-  alternatives: list({ name: z.string(), when: z.string() }).optional(),
+  alternatives: answerFields(GuideBody.shape).alternatives,
 })
 
 export const GuideAnswer = z.object({
@@ -245,7 +227,7 @@ export const GuideAnswer = z.object({
         do: z.string(),
         why: z.string().optional(),
         run: z.string().optional(),
-        risk: risk.optional(),
+        risk: Risk.optional(),
       }),
     })
     .optional()
