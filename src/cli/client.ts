@@ -40,7 +40,7 @@ import {
 import { UNSET_VARIABLE, wrongUsage } from './print.ts'
 import { systemFolder, type Unit, unitAt, unitCommand, unitFor } from './units.ts'
 import type { ItemPage, ItemView } from '../engine/index.ts'
-import type { ProblemDocument, ReplyOf } from '../operations/index.ts'
+import type { ProblemDocument, ReplyOf, RouteName } from '../operations/index.ts'
 
 /** Flags of every command. */
 export interface Common {
@@ -338,7 +338,7 @@ const SIMILAR_CHARS = 80
  * Calls a route of a node over its Unix socket: `call(flags, 'GET /v1/nodes')`. Throws the node's own error, or
  * SWARM_NO_NODE when it cannot be reached.
  */
-export async function call<Route extends string>(
+export async function call<Route extends RouteName>(
   where: Common | LocalNode,
   route: Route,
   asked: CallOptions = {},
@@ -399,8 +399,8 @@ async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Pro
   )
 }
 
-/** The refusal of an unknown path, also in the words of release 0.1.0. */
-const NO_ROUTE = /^there is no (?:address \/\S+|\/\S+ here)$/
+/** The refusal of an unknown path. */
+const NO_ROUTE = /^there is no address \/\S+$/
 
 /** Tells the node of this machine the folder of a request, and the variables that narrow what it may share. */
 export const placeHeaders = (folder = currentFolder()): Readonly<Record<string, string>> => ({

@@ -1,11 +1,12 @@
-import { setImmediate } from 'node:timers/promises'
 import { readFileSync } from 'node:fs'
+import { setImmediate } from 'node:timers/promises'
+import { OutboxFile } from '../common/files/index.ts'
 import {
   asSwarmError,
-  FIXES_MAX,
   DAY_MS,
   decodeConsole,
   failed,
+  FIXES_MAX,
   FRAME_BYTES_MAX,
   isItemId,
   isNodeId,
@@ -21,31 +22,27 @@ import {
   toPromise,
   warningAgainst,
 } from '../common/index.ts'
-import type { Config } from './config/index.ts'
-import type { NodeContext } from './context.ts'
-import { formerIds } from './membership.ts'
-import { outbound, type Redacted } from '../safety/index.ts'
 import { type Ask, type Engine, type EngineParts, type ItemView, Scopes } from '../engine/index.ts'
-import { OutboxFile } from '../common/files/index.ts'
-import type { MemoryPort } from '../operations/index.ts'
-import { isOutdated, type QuestionRecorder } from '../reports/index.ts'
 import {
   type Asker,
   type Draft,
-  type GivenMemory,
   isWrite,
   type MemoryEmbedder,
   MemoryOp,
-  type MemoryReplies,
   MemoryReply,
   MemoryService,
   type MemoryView,
   PROJECT_KEYS_MAX,
-  questionIdOf,
   questionKey,
   type Recalled,
 } from '../memory/index.ts'
+import type { MemoryPort } from '../operations/index.ts'
+import { isOutdated, type QuestionRecorder } from '../reports/index.ts'
 import type { Embedded, Embedder } from '../resolve/index.ts'
+import { outbound, type Redacted } from '../safety/index.ts'
+import type { Config } from './config/index.ts'
+import type { NodeContext } from './context.ts'
+import { formerIds } from './membership.ts'
 
 /** Memories that may wait on disk while the store cannot be reached: a day of a busy machine. */
 const WAITING_MAX = 20_000
@@ -222,14 +219,7 @@ function memoryPort({ config: { share }, engine, memoryNode, own, projects, serv
           'Choose another one, or start this node with --with memory.',
         )
       const question = { module: 'memory', input: value, reporter: memoryNode(), isWrite: isWrite(op) }
-      const reply = await engine.ask('ask-module', question).catch((thrown: unknown) => {
-        if (asked.op !== 'store' || asSwarmError(thrown).code !== 'SWARM_BAD_INPUT') throw thrown
-        // Earlier releases refuse these fields of an import. The importer then sets the pin in a second request.
-        const { pinned, ...unpinned } = asked.memory
-        if (pinned !== undefined) return this.ask({ op: 'store', memory: unpinned })
-        if (asked.memory.answered === undefined) throw thrown
-        return importWithoutTime(this, asked.memory)
-      })
+      const reply = await engine.ask('ask-module', question)
       const read = MemoryReply[op.op].safeParse(reply)
       if (read.success) return withFound(read.data, found) as never
       throw new SwarmError(
@@ -260,18 +250,6 @@ const namesIn = (op: MemoryOp): readonly unknown[] =>
 /** Adds the secrets redacted here: the other node received the text without them. */
 const withFound = (reply: object, found: Redacted['found']): object =>
   'redacted' in reply && found.length > 0 ? { ...reply, redacted: found } : reply
-
-/** Stores an imported memory on a node of release 0.1.0, which refuses its time, unless that node has a newer one. */
-async function importWithoutTime(
-  memory: MemoryPort,
-  { answered, ...given }: GivenMemory,
-): Promise<MemoryReplies['store']> {
-  const { projects, question, questionId = questionIdOf(question), response } = given
-  const [known] = (await memory.ask({ op: 'history', questionId, projects, limit: 1 })).memories
-  if (!known || (answered ?? 0) > known.updated) return memory.ask({ op: 'store', memory: given })
-  const is = !known.forgotten && known.response === response ? 'same' : 'kept'
-  return { question_id: questionId, rev: known.rev, is, duplicate_of: null, redacted: [] }
-}
 
 /** Remembers questions asked at this node; undefined when disabled. */
 function rememberingBy(

@@ -169,9 +169,8 @@ function imported(
         op: 'store',
         memory: { ...given, ...(pinned && { pinned }), ...(!restore && { answered }) },
       })
-      // An imported memory keeps its age, so without its pin it might expire at once.
-      if (pinned && (is === 'created' || is === 'revised' || (restore && is === 'same')))
-        await memory.ask({ op: 'pin', questionId, projects, pinned })
+      // An equal memory is not stored again, so a restore sets its pin.
+      if (pinned && restore && is === 'same') await memory.ask({ op: 'pin', questionId, projects, pinned })
       return is
     }
     const stored = running.get(id)?.then(store, store) ?? store()

@@ -2,7 +2,6 @@ import { z } from 'zod'
 import { count, list } from '../engine/answers/index.ts'
 import { Coordination, Helped, replyShape, text, time } from './shapes.ts'
 
-/** Fields that release 0.1.0 does not send are optional, because the command line may talk to such a node. */
 export const Status = replyShape({
   node: z.object({ id: text, name: text, role: text, version: text, since: time, pid: z.int() }),
   stage: text,
@@ -15,7 +14,11 @@ export const Status = replyShape({
     alone: z.boolean().describe('The swarm belongs to one user on one machine.'),
     has_key: z.boolean().describe("This user has the swarm's own key."),
     key: z
-      .object({ held_by_peer: z.boolean(), too_old: z.array(text), lost: z.boolean().optional() })
+      .object({
+        held_by_peer: z.boolean(),
+        too_old: z.array(text).describe('Always empty.'),
+        lost: z.boolean().optional(),
+      })
       .describe(
         'Whether a connected node has the key of the swarm, which nodes are too old to accept a replacement, and whether this machine made the key and has lost it.',
       ),

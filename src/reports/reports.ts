@@ -80,11 +80,10 @@ const REPORTS = {
   /** Knowledge of a node about an error: see `ErrorCounts.about`. */
   asked: {
     input: z.object({ form: z.string().length(FORM_CHARS) }),
-    // Earlier releases send only `agoMs`.
     reply: z.object({
       agoMs: count.nullable(),
-      metMs: count.nullable().default(null),
-      solvedMs: count.nullable().default(null),
+      metMs: count.nullable(),
+      solvedMs: count.nullable(),
     }),
   },
   /** Folders that machines of one owner share, encrypted; null without the key. */

@@ -90,7 +90,7 @@ export interface SavedSettings {
   readonly settings: readonly ShownSetting[]
   /** Value of MCP_SWARM_CONFIG. */
   readonly config?: string | undefined
-  /** Result of `startOf`, so that a bridge need not load the settings. Release 0.1.0 does not write it. */
+  /** Result of `startOf`, so that a bridge need not load the settings. */
   readonly start?: { readonly args: readonly string[]; readonly env: Readonly<Record<string, string>> }
 }
 

@@ -233,12 +233,11 @@ export function cookieName({ host = '' }: IncomingHttpHeaders): string {
   return port === undefined ? COOKIE : `${COOKIE}_${port}`
 }
 
-/** Returns the session cookie. The name without a port is also accepted, because earlier releases set it. */
+/** Returns the session cookie. */
 export function cookieIn(headers: IncomingHttpHeaders): string | undefined {
   const pairs = (headers.cookie ?? '').split(';').map((pair) => pair.trim())
-  const valueOf = (name: string): string | undefined =>
-    pairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1)
-  const found = valueOf(cookieName(headers)) ?? valueOf(COOKIE)
+  const start = `${cookieName(headers)}=`
+  const found = pairs.find((pair) => pair.startsWith(start))?.slice(start.length)
   return found !== undefined && /^[\w-]{43}$/.test(found) ? found : undefined
 }
 

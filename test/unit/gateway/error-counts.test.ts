@@ -126,8 +126,6 @@ test('an answer without a fix says on how many other nodes the error was asked a
   assert.equal(sent.length, 0, 'a node that keeps its questions asks nobody')
   clock.pass(DAY)
   assert.deepEqual([await elsewhere('ana'), await holder('ana')], [undefined, undefined])
-  swarm.set('old', { answer: () => ({ agoMs: 5_000 }) } as never)
-  assert.deepEqual(await elsewhere('ana'), { nodes: 1, ago_s: 5 }, 'a node of an earlier version counts too')
 })
 
 test('no node is named as the one that solved a generic error', async () => {

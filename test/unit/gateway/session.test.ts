@@ -135,12 +135,11 @@ test('only admins create tickets, and wrong tickets count like wrong keys', asyn
 test('the cookie is named after the port, so that dashboards on one host do not sign each other out', async () => {
   const bench = gatewayBench()
   const { cookie, token } = await begin(bench)
-  const [name, value] = cookie.split('=')
+  const [name] = cookie.split('=')
   assert.equal(name, 'mcp_swarm_session_7700')
   const status = async (jar: string): Promise<number> =>
     (await bench.app.app.inject({ url: '/v1/session', headers: { host, cookie: jar, 'x-mcp-swarm-session': token } }))
       .statusCode
   const other = 'x'.repeat(43)
   assert.equal(await status(`mcp_swarm_session_7701=${other}; mcp_swarm_session=${other}; ${cookie}`), 200)
-  assert.equal(await status(`mcp_swarm_session=${value}`), 200, 'the name of earlier releases')
 })

@@ -17,21 +17,15 @@ const GROWING = {
   agent: growing(100),
 }
 
-/** Creates the gateway of a node that uses the memory of another one, whose `store` lacks the field `unknown`. */
-async function throughPeer(t: TestContext, formerSalts: readonly string[] = [], unknown?: string) {
+/** Creates the gateway of a node that uses the memory of another one. */
+async function throughPeer(t: TestContext, formerSalts: readonly string[] = []) {
   const serve = serveMemory((await realMemory(t)).service, () => false)
   const from = nodeId('b')
-  const received = (input: unknown): unknown =>
-    unknown && (input as { op: string }).op === 'store'
-      ? JSON.parse(JSON.stringify(input).replace(`"${unknown}":`, '"unknown":'))
-      : input
   const engine = {
     guestSince: () => undefined,
     isExcluded: () => false,
     ask: async (_kind: string, { input }: { input: unknown }) =>
-      unwrap(
-        await new Promise<Result<unknown>>((done) => serve({ from, module: 'memory', input: received(input), done })),
-      ),
+      unwrap(await new Promise<Result<unknown>>((done) => serve({ from, module: 'memory', input, done }))),
   }
   const parts = { engine, memoryNode: () => undefined, config: { share: SWARM_WIDE, memory: {} } }
   const { memory } = memoryFor(
@@ -80,13 +74,8 @@ test('an import through another node compares the times of the answers, not of t
   assert.deepEqual(await imported(await throughPeer(t), OLDER, NEWER, OLDER), { added: 2, updated: 1, kept: 1 })
 })
 
-test('an import through a node of release 0.1.0 replaces nothing newer', async (t) => {
-  const gateway = await throughPeer(t, [], 'answered')
-  assert.deepEqual(await imported(gateway, NEWER, OLDER), { added: 1, updated: 0, kept: 1 })
-})
-
-test('an import keeps its pins through a node that does not know the field', async (t) => {
-  const gateway = await throughPeer(t, [], 'pinned')
+test('an import keeps its pins through another node', async (t) => {
+  const gateway = await throughPeer(t)
   await imported(gateway, { ...NEWER, pinned: true })
   assert.match((await gateway.send('GET', '/v1/memories')).body, /"pinned":true.*"updated":"2026-02-01/)
 })
