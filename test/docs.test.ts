@@ -135,6 +135,11 @@ test('source files named in the design pages and in the architecture exist', () 
   assert.deepEqual(wrong, [])
 })
 
+test('a design page has at most 600 words', () => {
+  const long = pages.filter((page) => page.endsWith('DESIGN.md') && read(page).trim().split(/\s+/).length > 600)
+  assert.deepEqual(long, [])
+})
+
 test('docs/config.md names the flags of start that are settings, and no others', () => {
   const start = createProgram().commands.find((command) => command.name() === 'start')
   const flags = new Set(start?.options.map((option) => option.long))
