@@ -284,8 +284,8 @@ function* writeNew(node: RequestContext, given: Contribution): Steps<WriteResult
   const { draft, imported, item } = given
   const report = { ...given.report, ...(yield* sharedCopyNote(node, given)) }
   const sample = item.kind === 'fix' || item.kind === 'pitfall' ? item.error?.sample : undefined
-  // An exported item brings its id.
-  if (!sample || imported?.id !== undefined) return yield* record(node, draft, item, report)
+  // An exported item brings its id. A section must not take the item of an equal one, which another page may change.
+  if (!sample || imported?.id !== undefined || imported?.section) return yield* record(node, draft, item, report)
   // Imports skip the comparison with similar fixes, because they may have thousands of lines.
   const isCompared = item.kind === 'fix' && item.provenance.source !== 'import'
   const problem = isCompared ? understand({ text: sample }) : undefined
