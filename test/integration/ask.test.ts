@@ -55,7 +55,7 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   if (effort(true, false)) return
   const restart = await home.cli(['restart', '--with', 'memory,personality'], { env: { MCP_SWARM_STARTER: 'true' } })
   assert.equal(restart.code, 0, restart.stderr)
-  assert.match((await home.cli(['ask', 'terraform'])).stdout, /^✓ known guide[^]*make unlock/)
+  assert.match((await home.cli(['ask', 'terraform'])).stdout, /with Terraform\n[^]*make unlock/)
   await home.cli(['share', '--error', 'Error: rotate secrets before the audit', '--action', 'Run make rotation.'])
   assert.match(
     (await home.cli(['ask', 'rotate the secrets'])).stdout,

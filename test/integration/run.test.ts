@@ -230,6 +230,7 @@ longTest('ci reads an error behind an unfinished line, and reports it where GitH
   const cwd = join(home.dir, 'web')
   mkdirSync(cwd)
   writeFileSync(join(cwd, 'app.js'), "require('express')")
+  writeFileSync(join(cwd, 'package.json'), '{"dependencies": {"express": "^5"}}')
   const env = { ...BUILT_IN, GITHUB_ACTIONS: 'true', CI_PROJECT_DIR: home.dir }
   const line = ['sh', '-c', 'printf building; node app.js']
   const { stdout } = await home.cli(['ci', '--code-quality', 'q.json', '--', ...line], { cwd, env })

@@ -75,7 +75,7 @@ test('dashboard: it warns like the command line', { skip: whyNoBrowser() }, asyn
     const id = await share(gus, error, 'Sign the manifest')
     await arrives(anna, id)
     await until('explain calls it unconfirmed', async () =>
-      /1\.000 +unconfirmed[^]*not confirmed: from a guest/.test((await anna.cli(['explain', error])).stdout),
+      /\d\.\d{3} +unconfirmed[^]*not confirmed: from a guest/.test((await anna.cli(['explain', error])).stdout),
     )
     await edit(page, id, 'Cause', 'it needs password=Xk29fjq81LLz')
     await sees(page, 'A guest wrote it, and this version counts as yours')

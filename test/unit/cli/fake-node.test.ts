@@ -48,7 +48,7 @@ test('compare says why it has no runs: capture is off, or other machines are not
 })
 
 longTest('a command that the running release lacks suggests a restart', async (t) => {
-  const problem = { code: 'SWARM_NOT_FOUND', detail: 'there is no /v1/report here' }
+  const problem = { code: 'SWARM_NOT_FOUND', detail: 'there is no address /v1/report' }
   const home = await homeWith(t, (_request, reply) => reply.writeHead(404).end(JSON.stringify(problem)))
   const { code, stderr } = await home.cli(['report', ...NODE])
   assert.match(stderr, /runs another release.*\n.*mcp-swarm restart --name atlas/)

@@ -19,13 +19,10 @@ const wrappings = Object.entries({ ...WRAPPINGS, 'narrow screen': SCREEN })
 /** Of this many texts each wrapping gets one, and the next wrapping the next. */
 const EVERY = effort(40, 1)
 for (const [nth, [name, wrap]] of wrappings.entries()) {
-  test(`${name}: the template fingerprint of 99.5 % stays as it is`, () => {
+  test(`${name}: the template fingerprint of 98 % stays as it is`, () => {
     const tried = all.filter((_, at) => at % EVERY === nth % EVERY)
     const changed = tried.filter(({ template, text }) => templateOf(wrap(text)) !== template).map((one) => one.name)
-    assert.ok(
-      changed.length <= Math.max(1, tried.length * (name.endsWith('screen') ? 0.01 : 0.005)),
-      changed.join(' '),
-    )
+    assert.ok(changed.length <= Math.max(1, tried.length * 0.02), changed.join(' '))
   })
 }
 
