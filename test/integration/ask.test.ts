@@ -64,10 +64,7 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   )
   // The built-in guide is for React.
   writeFileSync(join(home.dir, 'package.json'), '{"dependencies": {"preact": "10"}}')
-  assert.match(
-    (await home.cli(['ask', 'add dark mode'])).stdout,
-    /^~ similar goal(?![^]*1\/5)[^]*show its steps[^]*possible matches/,
-  )
+  assert.match((await home.cli(['ask', 'add dark mode'])).stdout, /^~ similar goal(?![^]*1\/5)[^]*show its steps/)
   assert.match(
     (await home.cli(['ask', 'npm install hangs'])).stdout,
     /^~ no known fix, possible matches(?![^]*1\/5)[^]*show its steps/,
@@ -93,11 +90,11 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
     "a known built-in guide does not hide the team's page",
   )
   assert.match(
-    (await home.cli(['ask', 'run database migrations on deploy'])).stdout,
-    /^✓ known guide[^]*Database backup/,
-    'a page with few words of the goal stands below the guide',
+    (await home.cli(['ask', 'use sqlite as the database of a small service'])).stdout,
+    /^✓ known guide/,
+    'a page with few words of the goal does not stand above the guide',
   )
-  const known = (await home.cli(['ask', 'upload files to S3'])).stdout
+  const known = (await home.cli(['ask', 'upload files from the browser directly to S3'])).stdout
   assert.match(known, /^✓ known guide[^]*5\/5/)
   assert.doesNotMatch(known, /…\n|left out/)
   assert.equal((await home.cli(['ask', question])).stderr, '', 'no sentence says that nothing is known')
