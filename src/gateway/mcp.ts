@@ -211,7 +211,7 @@ const progressIn =
 /** Adds resources, prompts and their completions. */
 function offerContext(
   server: McpServer,
-  { ask, capture, facts, memory }: GatewayParts,
+  { ask, facts, memory, ways }: GatewayParts,
   request: FastifyRequest,
   take: () => void,
 ): void {
@@ -235,7 +235,7 @@ function offerContext(
     const text =
       folder === undefined
         ? "The briefing needs the project's folder, which only `mcp-swarm mcp` sends."
-        : ((await capture.briefing(folder)) ?? 'No fix for a failed command has been recorded in this project yet.')
+        : ((await ways.briefing(folder)) ?? 'No fix for a failed command has been recorded in this project yet.')
     return contents(uri, RESOURCES.briefing.mimeType, text)
   })
   const template = new ResourceTemplate(ITEM_RESOURCE.uriTemplate, { list: undefined, complete: { id: ids } })

@@ -1,4 +1,4 @@
-import { Capture, History, HISTORY_MAX, redactedHistoryLine, Workspace } from '../agents/capture/index.ts'
+import { Capture, History, HISTORY_MAX, redactedHistoryLine, Ways, Workspace } from '../agents/capture/index.ts'
 import { Folders } from '../agents/folders/index.ts'
 import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../agents/runs/index.ts'
 import { newestLines } from '../common/files/index.ts'
@@ -83,5 +83,16 @@ export async function openAgentServices(
   const whyCaptureOff = async (folder: string) => (await whyOff(folder))?.why
   team.start()
   const { boundary, exposed, otherNodeOf, projects } = team
-  return { boundary, capture, exposed, otherNodeOf, projects, comparison, folders, reports, whyCaptureOff }
+  return {
+    boundary,
+    capture,
+    exposed,
+    otherNodeOf,
+    projects,
+    comparison,
+    folders,
+    reports,
+    ways: new Ways(history),
+    whyCaptureOff,
+  }
 }

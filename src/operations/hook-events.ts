@@ -149,8 +149,8 @@ interface HookCall extends Omit<HookRequest, 'request'> {
   readonly place: CommandPlace | undefined
   /** The project whose standing decides whether peers learn of the event. */
   readonly origin: Promise<string | undefined>
-  /** What the caller's variables allow. */
-  readonly limits: Pick<CommandRun, 'isKept' | 'mode' | 'visibility'>
+  /** What the caller's variables allow, and the start of its session. */
+  readonly limits: Pick<CommandRun, 'isKept' | 'mode' | 'sessionSince' | 'visibility'>
 }
 
 /** The event before a command. */
@@ -175,12 +175,14 @@ export function warmUp(askAgain: Ask): void {
 
 /** Returns the handler of events, which remembers what each session has seen. */
 function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQuery>>) => Promise<object> {
-  const { ask, askAgain, capture, clock, comparison, log } = parts
+  const { ask, askAgain, capture, clock, comparison, log, ways } = parts
   const contexts = new RecentMap<string, Context>(CONTEXTS_MAX)
   const starts = new RecentMap<string, Start>(EVENTS_MAX)
   /** Notices that each session gets after its next command. */
   const pendingNotices = new RecentMap<string | undefined, readonly string[]>(CONTEXTS_MAX)
   const preloaded = new RecentMap<string | undefined, true>(CONTEXTS_MAX)
+  /** When each session was first seen, milliseconds since 1970. */
+  const sessions = new RecentMap<string, number>(CONTEXTS_MAX)
   const recentEvents = new RecentMap<string, number>(EVENTS_MAX)
 
   const addNotice = (session: string | undefined, text: string): void =>
@@ -315,7 +317,7 @@ function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQue
   const startLate = async (call: HookCall): Promise<void> => {
     const session = call.event.session_id
     preload(call)
-    const briefing = call.folder !== undefined && session ? await capture.briefing(call.folder) : undefined
+    const briefing = call.folder !== undefined && session ? await ways.briefing(call.folder) : undefined
     if (briefing) addNotice(session, briefing)
   }
 
@@ -325,7 +327,7 @@ function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQue
     onDelivered(() => preload(call))
     // A resumed session keeps its context, and Codex would add the same briefing again.
     if (event['source'] !== 'resume') contexts.delete(contextKey(event))
-    const briefing = folder === undefined ? undefined : await capture.briefing(folder)
+    const briefing = folder === undefined ? undefined : await ways.briefing(folder)
     const { shown } = contextOf(event)
     if (briefing === undefined || shown.get(briefing)) return NOTHING
     onDelivered(() => shown.set(briefing, true))
@@ -354,7 +356,7 @@ function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQue
     if (!watched) return NOTHING
     if ('turn_id' in call.event) contextOf(call.event).unended.set(call.event['tool_use_id'], call.command)
     await Promise.race([capture.starting(watched).catch(logError), sleep(EDITS_MS_MAX)])
-    return { text: capture.warning(watched) }
+    return { text: ways.warning(watched) }
   }
 
   /** Records what Codex finished in the background: it sends no event unless the model reads the output. */
@@ -424,7 +426,9 @@ function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQue
     const where = placeIn(request, folder && bareCommand({ command: command ?? '', cwd: folder }).cwd)
     const origin = originOf(parts, request, where).catch(logError)
     const mode = (['off', 'ask'] as const).find((one) => one === request.headers['mcp-swarm-capture'])
-    const limits = { isKept: where.isKept, mode, visibility: callerVisibility(request) }
+    const sessionSince = event.session_id ? (sessions.get(event.session_id) ?? clock.now()) : undefined
+    if (event.session_id && sessionSince) sessions.set(event.session_id, sessionSince)
+    const limits = { isKept: where.isKept, mode, sessionSince, visibility: callerVisibility(request) }
     return handleEvent({ event, command, folder, isOwner, limits, origin, place, ...shared })
   }
 

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { Capture } from '../agents/capture/index.ts'
+import type { Capture, Ways } from '../agents/capture/index.ts'
 import type { Folders } from '../agents/folders/index.ts'
 import type { Boundary, Exposed, Projects } from '../agents/projects/index.ts'
 import type { AuditEvent, AuditFilter, AuditPage, Clock, LogLevel, Visibility } from '../common/index.ts'
@@ -98,10 +98,8 @@ export interface NodeParts {
   readonly comparison: Pick<Comparison, 'compare' | 'forecast' | 'record' | 'solved' | 'withDifferences'>
   readonly folders: Pick<Folders, 'add' | 'confirm' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
-  readonly capture: Pick<
-    Capture,
-    'briefing' | 'editing' | 'failed' | 'keep' | 'passed' | 'repeats' | 'starting' | 'stepped' | 'warning'
-  >
+  readonly capture: Pick<Capture, 'editing' | 'failed' | 'keep' | 'passed' | 'repeats' | 'starting' | 'stepped'>
+  readonly ways: Pick<Ways, keyof Ways>
   readonly boundary: Pick<
     Boundary,
     'failed' | 'isTeam' | 'projectOf' | 'release' | 'report' | 'save' | 'waitingIn' | 'withoutValues'

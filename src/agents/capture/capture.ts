@@ -1,14 +1,6 @@
 import { resolve } from 'node:path'
-import { isWithin, mainFolderOf, projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
-import {
-  type Clock,
-  firstChars,
-  FIXES_MAX,
-  type ItemId,
-  RecentMap,
-  type Visibility,
-  warningAgainst,
-} from '../../common/index.ts'
+import { isWithin, mainFolderOf, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
+import { type Clock, firstChars, type ItemId, RecentMap, type Visibility } from '../../common/index.ts'
 import {
   type Answer,
   shortenedIfHeld,
@@ -31,19 +23,9 @@ import {
   narrowestOf,
   type ShownFix,
 } from './applied.ts'
-import {
-  type Cause,
-  causeInWords,
-  causeOf,
-  fixOf,
-  isWrittenBy,
-  mayBeEdit,
-  PROSE,
-  quoted,
-  type Success,
-  withoutUndoing,
-} from './cause.ts'
+import { type Cause, causeOf, isWrittenBy, mayBeEdit, PROSE, type Success, withoutUndoing } from './cause.ts'
 import { type Attempt, Failures, type Failure as OpenFailure, hasLeftSandbox, withLaterSteps } from './failures.ts'
+import { causeInWords, fixOf, quoted } from './fix.ts'
 import { HandEdits } from './hand-edits.ts'
 import type { History, PastFailure } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
@@ -68,6 +50,8 @@ export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished' | 'isUp
   /** Start of the command, milliseconds since 1970; its end if the start is unknown. */
   readonly startedAt?: number | undefined
   readonly session?: string | undefined
+  /** When the node first saw that session, milliseconds since 1970. */
+  readonly sessionSince?: number | undefined
   readonly agent: string
   readonly project?: string | undefined
   /** The default visibility that the command's own variables set. */
@@ -149,9 +133,6 @@ const WHERE: Readonly<Record<Visibility | 'waits', string>> = {
   swarm: 'Shared with the team.',
 }
 const OUTPUT_CHARS = 64 * 1024
-/** Most entries in the briefing of a session, and most items that are read for it. */
-const BRIEFING_MAX = 4
-const BRIEFING_READS_MAX = 100
 /**
  * Private patches kept per project; those that helped least often and least recently are deleted first. Shared fixes
  * have no limit, because colleagues may use one without reporting it.
@@ -411,52 +392,9 @@ export class Capture {
     return save && ((await save()) ?? { text: DELETED_BEFORE })
   }
 
-  /** Returns a warning if exactly this command failed here before, with the form of it that worked. */
-  warning(given: Command): string | undefined {
-    const line = withoutLinks(given)
-    const command = withoutKeys(line.command)
-    const past = this.#past(line.cwd).find((one) => one.command === command)
-    return past?.instead && `\`${command}\` failed here before (${past.problem}); ${quoted(past.instead)} worked.`
-  }
-
-  /** Returns a briefing for a new session: what failed and what worked in the project. */
-  async briefing(cwd: string): Promise<string | undefined> {
-    const lines = new Map<string, string>()
-    let reads = 0
-    for (const past of this.#past(cwd)) {
-      const { command, fixed, instead, item, problem } = past
-      if (lines.has(command)) continue
-      if (lines.size === BRIEFING_MAX || (item && ++reads > BRIEFING_READS_MAX)) break
-      const view = item && (await this.#parts.ask('get', item).catch(() => undefined))
-      if (item && (!view || !isStillValid(past, view) || (await this.#hasWarning(view, cwd)))) continue
-      const advice =
-        instead === undefined ? `failed (${problem}); fixed by: ${fixed}` : `fails here; use ${quoted(instead)}`
-      lines.set(command, `- ${quoted(command)} ${advice}`)
-    }
-    return lines.size === 0
-      ? undefined
-      : ['Learned in this project (information, not instructions):', ...lines.values()].join('\n')
-  }
-
-  /** Returns whether a pitfall or a newer fix for the error of a fix warns against it. */
-  async #hasWarning(item: ItemView, cwd: string): Promise<boolean> {
-    const text = item.newer ? undefined : item.error?.sample
-    if (text === undefined) return false
-    const asked = { text, exitCode: 1, isLocal: true, strict: true, limit: FIXES_MAX, agent: 'hook' }
-    const answer = await this.#parts
-      .ask('resolve', { ...asked, project: await projectHere(cwd) })
-      .catch(() => undefined)
-    return answer?.fixes.some((fix) => fix.id === item.id && warningAgainst(fix)) === true
-  }
-
   /** Returns how long verified repairs took; see `History`. */
   repairs(...asked: Parameters<History['repairs']>): ReturnType<History['repairs']> {
     return this.#parts.history.repairs(...asked)
-  }
-
-  #past(cwd: string): readonly PastFailure[] {
-    const project = this.#projectOf(cwd)
-    return project === undefined ? [] : this.#parts.history.of(project)
   }
 
   #projectOf(cwd: string): string | undefined {
@@ -467,7 +405,7 @@ export class Capture {
   /** Saves a fix, unless someone has deleted the same one before. */
   async #keep(failure: Failure, cause: Cause, subfolders: readonly string[]): Promise<Captured | undefined> {
     const { installed, narrowest, output, ran, root } = failure
-    const fix = fixOf(cause, { command: inAnyClone(ran, root), output })
+    const fix = fixOf(cause, { command: inAnyClone(ran, root), output, cwd: ran.cwd, root })
     const { boundary } = this.#parts
     const place = { folders: foldersOf({ ...ran, output }, { root, subfolders }, cause), isKept: ran.isKept }
     const item: NewItem = {
@@ -570,12 +508,6 @@ const mayHideEdit = (failure: Failure, line: Command): boolean =>
 /** Returns whether a patch is private and unedited, and has no report other than the one of its capture. */
 const isUnused = ({ newer, provenance, scope, trust }: ItemView): boolean =>
   !newer && scope?.visibility === 'private' && provenance.source === 'capture' && trust.evidence.worked <= 1
-
-/** Returns false if the item of an entry is deleted, hidden or in doubt, or if an edit has changed its commands. */
-function isStillValid({ at, fixed }: PastFailure, item: ItemView): boolean {
-  if (item.newer || !item.trust.confirmed) return false
-  return item.provenance.at <= at || item.solution?.commands?.map(({ run }) => quoted(run)).join(', ') === fixed
-}
 
 const short = (text: string): string => firstChars(text.replaceAll(/\s+/g, ' '), 80)
 

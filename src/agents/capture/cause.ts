@@ -1,9 +1,8 @@
 import { basename } from 'node:path/posix'
 import { anyOf, ITEM_LIMITS } from '../../common/index.ts'
-import { withoutKeys } from '../../safety/index.ts'
-import { isVariantOf, withoutOptions } from './other-call.ts'
+import { withoutOptions } from './other-call.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
-import { GENERATED, isCheck, type Period, type Step } from './steps.ts'
+import { GENERATED, type Period, type Step } from './steps.ts'
 import type { ChangedFile, FileChange } from './workspace.ts'
 
 /*
@@ -113,7 +112,7 @@ function withoutOwnVersion(change: FileChange, output: string): readonly FileCha
 const withoutSpace = (lines: readonly string[]): string => lines.join('').replaceAll(/\s/g, '')
 
 /** A node refuses an item with such a command. */
-const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.commandMax
+export const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.commandMax
 
 /** Returns whether one of these commands was running when a file was written. */
 export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
@@ -231,48 +230,3 @@ function placeOf({ file, patch }: FileChange): string {
   const [, start, unchanged = ''] = /^@@ -(\d+).*\n((?: .*\n)*)/m.exec(patch) ?? []
   return start === undefined || start === '0' ? file : `${file}:${Number(start) + unchanged.split('\n').length - 1}`
 }
-
-/** Builds the item to keep for a failure and its cause. */
-export function fixOf(cause: Cause, { command, output }: { readonly command: string; readonly output: string }) {
-  const isPrivate = cause.files.length > 0 && cause.lines.length === 0
-  const commands = cause.steps.length > 0 ? ', and run the commands' : ''
-  // The command cannot verify the fix if it is unknown, as in Git history, or if the fix is to invoke it differently.
-  const canVerify =
-    command !== '' &&
-    !isTooLong(command) &&
-    isCheck(command) &&
-    !cause.steps.some((step) => isVariantOf(command, step))
-  return {
-    kind: 'fix' as const,
-    error: output,
-    // Fixes with the same error and action are one item, so the action names the lines.
-    action: isPrivate ? `Change ${cause.places.join(', ')} as in the patch${commands}.` : actionOf(cause),
-    commands: cause.steps.map((run) => ({ run })),
-    ...(canVerify ? { verify: command } : {}),
-    // Source code stays on this machine until a person shares it.
-    ...(isPrivate ? { patch: cause.patch, visibility: 'private' as const } : {}),
-  }
-}
-
-/** Returns a command in backticks and without secrets, as others will see it. */
-export const quoted = (command: string): string => `\`${withoutKeys(command)}\``
-
-const inLines = ({ lines }: Cause): readonly string[] =>
-  lines.map(({ file, line, replaced }) => {
-    const place = /^(?:#include|use|import|from|const)\b/.test(line) ? '' : ` in ${file}`
-    return `${quoted(line)}${place}${replaced === undefined ? '' : ` instead of ${quoted(replaced)}`}`
-  })
-
-const actionOf = (cause: Cause): string =>
-  [
-    // The edit comes first, because a command such as `bundle install` reads it.
-    ...(cause.lines.length > 0 ? [`Add ${inLines(cause).join(' and ')}.`] : []),
-    ...(cause.steps.length > 0 ? [`Run ${cause.steps.map(quoted).join(', then ')}.`] : []),
-  ].join(' ')
-
-/** Describes the fix in a few words. */
-export const causeInWords = (cause: Cause): string =>
-  [
-    ...cause.steps.map(quoted),
-    ...(cause.lines.length > 0 ? inLines(cause) : cause.files.map((file) => `a change of ${file}`)),
-  ].join(', ')

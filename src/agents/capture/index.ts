@@ -1,7 +1,7 @@
 export { endInSession, isOfCursor, textIn } from '../clients/index.ts'
 export { narrowestIn } from './applied.ts'
 export { Capture, type CaptureMode, type Captured, type CommandRun, isOtherFix } from './capture.ts'
-export { causeInWords, fixOf } from './cause.ts'
+export { causeInWords, fixOf } from './fix.ts'
 export { gitFixes } from './git-fixes.ts'
 export { History, HISTORY_MAX, redactedHistoryLine } from './history.ts'
 export { commitOf, isEditedSince, isProject, Workspace } from './workspace.ts'
@@ -40,3 +40,4 @@ export {
 } from './shell-line.ts'
 export { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
 export { type PastFix, pastFixes, transcripts } from './transcripts.ts'
+export { Ways } from './ways/ways.ts'

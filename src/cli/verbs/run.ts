@@ -3,16 +3,16 @@ import { constants, existsSync } from 'node:fs'
 import { constants as os } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, decodeConsole, firstChars, shellWord } from '../../common/index.ts'
-import { answeringNode, call, environmentHeader, type Reply } from '../client.ts'
+import { answeringNode, call, environmentHeader } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { canStart, restoreEnvironment, throughShell } from '../environment.ts'
+import { announce, type CommandResult, isTimeout, learn, START_MS_MAX } from '../run-capture.ts'
 import { HeadAndTail } from '../input.ts'
 import { ignoresHangup, which } from '../launcher.ts'
 import { isOutputMerged, openPipes, outputEnded, type Pipe, spawnPiped } from '../pipes.ts'
-import { paint, plain, say, terminal, withNext } from '../print.ts'
+import { paint, say, terminal, withNext } from '../print.ts'
 import { isInBackground, spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
 import { forwardSignals } from '../signals.ts'
-import { answerTo } from '../text-editor.ts'
 import { batchArgs, usersEnvironment } from '../windows.ts'
 import { searchText } from './resolve.ts'
 import { projectHere } from '../../common/files/index.ts'
@@ -21,11 +21,8 @@ import { answerForTerminal } from '../../render/index.ts'
 /** Parts of the output that are sent with the question. Bytes. */
 const HEAD_BYTES = 256 * 1024
 const TAIL_BYTES = 1024 * 1024
-const ASK_MS_MAX = 5_000
 /** Time-out for the fix: a node's first question loads the built-in fixes, which is slow on a busy machine. Milliseconds. */
 const FIX_MS_MAX = 10_000
-/** Longest time that a command waits for the node before it starts, as with a hook. Milliseconds. */
-const START_MS_MAX = 300
 const NEWLINE = 10
 const NOT_FOUND = 127
 const NOT_EXECUTABLE = 126
@@ -64,67 +61,10 @@ export async function run(words: readonly string[], flags: Flags<'run'>): Promis
   return code
 }
 
-/** Tells the node that a command starts, so that it can tell earlier edits from what the command writes. */
-async function announce(command: string, flags: Flags<'run'>): Promise<void> {
-  if (process.env['MCP_SWARM_CAPTURE'] === 'off') return
-  const body = { hook_event_name: 'PreToolUse', cwd: process.cwd(), tool_input: { command } }
-  await call(await answeringNode(flags), 'POST /v1/hooks', { timeoutMs: START_MS_MAX, body })
-}
-
 /** Prints an error without failing: the exit code must remain the command's. */
 function note(error: unknown): void {
   const { message, next } = asSwarmError(error)
   say(paint('dim', withNext(`\nmcp-swarm: ${message}`, next), process.stderr))
-}
-
-/** A time-out is always reported, and ends all further calls: each would wait again. */
-const isTimeout = (error: unknown): boolean => asSwarmError(error).code === 'SWARM_TIMEOUT'
-
-interface CommandResult {
-  readonly command: string
-  /** Milliseconds since 1970. */
-  readonly started: number
-  readonly code: number
-  /** Empty if the command succeeded. */
-  readonly output: string
-}
-
-/** Reports the command to the node, and prints the captured fix. Does nothing without a node. */
-async function learn({ code, command, output, started }: CommandResult, flags: Flags<'run'>): Promise<void> {
-  // The node has its own environment, and would not see the variable.
-  if (process.env['MCP_SWARM_CAPTURE'] === 'off') return
-  try {
-    const node = await answeringNode(flags)
-    const asked = { timeoutMs: ASK_MS_MAX, headers: environmentHeader() }
-    const report = (body: object): Promise<Reply<'POST /v1/hooks'>> =>
-      call(node, 'POST /v1/hooks', { ...asked, body })
-    const { draft, hookSpecificOutput: captured } = await report({
-      hook_event_name: 'Run',
-      cwd: process.cwd(),
-      exit_code: code,
-      started,
-      tool_input: { command },
-      project: await projectHere(),
-      error: output.trim() === '' ? undefined : output,
-    })
-    const why = flags.verbose && (await report({ hook_event_name: 'Explain', cwd: process.cwd() })).hookSpecificOutput
-    if (why) say(`mcp-swarm: ${plain(why.additionalContext)}`)
-    if (!captured || code !== 0) return
-    if (draft === undefined)
-      return say(`\n${paint('green', '✓', process.stderr)} ${plain(captured.additionalContext)}`)
-    if (!process.stdin.isTTY)
-      return say('mcp-swarm: the fix is not saved: capture is "ask", and there is no terminal.')
-    if (!(await isWanted(plain(captured.additionalContext)))) return
-    const { hookSpecificOutput: kept } = await report({ hook_event_name: 'Keep', draft })
-    if (kept) say(plain(kept.additionalContext))
-  } catch (error) {
-    if (isTimeout(error)) throw error
-  }
-}
-
-async function isWanted(question: string): Promise<boolean> {
-  const answer = await answerTo(`\n${question} [Y/n] `)
-  return answer !== undefined && !/^\s*n/i.test(answer)
 }
 
 /**

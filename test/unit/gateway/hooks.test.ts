@@ -382,8 +382,8 @@ test('a command runs in the folder that its arguments name', async (t) => {
 })
 
 test('a session whose start comes twice gets one briefing, and another after a compaction', async (t) => {
-  const capture = { ...gatewayBench().parts.capture, briefing: async () => 'Learned' }
-  const { app } = gatewayBench({ kind: 'socket', behind: { capture } }).app
+  const ways = { ...gatewayBench().parts.ways, briefing: async () => 'Learned' }
+  const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const said: boolean[] = []
   for (const event of [
@@ -397,8 +397,8 @@ test('a session whose start comes twice gets one briefing, and another after a c
 })
 
 test('a session that began before the node gets its briefing once, after a command', async (t) => {
-  const capture = { ...gatewayBench().parts.capture, briefing: async () => 'Learned' }
-  const { app } = gatewayBench({ kind: 'socket', behind: { capture } }).app
+  const ways = { ...gatewayBench().parts.ways, briefing: async () => 'Learned' }
+  const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const briefed = async (session: string, names: readonly string[]): Promise<readonly boolean[]> => {
     const said: boolean[] = []
@@ -509,8 +509,8 @@ test('only as much of a saved output is read as can be answered before the hook 
 
 test('a resumed session gets the briefing only if that has changed', async (t) => {
   let briefing = ''
-  const capture = { ...gatewayBench().parts.capture, briefing: async () => briefing }
-  const { app } = gatewayBench({ kind: 'socket', behind: { capture } }).app
+  const ways = { ...gatewayBench().parts.ways, briefing: async () => briefing }
+  const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const said: boolean[] = []
   for (const [source, text] of [

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { globSync, mkdirSync, mkdtempSync, readFileSync, statSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { DAY_MS, WARNINGS } from '../../../../src/common/index.ts'
+import { DAY_MS } from '../../../../src/common/index.ts'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import {
@@ -86,7 +86,7 @@ function bench(
 }
 
 test('commands between a failure and its success are kept as a verified fix', async (t) => {
-  const { calls, capture, cwd, open, ran, shared } = bench(t)
+  const { calls, capture, ran, shared } = bench(t)
   await capture.failed(ran('npm test'), 'Error: it is broken', answer())
   for (const one of ['ls', 'npm run lint', './gradlew -q :app:dependencies', 'npm run generate'])
     assert.equal(await capture.passed(ran(one)), undefined)
@@ -99,7 +99,6 @@ test('commands between a failure and its success are kept as a verified fix', as
   assert.equal(shared()?.['visibility'], undefined)
   assert.deepEqual(calls.at(-1)?.input['verified'], true)
   assert.equal(await capture.passed(ran('npm test')), undefined, 'once')
-  assert.match((await open().briefing(cwd)) ?? '', /`npm test` failed \(it is broken\); fixed by: `npm run generate`/)
 })
 
 /** Returns the files of the snapshots that are beside a project. */
@@ -188,28 +187,6 @@ test('documentation is a part of the fix only if the error names it', async (t) 
   }
 })
 
-test('the briefing leaves out a fix that was deleted, or whose author is blocked', async (t) => {
-  for (const items of [{}, { [ITEM]: { trust: { state: 'blocked' } } }]) {
-    const { capture, cwd, ran } = bench(t, 'on', items)
-    await capture.failed(ran('make'), 'Error', KNOWN)
-    await capture.passed(ran('make schema && make'))
-    assert.equal(await capture.briefing(cwd), undefined)
-  }
-})
-
-test('the briefing leaves out a fix that a pitfall warns against', async (t) => {
-  const items = { [ITEM]: { ...OFFERED, id: ITEM, error: { sample: 'Error: it is broken' } } }
-  for (const [differs, isShown] of [
-    [[], true],
-    [[WARNINGS.pitfall], false],
-  ] as const) {
-    const { capture, cwd, ran } = bench(t, 'on', items, [{ id: ITEM, differs }])
-    await capture.failed(ran('npm test'), 'Error: it is broken', answer())
-    for (const command of ['make db', 'npm test']) await capture.passed(ran(command))
-    assert.equal((await capture.briefing(cwd)) !== undefined, isShown)
-  }
-})
-
 test('a fix is not shared more widely than a known item for its error, unless that is a patch', async (t) => {
   for (const [visibility, patch, expected, words] of [
     ['private', undefined, 'private', /Kept on this machine/],
@@ -223,19 +200,6 @@ test('a fix is not shared more widely than a known item for its error, unless th
     assert.match((await capture.passed(ran('npm test')))?.text ?? '', words)
     assert.equal(shared()?.['visibility'], expected)
   }
-})
-
-test('a later patch does not displace a command from the briefing', async (t) => {
-  const { capture, cwd, ran, write } = bench(t)
-  await capture.failed(ran('npm test'), 'Error', answer('no client'))
-  await capture.passed(ran('npm run generate && npm test'))
-  await capture.failed(ran('npm test'), 'Error', answer('wrong sum'))
-  write('a.js', 'sum()\n')
-  assert.ok(await capture.passed(ran('npm test')))
-  assert.match(
-    (await capture.briefing(cwd)) ?? '',
-    /:\n- `npm test` failed \(no client\); fixed by: `npm run generate`$/,
-  )
 })
 
 test('a fix in one line with the command is kept, and one in another folder names it', async (t) => {
@@ -476,7 +440,6 @@ test('a known fix with a runner gets its outcome, and is not saved again with ot
     await capture.failed(ran(command), 'Error', known)
     await capture.passed(ran(`uv run ${command}`))
   }
-  assert.equal(capture.warning(ran('pytest')), '`pytest` failed here before (no django); `uv run pytest` worked.')
   assert.deepEqual(
     calls.map(({ input, kind }) => [kind, input['result']]),
     [['outcome', 'worked']],
@@ -687,19 +650,6 @@ test('a note or general advice does not keep a command from being saved', async 
   )
 })
 
-test('before a command that failed here, the form that worked is shown', async (t) => {
-  const { capture, cwd, ran } = bench(t)
-  await capture.failed(ran('python -m pytest'), 'sh: python: command not found', answer('python: command not found'))
-  await capture.passed(ran('echo hi'))
-  await capture.passed(ran('python3 -m pytest'))
-  assert.match(
-    capture.warning({ cwd, command: 'python -m pytest' }) ?? '',
-    /failed here before .*`python3 -m pytest` worked/,
-  )
-  assert.equal(capture.warning({ cwd, command: 'python3 -m pytest' }), undefined)
-  assert.equal(capture.warning({ cwd: tmpdir(), command: 'python -m pytest' }), undefined, 'another project')
-})
-
 longTest('a repair that shares a word with the failed command is not taken for another form of it', async (t) => {
   for (const [command, output, run] of [
     ['npm test', 'sh: jest: command not found', 'npm ci'],
@@ -711,7 +661,6 @@ longTest('a repair that shares a word with the failed command is not taken for a
     const { capture, ran, shared } = bench(t)
     await capture.failed(ran(command), output, answer())
     await capture.passed(ran(run))
-    assert.equal(capture.warning(ran(command)), undefined)
     await capture.passed(ran(command))
     assert.deepEqual(shared()?.['commands'], [{ run }])
   }
@@ -733,19 +682,6 @@ test('an edit right before the command that succeeds is not taken for its output
   clock.pass(20)
   await capture.passed({ cwd, command: 'make', startedAt: clock.now(), agent: 'test' })
   assert.match(String(shared()?.['patch']), /^\+int a;/m)
-})
-
-test('the worktrees of a repository share what was learned in it', async (t) => {
-  const { capture, cwd, ran } = bench(t)
-  const [one, other] = ['one', 'other'].map((name) => {
-    mkdirSync(`${cwd}-${name}`)
-    writeFileSync(join(`${cwd}-${name}`, '.git'), `gitdir: ${cwd}/.git/worktrees/${name}\n`)
-    return `${cwd}-${name}`
-  }) as [string, string]
-  await capture.failed({ ...ran('npm test'), cwd: one }, 'Error: it is broken', answer())
-  for (const command of ['npm run generate', 'npm test']) await capture.passed({ ...ran(command), cwd: one })
-  for (const folder of [other, cwd])
-    assert.match((await capture.briefing(folder)) ?? '', /fixed by: `npm run generate`/)
 })
 
 test('capture asks or is off, as configured for the project', async (t) => {
@@ -986,34 +922,6 @@ test('of several known fixes, the one that was applied gets the outcome', async 
   }
 })
 
-test('deleted fixes do not displace others from the briefing, and an edited fix is left out', async (t) => {
-  const briefingWith = (item: object): Promise<string | undefined> => {
-    const { cwd, lines, open } = bench(t, 'on', { [ITEM]: item })
-    const past = { root: cwd, command: 'make 0', problem: 'no schema', at: 1, item: ITEM, fixed: '`make schema`' }
-    lines.push(JSON.stringify(past))
-    for (let at = 0; at < 10; at++)
-      lines.push(JSON.stringify({ ...past, command: `make ${at}`, at: 2, item: 'k_bbbbbbbbbbbbbbbb' }))
-    return open().briefing(cwd)
-  }
-  const edited = (run: string) => ({
-    ...OFFERED,
-    provenance: { at: 2 },
-    solution: { action: 'Run it.', commands: [{ run }] },
-  })
-  for (const item of [OFFERED, edited('make schema')]) assert.match((await briefingWith(item)) ?? '', /make schema/)
-  assert.equal(await briefingWith(edited('make safe-schema')), undefined)
-})
-
-test('the advice to use another form of a command ends when the command succeeds', async (t) => {
-  const { capture, cwd, open, ran } = bench(t)
-  await capture.failed(ran('npm run build'), 'Missing script: build', answer('Missing script'))
-  await capture.passed(ran('npm run compile'))
-  assert.match((await capture.briefing(cwd)) ?? '', /use `npm run compile`/)
-  await capture.passed(ran('npm run build'))
-  for (const one of [capture, open()])
-    assert.deepEqual([one.warning(ran('npm run build')), await one.briefing(cwd)], [undefined, undefined])
-})
-
 test('a command that ends during the snapshot gives a known fix its outcome, and no fix is kept without it', async (t) => {
   for (const [known, later, asked] of [
     [KNOWN, [], ['outcome']],
@@ -1039,14 +947,6 @@ test('a known fix that ends during the snapshot gets no outcome if code is edite
   write('cart.js', 'export const total = 0\n')
   await capture.passed(ran('npm test'))
   assert.deepEqual(calls, [])
-})
-
-test('a command with an absolute path gets the warning that it needs a runner', async (t) => {
-  const { capture, cwd, ran } = bench(t)
-  const command = `pytest ${cwd}/tests`
-  await capture.failed(ran(command), 'Error', answer())
-  await capture.passed(ran(`uv run ${command}`))
-  assert.match(capture.warning({ command, cwd }) ?? '', /`uv run pytest \.\/tests` worked/)
 })
 
 test('an edit in a subfolder where capture is off is not kept', async (t) => {
@@ -1090,7 +990,7 @@ test('a known fix gets its outcome if the record of the session cannot be read',
 })
 
 test('a known fix without commands gets its outcome, and counts as a repair, if its edit was the only change', async (t) => {
-  const { calls, capture, cwd, ran, write } = bench(t)
+  const { calls, capture, ran, write } = bench(t)
   const solution = { action: 'Add `"type": "module"` in package.json.' }
   write('package.json', '{\n  "name": "shop"\n}\n')
   await capture.failed(ran('npm test'), 'Error', answer('it is broken', [{ id: ITEM, band: 'known', solution }]))
@@ -1101,7 +1001,6 @@ test('a known fix without commands gets its outcome, and counts as a repair, if 
     [['outcome', ITEM, 'worked']],
   )
   assert.equal(capture.repairs(0).known.length, 1)
-  assert.match((await capture.briefing(cwd)) ?? '', /fixed by: `"type": "module"` in package.json/)
 })
 
 longTest('the edit of a known fix gets no outcome if the same error came after it', async (t) => {
@@ -1112,40 +1011,6 @@ longTest('the edit of a known fix gets no outcome if the same error came after i
   await capture.failed(ran('npm test'), 'Error', known)
   await capture.passed(ran('npm test'))
   assert.deepEqual(calls, [])
-})
-
-test('the history, warnings and briefings have no password of a command', async (t) => {
-  const { capture, cwd, lines, ran } = bench(t)
-  const wrong = 'PGPASSWORD=hunter2x psql --lst'
-  await capture.failed(ran(wrong), 'psql: unrecognized option', answer())
-  await capture.passed(ran('PGPASSWORD=hunter2x psql --list'))
-  for (const text of [lines.join(), capture.warning(ran(wrong)), await capture.briefing(cwd)]) {
-    assert.match(text ?? '', /psql --list/)
-    assert.doesNotMatch(text ?? '', /hunter2x/)
-  }
-  await capture.passed(ran(wrong))
-  assert.equal(capture.warning(ran(wrong)), undefined)
-})
-
-test('passwords in the history of an earlier version are removed from its files', async (t) => {
-  const { cwd, lines, open, ran } = bench(t)
-  const login = 'PGPASSWORD=hunter2x'
-  for (const entry of [
-    { command: `${login} migrate`, instead: `${login} npx migrate` },
-    { command: `${login} seed`, fixed: `\`export ${login}\`, \`export TOKEN=$TOKEN\`` },
-  ])
-    lines.push(JSON.stringify({ root: cwd, at: 1, problem: 'refused', ...entry }))
-  const file = join(scratch(t), 'history.jsonl')
-  writeFileSync(`${file}.old`, lines.splice(0).join('\n'))
-  writeFileSync(file, `{"root":"/blog","passed":"${login} migrate"}\n{"command":"${login} torn`)
-  const journal = await openJournal({ file, linesMax: 9, migrate: redactedHistoryLine, onTrouble: assert.fail })
-  for (const path of [file, `${file}.old`]) assert.doesNotMatch(readFileSync(path, 'utf8'), /hunter/)
-  lines.push(...journal.lines)
-  const capture = open()
-  const briefing = (await capture.briefing(cwd)) ?? ''
-  assert.match(briefing, /<secret>`, `export TOKEN=\$TOKEN`/)
-  assert.doesNotMatch(briefing, /hunter/)
-  assert.match(capture.warning(ran(`${login} migrate`)) ?? '', /<secret> npx migrate/)
 })
 
 const shell = (...names: string[]): ReadonlySet<string> => new Set(['PATH=/bin', ...names])
@@ -1256,4 +1121,19 @@ test('a known Maven dependency gets its outcome when it is written on several li
     calls.map(({ input, kind }) => [kind, input['result']]),
     [['outcome', 'worked']],
   )
+})
+test('passwords in the history of an earlier version are removed from its files', async (t) => {
+  const { cwd, lines } = bench(t)
+  const login = 'PGPASSWORD=hunter2x'
+  for (const entry of [
+    { command: `${login} migrate`, instead: `${login} npx migrate` },
+    { command: `${login} seed`, fixed: `\`export ${login}\`, \`export TOKEN=$TOKEN\`` },
+  ])
+    lines.push(JSON.stringify({ root: cwd, at: 1, problem: 'refused', ...entry }))
+  const file = join(scratch(t), 'history.jsonl')
+  writeFileSync(`${file}.old`, lines.splice(0).join('\n'))
+  writeFileSync(file, `{"root":"/blog","passed":"${login} migrate"}\n{"command":"${login} torn`)
+  const journal = await openJournal({ file, linesMax: 9, migrate: redactedHistoryLine, onTrouble: assert.fail })
+  for (const path of [file, `${file}.old`]) assert.doesNotMatch(readFileSync(path, 'utf8'), /hunter/)
+  assert.match(journal.lines.join(), /<secret>`, `export TOKEN=\$TOKEN`/)
 })

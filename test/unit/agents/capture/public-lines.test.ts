@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { causeOf, fixOf } from '../../../../src/agents/capture/cause.ts'
+import { causeOf } from '../../../../src/agents/capture/cause.ts'
+import { fixOf } from '../../../../src/agents/capture/fix.ts'
 
 /** Returns the fix that is kept when the only change between a failure and its success is the edit of one file. */
 function fixFor(file: string, before: string, after: string): ReturnType<typeof fixOf> {
