@@ -35,6 +35,8 @@ export interface ItemChange {
 export interface Edit extends ItemChange {
   /** JSON merge patch (RFC 7396) of the item. */
   readonly patch: Fields
+  /** The patch only describes the same solution better, so its outcomes still count. */
+  readonly isSameSolution?: boolean | undefined
 }
 
 export interface VersionChange extends ItemChange {
@@ -59,7 +61,7 @@ const FIXED: Readonly<Record<string, string>> = {
 }
 
 /** edited returns the redacted item with a JSON merge patch applied. Throws if the result is not a valid item. */
-export function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf>) {
+export function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf>, isSameSolution = false) {
   checkFields(old, patch)
   const { error, ...rest } = patch
   const clean = redactDeep(plainDeep(rest))
@@ -81,7 +83,7 @@ export function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf
   const isDerived = old.error !== undefined && given.title === titleFrom(old.error)
   const item = isDerived && given.error ? { ...given, title: titleFrom(given.error) || given.title } : given
   return {
-    ...checkedItem(withRisks(withSolutionId(old, item))),
+    ...checkedItem(withRisks(withSolutionId(old, item, isSameSolution))),
     redacted: summed([...clean.found, ...read.found, ...found]),
   }
 }
@@ -173,7 +175,8 @@ export const editItem = (node: RequestContext, input: Edit): Steps<Changed> =>
   change(node, input, (history) => {
     checkNotDisplaced(history, input)
     const { present } = history
-    return { text: edited(liveItem(present), input.patch, editingOf(node, input)), replaces: [present] }
+    const text = edited(liveItem(present), input.patch, editingOf(node, input), input.isSameSolution)
+    return { text, replaces: [present] }
   })
 
 export const deleteItem = (node: RequestContext, input: ItemChange): Steps<Changed> =>

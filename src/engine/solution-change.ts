@@ -56,9 +56,9 @@ const hashOf = (item: Item): bigint =>
  * XOR of the hashes of the first solution and this one, so a solution that comes back gets its id again, and the first
  * one has none.
  */
-export function withSolutionId(old: Item, next: Item): Item {
+export function withSolutionId(old: Item, next: Item, isSame = false): Item {
   const before = BigInt(`0x${/^[\da-f]+$/.exec(old.provenance.solution_id ?? '')?.[0] ?? 0}`)
-  const id = isReplaced(old, next) ? before ^ hashOf(old) ^ hashOf(next) : before
+  const id = !isSame && isReplaced(old, next) ? before ^ hashOf(old) ^ hashOf(next) : before
   return id === 0n ? next : { ...next, provenance: { ...next.provenance, solution_id: id.toString(16) } }
 }
 

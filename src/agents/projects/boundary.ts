@@ -4,13 +4,14 @@ import {
   Coalescer,
   firstChars,
   type ItemId,
+  joinLines,
   lastChars,
   narrowest,
   readJson,
   RecentMap,
   type Visibility,
 } from '../../common/index.ts'
-import type { Ask, NewItem, OutcomeInput, RequestMap, Shared } from '../../engine/index.ts'
+import type { Ask, Item, NewItem, OutcomeInput, RequestMap, Shared } from '../../engine/index.ts'
 import { redactDeep } from '../../safety/index.ts'
 import { shapeOfItem } from '../../shape/index.ts'
 import type { Projects } from './projects.ts'
@@ -31,6 +32,18 @@ export interface Place {
 /** A saved item. `waits`: it is private until its project is a team project. */
 export type Saved = Shared & { readonly waits?: true }
 
+/** The fields of a captured fix that can be added or changed later. */
+export interface Amendment {
+  readonly solution?: Partial<Pick<NonNullable<Item['solution']>, 'action' | 'cause'>>
+  readonly text?: string
+}
+
+/** A private item, and the shared shape that lacks a part of it. */
+interface Pair {
+  readonly id: ItemId
+  readonly shared: ItemId
+}
+
 /** A private item, and its shape that is shared later. */
 interface Waiting {
   readonly project: string
@@ -43,8 +56,13 @@ interface Waiting {
 
 /** Beyond this number the oldest stay private. */
 const WAITING_MAX = 1_000
+/** Saved items whose failure is remembered for an amendment. */
+const SAVED_MAX = 50
 /** Failures whose values an agent may repeat: projects, failures in each, and characters from both ends of each. */
 const FAILURES = { projectsMax: 20, max: 5, endChars: 32 * 1024 } as const
+
+/** The parts of a fix whose values an amendment may repeat. */
+type Source = Pick<NewItem, 'commands' | 'error' | 'patch' | 'verify'>
 
 interface BoundaryParts {
   readonly ask: Ask
@@ -61,12 +79,16 @@ interface BoundaryParts {
 export class Boundary {
   readonly #parts: BoundaryParts
   #waiting: readonly Waiting[]
+  #pairs: readonly Pair[]
+  readonly #saved = new RecentMap<ItemId, Source>(SAVED_MAX)
   readonly #failures = new RecentMap<string, readonly string[]>(FAILURES.projectsMax)
   readonly #releases = new Coalescer(() => this.#release())
 
   constructor(parts: BoundaryParts) {
     this.#parts = parts
-    this.#waiting = (readJson(parts.stored) as { waiting?: Waiting[] } | undefined)?.waiting ?? []
+    const stored = readJson(parts.stored) as { waiting?: Waiting[]; pairs?: Pair[] } | undefined
+    this.#waiting = stored?.waiting ?? []
+    this.#pairs = stored?.pairs ?? []
   }
 
   /** Returns the project whose standing decides about a place; undefined if nothing of it may ever leave. */
@@ -78,17 +100,20 @@ export class Boundary {
 
   /** Remembers a failed command with its output, in memory only. */
   failed(folder: string, output: string): void {
-    const { endChars, max } = FAILURES
     const root = repositoryOf(folder)
-    const ends =
-      output.length > 2 * endChars ? `${firstChars(output, endChars)}\n${lastChars(output, endChars)}` : output
-    // Copied, because a slice of a string keeps the whole log in memory.
-    const all = new Set([...(this.#failures.get(root) ?? []), structuredClone({ ends }).ends])
-    this.#failures.set(root, [...all].slice(-max))
+    const all = new Set([...(this.#failures.get(root) ?? []), endsOf(output)])
+    this.#failures.set(root, [...all].slice(-FAILURES.max))
   }
 
   /** Saves a captured fix, or what an agent wrote. */
   async save(item: NewItem, place: Place): Promise<Saved> {
+    const saved = await this.#save(item, place)
+    const { commands, error, patch, verify } = item
+    this.#saved.set(saved.id, { commands, error: error && endsOf(error), patch, verify })
+    return saved
+  }
+
+  async #save(item: NewItem, place: Place): Promise<Saved> {
     const { ask, projects } = this.#parts
     const project = await this.projectOf(place)
     const visibility = narrowest([
@@ -100,8 +125,9 @@ export class Boundary {
       project !== undefined && visibility !== 'private' && (await this.#shapeOf({ ...item, visibility }, place))
     if (!made) return keep()
     if (projects.isTeam(project)) {
-      if (made.isPartial) await keep()
+      const whole = made.isPartial ? await keep() : undefined
       const shared = await ask('share', made.shape)
+      if (whole) this.#pair(whole.id, shared.id)
       return made.isPartial ? { ...shared, note: shared.note ?? PARTIAL } : shared
     }
     const kept = await keep()
@@ -109,6 +135,47 @@ export class Boundary {
     const { version } = await ask('get', kept.id)
     this.#wait([...this.#waiting.filter(({ id }) => id !== kept.id), { project, id: kept.id, version, ...made }])
     return { ...kept, waits: true }
+  }
+
+  /**
+   * Changes a captured fix: its private item gets the whole change, and its shared or waiting shape gets it without the
+   * values of the failure. Outcomes keep counting. Returns false if the item is gone, or may not be changed from there.
+   */
+  async amend(id: ItemId, change: Amendment, place: Place): Promise<boolean> {
+    const { ask } = this.#parts
+    const pair = this.#pairs.find((one) => one.id === id || one.shared === id)
+    const ids = pair ? [pair.id, pair.shared] : [id]
+    const items = (await Promise.all(ids.map((one) => ask('get', one).catch(unlessMissing)))).flatMap((item) =>
+      item && !item.newer ? item : [],
+    )
+    const whole = items.find(({ scope }) => scope?.visibility === 'private')
+    const shared = (await this.isTeam(place)) ? items.find((item) => item !== whole) : undefined
+    const source = this.#saved.get(id) ?? (whole && { ...whole.solution, error: whole.error?.sample })
+    const shaped = await this.#shapeOfChange(change, source, place)
+    const edit = ({ id, provenance: { agent }, version }: (typeof items)[number], patch: Amendment) =>
+      ask('edit', { id, patch: { ...patch }, expected: version, source: 'capture', agent, isSameSolution: true })
+    if (whole) {
+      const { version } = await edit(whole, change)
+      const { solution, ...fields } = shaped
+      const amended = (one: Waiting): Waiting => ({
+        ...one,
+        version,
+        shape: { ...one.shape, ...solution, ...fields },
+        isPartial: one.isPartial || !isDeepStrictEqual(change, shaped),
+      })
+      const isAffected = (one: Waiting): boolean => one.id === whole.id && one.version === whole.version
+      this.#wait(this.#waiting.map((one) => (isAffected(one) ? amended(one) : one)))
+    }
+    if (shared) await edit(shared, shaped)
+    return (whole ?? shared) !== undefined
+  }
+
+  /** If the failure is forgotten, as after a restart, whatever looks like a value in the change is removed. */
+  async #shapeOfChange(change: Amendment, source: Source | undefined, place: Place): Promise<Amendment> {
+    const { solution, text } = change
+    const { commands, error = joinLines(solution?.cause, solution?.action, text), patch, verify } = source ?? {}
+    const { fields } = await this.withoutValues({ change, commands, error, patch, verify }, place)
+    return redactDeep(fields.change).value
   }
 
   /** Returns undefined if nothing would be left of the item's error. */
@@ -171,17 +238,33 @@ export class Boundary {
           await ask('delete', { id: one.id, source: 'api' })
           replaced(one.id, shared.id)
         }
+        if (shared && one.isPartial) this.#pair(one.id, shared.id)
         this.#wait(this.#waiting.filter((other) => other !== one))
       }
   }
 
+  #pair(id: ItemId, shared: ItemId): void {
+    if (id === shared) return
+    this.#pairs = [...this.#pairs.filter((one) => one.id !== id), { id, shared }].slice(-WAITING_MAX)
+    this.#wait(this.#waiting)
+  }
+
   #wait(waiting: readonly Waiting[]): void {
     this.#waiting = waiting.slice(-WAITING_MAX)
-    this.#parts.write(JSON.stringify({ v: 1, waiting: this.#waiting }))
+    this.#parts.write(JSON.stringify({ v: 1, waiting: this.#waiting, pairs: this.#pairs }))
   }
 }
 
 const PARTIAL = 'values and source code were left out; the full text stays on this machine'
+
+/** Returns both ends of an output. They are copied, because a slice of a string keeps the whole log in memory. */
+function endsOf(output: string): string {
+  const { endChars } = FAILURES
+  const isLong = output.length > 2 * endChars
+  return structuredClone({
+    ends: isLong ? `${firstChars(output, endChars)}\n${lastChars(output, endChars)}` : output,
+  }).ends
+}
 
 function unlessMissing(error: unknown): undefined {
   if ((error as { readonly code?: string }).code !== 'SWARM_NOT_FOUND') throw error

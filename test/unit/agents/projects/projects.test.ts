@@ -194,6 +194,24 @@ test('the author keeps a step whose argument does not travel; only committed or 
   assert.ok((await runsOn('a')).includes('./fix.sh ledger globex'))
 })
 
+for (const when of ['shared', 'waiting', 'restarted'])
+  test(`an amendment reaches the private fix whole and its shape without values, and outcomes still count: ${when}`, async (t) => {
+    const { answerOn, ask, boundary, itemsOn, open, place, projects } = machine(t)
+    if (when !== 'waiting') projects.decide(SHOP, 'share')
+    const { id } = await boundary.save(fix('./fix.sh ledger globex'), place)
+    await boundary.report({ of: id, result: 'worked', verified: true }, place)
+    const solution = { cause: 'The tenant jsmith lacks a row.', action: 'Add the row of globex.' }
+    const amending = when === 'restarted' ? open() : boundary
+    assert.ok(await amending.amend(id, { solution }, place))
+    const item = await ask('get', id)
+    assert.equal(!item.newer && item.trust.evidence.worked, 1)
+    projects.decide(SHOP, 'share')
+    await amending.release()
+    assert.equal((await answerOn('b'))[0]?.solution?.cause, 'The tenant <value> lacks a row.')
+    assert.doesNotMatch(JSON.stringify(await itemsOn('b')), /jsmith|globex/)
+    assert.match(JSON.stringify(await itemsOn('a')), /Add the row of globex/)
+  })
+
 test("variables and a subfolder's file narrow what leaves a team project, for good", async (t) => {
   const { boundary, itemsOn, place, projects, root } = machine(t)
   projects.decide(SHOP, 'share')
