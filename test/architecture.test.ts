@@ -114,6 +114,7 @@ const modules: Readonly<Record<string, Rules>> = {
   operations: {
     may: [
       'agents/capture',
+      'agents/clients',
       'agents/folders',
       'agents/projects',
       'agents/runs',
@@ -128,6 +129,7 @@ const modules: Readonly<Record<string, Rules>> = {
       'personality',
       'render',
       'reports',
+      'resolve',
       'safety',
       'safety/shown',
     ],

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { TEXT } from './fields.ts'
-import { handlerOf, HookBody, HookQuery } from './hook-events.ts'
+import { HookBody, HookQuery } from './hook-call.ts'
+import { handlerOf } from './hook-delivery.ts'
 import { operation } from './operation.ts'
 
 export const hooksOperations = [

@@ -30,8 +30,7 @@ export function hookEvents(given: unknown): readonly unknown[] {
 
 function translated(given: Fields): Fields {
   const event = { ...given }
-  for (const client of CLIENTS)
-    Object.assign(event, defined(client.hookFields?.(event, { exitCodeIn, withoutWrapping }) ?? {}))
+  for (const client of CLIENTS) Object.assign(event, defined(client.hookFields?.(event) ?? {}))
   const name = event['hook_event_name']
   const input = parsed(event['tool_input'])
   // A session-start event has no id, so one is made up to detect duplicates.
@@ -64,7 +63,7 @@ export function hookAnswer(client: string | undefined, event: string, text: stri
 
 const OUTPUTS: readonly OutputForms[] = [
   {
-    lines: [/\[?(?:Process|Command) exited with code \d+\]?/],
+    lines: [/(?:\[|\[?Process |\[?Command )exited with code \d+\]?/],
     unfinished: [
       /(?:Note: )?[Cc]ommand (?:running in background|moved to (?:the )?background)/,
       /(?:Note: )?[Cc]ommand (?:did not complete|timed out|exceeded timeout)/,
@@ -76,7 +75,7 @@ const ofAll = (kind: 'lines' | 'notStarted' | 'prefixes' | 'unfinished'): string
   anyPattern(OUTPUTS.flatMap((one) => one[kind]))
 
 const EXIT_CODE =
-  /^(?:Exit Code: |Error: Exit code |Exit code |Process exited with code |\[?Command exited with code )(-?\d+)\]?$/im
+  /^(?:Exit Code: |Error: Exit code |Exit code |Process exited with code |\[?Command exited with code |\[exited with code )(-?\d+)\]?$/im
 const WRAPPING = new RegExp(`^${ofAll('lines')}$\\n?|^${ofAll('prefixes')}`, 'gim')
 const UNFINISHED = new RegExp(`^${ofAll('unfinished')}`, 'm')
 /** Tool results for a command that the agent never started or the user stopped; they are not errors of the command. */
@@ -124,10 +123,10 @@ export async function savedOutput({ tool_response: response }: Fields): Promise<
 export const ranUntilTimeout = (output: string, exit = exitCodeIn(output)): boolean =>
   exit === TIMED_OUT && !showsError(withoutWrapping(output))
 
-/** Returns whether a command has printed no error, and has not finished. */
+/** Returns whether a command runs on, or was ended from outside. Without an exit code, no output makes that a failure. */
 export function isUnfinished(response: unknown): boolean {
   const text = textIn(response)
-  return 'backgroundTaskId' in fields(response) || (UNFINISHED.test(text) && !(showsError(text) && looksFailed(text)))
+  return 'backgroundTaskId' in fields(response) || (UNFINISHED.test(text) && !(exitCodeIn(text) && showsError(text)))
 }
 
 /** Like `isUnfinished`, for an event. Cursor sends no output for a background command. */

@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { upFrom } from '../../common/files/index.ts'
 import { type Fields, fields, objects } from '../../common/index.ts'
-import type { Client, Place } from './client.ts'
+import type { Client, EntryTarget, HookCommand, Place, Scope } from './client.ts'
+import { textIn } from './events.ts'
 import {
   edit,
   filesIn,
@@ -30,19 +31,14 @@ export const claude: Client = {
       ['mcpServers'],
       stdioEntry(server),
     ),
-  hooks: (scope, place, hook) =>
-    hooksAt(
-      fileOf(HOME, scope, place, 'settings.json'),
-      ['PreToolUse', 'PostToolUse', 'PostToolUseFailure'],
-      'Bash',
-      commandHook(hook()),
-    ),
+  hooks,
   instructions: (scope, place) => topFileOf(HOME, scope, place, 'CLAUDE.md'),
   fallbacks,
   home: HOME,
   settingsFiles: /\/(?:\.claude|\.mcp)\.json[^/]*$/,
   moved: ({ home }) => [[join(home, '.claude.json'), '/.claude.json']],
   variables: /CLAUDE.*/,
+  hookFields,
   leavesSandbox: (args) => args['dangerouslyDisableSandbox'] === true,
   savedOutput(response) {
     const file = fields(response)['persistedOutputPath']
@@ -59,6 +55,28 @@ export const claude: Client = {
     for (const file of filesIn(HOME.of(user), 'projects/**/*.jsonl')) yield eventsIn(jsonLines(file))
   },
   userTurn,
+}
+
+function hooks(scope: Scope, place: Place, hook: HookCommand): readonly EntryTarget[] {
+  const file = fileOf(HOME, scope, place, 'settings.json')
+  const own = commandHook(hook())
+  const afterReading = { matcher: 'Read', hooks: [{ ...own, if: 'Read(//**/tasks/*.output)' }] }
+  return [
+    ...hooksAt(file, ['PreToolUse', 'PostToolUse', 'PostToolUseFailure'], 'Bash', own),
+    { file, format: 'json', path: ['hooks', 'PostToolUse'], entry: afterReading, position: 1 },
+  ]
+}
+
+/** The file with the output of a background command. A command also goes to the background at its time-out. */
+const TASK_OUTPUT = /\/tasks\/(\w+)\.output\b/
+
+/** The agent reads a background command's output with the tool `Read`, or with a command such as `tail`. */
+function hookFields({ hook_event_name: name, tool_input: input, tool_response: response }: Fields): Fields {
+  const { command, file_path: file } = fields(input)
+  const { backgroundTaskId: started, file: read } = fields(response)
+  const id = name === 'PostToolUse' && !started ? TASK_OUTPUT.exec(textIn(file ?? command))?.[1] : undefined
+  if (id === undefined) return { background_id: started }
+  return { background_id: id, reads_background: true, tool_response: fields(read)['content'] }
 }
 
 const claudeSettings = ({ env, home }: Place): string => join(env['CLAUDE_CONFIG_DIR'] || home, '.claude.json')
@@ -82,7 +100,7 @@ function userTurn({ isCompactSummary, isMeta, message, type }: Fields): UserTurn
 
 /** Returns whether a call may edit files without showing how: a subagent that is not only reading, or an MCP tool. */
 const mayEdit = ({ input, name }: Fields): boolean =>
-  /^(?:Task|Agent)$/.test(textOf(name))
+  /^(?:Task|Agent|Workflow)$/.test(textOf(name))
     ? !/^(?:Explore|Plan)$/.test(textOf(fields(input)['subagent_type']))
     : /^NotebookEdit$|^mcp__.*__(?:edit|write|replace|move)/.test(textOf(name))
 

@@ -46,6 +46,8 @@ export interface EntryTarget {
   readonly format: 'json' | 'toml'
   readonly path: readonly string[]
   readonly entry: object
+  /** For a hook: how many of our hooks come before it in the same list. */
+  readonly position?: number
 }
 
 /** A file that only mcp-swarm writes. */
@@ -107,10 +109,20 @@ interface PrivateFiles {
  * clients see every event, and each must leave the events of others alone.
  */
 interface HookForms {
+  /** Returns true for an event that only this client sends. The next two members apply to such events. */
+  isSender?(event: Fields): boolean
+  /** Name of the event whose answer cannot carry a text. */
+  readonly ignoresTextAt?: string
+  /** True if only its transcript has the exit code and the folder of a command. */
+  readonly endsInTranscript?: true
   /** Returns events with the fields of Claude Code for an event of an entirely different form. */
   hookEvents?(given: Fields): readonly Fields[] | undefined
-  /** Returns the fields of Claude Code that the client names or fills differently. Undefined keeps a field, null drops it. */
-  hookFields?(event: Fields, output: OutputReader): Fields
+  /**
+   * Returns the fields of Claude Code that the client names or fills differently. Undefined keeps a field, null drops it.
+   * Two fields are ours: `reads_background` marks an event whose response is the output so far of a background command,
+   * and `background_id` names that command there and in the event of its start.
+   */
+  hookFields?(event: Fields): Fields
   /** Returns `text` as the client expects it. `usual` is the answer for Claude Code. */
   hookAnswer?(text: string, usual: object): object
   /** Returns the files that an event of an edit tool names. */

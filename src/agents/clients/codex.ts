@@ -46,6 +46,8 @@ export const codex: Client = {
   fallbacks,
   home: HOME,
   variables: /CODEX_.*/,
+  isSender: (event) => 'turn_id' in event,
+  endsInTranscript: true,
   leavesSandbox,
   output: {
     lines: [
@@ -59,7 +61,8 @@ export const codex: Client = {
     notStarted: [/aborted by user|execution error: |exec[ _]command (?:failed|rejected)|write_stdin failed/],
   },
   *sessions(user, reader) {
-    for (const file of filesIn(HOME.of(user), 'sessions/**/*.jsonl')) yield eventsIn(jsonLines(file), reader)
+    for (const file of filesIn(HOME.of(user), '{archived_,}sessions/**/*.jsonl{,.zst}'))
+      yield eventsIn(jsonLines(file), reader)
   },
   userTurn,
 }

@@ -29,11 +29,14 @@ export const copilot: Client = {
   home: HOME,
   settingsFolders: /(?:\.config|\.local\/share)\/github-copilot|\.github\/copilot/,
   settingsFiles: /\/\.github\/hooks\//,
-  hookFields(event, output) {
+  hookFields(event) {
     const response = event['tool_response'] ?? event['tool_result']
-    // Copilot CLI waits 30 s for a command. `read_bash` brings its end, which counts as a failure of an unknown command.
-    const isLateFailure = event['tool_name'] === 'read_bash' && output.exitCodeIn(textIn(response))
-    return { tool_response: response, tool_name: isLateFailure ? null : undefined }
+    return {
+      tool_response: response,
+      // Copilot CLI waits 30 s for a command. `read_bash` brings the rest.
+      reads_background: event['tool_name'] === 'read_bash' || undefined,
+      background_id: /^<(?:command [a-z ]+ )?shellId: (\w+)/m.exec(textIn(response))?.[1],
+    }
   },
   // VS Code reads the same file of hooks, and Claude Code's form.
   hookAnswer: (text, usual) => ({ ...usual, additionalContext: text }),

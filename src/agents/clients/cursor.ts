@@ -12,12 +12,12 @@ export const cursor: Client = {
   folders: (place) => [HOME.of(place)],
   entry: (scope, place, server) => json(fileOf(HOME, scope, place, 'mcp.json'), ['mcpServers'], plainEntry(server)),
   hooks: (scope, place, hook) =>
-    ['sessionStart', 'postToolUse', 'postToolUseFailure'].map((event) => ({
+    ['sessionStart', 'preToolUse', 'postToolUse', 'postToolUseFailure'].map((event) => ({
       file: fileOf(HOME, scope, place, 'hooks.json'),
       format: 'json',
       path: ['hooks', event],
       entry: {
-        command: hook('cursor'),
+        command: event === 'preToolUse' ? withoutDecision(hook('cursor')) : hook('cursor'),
         ...(event === 'sessionStart' ? {} : { matcher: 'Shell' }),
         timeout: HOOK_S_MAX,
       },
@@ -28,9 +28,17 @@ export const cursor: Client = {
   home: HOME,
   settingsFolders: /(?:\.config|\.local\/share)\/cursor|cursor\/user/,
   variables: /CURSOR_.*/,
+  isSender: (event) => isOfCursor(event),
+  ignoresTextAt: 'PreToolUse',
   hookFields,
   hookAnswer: (text) => ({ additional_context: text }),
 }
+
+/**
+ * Cursor reads the output of a hook before a command as a permission: an empty one may block the command, and "allow" may
+ * skip the user's approval. After exit code 1 it decides as it would without the hook.
+ */
+const withoutDecision = (command: string): string => `{ ${command}; } >/dev/null; exit 1`
 
 /** Returns whether an event comes from Cursor, which runs Claude Code's hooks as well as its own. */
 export const isOfCursor = (event: Fields): boolean => 'workspace_roots' in event

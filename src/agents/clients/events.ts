@@ -27,7 +27,8 @@ export function textIn(value: unknown, levelsLeft = LEVELS_MAX): string {
 
 /** Returns the folder of a command: that of the session, unless the arguments of the agent's tool name another. */
 export function folderOf(cwd: unknown, args: Fields): unknown {
-  const folder = args['workdir'] ?? args['dir_path'] ?? args['directory'] ?? args['cwd']
+  const folder =
+    args['workdir'] ?? args['dir_path'] ?? args['directory'] ?? (args['cwd'] || args['working_directory'])
   return typeof cwd === 'string' && typeof folder === 'string' ? resolve(cwd, folder) : cwd
 }
 

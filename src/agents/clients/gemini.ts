@@ -49,6 +49,8 @@ export const geminiLike = (
 export const gemini: Client = {
   ...geminiLike('gemini', 'Gemini CLI', HOME, 'GEMINI.md', ['BeforeTool', 'AfterTool']),
   variables: /GEMINI_.*/,
+  isSender: (event) => event['hook_event_name'] === 'BeforeTool',
+  ignoresTextAt: 'BeforeTool',
   output: {
     block: /<hook_context>(?:(?!<hook_context>)[\s\S])*?<\/hook_context>/g,
     lines: [

@@ -2,6 +2,6 @@ export type { Client, EntryTarget, HookCommand, HookTarget, OutputForms, Place, 
 export { endInSession } from './codex.ts'
 export { isOfCursor } from './cursor.ts'
 export { defined, folderOf, parsed, textIn } from './events.ts'
-export { AGENT_FOLDERS, anyPattern, CLIENTS } from './list.ts'
+export { AGENT_FOLDERS, anyPattern, CLIENTS, senderOf } from './list.ts'
 export { saysUserActed, type SessionEvent, timeOf, UNSEEN } from './session.ts'
 export { HOOK } from './settings.ts'

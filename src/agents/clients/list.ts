@@ -1,3 +1,4 @@
+import type { Fields } from '../../common/index.ts'
 import { agentsMd } from './agents-md.ts'
 import { claude } from './claude.ts'
 import type { Client } from './client.ts'
@@ -23,6 +24,9 @@ export const CLIENTS: readonly Client[] = [
   cline,
   agentsMd,
 ]
+
+/** Returns the client that sent a hook event, if the event shows it. */
+export const senderOf = (event: Fields): Client | undefined => CLIENTS.find((one) => one.isSender?.(event))
 
 /** Names of the folders that agents have in a project. */
 export const AGENT_FOLDERS: readonly string[] = CLIENTS.flatMap((one) => one.home?.name ?? one.projectFolder ?? [])

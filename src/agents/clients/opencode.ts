@@ -4,7 +4,7 @@ import Database from 'better-sqlite3'
 import { upFrom } from '../../common/files/index.ts'
 import { type Fields, fields, readJson } from '../../common/index.ts'
 import type { Client, Home, Place, User } from './client.ts'
-import { folderOf, isEditTool, parsed, patchedFiles } from './events.ts'
+import { first, folderOf, isEditTool, parsed, patchedFiles } from './events.ts'
 import { edit, pastCommand, patched, type SessionEvent, textOf } from './session.ts'
 import { fileOf, json, SERVER_NAME, topFileOf, withEnv } from './settings.ts'
 
@@ -79,8 +79,8 @@ async function post(event) {
 async function announce({ id, sessionID, tool }, cwd, input) {
   if (!['bash', 'shell'].includes(tool)) return
   const event = { hook_event_name: 'PreToolUse', session_id: sessionID, tool_use_id: id, cwd }
-  await post({ ...event, tool_input: input }).catch(() => {})
-  started.set(id, Date.now())
+  const text = await post({ ...event, tool_input: input }).catch(() => {})
+  started.set(id, { at: Date.now(), text })
 }
 
 async function answerTo({ id, sessionID, tool }, cwd, input, output, exit) {
@@ -90,15 +90,16 @@ async function answerTo({ id, sessionID, tool }, cwd, input, output, exit) {
   if (['edit', 'write', 'patch', 'apply_patch'].includes(tool))
     await post({ hook_event_name: 'PostToolUse', cwd, tool_name: tool, tool_input: input }).catch(() => {})
   if (!['bash', 'shell'].includes(tool) || output === undefined) return undefined
-  return post({
+  const text = await post({
     hook_event_name: 'PostToolUse',
     session_id: sessionID,
     cwd,
     tool_input: { command: input.command, workdir: input.workdir },
-    started: begun,
+    started: begun?.at,
     exit_code: exit ?? undefined,
     tool_response: output,
   })
+  return [begun?.text, text].filter(Boolean).join('\\n')
 }
 
 const plugin = {
@@ -127,19 +128,31 @@ export { plugin as default }
 export const McpSwarm = plugin.server
 `
 
+/** Queries for the calls of tools. OpenCode 1 has a row for each, and OpenCode 2 a list in each message. */
+const CALLS = [
+  `SELECT part.data, session_id, part.time_created AS at, directory
+   FROM part JOIN session ON session.id = session_id ORDER BY part.time_created`,
+  `SELECT part.value AS data, session_id, message.time_created AS at, directory
+   FROM session_message AS message JOIN session_v2 ON session_v2.id = session_id, json_each(message.data, '$.content') AS part
+   WHERE message.type = 'assistant' ORDER BY seq, part.key`,
+]
+
 function* sessions({ env, home }: User): Generator<readonly SessionEvent[]> {
   const file = join(env['XDG_DATA_HOME'] || join(home, '.local', 'share'), 'opencode', 'opencode.db')
-  let rows: readonly Fields[] = []
+  // A session that is in the tables of both versions is read once.
+  const byId = new Map(CALLS.flatMap((query) => [...Map.groupBy(rowsOf(file, query), (row) => row['session_id'])]))
+  for (const session of byId.values()) yield session.flatMap(eventsOf)
+}
+
+/** Returns no rows if the database or a table is missing. */
+function rowsOf(file: string, query: string): readonly Fields[] {
   try {
     using open = new DisposableStack()
     const database = open.adopt(new Database(file, { readonly: true }), (one) => one.close())
-    const query =
-      'SELECT part.data, part.session_id, part.time_created AS at, session.directory FROM part JOIN session ON session.id = part.session_id ORDER BY part.time_created'
-    rows = database.prepare<[], Fields>(query).all()
+    return database.prepare<[], Fields>(query).all()
   } catch {
-    return
+    return []
   }
-  for (const session of Map.groupBy(rows, (row) => row['session_id']).values()) yield session.flatMap(eventsOf)
 }
 
 function eventsOf({ at, data, directory }: Fields): readonly SessionEvent[] {
@@ -147,11 +160,13 @@ function eventsOf({ at, data, directory }: Fields): readonly SessionEvent[] {
   const state = fields(part['state'])
   const input = fields(state['input'])
   if (part['type'] !== 'tool' || state['status'] !== 'completed') return []
-  if (part['tool'] === 'apply_patch') return patched(input['patchText'], at)
-  // Tools that only read have a `filePath` too.
+  if (input['patchText'] !== undefined) return patched(input['patchText'], at)
+  // Tools that only read have a path too.
   const written = input['newString'] ?? input['content']
-  if (part['tool'] !== 'bash')
-    return written === undefined ? [] : edit(input['filePath'], input['oldString'], written, at)
+  if (!/^(?:bash|shell)$/.test(textOf(part['tool'] ?? part['name'])))
+    return written === undefined ? [] : edit(input['filePath'] ?? input['path'], input['oldString'], written, at)
   const hasFailed = fields(state['metadata'])['exit'] !== 0
-  return pastCommand(folderOf(directory, input), input['command'], textOf(state['output']), hasFailed, at)
+  // The further parts of `content` are notices, of OpenCode and of our plugin.
+  const printed = textOf(state['output'] ?? first(state['content']))
+  return pastCommand(folderOf(directory, input), input['command'], printed, hasFailed, at)
 }

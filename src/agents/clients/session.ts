@@ -1,5 +1,6 @@
-import { globSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { zstdDecompressSync } from 'node:zlib'
 import { readText } from '../../common/files/index.ts'
 import { type Fields, fields, isObject, readJson } from '../../common/index.ts'
 
@@ -41,7 +42,16 @@ export const filesIn = (cwd: string, pattern: string): readonly string[] =>
   globSync(pattern, { cwd }).map((name) => join(cwd, name))
 
 export const jsonLines = (file: string): readonly Fields[] =>
-  readText(file).split('\n').map(readJson).filter(isObject)
+  (file.endsWith('.zst') ? decompressed(file) : readText(file)).split('\n').map(readJson).filter(isObject)
+
+/** Returns an empty text for a file that cannot be read. */
+function decompressed(file: string): string {
+  try {
+    return zstdDecompressSync(readFileSync(file)).toString()
+  } catch {
+    return ''
+  }
+}
 
 export const textOf = (value: unknown): string => {
   if (typeof value === 'string') return value

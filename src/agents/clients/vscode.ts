@@ -57,6 +57,7 @@ export const vscode: Client = {
     hook_event_name: event['hook_event_name'] ?? event['hookEventName'],
     session_id: event['session_id'] ?? event['sessionId'],
     tool_input: NO_SHELL.has(event['tool_name']) ? null : undefined,
+    reads_background: event['tool_name'] === 'get_terminal_output' || undefined,
     is_interrupt: NOT_RUN.test(textIn(event['tool_response'])) || undefined,
   }),
   savedOutput: savedIn(/^Large tool result \([^\n/]*: (\/.*)/, /\/chat-session-resources\/.+\/content\.txt$/),
@@ -65,7 +66,8 @@ export const vscode: Client = {
     lines: [/Command produced no output/],
     unfinished: [
       /(?:Command|Note: .*) is (?:now )?running in terminal/,
-      /Note: This terminal execution was moved/,
+      // VS Code states no exit code 0, but names the terminal in a note whenever a command has not ended by itself.
+      /Note: (?!The tool simplified).*\bterminal (?:ID|execution)/,
       /Large tool result/,
     ],
   },

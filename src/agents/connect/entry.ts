@@ -80,12 +80,12 @@ export function withoutFile(text: string, file: string): string | undefined {
 }
 
 /** Appends our hook to a list of hooks, or replaces an older version of it. */
-export function withHook(text: string, { entry, file, path }: EntryTarget): string {
+export function withHook(text: string, { entry, file, path, position }: EntryTarget): string {
   const tree = text.trim() === '' ? undefined : jsonTree(text, file)
   const list = tree && findNodeAtLocation(tree, [...path])
   if (list === undefined) return jsonWith(text, { file, format: 'json', path, entry: [entry] })
   if (list.type !== 'array') throw unreadable(file, `${path.join('.')} is not a list`)
-  const own = ownHookIn(text, list)
+  const own = ownHookIn(text, list, position)
   if (own) {
     const shared = ownHookInSharedGroup(text, own)
     const [node, value] = shared ? [shared, at(entry, ['hooks', '0']) ?? entry] : [own, entry]
@@ -170,8 +170,8 @@ const sourceOf = (text: string, { length, offset }: Node): string => text.slice(
 const replaced = (text: string, { length, offset }: Node, by: string): string =>
   text.slice(0, offset) + by + text.slice(offset + length)
 
-const ownHookIn = (text: string, list: Node | undefined): Node | undefined =>
-  list?.children?.find((one) => HOOK.test(sourceOf(text, one)))
+const ownHookIn = (text: string, list: Node | undefined, position = 0): Node | undefined =>
+  list?.children?.filter((one) => HOOK.test(sourceOf(text, one)))[position]
 
 /** Returns our hook inside a `{ matcher, hooks }` group to which the user has added other hooks. */
 function ownHookInSharedGroup(text: string, group: Node): Node | undefined {

@@ -34,40 +34,85 @@ const ANSWER = {
   receipt: null,
 }
 
-test('what came too late for the agent is said after the next failure, and then no more', async (t) => {
+/** Returns functions that send an event of one session over a real socket; `sendInVain` stops waiting for its answer. */
+async function impatientAgent(t: TestContext) {
   let patience = new AbortController()
-  const ask = (): Promise<unknown> => {
-    // The node notices later that the agent is gone.
+  let hasLeft: Promise<unknown> = Promise.resolve()
+  const ask = async (): Promise<unknown> => {
     patience.abort()
-    return Promise.resolve(ANSWER)
+    await hasLeft
+    return ANSWER
   }
-  const {
-    app: { app },
-    local,
-  } = gatewayBench({ behind: { ask: ask as never } })
+  const { app } = gatewayBench({ kind: 'socket', behind: { ask: ask as never } }).app
   t.after(() => app.close())
-  const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-hooks-'))
-  t.after(() => rmSync(folder, { recursive: true }))
-  const socketPath = join(folder, 'api.sock')
+  const socketPath = join(scratch(t), 'api.sock')
   await app.listen({ path: socketPath })
-  const send = async (signal?: AbortSignal): Promise<string> => {
-    const headers = { authorization: `Bearer ${local}`, 'content-type': 'application/json' }
-    const sent = request({ socketPath, path: '/v1/hooks', method: 'POST', headers, signal })
-    sent.end(JSON.stringify({ hook_event_name: 'PostToolUse', session_id: 's', tool_response: ERROR }))
+  const send = async (event: object, signal?: AbortSignal): Promise<string> => {
+    const headers = { 'content-type': 'application/json' }
+    const sent = request({ socketPath, path: '/v1/hooks', method: 'POST', headers, signal, agent: false })
+    const usual = { hook_event_name: 'PostToolUse', session_id: 's', cwd: '/shop', tool_input: { command: 'make' } }
+    sent.end(JSON.stringify({ ...usual, ...event }))
     const [response] = (await once(sent, 'response')) as [IncomingMessage]
     return text(response)
   }
-  const sendInVain = async (): Promise<void> => {
+  const sendInVain = async (event: object): Promise<void> => {
     patience = new AbortController()
-    await assert.rejects(send(patience.signal))
+    hasLeft = new Promise((resolve) => app.server.once('connection', (socket) => socket.once('close', resolve)))
+    await assert.rejects(send(event, patience.signal))
+    await hasLeft
   }
-  await sendInVain()
-  assert.match(await send(), /npm install left-pad/)
-  await sendInVain()
-  const fourth = await send()
-  assert.match(fourth, /the same failure for the 4th time/)
-  assert.doesNotMatch(fourth, /npm install left-pad/, 'it stands in the context of the session')
-  assert.equal(await send(), '{}')
+  return { send, sendInVain }
+}
+const BEFORE_LS = { hook_event_name: 'PreToolUse', tool_input: { command: 'ls' } }
+
+test('an answer that came too late goes with the next event of its agent, once, and names its command', async (t) => {
+  const { send, sendInVain } = await impatientAgent(t)
+  await sendInVain({ error: ERROR })
+  for (const other of [{ session_id: 'other' }, { agent_id: 'a1' }])
+    assert.equal(await send({ ...BEFORE_LS, ...other }), '{}')
+  assert.match(await send(BEFORE_LS), /"PreToolUse".*About the earlier command `make`.*npm install left-pad/)
+  assert.equal(await send(BEFORE_LS), '{}')
+  assert.equal(await send({ error: ERROR }), '{}')
+})
+
+test('a late answer is not doubled by the same failure, and waits for an event that can carry it', async (t) => {
+  const { send, sendInVain } = await impatientAgent(t)
+  await sendInVain({ error: ERROR })
+  for (const deaf of [{ hook_event_name: 'BeforeTool' }, { workspace_roots: ['/shop'] }])
+    assert.equal(await send({ ...BEFORE_LS, ...deaf }), '{}')
+  assert.equal((await send({ error: ERROR })).match(/npm install left-pad/g)?.length, 1)
+})
+
+test('a late answer is dropped when its command has passed, and the fix is shown at the next failure', async (t) => {
+  const { send, sendInVain } = await impatientAgent(t)
+  await sendInVain({ error: ERROR })
+  assert.equal(await send({ tool_input: { command: 'npm ci && make' }, exit_code: 0 }), '{}')
+  assert.match(await send({ error: ERROR }), /"additionalContext":"KNOWN FIX/)
+})
+
+test('a background command gets its fix once, when the agent reads its output', async (t) => {
+  const asked: unknown[] = []
+  const ask = async (_kind: string, { command, exitCode }: ResolveInput) => (asked.push([command, exitCode]), ANSWER)
+  const { app } = gatewayBench({ kind: 'socket', behind: { ask: ask as never } }).app
+  t.after(() => app.close())
+  const send = async (tool: string, input: object, response: object): Promise<string> => {
+    const event = { hook_event_name: 'PostToolUse', session_id: 's', cwd: '/shop', tool_name: tool }
+    const payload = { ...event, tool_input: input, tool_response: response }
+    return (await app.inject({ method: 'POST', url: '/v1/hooks', payload })).body
+  }
+  const file = '/tmp/claude-0/shop/s/tasks/b1.output'
+  assert.equal(await send('Bash', { command: 'make' }, { stdout: '', backgroundTaskId: 'b1' }), '{}')
+  assert.equal(await send('Read', { file_path: file }, { file: { content: 'compiling' } }), '{}')
+  assert.equal(await send('Read', { file_path: '/shop/notes.txt' }, { file: { content: ERROR } }), '{}')
+  assert.match(await send('Read', { file_path: file }, { file: { content: ERROR } }), /KNOWN FIX/)
+  const ended = { stdout: `${ERROR}\n\n[exited with code 1]` }
+  for (const command of [`tail ${file}`, `sleep 5; cat ${file}`])
+    assert.equal(await send('Bash', { command }, ended), '{}')
+  assert.deepEqual(asked, [
+    ['make', undefined],
+    ['make', 1],
+    ['make', 1],
+  ])
 })
 
 /** Returns what the hook says after a failure whose known fix has these fields. */
@@ -311,6 +356,9 @@ test('a command of VS Code has succeeded only if it ran to its end', async (t) =
     [`${simplified}, and that command is now running in terminal with ID=7`, 'stepped /shop'],
     ['Note: This terminal execution was moved to the background using the ID 7\ncc a.c', 'stepped /shop'],
     ['Note: Command timed out after 500ms. The command may still be running in terminal ID 7.', 'stepped /shop'],
+    ['Note: The command in terminal ID 7 was prompting for a password, and has been cancelled.', 'stepped /shop'],
+    [`Note: The command was moved to background terminal ID 7.\nIt may not have failed.\n${ERROR}`, 'stepped /shop'],
+    ['Note: A.java uses unchecked operations.', 'passed /shop'],
     ['Large tool result (16KB) written to file.', 'stepped /shop'],
     ['The user chose to skip the tool call, they want to proceed without running it', ''],
     [
@@ -375,7 +423,12 @@ test('tests that fail one after the other with the same message are not the same
 })
 
 test('a command runs in the folder that its arguments name', async (t) => {
-  for (const folder of [{ dir_path: 'web' }, { workdir: 'web' }, { directory: '/shop/web' }])
+  for (const folder of [
+    { dir_path: 'web' },
+    { workdir: 'web' },
+    { directory: '/shop/web' },
+    { cwd: '', working_directory: '/shop/web' },
+  ])
     assert.equal(await captured(t, { tool_input: { command: 'make', ...folder } }), 'passed /shop/web')
   const changed = { cwd: '/shop/web', tool_input: { command: 'cd ./web/ && make' } }
   assert.equal(await captured(t, changed), 'passed /shop/web')
@@ -486,7 +539,7 @@ test('a slow command of Copilot CLI gets its fix when the agent reads the failur
     const payload = { hook_event_name: 'PostToolUse', tool_name: 'read_bash', tool_result: `${ERROR}\n${end}` }
     shown.push((await app.inject({ method: 'POST', url: '/v1/hooks', payload })).body.includes('KNOWN FIX'))
   }
-  assert.deepEqual(shown, [true, false, false])
+  assert.deepEqual(shown, [true, false, true])
 })
 
 test('the exit code of Copilot CLI overrides one in the output', async (t) => {
