@@ -276,3 +276,23 @@ longTest('ci reports that a known fix worked only on the branch that failed', as
   commit('state', 'open')
   assert.doesNotMatch(await build('a'), /reported/, 'either fix may have been applied')
 })
+
+test('a command that keeps running gets the known fix of each error at once, and only once', async (t) => {
+  const home = new Home(t)
+  await home.start('alpha')
+  const port = 'echo "Error: listen EADDRINUSE: address already in use :::3000"'
+  const module = `echo "Error: Cannot find module 'left-pad'" >&2`
+  const script = `${port}; read a; echo "Error at 12:00"; ${port}; ${module}; read a; exit 3`
+  const child = spawn(LAUNCHER, ['run', '--', 'sh', '-c', script], { env: home.env, cwd: home.dir })
+  t.after(() => child.kill())
+  let said = ''
+  child.stderr.on('data', (chunk: Buffer) => (said += String(chunk)))
+  const fixes = (): number => said.split('✓ known fix').length - 1
+  for (const count of [1, 2]) {
+    await until(`fix ${count} is shown`, () => fixes() >= count)
+    child.stdin.write('\n')
+  }
+  assert.deepEqual(await once(child, 'close'), [3, null])
+  assert.equal(fixes(), 2, said)
+  assert.match(said, /exited 3; the known fix is shown above/)
+})

@@ -12,6 +12,7 @@ import { ignoresHangup, which } from '../launcher.ts'
 import { isOutputMerged, openPipes, outputEnded, type Pipe, spawnPiped } from '../pipes.ts'
 import { paint, say, terminal, withNext } from '../print.ts'
 import { isInBackground, spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
+import { type ErrorAnswer, OutputWatch, type RunAnswer } from '../run-watch.ts'
 import { forwardSignals } from '../signals.ts'
 import { batchArgs, usersEnvironment } from '../windows.ts'
 import { searchText } from './resolve.ts'
@@ -38,12 +39,16 @@ const CRASHES: Readonly<Record<number, string>> = {
   139: 'Segmentation fault',
 }
 
-/** Runs a command unchanged, and prints the known fix below a failure. */
+/** Runs a command unchanged, and prints the known fix below a failure, or below an error if the command keeps running. */
 export async function run(words: readonly string[], flags: Flags<'run'>): Promise<number> {
   const command = words.map(shellWord).join(' ')
   await Promise.race([announce(command, flags).catch(() => {}), sleep(START_MS_MAX, undefined, { ref: false })])
   const started = Date.now()
-  const { code, isStopped, printed } = await runBare(words, flags)
+  const watch = new OutputWatch(
+    (error) => askNode({ error, command, strict: true, max_fixes: 1 }, flags),
+    printWhileRunning,
+  )
+  const { code, isStopped, printed } = await runBare(words, flags, watch)
   if (isStopped) return code
   let output = code === 0 ? '' : printed()
   const crash = CRASHES[code]
@@ -53,7 +58,7 @@ export async function run(words: readonly string[], flags: Flags<'run'>): Promis
   }
   const ended: CommandResult = { command, started, code, output }
   try {
-    if (code !== 0) await printFix(ended, flags)
+    if (code !== 0) await printFix(ended, flags, watch)
     await learn(ended, flags)
   } catch (error) {
     note(error)
@@ -74,6 +79,7 @@ function note(error: unknown): void {
 export async function runBare(
   words: readonly string[],
   flags: Flags<'run'>,
+  watch?: OutputWatch,
 ): Promise<{ readonly code: number; readonly isStopped: boolean; readonly printed: () => string }> {
   restoreEnvironment()
   const [command = ''] = words
@@ -112,8 +118,10 @@ export async function runBare(
   /** The stream whose last line is not complete. An error from the other one must start on a line of its own. */
   let open: 'stderr' | 'stdout' | undefined
   const keep = (from: typeof open, bytes: Buffer): void => {
-    if (open !== undefined && open !== from) kept.push(Buffer.from('\n'))
-    kept.push(bytes)
+    for (const part of open !== undefined && open !== from ? [Buffer.from('\n'), bytes] : [bytes]) {
+      kept.push(part)
+      watch?.push(part)
+    }
     open = bytes.at(-1) === NEWLINE ? undefined : from
   }
   child.stdout?.on('data', (chunk: Buffer) => {
@@ -129,6 +137,7 @@ export async function runBare(
   })
   child.once('error', (error) => resolve(notStarted(error)))
   child.once('exit', (code, signal) => {
+    watch?.end()
     const status = signal ? 128 + os.signals[signal] : (code ?? 1)
     const timer = setInterval(() => leaveOutputToCat(child), LATE_OUTPUT_MS)
     void outputEnded(child).then(() => {
@@ -192,21 +201,45 @@ function forward(bytes: Buffer, to: NodeJS.WriteStream, from: NodeJS.ReadableStr
   if (!to.write(bytes, () => from?.resume())) from?.pause()
 }
 
-async function printFix({ code, command, output: text }: CommandResult, flags: Flags<'run'>): Promise<void> {
+interface Question {
+  readonly error: string
+  readonly command: string
+  readonly exit_code?: number
+  readonly strict?: boolean
+  readonly max_fixes?: number
+}
+
+async function askNode({ command, ...question }: Question, flags: Flags<'run'>): Promise<RunAnswer> {
+  return call(await answeringNode(flags), 'POST /v1/resolve', {
+    timeoutMs: FIX_MS_MAX,
+    headers: environmentHeader(),
+    body: { ...question, command: firstChars(command, 4000), agent: 'mcp-swarm run', project: await projectHere() },
+  })
+}
+
+function printWhileRunning(answer: ErrorAnswer): void {
+  const lines = `\n${answerForTerminal({ ...answer, more: 0 }, terminal(process.stderr))}\n`.split('\n')
+  // A terminal that `script` has put into raw mode does not return to the start of a line.
+  for (const line of lines) {
+    if (process.stderr.isTTY) process.stderr.write('\r')
+    say(line)
+  }
+  if (process.stderr.isTTY) process.stderr.write('\r')
+}
+
+async function printFix(
+  { code, command, output: text }: CommandResult,
+  flags: Flags<'run'>,
+  watch: OutputWatch,
+): Promise<void> {
   if (text.trim() === '') return
   try {
-    const answer = await call(await answeringNode(flags), 'POST /v1/resolve', {
-      timeoutMs: FIX_MS_MAX,
-      headers: environmentHeader(),
-      body: {
-        error: text,
-        command: firstChars(command, 4000),
-        exit_code: code,
-        agent: 'mcp-swarm run',
-        project: await projectHere(),
-      },
-    })
-    say(`\n${paint('red', '✗', process.stderr)} ${command} exited ${code}`)
+    const whole = await askNode({ error: text, command, exit_code: code }, flags)
+    const [first, ...also] = [whole, ...(whole.also ?? [])].filter((one) => !watch.hasShown(one))
+    const above = watch.hasShown(whole) ? '; the known fix is shown above' : ''
+    say(`\n${paint('red', '✗', process.stderr)} ${command} exited ${code}${above}`)
+    if (!first) return
+    const answer = { ...first, also }
     // Names the last line where no error was recognised, such as "No stash entries found."
     say(
       answerForTerminal(
@@ -216,7 +249,7 @@ async function printFix({ code, command, output: text }: CommandResult, flags: F
         'pipe the output into mcp-swarm resolve --limit',
       ),
     )
-    searchText({ ...answer, nodes: undefined }).forEach(say)
+    searchText({ ...whole, nodes: undefined }).forEach(say)
   } catch (error) {
     if (isTimeout(error)) throw error
     note(error)

@@ -420,6 +420,7 @@ test('nothing is found in a session if files may have changed unseen', (t) => {
     return [...transcripts(home)].flatMap(({ events }) => pastFixes(events)).length
   }
   assert.equal(foundWith(claude(3, 'Task', { subagent_type: 'Explore' }, 'ok')), 1)
+  assert.equal(foundWith(claude(3, 'Workflow', {}, 'ok')), 0)
   const unseen = [
     foundWith(claude(3, 'Task', {}, 'ok')),
     foundWith(claude(3, 'mcp__filesystem__edit_file', {}, 'ok')),
