@@ -294,5 +294,5 @@ test('a command that keeps running gets the known fix of each error at once, and
   }
   assert.deepEqual(await once(child, 'close'), [3, null])
   assert.equal(fixes(), 2, said)
-  assert.match(said, /exited 3; the known fix is shown above/)
+  assert.match(said, /exited 3; its known fix was shown while it ran/)
 })

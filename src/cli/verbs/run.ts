@@ -236,7 +236,7 @@ async function printFix(
   try {
     const whole = await askNode({ error: text, command, exit_code: code }, flags)
     const [first, ...also] = [whole, ...(whole.also ?? [])].filter((one) => !watch.hasShown(one))
-    const above = watch.hasShown(whole) ? '; the known fix is shown above' : ''
+    const above = watch.hasShown(whole) ? '; its known fix was shown while it ran' : ''
     say(`\n${paint('red', '✗', process.stderr)} ${command} exited ${code}${above}`)
     if (!first) return
     const answer = { ...first, also }
