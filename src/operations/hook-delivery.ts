@@ -4,8 +4,17 @@ import { text as streamText } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { z } from 'zod'
-import { bareCommand, editedIn, hookAnswer, hookEvents, isTrivial, savedOutput } from '../agents/capture/index.ts'
-import { endInSession, senderOf, textIn } from '../agents/clients/index.ts'
+import {
+  bareCommand,
+  editedIn,
+  endInSession,
+  hookAnswer,
+  hookEvents,
+  isOfCursor,
+  isTrivial,
+  savedOutput,
+} from '../agents/capture/index.ts'
+import { senderOf, textIn } from '../agents/clients/index.ts'
 import { withoutOwnSecrets } from '../common/files/index.ts'
 import {
   fields,
@@ -129,11 +138,12 @@ export const handlerOf = rememberingWeakly(createHandler)
 
 /** Returns the answer in the agent's own format, without `schema`. */
 function answerTo(event: HookEvent, client: string | undefined, { isDelivered, session, turn }: HookRequest): object {
-  const sender = senderOf(event)
-  if (sender?.ignoresTextAt === event.hook_event_name) return {}
+  if (senderOf(event)?.ignoresTextAt === event.hook_event_name) return {}
   const texts = session.take(turn, isDelivered)
   if (texts.length === 0) return {}
-  const answer = hookAnswer(sender?.id ?? client, event.hook_event_name, joinLines(...texts.map(({ text }) => text)))
+  // Cursor expects its own form even from a hook of Claude Code.
+  const form = isOfCursor(event) ? 'cursor' : client
+  const answer = hookAnswer(form, event.hook_event_name, joinLines(...texts.map(({ text }) => text)))
   return { ...answer, draft: texts.find(({ draft }) => draft !== undefined)?.draft }
 }
 

@@ -280,9 +280,9 @@ longTest('ci reports that a known fix worked only on the branch that failed', as
 test('a command that keeps running gets the known fix of each error at once, and only once', async (t) => {
   const home = new Home(t)
   await home.start('alpha')
-  const port = 'echo "Error: listen EADDRINUSE: address already in use :::3000"'
-  const module = `echo "Error: Cannot find module 'left-pad'" >&2`
-  const script = `${port}; read a; echo "Error at 12:00"; ${port}; ${module}; read a; exit 3`
+  const errors = ['Error: the ledger of the shop is sealed', 'TypeError: cart.total is not a function']
+  for (const error of errors) assert.equal((await home.cli(['share', '--action', ACTION], { input: error })).code, 0)
+  const script = `echo "${errors[0]}"; read a; echo "${errors[0]}"; echo "${errors[1]}" >&2; read a; exit 3`
   const child = spawn(LAUNCHER, ['run', '--', 'sh', '-c', script], { env: home.env, cwd: home.dir })
   t.after(() => child.kill())
   let said = ''
