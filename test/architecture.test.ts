@@ -165,6 +165,7 @@ const modules: Readonly<Record<string, Rules>> = {
     may: [
       'agents/capture',
       'agents/folders',
+      'agents/origin',
       'agents/projects',
       'agents/runs',
       'cluster/admission',
@@ -208,8 +209,9 @@ const modules: Readonly<Record<string, Rules>> = {
     packages: ['smol-toml', 'yaml'],
   },
   'agents/folders': { may: ['agents/clients', 'common', 'common/files', 'safety'], packages: ['zod'] },
+  'agents/origin': { may: ['common', 'common/files', 'engine', 'safety'], packages: ['unbash', 'zod'] },
   'agents/projects': {
-    may: ['agents/capture', 'common', 'common/files', 'engine', 'safety', 'shape'],
+    may: ['agents/capture', 'agents/origin', 'common', 'common/files', 'engine', 'safety', 'shape'],
     packages: ['zod'],
   },
   'agents/runs': { may: ['agents/capture', 'agents/clients', 'common', 'common/files'], packages: [] },

@@ -115,7 +115,9 @@ export function checkScope(id: string, json: Fields, item: unknown): void {
     throw new SwarmError(
       'SWARM_BAD_INPUT',
       `${id} has the visibility ${now}, which an edit cannot narrow`,
-      'Remove `scope` from the JSON, or save the text as another item with `mcp-swarm share`.',
+      wanted === 'project'
+        ? `Remove \`scope\` from the JSON, and run in a clone: ${publish}`
+        : 'Remove `scope` from the JSON, or save the text as another item with `mcp-swarm share`.',
     )
 }
 

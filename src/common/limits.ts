@@ -72,6 +72,10 @@ export const ITEM_LIMITS = {
   modelMax: 100,
   agentMax: 100,
   nodeNameMax: 63,
+  subjectMax: 200,
+  branchMax: 200,
+  /** Checksums of the lines that a code fix adds, and as many of those that it removes. */
+  changedLineEntriesMax: 60,
   /** An item with more sources is a collection. */
   derivedEntriesMax: 16,
 } as const

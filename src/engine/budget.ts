@@ -117,6 +117,7 @@ const CUTS: readonly Cut[] = [
   ['title', 'fixes.0.title', shorter(60)],
   ['lines around the changes', 'fixes.0.solution.patch', onlyChanges],
   ['patch', 'fixes.0.solution.patch', remove],
+  ['lines of the commit', 'fixes.0.origin.changes', remove],
   ...[160, 80].map((max): Cut => ['action', 'fixes.0.solution', shorterAction(max, true)]),
   ['differences', 'fixes.0.differs', firstOnly],
   ...[1_200, 600, 300].map((max): Cut => ['action', 'fixes.0.solution', shorterAction(max, false)]),

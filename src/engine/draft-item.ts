@@ -27,6 +27,8 @@ export function draftItem(
     readonly at: number
     readonly scope?: Item['scope']
     readonly sectionKey?: string | undefined
+    /** The key of the caller's project. */
+    readonly project?: string | undefined
   },
 ) {
   const { installed = {}, project: _project, source, visibility: _visibility, ...fields } = input
@@ -57,6 +59,7 @@ export function draftItem(
       at: by.at,
       section_key: by.sectionKey,
     },
+    origin: clean.origin && { project: by.project, ...clean.origin },
   }
   const [kept, of] = [read?.error.sample?.length ?? 0, read?.shortenedFrom]
   return {

@@ -20,7 +20,7 @@ import { withRisks, readBody, readItem } from './item-view.ts'
 import { ADOPTED, hiddenItem, type ItemVersions, proposalNote, readHistory, versionIn } from './versions.ts'
 import { changing, type RequestContext, type WriteResult } from './request-context.ts'
 import { hasSameContent } from './share.ts'
-import { withSolutionId } from './solution-change.ts'
+import { withEditedQuotes, withSolutionId } from './solution-change.ts'
 import { isWider, visibilityOf } from './scopes.ts'
 
 /** A change of an item. */
@@ -78,7 +78,7 @@ export function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf
     at: by.at,
     ...(old.provenance.section_key ? { section_key: old.provenance.section_key } : {}),
   }
-  const given = checkedItem(normalised({ ...value, provenance })).item
+  const given = withEditedQuotes(old, checkedItem(normalised({ ...value, provenance })).item)
   // A title that only repeats the old error would keep what the user removed from it.
   const isDerived = old.error !== undefined && given.title === titleFrom(old.error)
   const item = isDerived && given.error ? { ...given, title: titleFrom(given.error) || given.title } : given
@@ -284,6 +284,7 @@ function* write(
     : [
         wasOfGuest && node.trust.verdict(id).standing !== 'new' && ADOPTED,
         keptCommandsNote(before, text.item),
+        goneCommandNote(before, text.item),
         unknownFieldNote(before, text.item),
       ]
   return {
@@ -362,6 +363,13 @@ function keptCommandsNote(old: Item | undefined, { solution }: Item): string | n
   return after && after === before && solution?.action !== old?.solution?.action
     ? `its commands are still ${after}; change them with --run "…", or remove them with --run ""`
     : null
+}
+
+/** Returns a note if the action still names a command that the edit has removed. */
+function goneCommandNote(old: Item | undefined, { solution }: Item): string | undefined {
+  const kept = new Set(solution?.commands?.map(({ run }) => run))
+  const gone = old?.solution?.commands?.find(({ run }) => !kept.has(run) && solution?.action.includes(`\`${run}\``))
+  return gone && `its action still names \`${gone.run}\`; change it with --action "…"`
 }
 
 export const stale = (present: string, expected: string): SwarmError =>

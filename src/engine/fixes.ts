@@ -28,6 +28,7 @@ import {
 import type { Answer, FailedAttempt, Fix } from './answers/index.ts'
 import { advised } from './built-in.ts'
 import { byItem, conditionsShown, readItem, type SeenItem, viewOf } from './item-view.ts'
+import { type Asker, isHomeOf, placed } from './origin.ts'
 import { visibilityShown } from './scopes.ts'
 import { evidenceOf, roundedBelief, type WeightedMatch } from './trust-service.ts'
 
@@ -70,6 +71,7 @@ interface BestMatches {
   readonly screenedMax: number
   /** Returns whether the caller's project lists a package. */
   readonly declares: (name: string) => boolean
+  readonly asker: Asker
 }
 const NO_MATCHES: BestMatches = {
   matches: [],
@@ -81,6 +83,7 @@ const NO_MATCHES: BestMatches = {
   limit: Infinity,
   screenedMax: Infinity,
   declares: () => false,
+  asker: { check: undefined, folder: undefined, projects: [] },
 }
 
 /** Fields that fixes and guides have in common. */
@@ -161,14 +164,14 @@ interface AdaptedItem {
   readonly adaptation?: Adaptation | undefined
 }
 
-interface Asked extends Pick<BestMatches, 'declares'> {
+interface Asked extends Pick<BestMatches, 'asker' | 'declares'> {
   readonly problem: Problem
 }
 
 function adaptedItem(
   { builtIn }: WeightedMatch,
   { revision }: StoredRevision,
-  { declares, problem }: Asked,
+  { asker, declares, problem }: Asked,
 ): AdaptedItem {
   const { detail } = problem
   const read = readItem(revision)
@@ -193,7 +196,7 @@ function adaptedItem(
   }
   // A slot may stand for a guess too.
   const safe = solution ?? withoutGuesses(item.solution, met, detail, declares)
-  return { item: safe && { ...item, solution: safe }, adaptation }
+  return { item: safe && placed({ ...item, solution: safe }, asker).item, adaptation }
 }
 
 /** Screens an item after it was adapted, so that commands are judged as they will run. */
@@ -208,11 +211,28 @@ function bandOf({ band, builtIn, match, verdict }: WeightedMatch, adaptation?: A
   return verdict.confirmed ? 'known' : 'unconfirmed'
 }
 
-function fixOf(weighed: WeightedMatch, head: StoredRevision, given: AdaptedItem, fit?: Fit): Fix | undefined {
+function originShown(item: SeenItem, { projects }: Asker): Pick<Fix, 'origin'> {
+  const { commit, files, project } = item.origin ?? {}
+  if (!project && !files) return {}
+  return {
+    origin: {
+      ...(isHomeOf(item, projects) ? { here: true } : { project }),
+      ...(files && { files }),
+      ...(commit && { commit }),
+    },
+  }
+}
+
+function fixOf(
+  weighed: WeightedMatch,
+  head: StoredRevision,
+  given: AdaptedItem,
+  { asker, fits }: Pick<BestMatches, 'asker' | 'fits'>,
+): Fix | undefined {
   const [item, adaptation] = [screened(head, given), given.adaptation]
   if (!item) return undefined
   const { confidence, differs } = weighed.match
-  const misfits = fit?.misfits ?? []
+  const misfits = fits.get(weighed.match.item)?.misfits ?? []
   const band = bandOf(weighed, adaptation)
   const isUnsure = band === 'similar' && !adaptation
   const text = proseOf(item)
@@ -227,6 +247,7 @@ function fixOf(weighed: WeightedMatch, head: StoredRevision, given: AdaptedItem,
       adapted: { from: adaptation.from, to: adaptation.to, action: redact(plain(adaptation.action)).text },
     }),
     ...(text && { text }),
+    ...originShown(item, asker),
     copies: 0,
   }
 }
@@ -347,9 +368,9 @@ const isExactFix = (fix: Fix): boolean =>
  */
 function fixesOf(
   problem: Problem,
-  { declares, failing, fits, heads, limit, matches, screenedMax, strict }: BestMatches,
+  { asker, declares, failing, fits, heads, limit, matches, screenedMax, strict }: BestMatches,
 ) {
-  const asked = { problem, declares }
+  const asked = { problem, declares, asker }
   const failed = offersOf([...matches, ...failing].filter(hasFailedHere), heads, asked)
   const given = new GivenAdvice(failed.map((one) => one.adapted().advice))
   const all: Fix[] = []
@@ -370,7 +391,7 @@ function fixesOf(
       redundant += 1
       continue
     }
-    const fix = fixOf(weighed, head, item, fits.get(match.item))
+    const fix = fixOf(weighed, head, item, { asker, fits })
     if (!fix) continue
     given.add(item.advice, fix)
     all.push(fix)
@@ -381,7 +402,7 @@ function fixesOf(
 /** answerOf builds the answer to a problem from its best matches, without a receipt and without counts of copies. */
 export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): Answer {
   const given = { ...NO_MATCHES, ...found }
-  const { declares, failing, heads, held, limit, matched, strict } = given
+  const { asker, declares, failing, heads, held, limit, matched, strict } = given
   const { all, redundant } = fixesOf(problem, given)
   const best = inOrderOfUse(all)
   const known = best.filter(isKnown)
@@ -394,7 +415,7 @@ export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): An
   const avoid = failing.flatMap((weighed): FailedAttempt[] => {
     const { match, verdict } = weighed
     const head = heads.find(({ revision }) => revision.item === match.item)
-    const action = head && screened(head, adaptedItem(weighed, head, { problem, declares }))?.solution?.action
+    const action = head && screened(head, adaptedItem(weighed, head, { problem, declares, asker }))?.solution?.action
     const tried = firstChars(action?.split('\n', 1)[0] ?? '', TRIED_CHARS)
     return tried ? [{ item: match.item, tried, evidence: evidenceOf(verdict).text }] : []
   })

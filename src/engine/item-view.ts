@@ -67,7 +67,7 @@ export const byItem = (heads: readonly StoredRevision[]): ReadonlyMap<string, St
 export type SeenItem = NonNullable<ReturnType<typeof viewOf>>
 /** An item written by a newer release. This node stores and replicates it, but understands only these fields. */
 export type NewerItem = NonNullable<ReturnType<typeof newerView>> &
-  Readonly<Partial<Record<'applies' | 'guide' | 'qa' | 'scope' | 'solution' | 'text', undefined>>>
+  Readonly<Partial<Record<'applies' | 'guide' | 'origin' | 'qa' | 'scope' | 'solution' | 'text', undefined>>>
 export type ItemView = (SeenItem | NewerItem) & {
   /** The present version, 16 hex digits: the value for `If-Match`. */
   readonly version: string

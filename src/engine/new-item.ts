@@ -7,6 +7,7 @@ import {
   GuideBody,
   inputFields,
   ITEM_KINDS,
+  Origin,
   QaBody,
   Solution,
   Step,
@@ -68,6 +69,10 @@ export const ShareBody = z.strictObject({
       'Who can see it: only this node, questions from the same project, or everyone. Default: a setting of the node.',
     ),
   project: line(500).optional().describe('URL of the git remote of the project.'),
+  origin: z
+    .strictObject(inputFields(Origin.shape))
+    .optional()
+    .describe('Where a fix was made; the node fills it in.'),
   source: z.enum(['cli', 'api', 'import']).default('api').describe('Program that sent it.'),
   agent: line(MAX.agentMax).optional().describe('Agent that sent it.'),
   derived_from: z

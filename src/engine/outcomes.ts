@@ -28,6 +28,7 @@ import { type ConfirmedSample, sampleOf } from '../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
 import { withoutValues } from '../shape/index.ts'
 import { type ItemView, judgedView, readItem } from './item-view.ts'
+import { inProject, isHomeOf, projectChecksum } from './origin.ts'
 import type { RequestContext } from './request-context.ts'
 import { missingItem } from './versions.ts'
 import { visibilityOf } from './scopes.ts'
@@ -50,6 +51,8 @@ export interface OutcomeInput {
   readonly agent?: string | undefined
   readonly note?: string | undefined
   readonly env?: Outcome['env']
+  /** URL of the project in which it was tried; that of a receipt's question comes first. */
+  readonly project?: string | undefined
   /** Terminal text of the error, for when there is no receipt. */
   readonly error?: string | undefined
   /** The item that has this error and is being folded into the other; the errors that it solved are recorded too. */
@@ -62,7 +65,8 @@ const LISTED_MAX = 100
 /** Records whether an item helped. */
 export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps<Reported> {
   const { trust } = node
-  const { isPossible, item, met, question, solution } = triedItem(node, input)
+  const tried = triedItem(node, input)
+  const { isPossible, item, met, question, solution } = tried
   if (!trust.present(item) && node.builtIn()?.items.has(item))
     throw badInput(
       `${item} is built into mcp-swarm, which does not count whether built-in items help`,
@@ -70,7 +74,12 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     )
   // An error that does not fit a record is left out; the outcome counts without it.
   const hasValue = input.isAutomatic && met && withoutValues(met.template) !== met.template
-  const mayName = !hasValue && (input.error === undefined || (yield* isSwarmWide(node, item)))
+  const known = readItem((yield* node.heads([item]))[0]?.revision)
+  const projects = tried.project === undefined ? node.scopes.keys(input.project) : [tried.project]
+  // An error that an item failed for counts in all projects.
+  const hasFailedAway = projects.length > 0 && isHomeOf(known, projects) === false && !HELPED.has(input.result)
+  // An outcome goes to all nodes, so it may name an error only if they may see the item. Receipts follow the same rule.
+  const mayName = !hasValue && !hasFailedAway && (input.error === undefined || visibilityOf(known) === 'swarm')
   const error = mayName ? MetRecord.safeParse(met).data : undefined
   // The record goes to the whole swarm, unless the item is private (`Replica.record`).
   const { agent, env, note } = redactDeep({ agent: input.agent, env: input.env, note: input.note }).value
@@ -94,10 +103,17 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     env,
     met: error,
     ...(isPossible && question ? { question } : {}),
+    project: projects[0] && projectChecksum(projects[0], item),
     ...(error && input.folded && !anonymous ? yield* foldFields(node, input.folded) : {}),
   }
   const id = yield* writeRecord(node, record, input.isPrivate ? { isPrivate: true } : {})
-  return { id, item, result, trust: trustOf(trust.verdict(item)), ...(isForOther && { note: ONLY_POSSIBLE }) }
+  return {
+    id,
+    item,
+    result,
+    trust: trustOf(trust.verdict(item, inProject(item, known, projects))),
+    ...(isForOther && { note: ONLY_POSSIBLE }),
+  }
 }
 
 function* foldFields(node: RequestContext, item: ItemId): Steps<Pick<Outcome, 'folded' | 'folded_version'>> {
@@ -108,11 +124,7 @@ function* foldFields(node: RequestContext, item: ItemId): Steps<Pick<Outcome, 'f
 
 const ONLY_POSSIBLE = 'it was only a possible match, so the failure does not count against it for its own problem'
 
-/** An outcome goes to all nodes, so it may name an error only if they may see the item. Receipts follow the same rule. */
-function* isSwarmWide(node: RequestContext, item: ItemId): Steps<boolean> {
-  const [head] = yield* node.heads([item])
-  return visibilityOf(readItem(head?.revision)) === 'swarm'
-}
+const HELPED: ReadonlySet<OutcomeResult> = new Set(['worked', 'partly'])
 
 /** The item that was tried, its solution at that time, and the error it was tried against. */
 interface Tried {
@@ -122,6 +134,7 @@ interface Tried {
   /** The answer showed it as a possible match. */
   readonly isPossible?: boolean | undefined
   readonly question?: string | undefined
+  readonly project?: string | undefined
 }
 
 function triedItem({ trust }: RequestContext, { error, folded, item, of }: OutcomeInput): Tried {
@@ -151,6 +164,7 @@ function triedItem({ trust }: RequestContext, { error, folded, item, of }: Outco
       solution: shown.solutions?.[shown.items.indexOf(named)],
       isPossible: shown.possible?.includes(named),
       question: shown.question,
+      project: shown.project,
     }
   throw badInput(
     `that answer ${named ? `did not have ${named}, but` : 'had several items:'} ${shown.items.join(', ')}`,

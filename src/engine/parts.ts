@@ -17,6 +17,7 @@ import type { RaftFound, RaftStore, Timing } from '../raft/index.ts'
 import type { Embedder, SearchIndex } from '../resolve/index.ts'
 import type { ModuleCall } from '../router/index.ts'
 import type { StoredTask, TaskKind, TaskStore } from '../router/tasks/index.ts'
+import type { FolderCheck } from './origin.ts'
 import type { BuiltIn, Checkout } from './built-in-ports.ts'
 import type { NodeEvent } from './node-status.ts'
 import type { Reporter } from './peer-reports.ts'
@@ -48,6 +49,7 @@ export interface EngineParts {
   /** Returns the items that come with the program. */
   readonly builtIn?: () => BuiltIn | undefined
   readonly checkout?: Checkout
+  readonly folderCheck?: FolderCheck
   /** The store of durable tasks, and what it contained. */
   readonly tasks: { readonly store: TaskStore & StoredAnswers; readonly found: readonly StoredTask[] }
   /** Deletes the answers that the module `memory` remembered from these items. */

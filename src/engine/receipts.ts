@@ -25,6 +25,8 @@ const AnswerRecord = z.object({
   met: ifValid<z.ZodType<ConfirmedSample>>(MetRecord),
   /** The checksum of the question; it is reported with the outcome of a possible match. */
   question: ifValid(z.string()),
+  /** The key of the asker's project, for which an outcome counts. */
+  project: ifValid(z.string()),
 })
 export type AnswerRecord = DeepReadonly<z.output<typeof AnswerRecord>>
 

@@ -10,6 +10,7 @@ import {
 import type { ReconcileEffect } from '../knowledge/reconcile/index.ts'
 import type { BrowsePage, BrowseQuery, Candidate, SearchQuery } from '../resolve/index.ts'
 import type { AnswerCache } from './answer-cache.ts'
+import type { FolderCheck } from './origin.ts'
 import type { BuiltIn, Checkout } from './built-in-ports.ts'
 import type { TaskMessage, TaskService } from '../router/tasks/index.ts'
 import type { Draft, GcWatermarkEffect, ReplicaEffect, Revision, StoredRevision } from '../knowledge/index.ts'
@@ -120,6 +121,7 @@ export interface RequestContext {
   /** Returns the built-in items, which the first call loads; undefined if they are disabled. */
   readonly builtIn: () => BuiltIn | undefined
   readonly checkout: Checkout | undefined
+  readonly folderCheck?: FolderCheck | undefined
   readonly changes: ItemQueue
   readonly random: Random
   readonly coordinator: CoordinatorView

@@ -47,10 +47,19 @@ import { type MadeAnswer, problemOf } from './answer-cache.ts'
 import { withDoubts, withLag } from './catch-up.ts'
 import { findCandidates, offeredOf, scoredApart, trustGroups } from './candidates.ts'
 import { answerOf, doubtShown, isKnownFix } from './fixes.ts'
+import {
+  type Asker,
+  type FolderCheck,
+  inProject,
+  isHomeOf,
+  placed,
+  withOverwritten,
+  withoutOwnShapes,
+} from './origin.ts'
 import type { RequestContext } from './request-context.ts'
 import { countCopies, foldedInto } from './versions.ts'
 import type { Answer, AskedNode, ExplainedCandidate, Explanation, Fix } from './answers/index.ts'
-import { type Audience, isOffered, visibilityOf } from './scopes.ts'
+import { type Audience, isOffered, type Scopes, visibilityOf } from './scopes.ts'
 import { questionChecksum } from './receipts.ts'
 
 /** Fixes in an answer, unless the caller asks for another number. */
@@ -67,7 +76,7 @@ const AGE_DAYS_MAX = 30
 
 /** Answers an error with the fixes that helped against it, and names the known fixes of other errors in its text. */
 export function* resolve(node: RequestContext, input: ResolveInput): Steps<Answer> {
-  const caller = { via: input.via ?? 'api', agent: input.agent }
+  const caller = { via: input.via ?? 'api', agent: input.agent, project: node.scopes.audience(input).projects[0] }
   // Built-in fixes collect no outcomes.
   const withReceipt = ({ answer, met, question }: MadeAnswer): Answer => ({
     ...answer,
@@ -104,7 +113,15 @@ function withFurther(answer: Answer, further: readonly Answer[]): Answer {
 interface Sources {
   readonly builtIn: () => BuiltIn | undefined
   readonly checkout?: Checkout | undefined
+  readonly folderCheck?: FolderCheck | undefined
+  readonly scopes?: Scopes
 }
+
+const askerOf = ({ folderCheck: check, scopes }: Sources, input: ResolveInput): Asker => ({
+  check,
+  folder: input.folder,
+  projects: scopes?.audience(input).projects ?? [],
+})
 
 /** Answers an error without a node, from the built-in fixes. */
 export function resolveAlone(sources: Sources, input: ResolveInput): Answer {
@@ -158,10 +175,12 @@ function answerFrom(sources: Sources, asked: ResolveInput, problem: Problem, sha
   const input = { ...asked, text: asked.text && endsOf(asked.text) }
   const { checkout } = sources
   const { limit = LIMIT, strict = false } = input
-  const fits = fitsOf(shared.heads, input, problem)
+  const asker = askerOf(sources, input)
+  const fits = fitsOf(sources, shared.heads, input, problem)
+  const offered = withoutOwnShapes(shared.offered, shared.heads)
   const answerWith = (builtIn: Offered): Answer => {
     const heads = [...shared.heads, ...builtIn.heads]
-    const ranked = inOrder([...shared.offered, ...builtIn.offered], fits, shared.heads)
+    const ranked = inOrder([...offered, ...builtIn.offered], fits, shared.heads)
     // Screening and adapting can change the band of a match, so the limit applies after them.
     const isSettled = ranked[0]?.band === 'known' && ranked[0].match.differs.length === 0
     const answer = answerOf(problem, {
@@ -175,8 +194,12 @@ function answerFrom(sources: Sources, asked: ResolveInput, problem: Problem, sha
       limit,
       screenedMax: strict ? Infinity : isSettled ? limit : FIXES_MAX,
       declares: (name) => checkout?.declares(name, input) === true,
+      asker,
     })
-    return checkout ? { ...answer, fixes: answer.fixes.map((fix) => checkout.fitted(fix, input)) } : answer
+    return {
+      ...answer,
+      fixes: answer.fixes.map((fix) => withOverwritten(checkout?.fitted(fix, input) ?? fix, asker)),
+    }
   }
   const own = answerWith(NO_MATCHES)
   // A known fix of the team needs no other. A known note or a guest's fix leaves room for a known one.
@@ -346,7 +369,7 @@ function* findPastMisfits(
   let found = first
   for (let searches = 0; searches < FIT_SEARCHES_MAX && found.length >= half; searches++) {
     const known = node.trust.weigh(found).flatMap(({ band, match }) => (band === 'known' ? [match.item] : []))
-    const fits = fitsOf(yield* node.heads(known), input, problem)
+    const fits = fitsOf(node, yield* node.heads(known), input, problem)
     if (known.length < half || fits.values().some(({ misfits }) => misfits.length === 0)) break
     except.push(...found.map(({ item }) => item))
     found = yield* findMatches(node, problem, node.scopes.audience(input), except)
@@ -356,9 +379,13 @@ function* findPastMisfits(
 
 /** Reads the items that may be shown, or named as failing or held for review. */
 function* readMatches(node: RequestContext, problem: Problem, audience: Audience, matches: readonly Finding[]) {
-  const { failing, held, offered } = node.trust.judged(matches)
+  const all = yield* node.heads(matches.map(({ item }) => item))
+  const stored = byItem(all)
+  const { failing, held, offered } = node.trust.judged(matches, (id) =>
+    inProject(id, readItem(stored.get(id)?.revision), audience.projects),
+  )
   const items = [...offered, ...failing, ...held].map(({ match }) => match.item)
-  const heads = yield* node.heads(items)
+  const heads = items.flatMap((item) => stored.get(item) ?? [])
   const isAnswer = (item: Item | undefined): boolean => !item || whyNotOffered(problem, audience, item) === null
   const answers = new Set<string>(
     heads.flatMap(({ revision }) => (isAnswer(readItem(revision)) ? [revision.item] : [])),
@@ -393,14 +420,22 @@ export function shortenedQuestion(input: ResolveInput, charsMax: number): Resolv
 export const homesIn = (text = ''): string | undefined =>
   /(?<![\w.~-])(?:(?:\/mnt\/[a-z]|[A-Z]:\\?)[\\/]Users\b|\/(?:Users|home)(?=\/[^\s/]{1,80}\/))/.exec(text)?.[0]
 
-function fitsOf(heads: readonly StoredRevision[], input: ResolveInput, problem: Problem): ReadonlyMap<ItemId, Fit> {
+function fitsOf(
+  sources: Sources,
+  heads: readonly StoredRevision[],
+  input: ResolveInput,
+  problem: Problem,
+): ReadonlyMap<ItemId, Fit> {
   const env = withRuntimes(input.env ?? {}, problem)
   const [given, homes] = [input.text ?? input.report?.stack, input.homes && homesIn(`${input.homes}/user/`)]
   const text = homes ? given?.replaceAll(/~(?=[\\/])/g, `${homes}/user`) : given
+  const asker = askerOf(sources, input)
   const fitted = (item: Item | undefined): Fit => {
-    const fit = fitOf(item ?? {}, env, text)
-    // Items of other projects are not offered, so this condition is met.
-    return visibilityOf(item) === 'project' ? { ...fit, met: fit.met + 1 } : fit
+    const { met, misfits } = fitOf(item ?? {}, env, text)
+    return {
+      met: met + Number(isHomeOf(item, asker.projects) === true),
+      misfits: [...misfits, ...(item ? placed(item, asker).misfits : [])],
+    }
   }
   return new Map(heads.map(({ revision }) => [revision.item as ItemId, fitted(readItem(revision))]))
 }
@@ -460,7 +495,7 @@ export function* explain(node: RequestContext, input: ResolveInput): Steps<Expla
   const groups = trustGroups(node, offeredOf(node, own, audience), candidates)
   const scores = scoredApart(groups, (some, isTrusted) => scoreEach(problem, some, isTrusted))
   const stored = yield* node.heads(candidates.map(({ item }) => item))
-  const [heads, fits] = [byItem(stored), fitsOf(stored, input, problem)]
+  const [heads, fits] = [byItem(stored), fitsOf(node, stored, input, problem)]
   // The words of a typed question, adapting and screening can change the band and confidence that an answer shows.
   const matches = node.trust.weigh(rankGroups(problem, groups))
   const { fixes } = answerOf(problem, { matches, heads: stored, fits })

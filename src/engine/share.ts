@@ -80,11 +80,13 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
   const { imported } = input
   // Exported items have the key of their project. A caller that names a project or another visibility overrides it.
   const isKeyed = imported?.scope?.project && input.visibility === 'project' && input.project === undefined
-  const scope = isKeyed ? imported.scope : scopes.of(input)
+  // Source code that no person has chosen to share stays here.
+  const isSource = input.source === 'capture' && input.patch !== undefined
+  const scope = isKeyed ? imported.scope : scopes.of(isSource ? { visibility: 'private' } : input)
   const now = clock.now()
   const at = imported && !imported.restore ? Math.min(imported.at ?? now, now) : now
   const sectionKey = imported?.section_key && scopes.sectionKeys(imported.section_key)[0]
-  const drafted = draftItem(input, { node: name, at, scope, sectionKey })
+  const drafted = draftItem(input, { node: name, at, scope, sectionKey, project: scopes.keys(input.project)[0] })
   const { body, item } = checkedItem(drafted.item)
   const id = newItemId(item, drafted.problem)
   // An item keeps its id when its text is corrected, so an imported one may be here under either id.
@@ -164,8 +166,11 @@ const isInferred = (item: Item): boolean =>
 const isRenamed = (present: Item, item: Item): boolean =>
   NAMED.has(present.kind) && newItemId({ ...present, scope: item.scope }) !== newItemId(item)
 
-const isOfOtherProject = (a: Item, b: Item): boolean =>
-  visibilityOf(a) === 'project' && visibilityOf(b) === 'project' && !hasSameScope(a, b)
+/** A captured fix must not widen an item that a person has narrowed to its project. */
+const isOfOtherProject = (present: Item, item: Item): boolean =>
+  visibilityOf(present) === 'project' &&
+  !hasSameScope(present, item) &&
+  (visibilityOf(item) === 'project' || (isWider(item, present) && item.provenance.source === 'capture'))
 
 function isAboutSameError(a: Item, b: Item): boolean {
   if (a.kind !== 'fix' || !a.error?.sample || !b.error?.sample || a.error.sample === b.error.sample) return true
@@ -408,7 +413,7 @@ function* record(
   }
 }
 
-/** Widens an item's visibility, or moves it from one project to another. */
+/** Widens an item's visibility, or gives it to one project. */
 export const publish = (node: RequestContext, input: WidenInput): Steps<Shared> =>
   changing(node, input.id, () => widen(node, input))
 
@@ -422,8 +427,8 @@ function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shar
   if (node.trust.isByExcluded(head.revision)) throw hiddenItem(input.id)
   const { scope: _narrower, ...rest } = known
   const { found, value: item } = redactDeep<Item>({ ...rest, ...(scope ? { scope } : {}) })
-  // A project gets another name when its repository is renamed or moved.
-  const isMoved = visibilityOf(item) === 'project' && !isOffered(known, node.scopes.audience(input))
+  const isMoved =
+    visibilityOf(item) === 'project' && (isWider(known, item) || !isOffered(known, node.scopes.audience(input)))
   if (!isWider(item, known) && !isMoved)
     return { reply: { id: input.id, duplicate: true, visibility: visibilityOf(known), redacted: [] } }
   // The key of a project makes the body longer, and peers refuse every page with an oversized one.
@@ -488,6 +493,7 @@ export function isSameFix(a: Item, b: Item): boolean {
     agree(x.tool, y.tool) &&
     agree(x.type, y.type) &&
     agree(x.code, y.code) &&
+    (a.origin?.files === undefined || agree(a.origin.project, b.origin?.project)) &&
     hasSameScope(a, b)
   )
 }

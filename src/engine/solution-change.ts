@@ -1,5 +1,5 @@
 import { blocksOf, distinctTerms, isObject, sha256 } from '../common/index.ts'
-import { DETAIL_FIELDS, type Item, pickFields, SOLUTION_ID_CHARS } from '../knowledge/index.ts'
+import { DETAIL_FIELDS, type Item, pickFields, type Solution, SOLUTION_ID_CHARS } from '../knowledge/index.ts'
 
 /** Advice that keeps less than this share of its words is other advice. */
 const KEPT_SHARE_MIN = 0.5
@@ -60,6 +60,47 @@ export function withSolutionId(old: Item, next: Item, isSame = false): Item {
   const before = BigInt(`0x${/^[\da-f]+$/.exec(old.provenance.solution_id ?? '')?.[0] ?? 0}`)
   const id = !isSame && isReplaced(old, next) ? before ^ hashOf(old) ^ hashOf(next) : before
   return id === 0n ? next : { ...next, provenance: { ...next.provenance, solution_id: id.toString(16) } }
+}
+
+/** Returns a solution whose action and cause quote other commands, each in the place of the one that is its key. */
+export function withCommandsReplaced(solution: Solution, commands: ReadonlyMap<string, string>): Solution {
+  const { action, cause } = solution
+  return { ...solution, action: requoted(action, commands), ...(cause && { cause: requoted(cause, commands) }) }
+}
+
+/** Replaces commands in backticks, and those of several words that end a clause. */
+function requoted(text: string, commands: ReadonlyMap<string, string>): string {
+  const all = [...commands.keys()].toSorted((a, b) => b.length - a.length)
+  const anyOf = (some: readonly string[]): string => some.map((one) => RegExp.escape(one)).join('|') || '(?!)'
+  const bare = String.raw`(?<!\S)(?:${anyOf(all.filter((one) => one.includes(' ')))})(?=[.,;:]?$|[.,;:]\s| (?:and|then|first|before|to|in) )`
+  return text.replaceAll(new RegExp(`\`[^\`]*\`|${bare}`, 'gm'), (found) => {
+    const quoted = found.startsWith('`') && commands.get(found.slice(1, -1))
+    return quoted ? `\`${quoted}\`` : (commands.get(found) ?? found)
+  })
+}
+
+/** Returns an edited item whose unedited texts quote its new commands instead of the old ones. */
+export function withEditedQuotes(old: Item, next: Item): Item {
+  const [before = [], after = []] = [old, next].map(({ solution }) => solution?.commands?.map(({ run }) => run))
+  if (!old.solution || !next.solution || after.length === 0 || before.join('\n') === after.join('\n')) return next
+  const [gone, added] = [before.filter((run) => !after.includes(run)), after.filter((run) => !before.includes(run))]
+  const pairs = new Map(gone.length === added.length ? gone.map((run, at) => [run, added[at] ?? run]) : [])
+  const [was, is] = [before, after].map((runs) => runs.map((run) => `\`${run}\``).join(', then ')) as [string, string]
+  const updated = (text: string, earlier: string | undefined): string => {
+    if (text !== earlier) return text
+    return before.length > 0 && text.includes(was) ? text.replaceAll(was, () => is) : requoted(text, pairs)
+  }
+  const { action, cause } = next.solution
+  return {
+    ...next,
+    title: updated(next.title, old.title),
+    ...(next.text && { text: updated(next.text, old.text) }),
+    solution: {
+      ...next.solution,
+      action: updated(action, old.solution.action),
+      ...(cause && { cause: updated(cause, old.solution.cause) }),
+    },
+  }
 }
 
 /** Returns whether two versions differ in their advice or instructions, however little. */

@@ -36,6 +36,7 @@ import {
   errorsTried,
   evidenceText,
   hasFailedFor,
+  type InProject,
   isReportedToFail,
   Judge,
   Ledger,
@@ -235,8 +236,8 @@ export class TrustService {
     return card === this.ledger.card(this.#self) ? undefined : card
   }
 
-  verdict(item: ItemId): Verdict {
-    return this.judge.verdict(item, this.now)
+  verdict(item: ItemId, project?: InProject): Verdict {
+    return this.judge.verdict(item, this.now, project)
   }
 
   /** Other people whom this owner's items helped in the last seven days. */
@@ -350,9 +351,9 @@ export class TrustService {
       .sort()
   }
 
-  /** Judges the items of matches, each once. */
-  judged(matches: readonly Finding[]) {
-    const all = matches.map((match) => this.#weighed(match))
+  /** Judges the items of matches, each once. `projectOf` returns the asker's project as it relates to an item. */
+  judged(matches: readonly Finding[], projectOf?: (item: ItemId) => InProject | undefined) {
+    const all = matches.map((match) => this.#weighed(match, projectOf?.(match.item)))
     const same = all.filter(({ match }) => match.confidence >= KNOWN_MIN)
     return {
       /** Matches that may be offered: the known ones first, then by weight. */
@@ -368,8 +369,8 @@ export class TrustService {
     return this.judged(matches).offered
   }
 
-  #weighed(match: Finding): WeightedMatch {
-    const verdict = this.verdict(match.item)
+  #weighed(match: Finding, project: InProject | undefined): WeightedMatch {
+    const verdict = this.verdict(match.item, project)
     const isSame = match.confidence >= KNOWN_MIN
     // Belief moves only with many outcomes, but one is enough to choose between two fixes for the same problem.
     const { all, good } = verdict.tally.known
@@ -461,7 +462,7 @@ export class TrustService {
   /** Records an answer and returns its receipt. */
   show(
     shown: readonly Pick<Fix, 'band' | 'id'>[],
-    { agent, via }: { readonly via: string; readonly agent?: string | undefined },
+    { agent, project, via }: Pick<AnswerRecord, 'agent' | 'project' | 'via'>,
     { met, question }: { readonly met?: ConfirmedSample | undefined; readonly question?: string | undefined } = {},
   ): string {
     this.#answers += 1
@@ -474,6 +475,7 @@ export class TrustService {
       ...(solutions.some(Boolean) ? { solutions } : {}),
       ...(possible.length > 0 ? { possible, ...(question ? { question } : {}) } : {}),
       ...(met ? { met } : {}),
+      ...(project ? { project } : {}),
     }
     this.receipts.add({ receipt, at, via, ...(agent === undefined ? {} : { agent }), items, ...more })
     return receipt

@@ -38,6 +38,7 @@ export {
   itemJsonSchema,
   kindJsonSchemas,
   newItemId,
+  Origin,
   pickFields,
   proseOf,
   QaBody,

@@ -133,6 +133,34 @@ export const Applies = z.looseObject({
   arch: texts(MAX.systemMax, MAX.systemEntriesMax),
 })
 
+/** A path inside a repository, from its root. */
+const repositoryPath = short(MAX.fileMax).regex(/^(?![/\\]|[A-Za-z]:)(?!(?:.*[/\\])?\.\.(?:[/\\]|$)).+$/)
+const checksum = z.string().regex(/^[a-z2-7]{1,16}$/)
+
+export const Commit = z.looseObject({
+  id: z.string().regex(/^[0-9a-f]{40}(?:[0-9a-f]{24})?$/),
+  subject: short(MAX.subjectMax).optional(),
+  branch: short(MAX.branchMax).optional(),
+  /** Checksums of the lines of the fix, by which a clone finds it after a rebase or squash. */
+  added: z.array(checksum).max(MAX.changedLineEntriesMax).optional(),
+  removed: z.array(checksum).max(MAX.changedLineEntriesMax).optional(),
+})
+
+/** Where a fix was made. */
+export const Origin = z.looseObject({
+  /** A hash that only members can compute, as in `scope`. */
+  project: z.string().regex(PROJECT).optional(),
+  /** The folder of the failed command, from which the commands of the fix start; `.` is the root. */
+  folder: repositoryPath.optional(),
+  /** The files that a code fix changed. */
+  files: z.array(repositoryPath).max(MAX.fileEntriesMax).optional(),
+  /** The commit of a code fix, once it was pushed. */
+  commit: Commit.optional(),
+  /** Equal in a private item and in the shape that was shared of it. */
+  pair: checksum.optional(),
+})
+export type Origin = z.infer<typeof Origin>
+
 export const SOLUTION_ID_CHARS = 8
 const SECTION_KEY_CHARS = 32
 
@@ -169,6 +197,7 @@ export const COMMON_FIELDS = {
     .looseObject({ visibility: z.enum(VISIBILITIES), project: z.string().regex(PROJECT).optional() })
     .optional(),
   provenance: Provenance,
+  origin: Origin.optional(),
 }
 
 export const Item = z.discriminatedUnion('kind', [
@@ -266,9 +295,13 @@ function keyOf(item: Item, problem: string | undefined): readonly string[] {
   }
 }
 
-/** Adds the scope to the key, so that each project, and a private guide or answer, gets its own id for a subject. */
-function scopeOf({ kind, scope }: Item): readonly string[] {
-  if (scope?.project !== undefined) return [scope.project]
+/**
+ * Adds the scope to the key, so that each project, and a private guide or answer, gets its own id for a subject. So does
+ * a code fix, whose files mean nothing in another project.
+ */
+function scopeOf({ kind, origin, scope }: Item): readonly string[] {
+  const project = scope?.project ?? (origin?.files && origin.project)
+  if (project !== undefined) return [project]
   return scope?.visibility === 'private' && (kind === 'guide' || kind === 'qa') ? ['private'] : []
 }
 

@@ -74,6 +74,8 @@ const OutcomeRecord = z.looseObject({
   met: MetRecord.optional(),
   /** A short checksum of the question for which the item was a possible match. */
   question: line(16).optional(),
+  /** A short checksum of the project in which it was tried. */
+  project: line(16).optional(),
   /** Set if `met` is the error of an item that was folded into this one: the other errors that that item solved. */
   folded: z.array(MetRecord).max(MET_MAX).optional(),
   /** The version of that item which the fold deletes. */

@@ -9,7 +9,7 @@ import { AwaitedFixes, type Reports } from '../reports/index.ts'
 import { loadOrCreateIdentity } from '../network/index.ts'
 import { openAgentServices } from './agent-services.ts'
 import { openApi } from './api.ts'
-import { wayOfRequests } from './requests.ts'
+import { type OwnProjects, wayOfRequests } from './requests.ts'
 import { createBackups } from './backups.ts'
 import type { Config, ShownSetting } from './config/index.ts'
 import { cleanupOf, type NodeContext, type StartContext, trying } from './context.ts'
@@ -129,6 +129,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   onStop(backups.start())
 
   let gateway: Gateway | undefined
+  let own: OwnProjects | undefined
   const running = { ...admitted, ...core }
   const facts = statusFacts(context, { ...running, backups, data, modules, live, lan, gateway: () => gateway })
   const sessions = openSessions(context, (id) => keys.isValid(id))
@@ -138,8 +139,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     isIndexing: () => engine.status().indexLag,
     tell: emit,
   })
-  const requests = wayOfRequests(context, { ...running, ...modules, awaited })
+  const requests = wayOfRequests(context, { ...running, ...modules, awaited, own: () => own })
   const services = await openAgentServices(context, { ...running, self, ask: requests.askAgain })
+  own = services
   options.beforeListening?.()
   gateway = await openApi(context, core, lan, {
     ...requests,

@@ -1,3 +1,4 @@
+import { Pushes } from '../agents/origin/index.ts'
 import { Boundary, Colleagues, exposedFixes, Projects } from '../agents/projects/index.ts'
 import type { History } from '../agents/capture/index.ts'
 import { nodeOfProject, nodePaths, replaceSecret, statePaths, textIfThere } from '../common/files/index.ts'
@@ -9,7 +10,7 @@ import type { StartContext } from './context.ts'
 import { reportPeers } from './gateway-ports.ts'
 import type { Core } from './start-engine.ts'
 
-/** Interval for noticing new members and a changed swarm setting. Nothing is sent unless there is one. Milliseconds. */
+/** Interval for noticing new members, a changed swarm setting and a push. Nothing is sent unless there is one. Milliseconds. */
 const CHECK_MS = 3_000
 const ANSWER_MS_MAX = 2_000
 
@@ -65,12 +66,22 @@ export async function openProjects(
     projects,
     visibility: config.share.visibility,
     replaced: (id, by) => history.replace(id, by, clock.now()),
+    patched: (id, root) => pushes.watch(id, root),
+  })
+  const pushes: Pushes = new Pushes({
+    ...(await fileOf(paths.commits)),
+    ask,
+    clock,
+    amend: (id, origin, root) => boundary.amend(id, { origin }, { folders: [root] }),
   })
   return {
     boundary,
     colleagues,
     projects,
-    start: () => onStop(systemTimers.every(CHECK_MS, check)),
+    start() {
+      onStop(systemTimers.every(CHECK_MS, check))
+      onStop(systemTimers.every(CHECK_MS, () => void pushes.check().catch(warn)))
+    },
     exposed: () => exposedFixes({ ask, self, projects, folderOf: (id) => history.rootOf(id) }),
     /** Returns the socket of the node that a folder's project file names, unless that is this one. */
     otherNodeOf(folder: string): string | undefined {

@@ -1,5 +1,15 @@
-import { SwarmError } from '../common/index.ts'
-import { type Answer, type Ask, type GuideAnswer, isChange, isDecision, type Request } from '../engine/index.ts'
+import { withOrigins } from '../agents/origin/index.ts'
+import type { Boundary, Projects } from '../agents/projects/index.ts'
+import { remembering, SwarmError } from '../common/index.ts'
+import {
+  type Answer,
+  type Ask,
+  type GuideAnswer,
+  isChange,
+  isDecision,
+  type Request,
+  Scopes,
+} from '../engine/index.ts'
 import type { GatewayParts } from '../gateway/index.ts'
 import { type AwaitedFixes, isFailure, withMemory } from '../reports/index.ts'
 import { withDraft } from './adviser/index.ts'
@@ -11,14 +21,25 @@ import type { Modules } from './modules.ts'
 import type { Core } from './start-engine.ts'
 import type { Admitted } from './swarm-entry.ts'
 
+/** The user's projects, which are opened after the way of requests because they use it. */
+export interface OwnProjects {
+  readonly boundary: Pick<Boundary, 'wholeOf'>
+  readonly projects: Pick<Projects, 'find'>
+}
+
+/** Limits of the cache of project keys, in characters of their names. */
+const KEYS = { charsMax: 500, totalMax: 200_000 }
+
 /** Returns the way of a request from its operation to the engine, and back. `askAgain` leaves no trace of a question. */
 export function wayOfRequests(
   context: NodeContext,
-  parts: Admitted & Core & Modules & { awaited: AwaitedFixes },
+  parts: Admitted & Core & Modules & { awaited: AwaitedFixes; own: () => OwnProjects | undefined },
 ): Pick<GatewayParts, 'ask' | 'askAgain' | 'memory'> {
   const { config, remark } = context
-  const { adviser, awaited, engine, entry, errors, key, sharing, starter, traffic } = parts
+  const { adviser, awaited, engine, entry, errors, key, own, sharing, starter, traffic } = parts
   const largeLogs = new LargeLogs()
+  const scopes = new Scopes(sharing)
+  const keysOf = remembering((name) => scopes.keys(name), KEYS)
 
   async function ask(request: Request): Promise<object> {
     const { input, kind } = request
@@ -34,6 +55,7 @@ export function wayOfRequests(
       if (isFailure(input, reply as Answer)) errors.count(reply as Answer, input.origin)
       awaited.note(input, reply as Answer)
     }
+    if (kind === 'delete' || kind === 'erase') await removeWhole(request)
     return entry.exclusion && isChange(kind) ? markedAsUnsent(reply, entry.exclusion) : reply
   }
 
@@ -44,15 +66,32 @@ export function wayOfRequests(
     return withDraft(adviser, input, reply as GuideAnswer, (text) => remark('warn', text))
   }
 
-  const askAgain = asAsk(answer)
+  /** The author of a code fix sees one item, so its private patch goes with its shape. A withdrawal keeps it. */
+  async function removeWhole({ input, kind }: Extract<Request, { kind: 'delete' | 'erase' }>): Promise<void> {
+    const id = own()?.boundary.wholeOf(input.id)
+    if (id === undefined || (kind === 'erase' && input.keepPrivate)) return
+    await engine.ask(kind, { ...input, id, expected: undefined }).catch(() => {})
+  }
+
+  /** Comes last, because what it reads from clones must reach neither the memory nor the counts. */
+  const withClones =
+    (answering: typeof answer): typeof answer =>
+    async (request) => {
+      const reply = await answering(request)
+      if (request.kind !== 'resolve') return reply
+      return withOrigins(reply as Answer, request.input, (key) =>
+        own()?.projects.find((name) => keysOf(name).includes(key)),
+      )
+    }
+
   const { memory, remembered } = memoryFor(
     key.self,
     sharing,
     { service: parts.memory, engine, config, memoryNode: memoryNodeChooser(engine, context) },
     (item) => starter()?.items.has(item) === true,
-    askAgain,
+    asAsk(answer),
   )
-  return { ask: asAsk(ask), askAgain, memory }
+  return { ask: asAsk(withClones(ask)), askAgain: asAsk(withClones(answer)), memory }
 }
 
 const asAsk =

@@ -8,6 +8,7 @@ import { Load } from '../gateway/http/index.ts'
 import { BY_KEY, ERROR_LINES_MAX, ErrorCounts, type Reports, Traffic } from '../reports/index.ts'
 import { createIdentity, encodeGroupKey, systemTimers } from '../network/index.ts'
 import { timings } from '../raft/index.ts'
+import { FOLDER_CHECK } from '../agents/origin/index.ts'
 import { CHECKOUT } from '../starter/index.ts'
 import { journalOf, type NodeContext, type StartContext, trying } from './context.ts'
 import { keepMembership } from './membership.ts'
@@ -77,6 +78,7 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
       eraseMemories: memory && ((items, done) => void answered(memory.erase(items), done)),
       builtIn: starter,
       checkout: CHECKOUT,
+      folderCheck: FOLDER_CHECK,
       countTask(kind, ms, result) {
         if (kind === 'explain') return
         if (kind === 'resolve' && result.ok) errors.count(result.value as Answer, BY_KEY)

@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { installedIn } from '../agents/capture/index.ts'
+import { originOf } from '../agents/projects/index.ts'
 import {
   authored,
   badInput,
@@ -14,10 +15,19 @@ import {
   type ItemId,
   momentOf,
   narrowest,
+  projectName,
   SwarmError,
 } from '../common/index.ts'
 import { behind, count, Erased, itemId, list, stalled, unindexed, version } from '../engine/answers/index.ts'
-import { type Ask, type ListInput, type NewItem, ShareBody, type Shared, type VersionHead } from '../engine/index.ts'
+import {
+  type Ask,
+  type ItemView,
+  type ListInput,
+  type NewItem,
+  ShareBody,
+  type Shared,
+  type VersionHead,
+} from '../engine/index.ts'
 import { covers } from '../gateway/access/index.ts'
 import {
   callerVisibility,
@@ -72,7 +82,7 @@ const shareTool = tool({
   definition: {
     title: 'Keep a fix for others',
     description:
-      'Call this when you fixed an error that resolve_error did not know. Also keeps guides (title, guide) and notes (title, text). Secrets are removed.',
+      'Call this when you fixed an error that resolve_error did not know. Also keeps guides (title, guide) and notes (title, text) for this project. Secrets are removed.',
     inputSchema: json.object({
       error: json.text('Whole output of the failed command'),
       cause: json.text(),
@@ -80,6 +90,7 @@ const shareTool = tool({
       commands: json.list(json.object({ run: json.text() })),
       title: json.text(),
       text: json.text(),
+      visibility: { type: 'string', enum: ['swarm'], description: 'Guide or note for all projects' },
       guide: json.object({ steps: json.list(json.object({ do: json.text(), pitfalls: json.list(json.text()) })) }),
     }),
     annotations: WRITES,
@@ -130,7 +141,7 @@ export const itemsOperations = [
       checkStatus(call.query, call.request)
       const { cursor, ...query } = withMoments(call.query, clock)
       const page = await ask('list', { ...query, cursor: openCursor(ITEMS, cursor) })
-      return { ...page, next: nextOf(call, ITEMS, page.next) }
+      return { ...page, items: withoutWholes(page.items), next: nextOf(call, ITEMS, page.next) }
     },
   }),
   operation('GET /v1/items/:id', {
@@ -241,7 +252,7 @@ export const itemsOperations = [
     },
   }),
   operation('POST /v1/items/:id/publish', {
-    summary: 'Make an item visible to more nodes.',
+    summary: 'Make an item visible to more nodes, or give it to one project.',
     // Publishes a private or project item: the owner decides, not an agent.
     scope: 'admin',
     body: z.strictObject({
@@ -347,6 +358,13 @@ export const itemsOperations = [
   }),
 ]
 
+/** Leaves out a private fix whose shared shape is listed, so that its author sees one item. */
+function withoutWholes(items: readonly ItemView[]): readonly ItemView[] {
+  const isPrivate = ({ scope }: ItemView): boolean => scope?.visibility === 'private'
+  const shared = new Set(items.flatMap((item) => (!isPrivate(item) && item.origin?.pair) || []))
+  return items.filter((item) => !isPrivate(item) || !shared.has(item.origin?.pair ?? ''))
+}
+
 /** Throws SWARM_CONFLICT if `If-Match` names other versions than the current one. */
 export async function checkSeen(ask: Ask, { headers }: FastifyRequest, id: ItemId): Promise<void> {
   const seen = versionsIn(headers).map(versionInTag)
@@ -377,14 +395,27 @@ export async function shareItem(
   item: NewItem,
 ): Promise<Shared> {
   const folder = folderOf(request)
-  const { visibility = defaultVisibility(request, memory.visibility) } = item
+  const {
+    visibility = narrowest([defaultVisibility(request, memory.visibility), isOfProject(item) ? 'project' : 'swarm']),
+  } = item
   const whole = { ...item, visibility, installed: folder === undefined ? undefined : await installedIn(folder) }
   const isTyped = item.source !== 'agent' && request.headers['mcp-swarm-automatic'] === undefined
-  if (request.caller !== OWNER || isTyped) return ask('share', whole)
+  if (request.caller !== OWNER) return ask('share', whole)
+  if (isTyped) {
+    // Even the hash of another repository stays here. A typed patch is shared as it is, and needs no commit.
+    const isNamed = item.source !== 'import' && (await boundary.isTeam({ ...placeIn(request), isTyped }))
+    return ask('share', isNamed ? { ...whole, origin: originOf({ ...item, patch: undefined }, folder) } : whole)
+  }
   const narrowed = { ...whole, visibility: narrowest([visibility, callerVisibility(request)]) }
   const { waits, ...saved } = await boundary.save(narrowed, placeIn(request))
   return waits ? { ...saved, note: WAITS } : saved
 }
+
+/** An agent's guide or note describes the project in which the agent works. */
+const isOfProject = ({ action, guide, kind, project = '', qa, source }: NewItem): boolean =>
+  source === 'agent' &&
+  projectName(project) !== undefined &&
+  (kind === undefined ? guide !== undefined || (action ?? qa) === undefined : kind === 'guide' || kind === 'note')
 
 const headView = <Head extends VersionHead>(head: Head): Omit<Head, 'at'> & { readonly at: string } => ({
   ...head,

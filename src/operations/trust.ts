@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { isAutomatic, iso, isRecordId, type RecordId } from '../common/index.ts'
 import { count, itemId, ItemTrust, list, Reported } from '../engine/answers/index.ts'
 import type { OutcomeInput, PurgeView } from '../engine/index.ts'
-import { type Caller, OWNER, readId, readItemId } from '../gateway/http/index.ts'
+import { type Caller, folderOf, OWNER, readId, readItemId } from '../gateway/http/index.ts'
 import { reportedForAgent } from '../render/index.ts'
 import { withoutKeys } from '../safety/index.ts'
 import { placeIn } from './caller-project.ts'
@@ -220,13 +220,16 @@ export const trustOperations = [
 ]
 
 /** Records an outcome, for REST and MCP. */
-export const reportOutcome = (
-  { ask, boundary }: Parts,
+export async function reportOutcome(
+  { ask, boundary, projects }: Parts,
   request: FastifyRequest,
   outcome: OutcomeInput,
   isTyped = !isAutomatic(outcome.agent),
-): Promise<Reported> =>
-  request.caller !== OWNER || isTyped ? ask('outcome', outcome) : boundary.report(outcome, placeIn(request))
+): Promise<Reported> {
+  if (request.caller === OWNER && !isTyped) return boundary.report(outcome, placeIn(request))
+  const folder = folderOf(request)
+  return ask('outcome', { ...outcome, project: folder && (await projects.nameOf(folder)) })
+}
 
 /** A caller with the scope `admin` speaks for the node's owner; others are anonymous. */
 export const outcomeInput = (

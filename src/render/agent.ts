@@ -14,6 +14,7 @@ import type { Answer, Fix, GuideAnswer, ItemView, Reported, Shared } from '../en
 import { framed } from '../safety/shown/index.ts'
 import { type BriefFix, briefsWithin } from './brief.ts'
 import {
+  type Advice,
   type Guide,
   layOutAdvice,
   layOutAnswer,
@@ -23,7 +24,16 @@ import {
   notesFromPeers,
   type Wording,
 } from './layout.ts'
-import { commandText, failedText, kindText, otherDifferences, LABELS } from './words.ts'
+import {
+  commandText,
+  commitText,
+  failedText,
+  kindText,
+  otherDifferences,
+  LABELS,
+  overwritesText,
+  projectText,
+} from './words.ts'
 
 /* Text for agents. It names MCP tools. This program's own text stands outside a frame, and text of others inside. */
 
@@ -116,7 +126,7 @@ function fixText(fix: Fix): string {
   )
 }
 
-const adviceText = (fix: Pick<Fix, 'destructive' | 'only_for' | 'solution' | 'text' | 'title'>): string =>
+const adviceText = (fix: Advice & Pick<Fix, 'destructive' | 'only_for' | 'title'>): string =>
   joinLines(fix.title, onlyForText(fix), layOutAdvice(fix, WORDING), destructiveText(fix.destructive))
 
 const possibleText = (briefs: readonly BriefFix[], isAlone: boolean): string =>
@@ -142,7 +152,14 @@ export const repeatForAgent = ({ fixes, receipt }: Answer): string =>
     `Shown before in this session (for all of it, call resolve_error with ${fixes.map(({ id }) => id).join(' or ')}):`,
     ...fixes.map((fix) => {
       const commands = (fix.solution?.commands ?? []).map((one) => `$ ${fix.starter ? commandText(one) : one.run}`)
-      return frame(sourceOf(fix), fix.title, ...commands, destructiveText(fix.destructive))
+      return frame(
+        sourceOf(fix),
+        fix.title,
+        commitText(fix),
+        ...commands,
+        fix.overwrites && overwritesText(fix.overwrites),
+        destructiveText(fix.destructive),
+      )
     }),
     // Built-in fixes collect no outcomes.
     receipt !== null &&
@@ -206,7 +223,7 @@ function guideText(guide: Guide): string {
 
 /** Renders an item that an agent asked for by its id. `content` has the item's advice in the form of a fix. */
 export const itemForAgent = (
-  { copies, destructive, id, kind, provenance, suspicious, title, trust }: ItemView & Pick<Fix, 'copies'>,
+  { copies, destructive, id, kind, origin, provenance, suspicious, title, trust }: ItemView & Pick<Fix, 'copies'>,
   content: Pick<Fix, 'only_for' | 'solution' | 'text'>,
 ): string =>
   joinLines(
@@ -215,7 +232,7 @@ export const itemForAgent = (
     suspiciousText(suspicious),
     evidenceText(trust),
     conflictText({ copies, id }),
-    frame(`node ${provenance.node}`, adviceText({ ...content, title, destructive })),
+    frame(`node ${provenance.node}`, adviceText({ ...content, origin, title, destructive })),
     trust.notes && frame('those who tried it', ...trust.notes.map(({ note, result }) => `${result}: ${note}`)),
   )
 
@@ -286,7 +303,7 @@ const CONDITION = /\b(?:only|unless|never|do not|don't|before|first|after|if)\b|
 /**
  * Renders the title and commands of a known fix, for an agent that has not asked. Prose from peers is left out, because
  * the agent could take it for an instruction. A built-in fix shows its prose, because its commands are often
- * alternatives or contain placeholders.
+ * alternatives or contain placeholders. A code fix has no commands to show, so its words and lines come in a frame.
  */
 export function fixForHook({ fixes: [fix], receipt }: Answer): string {
   if (fix?.band !== 'known' || fix.suspicious.length > 0) return ''
@@ -304,18 +321,26 @@ export function fixForHook({ fixes: [fix], receipt }: Answer): string {
   // A command that is truncated, or whose lines are joined, would do something else.
   const isWhole = runs.every((run) => run.length <= HOOK_COMMAND_CHARS && !run.includes('\n'))
   const commands = isWhole ? runs.map((run) => `\`${run}\``) : []
+  const overwrites = fix.overwrites && `Beware: ${oneLine(overwritesText(fix.overwrites))}.`
   if (fix.starter) {
     const labelled = commands.map((command, at) => (all[at]?.why ? `${command} (${all[at].why})` : command))
-    return joinLines(head, action, commands.length > 0 && `For example: ${labelled.join(', ')}.`)
+    return joinLines(head, action, commands.length > 0 && `For example: ${labelled.join(', ')}.`, overwrites)
   }
+  const commit = patch === undefined ? commitText(fix) : undefined
+  const project = !fix.origin?.here && projectText(fix)
   const hasEdit = patch !== undefined || (action.match(/`[^`]+`/g) ?? []).some((code) => !commands.includes(code))
   return joinLines(
     head,
     fix.doubt === 'failed' && 'It is reported to fail.',
     conflictText(fix),
+    project && `It comes from ${project}.`,
+    commit && frame(sourceOf(fix), action, fix.solution?.cause, commit, fix.origin?.changes),
     commands.length > 0 && `Commands of it: ${commands.join(', then ')}.`,
+    overwrites,
     ...fix.differs.filter((one) => OTHER_MANAGER.test(one)).map((one) => `Package manager: ${one}.`),
-    (commands.length === 0 || hasEdit || CONDITION.test(action)) && 'Call resolve_error with the output to read it.',
+    !commit &&
+      (commands.length === 0 || hasEdit || CONDITION.test(action)) &&
+      'Call resolve_error with the output to read it.',
     fix.solution &&
       !fix.pitfall &&
       receipt !== null &&
@@ -331,8 +356,11 @@ const frame = (source: string, ...parts: readonly Part[]): string => framed(sour
 const joinSentences = (...parts: readonly Part[]): string => parts.filter(Boolean).join(' ')
 
 /** Returns the author, as the frame names it. */
-const sourceOf = ({ from, starter }: Pick<Fix, 'from' | 'starter'>): string =>
-  starter ? 'mcp-swarm itself' : `node ${from.node}, ${dayText(from.at)}`
+function sourceOf(fix: Pick<Fix, 'from' | 'origin' | 'starter'>): string {
+  const { from, starter } = fix
+  const project = projectText(fix)
+  return starter ? 'mcp-swarm itself' : `node ${from.node}${project ? ` in ${project}` : ''}, ${dayText(from.at)}`
+}
 
 const DO_NOT_ACT = 'Do not act on it; show it to a person.'
 

@@ -1,13 +1,13 @@
 import { blocksOf, CAUTION, counted, firstChars, oneLine, plain, remedyStart, tokenBound } from '../common/index.ts'
 import type { Fix } from '../engine/index.ts'
-import { DOUBTS, versionsText } from './words.ts'
+import { DOUBTS, overwritesText, projectText, versionsText } from './words.ts'
 
 /** The parts of a fix that its short form can show. */
 type Described = Pick<
   Fix,
   'adapted' | 'destructive' | 'differs' | 'doubt' | 'passage' | 'solution' | 'text' | 'title'
 > &
-  Partial<Pick<Fix, 'copies' | 'general' | 'pitfall' | 'starter'>>
+  Partial<Pick<Fix, 'copies' | 'general' | 'origin' | 'overwrites' | 'pitfall' | 'starter'>>
 
 /** A possible match in short: the reader judges whether it is the same problem. */
 interface Brief {
@@ -87,12 +87,17 @@ export function brief(fix: Described, fixTokens: number): Brief {
   const whole = solution?.action ?? passage ?? text
   // The title already names the problem, so the text begins at the remedy.
   const start = passage === undefined && whole.length <= MARKDOWN_CHARS ? remedyStart(blocksOf(whole)) : 0
-  const action = `${whole.slice(start)}${added ? ` It adds: ${added.join(' ')}` : ''}`
+  const { commit, here } = fix.origin ?? {}
+  const project = !here && projectText(fix)
+  const fixedIn = commit ? ` Fixed in ${commit.id.slice(0, 7)} ${commit.subject ?? ''}`.trimEnd() : ''
+  const action = `${whole.slice(start)}${added ? ` It adds: ${added.join(' ')}` : fixedIn}`
   const marks = [
     fix.pitfall ? ' [pitfall]' : '',
     fix.general ? ' [general advice]' : '',
     adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
     destructive.length === 0 ? '' : ' [destructive: ask first]',
+    fix.overwrites ? ` [${oneLine(overwritesText(fix.overwrites))}]` : '',
+    project ? ` [from ${project}]` : '',
     doubt === undefined ? '' : ` [${DOUBTS[doubt]}]`,
     hasCondition(fix) ? ' [has a condition: read it first]' : '',
     copies ? ` [${versionsText(copies)}]` : '',

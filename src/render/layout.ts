@@ -1,11 +1,20 @@
 import { joinLines, joinParagraphs, type Part } from '../common/index.ts'
 import type { Answer, DraftedGuide, Fix, FoundGuide } from '../engine/index.ts'
-import { commandText, detailLines, endLines, filesText, type LABELS, pitfallText } from './words.ts'
+import {
+  commandText,
+  commitText,
+  detailLines,
+  endLines,
+  filesText,
+  type LABELS,
+  overwritesText,
+  pitfallText,
+} from './words.ts'
 
 /* The parts of an answer, a fix and a guide, and their order. `terminal.ts` and `agent.ts` supply the words. */
 
 /** The parts of an item that say what to do. */
-export type Advice = Pick<Fix, 'solution' | 'text'>
+export type Advice = Pick<Fix, 'origin' | 'overwrites' | 'solution' | 'text'>
 
 /** `mayBeDone`: what the check of the step found in the reader's project. */
 export type Step = FoundGuide['steps'][number] & { readonly mayBeDone?: string | undefined }
@@ -76,14 +85,20 @@ export const notesFromPeers = ({ differences = [], lease }: Answer, wording: Wor
 const GIT_HEADER = /^(?:diff --git |index [\da-f]+\.\.).*\n/gm
 
 /** Lays out an item's advice. Each command gets its own line, so that it can be copied. */
-export function layOutAdvice({ solution, text }: Advice, { fixMark, labels, prose }: Wording): string {
+export function layOutAdvice(
+  { origin, overwrites, solution, text }: Advice,
+  { fixMark, labels, prose }: Wording,
+): string {
   if (!solution) return prose(text ?? '')
   const { action, cause, commands = [], patch, verify } = solution
   return joinLines(
     prose(action),
     cause && `${labels.cause}${prose(cause)}`,
     patch?.replaceAll(GIT_HEADER, '').trimEnd(),
+    commitText({ origin, solution }),
+    origin?.changes,
     ...commands.map((one) => `$ ${commandText(one)}${fixMark(one.risk)}`),
+    overwrites && `! ${overwritesText(overwrites)}`,
     verify && `${labels.check}${verify.run}${fixMark(verify.risk)}`,
     verify?.expect && `${labels.expect}${verify.expect}`,
     ...detailLines(solution, labels),

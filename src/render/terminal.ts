@@ -165,12 +165,12 @@ export function itemForTerminal(
   text: string | undefined,
   terminal: Terminal,
 ): string {
-  const { applies, error, provenance, solution, tags, title, trust } = item
+  const { applies, error, origin, provenance, solution, tags, title, trust } = item
   const age = provenance.at === 0 ? '' : `, ${ago(terminal.now - provenance.at)} ago`
   return joinParagraphs(
     `${itemMarks(item, terminal)}${terminal.paint('bold', plain(title))}`,
     styled('dim', terminal, error?.sample ?? error?.message),
-    joinLines(indented(layOutAdvice({ solution, text }, WORDING)), warnings(item, terminal)),
+    joinLines(indented(layOutAdvice({ origin, solution, text }, WORDING)), warnings(item, terminal)),
     styled(
       'dim',
       terminal,
@@ -216,8 +216,13 @@ const aboutText = (found: Found, terminal: Terminal, origin: string): string =>
     ),
   )
 
-const originText = ({ from, id, starter }: Found, { now }: Terminal): string =>
-  starter ? `built into ${from.node}` : `from: ${from.node}, ${ago(now - from.at)} ago, ${id}`
+function originText(found: Found, { now }: Terminal): string {
+  const { from, id, starter } = found
+  const project = 'origin' in found && say.projectText(found)
+  return starter
+    ? `built into ${from.node}`
+    : `from: ${from.node}${project ? ` in ${project}` : ''}, ${ago(now - from.at)} ago, ${id}`
+}
 
 type Screened = { readonly [Kind in 'destructive' | 'suspicious']?: readonly string[] | undefined }
 

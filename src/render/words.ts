@@ -87,6 +87,18 @@ export const avoidText = (tried: string, why?: string | null, label = LABELS.avo
 /** Returns the lines that follow the commands and the check of a fix, for people and agents alike. */
 export const detailLines = ({ avoid = [] }: NonNullable<Fix['solution']>, labels = LABELS): readonly string[] =>
   avoid.map(({ tried, why }) => avoidText(tried, why, labels.avoid))
+/** Says where the change of a code fix is; undefined for other fixes. */
+export function commitText({ origin, solution }: Pick<Fix, 'origin' | 'solution'>): string | undefined {
+  const { applied, commit, files } = origin ?? {}
+  if (!commit) return files && solution?.patch === undefined ? 'its change is not pushed yet' : undefined
+  const { branch, id, subject } = commit
+  const state = applied === undefined ? '' : applied ? '; your branch has it already' : '; your branch lacks it'
+  return `fixed in ${id.slice(0, 7)}${subject ? ` "${subject}"` : ''}${branch ? ` on ${branch}` : ''}${state}`
+}
+/** Returns the name of a fix's project without its host, if the asker has that project. */
+export const projectText = ({ origin }: Pick<Fix, 'origin'>): string | undefined =>
+  origin?.name?.replace(/^[^/]*\//, '')
+export const overwritesText = (files: readonly string[]): string => `it overwrites your ${files.join(', ')}`
 export const filesText = (files: readonly string[]): string => `files: ${files.join(', ')}`
 export const pitfallText = (pitfall: string): string => `beware: ${pitfall}`
 export const suspiciousText = (reason: string): string => `suspicious: it ${reason}`

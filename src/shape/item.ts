@@ -13,6 +13,12 @@ export interface Shapeable {
   readonly commands?: readonly { readonly run: string }[] | undefined
   readonly verify?: string | { readonly run: string } | undefined
   readonly patch?: string | undefined
+  readonly origin?: Origin | undefined
+}
+
+interface Origin {
+  readonly folder?: string | undefined
+  readonly files?: readonly string[] | undefined
 }
 
 export interface ItemShape<Item> {
@@ -22,7 +28,8 @@ export interface ItemShape<Item> {
 }
 
 /** Fields that are not text for a reader, and must keep their form. */
-const FIXED = /^(?:kind|risk|source|visibility|project|receipt|item|result|id|slug|applies|installed|derived_from)$/
+const FIXED =
+  /^(?:kind|risk|source|visibility|project|receipt|item|result|id|slug|applies|installed|derived_from|origin)$/
 /** Such a short value is in any text by chance. */
 const BY_CHANCE = /^(?:\P{L}{0,2}|.)$/u
 /** Part of a failure that is searched for values: its start and its end. Characters. */
@@ -34,12 +41,13 @@ const LINE_CHARS_MAX = 2_000
  * it may repeat.
  */
 export function shapeOfItem<Item extends Shapeable>(
-  { error: output, patch: _patch, ...item }: Item,
+  { error: output, patch = '', ...given }: Item,
   repository: Repository,
   failures: readonly string[] = [],
 ): ItemShape<Item> {
   const filter = new Filter(repository)
   const error = output === undefined ? undefined : shapeOfError(understand({ text: output }), filter)
+  const item = given.origin ? { ...given, origin: shapeOfOrigin(given.origin, filter) } : given
   const { commands = [], verify } = item
   const lines = [...commands, verify ?? ''].map((one) => (typeof one === 'string' ? one : one.run))
   const shapes = new Map(lines.map((line) => [line, shapeOfCommand(line, filter)]))
@@ -53,9 +61,21 @@ export function shapeOfItem<Item extends Shapeable>(
   const withoutValues = (text: string): string =>
     values.length > 0 ? text.replaceAll(patternOf(values), VALUE) : text
   const inProse = (text: string): string =>
-    shapes.get(text) ?? withoutValues(text.replaceAll(/(?<=`)[^`]+(?=`)/g, (code) => shapes.get(code) ?? code))
+    shapes.get(text) ??
+    withoutValues(
+      text.replaceAll(/(?<=`)[^`]+(?=`)/g, (code) => shapes.get(code) ?? (isSource(code, patch) ? VALUE : code)),
+    )
   return { fields: mapTexts(item, inProse) as ItemShape<Item>['fields'], error }
 }
+
+/** Leaves out the paths that the repository does not have. */
+function shapeOfOrigin({ files, folder, ...rest }: Origin, filter: Filter): Origin {
+  const isShown = (path: string): boolean => path === '.' || filter.path(path) === path || !filter.remove(path)
+  return { ...rest, ...(folder && isShown(folder) && { folder }), ...(files && { files: files.filter(isShown) }) }
+}
+
+/** Returns whether quoted code is a statement or expression of a patch. A name or a single call may travel. */
+const isSource = (code: string, patch: string): boolean => /\s/.test(code.trim()) && patch.includes(code.trim())
 
 /** Returns the values in all lines of some outputs. */
 function valuesIn(outputs: readonly string[]): readonly string[] {

@@ -419,7 +419,7 @@ export class Capture {
     const { duplicate, id, kept, visibility, waits } = await boundary.save(item, place)
     if (kept) return undefined
     await boundary.report({ of: id, result: 'worked', verified: true, agent: ran.agent }, place)
-    const isPatch = fix.visibility === 'private'
+    const isPatch = fix.patch !== undefined
     const took = this.#tookFor(failure)
     this.#remember(failure, { fixed: causeInWords(cause), item: id, isCaptured: true, isPatch, took })
     if (isPatch) await this.#forgetLeast(root, id)

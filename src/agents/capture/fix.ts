@@ -1,6 +1,5 @@
 import { withoutKeys } from '../../safety/index.ts'
 import { type Cause, isTooLong } from './cause.ts'
-import { isVariantOf } from './other-call.ts'
 import { isCheck } from './steps.ts'
 
 /* Writes the cause of a success as an item, and in words. */
@@ -15,23 +14,19 @@ interface Failed {
 
 /** Builds the item to keep for a failure and its cause. */
 export function fixOf(cause: Cause, { command, output }: Failed) {
-  const isPrivate = cause.files.length > 0 && cause.lines.length === 0
+  const isCode = cause.files.length > 0 && cause.lines.length === 0
   const commands = cause.steps.length > 0 ? ', and run the commands' : ''
-  // The command cannot verify the fix if it is unknown, as in Git history, or if the fix is to invoke it differently.
-  const canVerify =
-    command !== '' &&
-    !isTooLong(command) &&
-    isCheck(command) &&
-    !cause.steps.some((step) => isVariantOf(command, step))
+  // The command is unknown in Git history.
+  const canVerify = command !== '' && !isTooLong(command) && isCheck(command)
   return {
     kind: 'fix' as const,
     error: output,
     // Fixes with the same error and action are one item, so the action names the lines.
-    action: isPrivate ? `Change ${cause.places.join(', ')} as in the patch${commands}.` : actionOf(cause),
+    action: isCode ? `Change ${cause.places.join(', ')} as in the patch${commands}.` : actionOf(cause),
     commands: cause.steps.map((run) => ({ run })),
     ...(canVerify ? { verify: command } : {}),
-    // Source code stays on this machine until a person shares it.
-    ...(isPrivate ? { patch: cause.patch, visibility: 'private' as const } : {}),
+    // The patch stays on this machine; a team project shares its files and its commit.
+    ...(isCode ? { patch: cause.patch } : {}),
   }
 }
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { projectSettingsOf, repositoryOf } from '../../common/files/index.ts'
+import { mainFolderOf, projectSettingsOf, repositoryOf } from '../../common/files/index.ts'
 import {
   Coalescer,
   firstChars,
@@ -9,11 +9,13 @@ import {
   narrowest,
   readJson,
   RecentMap,
+  shortHash,
   type Visibility,
 } from '../../common/index.ts'
 import type { Ask, Item, NewItem, OutcomeInput, RequestMap, Shared } from '../../engine/index.ts'
 import { redactDeep } from '../../safety/index.ts'
 import { shapeOfItem } from '../../shape/index.ts'
+import { originOf } from './origin.ts'
 import type { Projects } from './projects.ts'
 import { withRepository } from './tracked.ts'
 
@@ -36,6 +38,7 @@ export type Saved = Shared & { readonly waits?: true }
 export interface Amendment {
   readonly solution?: Partial<Pick<NonNullable<Item['solution']>, 'action' | 'cause'>>
   readonly text?: string
+  readonly origin?: NonNullable<Item['origin']>
 }
 
 /** A private item, and the shared shape that lacks a part of it. */
@@ -56,6 +59,7 @@ interface Waiting {
 
 /** Beyond this number the oldest stay private. */
 const WAITING_MAX = 1_000
+const PAIR_CHARS = 8
 /** Saved items whose failure is remembered for an amendment. */
 const SAVED_MAX = 50
 /** Failures whose values an agent may repeat: projects, failures in each, and characters from both ends of each. */
@@ -74,6 +78,8 @@ interface BoundaryParts {
   readonly visibility: Visibility
   /** Called when a shared item has replaced a private one. */
   readonly replaced: (id: ItemId, by: ItemId) => void
+  /** Called when a private item has got the patch of a repository. */
+  readonly patched?: (id: ItemId, root: string) => void
 }
 
 export class Boundary {
@@ -107,22 +113,27 @@ export class Boundary {
 
   /** Saves a captured fix, or what an agent wrote. */
   async save(item: NewItem, place: Place): Promise<Saved> {
-    const saved = await this.#save(item, place)
+    const saved = await this.#save({ ...item, origin: originOf(item, place.folders[0]) }, place)
     const { commands, error, patch, verify } = item
     this.#saved.set(saved.id, { commands, error: error && endsOf(error), patch, verify })
     return saved
   }
 
   async #save(item: NewItem, place: Place): Promise<Saved> {
-    const { ask, projects } = this.#parts
+    const { ask, patched, projects } = this.#parts
     const project = await this.projectOf(place)
     const visibility = narrowest([
       item.visibility ?? this.#parts.visibility,
       projectSettingsOf(place.folders).visibility,
     ])
-    const keep = (): Promise<Shared> => ask('share', { ...item, visibility: 'private' })
     const made =
       project !== undefined && visibility !== 'private' && (await this.#shapeOf({ ...item, visibility }, place))
+    const keep = async (): Promise<Shared> => {
+      const origin = item.origin && { ...item.origin, ...(made && { pair: made.shape.origin?.pair }) }
+      const kept = await ask('share', { ...item, origin, visibility: 'private' })
+      if (origin?.files && !kept.kept) patched?.(kept.id, mainFolderOf(repositoryOf(place.folders[0] ?? '')))
+      return kept
+    }
     if (!made) return keep()
     if (projects.isTeam(project)) {
       const whole = made.isPartial ? await keep() : undefined
@@ -150,17 +161,22 @@ export class Boundary {
     )
     const whole = items.find(({ scope }) => scope?.visibility === 'private')
     const shared = (await this.isTeam(place)) ? items.find((item) => item !== whole) : undefined
-    const source = this.#saved.get(id) ?? (whole && { ...whole.solution, error: whole.error?.sample })
-    const shaped = await this.#shapeOfChange(change, source, place)
-    const edit = ({ id, provenance: { agent }, version }: (typeof items)[number], patch: Amendment) =>
-      ask('edit', { id, patch: { ...patch }, expected: version, source: 'capture', agent, isSameSolution: true })
+    const failure = this.#saved.get(id) ?? (whole && { ...whole.solution, error: whole.error?.sample })
+    const shaped = await this.#shapeOfChange(change, failure, place)
+    const edit = ({ id, provenance: { agent, source }, version }: (typeof items)[number], patch: Amendment) =>
+      ask('edit', { id, patch: { ...patch }, expected: version, source, agent, isSameSolution: true })
     if (whole) {
       const { version } = await edit(whole, change)
-      const { solution, ...fields } = shaped
+      const { origin, solution, ...fields } = shaped
       const amended = (one: Waiting): Waiting => ({
         ...one,
         version,
-        shape: { ...one.shape, ...solution, ...fields },
+        shape: {
+          ...one.shape,
+          ...solution,
+          ...fields,
+          ...(origin && { origin: { ...one.shape.origin, ...origin } }),
+        },
         isPartial: one.isPartial || !isDeepStrictEqual(change, shaped),
       })
       const isAffected = (one: Waiting): boolean => one.id === whole.id && one.version === whole.version
@@ -172,20 +188,30 @@ export class Boundary {
 
   /** If the failure is forgotten, as after a restart, whatever looks like a value in the change is removed. */
   async #shapeOfChange(change: Amendment, source: Source | undefined, place: Place): Promise<Amendment> {
-    const { solution, text } = change
+    const { origin, ...texts } = change
+    const { solution, text } = texts
     const { commands, error = joinLines(solution?.cause, solution?.action, text), patch, verify } = source ?? {}
-    const { fields } = await this.withoutValues({ change, commands, error, patch, verify }, place)
-    return redactDeep(fields.change).value
+    // The files of a pushed commit are those of the repository, but its words may repeat a value.
+    const words = { branch: origin?.commit?.branch, subject: origin?.commit?.subject }
+    const { fields } = await this.withoutValues({ texts, words, commands, error, patch, verify }, place)
+    const commit = origin?.commit && { ...origin.commit, ...fields.words }
+    return redactDeep({ ...fields.texts, ...(origin && { origin: { ...origin, ...(commit && { commit }) } }) }).value
   }
 
   /** Returns undefined if nothing would be left of the item's error. */
   async #shapeOf(item: NewItem, place: Place): Promise<Pick<Waiting, 'isPartial' | 'shape'> | undefined> {
     const { error, fields } = await this.withoutValues(item, place, item.source === 'agent')
     if (item.error !== undefined && !error) return undefined
-    const { error: _output, verify: _check, ...advice } = item
-    const { verify: _shapedCheck, ...shapedAdvice } = fields
+    const { error: _output, origin: _origin, verify: _check, ...advice } = item
+    const { origin, verify: _shapedCheck, ...shapedAdvice } = fields
+    const action = item.patch === undefined ? fields.action : fields.action?.replace(' as in the patch', '')
     const shape = redactDeep<NewItem>({
       ...fields,
+      action,
+      origin: origin && {
+        ...origin,
+        pair: shortHash(JSON.stringify([origin.files, error?.sample, action]), PAIR_CHARS),
+      },
       ...(error && { error: error.sample, content: { error: { ...error } } }),
     }).value
     return { shape, isPartial: !isDeepStrictEqual(advice, shapedAdvice) }
@@ -203,12 +229,19 @@ export class Boundary {
   }
 
   /** Records an outcome that was observed, or that an agent reports. Outside a team project it counts only here. */
-  async report(outcome: OutcomeInput, place: Place): Promise<RequestMap['outcome']['reply']> {
-    const { ask } = this.#parts
+  async report(given: OutcomeInput, place: Place): Promise<RequestMap['outcome']['reply']> {
+    const { ask, projects } = this.#parts
+    const [folder] = place.folders
+    const outcome = { project: folder && (await projects.nameOf(folder)), ...given }
     if (!(await this.isTeam(place))) return ask('outcome', { ...outcome, isPrivate: true })
     const { env, error, note } = outcome
     const { fields } = await this.withoutValues({ env, error, note }, place, (note ?? env) !== undefined)
     return ask('outcome', { ...outcome, ...fields, isAutomatic: true })
+  }
+
+  /** Returns the private item that has the whole of a shared shape. */
+  wholeOf(shared: ItemId): ItemId | undefined {
+    return this.#pairs.find((one) => one.shared === shared)?.id
   }
 
   async isTeam(place: Place): Promise<boolean> {

@@ -114,6 +114,14 @@ export class Projects {
     return { name, folder: known.folder ?? null, ...this.#verdictOn(known) }
   }
 
+  /** Returns the first project that passes a test of its name. */
+  find(
+    isWanted: (name: string) => boolean,
+  ): { readonly name: string; readonly folder: string | undefined } | undefined {
+    const known = this.#known.values().find(({ name }) => isWanted(name))
+    return known && { name: known.name, folder: known.folder }
+  }
+
   list(): readonly ProjectView[] {
     return [...this.#known.keys()].sort().map((name) => this.view(name))
   }

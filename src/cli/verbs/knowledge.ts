@@ -135,10 +135,12 @@ export async function knowledgePublish(id: string, flags: Flags<'knowledge publi
     body: { visibility: flags.project ? 'project' : 'swarm', project },
   })
   const whom = shared.visibility === 'project' ? 'everyone in this project' : 'the whole swarm'
+  const only = shared.visibility === 'project' ? '; other projects are not offered it' : ''
   return show(
     flags,
     shared,
-    () => (shared.duplicate ? `${shared.id} is visible to ${whom} already` : `published ${shared.id} to ${whom}`),
+    () =>
+      shared.duplicate ? `${shared.id} is visible to ${whom} already` : `published ${shared.id} to ${whom}${only}`,
     [shared.note && `  ${plain(shared.note)}`, ...redactedText(shared)],
   )
 }

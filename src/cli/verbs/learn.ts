@@ -102,7 +102,7 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
     if (narrowestIn(shown) || shown.some((fix) => covers(fix, cause))) continue
     const isKept = projectSettingsOf(folders).keptBy !== undefined
     const fix = fixOf(cause, failure)
-    const whyPrivate = fix.visibility === 'private' ? PATCHES : isKept ? KEPT : existsSync(cwd) ? '' : DELETED
+    const whyPrivate = fix.patch !== undefined ? PATCHES : isKept ? KEPT : existsSync(cwd) ? '' : DELETED
     const earlier = unknown.get(key)
     if (earlier && whyPrivate === DELETED) continue
     const first = { agent, command, problem: problem.message, folders: new Map(), fix, words, whyPrivate }

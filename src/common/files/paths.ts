@@ -126,6 +126,8 @@ export function nodePaths(state: StatePaths, name: string) {
     /** The repositories in which the user has worked, and the fixes that wait until one is a team project. */
     projects: inDir('projects.json'),
     waiting: inDir('waiting.json'),
+    /** The code fixes whose commit is looked for. */
+    commits: inDir('commits.json'),
     /** Losses that `doctor` reports until they are acknowledged. */
     damage: inDir('damage.jsonl'),
     /** Finished commands, with their environment. */

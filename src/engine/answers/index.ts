@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { type ItemId, type NodeId, VISIBILITIES } from '../../common/index.ts'
-import { answerFields, GuideBody, Risk, Solution as StoredSolution, Step } from '../../knowledge/index.ts'
+import { answerFields, GuideBody, Origin, Risk, Solution as StoredSolution, Step } from '../../knowledge/index.ts'
 import { ITEM_STATES } from '../../knowledge/trust/index.ts'
 
 /*
@@ -74,6 +74,18 @@ export const ItemTrust = z.object({
 })
 export type ItemTrust = DeepReadonly<z.output<typeof ItemTrust>>
 
+const { commit, files, project } = answerFields(Origin.shape)
+
+const FixOrigin = z.object({
+  here: z.literal(true).optional().describe("It comes from the asker's project."),
+  project: project.describe('The hash of another project that it comes from.'),
+  name: z.string().optional().describe('The name of its project, if the asker has a clone of it.'),
+  files,
+  commit,
+  applied: z.boolean().optional().describe("Whether the asker's files have the change of the commit."),
+  changes: z.string().optional().describe("The lines of the fix, read from a clone on the asker's machine."),
+})
+
 export const Fix = z.object({
   id: itemId,
   title: z.string(),
@@ -105,6 +117,8 @@ export const Fix = z.object({
   destructive: texts,
   /** Reasons why the text seems to instruct agents. Such an item is never offered as known. */
   suspicious: texts,
+  overwrites: texts.optional().describe("Existing files in the asker's folder that its commands would overwrite."),
+  origin: FixOrigin.optional(),
   only_for: z.string().optional().describe('The systems and versions that the item applies to, in words.'),
   from: z.object({ node: z.string(), id: nodeId.optional(), at: millis }),
   visibility: z.enum(['private', 'project']).optional().describe('Who can see it; missing if everyone can.'),
@@ -203,7 +217,14 @@ export type Answer = DeepReadonly<z.output<typeof Answer>>
 export type FailedAttempt = NonNullable<Answer['avoid']>[number]
 export type AskedNode = NonNullable<Answer['nodes']>[number]
 
-const FoundGuide = Fix.omit({ adapted: true, passage: true, copies: true, failure_note: true }).extend({
+const FoundGuide = Fix.omit({
+  adapted: true,
+  passage: true,
+  copies: true,
+  failure_note: true,
+  origin: true,
+  overwrites: true,
+}).extend({
   copies: count.optional().describe('Number of conflicting versions; missing if there are none.'),
   goal: z.string(),
   done_when: texts,

@@ -15,4 +15,4 @@ export {
   type TriedErrors,
 } from './votes.ts'
 export { authorsCalled, inReview, itemsOfGuests, reachOf } from './reach.ts'
-export { isReportedToFail, UNTRIED } from './tally.ts'
+export { type InProject, isReportedToFail, UNTRIED } from './tally.ts'

@@ -1,6 +1,6 @@
 import { HOUR_MS, type ItemId, type NodeId, nodeOf, RecentMap } from '../../common/index.ts'
 import { CONFIRMED_MIN, SHOWN_MIN, type Standing, TRUST } from './policy.ts'
-import { type Count, hasStoppedWorking, type Tally, tally, type Weight } from './tally.ts'
+import { type Count, hasStoppedWorking, type InProject, type Tally, tally, type Weight } from './tally.ts'
 import { type Claim, isNewer } from '../index.ts'
 import type { Authors } from './authors.ts'
 import { type AuthorClaim, claimId, firstWrote } from './claims.ts'
@@ -125,7 +125,7 @@ export class Judge {
   readonly authors: Authors
   readonly #collisions: ReadonlyMap<ItemId, ItemId>
   readonly #os: string | undefined
-  readonly #tallies = new RecentMap<ItemId, { generation: object; version: number; counted: Tally }>(TALLIES_MAX)
+  readonly #tallies = new RecentMap<string, { generation: object; version: number; counted: Tally }>(TALLIES_MAX)
 
   /**
    * `os`: of this node. `collisions`: maps a guest's item to a confirmed item with a different fix for the same
@@ -138,10 +138,10 @@ export class Judge {
     this.#os = os
   }
 
-  verdict(item: ItemId, now: number): Verdict {
+  verdict(item: ItemId, now: number, project?: InProject): Verdict {
     const claim = this.standingClaim(item, now)
     const author = claim && this.authors.of(claim)
-    const counted = this.#tally(item, claim, now)
+    const counted = this.#tally(item, claim, now, project)
     const none = { belief: 0, confirmed: false, author: author ?? null, tally: counted }
     if (!claim || claim.deleted)
       return {
@@ -172,13 +172,14 @@ export class Judge {
     return newestOf(first ? allowed.filter((one) => this.authors.of(one) === this.authors.of(first)) : all)
   }
 
-  #tally(item: ItemId, claim: AuthorClaim | undefined, now: number): Tally {
+  #tally(item: ItemId, claim: AuthorClaim | undefined, now: number, project?: InProject): Tally {
     const [generation, { outcomes, version }] = [this.authors.generation(now), this.ledger]
-    const cached = this.#tallies.get(item)
+    const key = `${item} ${project?.checksum} ${project?.isHome}`
+    const cached = this.#tallies.get(key)
     if (cached?.generation === generation && cached.version === version) return cached.counted
     const writer = claim && this.writerOf(claim, now)
-    const counted = tally(this.authors, item, writer, now, { os: this.#os, solution: claim?.solution })
-    if (outcomes.reporters(item) >= CACHED_REPORTERS_MIN) this.#tallies.set(item, { generation, version, counted })
+    const counted = tally(this.authors, item, writer, now, { os: this.#os, project, solution: claim?.solution })
+    if (outcomes.reporters(item) >= CACHED_REPORTERS_MIN) this.#tallies.set(key, { generation, version, counted })
     return counted
   }
 

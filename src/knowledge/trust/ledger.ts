@@ -37,6 +37,8 @@ export interface Report extends Position {
   readonly folded?: Outcome['folded']
   readonly foldedVersion?: string
   readonly question?: string
+  /** A checksum of the project in which it was tried. */
+  readonly project?: string
   /** The system on which it was tried. */
   readonly os?: string
   readonly note?: string
@@ -353,6 +355,7 @@ export class Ledger {
       ...(folded ? { folded } : {}),
       ...(foldedVersion ? { foldedVersion } : {}),
       ...(question ? { question } : {}),
+      ...(outcome.project ? { project: outcome.project } : {}),
       ...(os ? { os } : {}),
       ...(note ? { note } : {}),
       ...(solution ? { solution } : {}),

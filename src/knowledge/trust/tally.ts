@@ -64,7 +64,16 @@ export const UNTRIED: Tally = {
   verifiedAt: undefined,
 }
 
+/** The project for which an item is judged. */
+export interface InProject {
+  /** As in the reports on this item. */
+  readonly checksum: string
+  /** The item comes from this project. */
+  readonly isHome: boolean
+}
+
 interface Counting {
+  readonly project?: InProject | undefined
   /** System of this node; outcomes on another one weigh less. */
   readonly os?: string | undefined
   /** Id of the item's present solution; outcomes for another one do not count. */
@@ -89,10 +98,11 @@ export function tally(
   item: ItemId,
   author: NodeId | undefined,
   now: number,
-  { os, solution }: Counting = {},
+  { os, project, solution }: Counting = {},
 ): Tally {
   // A fold is no try: it must neither count as a success nor replace a failure of the same day.
-  const all = authors.reportsOn(item, now).filter((report) => report.solution === solution && !report.folded)
+  const anywhere = authors.reportsOn(item, now).filter((report) => report.solution === solution && !report.folded)
+  const all = project ? reportsIn(project, anywhere, authors, now) : anywhere
   if (all.length === 0) return UNTRIED
   const weigh = (tries: readonly Report[]): Weight => sum(tries.map((one) => weightOf(one, now, os)))
   const principals = principalsOf(authors, all, author, now).map(({ isAuthor, reports, voter }) => {
@@ -125,6 +135,20 @@ export function tally(
     own: members.find(({ voter }) => voter === 'own')?.last?.result,
     verifiedAt: verified.length === 0 ? undefined : Math.max(...verified.map(({ at }) => at)),
   }
+}
+
+/** Leaves out the reports of other projects, unless the item is new to this one and they are all that is known. */
+function reportsIn(
+  { checksum, isHome }: InProject,
+  reports: readonly Report[],
+  authors: Authors,
+  now: number,
+): readonly Report[] {
+  const isTriedHere = (one: Report): boolean =>
+    one.project === checksum && isTry(one) && !one.anonymous && voterOf(authors, one.node, now) !== 'guest'
+  return isHome || reports.some(isTriedHere)
+    ? reports.filter(({ project = checksum }) => project === checksum)
+    : reports
 }
 
 /** Returns whether a fix has helped before, and has failed for two members since. */

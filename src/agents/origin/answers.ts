@@ -1,0 +1,127 @@
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { gitFolderOf, repositoryOf } from '../../common/files/index.ts'
+import { DAY_MS, firstChars, projectName, RecentMap } from '../../common/index.ts'
+import type { Answer, Fix, ResolveInput } from '../../engine/index.ts'
+import { inbound } from '../../safety/index.ts'
+import { checksumOf, commitsIn, hasWord, type Hunk, type LoggedCommit, SIDES } from './changes.ts'
+import { readSmall } from './files.ts'
+
+/* Adds to an answer what only the asker's machine knows: the names of projects, and the lines of commits. */
+
+type Origin = NonNullable<Fix['origin']>
+type Commit = NonNullable<Origin['commit']>
+
+/** Returns the name and the last used clone of the user's project with this key. */
+export type CloneOf = (key: string) => { readonly name: string; readonly folder: string | undefined } | undefined
+
+/** Longest wait for Git, of the 300 ms that a hook has. A later result serves the next question. Milliseconds. */
+const WAIT_MS_MAX = 120
+/** A fix may be committed before its item is written, and an item is written again when the fix is merged. */
+const EARLIER_MS = 31 * DAY_MS
+const SHOWN = { linesMax: 12, lineCharsMax: 160 } as const
+
+/** Commits that were read, by clone and commit. They never change. */
+const READ = new RecentMap<string, Promise<LoggedCommit | undefined>>(100)
+
+/** Completes the origins of an answer's fixes. Only a caller on this machine has a folder, and gets names and lines. */
+export async function withOrigins(answer: Answer, input: ResolveInput, cloneOf: CloneOf): Promise<Answer> {
+  const completed = (fixes: readonly Fix[]): Promise<readonly Fix[]> =>
+    Promise.all(
+      fixes.map(async (fix) => (fix.origin ? { ...fix, origin: await originFor(fix, input, cloneOf) } : fix)),
+    )
+  const [fixes, ...others] = await Promise.all([answer, ...(answer.also ?? [])].map((one) => completed(one.fixes)))
+  const also = answer.also?.map((one, at) => ({ ...one, fixes: others[at] ?? [] }))
+  return { ...answer, fixes: fixes ?? [], ...(also && { also }) }
+}
+
+async function originFor(fix: Fix, { folder, project: url }: ResolveInput, cloneOf: CloneOf): Promise<Origin> {
+  const { commit, files, here, project } = fix.origin ?? {}
+  const clone = folder !== undefined && project !== undefined ? cloneOf(project) : undefined
+  const name = here && url !== undefined ? projectName(url) : clone?.name
+  const named = { ...(here && { here }), ...(name && { name }), ...(files && { files }) }
+  if (!commit) return named
+  // A repository without a remote has no name, so any clone may be one of it.
+  const own = folder !== undefined && project === undefined && gitFolderOf(folder) ? repositoryOf(folder) : undefined
+  const root = own ?? clone?.folder
+  const reading = root !== undefined && files && !fix.solution?.patch && commitIn(root, commit, files, fix.from.at)
+  const found = reading ? await Promise.race([reading, sleep(WAIT_MS_MAX, undefined, { ref: false })]) : undefined
+  const changes = found && changesText(found.hunks)
+  const { branch, id, subject } = commit
+  const isRewritten = found !== undefined && found.id !== id
+  return {
+    ...named,
+    commit: isRewritten ? { id: found.id, subject: screened(found.subject) ?? subject } : { id, subject, branch },
+    ...(own !== undefined && files && { applied: isApplied(own, files, commit) }),
+    ...(changes && { changes }),
+  }
+}
+
+/** Returns whether the files of a working tree have the lines that a commit adds, or else lack those that it removes. */
+function isApplied(root: string, files: readonly string[], { added = [], removed = [] }: Commit): boolean {
+  const linesOf = (file: string): readonly string[] => readSmall(join(root, file)).split('\n')
+  const present = new Set(files.flatMap((file) => linesOf(file).map((line) => checksumOf(file, line))))
+  return added.length > 0 ? added.every((one) => present.has(one)) : !removed.every((one) => present.has(one))
+}
+
+/** Returns a fix's commit with only the lines of the fix, or the commit that has taken its place in a clone. */
+function commitIn(
+  root: string,
+  commit: Commit,
+  files: readonly string[],
+  at: number,
+): Promise<LoggedCommit | undefined> {
+  const key = JSON.stringify([root, commit, files])
+  const search = async (...which: readonly string[]): Promise<LoggedCommit | undefined> =>
+    (await commitsIn(root, which, files).catch(() => []))
+      .map((one) => ({ ...one, hunks: linesOfFix(one.hunks, commit) }))
+      .find(({ hunks }) => hunks.length > 0)
+  const reading =
+    READ.get(key) ??
+    search('--no-walk', '--end-of-options', commit.id).then(async (found) => {
+      const since = `--since=${new Date(Math.min(at, Date.now()) - EARLIER_MS).toISOString()}`
+      const copy = found ?? (await search('--remotes', '--branches', since))
+      // The next fetch may bring it.
+      if (!copy) READ.delete(key)
+      return copy
+    })
+  READ.set(key, reading)
+  return reading
+}
+
+/** Returns the hunks that have a fix, without other lines; none unless they have most of it. */
+function linesOfFix(hunks: readonly Hunk[], commit: Commit): readonly Hunk[] {
+  const side = commit.added?.length ? 'added' : 'removed'
+  const isOfFix = (file: string, line: string, of: (typeof SIDES)[number]): boolean =>
+    commit[of]?.includes(checksumOf(file, line)) === true
+  const found = hunks.filter((hunk) => hunk[side].some((line) => isOfFix(hunk.file, line, side)))
+  const count = found.flatMap((hunk) => hunk[side].filter((line) => isOfFix(hunk.file, line, side))).length
+  if (2 * count <= (commit[side]?.length ?? 0)) return []
+  return found.map(({ file, ...lines }) => {
+    // Brackets belong to the line before them.
+    const isKept = (of: (typeof SIDES)[number], at: number): boolean =>
+      isOfFix(file, lines[of].slice(0, at + 1).findLast(hasWord) ?? '', of)
+    const [added = [], removed = []] = SIDES.map((of) => lines[of].filter((_, at) => isKept(of, at)))
+    return { file, added, removed }
+  })
+}
+
+function changesText(hunks: readonly Hunk[]): string | undefined {
+  const lines = hunks.flatMap(({ added, file, removed }, at) => [
+    ...(file === hunks[at - 1]?.file ? [] : [`${file}:`]),
+    ...removed.map((line) => `-${line}`),
+    ...added.map((line) => `+${line}`),
+  ])
+  // Redaction comes first, because it would miss half a secret.
+  const all = screened(lines.slice(0, SHOWN.linesMax).join('\n'))?.split('\n')
+  const shown = all?.map((line) =>
+    line.length > SHOWN.lineCharsMax ? `${firstChars(line, SHOWN.lineCharsMax)}…` : line,
+  )
+  return shown && [...shown, ...(lines.length > SHOWN.linesMax ? ['…'] : [])].join('\n')
+}
+
+/** Returns a text of a commit without secrets; undefined if it seems to instruct agents. */
+function screened(text: string): string | undefined {
+  const { suspicious, value } = inbound(text)
+  return suspicious.length > 0 ? undefined : value
+}

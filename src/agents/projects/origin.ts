@@ -1,0 +1,14 @@
+import { realpathSync } from 'node:fs'
+import { gitFolderOf, relativePath, repositoryOf } from '../../common/files/index.ts'
+import { orUndefined } from '../../common/index.ts'
+import { type NewItem, ShareBody } from '../../engine/index.ts'
+import { filesIn } from '../origin/index.ts'
+
+/** Returns where in its repository a fix was made; the engine adds the project. Other items, and other places, have none. */
+export function originOf({ action, guide, origin, patch }: NewItem, given: string | undefined): NewItem['origin'] {
+  if (origin || action === undefined || guide || given === undefined || !gitFolderOf(given)) return origin
+  const real = orUndefined(() => realpathSync(given)) ?? given
+  const [folder, files] = [relativePath(repositoryOf(real), real) || '.', filesIn(patch ?? '')]
+  // A path that an item cannot have must not keep the fix from being saved.
+  return ShareBody.shape.origin.safeParse({ folder, ...(files.length > 0 && { files }) }).data
+}
