@@ -198,8 +198,9 @@ export class Boundary {
     return redactDeep({ ...fields.texts, ...(origin && { origin: { ...origin, ...(commit && { commit }) } }) }).value
   }
 
-  /** Returns undefined if nothing would be left of the item's error. */
+  /** Returns undefined if nothing would be left of the item's error, or if a captured edit is not of this repository. */
   async #shapeOf(item: NewItem, place: Place): Promise<Pick<Waiting, 'isPartial' | 'shape'> | undefined> {
+    if (item.patch !== undefined && item.source !== 'agent' && !item.origin?.files) return undefined
     const { error, fields } = await this.withoutValues(item, place, item.source === 'agent')
     if (item.error !== undefined && !error) return undefined
     const { error: _output, origin: _origin, verify: _check, ...advice } = item

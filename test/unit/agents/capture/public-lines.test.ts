@@ -44,7 +44,7 @@ test('versions and plain settings are shared; secrets, private hosts and code ar
     ['a.csproj', '', '<Password>hunter2</Password>\n', 'private'],
     ['pom.xml', '', '<db.password>1234</db.password>\n', 'private'],
   ] as const)
-    assert.equal(fixFor(name, before, after).patch && 'private', visibility, after)
+    assert.equal(fixFor(name, before, after).patch === undefined ? undefined : 'private', visibility, after)
 })
 
 test('a shared edit is described by its lines', () => {

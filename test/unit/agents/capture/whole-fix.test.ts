@@ -28,7 +28,7 @@ function actionAfter(lines: readonly string[], changes: readonly FileChange[] = 
     failures.stepped(bareCommand({ command, cwd: ROOT }), { from: 1_000, to: 2_000, session: 'a' })
   const cause = causeOf(changes, failures.of(ran)?.steps ?? [], { from: 3_000, to: 4_000 }, 'broken')
   const fix = cause && fixOf(cause, { command: 'make', output: 'broken' })
-  return fix?.patch ? 'private' : fix?.action
+  return fix?.patch === undefined ? fix?.action : 'private'
 }
 
 const edit = (file: string, removed: readonly string[], added: readonly string[], at = 500): FileChange => ({
