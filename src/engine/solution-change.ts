@@ -72,7 +72,7 @@ export function withCommandsReplaced(solution: Solution, commands: ReadonlyMap<s
 function requoted(text: string, commands: ReadonlyMap<string, string>): string {
   const all = [...commands.keys()].toSorted((a, b) => b.length - a.length)
   const anyOf = (some: readonly string[]): string => some.map((one) => RegExp.escape(one)).join('|') || '(?!)'
-  const bare = String.raw`(?<!\S)(?:${anyOf(all.filter((one) => one.includes(' ')))})(?=[.,;:]?$|[.,;:]\s| (?:and|then|first|before|to|in) )`
+  const bare = String.raw`(?<!\S)(?:${anyOf(all.filter((one) => one.includes(' ')))})(?=[.,;:]?$|[.,;:]\s| (?:and|then|first|before|to|in)\b)`
   return text.replaceAll(new RegExp(`\`[^\`]*\`|${bare}`, 'gm'), (found) => {
     const quoted = found.startsWith('`') && commands.get(found.slice(1, -1))
     return quoted ? `\`${quoted}\`` : (commands.get(found) ?? found)
