@@ -50,7 +50,7 @@ The exit code is 126 if the command cannot be executed, 127 if it is not found, 
 
 A saved fix has the commands that succeeded in between, edited files, an added option that configures the build (--features, -tags), or a runner before the command (uv run, bundle exec). Nothing is saved if the cause is unclear. This needs git; set capture to ask or off to change it.
 
-In a team project (see "project"), commands, plain settings and the dependencies in build files are shared, without the output and the values. Elsewhere the fix stays on this machine. Other edits, up to 30 lines, stay on this machine until "knowledge publish". Ignored files, logs and the settings of editors and agents do not count as edits.
+In a team project (see "project"), commands, plain settings and the dependencies in build files are shared, without the output and the values. Elsewhere the fix stays on this machine. Of other edits, up to 30 lines, the team gets only the files and, after a push, the commit. Ignored files, logs and the settings of editors and agents do not count as edits.
 
 Each project keeps 50 captured edits of source code; older ones are deleted unless they helped again, or were edited or published.
 $ mcp-swarm run -- npm test
@@ -112,7 +112,7 @@ $ mcp-swarm knowledge list --status gone --since 1h`,
 $ mcp-swarm knowledge search left-pad --kind fix`,
   'knowledge get': `Prints text on a terminal, and JSON to a pipe or file. Exit code 4: no such item.
 $ mcp-swarm knowledge get k_yvw2vwkqqwz2kkru`,
-  'knowledge publish': `This cannot be undone.
+  'knowledge publish': `Every node keeps the text. --project also narrows an item that the whole swarm sees.
 $ mcp-swarm knowledge publish k_yvw2vwkqqwz2kkru`,
   'knowledge edit': `Each flag changes its field and leaves the others; an empty text removes a field, and a repeatable flag replaces the whole list; a step with the same text keeps its details.
 

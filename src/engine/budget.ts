@@ -108,6 +108,7 @@ const CUTS: readonly Cut[] = [
   ['why it failed', 'fixes.0.failure_note', shorter(120)],
   ...EXPLANATIONS.map((field): Cut => [field, `fixes.0.solution.${field}`, remove]),
   ['why it matched', 'fixes.0.why', firstOnly],
+  ['project', 'fixes.0.origin.name', remove],
   ['action', 'fixes.0.solution', shorterAction(400, true)],
   ['reasons', 'fixes.0.solution.commands.*.why', remove],
   ['what does not help', '', withoutAvoided],

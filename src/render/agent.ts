@@ -295,6 +295,8 @@ export const reportedForAgent = ({ item, note, result, trust: { evidence } }: Re
 
 /** Longest command of a fix that a hook shows. */
 const HOOK_COMMAND_CHARS = 200
+/** Longest action that a hook quotes. */
+const HOOK_ACTION_CHARS = 500
 /** The only difference that a hook shows: others may quote the text of a peer. */
 const OTHER_MANAGER = /^[a-z]{2,6} here, known fix uses [a-z]{2,6}$/
 /** Words with which an action limits its commands, or a second sentence, which may do so. */
@@ -303,7 +305,7 @@ const CONDITION = /\b(?:only|unless|never|do not|don't|before|first|after|if)\b|
 /**
  * Renders the title and commands of a known fix, for an agent that has not asked. Prose from peers is left out, because
  * the agent could take it for an instruction. A built-in fix shows its prose, because its commands are often
- * alternatives or contain placeholders. A code fix has no commands to show, so its words and lines come in a frame.
+ * alternatives or contain placeholders. A code fix and a lesson of the same project are quoted, in a frame.
  */
 export function fixForHook({ fixes: [fix], receipt }: Answer): string {
   if (fix?.band !== 'known' || fix.suspicious.length > 0) return ''
@@ -327,6 +329,8 @@ export function fixForHook({ fixes: [fix], receipt }: Answer): string {
     return joinLines(head, action, commands.length > 0 && `For example: ${labelled.join(', ')}.`, overwrites)
   }
   const commit = patch === undefined ? commitText(fix) : undefined
+  const hasLesson = fix.origin?.here === true && fix.solution?.cause !== undefined
+  const isQuoted = (commit !== undefined || hasLesson) && action.length <= HOOK_ACTION_CHARS
   const project = !fix.origin?.here && projectText(fix)
   const hasEdit = patch !== undefined || (action.match(/`[^`]+`/g) ?? []).some((code) => !commands.includes(code))
   return joinLines(
@@ -334,12 +338,11 @@ export function fixForHook({ fixes: [fix], receipt }: Answer): string {
     fix.doubt === 'failed' && 'It is reported to fail.',
     conflictText(fix),
     project && `It comes from ${project}.`,
-    commit && frame(sourceOf(fix), action, fix.solution?.cause, commit, fix.origin?.changes),
+    isQuoted && frame(sourceOf(fix), fix.solution?.cause, action, commit, fix.origin?.changes),
     commands.length > 0 && `Commands of it: ${commands.join(', then ')}.`,
     overwrites,
     ...fix.differs.filter((one) => OTHER_MANAGER.test(one)).map((one) => `Package manager: ${one}.`),
-    !commit &&
-      (commands.length === 0 || hasEdit || CONDITION.test(action)) &&
+    (isQuoted ? patch !== undefined || !isWhole : commands.length === 0 || hasEdit || CONDITION.test(action)) &&
       'Call resolve_error with the output to read it.',
     fix.solution &&
       !fix.pitfall &&

@@ -62,20 +62,38 @@ export function shapeOfItem<Item extends Shapeable>(
     values.length > 0 ? text.replaceAll(patternOf(values), VALUE) : text
   const inProse = (text: string): string =>
     shapes.get(text) ??
-    withoutValues(
-      text.replaceAll(/(?<=`)[^`]+(?=`)/g, (code) => shapes.get(code) ?? (isSource(code, patch) ? VALUE : code)),
-    )
+    withoutValues(withoutSource(text, patch).replaceAll(/(?<=`)[^`]+(?=`)/g, (code) => shapes.get(code) ?? code))
   return { fields: mapTexts(item, inProse) as ItemShape<Item>['fields'], error }
 }
 
-/** Leaves out the paths that the repository does not have. */
+/** Leaves out the paths that the repository does not have. They count as values. */
 function shapeOfOrigin({ files, folder, ...rest }: Origin, filter: Filter): Origin {
-  const isShown = (path: string): boolean => path === '.' || filter.path(path) === path || !filter.remove(path)
-  return { ...rest, ...(folder && isShown(folder) && { folder }), ...(files && { files: files.filter(isShown) }) }
+  const hidden = [folder ?? '.', ...(files ?? [])].filter((path) => path !== '.' && filter.path(path) !== path)
+  for (const path of hidden) filter.remove(path)
+  return {
+    ...rest,
+    ...(folder && !hidden.includes(folder) && { folder }),
+    ...(files && { files: files.filter((file) => !hidden.includes(file)) }),
+  }
 }
 
-/** Returns whether quoted code is a statement or expression of a patch. A name or a single call may travel. */
-const isSource = (code: string, patch: string): boolean => /\s/.test(code.trim()) && patch.includes(code.trim())
+/** Shortest quotation of a patch that counts as source code. A name or a short call may travel. Characters. */
+const SOURCE_CHARS_MIN = 24
+
+/** Removes the passages of a text that quote code of a patch. */
+function withoutSource(text: string, patch: string): string {
+  if (patch === '') return text
+  let shape = ''
+  for (let at = 0; at < text.length;) {
+    let end = at + 1
+    while (end < text.length && text[end] !== '`' && patch.includes(text.slice(at, end + 1))) end += 1
+    const passage = text.slice(at, end).trimEnd()
+    const isSource = passage.length >= SOURCE_CHARS_MIN && /^[^\s`].*[=(){};]/s.test(passage)
+    shape += isSource ? VALUE : text.charAt(at)
+    at += isSource ? passage.length : 1
+  }
+  return shape
+}
 
 /** Returns the values in all lines of some outputs. */
 function valuesIn(outputs: readonly string[]): readonly string[] {

@@ -19,9 +19,11 @@ export type CloneOf = (key: string) => { readonly name: string; readonly folder:
 const WAIT_MS_MAX = 120
 /** A fix may be committed before its item is written, and an item is written again when the fix is merged. */
 const EARLIER_MS = 31 * DAY_MS
+/** Digits of a commit in an answer; unique even in large repositories. */
+const ID_CHARS = 12
 const SHOWN = { linesMax: 12, lineCharsMax: 160 } as const
 
-/** Commits that were read, by clone and commit. They never change. */
+/** Commits by clone and fix. Questions during a search share its time limit. */
 const READ = new RecentMap<string, Promise<LoggedCommit | undefined>>(100)
 
 /** Completes the origins of an answer's fixes. Only a caller on this machine has a folder, and gets names and lines. */
@@ -39,19 +41,21 @@ async function originFor(fix: Fix, { folder, project: url }: ResolveInput, clone
   const { commit, files, here, project } = fix.origin ?? {}
   const clone = folder !== undefined && project !== undefined ? cloneOf(project) : undefined
   const name = here && url !== undefined ? projectName(url) : clone?.name
-  const named = { ...(here && { here }), ...(name && { name }), ...(files && { files }) }
-  if (!commit) return named
+  const named = { ...(here && { here }), ...(name && { name }) }
+  if (!commit) return { ...named, ...(files && { files }) }
   // A repository without a remote has no name, so any clone may be one of it.
   const own = folder !== undefined && project === undefined && gitFolderOf(folder) ? repositoryOf(folder) : undefined
   const root = own ?? clone?.folder
-  const reading = root !== undefined && files && !fix.solution?.patch && commitIn(root, commit, files, fix.from.at)
-  const found = reading ? await Promise.race([reading, sleep(WAIT_MS_MAX, undefined, { ref: false })]) : undefined
+  const found =
+    root !== undefined && files && !fix.solution?.patch ? await commitIn(root, commit, files, fix.from.at) : undefined
   const changes = found && changesText(found.hunks)
   const { branch, id, subject } = commit
   const isRewritten = found !== undefined && found.id !== id
   return {
     ...named,
-    commit: isRewritten ? { id: found.id, subject: screened(found.subject) ?? subject } : { id, subject, branch },
+    commit: isRewritten
+      ? { id: firstChars(found.id, ID_CHARS), subject: screened(found.subject) ?? subject }
+      : { id: firstChars(id, ID_CHARS), subject, branch },
     ...(own !== undefined && files && { applied: isApplied(own, files, commit) }),
     ...(changes && { changes }),
   }
@@ -76,17 +80,20 @@ function commitIn(
     (await commitsIn(root, which, files).catch(() => []))
       .map((one) => ({ ...one, hunks: linesOfFix(one.hunks, commit) }))
       .find(({ hunks }) => hunks.length > 0)
-  const reading =
-    READ.get(key) ??
-    search('--no-walk', '--end-of-options', commit.id).then(async (found) => {
-      const since = `--since=${new Date(Math.min(at, Date.now()) - EARLIER_MS).toISOString()}`
-      const copy = found ?? (await search('--remotes', '--branches', since))
-      // The next fetch may bring it.
-      if (!copy) READ.delete(key)
-      return copy
+  const known = READ.get(key)
+  if (known) return known
+  const since = `--since=${new Date(Math.min(at, Date.now()) - EARLIER_MS).toISOString()}`
+  const reading = search('--no-walk', '--end-of-options', commit.id)
+    .then((found) => found ?? search('--remotes', '--branches', since))
+    .then((found) => {
+      // The next fetch may bring a commit that is missing.
+      if (found) READ.set(key, Promise.resolve(found))
+      else READ.delete(key)
+      return found
     })
-  READ.set(key, reading)
-  return reading
+  const soon = Promise.race([reading, sleep(WAIT_MS_MAX, undefined, { ref: false })])
+  READ.set(key, soon)
+  return soon
 }
 
 /** Returns the hunks that have a fix, without other lines; none unless they have most of it. */

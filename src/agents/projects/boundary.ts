@@ -165,6 +165,8 @@ export class Boundary {
     const shaped = await this.#shapeOfChange(change, failure, place)
     const edit = ({ id, provenance: { agent, source }, version }: (typeof items)[number], patch: Amendment) =>
       ask('edit', { id, patch: { ...patch }, expected: version, source, agent, isSameSolution: true })
+    // The shape comes first, so a private item that has the change shows that nothing is left to do.
+    if (shared) await edit(shared, shaped)
     if (whole) {
       const { version } = await edit(whole, change)
       const { origin, solution, ...fields } = shaped
@@ -182,7 +184,6 @@ export class Boundary {
       const isAffected = (one: Waiting): boolean => one.id === whole.id && one.version === whole.version
       this.#wait(this.#waiting.map((one) => (isAffected(one) ? amended(one) : one)))
     }
-    if (shared) await edit(shared, shaped)
     return (whole ?? shared) !== undefined
   }
 

@@ -12,6 +12,8 @@ const VALUE_CHARS_MIN = 3
 const BOUND_MAX = 8
 /** A name that no sentence has by chance: `JWT_SECRET`, `ext-gd`, `libGL.so.1`. */
 const IDENTIFIER = /(?<![\w./-])[A-Za-z][A-Za-z\d]{0,40}(?:[_.-][A-Za-z\d]{1,40}){1,8}(?![\w/-])/g
+/** Stands for a value that a shape lacks; no question has it. */
+const PLACEHOLDER = /<[a-z-]+>/
 /** An argument of a command, without its quotes. */
 const ARGUMENT = /(?<=[ ='"])[\w./][\w./@:-]{1,100}(?=$|[ '";])/g
 
@@ -46,6 +48,6 @@ export function boundTo(
   ]
   const text = `${message}\n${excerpt}`.toLowerCase()
   return [...new Set([...named, ...shown].map((value) => value.toLowerCase()))]
-    .filter((value) => hasWord(text, value))
+    .filter((value) => hasWord(text, value) && !PLACEHOLDER.test(value))
     .slice(0, BOUND_MAX)
 }

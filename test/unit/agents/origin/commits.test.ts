@@ -46,7 +46,7 @@ async function team(t: TestContext) {
     patched: (id, root) => pushes.watch(id, root),
   })
   const fix = { error: ERROR, action: 'Change sum.js:5 as in the patch.', patch: shell(author, 'git diff') }
-  await boundary.save({ ...fix, source: 'capture', project: SHOP }, { folders: [author] })
+  const { id } = await boundary.save({ ...fix, source: 'capture', project: SHOP }, { folders: [author] })
   const answerOn = async (node: string, place: ResolveInput): Promise<Answer> => {
     world.run(2_000)
     const input = { text: ERROR, isLocal: true, ...place }
@@ -61,7 +61,7 @@ async function team(t: TestContext) {
     assert.fail('the lines are not shown')
   }
   const stored = async (): Promise<string> => JSON.stringify(await asker(world, 'b')('list', { limit: 9 }))
-  return { answerOn, author, colleague, originWithLines, pushes, restarted, stored }
+  return { answerOn, author, boundary, colleague, id, originWithLines, pushes, restarted, stored }
 }
 
 test('a code fix travels as its pushed commit, and only a clone that has it shows the lines of the fix', async (t) => {
@@ -109,12 +109,21 @@ test('the commit is found again after a squash: by the colleague at once, and by
     'git switch -q main; git merge -q --squash fix-sum; git commit -qm "Sum (#7)"; git push -q hub main :fix-sum',
   )
   shell(colleague, 'git pull -q')
-  const squashed = { id: shell(author, 'git rev-parse HEAD'), subject: 'Sum (#7)' }
+  const squashed = { id: shell(author, 'git rev-parse --short=12 HEAD'), subject: 'Sum (#7)' }
   const { applied, commit } = await originWithLines()
   assert.deepEqual([applied, commit], [true, squashed])
 
   await restarted().check()
   assert.deepEqual((await answerOn('b', {})).fixes[0]?.origin?.commit, { ...squashed, branch: 'main' })
+})
+
+test('a lesson reaches the hook of a colleague without the source code that it quotes', async (t) => {
+  const { answerOn, author, boundary, colleague, id } = await team(t)
+  const cause = 'An array has no `total()`.'
+  const action = 'Write rates.reduce((subtotal, rate) => subtotal + rate), as in `sum.js`.'
+  await boundary.amend(id, { solution: { action, cause } }, { folders: [author] })
+  const text = fixForHook(await answerOn('b', { project: SHOP, folder: colleague }))
+  assert.ok(text.includes(`${cause}\nWrite <value>, as in \`sum.js\`.\n`), text)
 })
 
 test('in another project a code fix is a possible match that names its project', async (t) => {
