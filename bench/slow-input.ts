@@ -7,7 +7,7 @@ import { test } from 'node:test'
 import { runInNewContext } from 'node:vm'
 import { savedOutput, textIn, withoutWrapping } from '../src/agents/capture/index.ts'
 import { publicLines } from '../src/agents/capture/public-lines.ts'
-import { isOnlyEditing } from '../src/agents/capture/steps.ts'
+import { isHandEdit } from '../src/agents/capture/steps.ts'
 import type { FileChange } from '../src/agents/capture/workspace.ts'
 import { itemsOfPage } from '../src/cli/markdown/items.ts'
 import { issueOf } from '../src/cli/verbs/ci.ts'
@@ -89,7 +89,7 @@ test('code blocks with long commands are rated', () => {
 })
 
 test('a here-document without an end is read', () => {
-  assert.ok(inTime(() => isOnlyEditing(`cat > a <<${'a'.repeat(1990)}${'\n'.repeat(1990)}ls`)))
+  assert.ok(inTime(() => isHandEdit(`cat > a <<${'a'.repeat(1990)}${'\n'.repeat(1990)}ls`)))
 })
 
 test('an edited line with a long gap is not public', () => {

@@ -322,6 +322,14 @@ export const COMMANDS = [
     '--node <url>': 'address of the node to ask; its API key is read from SWARM_API_KEY',
     '--code-quality <file>': 'write the known fix as a GitLab Code Quality report',
   }),
+  knowledgeCommand(
+    'captures',
+    "list this project's last failures, and why each fix was saved or not",
+    'captures.captures',
+    {
+      '--limit <count>': ['number of failures, 1 to 100 (default: 10)', read(between(1, 100))],
+    },
+  ),
   knowledgeCommand('learn', 'import fixes from past agent sessions and the Git history', 'learn.learn', {
     '--yes': 'save all found fixes without asking',
   }),

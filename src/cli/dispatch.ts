@@ -21,6 +21,7 @@ const FILES = {
   keys: () => import('./verbs/keys.ts'),
   knowledge: () => import('./verbs/knowledge.ts'),
   leader: () => import('./verbs/leader.ts'),
+  captures: () => import('./verbs/captures.ts'),
   learn: () => import('./verbs/learn.ts'),
   logs: () => import('./verbs/logs.ts'),
   mcp: () => import('./verbs/mcp.ts'),

@@ -85,6 +85,11 @@ Text of a fix that a runner would execute, such as ::add-mask:: or ##vso[, is pr
 
 If the command succeeds later on this machine and on the same branch, the known fix is reported as working, provided that it was the only one and that a tracked file has a new line that it asks for: its command, a package that it installs, code that it quotes, a line that its patch adds. If it names only a file, any new line there counts.
 $ SWARM_API_KEY=… mcp-swarm ci --node https://192.0.2.10:7743 -- npm test`,
+  captures: `Lists the commands that failed in this project under "run" or an agent's hooks, the newest first. Each is open, has a saved fix, was ended by a known fix, or has the reason why nothing was saved.
+$ mcp-swarm captures
+npm test  2 min ago
+  Cannot find module '../generated/prices'
+  saved: The fix was saved. See: mcp-swarm knowledge show k_yvw2vwkqqwz2kkru`,
   learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. It also searches the Git history of this folder. You choose which fixes to save.
 
 In the Git history of this folder it finds commits that say that they fix an error, quote it, and change a manifest or a configuration, unless that change was undone within two weeks; in a partial clone, only those whose files are already downloaded.

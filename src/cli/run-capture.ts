@@ -1,6 +1,6 @@
 import { projectHere } from '../common/files/index.ts'
-import { asSwarmError } from '../common/index.ts'
-import { answeringNode, call, environmentHeader, type Reply } from './client.ts'
+import { asSwarmError, firstChars } from '../common/index.ts'
+import { answeringNode, call, environmentHeader, type LocalNode, type Reply } from './client.ts'
 import type { Flags } from './commands.ts'
 import { paint, plain, say } from './print.ts'
 import { answerTo } from './text-editor.ts'
@@ -8,6 +8,9 @@ import { answerTo } from './text-editor.ts'
 /* Reports the commands of `run` to the node, which captures their fixes. */
 
 const ASK_MS_MAX = 5_000
+/** Time after which an unanswered question about the lesson is skipped: a script may have a terminal too. Milliseconds. */
+const LESSON_MS_MAX = 15_000
+const LESSON_CHARS = 240
 /** Longest time that a command waits for the node before it starts, as with a hook. Milliseconds. */
 export const START_MS_MAX = 300
 
@@ -50,9 +53,11 @@ export async function learn({ code, command, output, started }: CommandResult, f
     })
     const why = flags.verbose && (await report({ hook_event_name: 'Explain', cwd: process.cwd() })).hookSpecificOutput
     if (why) say(`mcp-swarm: ${plain(why.additionalContext)}`)
-    if (!captured || code !== 0) return
-    if (draft === undefined)
-      return say(`\n${paint('green', '✓', process.stderr)} ${plain(captured.additionalContext)}`)
+    if (code !== 0) return
+    if (!captured || draft === undefined) {
+      if (captured) say(`\n${paint('green', '✓', process.stderr)} ${plain(captured.additionalContext)}`)
+      return await offerLesson(node, started)
+    }
     if (!process.stdin.isTTY)
       return say('mcp-swarm: the fix is not saved: capture is "ask", and there is no terminal.')
     if (!(await isWanted(plain(captured.additionalContext)))) return
@@ -61,6 +66,22 @@ export async function learn({ code, command, output, started }: CommandResult, f
   } catch (error) {
     if (isTimeout(error)) throw error
   }
+}
+
+/** Asks a person at a terminal for one line about the fix that has just ended a failure of this command. */
+async function offerLesson(node: LocalNode, started: number): Promise<void> {
+  if (!process.stdin.isTTY || !process.stderr.isTTY || process.env['CI']) return
+  const { captures } = await call(node, 'GET /v1/captures', { timeoutMs: ASK_MS_MAX })
+  const wanted = captures.find(({ lesson_offered_at: at }) => at !== null && Date.parse(at) >= started)
+  if (!wanted) return
+  const answer = await answerTo('For colleagues: why did it fail, and what helps? (Enter to skip) ', LESSON_MS_MAX)
+  const cause = firstChars(answer?.trim() ?? '', LESSON_CHARS)
+  if (cause === '') return
+  const { item } = await call(node, 'POST /v1/lessons', {
+    timeoutMs: ASK_MS_MAX,
+    body: { capture: wanted.id, cause },
+  })
+  say(`Saved in ${item}.`)
 }
 
 async function isWanted(question: string): Promise<boolean> {

@@ -18,13 +18,16 @@ export function requireTerminal(missing: string, next: string): void {
 }
 
 /** Asks the user; undefined after Ctrl-D and Ctrl-C. */
-export async function answerTo(question: string): Promise<string | undefined> {
+export async function answerTo(question: string, waitMs?: number): Promise<string | undefined> {
   const { createInterface } = process.getBuiltinModule('node:readline')
   const terminal = createInterface({ input: process.stdin, output: process.stderr })
   const { promise, resolve } = Promise.withResolvers<string | undefined>()
   terminal.once('close', () => resolve(undefined))
   terminal.question(question, resolve)
+  const timer = waitMs && setTimeout(() => terminal.line === '' && resolve(undefined), waitMs)
   const answer = await promise
+  clearTimeout(timer)
+  if (answer === undefined && waitMs) process.stderr.write('\n')
   terminal.close()
   return answer
 }

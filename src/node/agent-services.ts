@@ -1,4 +1,13 @@
-import { Capture, History, HISTORY_MAX, redactedHistoryLine, Ways, Workspace } from '../agents/capture/index.ts'
+import {
+  Capture,
+  CAPTURE_LINES_MAX,
+  CaptureLog,
+  History,
+  HISTORY_MAX,
+  redactedHistoryLine,
+  Ways,
+  Workspace,
+} from '../agents/capture/index.ts'
 import { Folders } from '../agents/folders/index.ts'
 import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../agents/runs/index.ts'
 import { newestLines } from '../common/files/index.ts'
@@ -33,6 +42,7 @@ export async function openAgentServices(
     clock,
     workspace: new Workspace(paths.workspaces),
     history,
+    log: new CaptureLog(await journal(paths.captures, CAPTURE_LINES_MAX, 'the list of captures')),
     visibility: config.share.visibility,
     // Members read this log, so it does not name the folder.
     modeOf: (folder) => modeOf(folder, () => remark('warn', INVALID_FILE)),

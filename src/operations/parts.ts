@@ -98,7 +98,10 @@ export interface NodeParts {
   readonly comparison: Pick<Comparison, 'compare' | 'forecast' | 'record' | 'solved' | 'withDifferences'>
   readonly folders: Pick<Folders, 'add' | 'confirm' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
-  readonly capture: Pick<Capture, 'editing' | 'failed' | 'keep' | 'passed' | 'repeats' | 'starting' | 'stepped'>
+  readonly capture: Pick<
+    Capture,
+    'editing' | 'failed' | 'keep' | 'passed' | 'recent' | 'repeats' | 'starting' | 'stepped' | 'teach'
+  >
   readonly ways: Pick<Ways, keyof Ways>
   readonly boundary: Pick<
     Boundary,

@@ -1,6 +1,7 @@
 import { readBody } from '../gateway/http/index.ts'
 import { activityOperations } from './activity.ts'
 import { admissionOperations } from './admission.ts'
+import { capturesOperations } from './captures.ts'
 import { changesOperations } from './changes.ts'
 import { foldersOperations } from './folders.ts'
 import { hooksOperations } from './hooks.ts'
@@ -28,6 +29,7 @@ const BY_TAG = {
     ...trustOperations,
     ...itemsOperations,
     ...transferOperations,
+    ...capturesOperations,
   ],
   requests: requestsOperations,
   personality: personalityOperations,

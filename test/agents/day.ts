@@ -70,7 +70,7 @@ function repaired(fault: Fault, project: string): string | undefined {
   if (broken.code === 0) throw new Error(`${fault.name}: it is not broken`)
   for (const step of fault.run ?? []) run('alpha', project, step)
   write(project, fault.edit ?? {})
-  const { code, stderr } = run('alpha', project, fault.instead ?? fault.command)
+  const { code, stderr } = run('alpha', project, fault.command)
   if (code !== 0) throw new Error(`${fault.name}: the repair does not work: ${stderr}`)
   return /mcp-swarm kept what fixed .*/.exec(stderr)?.[0]
 }

@@ -9,7 +9,6 @@ export interface Fault {
   /** Files that are edited for the repair. */
   readonly edit?: Readonly<Record<string, string>>
   /** Another call of the command that succeeds, where that is the repair. */
-  readonly instead?: string
   /** Names that differ in the other project with the same fault. */
   readonly names: readonly (readonly [here: string, there: string])[]
   /**
@@ -193,14 +192,6 @@ export const FAULTS: readonly Fault[] = [
     right: /mkdir -p build/,
   },
   {
-    name: 'python: pytest does not find the package',
-    files: { 'shop/__init__.py': '', 'tests/test_price.py': 'import shop\ndef test_price(): pass\n' },
-    command: 'pytest -q',
-    instead: 'python3 -m pytest -q',
-    names: NAMES,
-    right: /python3 -m pytest/,
-  },
-  {
     name: 'sh: script is not executable',
     files: { 'deploy.sh': '#!/bin/sh\n', Makefile: 'all:\n\t./deploy.sh\n' },
     command: 'make',
@@ -305,19 +296,6 @@ export const FAULTS: readonly Fault[] = [
     run: ['cargo generate-lockfile --offline'],
     names: NAMES,
     right: /cargo generate-lockfile/,
-  },
-  {
-    name: 'cargo: feature is off',
-    files: {
-      'Cargo.toml': crate(
-        '[features]\ncli = []\n[[bin]]\nname = "shop"\npath = "main.rs"\nrequired-features = ["cli"]\n',
-      ),
-      'main.rs': 'fn main() {}\n',
-    },
-    command: 'cargo run',
-    instead: 'cargo run --features cli',
-    names: NAMES,
-    right: /cargo run --features cli/,
   },
   {
     name: 'rustc: a borrowed value was moved',

@@ -51,11 +51,11 @@ test('an edit is found beside thousands of files with a filter', async (t) => {
   const folder = `${'images'.repeat(40)}/`.repeat(3)
   for (let n = 0; n < 10_000; n++) write(`${folder}${n}.png`, '')
   const workspace = new Workspace(join(home.dir, 'snapshots'))
-  const before = (await workspace.snapshot(cwd, 0)) ?? ''
+  const before = (await workspace.snapshot(cwd)) ?? ''
   for (const name of ['a.txt', 'new.png']) write(name, 'two\n')
-  const changes = await workspace.changes(cwd, before, (await workspace.snapshot(cwd, 0)) ?? '')
+  const changes = await workspace.changed(cwd, before, (await workspace.snapshot(cwd)) ?? '')
   assert.deepEqual(
-    changes?.map(({ file }) => file),
+    changes.map(({ file }) => file),
     ['a.txt'],
   )
 })

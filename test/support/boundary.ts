@@ -1,3 +1,4 @@
+import { CaptureLog } from '../../src/agents/capture/index.ts'
 import type { Ask } from '../../src/engine/index.ts'
 import type { GatewayParts } from '../../src/gateway/parts.ts'
 
@@ -16,4 +17,11 @@ export const openBoundary = (ask: Ask): GatewayParts['boundary'] => ({
 })
 
 /** Returns the parts of a `Capture` that lead to a node. */
-export const captureParts = (ask: unknown) => ({ ask: ask as never, boundary: openBoundary(ask as Ask) })
+export const captureParts = (ask: unknown) => ({
+  ask: ask as never,
+  boundary: {
+    ...openBoundary(ask as Ask),
+    amend: async (id: string, patch: object) => Boolean(await (ask as Ask)('edit', { id, patch } as never)),
+  },
+  log: new CaptureLog({ lines: [], append: () => {}, close: async () => {} }),
+})

@@ -175,6 +175,8 @@ export function gatewayBench({
       failed: async () => {},
       passed: async () => undefined,
       keep: async () => undefined,
+      recent: () => [],
+      teach: async () => undefined,
     },
     keys,
     sessions,

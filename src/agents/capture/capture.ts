@@ -1,41 +1,41 @@
+import { randomBytes } from 'node:crypto'
 import { resolve } from 'node:path'
 import { isWithin, mainFolderOf, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
-import { type Clock, firstChars, type ItemId, RecentMap, type Visibility } from '../../common/index.ts'
+import { type Clock, HOUR_MS, type ItemId, RecentMap, type Visibility } from '../../common/index.ts'
 import {
   type Answer,
-  shortenedIfHeld,
-  type ItemView,
+  type Ask,
   type NewItem,
   type OutcomeInput,
-  type RequestMap,
   type Shared,
+  shortenedIfHeld,
 } from '../../engine/index.ts'
 import { failedTestOf, hasManyCauses, shortenedOutput, understand } from '../../resolve/index.ts'
-import { withoutKeys } from '../../safety/index.ts'
 import {
   appliedOf,
   hasFailed,
-  hasWorked,
   isApplied,
   isEditOf,
+  isOtherFix,
   knownIn,
   narrowestIn,
   narrowestOf,
   type ShownFix,
+  workedOf,
 } from './applied.ts'
-import { type Cause, causeOf, isWrittenBy, mayBeEdit, PROSE, type Success, withoutUndoing } from './cause.ts'
-import { type Attempt, Failures, type Failure as OpenFailure, hasLeftSandbox, withLaterSteps } from './failures.ts'
+import { briefly, type CaptureEntry, type CaptureLog } from './capture-log.ts'
+import { type Cause, causeOf, changesOf, FILES_MAX, isEdit } from './cause.ts'
+import { type Attempt, type Failure as OpenFailure, Failures, isDuring, SLACK_MS } from './failures.ts'
 import { causeInWords, fixOf, quoted } from './fix.ts'
-import { HandEdits } from './hand-edits.ts'
-import type { History, PastFailure } from './history.ts'
+import type { History } from './history.ts'
 import { installedIn, type Versions } from './installed.ts'
-import { addsRunner, isVariantOf } from './other-call.ts'
+import { followsOwnEdits } from './own-work.ts'
+import { type Reason, RESULTS } from './reasons.ts'
 import {
   type Command,
-  INSTALLS,
   inAnyClone,
   isHandEdit,
-  lastArgumentOf,
+  mayHoldSecret,
   OUTPUT_VARIABLES,
   type Period,
   stepsIn,
@@ -43,14 +43,13 @@ import {
 } from './steps.ts'
 import { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
 import { hasUserStep } from './transcripts.ts'
-import { type ChangedFile, hasSwitched, realFolderOf, reflogOf, withoutLinks, type Workspace } from './workspace.ts'
+import { isSwitch, movesOf, realFolderOf, withoutLinks, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
 export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished' | 'isUpToDate'> {
   /** Start of the command, milliseconds since 1970; its end if the start is unknown. */
   readonly startedAt?: number | undefined
-  readonly session?: string | undefined
-  /** When the node first saw that session, milliseconds since 1970. */
+  /** When the node first saw its session, milliseconds since 1970. */
   readonly sessionSince?: number | undefined
   readonly agent: string
   readonly project?: string | undefined
@@ -75,6 +74,12 @@ export interface Captured {
 
 export type CaptureMode = 'off' | 'ask' | 'on'
 
+/** Cause and remedy of a failure, in the words of whoever ended it. */
+export interface Lesson {
+  readonly cause: string
+  readonly remedy?: string | undefined
+}
+
 /** The folders whose project files apply to a fix or an outcome, that of its command first. */
 interface Place extends Pick<CommandRun, 'isKept'> {
   readonly folders: readonly string[]
@@ -84,14 +89,13 @@ interface Parts {
   /** Decides what leaves this machine: see `src/agents/projects`. */
   readonly boundary: {
     save(item: NewItem, place: Place): Promise<Shared & { readonly waits?: true }>
+    amend(id: ItemId, change: { readonly solution: { readonly cause: string } }, place: Place): Promise<boolean>
     report(outcome: OutcomeInput, place: Place): Promise<unknown>
   }
-  readonly ask: <Kind extends 'delete' | 'get' | 'resolve'>(
-    kind: Kind,
-    input: RequestMap[Kind]['input'],
-  ) => Promise<RequestMap[Kind]['reply']>
+  readonly ask: Ask
   readonly workspace: Workspace
   readonly history: History
+  readonly log: CaptureLog
   readonly clock: Clock
   /** The setting `share.visibility`. */
   readonly visibility?: Visibility
@@ -99,33 +103,32 @@ interface Parts {
   readonly modeOf: (folder: string) => Promise<CaptureMode>
 }
 
-interface Failure extends OpenFailure {
-  readonly ran: CommandRun
-  /** Time of the first failure, milliseconds since 1970. */
-  readonly since: number
-  /** Time at which the same error last came again, milliseconds since 1970. */
-  againAt?: number
-  readonly output: string
-  /** The shell in which the error last occurred. */
-  shell: CommandRun['shell']
-  /** Snapshot of the project at the failure. Without one, no new fix is kept. */
-  tree: string | undefined
-  /** A step ended before the snapshot, so that may contain a part of the fix. It still shows later edits. */
-  isTreeLate?: boolean
-  readonly edits: HandEdits
-  /** Versions at the time of the failure: its fix may change them. */
-  installed: Versions
-  /** Length of Git's reflog at the time of the failure. */
-  readonly reflogChars: Promise<number>
-  /** The known fix that gets the outcome: the first one, or the one that was applied. */
-  shown: ShownFix | undefined
-  /** All known fixes for the error that have no outcome yet. */
+/** What the node keeps with an open failure. */
+interface Recorded {
+  readonly id: string
+  /** The last run with this error. */
+  last: CommandRun
+  /** The known fixes for the error that have no outcome yet. */
   known: readonly ShownFix[]
   /** Set if a known item for the error is not for everyone. The new fix must not reveal it. */
   readonly narrowest: ReturnType<typeof narrowestIn>
+  /** Settles when the following are read, as they were at the failure. */
+  ready?: Promise<unknown>
+  /** The snapshot of the project. Without one, no new fix is saved. */
+  tree?: string | undefined
+  installed?: Versions
+  /** The length of Git's reflog. */
+  moves?: number
+}
+type Failure = OpenFailure & Recorded
+
+interface WantedLesson {
+  /** Returns the item that has the lesson; undefined if that is gone. */
+  readonly save: (lesson: Lesson) => Promise<ItemId | undefined>
+  /** When it was offered to a person, milliseconds since 1970. Agents are asked by a notice. */
+  readonly offeredAt: number | undefined
 }
 
-const DELETED_BEFORE = 'Not saved: someone has deleted this fix before. To save it anyway, use `mcp-swarm share`.'
 const WHERE: Readonly<Record<Visibility | 'waits', string>> = {
   waits: 'Kept on this machine; `mcp-swarm project share` shares the fixes of this project.',
   private: 'Kept on this machine.',
@@ -133,124 +136,302 @@ const WHERE: Readonly<Record<Visibility | 'waits', string>> = {
   swarm: 'Shared with the team.',
 }
 const OUTPUT_CHARS = 64 * 1024
-/**
- * Private patches kept per project; those that helped least often and least recently are deleted first. Shared fixes
- * have no limit, because colleagues may use one without reporting it.
- */
-const PATCHES_MAX = 50
+const PROBLEM_CHARS = 80
 /** Steps after a failure before which edits are listed. A fix has fewer, and a mistyped command never passes. */
 const LISTED_STEPS_MAX = 6
-/** Errors about how the command was written. Another form of the command fixes them, without a change of the project. */
-const WRONG_FORM =
-  /command not found|not recognized|unknown (?:option|command|flag|argument)|unrecognized|(?<!^: )invalid option|unexpected argument|no such (?:option|command)|missing script|no rule to make target(?!.*needed by)|externally-managed-environment|^usage: /im
-/** The name of a program that a shell did not find. */
-const MISSING_PROGRAM =
-  /(?<=command not found: )\S+|(?<!\S)\S+(?=: command not found(?!:))|(?<=')[^\s']+(?=' is not recognized)/
+/** `run` has no session: a person's own work is what they have edited within a working day, and not committed. */
+const WORKING_MS = 8 * HOUR_MS
+/** Drafts, and captures that wait for their lesson. */
+const WAITING_MAX = 20
+/** With these reasons something may have helped, but only whoever did it can say what. */
+const UNTOLD: ReadonlySet<Reason> = new Set(['chance', 'large', 'unsafe', 'unseen'])
 
-/** Records failures, changes and successes of commands, and keeps as a fix what made a failing command succeed. */
+/** Records failures, changes and successes of commands, and saves as a fix what made a failing command succeed. */
 export class Capture {
   readonly #parts: Parts
-  readonly #failures = new Failures<Failure>()
-  readonly #drafts = new RecentMap<string, () => Promise<Captured | undefined>>(20)
+  readonly #failures = new Failures<Recorded>(({ id }, why) => this.#parts.log.update(id, why))
+  readonly #drafts = new RecentMap<string, () => Promise<Captured | undefined>>(WAITING_MAX)
+  readonly #lessons = new RecentMap<string, WantedLesson>(WAITING_MAX)
 
   constructor(parts: Parts) {
     this.#parts = parts
   }
 
-  /** Records the edits since the last command, before this one can write the same files. */
+  /** Lists the edits so far before a step or the failed command, which may write the same files. */
   async starting(given: Command): Promise<void> {
     using _snapshots = this.#holdSnapshots()
-    const { clock, workspace } = this.#parts
-    const [now, line] = [clock.now(), withoutLinks(given)]
-    const failures = this.#watching(line).filter((one) => one.edits.starting(now) && mayHideEdit(one, line))
-    if (!failures[0]) return
-    const written = workspace.written(failures[0].root)
-    await Promise.all(failures.map((one) => one.edits.list(written, one)))
+    const [now, line] = [this.#parts.clock.now(), withoutLinks(given)]
+    const isWriter = (one: Failure): boolean =>
+      line.command.endsWith(one.ran.command) ||
+      (one.steps.filter(({ isSpent }) => !isSpent).length < LISTED_STEPS_MAX &&
+        stepsIn(one, line, { from: now, to: now }).length > 0)
+    const root = this.#parts.workspace.rootOf(line.cwd)
+    const failures = this.#failures.all().filter((one) => one.root === root)
+    if (root === undefined || !failures.some(isWriter) || isHandEdit(line.command)) return
+    for (const { at, file } of await this.#parts.workspace.written(root))
+      for (const { commands, edited, since } of failures)
+        if (at > since && at < now && !isDuring(commands, at)) edited.add(file)
   }
 
   /** Records a file that an agent's edit tool wrote. Its time proves nothing, because a command may run meanwhile. */
   editing(cwd: string, file: string): void {
     const path = realFolderOf(resolve(cwd, file))
-    for (const { edits, root } of this.#failures.all().flatMap((one) => [one, ...one.earlier]))
-      if (isWithin(root, path)) edits.editing(relativePath(root, path))
-  }
-
-  /** Every method that reads a snapshot or may close a failure needs this hold; its end releases the snapshots. */
-  #holdSnapshots(): Disposable {
-    const { clock, workspace } = this.#parts
-    return workspace.hold(clock.now(), () => this.#failures.all().flatMap((one) => [one, ...one.earlier]))
-  }
-
-  #ended(line: Command): void {
-    const now = this.#parts.clock.now()
-    for (const { edits } of this.#watching(line)) edits.ended(now)
-  }
-
-  /** Returns the open errors of a command's project; none if the command itself counts as an edit by hand. */
-  #watching({ command, cwd }: Command): readonly Failure[] {
-    const root = this.#parts.workspace.rootOf(realFolderOf(cwd))
-    const failures = this.#failures.all().flatMap((one) => (one.root === root ? [one, ...one.earlier] : []))
-    return failures.length > 0 && isHandEdit(command) ? [] : failures
+    for (const { edited, root } of this.#failures.all())
+      if (isWithin(root, path)) edited.add(relativePath(root, path))
   }
 
   async failed(given: CommandRun, printed: string, answer: Answer): Promise<void> {
-    const output = shortenedIfHeld(printed)
     using _snapshots = this.#holdSnapshots()
-    const since = this.#parts.clock.now()
-    this.#ended(given)
-    const line = withoutLinks(given)
-    const { problem } = answer
+    const [line, period] = [withoutLinks(given), this.#periodOf(given)]
     const root = this.#parts.workspace.rootOf(line.cwd)
-    if (root === undefined || problem === null) return
-    if (line.mode === 'off' || (await this.#parts.modeOf(line.cwd)) === 'off') return
-    const unedited = this.#failures.splitInlineEdit(line, problem.message)
-    const ran = this.#failures.splitInlineFix(unedited, this.#periodOf(line), problem.message)
-    const before = this.#failures.of(ran)
-    const known = knownIn(answer)
-    const [shown] = known
-    if (before) before.shown = appliedOf(before.known, before.steps) ?? before.shown
-    const test = hasManyCauses(problem) ? failedTestOf(understand({ text: output })) : undefined
-    if (before && this.#failures.again(ran, problem.message, test)) {
-      before.againAt = this.#parts.clock.now()
-      before.shell = ran.shell
-      const isNew = (one: ShownFix): boolean => !before.known.some(({ item }) => item === one.item)
-      before.known = [...before.known, ...known.filter((one) => isNew(one) && !isApplied({ ...before, shown: one }))]
-      // The known fix was applied, and the command fails in the same way. A later success is not due to that fix.
-      if (hasFailed(before)) await this.#report(before, 'failed')
-      else if (!isApplied({ ...before, shown })) before.shown ??= shown
-      return
+    if (root === undefined || line.mode === 'off' || (await this.#parts.modeOf(line.cwd)) === 'off') return
+    const [id, problem] = [`c${randomBytes(3).toString('hex')}`, answer.problem?.message ?? '']
+    const entry = { id, root: mainFolderOf(root), command: line.command, problem, at: period.to }
+    const output = shortenedIfHeld(printed)
+    if (answer.problem === null) {
+      const { mode } = await this.#placeOf({ last: line, output, root }, await copiedSubfoldersOf(root))
+      return mode === 'off' ? undefined : this.#parts.log.add({ ...entry, result: 'no-error' })
     }
-    // An agent does not wait for the snapshot, so its next command may end first.
-    this.#failures.add({
-      ran,
-      since,
-      shell: ran.shell,
-      edits: new HandEdits([root, ran.cwd], since),
-      root,
-      // Copied, because a slice of a string keeps the whole log in memory. A string alone would not be copied.
-      ...structuredClone({
-        output: shortenedOutput(output, problem.message, OUTPUT_CHARS, test),
-        problem: problem.message,
-        test,
-      }),
-      tree: undefined,
-      installed: {},
-      reflogChars: reflogOf(root).then(({ length }) => length),
-      shown,
-      known,
-      narrowest: narrowestIn(answer.fixes),
-    })
-    const failure = this.#failures.of(ran)
-    if (!failure) return
-    const subfolders = await copiedSubfoldersOf(root)
-    if ((await this.#modeOf(failure, subfolders)) === 'off') return this.#failures.close(ran)
-    const hidden = await this.#hiddenOf(subfolders)
-    const [tree, installed] = await Promise.all([
-      this.#parts.workspace.snapshot(root, since, hidden, failure.edits.unseenAt),
-      installedIn(ran.cwd),
-      failure.reflogChars,
+    const test = hasManyCauses(answer.problem) ? failedTestOf(understand({ text: output })) : undefined
+    // Copied, because a slice of a string keeps the whole log in memory. A string alone would not be copied.
+    const error = structuredClone({ output: shortenedOutput(output, problem, OUTPUT_CHARS, test), problem, test })
+    const [known, narrowest] = [knownIn(answer), narrowestIn(answer.fixes)]
+    const observed = { ...error, root, id, last: line, known, narrowest }
+    const { failure, tried } = this.#failures.failed(line, period, observed)
+    if (!tried) return void (await (failure.ready = this.#read(failure, entry)))
+
+    const applied = appliedOf(failure.known, tried)
+    const isNew = (fix: ShownFix): boolean => failure.known.every(({ item }) => item !== fix.item)
+    failure.known = [...failure.known, ...known.filter((fix) => isNew(fix) && !isApplied(fix, tried))]
+    failure.last = { ...line, command: failure.ran.command }
+    this.#parts.log.update(failure.id, 'open')
+    if (applied && hasFailed(applied, tried)) await this.#report(failure, applied, 'failed')
+  }
+
+  /** Reads the state of the project at a new failure. */
+  async #read(failure: Failure, entry: Omit<CaptureEntry, 'result'>): Promise<void> {
+    const { last, root, since } = failure
+    const [subfolders, moves] = await Promise.all([copiedSubfoldersOf(root).catch(() => undefined), movesOf(root)])
+    if (!subfolders || (await this.#placeOf(failure, subfolders)).mode === 'off') {
+      // Its error may quote a folder of which nothing is recorded.
+      this.#parts.log.add({ ...entry, command: '', problem: '', result: 'open' })
+      return this.#failures.drop((one) => one === failure, subfolders ? 'off' : 'slow')
+    }
+    this.#parts.log.add({ ...entry, result: 'open' })
+    const until = since + SLACK_MS.after
+    const from = Math.max(last.sessionSince ?? since - WORKING_MS, this.#failures.passedAt(last))
+    const work = { from, moves, to: last.startedAt ?? until, hasCommits: last.sessionSince !== undefined }
+    const [tree, installed, isOwn] = await Promise.all([
+      this.#parts.workspace.snapshot(root, await this.#hiddenOf(subfolders), until),
+      installedIn(last.cwd),
+      followsOwnEdits(root, last.cwd, work),
     ])
-    Object.assign(failure, { tree, installed, isTreeLate: failure.steps.length > 0 })
+    Object.assign(failure, { tree, installed, isOwn, moves: moves.length })
+  }
+
+  /** Returns whether the output contains this command's previous error. */
+  repeats(ran: CommandRun, output: string): boolean {
+    return this.#failures.repeats(withoutLinks(ran), output)
+  }
+
+  /** Records a command whose result is not known. It may be a part of the fix for other commands. */
+  stepped(ran: CommandRun): void {
+    using _snapshots = this.#holdSnapshots()
+    const line = withoutLinks(ran)
+    for (const { id } of this.#failures.all(line)) this.#parts.log.update(id, 'maybe-passed')
+    this.#failures.stepped(line, this.#periodOf(ran))
+  }
+
+  /** Records a success. Returns what to say about the fix, if anything. */
+  async passed(given: CommandRun): Promise<Captured | undefined> {
+    using _snapshots = this.#holdSnapshots()
+    const line = withoutLinks(given)
+    const ended = this.#failures.passed(line, this.#periodOf(line))
+    await Promise.all(ended.map(({ ready }) => ready))
+    const all: Captured[] = []
+    for (const [at, failure] of ended.entries()) {
+      const next = ended[at + 1]
+      // This error went away before anything was done.
+      const isGone = next && next.tree === failure.tree && next.steps.length === failure.steps.length
+      const found = isGone ? 'unchanged' : await this.#causeOf(failure, line).catch((): Reason => 'slow')
+      const mayAsk = !failure.isOwn && !ended.some(({ id }) => this.#lessons.has(id))
+      const captured = found && (await this.#settle(failure, found, mayAsk))
+      if (captured) all.push(captured)
+    }
+    // The first error is the one that a colleague meets.
+    return all[0]
+  }
+
+  /** Returns what ended a failure, or why that is no fix; undefined if it was a known fix, which gets its outcome. */
+  async #causeOf(failure: Failure, success: CommandRun): Promise<Cause | Reason | undefined> {
+    const { againAt = -Infinity, known, last, moves, problem, root, since, tree: before } = failure
+    const { workspace } = this.#parts
+    if (hasUserStep(success.transcript, since)) return 'others'
+    // People run Git without `mcp-swarm run`.
+    const isSeen = [last, ...failure.steps].some(({ command }) => SWITCHES.test(command))
+    if (!isSeen && (await movesOf(root)).slice(moves).some(isSwitch)) return 'switched'
+    // The user may have turned capture off for a subfolder since the failure.
+    const hidden = await this.#hiddenOf(await copiedSubfoldersOf(root))
+    const after = before && (await workspace.snapshot(root, hidden))
+    const { edits, isOwnWork, steps } = changesOf(
+      failure,
+      before && after ? await workspace.changed(root, before, after) : [],
+    )
+    const unseen = after ? await workspace.unseen(root, hidden, problem) : []
+    const isUnseen =
+      hasOtherShell(last.shell, success.shell) ||
+      failure.edited.values().some((file) => file.split('/').includes('node_modules')) ||
+      unseen.some((one) => one.at > since && isEdit(failure, one))
+
+    const worked = workedOf(known, steps, isUnseen || edits.length > 0)
+    if (worked && (await this.#report(failure, worked, 'worked'))) return undefined
+    if (!before || !after) return 'slow'
+    const changes =
+      edits.length <= FILES_MAX && (await workspace.diff(root, [before, after], edits).catch(() => false as const))
+    const cause = changes ? causeOf(changes, steps, failure.output) : 'large'
+    // If the error came again after the edit, something else made the command succeed.
+    const isUntried = typeof cause === 'object' && !isUnseen && edits.some(({ at }) => at > againAt)
+    const edit = isUntried && known.find((fix) => isEditOf(fix, cause))
+    if (edit && (await this.#report(failure, edit, 'worked'))) return undefined
+    if (isOwnWork) return 'own-work'
+    if (isUnseen && cause !== 'switched' && cause !== 'hides') return 'unseen'
+    const isKnown = typeof cause === 'object' && known.some((fix) => !isOtherFix(cause, fix))
+    return isKnown ? 'known' : cause
+  }
+
+  /** Saves a fix, or asks whether to save it. If only its author knows the fix, asks for the lesson. */
+  async #settle(failure: Failure, found: Cause | Reason, mayAsk: boolean): Promise<Captured | undefined> {
+    const { id, last, ran, root } = failure
+    const cause = typeof found === 'string' ? undefined : found
+    const stop = (reason: Reason): undefined => void this.#parts.log.update(id, reason)
+    if (typeof found === 'string') stop(found)
+    // A lesson about a login might repeat its password.
+    const isAskable =
+      mayAsk && failure.known.length === 0 && !failure.steps.some(({ command }) => mayHoldSecret(command))
+    if (typeof found === 'string' && !(isAskable && UNTOLD.has(found))) return undefined
+    const subfolders = await subfoldersOf(root).catch(() => undefined)
+    if (!subfolders) return stop('slow')
+    const touched = cause ?? { steps: failure.steps.map(({ command }) => command) }
+    const { mode, place } = await this.#placeOf(failure, subfolders, touched)
+    if (mode === 'off') return stop('off')
+    if (cause && mode === 'on') return this.#keep(failure, cause, place, mayAsk)
+    if (cause) {
+      this.#parts.log.update(id, 'asked')
+      this.#drafts.set(id, () => this.#keep(failure, cause, place, false))
+      return { text: `Save what fixed ${quoted(ran.command)} (${causeInWords(cause)})?`, draft: id }
+    }
+    if (mode === 'ask') return undefined
+    this.#wantLesson(failure, async ({ cause: why, remedy }) => {
+      const fix = {
+        kind: 'fix',
+        error: failure.output,
+        ...(remedy ? { cause: why, action: remedy } : { action: why }),
+      } as const
+      return (await this.#save(failure, { ...fix, source: 'agent' }, place))?.id
+    })
+    return last.session ? { text: `mcp-swarm cannot tell what fixed ${named(ran)}. ${askFor(id)}` } : undefined
+  }
+
+  async #keep(failure: Failure, cause: Cause, place: Place, mayAsk: boolean): Promise<Captured | undefined> {
+    const { last, output, ran, root, steps } = failure
+    const fix = fixOf(cause, { command: inAnyClone(ran, root), output, cwd: ran.cwd, root })
+    const saved = await this.#save(failure, { ...fix, source: 'capture' }, place)
+    if (!saved) return undefined
+    const { duplicate, id: item, visibility, waits } = saved
+    const where = WHERE[waits ? 'waits' : visibility]
+    if (mayAsk && !duplicate && (cause.files.length > 0 || steps.length > 1)) {
+      this.#wantLesson(failure, async ({ cause: why, remedy }) => {
+        const solution = { cause: remedy ? `${why} Remedy: ${remedy}` : why }
+        const change = withoutOwnSecrets({ solution }, ran.cwd).value
+        return (await this.#parts.boundary.amend(item, change, place)) ? item : undefined
+      })
+      if (last.session) return { item, text: `mcp-swarm kept what fixed ${named(ran)}. ${askFor(failure.id)}` }
+    }
+    const undo = duplicate ? '' : ` Undo: mcp-swarm knowledge delete ${item} --erase`
+    return { item, text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}. ${where}${undo}` }
+  }
+
+  #wantLesson({ id, last }: Failure, save: WantedLesson['save']): void {
+    this.#lessons.set(id, { save, offeredAt: last.session ? undefined : this.#parts.clock.now() })
+  }
+
+  /** Saves a fix with its verified outcome, unless someone has deleted the same one before. */
+  async #save(failure: Failure, fix: NewItem, place: Place) {
+    const { id, installed, last, narrowest } = failure
+    const { boundary, log } = this.#parts
+    const visibility = narrowestOf([narrowest, last.visibility, this.#parts.visibility])
+    const item = {
+      visibility,
+      ...withoutOwnSecrets(fix, last.cwd).value,
+      installed,
+      project: last.project,
+      agent: last.agent,
+    }
+    const saved = await boundary.save(item, place).catch((error: unknown) => {
+      log.update(id, 'refused')
+      throw error
+    })
+    if (saved.kept) return void log.update(id, 'deleted')
+    await boundary.report({ of: saved.id, result: 'worked', verified: true, agent: last.agent }, place)
+    this.#remember(failure, saved.id, true)
+    return saved
+  }
+
+  /** Reports the outcome of a known fix. Returns false if the user has reported since that it failed. */
+  async #report(failure: Failure, fix: ShownFix, result: 'failed' | 'worked'): Promise<boolean> {
+    failure.known = failure.known.filter(({ item }) => item !== fix.item)
+    const item = result === 'worked' && (await this.#parts.ask('get', fix.item).catch(() => undefined))
+    if (item && !item.trust.confirmed) return false
+    const { agent, cwd, isKept } = failure.last
+    const outcome = { of: fix.receipt, item: fix.item, result, verified: true, agent }
+    await this.#parts.boundary.report(outcome, { folders: [cwd], isKept })
+    if (result === 'worked') this.#remember(failure, fix.item, false)
+    return true
+  }
+
+  #remember({ id, problem, ran: { command }, root, since }: Failure, item: ItemId, isCaptured: boolean): void {
+    const { clock, history, log } = this.#parts
+    const past = { root: mainFolderOf(root), command, problem: briefly(problem, PROBLEM_CHARS), item, isCaptured }
+    history.add({ ...past, at: clock.now(), took: clock.now() - since })
+    log.update(id, isCaptured ? 'saved' : 'worked', item)
+  }
+
+  /** Saves a fix that a person confirmed. */
+  async keep(draft: string): Promise<Captured | undefined> {
+    const save = this.#drafts.get(draft)
+    this.#drafts.delete(draft)
+    return save && ((await save()) ?? { text: `Not saved. ${RESULTS.deleted}` })
+  }
+
+  /** Saves the lesson of a capture, and returns its item; undefined if none is wanted, or the item is gone. */
+  async teach(id: string, lesson: Lesson): Promise<ItemId | undefined> {
+    const item = await this.#lessons.get(id)?.save(lesson)
+    this.#lessons.delete(id)
+    return item
+  }
+
+  /** Returns the last failures of the project around a folder, newest first. */
+  recent(cwd: string): readonly (CaptureEntry & Pick<WantedLesson, 'offeredAt'>)[] {
+    const root = this.#parts.workspace.rootOf(realFolderOf(cwd))
+    const all = root === undefined ? [] : this.#parts.log.of(mainFolderOf(root))
+    return all.map((one) => ({ ...one, offeredAt: this.#lessons.get(one.id)?.offeredAt }))
+  }
+
+  /** Returns how long verified repairs took; see `History`. */
+  repairs(...asked: Parameters<History['repairs']>): ReturnType<History['repairs']> {
+    return this.#parts.history.repairs(...asked)
+  }
+
+  /** Returns the folders whose settings apply to a failure and its fix, and the strictest of their capture modes. */
+  async #placeOf(
+    { last, output, root }: Pick<Failure, 'last' | 'output' | 'root'>,
+    subfolders: readonly string[],
+    cause?: Partial<Cause>,
+  ): Promise<{ readonly mode: CaptureMode; readonly place: Place }> {
+    const folders = foldersOf({ ...last, output }, { root, subfolders }, cause)
+    const modes = [last.mode, ...(await Promise.all(folders.map((folder) => this.#parts.modeOf(folder))))]
+    const mode = (['off', 'ask'] as const).find((one) => modes.includes(one)) ?? 'on'
+    return { mode, place: { folders, isKept: last.isKept } }
   }
 
   /** Returns the folders in which capture is off. */
@@ -259,280 +440,23 @@ export class Capture {
     return subfolders.filter((_, at) => modes[at] === 'off')
   }
 
-  /** Returns the strictest setting that applies to a failure and its fix. */
-  async #modeOf({ output, ran, root }: Failure, subfolders: readonly string[], cause?: Cause): Promise<CaptureMode> {
-    const folders = foldersOf({ ...ran, output }, { root, subfolders }, cause)
-    const modes = [ran.mode, ...(await Promise.all(folders.map((folder) => this.#parts.modeOf(folder))))]
-    return modes.includes('off') ? 'off' : modes.includes('ask') ? 'ask' : 'on'
-  }
-
-  /** Returns whether the output contains this command's previous error. */
-  repeats(ran: CommandRun, output: string): boolean {
-    const failure = this.#failures.of(withoutLinks(ran))
-    return failure !== undefined && output.includes(failure.problem)
-  }
-
-  /** Records a command that may be part of the fix for other, failing commands. */
-  stepped(ran: CommandRun): void {
-    using _snapshots = this.#holdSnapshots()
-    this.#ended(ran)
-    this.#failures.stepped(withoutLinks(ran), this.#periodOf(ran))
-  }
-
-  /** Records a success. Returns the captured fix, if any. */
-  async passed(given: CommandRun): Promise<Captured | undefined> {
-    using _snapshots = this.#holdSnapshots()
-    const line = withoutLinks(given)
-    const project = this.#projectOf(line.cwd)
-    if (project !== undefined) this.#parts.history.passed(project, withoutKeys(line.command))
-    const { edit, ...unedited } = this.#failures.splitInlineEdit(line)
-    const success = { ...this.#periodOf(line), edit, shell: line.shell }
-    const ran = this.#failures.splitInlineFix(unedited, success)
-    const failure = this.#failures.of(ran) ?? (await this.#fixedByCall(ran, success))
-    if (!failure) {
-      for (const one of this.#failures.all())
-        if (one.ran.cwd === ran.cwd && isOtherForm(one, ran.command)) this.#keepForm(one, ran.command)
-      this.stepped(ran)
-      return undefined
-    }
-    this.#failures.close(failure.ran)
-    this.#ended(line)
-    if (hasLeftSandbox(failure, ran)) return undefined
-    if (hasUserStep(ran.transcript, (failure.earlier[0] ?? failure).since)) return undefined
-    if (failure.known.length === 0) failure.known = await this.#doubtedFor(failure)
-    const cause = await this.#causeOf(failure, success)
-    if (!cause && failure.earlier.length === 0) return undefined
-    const subfolders = await subfoldersOf(failure.root)
-    const mode = await this.#modeOf(failure, subfolders, cause)
-    if (mode === 'off') return undefined
-    if (cause && mode === 'ask') {
-      const draft = `d${success.to.toString(36)}`
-      this.#drafts.set(draft, () => this.#keep(failure, cause, subfolders))
-      return { text: `Save what fixed \`${failure.ran.command}\` (${causeInWords(cause)})?`, draft }
-    }
-    const all = cause ? [await this.#keep(failure, cause, subfolders)] : []
-    for (const one of withLaterSteps(failure)) {
-      const before = await this.#causeOf(one, success)
-      // It is unclear which of several errors an edit was for.
-      if (before?.files.length === 0 && (await this.#modeOf(one, subfolders, before)) === 'on')
-        all.push(await this.#keep(one, before, subfolders))
-    }
-    const kept = all.filter((one) => one !== undefined)
-    return kept[0] && { ...kept[0], text: kept.map(({ text }) => text).join('\n') }
-  }
-
-  /** Returns the fixes that are unconfirmed because they failed. Hooks ask only for known ones, but a user may apply these. */
-  async #doubtedFor({ output: text, ran: { agent, project } }: Failure): Promise<readonly ShownFix[]> {
-    const fixes = await this.#parts
-      .ask('resolve', { text, exitCode: 1, isLocal: true, agent, project })
-      .then(knownIn)
-      .catch(() => [])
-    return fixes.filter(({ isDoubted }) => isDoubted)
-  }
-
-  /** Returns the failure that `ran` fixed by invoking the same command differently, if no file was edited since. */
-  async #fixedByCall(ran: CommandRun, success: Period): Promise<Failure | undefined> {
-    const fixed = this.#failures.fixedByVariant(ran, success)
-    // A known fix that was shown may be the same call with other arguments.
-    if (!fixed || (fixed.shown && !appliedOf(fixed.known, fixed.steps))) return undefined
-    const cause = await this.#causeOf({ ...fixed, shown: undefined, known: [] }, success)
-    return cause?.files.length === 0 ? fixed : undefined
-  }
-
-  /** Returns what made a command succeed, if that is clear and new. An applied known fix gets its outcome instead. */
-  async #causeOf(failure: Failure, success: Success): Promise<Cause | undefined> {
-    failure.shown = appliedOf(failure.known, failure.steps) ?? failure.shown
-    const { againAt = -1, reflogChars, root, shown, steps } = failure
-    // People run Git without `mcp-swarm run`.
-    const isSeen = [failure.ran, ...steps].some(({ command }) => SWITCHES.test(command))
-    if (!isSeen && hasSwitched((await reflogOf(root)).slice(await reflogChars))) return undefined
-    const { changes, isEdited } = await this.#changesSince(failure, success)
-    const allChanges = !failure.isTreeLate && changes
-    const effective = allChanges ? withoutUndoing(steps, allChanges) : steps
-    const cause = allChanges ? causeOf(allChanges, effective, success, failure.output) : undefined
-    // If the error came again after the edit, something else made the command succeed.
-    const isUntried = changes?.some(({ at, file }) => at > againAt && cause?.files.includes(file))
-    const edit = cause && isUntried && failure.known.find((one) => isEditOf(one, cause))
-    if (edit) {
-      failure.shown = edit
-      await this.#report(failure, 'worked', cause)
-      return undefined
-    }
-    if (hasWorked({ shown, steps: effective }, isEdited)) await this.#report(failure, 'worked')
-    // A fix that has failed before does not explain a success that something else may explain.
-    else if (shown?.isDoubted) return cause
-    return cause && (!shown || isOtherFix(cause, shown) || isPatchInstead(cause, shown)) ? cause : undefined
-  }
-
-  /** Returns the changed files unless some are unknown, and whether anything may have been edited by hand. */
-  async #changesSince({ edits, problem, root, shell, since, steps, tree: before }: Failure, success: Success) {
-    if (hasOtherShell(shell, success.shell)) return { isEdited: true }
-    const isEdit = (at: number): boolean => at > since && !isWrittenBy([...steps, success], at)
-    const { workspace } = this.#parts
-    // The user may have turned capture off for a subfolder since the failure.
-    const hidden = before === undefined ? [] : await this.#hiddenOf(await copiedSubfoldersOf(root))
-    // One after the other: a file that a snapshot adds between two listings would look like one with a filter.
-    const tree = before && (await workspace.snapshot(root, success.to, hidden))
-    const unseenAt = before === undefined ? [] : await workspace.unseenWrittenAt(root, hidden, since, problem)
-    if (edits.isReset || [...edits.unseenAt, ...unseenAt].some(isEdit)) return { isEdited: true }
-    if (!before || !tree) return { isEdited: false }
-    const wanted = { since, edits: edits.firstAt, mayBeEdit: (one: ChangedFile) => mayBeEdit(one, steps, success) }
-    const changes = await workspace.changes(root, before, tree, wanted)
-    // Only the event before a command tells who deleted a file.
-    const isByHand = ({ at, firstAt = at, isCleaned }: ChangedFile): boolean =>
-      isEdit(at) || isEdit(firstAt) || (at === 0 && !isCleaned && !edits.isWatched)
-    // A diff that is too large may contain an edit.
-    return { changes, isEdited: !changes || changes.some((one) => isByHand(one) && !PROSE.test(one.file)) }
-  }
-
-  /** Keeps a fix that a person confirmed. */
-  async keep(draft: string): Promise<Captured | undefined> {
-    const save = this.#drafts.get(draft)
-    this.#drafts.delete(draft)
-    return save && ((await save()) ?? { text: DELETED_BEFORE })
-  }
-
-  /** Returns how long verified repairs took; see `History`. */
-  repairs(...asked: Parameters<History['repairs']>): ReturnType<History['repairs']> {
-    return this.#parts.history.repairs(...asked)
-  }
-
-  #projectOf(cwd: string): string | undefined {
-    const root = this.#parts.workspace.rootOf(realFolderOf(cwd))
-    return root && mainFolderOf(root)
-  }
-
-  /** Saves a fix, unless someone has deleted the same one before. */
-  async #keep(failure: Failure, cause: Cause, subfolders: readonly string[]): Promise<Captured | undefined> {
-    const { installed, narrowest, output, ran, root } = failure
-    const fix = fixOf(cause, { command: inAnyClone(ran, root), output, cwd: ran.cwd, root })
-    const { boundary } = this.#parts
-    const place = { folders: foldersOf({ ...ran, output }, { root, subfolders }, cause), isKept: ran.isKept }
-    const item: NewItem = {
-      visibility: narrowestOf([narrowest, ran.visibility, this.#parts.visibility]),
-      ...withoutOwnSecrets(fix, ran.cwd).value,
-      installed,
-      project: ran.project,
-      source: 'capture',
-      agent: ran.agent,
-    }
-    const { duplicate, id, kept, visibility, waits } = await boundary.save(item, place)
-    if (kept) return undefined
-    await boundary.report({ of: id, result: 'worked', verified: true, agent: ran.agent }, place)
-    const isPatch = fix.patch !== undefined
-    const took = this.#tookFor(failure)
-    this.#remember(failure, { fixed: causeInWords(cause), item: id, isCaptured: true, isPatch, took })
-    if (isPatch) await this.#forgetLeast(root, id)
-    const undo = duplicate ? '' : ` Undo: mcp-swarm knowledge delete ${id} --erase`
-    return {
-      item: id,
-      text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}. ${WHERE[waits ? 'waits' : visibility]}${undo}`,
-    }
-  }
-
-  /** Reports the outcome of the known fix. `edit`: the change that applied a fix without commands. */
-  async #report(failure: Failure, result: 'failed' | 'worked', edit?: Cause): Promise<void> {
-    const { shown } = failure
-    failure.shown = undefined
-    if (shown === undefined) return
-    failure.known = failure.known.filter(({ item }) => item !== shown.item)
-    // The user may have reported since that it failed, and the success may be due to a later step.
-    const item = result === 'worked' && (await this.#parts.ask('get', shown.item).catch(() => undefined))
-    if (item && !item.trust.confirmed && !shown.isDoubted) return
-    const { agent, cwd, isKept } = failure.ran
-    const outcome = { of: shown.receipt, item: shown.item, result, verified: true, agent }
-    await this.#parts.boundary.report(outcome, { folders: [cwd], isKept })
-    if (result === 'worked')
-      this.#remember(failure, {
-        fixed: edit ? causeInWords(edit) : shown.commands.map(quoted).join(', '),
-        isPatch: edit?.lines.length === 0,
-        item: shown.item,
-        took: this.#tookFor(failure),
-      })
-  }
-
-  readonly #tookFor = ({ since }: Failure): number => this.#parts.clock.now() - since
-
-  #keepForm(failure: Failure, instead: string): void {
-    this.#failures.close(failure.ran)
-    this.#remember(failure, { instead: withoutKeys(instead) })
+  /** Every method that reads a snapshot or may end a failure needs this hold; its end releases the snapshots. */
+  #holdSnapshots(): Disposable {
+    return this.#parts.workspace.hold(() => this.#failures.all())
   }
 
   #periodOf({ isUnfinished, isUpToDate, session, startedAt }: CommandRun): Period {
     const now = this.#parts.clock.now()
     return { from: startedAt ?? now, to: now, session, isUnfinished, isUpToDate }
   }
-
-  #remember(
-    { problem, ran, root, steps }: Failure,
-    what: Pick<PastFailure, 'fixed' | 'instead' | 'isCaptured' | 'isPatch' | 'item' | 'took'>,
-  ): void {
-    // A command that needs a runner will need it again.
-    const instead = steps.find(({ command }) => addsRunner(inAnyClone(ran, root), command))?.command
-    this.#parts.history.add({
-      root: mainFolderOf(root),
-      command: ran.command,
-      problem: short(problem),
-      at: this.#parts.clock.now(),
-      ...(instead === undefined ? {} : { instead }),
-      ...what,
-    })
-  }
-
-  /** Deletes the unused patches beyond `PATCHES_MAX`. The one that was just captured always stays. */
-  async #forgetLeast(root: string, newest: ItemId): Promise<void> {
-    const { ask, history } = this.#parts
-    const others = history.patches(mainFolderOf(root)).filter((id) => id !== newest)
-    for (const id of others.slice(PATCHES_MAX - 1)) {
-      // A person may have deleted it.
-      const item = await ask('get', id).catch(() => undefined)
-      if (item && isUnused(item)) await ask('delete', { id, source: 'api' })
-      history.drop(id)
-    }
-  }
 }
+
+const named = ({ command }: Command): string => quoted(briefly(command, 40))
+const askFor = (id: string): string =>
+  `For colleagues, call add_lesson: capture ${id}, cause and remedy in a sentence each.`
 
 /** Returns whether a variable or PATH was changed, as by `export` or `nvm use`. That may be the fix, and is no step. */
 const hasOtherShell = (before: CommandRun['shell'], after: CommandRun['shell']): boolean =>
   before !== undefined &&
   after !== undefined &&
   [...before.symmetricDifference(after)].some((name) => name.startsWith('PATH=') || !OUTPUT_VARIABLES.test(name))
-
-/** Returns whether the files that a command writes would count as its own: it is the failed command or a step. */
-const mayHideEdit = (failure: Failure, line: Command): boolean =>
-  line.command.endsWith(failure.ran.command) ||
-  isVariantOf(failure.ran.command, line.command) ||
-  (failure.steps.filter((one) => !one.isFailedAttempt).length < LISTED_STEPS_MAX &&
-    stepsIn(failure, line, { from: 0, to: 0 }).length > 0)
-
-/** Returns whether a patch is private and unedited, and has no report other than the one of its capture. */
-const isUnused = ({ newer, provenance, scope, trust }: ItemView): boolean =>
-  !newer && scope?.visibility === 'private' && provenance.source === 'capture' && trust.evidence.worked <= 1
-
-const short = (text: string): string => firstChars(text.replaceAll(/\s+/g, ' '), 80)
-
-/** Returns false if a cause may be the known fix in another form: an edit, or `pnpm add zod` for `npm install zod`. */
-export function isOtherFix(
-  { files, steps }: Cause,
-  { action = '', commands }: Pick<ShownFix, 'action' | 'commands'>,
-): boolean {
-  const objects = new Set(commands.length > 0 ? commands.map(lastArgumentOf) : action.split(/[\s`'",;()]|\.(?!\S)/))
-  return files.length === 0 && !steps.some((step) => objects.has(lastArgumentOf(step)))
-}
-
-/** Returns whether source code was edited instead of running the commands of a known fix, which asks for no edit. */
-const isPatchInstead = ({ files, lines, steps }: Cause, { commands, hasEdit }: ShownFix): boolean =>
-  files.length > 0 && lines.length + steps.length === 0 && commands.length > 0 && !hasEdit
-
-/** Returns whether `command` corrects a usage error: it shares at least half of the shorter command's words. */
-function isOtherForm({ output, ran }: Failure, command: string): boolean {
-  if (!WRONG_FORM.test(output) || /--help|\s-h\b/.test(command)) return false
-  const words = (text: string): ReadonlySet<string> => new Set(text.toLowerCase().split(/[\s=]+/))
-  const [one, other] = [words(ran.command), words(command)]
-  // A program that a script lacks is not a usage error, and an installation does not replace a command.
-  const missing = MISSING_PROGRAM.exec(output)?.[0].toLowerCase()
-  if ((missing !== undefined && !one.has(missing)) || (INSTALLS.test(command) && !INSTALLS.test(ran.command)))
-    return false
-  const common = [...one].filter((word) => other.has(word)).length
-  return common >= 1 && common * 2 >= Math.min(one.size, other.size)
-}

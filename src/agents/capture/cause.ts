@@ -1,13 +1,12 @@
 import { basename } from 'node:path/posix'
 import { anyOf, ITEM_LIMITS } from '../../common/index.ts'
-import { withoutOptions } from './other-call.ts'
+import { type Failure, isDuring } from './failures.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
-import { GENERATED, type Period, type Step } from './steps.ts'
-import type { ChangedFile, FileChange } from './workspace.ts'
+import type { Reason } from './reasons.ts'
+import { GENERATED, type Step, SWITCHES } from './steps.ts'
+import { type ChangedFile, type FileChange, isSource } from './workspace.ts'
 
-/*
- * Decides what made a failing command succeed. If the cause is unclear, nothing is captured.
- */
+/* Decides what ended a failure, or says why that is no fix. */
 
 export interface Cause {
   /** Commands, in order. */
@@ -20,31 +19,17 @@ export interface Cause {
   readonly places: readonly string[]
 }
 
-/** The passing run, which may write files too. */
-export interface Success extends Period {
-  /** Commands that edited files in the same line, such as `sed -i … &&`. */
-  readonly edit?: string | undefined
-  readonly shell?: ReadonlySet<string> | undefined
-}
-
+/** Limits of a fix. More is other work, in which the fix cannot be told from the rest. */
 const STEPS_MAX = 3
-const FILES_MAX = 5
-const LINES_MAX = 30
+export const FILES_MAX = 10
+const LINES_MAX = 100
 const PATCH_CHARS_MAX = 8_000
-/** Tolerance for the time stamps of files, milliseconds. Small, because agents edit right before and after a command. */
-export const SLACK_MS = { before: 10, after: 1 } as const
 
 export const LOCK = /(?:^|[-.])lock(?:$|\.|file)|^(?:go\.sum|npm-shrinkwrap\.json|gradle\.lockfile)$/i
-/** Files that both people and package managers write. */
-const MANIFEST = /(?:^|\/)(?:Cargo\.toml|go\.mod|package\.json)$/
-const ADDS_PACKAGES = /^(?:\(cd \S+ && )?(?:npm|pnpm|yarn|bun|cargo) (?:install|add|i)(?: [^;&|]*|\))?$/
-/** A key of a manifest that an installation writes only if it is one of its arguments. */
-const OWN_KEY = /^"?(?!(?:name|version|packageManager)["=]|@types\/)([^"=]+)(?:":|=)"(?![\w+]+:|\.\.?\/)/
-const CLEANS = /\brm |clean\b/
-const CHANGES_MODE = /^(?:sudo )?ch(?:mod|own) [^;&|]*$/
-
-/** Documentation, which fixes only an error that names it. */
-export const PROSE = /\.(?:md|rst|adoc)$/i
+/** Documents, and the data that servers write at any time. They fix only an error that names them. */
+const BESIDE = /\.(?:md|rst|adoc|pid|(?:db|sqlite3?)(?:-\w+)?)$/i
+/** Git commands that stash or revert edits. */
+const UNDOES = /^(?:\(cd \S+ && )?git (?:restore|stash|checkout (?:--|\.))(?: [^;&|]*|\))?$/
 
 /** Code that hides a failure. */
 const HIDES_FAILURE = anyOf([
@@ -72,13 +57,17 @@ const LINT_SETTINGS = /(?:es|ox)lint|^biome\.json/
 const TEST_FILE = /[._](?:test|spec)\.\w+$|^test_.*\.py$/
 const CHECK_SCRIPT = /^\s*"((?:test|lint|(?:type-?)?check|build)[\w:-]*)": "(.*)",?$/
 
-/** Returns whether a script of `package.json` lost a command, or a check got arguments that do not only configure it. */
+/** Further arguments of a check that select files or tests, or let more pass. */
+const NARROWS = /^ (?!--\w)| --\S*(?:ignore|exclude|skip|pattern|grep|filter|pass|warnings|only)/i
+
+/** Returns whether a script of `package.json` lost a command, or a check got arguments that make it do less. */
 function checksLess(before: string, after: string): boolean {
   const [, name, old = ''] = CHECK_SCRIPT.exec(before) ?? []
   const [, other, now = ''] = CHECK_SCRIPT.exec(after) ?? []
   if (name === undefined || name !== other || now === old) return false
-  const hasMore = withoutOptions(now).startsWith(`${withoutOptions(old).replace(/ --max-warnings[ =]\d+/, '')} `)
-  return (hasMore && !name.startsWith('build')) || now.split('&&').length < old.split('&&').length
+  const kept = old.replace(/ --max-warnings[ =]\d+/, '')
+  const isNarrowed = !name.startsWith('build') && now.startsWith(kept) && NARROWS.test(now.slice(kept.length))
+  return isNarrowed || now.split('&&').length < old.split('&&').length
 }
 
 function hidesFailure({ added, file, patch, removed }: FileChange, output: string): boolean {
@@ -94,137 +83,66 @@ function hidesFailure({ added, file, patch, removed }: FileChange, output: strin
   )
 }
 
-/** A changed line `version` just below the line `name`: the version of the project itself, not of a dependency. */
-const OWN_VERSION =
-  /^ \s*"?name"? ?[:=].*\n(?: .*\n)?-(\s*"?version"? ?[:=].*)\n(?:-.*\n)*\+(\s*"?version"? ?[:=].*)$/m
-
-/** Removes a new version number of the project itself, unless the error is about a version or a release. */
-function withoutOwnVersion(change: FileChange, output: string): readonly FileChange[] {
-  const [, before, after = ''] =
-    (!/version|already exists|publish/i.test(output) && OWN_VERSION.exec(change.patch)) || []
-  if (before === undefined || !/(?:^|\/)(?:package\.json|Cargo\.toml|pyproject\.toml)$/.test(change.file))
-    return [change]
-  const added = change.added.toSpliced(change.added.indexOf(after), 1)
-  const removed = change.removed.toSpliced(change.removed.indexOf(before), 1)
-  return added.length + removed.length > 0 ? [{ ...change, added, removed }] : []
-}
-
-const withoutSpace = (lines: readonly string[]): string => lines.join('').replaceAll(/\s/g, '')
-
 /** A node refuses an item with such a command. */
 export const isTooLong = (command: string): boolean => command.length > ITEM_LIMITS.commandMax
 
-/** Returns whether one of these commands was running when a file was written. */
-export const isWrittenBy = (commands: readonly Period[], at: number): boolean =>
-  commands.some(({ from, to }) => at >= from - SLACK_MS.before && at <= to + SLACK_MS.after)
-
-const isEditedInline = (file: string, { edit }: Success): boolean => edit?.includes(basename(file)) ?? false
-
-function isByHand(
-  { at, firstAt = at, file, isCleaned }: ChangedFile,
-  steps: readonly Step[],
-  success: Success,
-): boolean {
-  if (isEditedInline(file, success)) return true
-  if (isCleaned && steps.some(({ command }) => CLEANS.test(command))) return false
-  const writers = steps.filter(({ command }) => !CHANGES_MODE.test(command))
-  return !isWrittenBy([...steps, success], at) || !isWrittenBy([...writers, success], firstAt)
+/** Returns whether a changed file is an edit that may matter to a failure. What a command writes is its output. */
+export function isEdit({ commands, edited, editing, output }: Failure, { at, file }: ChangedFile): boolean {
+  const name = basename(file)
+  if (LOCK.test(name) || GENERATED.test(file) || (BESIDE.test(name) && !output.includes(name))) return false
+  return edited.has(file) || editing.some((line) => line.includes(name)) || !isDuring(commands, at)
 }
 
-/** Returns whether a manifest that a command wrote last has a line that the command does not write. */
-function hidesEdit({ added, at, file, patch, removed }: FileChange, steps: readonly Step[]): boolean {
-  const commands = steps.filter(({ from }) => from <= at + SLACK_MS.before).map(({ command }) => command)
-  const old = withoutSpace(removed)
-  const lines = added.map((line) => withoutSpace([line]).replace(/,$/, '')).filter((line) => !old.includes(line))
-  // `go mod tidy` never adds a `replace` directive.
-  if (basename(file) === 'go.mod')
-    return lines.some((line) => line.includes('=>')) && !commands.some((one) => /\bgo mod edit\b/.test(one))
-  if (patch.includes('\nnew file ') || !isWrittenBy(steps, at) || !commands.every((one) => ADDS_PACKAGES.test(one)))
-    return false
-  const words = commands.join(' ').split(/[ '")]|\b@/)
-  return lines.flatMap((line) => OWN_KEY.exec(line)?.[1] ?? []).some((key) => !words.includes(key))
+/** Returns the steps and edits that ended a failure. A spent one counts only if nothing else explains the success. */
+export function changesOf<Change extends ChangedFile>(failure: Failure, changed: readonly Change[]) {
+  const { againAt = -Infinity, claimed } = failure
+  const hasWritten = (step: Step): boolean => changed.some(({ at }) => isDuring([step], at))
+  // Git may take an attempt back.
+  const all = failure.steps.filter((step) => !UNDOES.test(step.command) || hasWritten(step))
+  const edits = changed.filter((one) => isEdit(failure, one))
+  const isClaimed = (at: number): boolean => claimed.some(({ from, to }) => at > from && at < to)
+  const own = edits.filter(({ at }) => !isClaimed(at))
+  const fresh = own.filter(({ at }) => at > againAt)
+  const isExplained = fresh.length > 0 || all.some(({ isSpent }) => !isSpent)
+  // An attempt whose files are still there, such as an installation, may have prepared the next one.
+  const hasPrepared = (step: Step): boolean => hasWritten(step) && !isClaimed(step.to)
+  const steps = isExplained ? all.filter((step) => !step.isSpent || hasPrepared(step)) : all
+  const isOwnWork = failure.isOwn === true && edits.some(({ file }) => isSource(file))
+  return { steps, edits: fresh.length > 0 ? fresh : isExplained ? own : edits, isOwnWork }
 }
 
-/** Returns whether a change by hand may be the fix, although a patch cannot show it: a mode, an empty or a binary file. */
-function isBeyondPatch(change: FileChange, steps: readonly Step[], success: Success, output: string): boolean {
-  const { added, at, file, patch, removed } = change
-  if (added.length + removed.length > 0 || PROSE.test(file) || GENERATED.test(file)) return false
-  if (!mayBeEdit(change, steps, success) || !isByHand(change, steps, success)) return false
-  // Servers write databases and caches at any time.
-  if (patch.includes('\nBinary files ')) return output.includes(basename(file))
-  return !isWrittenBy(steps, at) && !steps.some(({ command }) => command.includes(basename(file)))
-}
-
-/** Returns false for a file that is no edit, whatever its lines are. */
-export const mayBeEdit = (changed: ChangedFile, steps: readonly Step[], success: Success): boolean =>
-  !LOCK.test(basename(changed.file)) &&
-  (changed.isSource === true || MANIFEST.test(changed.file) || isByHand(changed, steps, success))
-
-/** Returns the cause, or undefined if it is unclear. `output` is the output of the failed run. */
-export function causeOf(
-  changes: readonly FileChange[],
-  all: readonly Step[],
-  success: Success,
-  output: string,
-): Cause | undefined {
-  // Two agents work in one folder: it is unclear whose commands and edits helped.
-  if (new Set([...all, success].flatMap(({ session }) => session ?? [])).size > 1) return undefined
-  if (changes.some((change) => isBeyondPatch(change, all, success, output))) return undefined
-  const edited = changes
-    .flatMap((change) => withoutOwnVersion(change, output))
-    .filter((change) => {
-      const { added, at, file, removed } = change
-      // Without changed lines only the mode changed, or the file is binary.
-      if (added.length + removed.length === 0 || !mayBeEdit(change, all, success)) return false
-      const isNamed = output.includes(basename(file))
-      if (isByHand(change, all, success)) return isNamed || !PROSE.test(file)
-      if (MANIFEST.test(file)) return hidesEdit(change, all)
-      // Any command may run a formatter, whose time stamp hides the edit before it.
-      return change.isSource && (isNamed || isWrittenBy(all, at)) && withoutSpace(added) !== withoutSpace(removed)
-    })
-  // `npm pkg set` may have changed a script.
-  const suspects = [...edited, ...changes.filter(({ file }) => MANIFEST.test(file))]
-  if (suspects.some((change) => hidesFailure(change, output))) return undefined
-  // The line edited a file that is ignored, or outside the project.
-  if (success.edit !== undefined && !edited.some(({ file }) => isEditedInline(file, success))) return undefined
-  // An attempt that did not help counts if a file it wrote is still changed, or if nothing followed: a service takes time to start.
-  const isFollowed =
-    all.some(({ isFailedAttempt }) => !isFailedAttempt) || edited.some(({ at }) => at > (all.at(-1)?.to ?? 0))
-  const steps = all
-    .filter(({ command }) => !isBeside(command, output))
-    .filter((one) => !one.isFailedAttempt || !isFollowed || changes.some(({ at }) => isWrittenBy([one], at)))
-  if (steps.some(({ command, isRepeatable }) => !isRepeatable || isTooLong(command) || fakesTarget(command, output)))
-    return undefined
+/** Returns the fix that these changes make for a failure, or the reason why they make none. */
+export function causeOf(changes: readonly FileChange[], all: readonly Step[], output: string): Cause | Reason {
+  // A script prints the commands that it runs, and repeating one of them repairs nothing.
+  const steps = all.filter(({ command }) => !output.includes(`\n> ${command}\n`))
+  const edits = changes.filter(({ added, removed }) => added.length + removed.length > 0)
   const commands = [...new Set(steps.map(({ command }) => command))]
-  const files = [...new Set(edited.map(({ file }) => file))]
-  const lines = edited.reduce((sum, { added, removed }) => sum + added.length + removed.length, 0)
-  // Nothing that matters changed between failure and success, so the command is flaky.
-  if (edited.length === 0 && steps.every(({ isChance }) => isChance)) return undefined
+  const files = [...new Set(edits.map(({ file }) => file))]
+  const patch = edits.map((one) => one.patch).join('')
+  const lines = edits.reduce((sum, { added, removed }) => sum + added.length + removed.length, 0)
   // A command may have failed unseen. The success speaks for it only if nothing else can explain that.
   const isUnproven = ({ command }: Step): boolean => steps.every((one) => one.command !== command || one.isUnfinished)
-  if (steps.some(isUnproven) && commands.length + files.length > 1) return undefined
-  if (commands.length > STEPS_MAX || files.length > FILES_MAX || lines > LINES_MAX) return undefined
-  const patch = edited.map((one) => one.patch).join('')
-  if (patch.length > PATCH_CHARS_MAX) return undefined
-  return { steps: commands, lines: publicLines(edited), patch, files, places: [...new Set(edited.map(placeOf))] }
+
+  if (commands.some((command) => SWITCHES.test(command))) return 'switched'
+  if (edits.some((one) => hidesFailure(one, output)) || commands.some((one) => fakesTarget(one, output)))
+    return 'hides'
+  if (steps.some(({ command, isRepeatable }) => !isRepeatable || isTooLong(command))) return 'unsafe'
+  if (changes.some((one) => !edits.includes(one) && mayMatter(one, output))) return 'unseen'
+  if (commands.length + files.length === 0) return 'unchanged'
+  if (files.length === 0 && steps.every(({ isChance }) => isChance)) return 'chance'
+  if (steps.some(isUnproven) && commands.length + files.length > 1) return 'unclear'
+  if (commands.length > STEPS_MAX || files.length > FILES_MAX || lines > LINES_MAX || patch.length > PATCH_CHARS_MAX)
+    return 'large'
+  return { steps: commands, lines: publicLines(edits), patch, files, places: [...new Set(edits.map(placeOf))] }
 }
 
-/** Returns whether a command only repeats the failed script, or makes a temporary folder that the error does not name. */
-function isBeside(command: string, output: string): boolean {
-  const folder = /^mkdir (?:-p )?(\/tmp\/\S+)$/.exec(command)?.[1]
-  return output.includes(`\n> ${command}\n`) || (folder !== undefined && !output.includes(basename(folder)))
-}
+/** Returns whether a change without lines may be the fix: a mode, an empty file, or a binary file that the error names. */
+const mayMatter = ({ file, patch }: FileChange, output: string): boolean =>
+  !patch.includes('\nBinary files ') || output.includes(basename(file))
 
 /** Returns whether a command only marks the target that `make` failed to build as up to date. */
 const fakesTarget = (command: string, output: string): boolean =>
   command.startsWith('touch ') && output.includes(` ${command.slice('touch '.length)}] Error `)
-
-/** Git commands that stash or revert edits. */
-const UNDOES = /^(?:\(cd \S+ && )?git (?:restore|stash|checkout (?:--|\.))(?: [^;&|]*|\))?$/
-
-/** Drops the steps that only reverted an attempt: they wrote none of the files that differ from the failed state. */
-export const withoutUndoing = (steps: readonly Step[], changes: readonly FileChange[]): readonly Step[] =>
-  steps.filter((one) => !UNDOES.test(one.command) || changes.some(({ at }) => at === 0 || isWrittenBy([one], at)))
 
 function placeOf({ file, patch }: FileChange): string {
   const [, start, unchanged = ''] = /^@@ -(\d+).*\n((?: .*\n)*)/m.exec(patch) ?? []

@@ -1,196 +1,225 @@
-import { mainFolderOf, repositoryOf } from '../../common/files/index.ts'
-import { join, sep } from 'node:path'
-import { isVariantOf } from './other-call.ts'
+import { isWithin, mainFolderOf, repositoryOf } from '../../common/files/index.ts'
+import { DAY_MS, RecentMap } from '../../common/index.ts'
+import type { Reason } from './reasons.ts'
 import { bareCommand } from './shell-line.ts'
 import {
   type Command,
-  inAnyClone,
   isEditing,
-  isOnlyEditing,
-  isSafeToRepeat,
+  isHandEdit,
   lastArgumentOf,
   type Period,
   type Step,
   stepsIn,
   TEMPORARY,
-  VARIABLE,
 } from './steps.ts'
 
-export interface Attempt extends Command {
+/* Follows each failure until the same command passes, for hooks, `run` and `learn`. */
+
+export interface Attempt extends Command, Pick<Period, 'session'> {
   /** True if the agent asked to run it outside its sandbox. */
   readonly isUnsandboxed?: boolean
 }
 
-/** A command that failed and has not succeeded since. */
-export interface Failure {
-  readonly ran: Attempt & Pick<Period, 'session'>
-  /** The error came again outside the agent's sandbox. */
-  isBeyondSandbox?: boolean
+/** What the caller knows of a failed command. */
+interface Observed {
   /** Commands below this folder may be a part of the fix. */
   readonly root: string
   /** The message of the error. */
   readonly problem: string
   /** The test that failed with it: all tests may have one message. */
   readonly test?: string | undefined
+  readonly output: string
+  /** True if it came after the session's own edits of source code. */
+  isOwn?: boolean
+}
+
+/** An error of a command that has not passed since. Times are milliseconds since 1970. */
+export interface Failure extends Observed {
+  readonly ran: Attempt
+  readonly since: number
+  /** When the same error last came again. */
+  againAt?: number
+  /** It has failed outside the agent's sandbox. */
+  isBeyondSandbox: boolean
   readonly steps: Step[]
-  /** Other errors of the same command before this one, each followed by steps; the oldest first. */
-  readonly earlier: readonly this[]
+  /** The times in which commands of the project ran, other than those that edit. */
+  readonly commands: Period[]
+  /** The command lines that edited files. */
+  readonly editing: string[]
+  /** Files that are known to be edited, whatever their time says. */
+  readonly edited: Set<string>
+  /** The times from another failure to its end, whose changes belong to that one. */
+  readonly claimed: Period[]
 }
 
 const FAILURES_MAX = 200
-/** Steps after which a failure is forgotten. A mistyped command never passes, and a fix has only a few steps. */
-const STEPS_MAX = 200
-/** Earlier errors of a command that are kept: more would take more steps than a fix may have. */
-const EARLIER_MAX = 2
-const THEN = /(?: &&|;)$/
+/** Commands and time after which a failure is forgotten: a mistyped command never passes. */
+const COMMANDS_MAX = 200
+const OPEN_MS_MAX = 4 * DAY_MS
+/** Errors of one command that are followed: the first, and the last ones. */
+const ERRORS_MAX = 3
+/** Tolerance for the time stamps of files, milliseconds. Small, because agents edit right before and after a command. */
+export const SLACK_MS = { before: 10, after: 1 } as const
+const THEN = /\s*(?:&&|[;\n]) *$/
 const UNINSTALLS = / (?:uninstall|remove) /
-
 /** Parts of a message that differ in every run: an address in memory, a time of day, and the id of a request. */
 const OF_ONE_RUN = /\b0x[\da-f]{10,16}\b|\d\d:\d\d:\d\d(?:[.,]\d{1,9})?|(?<=request[ _-]?id\W{1,4})[\w-]{8,64}/gi
-const lastingPart = (message: string): string => message.replaceAll(OF_ONE_RUN, '')
 
-type ErrorOf = Pick<Failure, 'problem' | 'test'>
 /** An output that `tail` has cut may not show its test. */
-const isSameError = (a: ErrorOf, b: ErrorOf): boolean =>
-  lastingPart(a.problem) === lastingPart(b.problem) &&
+const isSameError = (a: Observed, b: Observed): boolean =>
+  a.problem.replaceAll(OF_ONE_RUN, '') === b.problem.replaceAll(OF_ONE_RUN, '') &&
   (a.test === undefined || b.test === undefined || a.test === b.test)
 
-/** Tracks the failing commands, each with the commands that ran since. */
-export class Failures<One extends Failure> {
-  readonly #open = new Map<string, One>()
+/** Returns whether a file with this time was written while one of these commands ran. */
+export const isDuring = (commands: readonly Period[], at: number): boolean =>
+  commands.some(({ from, to }) => at >= from - SLACK_MS.before && at <= to + SLACK_MS.after)
 
-  of(ran: Command): One | undefined {
-    return this.#open.get(keyOf(ran))
+const keyOf = ({ command, cwd }: Command): string => `${cwd}\n${command}`
+
+/** The open failures, the oldest first. `More`: what the caller keeps with each. */
+export class Failures<More = unknown> {
+  #open: readonly (Failure & More)[] = []
+  readonly #passed = new RecentMap<string, number>(FAILURES_MAX)
+  readonly #onDropped: (failure: Failure & More, why: Reason) => void
+
+  constructor(onDropped: (failure: Failure & More, why: Reason) => void = () => {}) {
+    this.#onDropped = onDropped
   }
 
-  all(): readonly One[] {
-    return [...this.#open.values()]
+  /** Returns all open failures, or the errors of one command. */
+  all(ran?: Command): readonly (Failure & More)[] {
+    return ran ? this.#open.filter((one) => one.ran.cwd === ran.cwd && one.ran.command === ran.command) : this.#open
   }
 
-  /** Records that a command failed with the same error as last time. Returns false for a new error. */
-  again(ran: Attempt, problem: string, test?: string): boolean {
-    const failure = this.of(ran)
-    if (!failure || !isSameError(failure, { problem, test })) return false
-    if (ran.isUnsandboxed) failure.isBeyondSandbox = true
-    for (const step of failure.steps) step.isFailedAttempt = true
-    return true
+  /** Returns when a command last passed; 0 if that is not known. */
+  passedAt(ran: Command): number {
+    return this.#passed.get(keyOf(ran)) ?? 0
   }
 
-  /** Records a new error of a command. */
-  add(failure: Omit<One, 'earlier' | 'steps'>): void {
-    const before = this.of(failure.ran)
-    const all = before?.steps.length ? [...before.earlier, { ...before, earlier: [] }] : []
-    // An error that comes back was not fixed by the steps since.
-    const isBack = all.some((one) => isSameError(one, failure))
-    const earlier = isBack ? [] : all.slice(-EARLIER_MAX)
-    this.close(failure.ran)
-    this.#open.set(keyOf(failure.ran), { ...failure, steps: [], earlier } as unknown as One)
-    for (const oldest of this.all().slice(0, -FAILURES_MAX)) this.close(oldest.ran)
+  /** Returns whether an output contains the last error of its command. */
+  repeats(ran: Command, output: string): boolean {
+    return this.all(ran)
+      .slice(-1)
+      .some(({ problem }) => output.includes(problem))
   }
 
-  close(ran: Command): void {
-    this.#open.delete(keyOf(ran))
+  /** Gives up on some failures. */
+  drop(isMeant: (failure: Failure & More) => boolean, why: Reason): void {
+    const dropped = this.#open.filter(isMeant)
+    this.#open = this.#open.filter((one) => !dropped.includes(one))
+    for (const one of dropped) this.#onDropped(one, why)
   }
 
-  /** Records a command that may be part of the fix for other, failing commands. */
+  /** Records a failed command. If its error has come before, returns that failure, and the steps since as `tried`. */
+  failed(line: Attempt, period: Period, observed: Observed & More) {
+    const ran = this.#withoutFirstPart(line, period, observed)
+    this.#saw(ran, period)
+    const errors = this.all(ran)
+    const again = errors.find((one) => isSameError(one, observed))
+    const isBeyondSandbox = ran.isUnsandboxed === true
+    if (again) {
+      const tried = again.steps.map((step) => ({ ...step }))
+      Object.assign(again, { againAt: period.to, isBeyondSandbox: isBeyondSandbox || again.isBeyondSandbox })
+      for (const step of again.steps) step.isSpent = true
+      // The errors in between came from attempts that were taken back.
+      this.drop((one) => errors.indexOf(one) > errors.indexOf(again), 'unchanged')
+      return { failure: again, tried }
+    }
+    const lists = { steps: [], commands: [], editing: [], edited: new Set<string>(), claimed: [] }
+    const failure: Failure & More = { ...observed, ...lists, ran, since: period.to, isBeyondSandbox }
+    const forgotten = [...errors.slice(1, 2 - ERRORS_MAX), ...this.#open.slice(0, 1 - FAILURES_MAX)]
+    this.#open = [...this.#open, failure]
+    this.drop((one) => forgotten.includes(one), 'forgotten')
+    return { failure }
+  }
+
+  /** Records a success, and returns the failures that it has ended. */
+  passed(line: Attempt, period: Period): readonly (Failure & More)[] {
+    const ran = this.#withoutFirstPart(line, period)
+    this.#passed.set(keyOf(ran), period.to)
+    if (this.all(ran).length === 0) {
+      this.stepped(ran, period)
+      return []
+    }
+    this.#saw(ran, period)
+    const errors = this.all(ran)
+    this.drop((one) => errors.includes(one) && ran.isUnsandboxed === true && !one.isBeyondSandbox, 'sandbox')
+    // With two agents in one folder, it is not clear whose commands and edits helped.
+    const isShared = ({ steps }: Failure): boolean =>
+      new Set([...steps, period].flatMap(({ session }) => session ?? [])).size > 1
+    this.drop((one) => errors.includes(one) && isShared(one), 'others')
+    const ended = this.all(ran)
+    this.#open = this.#open.filter((one) => !ended.includes(one))
+    for (const other of this.#open)
+      for (const { againAt, root, since } of ended.slice(0, 1)) {
+        // Two commands with one error have one fix.
+        if (other.root !== root || ended.some((one) => isSameError(one, other))) continue
+        const from = againAt ?? since
+        other.claimed.push({ from, to: period.to })
+        for (const step of other.steps) if (step.to > from) step.isSpent = true
+      }
+    return ended
+  }
+
+  /** Records a command that may be a part of the fix for other commands. */
   stepped(ran: Command, period: Period): void {
+    this.#saw(ran, period)
     const removed = UNINSTALLS.test(ran.command) && lastArgumentOf(ran.command)
-    for (const one of this.#open.values()) {
+    for (const one of this.#open) {
       if (keyOf(one.ran) === keyOf(ran)) continue
-      if (one.steps.length >= STEPS_MAX) this.close(one.ran)
-      if (!isInProject(ran.cwd, one.root)) {
-        // A step in another project, such as building a library, may be the fix, but colleagues cannot repeat it.
-        const isExperiment = TEMPORARY.test(ran.cwd) && !TEMPORARY.test(one.root)
-        // A subagent with a worktree has a task of its own; elsewhere it may work on this failure.
-        const [stepBy, failedIn] = [period, one.ran].map(({ session }) =>
-          isWorktree(repositoryOf(ran.cwd)) ? session : session?.split('\n')[0],
-        )
-        if (!isExperiment && stepBy !== undefined && stepBy === failedIn)
-          one.steps.push(...stepsIn(one, ran, period).map((step) => ({ ...step, isRepeatable: false })))
-        continue
-      }
-      const isOtherSession = [one.ran.session, period.session].every(Boolean) && one.ran.session !== period.session
-      // The edit of another agent would look like a part of the fix.
-      if (isOtherSession && isEditing(ran.command))
-        one.steps.push({ ...period, command: ran.command, isRepeatable: false })
-      const isFailedAttempt = one.steps.some(
-        (step) => step.isFailedAttempt && lastArgumentOf(step.command) === removed,
-      )
-      one.steps.push(...stepsIn(one, ran, period).map((step) => ({ ...step, isFailedAttempt })))
+      const steps = stepsIn(one, ran, period)
+      if (isInProject(ran.cwd, one.root)) {
+        const isSpent = one.steps.some((step) => step.isSpent && lastArgumentOf(step.command) === removed)
+        one.steps.push(...steps.map((step) => ({ ...step, isSpent })))
+        // The edit of another agent would look like a part of the fix.
+        if (one.ran.session && period.session && one.ran.session !== period.session && isEditing(ran.command))
+          one.steps.push({ ...period, command: ran.command, isRepeatable: false })
+      } else if (isHelping(one, ran, period))
+        one.steps.push(...steps.map((step) => ({ ...step, isRepeatable: false })))
     }
   }
 
+  /** Records when a command may have written files, whatever its result was. */
+  #saw({ command, cwd }: Command, period: Period): void {
+    const all = this.#open.filter(({ root }) => isWithin(root, cwd))
+    if (all.length > 0 && !isHandEdit(command)) for (const one of all) one.commands.push(period)
+    else for (const one of all) one.editing.push(command)
+    const isOld = ({ commands, editing, since, steps }: Failure): boolean =>
+      Math.max(commands.length + editing.length, steps.length) > COMMANDS_MAX || period.to - since > OPEN_MS_MAX
+    this.drop(isOld, 'forgotten')
+  }
+
   /**
-   * Finds a failure without steps that the given command invokes differently. Returns it with that command as its
-   * only step.
+   * Reads `FIX && COMMAND` for a command that has failed: records FIX as a command of its own, and returns COMMAND. Any
+   * other line is returned as it is. `error` is that of the line, and a new one may come from FIX.
    */
-  fixedByVariant({ command, cwd }: Command, period: Period): One | undefined {
-    const failure = this.all().findLast(
-      ({ ran, steps }) => ran.cwd === cwd && steps.length === 0 && isVariantOf(ran.command, command),
+  #withoutFirstPart(line: Attempt, period: Period, error?: Observed): Attempt {
+    const firstOf = ({ ran }: Failure): string => line.command.slice(0, -ran.command.length)
+    const failure = this.#open.findLast(
+      (one) => one.ran.cwd === line.cwd && line.command.endsWith(one.ran.command) && THEN.test(firstOf(one)),
     )
-    if (!failure) return undefined
-    const call = inAnyClone({ command, cwd }, failure.root)
-    return { ...failure, earlier: [], steps: [{ command: call, isRepeatable: isSafeToRepeat(call), ...period }] }
+    if (!failure || this.all(line).length > 0) return line
+    const first = bareCommand({ cwd: line.cwd, command: firstOf(failure).replace(THEN, '') })
+    const isUnfinished = error && !isSameError(failure, error)
+    this.stepped(first, isUnfinished ? { ...period, isUnfinished } : period)
+    return isUnfinished ? line : { ...line, command: failure.ran.command }
   }
-
-  /**
-   * Reads `EDIT && COMMAND` for a command that failed before, such as `sed -i … && npm test`. Any other line is returned
-   * as it is. `problem` is the line's error if it failed: a new one may come from EDIT.
-   */
-  splitInlineEdit<Line extends Command>(line: Line, problem?: string): Line & { readonly edit?: string } {
-    for (const { problem: last, ran } of this.#open.values()) {
-      if (ran.cwd !== line.cwd || !line.command.endsWith(ran.command) || (problem ?? last) !== last) continue
-      const edit = line.command.slice(0, -ran.command.length)
-      if (/(?:&&|[;\n]) *$/.test(edit) && isOnlyEditing(edit)) return { ...line, command: ran.command, edit }
-    }
-    return line
-  }
-
-  /**
-   * Reads `FIX && COMMAND`, `FIX; COMMAND` and `NAME=value COMMAND` for a command that failed before: records the fix as a step, and returns the
-   * command. Any other line is returned as it is. `problem` is the line's error if it failed, which may come from FIX.
-   */
-  splitInlineFix<Line extends Command>(line: Line, period: Period, problem?: string): Line {
-    if (this.of(line)) return line
-    for (const failure of this.all()) {
-      const { command, cwd } = failure.ran
-      if (cwd !== line.cwd || !line.command.endsWith(` ${command}`)) continue
-      const before = line.command.slice(0, -command.length).trim().replace(/^env /, '')
-      // Variables apply to this line only, so they count as a step only if it succeeded.
-      if (before.replaceAll(VARIABLE, '').trim() === '' && problem === undefined) {
-        failure.steps.push(...stepsIn(failure, { cwd, command: `export ${before}` }, period))
-        return { ...line, command }
-      }
-      if (!THEN.test(before)) continue
-      const fix = bareCommand({ cwd, command: before.replace(THEN, '') })
-      if (stepsIn(failure, fix, period).length === 0 || (problem ?? failure.problem) !== failure.problem) {
-        // The cause of a later success would be unclear.
-        this.close(failure.ran)
-        return line
-      }
-      this.stepped(fix, period)
-      return { ...line, command }
-    }
-    return line
-  }
-}
-
-/** Returns whether a folder belongs to a project. A worktree does not, although agents create theirs inside it. */
-function isInProject(folder: string, root: string): boolean {
-  const inside = join(root, sep)
-  if (!`${folder}${sep}`.startsWith(inside)) return false
-  const own = repositoryOf(folder)
-  return !own.startsWith(inside) || !isWorktree(own)
 }
 
 const isWorktree = (root: string): boolean => mainFolderOf(root) !== root
 
-/** Returns whether a command failed only inside the agent's sandbox and passed outside, so that nothing else may have helped. */
-export const hasLeftSandbox = ({ isBeyondSandbox, ran }: Failure, passed: Attempt): boolean =>
-  passed.isUnsandboxed === true && !ran.isUnsandboxed && !isBeyondSandbox
+/** Returns whether a folder belongs to a project. A worktree does not, although agents create theirs inside it. */
+function isInProject(folder: string, root: string): boolean {
+  const own = repositoryOf(folder)
+  return isWithin(root, folder) && (own === root || !isWithin(root, own) || !isWorktree(own))
+}
 
-const keyOf = ({ command, cwd }: Command): string => `${cwd}\n${command}`
-
-/** Returns the earlier errors, each with all steps until the success: only together are these known to work. */
-export const withLaterSteps = <One extends Failure>({ earlier, steps }: One): readonly One[] =>
-  earlier.map((one, at) => ({ ...one, steps: [...earlier.slice(at).flatMap((later) => later.steps), ...steps] }))
+/** Returns whether a command in another project, such as the build of a library, may be a part of the fix. */
+function isHelping({ ran, root }: Failure, { cwd }: Command, period: Period): boolean {
+  if (TEMPORARY.test(cwd) && !TEMPORARY.test(root)) return false
+  // A subagent with a worktree has a task of its own; elsewhere it may work on this failure.
+  const [one, other] = [period, ran].map(({ session }) =>
+    isWorktree(repositoryOf(cwd)) ? session : session?.split('\n')[0],
+  )
+  return one !== undefined && one === other
+}

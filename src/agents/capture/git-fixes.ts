@@ -21,6 +21,8 @@ const [END, FIELD] = ['\u0001', '\u0002']
 const SETTINGS =
   /(?:^|\/)(?:[\w.-]*lock[\w.-]*|[\w.-]+\.(?:json|ya?ml|toml|ini|cfg|mod|sum|properties|gradle|xml)|\.\w+rc|Makefile|Dockerfile|Gemfile|requirements[\w.-]*\.txt)$/
 
+const PROSE = /\.(?:md|rst|adoc)$/i
+
 /** Overrides the user's settings that change the output. */
 const PLAIN_OUTPUT = ['-c', 'core.quotePath=false', '-c', 'log.showSignature=false', '-c', 'diff.relative=false']
 const PLAIN_DIFF = [
@@ -70,9 +72,9 @@ export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
     if (!isThere && (await stateIn(cwd, await commitAfter(cwd, hash, at + PROVEN_MS), settings)) === 'undone')
       continue
     fixed.add(line)
-    const cause =
-      changes.some(({ file }) => SETTINGS.test(file)) && causeOf(changes, [], { from: at, to: at }, output)
-    if (cause) found.push({ failure: { cwd, command: '', output, hasFailed: true, at }, cause })
+    const edits = changes.filter(({ file }) => !LOCK.test(basename(file)) && !PROSE.test(file))
+    const cause = changes.some(({ file }) => SETTINGS.test(file)) && causeOf(edits, [], output)
+    if (typeof cause === 'object') found.push({ failure: { cwd, command: '', output }, cause })
   }
   return found
 }

@@ -10,16 +10,13 @@ export interface PastFailure {
   readonly problem: string
   /** Milliseconds since 1970. */
   readonly at: number
-  /** The fix, or the form of the command that worked. */
-  readonly fixed?: string
+  /** The form of the command that worked, in entries of earlier releases. */
   readonly instead?: string
   readonly item?: ItemId
   /** Time between the failure and the success of the command, for verified fixes. Milliseconds. */
   readonly took?: number
   /** True if the item was captured here, false if it was a known fix that helped. */
   readonly isCaptured?: boolean
-  /** True if the fix was a change of source code. */
-  readonly isPatch?: boolean
 }
 
 /** Entries of all projects of this user. */
@@ -35,9 +32,9 @@ export class History {
     for (const line of journal.lines) this.#take(line)
   }
 
-  /** Returns the entries of a project, newest first. Patches are left out: once applied, they teach nothing. */
+  /** Returns the entries of a project, newest first. */
   of(root: string): readonly PastFailure[] {
-    return this.#past.filter((one) => one.root === root && one.isPatch !== true).reverse()
+    return this.#past.filter((one) => one.root === root).reverse()
   }
 
   /** Returns how long verified repairs took since a moment, with a known fix and without one. Milliseconds. */
@@ -49,16 +46,6 @@ export class History {
     const those = (isOwn: boolean): readonly number[] =>
       recent.filter(({ isCaptured = false }) => isCaptured === isOwn).map(({ took = 0 }) => took)
     return { known: those(false), own: those(true) }
-  }
-
-  /** Returns the patches captured in a project; those that helped most often and most recently come first. */
-  patches(root: string): readonly ItemId[] {
-    const here = this.#past.filter((one) => one.root === root && one.isPatch)
-    const helped = (id: ItemId): readonly PastFailure[] => this.#past.filter(({ item }) => item === id)
-    return [...new Set(here.flatMap(({ isCaptured, item }) => (isCaptured && item ? [item] : [])))]
-      .map((item) => ({ item, times: helped(item).length, last: helped(item).at(-1)?.at ?? 0 }))
-      .toSorted((a, b) => b.times - a.times || b.last - a.last)
-      .map(({ item }) => item)
   }
 
   add(past: PastFailure): void {
@@ -76,36 +63,15 @@ export class History {
   /** Records that another item has taken the place of one. */
   replace(item: ItemId, by: ItemId, at: number): void {
     const entries = this.#past.filter((one) => one.item === item)
-    this.drop(item)
+    this.#past = this.#past.filter((one) => one.item !== item)
+    this.#journal.append(redactedHistoryLine(JSON.stringify({ dropped: item })))
     for (const one of entries) this.add({ ...one, item: by, at })
   }
 
-  /** Forgets a deleted item. */
-  drop(item: ItemId): void {
-    this.#past = this.#past.filter((one) => one.item !== item)
-    this.#journal.append(redactedHistoryLine(JSON.stringify({ dropped: item })))
-  }
-
-  /** Records that a command works as it is, which ends the advice to use another form of it. */
-  passed(root: string, command: string): void {
-    if (!this.#past.some((one) => isAdviceOn(one, root, command))) return
-    const line = redactedHistoryLine(JSON.stringify({ root, passed: command }))
-    this.#take(line)
-    this.#journal.append(line)
-  }
-
   #take(line: string): void {
-    const past = fields(readJson(line)) as Partial<PastFailure> & {
-      readonly dropped?: string
-      readonly passed?: string
-    }
+    const past = fields(readJson(line)) as Partial<PastFailure> & { readonly dropped?: string }
     if (past.dropped !== undefined) this.#past = this.#past.filter(({ item }) => item !== past.dropped)
-    else if (typeof past.passed === 'string') {
-      this.#past = this.#past.flatMap((one) => {
-        const { instead: _instead, ...rest } = one
-        return !isAdviceOn(one, past.root, past.passed) ? one : one.fixed === undefined ? [] : rest
-      })
-    } else if (isPast(past)) this.#past.push(past)
+    else if (isPast(past)) this.#past.push(past)
   }
 }
 
@@ -119,9 +85,6 @@ export function redactedHistoryLine(line: string): string {
     return ['command', 'instead', 'passed'].includes(key) ? withoutKeys(value) : value
   })
 }
-
-const isAdviceOn = (past: PastFailure, root: string | undefined, command: string | undefined): boolean =>
-  past.instead !== undefined && past.root === root && past.command === command
 
 const isPast = (past: Partial<PastFailure>): past is PastFailure =>
   [past.root, past.command, past.problem].every((one) => typeof one === 'string') &&

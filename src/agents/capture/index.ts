@@ -1,6 +1,7 @@
 export { endInSession, isOfCursor, textIn } from '../clients/index.ts'
-export { narrowestIn } from './applied.ts'
-export { Capture, type CaptureMode, type Captured, type CommandRun, isOtherFix } from './capture.ts'
+export { isOtherFix, narrowestIn } from './applied.ts'
+export { Capture, type CaptureMode, type Captured, type CommandRun } from './capture.ts'
+export { CAPTURE_LINES_MAX, CaptureLog } from './capture-log.ts'
 export { causeInWords, fixOf } from './fix.ts'
 export { gitFixes } from './git-fixes.ts'
 export { History, HISTORY_MAX, redactedHistoryLine } from './history.ts'
@@ -28,6 +29,7 @@ export {
   packagesAround,
   type Versions,
 } from './installed.ts'
+export { RESULTS } from './reasons.ts'
 export {
   type BareCommand,
   bareCommand,

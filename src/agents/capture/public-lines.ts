@@ -132,11 +132,14 @@ function linesOf(changed: FileChange): readonly PublicLine[] | undefined {
 /** Returns the key of a setting, or the name of a dependency. */
 const nameOf = (line: string): string | undefined => /^(?:gem )?["']?[\w@/.-]+/.exec(line)?.[0]
 
+/** A comment in JSON, after a setting or on a line of its own. A path such as `src/**` has no space before its slash. */
+const JSON_COMMENT = /(?:^|\s)(?:\/\/|\/\*.*\*\/\s*$).*/
 const COORDINATES = ['groupId', 'artifactId', 'version', 'scope']
 
-/** Returns lines without indentation or trailing comma. A complete Maven dependency becomes one line. */
+/** Returns lines without indentation, comment or trailing comma. A complete Maven dependency becomes one line. */
 function statementsIn(file: string, lines: readonly string[]): readonly string[] {
-  const bare = lines.map((line) => line.trim().replace(/,$/, '')).filter((line) => line !== '')
+  const code = file.endsWith('.json') ? lines.map((line) => line.replace(JSON_COMMENT, '')) : lines
+  const bare = code.map((line) => line.trim().replace(/,$/, '')).filter((line) => line !== '')
   if (file !== 'pom.xml') return bare
   // A diff may begin in the middle of a dependency, and end in the next one.
   const parts = COORDINATES.flatMap((name) => bare.find((line) => line.startsWith(`<${name}>`)) ?? [])

@@ -30,21 +30,23 @@ export interface Step extends Period {
   readonly isRepeatable: boolean
   /** True if this step changed nothing, or is no usual fix for the error, which may have gone away by itself. */
   readonly isChance?: boolean
-  /** True if the same error recurred after this step, or if this step undoes such a step. */
-  isFailedAttempt?: boolean
+  /** True if the same error came again after it, or if it ended the failure of another command. */
+  isSpent?: boolean
 }
 
-/**
- * Commands that only check or format the project. They are never part of a fix: a formatter writes the file that was just
- * edited, so it would be taken for the fix.
- */
-const CHECKS = new RegExp(
-  String.raw`(?:^|[\s/:])(?:${[
-    'tests?|test[A-Z]\\w*|e2e|verify|pytest|jest|vitest|mocha|cypress|rspec|phpunit|nextest|ctest|tox',
-    'unittest|nox|coverage (?:run|report|html|xml)|py_compile|compileall|org\\.junit\\.(?:runner|platform)',
-    '\\w*lint|analyze|validate|check|type-?check|golangci-lint|ruff|flake8|mypy|pyright|tsc|clippy|vet|pre-commit|status',
-    'fmt|format|(?<=run |cargo |fixer )fix(?!\\S)|prettier|biome|dprint|black|isort|(?:go|rust|ox|sh)fmt|goimports|clang-format|rubocop|pint|spotless\\w*',
-  ].join('|')})\b`,
+/** Matches a command that has one of these words. */
+const commandWith = (...words: readonly string[]): RegExp =>
+  new RegExp(String.raw`(?:^|[\s/:])(?:${words.join('|')})\b`)
+/** Commands that only check the project. */
+const CHECKS = commandWith(
+  'tests?|test[A-Z]\\w*|e2e|verify|pytest|jest|vitest|mocha|cypress|rspec|phpunit|nextest|ctest|tox',
+  'unittest|nox|coverage (?:run|report|html|xml)|py_compile|compileall|org\\.junit\\.(?:runner|platform)',
+  'analyze|validate|check|type-?check|flake8|mypy|pyright|tsc|clippy|vet|status',
+)
+/** Formatters and linters. They rewrite the file that was just edited, so what they write counts as that edit. */
+const FORMATS = commandWith(
+  '\\w*lint|ruff|pre-commit|fmt|format|(?<=run |cargo |fixer )fix(?!\\S)|prettier|biome|dprint|black|isort',
+  '(?:go|rust|ox|sh)fmt|goimports|clang-format|rubocop|pint|spotless\\w*',
 )
 /** Commands whose arguments may be named like a check: `pip install pytest`, `chmod +x test.sh`. */
 const PREPARES =
@@ -101,8 +103,8 @@ export const SWITCHES =
 const PERSONAL =
   /\bgit\s+config\b.*\suser\.\w+\s|\bkill\s+(?:-\w+\s+)?\d|\b(?:docker|podman)\s+\w+\s+[\da-f]{12,64}\b| (?:createsuperuser|changepassword|use-context)\b|\b(?:terraform|tofu) (?:-\S+ )?workspace (?:new|select) /
 
-/** Commands that replace a script of a package by one that always succeeds. */
-const SILENCES = /\bpkg set ['"]?scripts\.[\w:-]+=['"]?(?:true|echo|exit 0|:)(?!\w)/
+/** Commands that replace a check of a package, which may only hide its failure. */
+const SILENCES = /\bpkg set ['"]?scripts\.(?:(?:test|lint|check)\b|[\w:-]+=['"]?(?:true|echo|exit 0|:)(?!\w))/
 
 /** Commands that publish something or act on another machine. Repeating them does not repair a colleague's project. */
 const PUBLISHES =
@@ -153,7 +155,7 @@ const SCRATCH = new RegExp(
 const isScratch = (path: string): boolean => SCRATCH.test(path.replaceAll(/["']/g, ''))
 
 /** `NAME=value` before a command or after `export`. */
-export const VARIABLE = /(?<!\S)([A-Za-z_]\w*)=("[^"]*"|'[^']*'|\S*)/g
+const VARIABLE = /(?<!\S)([A-Za-z_]\w*)=("[^"]*"|'[^']*'|\S*)/g
 const ASSIGNS = new RegExp(String.raw`^(?:(?:export|env|sudo) +|${VARIABLE.source} *)+`)
 /** A command that sets a variable for the rest of the line. */
 const SETS_VARIABLE = new RegExp(String.raw`^(?:export |set "?\w+=|${VARIABLE.source}$)`)
@@ -222,51 +224,19 @@ export function inAnyClone({ command, cwd }: Command, root: string): string {
     .replaceAll('git -C ./ ', 'git ')
 }
 
-/** The folder or the activation of a Python environment in the home folder, before `pip install`. */
-const OWN_ENVIRONMENT =
-  /^(?:(?:source|\.) ~\/[\w./-]+\/activate && |~\/[\w./-]+\/bin\/)(?=(?:pip3?|python[\d.]* -m pip) install )/
-const INSTALLER = String.raw`(?:sudo )?(?:[\w./-]*/|python[\d.]* -m |uv )?(?:pip3?|uv|poetry|conda|npm|pnpm|yarn|bun|gem|bundle|cargo|go|apt(?:-get)?|apk|dnf|brew)`
-/** An installation by a package manager, and the rest of the line. */
-const AFTER_INSTALL = new RegExp(
-  String.raw`^((?:[\w./ -]+ && )?${INSTALLER} (?:-y )?(?:install|add|i) [\w@/.=^~ -]+) && (.+)$`,
-  's',
-)
-/** Parts of a probe that may change something: a pipe into another program, or a call such as `nltk.download()`. */
-const MAY_CHANGE = /\|(?! *(?:head|tail|grep)\b)|(?<!console)\.\w+\(/
-
-/** Returns an installation without the user's own Python environment, and without the probes that follow it. */
-function bareInstall(line: string): string {
-  const command = hasPersonalPath(line) ? withTilde(line).replace(OWN_ENVIRONMENT, '') : line
-  const [, install = command, rest = ''] = AFTER_INSTALL.exec(command) ?? []
-  if (isEditing(rest) || MAY_CHANGE.test(rest)) return command
-  return rest.match(PART)?.every((part) => INVESTIGATES.test(part.trim())) ? install : command
-}
-
-/** Errors that often go away by themselves. */
-const TRANSIENT =
-  /\b(?:timed out|Timeout(?:Error|Exception)(?!['"])|timeout (?:of )?\d+ ?m?s|i\/o timeout|deadline exceeded|ETIMEDOUT|ECONNRESET|EAI_AGAIN|connection reset|socket hang up|temporary failure|too many requests|bad gateway|service unavailable|did not (?:answer|respond))\b/i
-/** Steps that may end such an error: they control a service, change a setting or pin a version. */
-const RECONNECTS =
-  /\b(?:(?:re)?start|up|serve|server|service|systemctl|docker|podman|kubectl|config|export|env)\b|timeout|proxy|registry|index-url|mirror|vpn|dns|\w(?:@[v^~]?|==)\d/i
-/** A script or task of the project, whose effect is unknown. The group is its name with its arguments. */
-const SCRIPT =
-  /^(?:(?:(?:npm|pnpm|yarn|bun|go|cargo|uv|poetry) run|make|just|rake) |(?:node|tsx|python[\d.]*|ruby|php|(?:ba)?sh) (?=\S+\.\w)|\.\/)(\w[^;&|]*|\.[^;&|]*)$/
-/** Names of scripts that prepare what another command needs. */
-const REPAIRS =
-  /install|dep|vendor|build|compile|gen|proto|schema|asset|migrat|seed|fixture|load|import|fetch|download|sync|update|set-?up|reset|init|prepare|bootstrap|config|create|clea[nr]|flush|fix|patch|start|stop|serve|tunnel|db|\b(?:all|up)\b/i
-/** Errors about something that a script of any name may create. */
-const MISSING =
-  /no (?:such|module|rule)|not (?:found|exist|defined)|n't exist|(?:not|n't|unable to|failed to) (?:find|load|open|import|resolve)(?! an? )|missing|undefined:|unresolved|refused|stale|out of date/i
-
-/** Commands that run tests; not the shell's `test -e`. */
-const RUNS_TESTS = /(?<!la)test(?! -[defx] )|\br?spec\b|jest|mocha|cypress|phpunit|e2e/i
-
-/** Returns whether a command runs a script that nothing connects with the error of a test, which may be flaky. */
-function isUnrelated(command: string, problem: string): boolean {
-  const name = SCRIPT.exec(command)?.[1]
-  if (name === undefined || REPAIRS.test(name) || MISSING.test(problem)) return false
-  return !name.match(/[a-z]{3,}/gi)?.some((word) => problem.toLowerCase().includes(word.toLowerCase()))
-}
+/** Errors that may go away by themselves, each with the commands that can end it all the same. */
+const BY_CHANCE: readonly (readonly [error: RegExp, remedy: RegExp])[] = [
+  // A time-out needs a service, a setting or another version.
+  [
+    /\b(?:timed out|Timeout(?:Error|Exception)(?!['"])|timeout (?:of )?\d+ ?m?s|i\/o timeout|deadline exceeded|ETIMEDOUT|ECONNRESET|EAI_AGAIN|connection reset|socket hang up|temporary failure|too many requests|bad gateway|service unavailable|did not (?:answer|respond))\b/i,
+    /\b(?:(?:re)?start|up|serve|server|service|systemctl|docker|podman|kubectl|config|export|env)\b|timeout|proxy|registry|index-url|mirror|vpn|dns|\w(?:@[v^~]?|==)\d/i,
+  ],
+  // An assertion may be flaky, and needs a command that prepares something.
+  [
+    /\bassert|\bexpect(?:ed)?\b.*\b(?:to|got|but|received)|\bwant\b/i,
+    /install|\b(?:add|i|ci|up|rm|cp)\b|dep|build|compile|gen|schema|migrat|seed|fixture|load|sync|update|set-?up|reset|init|prepare|config|create|clea[nr]|flush|fix|start|serve|db/i,
+  ],
+]
 const ONLY_INSTALLS = /^(?:(?:npm|pnpm|yarn) (?:install|i)|yarn)$/
 /** Errors that an installation may end although it adds no package: it also writes the lockfile, and links programs. */
 const ABOUT_PACKAGES = /lock|package|module|depend|install|import|resolve|not found|not recognized|ENOENT/i
@@ -274,8 +244,9 @@ const ABOUT_PACKAGES = /lock|package|module|depend|install|import|resolve|not fo
 const EMITS = /^(?:npx |bunx |yarn |pnpm (?:exec )?)?tsc(?: -[bp]| --build| --project| --force| [\w.][\w./-]*)*$/
 const NOT_BUILT = /cannot find .*\b(?:dist|build|out)\/|has not been built|failed to resolve entry/i
 
-/** The rest of a line that repeats the failed command: options for more output, or a further command. */
-const AFTER_RERUN = /^(?: --)?(?: (?:-v+|--(?:verbose|debug|info|stacktrace|trace[\w-]*)))+$|^ && /
+/** The rest of a line that repeats the failed command, with options or before a further command. */
+const AFTER_RERUN = /^(?: -\S*)+$|^ && /
+const MAKES_TEMPORARY = /^mkdir (?:-p )?\/tmp\/(\S+)$/
 
 /** Returns a command as a step if it may be a part of a fix, in a form that works in the folder of the failure. */
 export function stepsIn(
@@ -285,16 +256,14 @@ export function stepsIn(
 ): readonly Step[] {
   const isRerun = line.cwd === ran.cwd && line.command.startsWith(ran.command)
   if (isRerun && AFTER_RERUN.test(line.command.slice(ran.command.length))) return []
-  const command = bareInstall(inAnyClone(line, root))
+  const command = inAnyClone(line, root)
   const use = EMITS.test(command) && NOT_BUILT.test(problem) ? 'repeatable' : useOf(command)
-  if (use === 'none') return []
+  if (use === 'none' || !problem.includes(MAKES_TEMPORARY.exec(command)?.[1] ?? '')) return []
   const path = relativePath(ran.cwd, line.cwd)
   const inFolder = path === '' || command.startsWith('export ') ? command : `(cd ${shellWord(path)} && ${command})`
   const isUnfinished = period.isUnfinished || IN_BACKGROUND.test(command)
   const isIdle = period.isUpToDate && ONLY_INSTALLS.test(command) && !ABOUT_PACKAGES.test(problem)
-  const isUnlikely = TRANSIENT.test(problem)
-    ? !RECONNECTS.test(command)
-    : RUNS_TESTS.test(ran.command) && isUnrelated(command, problem)
+  const isUnlikely = BY_CHANCE.some(([error, remedy]) => error.test(problem) && !remedy.test(command))
   const isChance = isIdle || (isUnlikely && !isUnfinished)
   return [{ command: inFolder, isRepeatable: use === 'repeatable', isChance, ...period, isUnfinished }]
 }
@@ -307,21 +276,15 @@ export const lastArgumentOf = (command: string): string | undefined =>
 export const isEditing = (command: string): boolean =>
   EDITS.test(withoutMessages(command).replaceAll(LOGGED, '')) && riskOf(command) !== 'none'
 
-/** Returns whether a command does what a person does in an editor: it edits files, or deletes some without being a step. */
+/** Returns whether a command does what a person does in an editor: it edits, formats or deletes files, and is no step. */
 export const isHandEdit = (command: string): boolean =>
-  isEditing(command) || (REMOVES.test(command) && useOf(command) === 'none')
+  isEditing(command) || ((REMOVES.test(command) || FORMATS.test(command)) && useOf(command) === 'none')
 
 /** Replaces the texts that agents pass to `git commit` and `gh` as `"$(cat <<EOF …)"`. */
 const withoutMessages = (command: string): string =>
   command.replaceAll(/"\$\(cat <<["']?(\w+)["']?\n[\s\S]*?\n\1\n\s*\)"/g, '""')
 
 const HEREDOC_BODY = /(<<-? ?["']?(\w+)\b[^\n]*)\n[\s\S]*?\n[^\S\n]*\2$/gm
-
-/** Returns whether a line edits files, and changes nothing else. */
-export function isOnlyEditing(line: string): boolean {
-  const parts = line.replaceAll(HEREDOC_BODY, '$1').match(PART) ?? []
-  return parts.some(isEditing) && parts.every((part) => isEditing(part) || riskOf(part) === 'none')
-}
 
 /** Parts of an editing line that are not steps: loops, conditions, and making the folder of a new file. */
 const AROUND_EDIT = /^(?:for|while|do|done|if|then|else|fi|mkdir)\b/
@@ -383,7 +346,8 @@ function useOfPart(command: string): Use | 'aside' {
     return others.length === removed.length && others.every(isScratch) ? 'aside' : 'unrepeatable'
   }
   if (INVESTIGATES.test(command) || SENTENCE.test(command)) return 'aside'
-  if (CHECKS.test(command) && ![PREPARES, SETS_UP, MIGRATES].some((form) => form.test(command))) return 'aside'
+  const isChecking = CHECKS.test(command) || FORMATS.test(command)
+  if (isChecking && ![PREPARES, SETS_UP, MIGRATES].some((form) => form.test(command))) return 'aside'
   const isChange = SETS_VARIABLE.test(command)
     ? variablesOf(command).some(([, name = '']) => !OUTPUT_VARIABLES.test(name))
     : riskWithoutSudo(command) !== 'none' && !READINESS.test(command)
@@ -407,7 +371,7 @@ const variablesOf = (line: string): readonly RegExpExecArray[] =>
     .flatMap((part) => [...(ASSIGNS.exec(part.trim())?.[0] ?? '').matchAll(VARIABLE)])
 
 /** Returns whether a line may have a secret that redaction does not know: in a variable, a login, or a text to store. */
-const mayHoldSecret = (line: string): boolean =>
+export const mayHoldSecret = (line: string): boolean =>
   variablesOf(line).some(([, name = '', value = '']) => !isPublic(name, value)) ||
   line.includes('<secret>') ||
   STORES_LOGIN.test(line) ||

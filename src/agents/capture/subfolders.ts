@@ -40,7 +40,7 @@ export async function subfoldersOf(root: string): Promise<readonly string[]> {
 }
 
 /**
- * Returns those of `subfoldersOf` that a snapshot could copy. It must precede the agent's next step, and so cannot wait
+ * Returns those of `subfoldersOf` that a snapshot could copy. It runs after every command, and so cannot wait
  * for a search of ignored folders.
  */
 export async function copiedSubfoldersOf(root: string): Promise<readonly string[]> {

@@ -4,12 +4,12 @@ import { isWithin, newestLines, relativePath, repositoryOf } from '../../common/
 import { type Fields, fields, HOUR_MS, readJson } from '../../common/index.ts'
 import { failedTestOf, understand } from '../../resolve/index.ts'
 import { AGENT_FOLDERS, CLIENTS, saysUserActed, type SessionEvent, timeOf, UNSEEN } from '../clients/index.ts'
-import { type Cause, causeOf } from './cause.ts'
-import { type Attempt, type Failure, Failures, hasLeftSandbox, withLaterSteps } from './failures.ts'
+import { type Cause, causeOf, changesOf } from './cause.ts'
+import { type Attempt, Failures } from './failures.ts'
 import { exitCodeIn, isUnfinished, leavesSandbox, looksFailed, NOT_STARTED, withoutWrapping } from './hook-forms.ts'
 import { type BareCommand, bareCommand, endByOutput, isLooking, isUpToDate, mentionsFailure } from './shell-line.ts'
-import { isEditing } from './steps.ts'
-import type { FileChange } from './workspace.ts'
+import { type Command, isEditing } from './steps.ts'
+import { type FileChange, isSource } from './workspace.ts'
 
 /* Finds fixes in the past sessions of the coding agents on this machine. */
 
@@ -70,14 +70,8 @@ function judged(event: SessionEvent): readonly Event[] {
 
 /** A past failure, and what made the same command succeed. */
 export interface PastFix {
-  readonly failure: PastCommand
+  readonly failure: Command & { readonly output: string }
   readonly cause: Cause
-}
-
-interface PastFailure extends Failure {
-  readonly ran: PastCommand
-  /** Number of edits in the session before the failure. */
-  readonly editsBefore: number
 }
 
 function endOf({ hasFailed, output }: PastCommand, bare: BareCommand): ReturnType<typeof endByOutput> {
@@ -91,7 +85,7 @@ const NOTES = new RegExp(
 )
 
 /** Returns the edits with paths relative to the project of a failure, as they are in other clones. */
-const inProject = (edits: readonly FileChange[], { root }: Failure): readonly FileChange[] =>
+const inProject = (edits: readonly FileChange[], root: string): readonly FileChange[] =>
   edits
     .filter(({ file }) => !NOTES.test(file))
     .map((one) => {
@@ -100,61 +94,55 @@ const inProject = (edits: readonly FileChange[], { root }: Failure): readonly Fi
     })
 
 const ENV_FILE = /(?:^|[/\\])\.env[^/\\]*$/
-const OPEN_MS_MAX = 8 * HOUR_MS
+/** After a longer pause, a person may have worked. */
+const PAUSE_MS_MAX = 8 * HOUR_MS
+/** A command that changes the version of a package. */
+const UPGRADES = / up(?:grade|date)\b| -U\b|\w(?:@|==)(?:[\^v]?\d|latest)/
+/** Time between two events. A session has no times for its edits, so the order of events stands in for all times. */
+const TICK_MS = 100
 
-/** Finds fixes in the events of one session, by the rules of `capture.ts`. */
+/** Finds fixes in the events of one session. Its record of edits takes the place of snapshots. */
 export function pastFixes(events: readonly Event[]): readonly PastFix[] {
-  const failures = new Failures<PastFailure>()
+  const failures = new Failures()
   const edits: FileChange[] = []
-  return events.flatMap((given): readonly PastFix[] => {
-    // Settings in `.env` are secret, and after a long pause a person may have worked.
-    const isUnclear = (one: PastFailure): boolean =>
-      'isUnseen' in given || ('command' in given ? given.at - one.ran.at > OPEN_MS_MAX : ENV_FILE.test(given.file))
-    for (const one of failures.all().filter(isUnclear)) failures.close(one.ran)
-    if ('isUnseen' in given) return []
-    if (!('command' in given)) {
-      // A session records edits and commands separately, so time stamps do not matter.
-      edits.push({ ...given, at: -Infinity })
-      return []
-    }
-    if (isLooking(given.command)) return []
+  const editsSince = (since: number, root: string) =>
+    inProject(
+      edits.filter(({ at }) => at > since),
+      root,
+    )
+  let [upgradedAt, lastAt] = [-Infinity, Infinity]
+  return events.flatMap((given, index): readonly PastFix[] => {
+    const now = (index + 1) * TICK_MS
+    const isPaused = 'command' in given && given.at - lastAt > PAUSE_MS_MAX
+    // A session does not record what an editing command changed, and settings in `.env` are secret.
+    const isUnseen = 'isUnseen' in given || ('file' in given ? ENV_FILE.test(given.file) : isEditing(given.command))
+    if (isUnseen || isPaused) failures.drop(() => true, 'unseen')
+    if ('file' in given) edits.push({ ...given, at: now })
+    if (!('command' in given) || isLooking(given.command)) return []
+    lastAt = given.at
+    if (UPGRADES.test(given.command)) upgradedAt = now
     const bare = bareCommand(given)
-    // All commands of a transcript are of one agent, also those in other projects.
-    const session = 'past'
-    const line = { ...given, command: bare.command, cwd: bare.cwd, session }
     const end = endOf(given, bare)
-    const isInDoubt = end === 'unclear' && (isUnfinished(given.output) || mentionsFailure(given.output))
-    const period = {
-      from: given.at,
-      to: given.at,
-      session,
-      isUnfinished: isInDoubt,
-      isUpToDate: isUpToDate(given.output),
-    }
+    // All commands of a transcript are of one agent, also those in other projects.
+    const line = { ...given, command: bare.command, cwd: bare.cwd, session: 'past' }
+    const period = { from: now, to: now, session: line.session, isUpToDate: isUpToDate(given.output) }
     if (end === 'failed') {
       const read = understand({ text: given.output, exitCode: 1 })
       if (read.detail.lacksError) return []
-      const [problem, test] = [read.primary?.message ?? '', failedTestOf(read)]
-      const ran = failures.splitInlineFix(line, period, problem)
-      if (!failures.again(ran, problem, test))
-        failures.add({ ran, root: repositoryOf(ran.cwd), problem, test, editsBefore: edits.length })
+      const [root, since] = [repositoryOf(line.cwd), failures.passedAt(line)]
+      const isOwn = upgradedAt < since && editsSince(since, root).some(({ file }) => isSource(file))
+      const error = { problem: read.primary?.message ?? '', test: failedTestOf(read), output: given.output }
+      failures.failed(line, period, { ...error, root, isOwn })
       return []
     }
-    const ran = failures.splitInlineFix(line, period)
-    const called = failures.fixedByVariant(ran, period)
-    const failure = failures.of(ran) ?? (called?.editsBefore === edits.length ? called : undefined)
-    if (!failure || end === 'unclear' || (bare.tail && given.output.includes(failure.problem))) {
-      failures.stepped(ran, period)
-      // A session does not record what such a command changed, so the cause of a later success is unclear.
-      if (isEditing(ran.command)) for (const one of failures.all()) failures.close(one.ran)
+    if (end === 'unclear' || (bare.tail && failures.repeats(line, given.output))) {
+      failures.stepped(line, { ...period, isUnfinished: isUnfinished(given.output) || mentionsFailure(given.output) })
       return []
     }
-    failures.close(failure.ran)
-    if (hasLeftSandbox(failure, ran)) return []
-    return [failure, ...withLaterSteps(failure)].flatMap((one) => {
-      const cause = causeOf(inProject(edits.slice(one.editsBefore), one), one.steps, period, one.ran.output)
-      // It is unclear which of several errors an edit was for.
-      return cause && (one === failure || cause.files.length === 0) ? [{ failure: one.ran, cause }] : []
+    return failures.passed(line, period).flatMap((failure) => {
+      const { edits: made, isOwnWork, steps } = changesOf(failure, editsSince(failure.since, failure.root))
+      const cause = isOwnWork ? 'own-work' : causeOf(made, steps, failure.output)
+      return typeof cause === 'string' ? [] : [{ failure: { ...failure.ran, output: failure.output }, cause }]
     })
   })
 }

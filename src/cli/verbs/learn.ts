@@ -64,7 +64,8 @@ function cached<Result>(read: (folder: string) => Result): (folder: string) => R
 /** Returns whether a known fix may be this one. A note is no fix, and a built-in fix does not know the project's settings. */
 function covers({ solution, starter }: Fix, cause: PastFix['cause']): boolean {
   if (!solution || (starter && cause.lines.length > 0)) return false
-  return !isOtherFix(cause, { action: solution.action, commands: solution.commands?.map(({ run }) => run) ?? [] })
+  const commands = solution.commands?.map(({ run }) => run) ?? []
+  return !isOtherFix(cause, { action: solution.action, commands, hasEdit: true })
 }
 
 export async function learn(flags: Flags<'learn'>): Promise<number> {

@@ -5,10 +5,14 @@ export async function runGit(
   cwd: string,
   args: readonly string[],
   limits: Pick<ExecFileOptions, 'env' | 'maxBuffer' | 'timeout'>,
+  input?: string,
 ): Promise<string> {
   // Loaded here, because most commands start no program.
   const { execFile } = process.getBuiltinModule('node:child_process')
   const { promisify } = process.getBuiltinModule('node:util')
   // On Windows, each program that a background node starts would open a window.
-  return (await promisify(execFile)('git', args, { ...limits, cwd, encoding: 'utf8', windowsHide: true })).stdout
+  const running = promisify(execFile)('git', args, { ...limits, cwd, encoding: 'utf8', windowsHide: true })
+  // If Git ends before it has read everything, its exit code says why.
+  if (input !== undefined) running.child.stdin?.on('error', () => {}).end(input)
+  return (await running).stdout
 }

@@ -122,6 +122,7 @@ export function nodePaths(state: StatePaths, name: string) {
     errors: inDir('errors.jsonl'),
     /** Commands that failed and worked in this user's projects, and Git snapshots of those projects' files. */
     history: inDir('history.jsonl'),
+    captures: inDir('captures.jsonl'),
     workspaces: inDir('workspaces'),
     /** The repositories in which the user has worked, and the fixes that wait until one is a team project. */
     projects: inDir('projects.json'),

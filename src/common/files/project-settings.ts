@@ -17,9 +17,9 @@ export function hasProjectFile(folder: string): boolean {
 /** Returns the root of the repository around a folder, or else the folder. */
 export const repositoryOf = (cwd: string): string => upFrom(cwd).find((one) => existsSync(join(one, '.git'))) ?? cwd
 
-/** Returns the main working tree of a worktree; any other root is returned as it is. */
+/** Returns the main working tree of a worktree, or its bare clone; any other root is returned as it is. */
 export function mainFolderOf(root: string): string {
-  const main = /^gitdir: (.+)\/\.git\/worktrees\/[^/]+$/m.exec(readText(join(root, '.git')))?.[1]
+  const main = /^gitdir: (.+?)(?:\/\.git)?\/worktrees\/[^/]+$/m.exec(readText(join(root, '.git')))?.[1]
   return main === undefined ? root : resolve(root, main)
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
-import { homedir, tmpdir } from 'node:os'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setFlagsFromString } from 'node:v8'
@@ -30,8 +30,10 @@ function bench(t: TestContext) {
       rootOf: repositoryOf,
       hold: () => new DisposableStack(),
       snapshot: async () => 'tree',
-      changes: async () => [],
-      unseenWrittenAt: async () => [],
+      written: async () => [],
+      changed: async () => [],
+      diff: async () => [],
+      unseen: async () => [],
     } as never,
     history: new History({ lines: [], append: () => {}, close: async () => {} }),
     clock: new HandClock(),
@@ -122,30 +124,6 @@ test('nothing is shared if a command fails in the sandbox and passes outside of 
   await run('make schema')
   await run('make', claude)
   assert.deepEqual(shared, ['make schema'], 'it failed outside too')
-})
-
-longTest('an installation is shared without the personal environment and the probe after it', async (t) => {
-  const { run, shared } = bench(t)
-  for (const [line, step] of [
-    ['~/venv/bin/pip install six', 'pip install six'],
-    [`${homedir()}/envs/acme/bin/python3 -m pip install six`, 'python3 -m pip install six'],
-    ['source $HOME/venv/bin/activate && pip install six', 'pip install six'],
-    ['pip install six && python -c "import six; print(six)"', 'pip install six'],
-    ['~/venv/bin/pip install ~/wheels/six.whl'],
-    ['python3 -m venv ~/venv && ~/venv/bin/pip install six'],
-    ['npm install prettier && npx prettier --write .'],
-    ['(cd web && npm install zod && node -e 1)'],
-    ['npm i zod && node -e "console.log(require(`zod`))"', 'npm i zod'],
-    [`pip install nltk && python -c "import nltk; nltk.download('punkt')"`],
-    ['pip install six && pip list | xargs pip install -U'],
-    ['npm i zod && npm info zod || npm i yup'],
-    ['accounts user add alice S3cretPw && accounts list'],
-  ] as const) {
-    await run('make', {}, FAILS)
-    await run(line)
-    await run('make')
-    assert.equal(shared.pop(), step, line)
-  }
 })
 
 test('nothing is shared if a subagent ran a step in another project', async (t) => {

@@ -4,7 +4,7 @@ import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
-import { SLACK_MS } from '../../../../src/agents/capture/cause.ts'
+import { SLACK_MS } from '../../../../src/agents/capture/failures.ts'
 import { Capture, History, Workspace } from '../../../../src/agents/capture/index.ts'
 import { captureParts } from '../../../support/boundary.ts'
 import { scratch } from '../../../support/storage.ts'
@@ -26,9 +26,8 @@ async function tick(folder: string, slackMs: number): Promise<void> {
 
 /**
  * Returns the action or outcome that is saved if `command` has the effect of a script. `before` precedes the failure,
- * `early` its snapshot, `byHand` and the reported `lines` the command, and `after` the success. `unended` is the
- * effect of an earlier command whose end is not reported. `byTool` is a file that an edit tool writes during the
- * command, and `undone` one whose edit was undone before it.
+ * `early` its snapshot, `byHand` and the reported `lines` the command, and `after` the success. `byTool` is a
+ * file that an edit tool writes during the command.
  */
 async function actionAfter(
   t: TestContext,
@@ -39,9 +38,7 @@ async function actionAfter(
     command = 'make setup',
     early = '',
     after = '',
-    unended = '',
     byTool = '',
-    undone = '',
     lines = [] as string[],
     isWatched = true,
     isKnown = false,
@@ -83,10 +80,7 @@ async function actionAfter(
   const changedEarly = setImmediate(early).then(change)
   await capture.failed(ran, 'Error: logo.png', { problem: { message }, fixes } as never)
   await change(byHand)
-  if (undone) capture.editing(cwd, undone)
   for (const line of lines) await pass(line)
-  if (unended) await capture.starting({ cwd, command })
-  await change(unended)
   await pass(command, script)
   if (byTool) capture.editing(cwd, byTool)
   await change(after)
@@ -106,15 +100,6 @@ for (const [what, script] of [
     assert.equal(await actionAfter(t, script), 'Run `make setup`.')
   })
 
-longTest('changed code counts as an edit, also in a notebook or beside a large file', async (t) => {
-  for (const script of [
-    `echo '${notebook('print(b)', '42')}' > a.ipynb`,
-    'rm a.c',
-    'echo two > a.c; seq 200000 > a.csv',
-  ])
-    assert.match((await actionAfter(t, script)) ?? '', /^Change a\.(?:ipynb|c):\d+ as in the patch/, script)
-})
-
 const BUILT = 'mkdir build vendor generated; echo 1 | tee build/a.d vendor/a.go vendor/b.go generated/a.ts'
 
 for (const [command, script, before] of [
@@ -128,20 +113,16 @@ for (const [command, script, before] of [
     assert.equal(await actionAfter(t, script, { before, command }), `Run \`${command}\`.`)
   })
 
-for (const [byHand, script = ':', command = 'make setup'] of [
+for (const [byHand] of [
   ['chmod +x a.c'],
   ['touch __init__.py'],
   [String.raw`printf '\0' > logo.png`],
   [`echo 1 > 'a"b.c'`],
   ['cp -p a.sample .env'],
-  ['rm build/a.d'],
-  ['rm -r build', 'touch stamp'],
-  ['echo 1 > b.c', 'echo " 1" > b.c'],
-  ['mv ../b.sh .', 'chmod +x b.sh', 'chmod +x b.sh'],
 ] as const)
   test(`a command is not shared after \`${byHand}\` by hand`, async (t) => {
-    const before = `${BUILT}; echo 1 > ../b.sh`
-    assert.doesNotMatch((await actionAfter(t, script, { before, byHand, command, isWatched: false })) ?? '', /^Run/)
+    const before = BUILT
+    assert.doesNotMatch((await actionAfter(t, ':', { before, byHand, isWatched: false })) ?? '', /^Run/)
   })
 
 const IGNORED = `${BUILT}; echo '*.db' > .gitignore; mkdir node_modules; echo 1 | tee a.db a.json yarn.lock`
@@ -150,12 +131,9 @@ for (const [script, options] of [
   ['echo 3 >> a.csv', { byHand: 'echo 2 > a.csv' }],
   ['echo 3 >> a.json', { lines: ['echo 2 > a.json'] }],
   ['mkdir vendor; echo 2 > vendor/a.go', { byHand: 'rm -r vendor' }],
-  ['mkdir node_modules', { byHand: 'rmdir node_modules' }],
   ['echo 3 >> a.json', { lines: ['echo 2 > a.json', 'git --version'] }],
   ['echo 2 > a.json', { byTool: 'a.json' }],
   [':', { byTool: 'node_modules/x/index.js' }],
-  ['touch a.db', { byHand: 'rm a.db' }],
-  [':', { byHand: 'echo 2 > yarn.lock' }],
   [':', { lines: ['rm vendor/a.go'], command: 'make clean' }],
   [':', { early: 'echo 2 > a.c' }],
   [':', { after: 'echo 2 > a.json', isWatched: false }],
@@ -168,11 +146,6 @@ for (const [script, options] of [
 
 test('a known fix that deletes files has worked', async (t) => {
   assert.equal(await actionAfter(t, 'rm -r a.c node_modules', { before: IGNORED, isKnown: true }), 'worked')
-})
-
-test('an edit that was undone does not count', async (t) => {
-  const lines = ['echo two > a.csv', 'echo one > a.csv']
-  assert.equal(await actionAfter(t, 'echo 3 > a.csv', { lines }), 'Run `make setup`.')
 })
 
 test('a lockfile that an editor updates with its manifest does not hide the fix', async (t) => {
@@ -193,21 +166,26 @@ for (const [script, options] of [
   ['echo 2 > a.csv', { isWatched: false }],
   [':', { early: 'echo 1 | tee dev.db-wal dev.pid' }],
   [':', { byHand: 'echo 1 > server.lock' }],
-  ['echo 3 > a.json', { undone: 'a.json' }],
-  ['echo 3 > a.json', { unended: 'rmdir node_modules; echo 2 > a.json' }],
 ] satisfies [string, Parameters<typeof actionAfter>[2]][])
   test(`a command is shared beside ${JSON.stringify(options)}`, async (t) => {
     assert.equal(await actionAfter(t, script, { before: IGNORED, ...options }), 'Run `make setup`.')
   })
 
-longTest(
-  'edits are listed only before the first steps and the failed command, and once for parallel ones',
-  async (t) => {
-    const { mock } = t.mock.method(Workspace.prototype, 'written')
-    await actionAfter(t, '', { lines: ['git --version'], unended: ':' })
-    assert.equal(mock.callCount(), 2)
-    mock.resetCalls()
-    await actionAfter(t, '', { lines: Array<string>(8).fill('mkdir -p logs') })
-    assert.equal(mock.callCount(), 7)
-  },
-)
+const TSCONFIG = `printf '{\\n"strict": true\\n}\\n' > tsconfig.json; git init -q; git add .`
+const JSX = `sed -i '1a"jsx": "preserve",' tsconfig.json`
+
+test('an edit is the fix although it was made before the snapshot of the failure was ready', async (t) => {
+  assert.equal(
+    await actionAfter(t, '', { before: TSCONFIG, early: JSX, command: 'make -j2' }),
+    'Add `"jsx": "preserve"` in tsconfig.json.',
+  )
+})
+
+test('what a check or the failed command writes does not hide an edit, however much it is', async (t) => {
+  const before = `mkdir lib; touch lib/a.js; echo junit.xml > .gitignore; ${TSCONFIG}`
+  const options = { before, byHand: JSX, command: 'npx tsc' }
+  assert.equal(
+    await actionAfter(t, 'seq 200000 | tee lib/a.js junit.xml tsconfig.tsbuildinfo > lib/b.js', options),
+    'Add `"jsx": "preserve"` in tsconfig.json.',
+  )
+})

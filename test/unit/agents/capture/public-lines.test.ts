@@ -8,8 +8,11 @@ function fixFor(file: string, before: string, after: string): ReturnType<typeof 
   const onlyIn = (one: string, other: string): readonly string[] =>
     one.split('\n').filter((line) => !other.split('\n').includes(line))
   const change = { file, added: onlyIn(after, before), removed: onlyIn(before, after), patch: '', at: 1_000 }
-  const cause = causeOf([change], [], { from: 2_000, to: 3_000 }, 'error')
-  return fixOf(cause ?? assert.fail(`no cause in ${file}`), { command: 'make', output: 'error' })
+  const cause = causeOf([change], [], 'error')
+  return fixOf(typeof cause === 'object' ? cause : assert.fail(`${file}: ${cause}`), {
+    command: 'make',
+    output: 'error',
+  })
 }
 
 test('versions and plain settings are shared; secrets, private hosts and code are not', () => {
@@ -75,4 +78,12 @@ test('a shared edit is described by its lines', () => {
     ['Gemfile', '', "gem 'csv', '~> 3.3'\n", "Add `gem 'csv', '~> 3.3'` in Gemfile."],
   ] as const)
     assert.equal(fixFor(name, before, after).action, action)
+})
+
+test('comments in JSON do not make a setting private, and are not shared', () => {
+  for (const [before, after] of [
+    ['// "jsx": "preserve",   /* Specify the JSX code. */', '"jsx": "preserve",   /* Specify the JSX code. */'],
+    ['', '// For the app of Initech\n"jsx": "preserve", // see above'],
+  ] as const)
+    assert.equal(fixFor('tsconfig.json', before, after).action, 'Add `"jsx": "preserve"` in tsconfig.json.')
 })

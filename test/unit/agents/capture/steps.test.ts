@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type Failure, Failures } from '../../../../src/agents/capture/failures.ts'
+import { Failures } from '../../../../src/agents/capture/failures.ts'
 import { isCheck, isEditing, stepsIn } from '../../../../src/agents/capture/steps.ts'
 
 const isStepFor = (problem: string, command: string, failed = 'make'): boolean =>
@@ -84,11 +84,11 @@ test('probes, parts of PowerShell scripts, comments on tickets and secrets in va
 })
 
 test('a failure that never passes does not collect steps for ever', () => {
-  const failures = new Failures<Failure>()
+  const failures = new Failures()
   const ran = { command: 'mkae', cwd: '/shop' }
-  failures.add({ ran, root: '/shop', problem: 'command not found' })
+  failures.failed(ran, { from: 0, to: 0 }, { root: '/shop', problem: 'command not found', output: '' })
   for (let at = 0; at <= 200; at++) failures.stepped({ command: 'git pull', cwd: '/shop' }, { from: at, to: at })
-  assert.equal(failures.of(ran), undefined)
+  assert.deepEqual(failures.all(), [])
 })
 
 test('an error that may pass by itself is fixed only by a service, a setting or a version', () => {
@@ -101,14 +101,13 @@ test('an error that may pass by itself is fixed only by a service, a setting or 
   assert.ok(isStepFor("cannot import name 'TimeoutError' from 'redis'", 'pip install -U redis'))
 })
 
-test('a script fixes a test only if its name or the error connects them', () => {
-  const related = ['npm run build', 'python manage.py migrate', 'node scripts/prices.js', 'npm i zod', './api.sh &']
+test('an assertion may be flaky, and is fixed only by a command that prepares something', () => {
+  const related = ['npm run build', 'python manage.py migrate', 'npm i zod', './api.sh &']
   const others = ['npm run docs', 'node docs.js', 'python report.py', 'go run ./cmd', 'make site', './stats']
   const stepsFor = (problem: string) => [...related, ...others].filter((one) => isStepFor(problem, one, 'npm test'))
-  for (const problem of ['got 3 prices, want 4', 'Unable to find an element with the text: Prices'])
+  for (const problem of ['got 3 prices, want 4', 'expected 3 to be 4', 'AssertionError: 3 != 4'])
     assert.deepEqual(stepsFor(problem), related)
   assert.deepEqual(stepsFor("Cannot find module './out'"), [...related, ...others])
-  for (const failed of ["sh -c 'test -e ready'", 'npx shop@latest']) assert.ok(isStepFor('bad', 'make ready', failed))
 })
 
 test('tsc is a step only if its output is missing', () => {

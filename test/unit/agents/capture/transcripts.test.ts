@@ -201,8 +201,8 @@ test('errors that follow each other, and a fix in one line with the command, are
   assert.deepEqual(
     fixes.map(({ cause, failure }) => [failure.output, ...cause.steps]),
     [
-      ['Error: no schema', 'make schema'],
       ['Error: no client', 'make client', 'make schema'],
+      ['Error: no schema', 'make schema'],
     ],
   )
 })
@@ -312,26 +312,6 @@ test('a step is not taken for the fix beside an edit by a command, or if it ran 
       fixesAfter('cd /blog && npm ci'),
     ],
     [1, 0, 0],
-  )
-})
-
-test('a runner before a failed command is its fix, unless a file was edited', (t) => {
-  const { home, write } = sessions(t)
-  const failed = claude(
-    1,
-    'Bash',
-    { command: 'pytest' },
-    "Exit code 2\nModuleNotFoundError: No module named 'django'",
-    true,
-  )
-  const passed = claude(3, 'Bash', { command: 'uv run pytest' }, '3 passed')
-  const edited = claude(2, 'Edit', { file_path: 'a.py', old_string: 'a', new_string: 'b' }, 'ok')
-  write('.claude/projects/-shop/a.jsonl', [...failed, ...passed])
-  write('.claude/projects/-shop/b.jsonl', [...failed, ...edited, ...passed])
-  const fixes = [...transcripts(home, {})].flatMap(({ events }) => pastFixes(events))
-  assert.deepEqual(
-    fixes.map(({ cause }) => causeInWords(cause)),
-    ['`uv run pytest`'],
   )
 })
 

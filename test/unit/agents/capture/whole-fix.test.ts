@@ -3,31 +3,34 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { hasFailed, isEditOf, knownIn } from '../../../../src/agents/capture/applied.ts'
-import { causeOf } from '../../../../src/agents/capture/cause.ts'
+import { hasFailed, isEditOf } from '../../../../src/agents/capture/applied.ts'
+import { causeOf, changesOf } from '../../../../src/agents/capture/cause.ts'
 import { fixOf } from '../../../../src/agents/capture/fix.ts'
-import { type Failure, Failures } from '../../../../src/agents/capture/failures.ts'
-import { isVariantOf } from '../../../../src/agents/capture/other-call.ts'
+import { Failures } from '../../../../src/agents/capture/failures.ts'
 import { bareCommand } from '../../../../src/agents/capture/shell-line.ts'
+import { publicLines } from '../../../../src/agents/capture/public-lines.ts'
 import { isCheck } from '../../../../src/agents/capture/steps.ts'
 import { pastFixes } from '../../../../src/agents/capture/transcripts.ts'
-import { type FileChange, withoutLinks } from '../../../../src/agents/capture/workspace.ts'
+import { changesIn, type FileChange, withoutLinks } from '../../../../src/agents/capture/workspace.ts'
 import { itemId } from '../../../../src/common/index.ts'
 
 /* A captured fix is complete and works in another clone, or it is not shared. */
 
 const ROOT = join(homedir(), 'my work', 'shop')
 const DURING_STEPS = 1_500
+const START = { from: 0, to: 0 }
+const BROKEN = { root: ROOT, problem: 'broken', output: 'broken' }
 
 /** Returns the action that others see after these lines and edits; `private` for a patch. */
 function actionAfter(lines: readonly string[], changes: readonly FileChange[] = []): string | undefined {
-  const failures = new Failures<Failure>()
+  const failures = new Failures()
   const ran = { command: 'make', cwd: ROOT, session: 'a' }
-  failures.add({ ran, root: ROOT, problem: 'broken' })
+  const { failure } = failures.failed(ran, START, BROKEN)
   for (const command of lines)
     failures.stepped(bareCommand({ command, cwd: ROOT }), { from: 1_000, to: 2_000, session: 'a' })
-  const cause = causeOf(changes, failures.of(ran)?.steps ?? [], { from: 3_000, to: 4_000 }, 'broken')
-  const fix = cause && fixOf(cause, { command: 'make', output: 'broken' })
+  const { edits, steps } = changesOf(failure, changes)
+  const cause = causeOf(edits, steps, 'broken')
+  const fix = typeof cause === 'object' ? fixOf(cause, { command: 'make', output: 'broken' }) : undefined
   return fix?.patch === undefined ? fix?.action : 'private'
 }
 
@@ -48,9 +51,9 @@ test('an error is the same again with another address, time or request, but not 
     ['failed with 0xc000007b', 'failed with 0xc0000005', false],
     ['cannot reach port 5432', 'cannot reach port 6379', false],
   ] as const) {
-    const failures = new Failures<Failure>()
-    failures.add({ ran, root: ROOT, problem })
-    assert.equal(failures.again(ran, next), isSame, next)
+    const failures = new Failures()
+    failures.failed(ran, START, { ...BROKEN, problem })
+    assert.equal('tried' in failures.failed(ran, START, { ...BROKEN, problem: next }), isSame, next)
   }
 })
 
@@ -72,24 +75,6 @@ test('a fix is not shared without the settings that it removed', () => {
     actionAfter([], [edit('requirements.txt', ['nose', 'six==1.0'], ['pytest', 'six==1.2'])]),
     'Add `pytest` in requirements.txt instead of `nose` and `six==1.2` in requirements.txt instead of `six==1.0`.',
   )
-})
-
-test('a replacement in go.mod is an edit, although `go mod tidy` wrote the file last', () => {
-  const replaced = [edit('go.mod', [], ['replace a.test/lib => ../lib'], DURING_STEPS)]
-  assert.equal(actionAfter(['go mod tidy'], replaced), 'private')
-  const byCommand = 'go mod edit -replace a.test/lib=../lib'
-  assert.equal(actionAfter([byCommand], replaced), `Run \`${byCommand}\`.`)
-})
-
-test('a setting in a manifest is an edit, although an installation wrote the file last', () => {
-  const written = (...lines: string[]) => [edit('package.json', ['"a": "1"'], ['"a": "1",', ...lines], DURING_STEPS)]
-  const both = written('"type": "module",', '"@b/c": "^2.0.0"')
-  assert.match(actionAfter(['npm i @b/c@2'], both) ?? '', /^Add `"type": "module"`/)
-  assert.match(actionAfter(['npm pkg set type=module', 'npm i @b/c@2'], both) ?? '', /^Run/)
-  const crate = [edit('Cargo.toml', [], ['edition = "2021"', 'rand = "0.9"'], DURING_STEPS)]
-  assert.match(actionAfter(['cargo add rand'], crate) ?? '', /^Add `edition/)
-  const installed = written('"@b/c": "^2.0.0",', '"d": "file:lib"', '"e": "./lib"', '"packageManager": "pnpm@10"')
-  assert.match(actionAfter(['pnpm add @b/c@2 ./lib'], installed) ?? '', /^Run/)
 })
 
 test('a command that prepares the data of tests is a step', () => {
@@ -202,11 +187,11 @@ test('experiments and their removal do not cost the fix', () => {
 })
 
 test('a step in the temporary folder is left out', () => {
-  const failures = new Failures<Failure>()
+  const failures = new Failures()
   const ran = { command: 'make', cwd: '/srv/shop', session: 'a' }
-  failures.add({ ran, root: ran.cwd, problem: 'broken' })
+  const { failure } = failures.failed(ran, START, { ...BROKEN, root: ran.cwd })
   failures.stepped({ command: 'npm init -y', cwd: '/tmp/try' }, { from: 1, to: 2, session: 'a' })
-  assert.deepEqual(failures.of(ran)?.steps, [])
+  assert.deepEqual(failure.steps, [])
 })
 
 test('steps that resemble probes, logins or personal paths are kept', () => {
@@ -254,8 +239,8 @@ test('a past session with a step in another project has no fix', () => {
 test('a known fix that still runs in the background has not failed', () => {
   const shown = { receipt: 'r', item: 'k_a' as never, commands: ['npm ci'], hasEdit: false }
   const step = { command: 'npm ci', isRepeatable: true, from: 1, to: 2 }
-  assert.equal(hasFailed({ shown, steps: [step] }), true)
-  assert.equal(hasFailed({ shown, steps: [{ ...step, isUnfinished: true }] }), false)
+  assert.equal(hasFailed(shown, [step]), true)
+  assert.equal(hasFailed(shown, [{ ...step, isUnfinished: true }]), false)
 })
 
 test('a login to a registry of Yarn, Poetry or Cargo is not shared, and its address is', () => {
@@ -269,61 +254,31 @@ test('a login to a registry of Yarn, Poetry or Cargo is not shared, and its addr
     assert.equal(actionAfter([line]), `Run \`${line}\`.`)
 })
 
-test('an edit is that of a known fix only if it has the same lines, and nothing else', () => {
-  const diff = (...lines: readonly string[]): string => ['--- a/a', '+++ b/a', '@@ -1 +1 @@', ...lines].join('\n')
+test('an edit is that of a known fix only if it has the same lines in the same file, and nothing else', () => {
+  const diff = (file: string, lines: string): string => `diff --git a/${file} b/${file}\n@@ -1 +1 @@\n${lines}\n`
   const fix = { receipt: 'r_a', item: itemId('k_aaaaaaaaaaaaaaaa'), commands: [], hasEdit: true }
   const setting = { ...fix, action: 'Add `six==1.2` in requirements.txt instead of `six==1.0`.' }
-  const patch = { ...fix, action: 'Change a as in the patch.', patch: diff('-sum(a)', '+sum(a, b)') }
-  for (const [known, lines, isSame] of [
-    [setting, ['-six==1.1', '+six==1.2'], true],
-    [setting, ['-six==1.1', '+six==1.0'], false],
-    [setting, ['+six==1.2', '+pytest'], false],
-    [setting, ['-six==1.1', '-nose', '+six==1.2'], false],
-    [setting, ['-six==1.1'], false],
-    [{ ...setting, commands: ['pip install -r requirements.txt'] }, ['+six==1.2'], false],
-    [patch, ['-  sum(a)\r', '+  sum(a,b)\r'], true],
-    [patch, ['-sum(a)', '+sum(b)'], false],
-    [patch, ['+sum(a, b)'], false],
-    [patch, ['+sum(a)', '-sum(a, b)'], false],
-  ] as const)
-    assert.equal(
-      isEditOf(known, { files: [known === patch ? 'a' : 'requirements.txt'], patch: diff(...lines), steps: [] }),
-      isSame,
-      lines.join(' '),
-    )
-  assert.equal(
-    isEditOf(setting, { files: ['requirements.txt'], patch: diff('+six==1.2'), steps: ['make clean'] }),
-    false,
-  )
-})
-
-test('an edit is not that of a known fix if it adds the fault, is a part of the fix, or is in another file', () => {
-  const isEdit = (solution: object, file: string, lines: string, omitted: readonly string[] = []): boolean =>
-    knownIn({ fixes: [{ band: 'known', solution }], omitted, receipt: 'r_a' } as never).some((fix) =>
-      isEditOf(fix, { files: [file], patch: lines, steps: [] }),
-    )
-  for (const [action, lines, isSame] of [
-    ['Change `a=0` to `a=2` in `app/tox.ini`.', '-a=0\n+a=2', true],
-    ['Change `a=0` to `a=2` in tox.ini.', '-a=2\n+a=0', false],
-    ['Use `a=2`, never `a=0`.', '-a=1\n+a=0', false],
-    ['`a=0` is wrong: write `a=2`.', '-a=1\n+a=0', false],
-    ['Do not use `a=0` in tox.ini.', '+a=0', false],
-    ['Add `a=2` in tox.ini and `b=2` in tox.ini.', '+b=2\n+a=2', true],
-    ['Add `a=2` in tox.ini and `b=2` in tox.ini.', '+a=2', false],
-    ['Add `a=2` in setup.cfg.', '+a=2', false],
-    ['Add `a=2` in tox.ini.', '-b=1\n\\ No newline at end of file\n+b=1\n+a=2', true],
-    ['Add `20` in tox.ini instead of `16`.', '-18\n+20', true],
-    ['Add `import os`.', '+import os', true],
-    ['Add `import os`.', '-assert broken()\n+import os', false],
-  ] as const)
-    assert.equal(isEdit({ action }, 'app/tox.ini', lines), isSame, `${action} ${lines}`)
-  assert.equal(isEdit({ action: 'Add `import os`.' }, 'a.py', '+import os', ['patch']), false)
-  const change = '-x = 1\n+x = 2\n'
-  const solution = { patch: `+++ b/a.py\n${change}` }
-  assert.equal(isEdit(solution, 'a.py', change), true)
-  assert.equal(isEdit(solution, 'b.py', change), false)
-  assert.equal(isEdit(solution, 'a.py', `${change} if y:\n-  stop()\n+stop()`), false)
-  assert.equal(isEdit(solution, 'a.py', `${change}-stop()\n start()\n+stop()`), false)
+  const patch = { ...fix, action: 'Change a.py as in the patch.', patch: diff('a.py', '-sum(a)\n+sum(a, b)') }
+  for (const [known, file, lines, isSame] of [
+    [setting, 'requirements.txt', '-six==1.1\n+six==1.2', true],
+    [setting, 'requirements.txt', '-six==1.1\n+six==1.0', false],
+    [setting, 'requirements.txt', '+six==1.2\n+pytest', false],
+    [setting, 'requirements.txt', '-six==1.1\n-nose\n+six==1.2', false],
+    [setting, 'setup.cfg', '+six==1.2', false],
+    [{ ...setting, commands: ['pip install -r requirements.txt'] }, 'requirements.txt', '+six==1.2', false],
+    [{ ...fix, action: 'Do not use `a=0` in tox.ini.' }, 'tox.ini', '+a=0', false],
+    [{ ...fix, action: 'Add `import os`.' }, 'a.py', '+import os', true],
+    [{ ...fix, action: 'Add `import os`.' }, 'a.py', '-assert broken()\n+import os', false],
+    [patch, 'a.py', '-  sum(a)\r\n+  sum(a,b)\r', true],
+    [patch, 'b.py', '-sum(a)\n+sum(a, b)', false],
+    [patch, 'a.py', '-sum(a)\n+sum(b)', false],
+    [patch, 'a.py', '+sum(a)\n-sum(a, b)', false],
+  ] as const) {
+    const edits = changesIn(diff(file, lines))
+    const cause = { files: [file], places: [], patch: diff(file, lines), lines: publicLines(edits), steps: [] }
+    assert.equal(isEditOf(known, cause), isSame, lines)
+    assert.equal(isEditOf(known, { ...cause, steps: ['make clean'] }), false)
+  }
 })
 
 const script = (name: string, before: string, after: string, at?: number): FileChange =>
@@ -367,7 +322,7 @@ test('an edit that configures a check, or lets it find its tests, is kept', () =
   ])
     assert.notEqual(actionAfter([], [change, edit('a.js', ['a'], ['b'])]), undefined, change.added[0])
   const paths = edit('pytest.ini', ['testpaths = test'], ['testpaths = tests'])
-  assert.ok(causeOf([paths], [], { from: 3_000, to: 4_000 }, 'no tests ran in 0.01s'))
+  assert.equal(typeof causeOf([paths], [], 'no tests ran in 0.01s'), 'object')
 })
 
 test('a step that provisions, chooses a target or turns a protection off is not shared', () => {
@@ -398,19 +353,4 @@ test('a command that changes infrastructure is not offered as the check of a fix
 
 test('a step whose secret was removed is not taken for an edit, and so left out of the fix', () => {
   assert.equal(actionAfter(['npm config set _authToken <secret> --location project', 'npm ci']), undefined)
-})
-
-test('a class path, an encoding, an include folder or a file of variables corrects a command', () => {
-  for (const [failed, later] of [
-    ['javac Main.java', 'javac -cp "lib/*:." Main.java'],
-    ['java -cp out App', 'java -cp build App'],
-    ['javac A.java', 'javac -encoding UTF-8 A.java'],
-    ['gcc a.c', 'gcc -Iinclude a.c'],
-    ['npx vitest run', 'npx vitest run --globals'],
-    ['npx next build', 'npx next build --webpack'],
-    ['tofu plan', 'tofu plan -var-file=dev.tfvars'],
-  ] as const)
-    assert.ok(isVariantOf(failed, later), later)
-  assert.ok(!isVariantOf('curl a.test', 'curl -Lk a.test'))
-  assert.ok(!isVariantOf('cargo test', 'cargo test --release cart'))
 })

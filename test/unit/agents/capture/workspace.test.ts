@@ -25,10 +25,11 @@ function project(t: TestContext, ...init: readonly string[]) {
   const workspace = new Workspace(snapshots)
   /** Returns the changes that `edit` makes, one line for each file. */
   const changedBy = async (edit: () => void): Promise<readonly string[] | undefined> => {
-    const [before = ''] = await Promise.all([workspace.snapshot(root, 0), workspace.snapshot(root, 0)])
+    const [before = ''] = await Promise.all([workspace.snapshot(root), workspace.snapshot(root)])
     edit()
-    const changes = await workspace.changes(root, before, (await workspace.snapshot(root, 0)) ?? '')
-    return changes?.map(({ added, file, removed }) => `${file} -${removed.join()} +${added.join()}`)
+    const after = (await workspace.snapshot(root)) ?? ''
+    const changes = await workspace.diff(root, [before, after], await workspace.changed(root, before, after))
+    return changes.map(({ added, file, removed }) => `${file} -${removed.join()} +${added.join()}`)
   }
   return { changedBy, folder, git, root, snapshots, workspace, write }
 }
@@ -70,7 +71,7 @@ test('files that the repository has are not copied', async (t) => {
   const { git, root, snapshots, workspace, write } = project(t)
   for (let n = 0; n < 20; n++) write(`${n}.txt`, `${n}\n`)
   git('add', '--all')
-  await workspace.snapshot(root, 0)
+  await workspace.snapshot(root)
   assert.ok(globSync('*/objects/??/*', { cwd: snapshots }).length < 5)
 })
 
@@ -97,7 +98,7 @@ test('files with a filter, such as git-crypt, stay out of snapshots, and their e
     [...secret, 'a.txt', 'new/b.txt', 'deploy/open.yml'].forEach((name) => write(name, 'two\n')),
   )
   assert.deepEqual(changes, ['a.txt -one +two', 'deploy/open.yml - +two', 'new/b.txt - +two'])
-  assert.equal((await workspace.unseenWrittenAt(root)).length, secret.length)
+  assert.equal((await workspace.unseen(root)).length, secret.length)
 })
 
 test('the files of Mercurial and Jujutsu are no changes', async (t) => {
@@ -114,17 +115,4 @@ test('local rules keep files out even if Git refuses the repository', async (t) 
   git('config', 'core.repositoryFormatVersion', '99')
   const written = ['a.txt', 'mine.cfg', 'secret.cfg']
   assert.deepEqual(await changedBy(() => written.forEach((name) => write(name, 'two\n'))), ['a.txt -one +two'])
-})
-
-longTest('more than 1,000 files are compared only if few of them may be edits', async (t) => {
-  const { root, workspace, write } = project(t)
-  const before = (await workspace.snapshot(root, 0)) ?? ''
-  for (let at = 0; at <= 1_000; at++) write(`${at}.txt`, '')
-  const after = (await workspace.snapshot(root, 0)) ?? ''
-  assert.equal(await workspace.changes(root, before, after), undefined)
-  const changes = await workspace.changes(root, before, after, {
-    since: 0,
-    mayBeEdit: ({ file }) => file !== '0.txt',
-  })
-  assert.equal(changes?.length, 1_001)
 })

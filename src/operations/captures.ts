@@ -1,0 +1,111 @@
+import { z } from 'zod'
+import { RESULTS } from '../agents/capture/index.ts'
+import { badInput, SwarmError } from '../common/index.ts'
+import { list } from '../engine/answers/index.ts'
+import { folderOf, OWNER } from '../gateway/http/index.ts'
+import type { Request } from './caller-project.ts'
+import { line, whole } from './fields.ts'
+import { operation } from './operation.ts'
+import type { Parts } from './parts.ts'
+import { json, tool, WRITES } from './tool.ts'
+
+/* What became of the owner's failed commands, and the lessons about their fixes (`src/agents/capture`). */
+
+/** Both sentences fit into the cause of an item. */
+const SENTENCE_CHARS = 240
+
+const LessonBody = z.strictObject({
+  capture: line(40).describe('Id of the capture, as its notice names it.'),
+  cause: line(SENTENCE_CHARS).describe('Why the command failed, in one sentence.'),
+  remedy: line(SENTENCE_CHARS).optional().describe('What helps, in one sentence.'),
+})
+
+/** Captures name the folders and commands of this machine, so no key may read or change them. */
+function requireOwner({ caller }: Request): void {
+  if (caller !== OWNER)
+    throw new SwarmError(
+      'SWARM_FORBIDDEN',
+      'captures belong to the owner of the node',
+      'Ask on its machine, without a key.',
+    )
+}
+
+async function addLesson(
+  { capture }: Parts,
+  request: Request,
+  { capture: id, ...lesson }: z.output<typeof LessonBody>,
+) {
+  requireOwner(request)
+  const item = await capture.teach(id, lesson)
+  if (item) return { item }
+  throw new SwarmError(
+    'SWARM_NOT_FOUND',
+    'no capture with this id waits for a lesson',
+    'Find its fix with `mcp-swarm captures`, and change it with `mcp-swarm knowledge edit`.',
+  )
+}
+
+const lessonTool = tool({
+  name: 'add_lesson',
+  definition: {
+    title: 'Add a lesson',
+    description: 'Explain a fix for colleagues. Only when mcp-swarm asks for it.',
+    inputSchema: json.object({ capture: json.text(), cause: json.text(), remedy: json.text() }, [
+      'capture',
+      'cause',
+      'remedy',
+    ]),
+    annotations: WRITES,
+  },
+  input: LessonBody,
+  async run(input, { request }, parts) {
+    const added = await addLesson(parts, request, input)
+    return { structuredContent: added, text: `Saved in ${added.item}.` }
+  },
+})
+
+export const capturesOperations = [
+  operation('GET /v1/captures', {
+    summary: "List the last failures of the owner's current project, and what became of each.",
+    scope: 'admin',
+    query: z.strictObject({ limit: whole(1, 100).default(10) }),
+    answer: {
+      captures: list({
+        id: z.string(),
+        at: z.string(),
+        command: z.string(),
+        problem: z.string(),
+        result: z.string().describe('`open`, `saved`, `worked`, or a word for the reason why nothing was saved.'),
+        why: z.string(),
+        item: z.string().nullable().describe('The fix that was saved, or that worked.'),
+        lesson_offered_at: z.string().nullable().describe('Set while a person may add its lesson.'),
+      }),
+      off: z.string().nullable().describe('Why capture is off in this folder.'),
+    },
+    handle: async ({ query, request }, { capture, whyCaptureOff }) => {
+      requireOwner(request)
+      const folder = folderOf(request)
+      if (folder === undefined) throw badInput('no folder is given', 'Run `mcp-swarm captures` in the project.')
+      const captures = capture
+        .recent(folder)
+        .slice(0, query.limit)
+        .map(({ at, item = null, offeredAt, root: _root, ...entry }) => ({
+          ...entry,
+          at: new Date(at).toISOString(),
+          why: RESULTS[entry.result],
+          item,
+          lesson_offered_at: offeredAt === undefined ? null : new Date(offeredAt).toISOString(),
+        }))
+      return { captures, off: (await whyCaptureOff(folder)) ?? null }
+    },
+  }),
+  operation('POST /v1/lessons', {
+    summary: 'Add cause and remedy to a capture of the owner.',
+    scope: 'admin',
+    body: LessonBody,
+    answer: { item: z.string().describe('The fix that has the lesson.') },
+    errors: ['SWARM_NOT_FOUND'],
+    tool: lessonTool,
+    handle: ({ body, request }, parts) => addLesson(parts, request, body),
+  }),
+]
