@@ -1,4 +1,18 @@
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+
+export const MODEL_PORT = 8100
+export const CLIENT_MS_MAX = 120_000
+
+/** Returns the folder of the scripted model. */
+export function modelFolder(): string {
+  const root = join(import.meta.dirname, '../..')
+  const found = [process.env['SCRIPTED_MODEL'], join(root, '../shared/agents'), join(root, '../../shared/agents')]
+  const folder = found.find((one) => one !== undefined && existsSync(one))
+  if (folder === undefined)
+    throw new Error('the scripted model is not in ../shared/agents: set SCRIPTED_MODEL to its folder')
+  return folder
+}
 
 /** A coding agent that answers from the scripted model. */
 export interface RealClient {

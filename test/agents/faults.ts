@@ -8,7 +8,6 @@ export interface Fault {
   readonly run?: readonly string[]
   /** Files that are edited for the repair. */
   readonly edit?: Readonly<Record<string, string>>
-  /** Another call of the command that succeeds, where that is the repair. */
   /** Names that differ in the other project with the same fault. */
   readonly names: readonly (readonly [here: string, there: string])[]
   /**

@@ -14,15 +14,10 @@ import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
-import { type RealClient, realClients } from './clients.ts'
+import { CLIENT_MS_MAX, MODEL_PORT, modelFolder, type RealClient, realClients } from './clients.ts'
 import { offline } from './offline.ts'
 
 const root = join(import.meta.dirname, '../..')
-const shared = [join(root, '../shared/agents'), join(root, '../../shared/agents')].find((folder) =>
-  existsSync(folder),
-)
-const PORT = 8100
-const CLIENT_MS_MAX = 120_000
 
 const { positionals, values: flags } = parseArgs({
   allowPositionals: true,
@@ -54,7 +49,7 @@ interface Result {
 async function tryAgent(agent: string, folder: string, mock: string): Promise<Result> {
   const home = join(folder, 'home')
   const project = join(folder, 'shop')
-  const client = realClients(`http://127.0.0.1:${PORT}`, project)[agent] as RealClient
+  const client = realClients(`http://127.0.0.1:${MODEL_PORT}`, project)[agent] as RealClient
   mkdirSync(home)
   cpSync(join(mock, 'project'), project, { recursive: true })
   // No key, token or setting of this machine reaches the agent.
@@ -83,7 +78,7 @@ async function tryAgent(agent: string, folder: string, mock: string): Promise<Re
     }
     const run = { cwd: project, env: { ...env, ...client.env } }
     const script = flags.hook ? 'hook' : 'mcp'
-    const args = ['--port', String(PORT), '--log', join(folder, 'requests'), '--script', script]
+    const args = ['--port', String(MODEL_PORT), '--log', join(folder, 'requests'), '--script', script]
     model = spawn(process.execPath, [join(mock, 'mock-model.mjs'), ...args], { stdio: ['ignore', 'pipe', 'pipe'] })
     const lines: Line[] = []
     if (model.stdout)
@@ -182,5 +177,4 @@ async function main(mock: string): Promise<number> {
   return results.length > 0 && results.every(({ isRepaired, left }) => isRepaired && left.length === 0) ? 0 : 1
 }
 
-if (shared === undefined) throw new Error('the scripted model (../shared/agents) is not beside the project')
-await offline(() => main(shared))
+await offline(() => main(modelFolder()))
