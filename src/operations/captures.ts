@@ -7,7 +7,7 @@ import type { Request } from './caller-project.ts'
 import { line, whole } from './fields.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
-import { json, tool, WRITES } from './tool.ts'
+import { json, LOADED, tool, WRITES } from './tool.ts'
 
 /* What became of the owner's failed commands, and the lessons about their fixes (`src/agents/capture`). */
 
@@ -20,23 +20,13 @@ const LessonBody = z.strictObject({
   remedy: line(SENTENCE_CHARS).optional().describe('What helps, in one sentence.'),
 })
 
-/** Captures name the folders and commands of this machine, so no key may read or change them. */
-function requireOwner({ caller }: Request): void {
-  if (caller !== OWNER)
-    throw new SwarmError(
-      'SWARM_FORBIDDEN',
-      'captures belong to the owner of the node',
-      'Ask on its machine, without a key.',
-    )
-}
-
 async function addLesson(
   { capture }: Parts,
   request: Request,
   { capture: id, ...lesson }: z.output<typeof LessonBody>,
 ) {
-  requireOwner(request)
-  const item = await capture.teach(id, lesson)
+  // No key may change the owner's captures.
+  const item = request.caller === OWNER && (await capture.teach(id, lesson))
   if (item) return { item }
   throw new SwarmError(
     'SWARM_NOT_FOUND',
@@ -56,6 +46,7 @@ const lessonTool = tool({
       'remedy',
     ]),
     annotations: WRITES,
+    _meta: LOADED,
   },
   input: LessonBody,
   async run(input, { request }, parts) {
@@ -83,9 +74,13 @@ export const capturesOperations = [
       off: z.string().nullable().describe('Why capture is off in this folder.'),
     },
     handle: async ({ query, request }, { capture, whyCaptureOff }) => {
-      requireOwner(request)
+      // Only the owner's requests have a folder.
       const folder = folderOf(request)
-      if (folder === undefined) throw badInput('no folder is given', 'Run `mcp-swarm captures` in the project.')
+      if (folder === undefined)
+        throw badInput(
+          'only the owner of the node has captures',
+          'Run `mcp-swarm captures` in the project, on its machine.',
+        )
       const captures = capture
         .recent(folder)
         .slice(0, query.limit)

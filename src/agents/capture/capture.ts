@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
-import { resolve } from 'node:path'
+import { existsSync, globSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { isWithin, mainFolderOf, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
 import { type Clock, HOUR_MS, type ItemId, RecentMap, type Visibility } from '../../common/index.ts'
 import {
@@ -117,6 +118,9 @@ interface Recorded {
   /** The snapshot of the project. Without one, no new fix is saved. */
   tree?: string | undefined
   installed?: Versions
+  /** Paths that people delete so that a command makes them again, and whether one was deleted between commands. */
+  rebuilt: readonly string[]
+  isReset?: boolean
   /** The length of Git's reflog. */
   moves?: number
 }
@@ -168,6 +172,8 @@ export class Capture {
     const root = this.#parts.workspace.rootOf(line.cwd)
     const failures = this.#failures.all().filter((one) => one.root === root)
     if (root === undefined || !failures.some(isWriter) || isHandEdit(line.command)) return
+    for (const one of failures)
+      one.isReset ||= !one.rebuilt.every(existsSync) && !one.steps.some(({ command }) => DELETES.test(command))
     for (const { at, file } of await this.#parts.workspace.written(root))
       for (const { commands, edited, since } of failures)
         if (at > since && at < now && !isDuring(commands, at)) edited.add(file)
@@ -196,7 +202,7 @@ export class Capture {
     // Copied, because a slice of a string keeps the whole log in memory. A string alone would not be copied.
     const error = structuredClone({ output: shortenedOutput(output, problem, OUTPUT_CHARS, test), problem, test })
     const [known, narrowest] = [knownIn(answer), narrowestIn(answer.fixes)]
-    const observed = { ...error, root, id, last: line, known, narrowest }
+    const observed = { ...error, root, id, last: line, known, narrowest, rebuilt: rebuiltIn([root, line.cwd]) }
     const { failure, tried } = this.#failures.failed(line, period, observed)
     if (!tried) return void (await (failure.ready = this.#read(failure, entry)))
 
@@ -279,6 +285,7 @@ export class Capture {
     )
     const unseen = after ? await workspace.unseen(root, hidden, problem) : []
     const isUnseen =
+      failure.isReset === true ||
       hasOtherShell(last.shell, success.shell) ||
       failure.edited.values().some((file) => file.split('/').includes('node_modules')) ||
       unseen.some((one) => one.at > since && isEdit(failure, one))
@@ -450,6 +457,11 @@ export class Capture {
     return { from: startedAt ?? now, to: now, session, isUnfinished, isUpToDate }
   }
 }
+
+const DELETES = /\brm |clean\b/
+const REBUILT = '{node_modules,vendor,build,dist,target,.venv,*[.-]lock,*-lock.*,*.db,*.sqlite*,.env}'
+const rebuiltIn = (folders: readonly string[]): readonly string[] =>
+  folders.flatMap((cwd) => globSync(REBUILT, { cwd }).map((name) => join(cwd, name)))
 
 const named = ({ command }: Command): string => quoted(briefly(command, 40))
 const askFor = (id: string): string =>

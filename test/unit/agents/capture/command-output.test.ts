@@ -132,6 +132,8 @@ for (const [script, options] of [
   ['echo 3 >> a.json', { lines: ['echo 2 > a.json'] }],
   ['mkdir vendor; echo 2 > vendor/a.go', { byHand: 'rm -r vendor' }],
   ['echo 3 >> a.json', { lines: ['echo 2 > a.json', 'git --version'] }],
+  ['mkdir node_modules', { byHand: 'rmdir node_modules' }],
+  ['touch a.db', { byHand: 'rm a.db' }],
   ['echo 2 > a.json', { byTool: 'a.json' }],
   [':', { byTool: 'node_modules/x/index.js' }],
   [':', { lines: ['rm vendor/a.go'], command: 'make clean' }],
