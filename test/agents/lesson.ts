@@ -19,6 +19,7 @@ import { offline } from './offline.ts'
 const LAUNCHER = join(import.meta.dirname, '../../bin/mcp-swarm')
 const PROJECT = {
   '.gitignore': 'customer\n',
+  customer: CUSTOMER,
   'package.json': '{\n  "tariffs": "server",\n  "scripts": { "test": "node test.js" }\n}\n',
   'test.js': `const customer = require('node:fs').readFileSync('customer', 'utf8')
 if (require('./package.json').tariffs !== 'local') throw new Error(\`the server has no tariff for "\${customer}"\`)
@@ -46,7 +47,7 @@ function modelSource(): string {
 }
 
 /** Sets up a machine with a clone of the project. Its node stops when it is disposed of. */
-function machine(home: string, agent: string, customer: string, token?: string) {
+function machine(home: string, agent: string, token?: string) {
   const cwd = join(home, 'shop')
   const client = realClients(`http://127.0.0.1:${MODEL_PORT}`, cwd)[agent]
   if (!client) throw new Error(`there is no agent ${agent}`)
@@ -55,7 +56,7 @@ function machine(home: string, agent: string, customer: string, token?: string) 
   const swarm = (...args: string[]): string =>
     execFileSync(LAUNCHER, args, { cwd, env: { ...env, MCP_SWARM_TOKEN: token }, encoding: 'utf8', stdio: 'pipe' })
   write(home, { ...client.files, 'model.mjs': modelSource() })
-  write(cwd, { ...PROJECT, customer })
+  write(cwd, PROJECT)
   const commit = 'git -c user.name=a -c user.email=a@example.org commit -qm start'
   execFileSync(
     'sh',
@@ -82,13 +83,13 @@ function machine(home: string, agent: string, customer: string, token?: string) 
 }
 
 async function teach(agent: string, folder: string): Promise<boolean> {
-  using author = machine(join(folder, 'author'), agent, CUSTOMER)
+  using author = machine(join(folder, 'author'), agent)
   author.swarm('start', '--detach')
-  using colleague = machine(join(folder, 'colleague'), agent, 'Globex', author.swarm('token', 'new').trim())
+  using colleague = machine(join(folder, 'colleague'), agent, author.swarm('token', 'new').trim())
   colleague.swarm('start', '--detach')
   const [written, read] = [await author.play('author'), await colleague.play('colleague')]
   const stored = colleague.swarm('export')
-  const isVerified = /"worked": ?1/.test(colleague.swarm('knowledge', 'list', '--json'))
+  const isVerified = /"worked": ?1/.test(author.swarm('knowledge', 'list', '--json'))
   const hasValue = stored.includes(CUSTOMER)
   console.log(
     `${agent}\n  author: ${written}\n  colleague: ${read}\n  outcome counts: ${isVerified}; value left: ${hasValue}`,

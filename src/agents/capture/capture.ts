@@ -171,9 +171,8 @@ export class Capture {
         stepsIn(one, line, { from: now, to: now }).length > 0)
     const root = this.#parts.workspace.rootOf(line.cwd)
     const failures = this.#failures.all().filter((one) => one.root === root)
+    for (const one of failures) one.isReset ||= !one.rebuilt.every(existsSync)
     if (root === undefined || !failures.some(isWriter) || isHandEdit(line.command)) return
-    for (const one of failures)
-      one.isReset ||= !one.rebuilt.every(existsSync) && !one.steps.some(({ command }) => DELETES.test(command))
     for (const { at, file } of await this.#parts.workspace.written(root))
       for (const { commands, edited, since } of failures)
         if (at > since && at < now && !isDuring(commands, at)) edited.add(file)
@@ -188,7 +187,7 @@ export class Capture {
 
   async failed(given: CommandRun, printed: string, answer: Answer): Promise<void> {
     using _snapshots = this.#holdSnapshots()
-    const [line, period] = [withoutLinks(given), this.#periodOf(given)]
+    const [line, period] = [withoutLinks(given), this.#ended(given)]
     const root = this.#parts.workspace.rootOf(line.cwd)
     if (root === undefined || line.mode === 'off' || (await this.#parts.modeOf(line.cwd)) === 'off') return
     const [id, problem] = [`c${randomBytes(3).toString('hex')}`, answer.problem?.message ?? '']
@@ -245,14 +244,14 @@ export class Capture {
     using _snapshots = this.#holdSnapshots()
     const line = withoutLinks(ran)
     for (const { id } of this.#failures.all(line)) this.#parts.log.update(id, 'maybe-passed')
-    this.#failures.stepped(line, this.#periodOf(ran))
+    this.#failures.stepped(line, this.#ended(ran))
   }
 
   /** Records a success. Returns what to say about the fix, if anything. */
   async passed(given: CommandRun): Promise<Captured | undefined> {
     using _snapshots = this.#holdSnapshots()
     const line = withoutLinks(given)
-    const ended = this.#failures.passed(line, this.#periodOf(line))
+    const ended = this.#failures.passed(line, this.#ended(line))
     await Promise.all(ended.map(({ ready }) => ready))
     const all: Captured[] = []
     for (const [at, failure] of ended.entries()) {
@@ -452,13 +451,14 @@ export class Capture {
     return this.#parts.workspace.hold(() => this.#failures.all())
   }
 
-  #periodOf({ isUnfinished, isUpToDate, session, startedAt }: CommandRun): Period {
+  /** Returns the period of a command that has just ended. What is missing by now, it has deleted itself. */
+  #ended({ isUnfinished, isUpToDate, session, startedAt }: CommandRun): Period {
+    for (const one of this.#failures.all()) one.rebuilt = one.rebuilt.filter(existsSync)
     const now = this.#parts.clock.now()
     return { from: startedAt ?? now, to: now, session, isUnfinished, isUpToDate }
   }
 }
 
-const DELETES = /\brm |clean\b/
 const REBUILT = '{node_modules,vendor,build,dist,target,.venv,*[.-]lock,*-lock.*,*.db,*.sqlite*,.env}'
 const rebuiltIn = (folders: readonly string[]): readonly string[] =>
   folders.flatMap((cwd) => globSync(REBUILT, { cwd }).map((name) => join(cwd, name)))

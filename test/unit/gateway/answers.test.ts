@@ -38,8 +38,10 @@ const ELSEWHERE = new Set([
   'POST /v1/recover',
   'GET /v1/recover',
   'GET /v1/newcomers',
-  // Not reachable with a key: see `colleagues.test.ts` and `dashboard.test.ts`.
+  // Not reachable with a key: see `colleagues.test.ts`, `dashboard.test.ts` and `lessons.test.ts`.
   'POST /v1/compare',
+  'GET /v1/captures',
+  'POST /v1/lessons',
   'PUT /v1/config/file',
   '* /mcp',
   // This answer never ends: see `live.test.ts`.
