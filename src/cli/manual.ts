@@ -89,7 +89,7 @@ $ SWARM_API_KEY=… mcp-swarm ci --node https://192.0.2.10:7743 -- npm test`,
 $ mcp-swarm captures
 npm test  2 min ago
   Cannot find module '../generated/prices'
-  saved: The fix was saved. See: mcp-swarm knowledge show k_yvw2vwkqqwz2kkru`,
+  saved: The fix was saved. See: mcp-swarm knowledge get k_yvw2vwkqqwz2kkru`,
   learn: `Reads past sessions of Claude Code, Codex, Gemini CLI and OpenCode on this machine, and finds failed commands that succeeded later, as "run" does. It also searches the Git history of this folder. You choose which fixes to save.
 
 In the Git history of this folder it finds commits that say that they fix an error, quote it, and change a manifest or a configuration, unless that change was undone within two weeks; in a partial clone, only those whose files are already downloaded.

@@ -15,7 +15,7 @@ const entryText = ({ at, command, item, problem, result, why }: Entry): string =
   joinLines(
     `${paint('bold', plain(command) || '(not recorded)')}  ${dim(ageText(at))}`,
     problem !== '' && `  ${plain(problem)}`,
-    `  ${paint(item ? 'green' : 'yellow', HEADS[result] ?? 'not saved')}: ${why}${item ? dim(` See: mcp-swarm knowledge show ${item}`) : ''}`,
+    `  ${paint(item ? 'green' : 'yellow', HEADS[result] ?? 'not saved')}: ${why}${item ? dim(` See: mcp-swarm knowledge get ${item}`) : ''}`,
   )
 
 export const captures = async (flags: Flags<'captures'>): Promise<number> =>
