@@ -97,7 +97,7 @@ export function isEditOf({ action = '', commands, patch }: ShownFix, cause: Caus
   if (patch !== undefined)
     return cause.files.every((file) => patch.includes(basename(file))) && changed(patch) === changed(cause.patch)
   // In other wordings, quoted code may be the fault.
-  const quoted = /^Add `/.test(action) ? action.replaceAll(/ instead of `[^`]*`/g, '').split('`') : []
+  const quoted = action.startsWith('Add `') ? action.replaceAll(/ instead of `[^`]*`/g, '').split('`') : []
   const isInPlace = !action.includes('` in ') || cause.files.every((file) => action.includes(basename(file)))
   const added = quoted.filter((_, at) => at % 2 === 1)
   return isInPlace && added.length > 0 && bare(added) === bare(cause.lines.map(({ line }) => line))

@@ -226,8 +226,9 @@ export class Capture {
     const until = since + SLACK_MS.after
     const from = Math.max(last.sessionSince ?? since - WORKING_MS, this.#failures.passedAt(last))
     const work = { from, moves, to: last.startedAt ?? until, hasCommits: last.sessionSince !== undefined }
+    const hidden = await this.#hiddenOf(subfolders)
     const [tree, installed, isOwn] = await Promise.all([
-      this.#parts.workspace.snapshot(root, await this.#hiddenOf(subfolders), until),
+      this.#parts.workspace.snapshot(root, hidden, until),
       installedIn(last.cwd),
       followsOwnEdits(root, last.cwd, work),
     ])
@@ -252,7 +253,7 @@ export class Capture {
     using _snapshots = this.#holdSnapshots()
     const line = withoutLinks(given)
     const ended = this.#failures.passed(line, this.#ended(line))
-    await Promise.all(ended.map(({ ready }) => ready))
+    for (const { ready } of ended) await ready
     const all: Captured[] = []
     for (const [at, failure] of ended.entries()) {
       const next = ended[at + 1]
