@@ -83,14 +83,14 @@ export function brief(fix: Described, fixTokens: number): Brief {
   const difference = both !== undefined && fits(both) ? both : first
   const different =
     difference === undefined ? '' : ` (${difference.includes(' here, ') ? '' : 'here: '}${difference})`
-  const added = solution?.patch?.match(/(?<=^\+(?!\+\+ )).*\S/gm)
+  const added = (solution?.patch ?? fix.origin?.changes)?.match(/(?<=^\+(?!\+\+ )).*\S/gm)
   const whole = solution?.action ?? passage ?? text
   // The title already names the problem, so the text begins at the remedy.
   const start = passage === undefined && whole.length <= MARKDOWN_CHARS ? remedyStart(blocksOf(whole)) : 0
   const { commit, here } = fix.origin ?? {}
   const project = !here && projectText(fix)
-  const fixedIn = commit ? ` Fixed in ${commit.id.slice(0, 7)} ${commit.subject ?? ''}`.trimEnd() : ''
-  const action = `${whole.slice(start)}${added ? ` It adds: ${added.join(' ')}` : fixedIn}`
+  const fixedIn = commit ? ` Fixed in ${commit.id.slice(0, 7)}${commit.subject ? ` "${commit.subject}"` : ''}.` : ''
+  const action = `${whole.slice(start)}${fixedIn}${added ? ` It adds: ${added.join(' ')}` : ''}`
   const marks = [
     fix.pitfall ? ' [pitfall]' : '',
     fix.general ? ' [general advice]' : '',

@@ -15,16 +15,21 @@ type Commit = NonNullable<Origin['commit']>
 /** Returns the name and the last used clone of the user's project with this key. */
 export type CloneOf = (key: string) => { readonly name: string; readonly folder: string | undefined } | undefined
 
-/** Longest wait for Git, of the 300 ms that a hook has. A later result serves the next question. Milliseconds. */
-const WAIT_MS_MAX = 120
+/** Longest wait for Git; a hook has 300 ms in all. A later result serves the next question. Milliseconds. */
+const WAIT_MS_MAX = { hook: 120, other: 1_500 } as const
 /** A fix may be committed before its item is written, and an item is written again when the fix is merged. */
 const EARLIER_MS = 31 * DAY_MS
 /** Digits of a commit in an answer; unique even in large repositories. */
 const ID_CHARS = 12
 const SHOWN = { linesMax: 12, lineCharsMax: 160 } as const
 
-/** Commits by clone and fix. Questions during a search share its time limit. */
-const READ = new RecentMap<string, Promise<LoggedCommit | undefined>>(100)
+interface Search {
+  readonly startedAt: number
+  readonly found: Promise<LoggedCommit | undefined>
+}
+
+/** Searches that are running or have found their commit, by clone and fix. */
+const SEARCHES = new RecentMap<string, Search>(100)
 
 /** Completes the origins of an answer's fixes. Only a caller on this machine has a folder, and gets names and lines. */
 export async function withOrigins(answer: Answer, input: ResolveInput, cloneOf: CloneOf): Promise<Answer> {
@@ -37,7 +42,7 @@ export async function withOrigins(answer: Answer, input: ResolveInput, cloneOf: 
   return { ...answer, fixes: fixes ?? [], ...(also && { also }) }
 }
 
-async function originFor(fix: Fix, { folder, project: url }: ResolveInput, cloneOf: CloneOf): Promise<Origin> {
+async function originFor(fix: Fix, { agent, folder, project: url }: ResolveInput, cloneOf: CloneOf): Promise<Origin> {
   const { commit, files, here, project } = fix.origin ?? {}
   const clone = folder !== undefined && project !== undefined ? cloneOf(project) : undefined
   const name = here && url !== undefined ? projectName(url) : clone?.name
@@ -46,8 +51,8 @@ async function originFor(fix: Fix, { folder, project: url }: ResolveInput, clone
   // A repository without a remote has no name, so any clone may be one of it.
   const own = folder !== undefined && project === undefined && gitFolderOf(folder) ? repositoryOf(folder) : undefined
   const root = own ?? clone?.folder
-  const found =
-    root !== undefined && files && !fix.solution?.patch ? await commitIn(root, commit, files, fix.from.at) : undefined
+  const search = root !== undefined && files && !fix.solution?.patch && searchIn(root, commit, files, fix.from.at)
+  const found = search ? await resultOf(search, WAIT_MS_MAX[agent === 'hook' ? 'hook' : 'other']) : undefined
   const changes = found && changesText(found.hunks)
   const { branch, id, subject } = commit
   const isRewritten = found !== undefined && found.id !== id
@@ -68,32 +73,30 @@ function isApplied(root: string, files: readonly string[], { added = [], removed
   return added.length > 0 ? added.every((one) => present.has(one)) : !removed.every((one) => present.has(one))
 }
 
-/** Returns a fix's commit with only the lines of the fix, or the commit that has taken its place in a clone. */
-function commitIn(
-  root: string,
-  commit: Commit,
-  files: readonly string[],
-  at: number,
-): Promise<LoggedCommit | undefined> {
+/** Questions during one search share its time limit, because a hook may ask twice. */
+const resultOf = ({ found, startedAt }: Search, msMax: number): Search['found'] =>
+  Promise.race([found, sleep(Math.max(0, startedAt + msMax - performance.now()), undefined, { ref: false })])
+
+/** Looks for a fix's commit, or for the one that has taken its place in a clone, with only the lines of the fix. */
+function searchIn(root: string, commit: Commit, files: readonly string[], at: number): Search {
   const key = JSON.stringify([root, commit, files])
-  const search = async (...which: readonly string[]): Promise<LoggedCommit | undefined> =>
+  const known = SEARCHES.get(key)
+  if (known) return known
+  const among = async (...which: readonly string[]): Search['found'] =>
     (await commitsIn(root, which, files).catch(() => []))
       .map((one) => ({ ...one, hunks: linesOfFix(one.hunks, commit) }))
       .find(({ hunks }) => hunks.length > 0)
-  const known = READ.get(key)
-  if (known) return known
-  const since = `--since=${new Date(Math.min(at, Date.now()) - EARLIER_MS).toISOString()}`
-  const reading = search('--no-walk', '--end-of-options', commit.id)
-    .then((found) => found ?? search('--remotes', '--branches', since))
-    .then((found) => {
-      // The next fetch may bring a commit that is missing.
-      if (found) READ.set(key, Promise.resolve(found))
-      else READ.delete(key)
-      return found
-    })
-  const soon = Promise.race([reading, sleep(WAIT_MS_MAX, undefined, { ref: false })])
-  READ.set(key, soon)
-  return soon
+  const find = async (): Search['found'] => {
+    const since = `--since=${new Date(Math.min(at, Date.now()) - EARLIER_MS).toISOString()}`
+    const found =
+      (await among('--no-walk', '--end-of-options', commit.id)) ?? (await among('--remotes', '--branches', since))
+    // The next fetch may bring it.
+    if (!found) SEARCHES.delete(key)
+    return found
+  }
+  const search = { startedAt: performance.now(), found: find() }
+  SEARCHES.set(key, search)
+  return search
 }
 
 /** Returns the hunks that have a fix, without other lines; none unless they have most of it. */

@@ -52,20 +52,13 @@ async function team(t: TestContext) {
     const input = { text: ERROR, isLocal: true, ...place }
     return withOrigins(await asker(world, node)('resolve', input), input, () => ({ name: SHOP, folder: colleague }))
   }
-  /** An answer does not wait long for Git, so a busy machine may need a second question. */
-  const originWithLines = async (place: ResolveInput = { project: SHOP, folder: colleague }) => {
-    for (let tries = 0; tries < 40; tries++) {
-      const origin = (await answerOn('b', place)).fixes[0]?.origin
-      if (origin?.changes) return origin
-    }
-    assert.fail('the lines are not shown')
-  }
+  const originOn = async () => (await answerOn('b', { project: SHOP, folder: colleague })).fixes[0]?.origin ?? {}
   const stored = async (): Promise<string> => JSON.stringify(await asker(world, 'b')('list', { limit: 9 }))
-  return { answerOn, author, boundary, colleague, id, originWithLines, pushes, restarted, stored }
+  return { answerOn, author, boundary, colleague, id, originOn, pushes, restarted, stored }
 }
 
 test('a code fix travels as its pushed commit, and only a clone that has it shows the lines of the fix', async (t) => {
-  const { answerOn, author, colleague, originWithLines, pushes, stored } = await team(t)
+  const { answerOn, author, colleague, originOn, pushes, stored } = await team(t)
   const hook = async (): Promise<string> => fixForHook(await answerOn('b', { project: SHOP, folder: colleague }))
   writeFileSync(
     join(author, 'sum.js'),
@@ -85,7 +78,7 @@ test('a code fix travels as its pushed commit, and only a clone that has it show
   shell(colleague, 'git fetch -q')
   const lines =
     'sum.js:\n-console.log(rates.total())\n+console.log(\n+  rates.reduce((subtotal, rate) => subtotal + rate),\n+);'
-  assert.equal((await originWithLines()).changes, lines)
+  assert.equal((await originOn()).changes, lines)
   assert.doesNotMatch(await stored(), /subtotal|jsmith/)
   assert.equal((await answerOn('b', { project: SHOP })).fixes[0]?.origin?.changes, undefined, 'a remote caller')
 
@@ -97,7 +90,7 @@ test('a code fix travels as its pushed commit, and only a clone that has it show
 })
 
 test('the commit is found again after a squash: by the colleague at once, and by the author after a restart', async (t) => {
-  const { answerOn, author, colleague, originWithLines, pushes, restarted } = await team(t)
+  const { answerOn, author, colleague, originOn, pushes, restarted } = await team(t)
   shell(author, 'sed -i s/reduce/fold/ sum.js; git commit -qam "Try fold"; git push -q hub HEAD')
   await pushes.check()
   assert.equal((await answerOn('b', {})).fixes[0]?.origin?.commit, undefined, 'a failed attempt is not the fix')
@@ -110,7 +103,7 @@ test('the commit is found again after a squash: by the colleague at once, and by
   )
   shell(colleague, 'git pull -q')
   const squashed = { id: shell(author, 'git rev-parse --short=12 HEAD'), subject: 'Sum (#7)' }
-  const { applied, commit } = await originWithLines()
+  const { applied, commit } = await originOn()
   assert.deepEqual([applied, commit], [true, squashed])
 
   await restarted().check()

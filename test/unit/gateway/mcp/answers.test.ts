@@ -417,3 +417,19 @@ test('a guide keeps commands and a check without an action, and an update names 
   )
   assert.match(await called('share_knowledge', guide), /^Updated .* only the earlier version has checks, commands/)
 })
+
+test("an agent's guide or note belongs to its project unless the agent says otherwise, and its fix does not", async () => {
+  const bench = realGateway()
+  const visibilityOf = async (given: object, project: object = { project: 'https://git.example/team/app' }) => {
+    const { result } = await send(bench, 'tools/call', {
+      name: 'share_knowledge',
+      arguments: { ...project, ...given },
+    })
+    return /"visibility":"(\w+)"/.exec(JSON.stringify(result?.structuredContent))?.[1]
+  }
+  assert.equal(await visibilityOf({ text: 'Rates are kept in cents.' }), 'project')
+  assert.equal(await visibilityOf({ title: 'Add a rate', guide: { steps: [{ do: 'Edit the table.' }] } }), 'project')
+  assert.equal(await visibilityOf({ text: 'The registry needs the tunnel.', visibility: 'swarm' }), 'swarm')
+  assert.equal(await visibilityOf({ text: 'The wiki has moved.' }, {}), 'swarm')
+  assert.equal(await visibilityOf({ error: 'Error: the cache is stale', action: 'Clear it.' }), 'swarm')
+})
