@@ -328,27 +328,34 @@ export function fixForHook({ fixes: [fix], receipt }: Answer): string {
     const labelled = commands.map((command, at) => (all[at]?.why ? `${command} (${all[at].why})` : command))
     return joinLines(head, action, commands.length > 0 && `For example: ${labelled.join(', ')}.`, overwrites)
   }
-  const commit = patch === undefined ? commitText(fix) : undefined
-  const hasLesson = fix.origin?.here === true && fix.solution?.cause !== undefined
-  const isQuoted = (commit !== undefined || hasLesson) && action.length <= HOOK_ACTION_CHARS
+  const quote = quoteForHook(fix)
   const project = !fix.origin?.here && projectText(fix)
-  const hasEdit = patch !== undefined || (action.match(/`[^`]+`/g) ?? []).some((code) => !commands.includes(code))
+  const hasMore = (action.match(/`[^`]+`/g) ?? []).some((code) => !commands.includes(code)) || CONDITION.test(action)
+  const isComplete = patch === undefined && isWhole && (quote !== undefined || (commands.length > 0 && !hasMore))
   return joinLines(
     head,
     fix.doubt === 'failed' && 'It is reported to fail.',
     conflictText(fix),
     project && `It comes from ${project}.`,
-    isQuoted && frame(sourceOf(fix), fix.solution?.cause, action, commit, fix.origin?.changes),
+    quote,
     commands.length > 0 && `Commands of it: ${commands.join(', then ')}.`,
     overwrites,
     ...fix.differs.filter((one) => OTHER_MANAGER.test(one)).map((one) => `Package manager: ${one}.`),
-    (isQuoted ? patch !== undefined || !isWhole : commands.length === 0 || hasEdit || CONDITION.test(action)) &&
-      'Call resolve_error with the output to read it.',
+    !isComplete && 'Call resolve_error with the output to read it.',
     fix.solution &&
       !fix.pitfall &&
       receipt !== null &&
       `When you have tried it, call report_outcome with ${receipt} (${fix.id}).`,
   )
+}
+
+/** Frames the words of a code fix with its commit and lines, or a lesson of the agent's project. */
+function quoteForHook(fix: Fix): string | undefined {
+  const { origin, solution: { action = '', cause, patch } = {} } = fix
+  const commit = patch === undefined ? commitText(fix) : undefined
+  const isQuoted =
+    (commit !== undefined || (origin?.here && cause !== undefined)) && action.length <= HOOK_ACTION_CHARS
+  return isQuoted ? frame(sourceOf(fix), cause, action, commit, origin?.changes) : undefined
 }
 
 /** Renders what other nodes know about an error without a known fix. */

@@ -66,9 +66,25 @@ function hasCondition({ solution, starter, text = '' }: Described): boolean {
   )
 }
 
+function marksOf(fix: Described): string {
+  const { adapted, copies, destructive, doubt, origin } = fix
+  const project = !origin?.here && projectText(fix)
+  return [
+    fix.pitfall ? ' [pitfall]' : '',
+    fix.general ? ' [general advice]' : '',
+    adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
+    destructive.length === 0 ? '' : ' [destructive: ask first]',
+    fix.overwrites ? ` [${oneLine(overwritesText(fix.overwrites))}]` : '',
+    project ? ` [from ${project}]` : '',
+    doubt === undefined ? '' : ` [${DOUBTS[doubt]}]`,
+    hasCondition(fix) ? ' [has a condition: read it first]' : '',
+    copies ? ` [${versionsText(copies)}]` : '',
+  ].join('')
+}
+
 /** Describes a problem in one line, and its fix in about `fixTokens`. */
 export function brief(fix: Described, fixTokens: number): Brief {
-  const { adapted, copies, destructive, differs, doubt, passage, solution, text = '', title } = fix
+  const { adapted, differs, passage, solution, text = '', title } = fix
   // A truncated difference is useless, so it is shown whole or not at all.
   const fits = (one: string): boolean => tokenBound(one) <= fixTokens * DIFFERS_SHARE
   const fitting = differs
@@ -87,21 +103,9 @@ export function brief(fix: Described, fixTokens: number): Brief {
   const whole = solution?.action ?? passage ?? text
   // The title already names the problem, so the text begins at the remedy.
   const start = passage === undefined && whole.length <= MARKDOWN_CHARS ? remedyStart(blocksOf(whole)) : 0
-  const { commit, here } = fix.origin ?? {}
-  const project = !here && projectText(fix)
+  const commit = fix.origin?.commit
   const fixedIn = commit ? ` Fixed in ${commit.id.slice(0, 7)}${commit.subject ? ` "${commit.subject}"` : ''}.` : ''
   const action = `${whole.slice(start)}${fixedIn}${added ? ` It adds: ${added.join(' ')}` : ''}`
-  const marks = [
-    fix.pitfall ? ' [pitfall]' : '',
-    fix.general ? ' [general advice]' : '',
-    adapted === undefined ? '' : ` (adapted from ${adapted.from})`,
-    destructive.length === 0 ? '' : ' [destructive: ask first]',
-    fix.overwrites ? ` [${oneLine(overwritesText(fix.overwrites))}]` : '',
-    project ? ` [from ${project}]` : '',
-    doubt === undefined ? '' : ` [${DOUBTS[doubt]}]`,
-    hasCondition(fix) ? ' [has a condition: read it first]' : '',
-    copies ? ` [${versionsText(copies)}]` : '',
-  ]
   // The reason of a built-in command says for which shell or package manager it is.
   const commands = (solution?.commands ?? []).map(({ run, why }) => ({
     run: plain(run).trim(),
@@ -112,7 +116,7 @@ export function brief(fix: Described, fixTokens: number): Brief {
   return {
     problem: `${clipped(oneLine(title), fixTokens * TITLE_SHARE)}${different}`,
     // A mark must not be copied with a command.
-    fix: `${shown}${marks.join('').replace(/^ /, shown.includes('\n') ? '\n' : ' ')}`,
+    fix: `${shown}${marksOf(fix).replace(/^ /, shown.includes('\n') ? '\n' : ' ')}`,
   }
 }
 
