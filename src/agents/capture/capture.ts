@@ -50,6 +50,8 @@ import { isSwitch, movesOf, realFolderOf, withoutLinks, type Workspace } from '.
 export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished' | 'isUpToDate'> {
   /** Start of the command, milliseconds since 1970; its end if the start is unknown. */
   readonly startedAt?: number | undefined
+  /** When its end was reported. An agent may edit files while a slow lookup of the error delays capture. */
+  readonly endedAt?: number | undefined
   /** When the node first saw its session, milliseconds since 1970. */
   readonly sessionSince?: number | undefined
   readonly agent: string
@@ -453,9 +455,9 @@ export class Capture {
   }
 
   /** Returns the period of a command that has just ended. What is missing by now, it has deleted itself. */
-  #ended({ isUnfinished, isUpToDate, session, startedAt }: CommandRun): Period {
+  #ended({ endedAt, isUnfinished, isUpToDate, session, startedAt }: CommandRun): Period {
     for (const one of this.#failures.all()) one.rebuilt = one.rebuilt.filter(existsSync)
-    const now = this.#parts.clock.now()
+    const now = endedAt ?? this.#parts.clock.now()
     return { from: startedAt ?? now, to: now, session, isUnfinished, isUpToDate }
   }
 }
