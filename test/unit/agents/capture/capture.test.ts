@@ -145,7 +145,7 @@ longTest('a formatter that writes the edited file is not taken for the fix', asy
     write('a.js', 'start()\n')
     await capture.passed({ ...ran(formatter), startedAt: clock.now() - 61_000 })
     await capture.passed(ran('make'))
-    assert.deepEqual([shared()?.['commands'], shared()?.['visibility']], [[], 'private'], formatter)
+    assert.deepEqual([shared()?.['commands'], typeof shared()?.['patch']], [[], 'string'], formatter)
   }
 })
 

@@ -221,3 +221,12 @@ test('the worktrees of a bare clone are one project', async (t) => {
   const [one, two] = ['one', 'two'].map((name) => mainFolderOf(join(cwd, '..', name)))
   assert.equal(one, two)
 })
+
+test('an edit is the fix although it was made while the error was looked up', async (t) => {
+  const { capture, cwd, edit, pass, results } = await bench(t)
+  const ran = { command: 'make', cwd, agent: 'test', endedAt: Date.now() }
+  await edit('tox.ini')
+  await capture.failed(ran, 'Error: broken', { problem: { message: 'broken' }, fixes: [] } as never)
+  await pass('make')
+  assert.deepEqual(results(), ['saved'])
+})
