@@ -136,10 +136,17 @@ test('one node answers over REST, MCP and the bridge', async (t) => {
           mode === 'auto' ? { versionNegotiation: { mode: 'auto' } } : {},
         )
         await client.connect(transport)
+        t.after(() => client.close())
         const { tools } = await client.listTools()
         assert.deepEqual(
           tools.map(({ name }) => name),
-          ['resolve_error', 'guide_feature', 'report_outcome', 'share_knowledge', 'add_lesson'],
+          [
+            'resolve_error',
+            'guide_feature',
+            'report_outcome',
+            'share_knowledge',
+            ...(transport === transports[0] ? ['add_lesson'] : []),
+          ],
         )
         const found = await client.callTool({ name: 'resolve_error', arguments: { error: THERE } })
         assert.match(JSON.stringify(found.content), /npm install left-pad/)
