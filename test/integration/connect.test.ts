@@ -237,6 +237,7 @@ test('an agent sees the known fix after a failed command, and a warning after th
   execFileSync('sh', ['-c', 'git init -q shop && git -C shop remote add origin https://example.org/acme/shop'], {
     cwd: user,
   })
+  writeFileSync(join(clone, 'Makefile'), 'ledger:\n')
   await home.cli(['share', '--project', '--error', ledger, '--action', 'a', '--run', 'make ledger'], { cwd: clone })
   const failIn = (cwd: string): string => said(event(ledger, { cwd, session_id: `s${sessions}` }))
   assert.match(await inNewSession(() => failIn(clone)), /`make ledger`/, 'a fix of the project')
