@@ -203,7 +203,7 @@ test('`mcp-swarm mcp` starts the node when none runs, also below a package of Co
   await client.connect(
     new StdioClientTransport({ command: LAUNCHER, args: ['mcp'], env: home.env as Record<string, string> }),
   )
-  assert.equal((await client.listTools()).tools.length, 4)
+  assert.equal((await client.listTools()).tools.length, 5)
   await until('it runs', async () => (await home.cli(['status'])).code === 0)
   await home.cli(['stop'])
   await assert.rejects(
