@@ -140,13 +140,7 @@ test('one node answers over REST, MCP and the bridge', async (t) => {
         const { tools } = await client.listTools()
         assert.deepEqual(
           tools.map(({ name }) => name),
-          [
-            'resolve_error',
-            'guide_feature',
-            'report_outcome',
-            'share_knowledge',
-            ...(transport === transports[0] ? ['add_lesson'] : []),
-          ],
+          ['resolve_error', 'guide_feature', 'report_outcome', 'share_knowledge', 'add_lesson'],
         )
         const found = await client.callTool({ name: 'resolve_error', arguments: { error: THERE } })
         assert.match(JSON.stringify(found.content), /npm install left-pad/)
