@@ -235,7 +235,7 @@ function offerContext(
     const text =
       folder === undefined
         ? "The briefing needs the project's folder, which only `mcp-swarm mcp` sends."
-        : ((await ways.briefing(folder)) ?? 'No fix for a failed command has been recorded in this project yet.')
+        : ((await ways.briefing(folder))?.text ?? 'No two sessions have agreed on a command that works here yet.')
     return contents(uri, RESOURCES.briefing.mimeType, text)
   })
   const template = new ResourceTemplate(ITEM_RESOURCE.uriTemplate, { list: undefined, complete: { id: ids } })

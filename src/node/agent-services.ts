@@ -5,6 +5,8 @@ import {
   History,
   HISTORY_MAX,
   redactedHistoryLine,
+  Sightings,
+  WAY_LINES_MAX,
   Ways,
   Workspace,
 } from '../agents/capture/index.ts'
@@ -14,7 +16,7 @@ import { newestLines } from '../common/files/index.ts'
 import { type NodeId, nodeId } from '../common/index.ts'
 import type { Ask } from '../engine/index.ts'
 import { Comparison, Reports } from '../reports/index.ts'
-import { isRecorded, modeOf, whyOff } from './capture.ts'
+import { foldersIfCaptured, isRecorded, modeOf, whyOff } from './capture.ts'
 import { journalOf, type StartContext } from './context.ts'
 import { isAtLeast, reportPeers } from './gateway-ports.ts'
 import { openProjects } from './projects.ts'
@@ -46,6 +48,14 @@ export async function openAgentServices(
     visibility: config.share.visibility,
     // Members read this log, so it does not name the folder.
     modeOf: (folder) => modeOf(folder, () => remark('warn', INVALID_FILE)),
+  })
+  const ways = new Ways({
+    ask,
+    boundary: team.boundary,
+    clock,
+    sightings: new Sightings(await journal(paths.ways, WAY_LINES_MAX, 'the forms of commands that work')),
+    visibility: config.share.visibility,
+    foldersOf: foldersIfCaptured,
   })
   const environments = 'the environments of commands'
   const runs = new Runs(clock, await journal(paths.runs, RUN_LINES_MAX, environments))
@@ -102,7 +112,7 @@ export async function openAgentServices(
     comparison,
     folders,
     reports,
-    ways: new Ways(history),
+    ways,
     whyCaptureOff,
   }
 }

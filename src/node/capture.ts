@@ -29,6 +29,16 @@ export async function isRecorded(ran: Parameters<typeof foldersOf>[0]): Promise<
   return !modes.includes('off')
 }
 
+/** Returns the folders whose settings apply to a command; undefined unless capture is on in all of them. */
+export async function foldersIfCaptured(
+  ran: Parameters<typeof foldersOf>[0],
+): Promise<readonly string[] | undefined> {
+  const root = repositoryOf(ran.cwd)
+  const folders = foldersOf(ran, { root, subfolders: await subfoldersOf(root) })
+  const modes = await Promise.all(folders.map((folder) => modeOf(folder)))
+  return modes.every((mode) => mode === 'on') ? folders : undefined
+}
+
 /** Returns why the fixes of commands in a folder are not captured; undefined if they are. */
 export async function whyOff(folder: string): Promise<{ readonly why: string; readonly isFault?: true } | undefined> {
   try {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
+  type Advice,
   type CommandRun,
   environmentOf,
   isLooking,
@@ -22,7 +23,7 @@ import {
   startOf,
   watchedOf,
 } from './hook-call.ts'
-import { countedText, lookUp, unseenFixes, warmUp } from './hook-fixes.ts'
+import { countedText, lookUp, unseenFixes, warmUp, withoutBuiltIn } from './hook-fixes.ts'
 import type { Parts } from './parts.ts'
 
 /*
@@ -39,6 +40,8 @@ const KEPT_MS_MAX = 200
 const EDITS_MS_MAX = 100
 /** Appended to the question whether to save a fix, because an agent cannot reply to a hook. */
 const ASK_USER = 'Ask the user; if they agree, call share_knowledge with the error and this fix.'
+
+const briefed = (item: string): string => `briefed ${item}`
 
 /** Work that goes on after the answer. The next command of the same request waits a moment for it. */
 export type Handled = { readonly recorded: Promise<unknown> } | void
@@ -90,7 +93,8 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
 
   const brief = async ({ folder, say, session }: HookCall): Promise<void> => {
     const briefing = folder === undefined ? undefined : await ways.briefing(folder)
-    if (briefing && !session.hasSeen(briefing)) say({ text: briefing, shows: [briefing] })
+    if (briefing && !session.hasSeen(briefing.text))
+      say({ text: briefing.text, shows: [briefing.text, ...briefing.items.map(briefed)] })
   }
 
   /** Warms up the node after the answer, and loads the lockfiles of a session's project. */
@@ -102,13 +106,24 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
   }
 
   const beforeCommand = async (call: HookCall, key: string): Promise<void> => {
-    const { command, event, say, session } = call
+    const { command, event, session } = call
     const watched = watchedOf(call, bareOf(call))
     starts.set(key, { at: clock.now(), id: event['tool_use_id'], cwd: event.cwd })
     if (!watched) return
     if (senderOf(event)?.endsInTranscript) session.unended.set(event['tool_use_id'], command)
     await Promise.race([capture.starting(watched).catch(logError), sleep(EDITS_MS_MAX)])
-    say({ text: ways.warning(watched), about: watched.command })
+    if (event.session_id) sayWay(call, await ways.before(watched), watched)
+  }
+
+  /** A session hears of a way once. After a briefing, only its own error is worth a reminder. */
+  const sayWay = ({ say, session }: HookCall, way: Advice | undefined, ran: CommandRun): void => {
+    if (!way || session.hasSeen(way.item) || (session.hasSeen(briefed(way.item)) && !way.isSameError)) return
+    say({ text: way.text, shows: [way.item], about: ran.command })
+  }
+
+  const stepped = (ran: CommandRun): void => {
+    ways.stepped(ran)
+    capture.stepped(ran)
   }
 
   const afterCommand = async (call: HookCall, start: Start | undefined): Promise<Handled> => {
@@ -121,14 +136,14 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
     const printed = textIn(event.tool_response)
     if (end === 'interrupted') return undefined
     if (end === 'unfinished') {
-      if (ran) capture.stepped({ ...ran, isUnfinished: true })
+      if (ran) stepped({ ...ran, isUnfinished: true })
       if (command && event['background_id'])
         session.background.set(event['background_id'], { command, cwd: ran ? ran.cwd : undefined })
       return answerSoFar(call, command)
     }
     if (typeof end === 'object') return afterFailure(call, end, ran, command)
     if (end === 'unclear' || (ran && bare?.tail && capture.repeats(ran, printed))) {
-      if (ran) capture.stepped({ ...ran, isUnfinished: mentionsFailure(printed) })
+      if (ran) stepped({ ...ran, isUnfinished: mentionsFailure(printed) })
       return undefined
     }
     if (command) for (const { problem } of session.passed(command, turn)) comparison.solved(problem)
@@ -152,7 +167,9 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
     const found = await lookUp(parts, call, failure, { ...ran, project })
     // A command that began before an error is not a step of its fix.
     if (found.answer.problem && !session.failures.get(found.key)) session.unended.clear()
-    say(await countedText(parts, found, call, about))
+    const way = await ways.failed({ ...ran, project }, failure.output, found.problem, found.ways).catch(logError)
+    sayWay(call, way, ran)
+    say(await countedText(parts, way ? withoutBuiltIn(found) : found, call, about))
     const item = found.all.fixes.find(({ band }) => band === 'known')?.id
     const recorded = record(call, { failure: { problem: found.all.problem, output: failure.output }, item })
     const looked = capture.failed({ ...ran, project }, failure.output, found.all).catch(logError)
@@ -163,12 +180,18 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
   /** Captures what fixed a command that passes. */
   const afterSuccess = async (call: HookCall, ran: CommandRun): Promise<void> => {
     const isOfRun = call.event.hook_event_name === RUN
+    const learned = ways.passed(ran).then((all) => {
+      // An agent has just found it itself.
+      for (const { text } of isOfRun ? all : []) call.say({ text })
+    }, logError)
     const captured = capture.passed(ran).catch(logError)
     const recorded = record(call, { item: captured.then((kept) => kept?.item) })
     const said = captured.then((kept) => {
       if (kept) call.say(isOfRun || kept.item ? kept : { text: `${kept.text} ${ASK_USER}` })
     })
-    await (isOfRun ? Promise.all([said, recorded]) : Promise.race([said, sleep(KEPT_MS_MAX)]))
+    await (isOfRun
+      ? Promise.all([said, learned, recorded])
+      : Promise.race([Promise.all([said, learned]), sleep(KEPT_MS_MAX)]))
   }
 
   /** Answers the output of a background command, which the agent has just read. */
@@ -195,7 +218,7 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
       if (end.exit_code !== undefined) unended.delete(id)
       const ended = { ...call, command, event: { ...call.event, ...end } }
       const ran = end.exit_code === 0 && watchedOf(ended, bareOf(ended))
-      if (ran) capture.stepped({ ...ran, isUnfinished: true })
+      if (ran) stepped({ ...ran, isUnfinished: true })
     }
   }
 

@@ -1,5 +1,5 @@
-import { type CommandRun, environmentOf, isTrivial, placeOfError } from '../agents/capture/index.ts'
-import { joinLines, sha256, TEST_AGENT } from '../common/index.ts'
+import { type CommandRun, environmentOf, isTrivial, placeOfError, wayIn } from '../agents/capture/index.ts'
+import { type ItemId, joinLines, sha256, TEST_AGENT } from '../common/index.ts'
 import { type Answer, type Ask, type Fix, problemOf } from '../engine/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
 import { type Failure, type HookCall, RUN } from './hook-call.ts'
@@ -24,6 +24,9 @@ export interface Found {
   readonly all: Answer
   /** Equal for occurrences of the same error. */
   readonly key: string
+  readonly problem: ReturnType<typeof problemOf>
+  /** The known items that are ways. They are left out of the answers, because `Ways` words them. */
+  readonly ways: readonly ItemId[]
 }
 
 /** Loads the built-in fixes by asking sample questions: a cold node is too slow for a hook's time-out. */
@@ -60,9 +63,28 @@ export async function lookUp(
   const answer = await asking('resolve', asked)
   // The receipt of the first answer has one item, so an agent needs to name none in its report.
   const all = answer.more > 0 ? await askAgain('resolve', { ...asked, limit: KNOWN_MAX }) : answer
+  const problem = problemOf(question)
   // Hashed, because a slice of a string keeps the whole log in memory.
-  const key = sha256(`${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(problemOf(question))}`)
-  return { all, answer, key }
+  const key = sha256(`${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(problem)}`)
+  const ways = all.fixes.filter(wayIn).map(({ id }) => id)
+  return {
+    all: without(all, wayIn),
+    answer: without(answer.fixes.some(wayIn) ? all : answer, wayIn),
+    key,
+    problem,
+    ways,
+  }
+}
+
+const without = (answer: Answer, isLeftOut: (fix: Fix) => unknown): Answer => ({
+  ...answer,
+  fixes: answer.fixes.filter((fix) => !isLeftOut(fix)),
+})
+
+/** What worked here says more than a built-in fix. */
+export function withoutBuiltIn({ all, answer, ...rest }: Found): Found {
+  const isBuiltIn = ({ starter }: Fix): boolean => starter === true
+  return { ...rest, all: without(all, isBuiltIn), answer: without(answer, isBuiltIn) }
 }
 
 /** Counts a failure of the command `about`, and returns the part of its answer that the agent has not seen. */
@@ -82,7 +104,7 @@ export async function countedText(
       : answer
   // A failure that comes again gets the next known fix.
   const next = times > 1 && answer.fixes.every(({ id }) => session.hasSeen(id)) ? all : answer
-  const { shows = [], text } = unseenFixes({ all, answer, key }, session, next)
+  const { shows = [], text } = unseenFixes({ all, answer }, session, next)
   const isStuck = times >= STUCK_AFTER && !session.hasSeen(key)
   return {
     about,
@@ -92,7 +114,11 @@ export async function countedText(
 }
 
 /** Returns the first fix of `next` that the agent has not seen, and those for the other errors of the output. */
-export function unseenFixes({ all, answer }: Found, session: HookSession, next = answer): HookText {
+export function unseenFixes(
+  { all, answer }: Pick<Found, 'all' | 'answer'>,
+  session: HookSession,
+  next = answer,
+): HookText {
   const isSeen = ({ id }: Fix): boolean => session.hasSeen(id)
   const fix = next.fixes.find((one) => !isSeen(one))
   // A note has no commands, so the first fix comes with it.

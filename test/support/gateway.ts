@@ -166,7 +166,13 @@ export function gatewayBench({
     exposed: async () => [],
     otherNodeOf: () => undefined,
     whyCaptureOff: async () => undefined,
-    ways: { briefing: async () => undefined, warning: () => undefined },
+    ways: {
+      briefing: async () => undefined,
+      before: async () => undefined,
+      failed: async () => undefined,
+      passed: async () => [],
+      stepped: () => {},
+    },
     capture: {
       repeats: () => false,
       editing: () => {},

@@ -42,4 +42,5 @@ export {
 } from './shell-line.ts'
 export { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
 export { type PastFix, pastFixes, transcripts } from './transcripts.ts'
-export { Ways } from './ways/ways.ts'
+export { Sightings, WAY_LINES_MAX } from './ways/sightings.ts'
+export { type Advice, wayIn, Ways } from './ways/ways.ts'

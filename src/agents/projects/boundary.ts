@@ -39,6 +39,7 @@ export interface Amendment {
   readonly solution?: Partial<Pick<NonNullable<Item['solution']>, 'action' | 'cause'>>
   readonly text?: string
   readonly origin?: NonNullable<Item['origin']>
+  readonly tags?: string[]
 }
 
 /** A private item, and the shared shape that lacks a part of it. */

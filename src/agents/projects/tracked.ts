@@ -28,7 +28,9 @@ export async function withRepository<Made>(root: string, make: (repository: Repo
     git(root, ['ls-files', '-z']),
   ])
   const [found, paths] = [new Set(words.split('\n')), `/${files.replaceAll('\0', '/\0/')}`]
-  const tracked = new Set(texts.filter((text) => found.has(text) || paths.includes(`/${text}/`)))
+  // A module is named without its extension.
+  const isPath = (text: string): boolean => paths.includes(`/${text}/`) || paths.includes(`/${text}.`)
+  const tracked = new Set(texts.filter((text) => found.has(text) || isPath(text)))
   return make({ root, tracks: (text) => tracked.has(text) })
 }
 

@@ -123,6 +123,7 @@ export function nodePaths(state: StatePaths, name: string) {
     /** Commands that failed and worked in this user's projects, and Git snapshots of those projects' files. */
     history: inDir('history.jsonl'),
     captures: inDir('captures.jsonl'),
+    ways: inDir('ways.jsonl'),
     workspaces: inDir('workspaces'),
     /** The repositories in which the user has worked, and the fixes that wait until one is a team project. */
     projects: inDir('projects.json'),

@@ -435,7 +435,7 @@ test('a command runs in the folder that its arguments name', async (t) => {
 })
 
 test('a session whose start comes twice gets one briefing, and another after a compaction', async (t) => {
-  const ways = { ...gatewayBench().parts.ways, briefing: async () => 'Learned' }
+  const ways = { ...gatewayBench().parts.ways, briefing: async () => ({ text: 'Learned', items: [] }) }
   const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const said: boolean[] = []
@@ -449,8 +449,34 @@ test('a session whose start comes twice gets one briefing, and another after a c
   assert.deepEqual(said, [true, false, true, true])
 })
 
+test('a way is said once, and after a briefing only for its own error', async (t) => {
+  const way = { item: 'k_aaaaaaaaaaaaaaaa' as never, text: 'the way' }
+  const ways = {
+    ...gatewayBench().parts.ways,
+    briefing: async (cwd: string) => (cwd === '/known' ? { text: 'Learned', items: [way.item] } : undefined),
+    before: async () => way,
+    failed: async (_ran: unknown, output: string) => ({ ...way, isSameError: output.includes('same') }),
+  }
+  const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
+  t.after(() => app.close())
+  const saidIn = async (cwd: string): Promise<readonly boolean[]> => {
+    const said: boolean[] = []
+    for (const [name, error] of [
+      ['SessionStart'],
+      ['PreToolUse'],
+      ...['other', 'same', 'same'].map((word) => ['PostToolUseFailure', `Error: the ${word} error`]),
+    ]) {
+      const payload = { hook_event_name: name, session_id: cwd, cwd, tool_input: { command: 'pytest' }, error }
+      said.push((await app.inject({ method: 'POST', url: '/v1/hooks', payload })).body.includes('the way'))
+    }
+    return said
+  }
+  assert.deepEqual(await saidIn('/known'), [false, false, false, true, false])
+  assert.deepEqual(await saidIn('/new'), [false, true, false, false, false])
+})
+
 test('a session that began before the node gets its briefing once, after a command', async (t) => {
-  const ways = { ...gatewayBench().parts.ways, briefing: async () => 'Learned' }
+  const ways = { ...gatewayBench().parts.ways, briefing: async () => ({ text: 'Learned', items: [] }) }
   const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const briefed = async (session: string, names: readonly string[]): Promise<readonly boolean[]> => {
@@ -562,7 +588,7 @@ test('only as much of a saved output is read as can be answered before the hook 
 
 test('a resumed session gets the briefing only if that has changed', async (t) => {
   let briefing = ''
-  const ways = { ...gatewayBench().parts.ways, briefing: async () => briefing }
+  const ways = { ...gatewayBench().parts.ways, briefing: async () => ({ text: briefing, items: [] }) }
   const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const said: boolean[] = []

@@ -1,34 +1,322 @@
-import { mainFolderOf, repositoryOf } from '../../../common/files/index.ts'
+import { statSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { mainFolderOf, projectHere, relativePath, repositoryOf } from '../../../common/files/index.ts'
+import {
+  type Clock,
+  DAY_MS,
+  type ItemId,
+  joinLines,
+  narrowest,
+  orUndefined,
+  RecentMap,
+  shortHash,
+  type Visibility,
+} from '../../../common/index.ts'
+import type { Ask, Fix, ItemView, NewItem } from '../../../engine/index.ts'
+import { type Problem, shortenedOutput } from '../../../resolve/index.ts'
 import { withoutKeys } from '../../../safety/index.ts'
-import { quoted } from '../fix.ts'
-import type { History, PastFailure } from '../history.ts'
-import type { Command } from '../steps.ts'
+import type { Boundary } from '../../projects/index.ts'
+import type { CommandRun } from '../capture.ts'
+import { inAnyClone } from '../steps.ts'
+import { git, namesOf, realFolderOf } from '../workspace.ts'
+import { type Attempt, Attempts } from './attempts.ts'
+import { type Call, callOf } from './call.ts'
+import { FORM_CHARS_MAX, hasFailingForm, isGone, keyOf, type Way } from './difference.ts'
+import type { Sightings } from './sightings.ts'
 
-const BRIEFING_MAX = 4
+/* Learns which form of a command works where another fails, and tells later sessions. Each way is an item. */
 
-/** Tells an agent which form of a command works here. */
+/** The tag of a way's item. Its command is the form that works, and what it avoids is the form that fails. */
+const WAY_TAG = 'way'
+/** Marks a way that a second session has found. Outcomes cannot say it, because those of an item's author count for no one else. */
+const AGREED_TAG = 'agreed'
+
+/** Further sessions report no outcome, because each is a record on every node. */
+const REPORTS_MAX = 5
+const BRIEFING_MAX = 3
+const TEAM_WAYS_MAX = 100
+/** Time for which the ways of a project are not looked up again. Milliseconds. */
+const FRESH_MS = 2_000
+const SESSIONS_MAX = 200
+/** Part of an output that is kept for the item. */
+const OUTPUT_CHARS = 16 * 1024
+/** The shell could not enter the folder, so the command did not start. */
+const BEFORE_START = /^\S* ?(?:line \d+: |\d+: )?cd:/m
+
+interface Parts {
+  readonly ask: Ask
+  readonly boundary: Pick<Boundary, 'amend' | 'report' | 'save' | 'withoutValues'>
+  readonly sightings: Sightings
+  readonly clock: Clock
+  /** The setting `share.visibility`. */
+  readonly visibility: Visibility
+  /** Returns the folders whose settings apply to a failure; undefined unless `capture` is on in all of them. */
+  readonly foldersOf: (ran: CommandRun & { readonly output: string }) => Promise<readonly string[] | undefined>
+}
+
+interface Failure {
+  readonly ran: CommandRun
+  readonly output: string
+  readonly isScratch: boolean
+}
+
+interface Known extends Way {
+  readonly item: ItemId
+  readonly isAgreed: boolean
+  /** Sessions that have found it, as far as this node knows. */
+  readonly sessions: number
+}
+
+/** One line for an agent or a person. */
+export interface Advice {
+  readonly item: ItemId
+  readonly text: string
+  /** The way has ended this very error before. */
+  readonly isSameError?: boolean
+}
+
 export class Ways {
-  readonly #history: History
+  readonly #parts: Parts
+  readonly #attempts = new RecentMap<string, Attempts<Failure>>(SESSIONS_MAX)
+  readonly #known = new RecentMap<string, { readonly at: number; readonly ways: Promise<readonly Known[]> }>(
+    SESSIONS_MAX,
+  )
 
-  constructor(history: History) {
-    this.#history = history
+  constructor(parts: Parts) {
+    this.#parts = parts
   }
 
-  /** Returns a warning if this command failed here before, with the form of it that worked. */
-  warning({ command, cwd }: Command): string | undefined {
-    const past = this.#past(cwd).find((one) => one.command === withoutKeys(command))
-    return past && lineOf(past)
+  /** Returns the agreed ways of a project and of this machine whose failing form mostly fails here. */
+  async briefing(cwd: string): Promise<{ readonly text: string; readonly items: readonly ItemId[] } | undefined> {
+    const root = rootOf(cwd)
+    const ways = (await this.#waysOf(root)).filter((way) => this.#isUsual(root, way))
+    const byForm = Map.groupBy(ways, (way) => keyOf(way).split('\n')[0])
+    const best = [...byForm.values()].flatMap((all) => all.slice(0, 1)).slice(0, BRIEFING_MAX)
+    const text = joinLines('mcp-swarm, from earlier sessions:', ...best.map((way) => `- ${textOf(way)}`))
+    return best.length === 0 ? undefined : { text, items: best.map(({ item }) => item) }
   }
 
-  /** Returns a briefing for a new session. */
-  async briefing(cwd: string): Promise<string | undefined> {
-    return this.#past(cwd).slice(0, BRIEFING_MAX).map(lineOf).join('\n') || undefined
+  /** Returns the agreed way for a command whose form has not passed here lately. */
+  async before(ran: CommandRun): Promise<Advice | undefined> {
+    const root = rootOf(ran.cwd)
+    return adviceOf((await this.#waysFor(root, callIn(ran))).filter((way) => this.#isUsual(root, way, 0)))
   }
 
-  #past(cwd: string): readonly PastFailure[] {
-    return this.#history.of(mainFolderOf(repositoryOf(cwd))).filter(({ instead }) => instead !== undefined)
+  /** Records a failure, and returns the way that ended it before. `known`: the items that are known for its error. */
+  async failed(
+    ran: CommandRun,
+    printed: string,
+    { primary }: Problem,
+    known: readonly ItemId[],
+  ): Promise<Advice | undefined> {
+    const { clock, sightings } = this.#parts
+    const [root, call] = [rootOf(ran.cwd), callIn(ran)]
+    if (!call || !primary || BEFORE_START.test(printed)) return undefined
+    // Copied, because a slice of a string keeps the whole log in memory.
+    const { message, output } = structuredClone({
+      message: primary.message,
+      output: shortenedOutput(printed, primary.message, OUTPUT_CHARS),
+    })
+    const error = shortHash(primary.fingerprints[0] ?? message, 12)
+    const failure = { ran, output, isScratch: isScratch(ran, call) }
+    const attempt = { call, message, error, failure, at: clock.now() }
+    await this.#attemptsOf(ran).failed(attempt, isEditedBefore(ran))
+    for (const way of await this.#waysOf(root)) if (isGone(way, call, message)) this.#drop(root, way)
+    const ways = await this.#waysFor(root, call)
+    const isSame = (way: Known): boolean => known.includes(way.item) || sightings.of(root, way).errors.has(error)
+    const same = adviceOf(ways.filter(isSame))
+    const advice = same ? { ...same, isSameError: true } : adviceOf(ways.filter((way) => this.#isUsual(root, way)))
+    if (ran.mode !== 'off') for (const way of ways) sightings.ended(root, way, false)
+    return advice
+  }
+
+  /** Records a command whose result is unclear. */
+  stepped(ran: CommandRun): void {
+    this.#attemptsOf(ran).ran(ran.command)
+  }
+
+  /** Records a success, and returns the ways that it has shown for the first time. */
+  async passed(ran: CommandRun): Promise<readonly Advice[]> {
+    const [root, call] = [rootOf(ran.cwd), callIn(ran)]
+    const proved = call && this.#attemptsOf(ran).passed(call, isEditedBefore(ran))
+    this.stepped(ran)
+    if (ran.mode !== undefined) return []
+    for (const way of await this.#waysFor(root, call)) this.#parts.sightings.ended(root, way, true)
+    const saved: Advice[] = []
+    for (const found of (await proved) ?? [])
+      if (found.isOfMachine || !found.failure.isScratch) saved.push(...(await this.#keep(root, found)))
+    return saved
+  }
+
+  /** Counts a session for a known way, or saves a new one. */
+  async #keep(
+    root: string,
+    { error, fails, failure, isOfMachine, works }: Way & Attempt<Failure>,
+  ): Promise<readonly Advice[]> {
+    const { boundary, foldersOf, sightings } = this.#parts
+    const { output, ran } = failure
+    const way = { fails, works, isOfMachine }
+    const folders = await foldersOf({ ...ran, output })
+    if (!folders) return []
+    const place = { folders, isKept: ran.isKept }
+    const known = (await this.#waysOf(root)).find((one) => keyOf(one) === keyOf(way))
+    const saved = known ? undefined : await boundary.save(await this.#itemOf(way, failure, place), place)
+    const item = known?.item ?? saved?.id
+    // Someone has deleted this way before.
+    if (!item || saved?.kept) return []
+    const session = shortHash(this.#sessionOf(ran), 12)
+    const isNew = !sightings.of(root, way).sessions.has(session)
+    sightings.add(root, way, { item, session, error })
+    if (isNew && known?.isAgreed === false) await boundary.amend(item, { tags: [WAY_TAG, AGREED_TAG] }, place)
+    if (isNew && (known?.sessions ?? 0) < REPORTS_MAX)
+      await boundary.report({ of: item, result: 'worked', verified: true, agent: ran.agent }, place)
+    this.#known.clear()
+    return saved
+      ? [{ item, text: `mcp-swarm kept that ${textOf(way)} Undo: mcp-swarm knowledge delete ${item}` }]
+      : []
+  }
+
+  async #itemOf(
+    { fails, isOfMachine, works }: Way,
+    { output, ran }: Failure,
+    place: { folders: readonly string[] },
+  ): Promise<NewItem> {
+    // The failing form is no command of the item, so it would leave with its values.
+    const { fields } = await this.#parts.boundary.withoutValues({ commands: [{ run: fails }] }, place, false)
+    const isLocal = isOfMachine || ran.project === undefined || fields.commands[0]?.run !== fails
+    return {
+      kind: 'fix',
+      error: output,
+      action: actionOf({ fails, isOfMachine, works }),
+      commands: [{ run: works }],
+      avoid: [{ tried: fails }],
+      tags: [WAY_TAG],
+      visibility: narrowest([isLocal ? 'private' : 'project', ran.visibility ?? 'swarm', this.#parts.visibility]),
+      project: ran.project,
+      source: 'capture',
+      agent: ran.agent,
+    }
+  }
+
+  #drop(root: string, way: Known): void {
+    this.#parts.sightings.drop(root, way)
+    this.#known.clear()
+  }
+
+  /** Returns whether sessions agree on a way, and its failing form has mostly failed here. */
+  #isUsual(root: string, way: Known, passesMax = 0.5): boolean {
+    const { results } = this.#parts.sightings.of(root, way)
+    return way.isAgreed && results.filter(Boolean).length <= passesMax * Math.max(0, results.length - 1)
+  }
+
+  async #waysFor(root: string, call: Call | undefined): Promise<readonly Known[]> {
+    return call ? (await this.#waysOf(root)).filter((way) => hasFailingForm(way, call)) : []
+  }
+
+  /** Returns the ways of a project and of this machine, the best supported first. */
+  #waysOf(root: string): Promise<readonly Known[]> {
+    const now = this.#parts.clock.now()
+    const last = this.#known.get(root)
+    if (last && now - last.at < FRESH_MS) return last.ways
+    const ways = this.#lookUp(root)
+    this.#known.set(root, { at: now, ways })
+    return ways
+  }
+
+  async #lookUp(root: string): Promise<readonly Known[]> {
+    const { ask, sightings } = this.#parts
+    const own = sightings.all(root).map(async ({ item, way }) => {
+      // A person may have deleted or edited it.
+      const view = item && (await ask('get', item).catch(() => undefined))
+      return view ? knownIn(view, way) : []
+    })
+    const project = await projectHere(root)
+    // The list refuses a tag that no item has.
+    const team =
+      project && (await ask('list', { tag: [WAY_TAG], project, limit: TEAM_WAYS_MAX }).catch(() => undefined))
+    const all = [
+      ...(team ? team.items : []).map((view) => knownIn(view).filter((way) => !way.isOfMachine)),
+      ...(await Promise.all(own)),
+    ].flat()
+    const ways = Map.groupBy(all, keyOf)
+      .values()
+      .flatMap((same) => {
+        const [way] = same
+        if (!way || sightings.of(root, way).isGone) return []
+        // Two machines may have saved one way before they met.
+        const isAgreed = same.some((one) => one.isAgreed || one.author !== way.author)
+        return [{ ...way, isAgreed, sessions: Math.max(way.sessions, sightings.of(root, way).sessions.size) }]
+      })
+    return ways.toArray().toSorted((a, b) => b.sessions - a.sessions)
+  }
+
+  /** The commands of a person on one day count as a session. */
+  #sessionOf({ session }: CommandRun): string {
+    return session ?? String(Math.floor(this.#parts.clock.now() / DAY_MS))
+  }
+
+  #attemptsOf(ran: CommandRun): Attempts<Failure> {
+    const key = `${repositoryOf(ran.cwd)}\n${this.#sessionOf(ran)}`
+    const attempts = this.#attempts.get(key) ?? new Attempts()
+    this.#attempts.set(key, attempts)
+    return attempts
   }
 }
 
-const lineOf = ({ command, instead = '', problem }: PastFailure): string =>
-  `${quoted(command)} failed here before (${problem}); ${quoted(instead)} worked.`
+const actionOf = ({ fails, isOfMachine, works }: Way): string =>
+  `Use \`${works}\` instead of \`${fails}\`${isOfMachine ? ' on this machine' : ', with your arguments'}.`
+
+/** Returns the way that a fix states; undefined for any other fix. */
+export function wayIn({ solution }: Pick<Fix, 'solution'>): Way | undefined {
+  const [fails, works] = [solution?.avoid?.[0]?.tried, solution?.commands?.[0]?.run]
+  if (fails === undefined || works === undefined) return undefined
+  return [true, false]
+    .map((isOfMachine) => ({ fails, works, isOfMachine }))
+    .find((way) => actionOf(way) === solution?.action)
+}
+
+const rootOf = (cwd: string): string => mainFolderOf(repositoryOf(realFolderOf(cwd)))
+
+/** Returns a function that tells whether a file was edited between a time and the start of a command. */
+const isEditedBefore =
+  ({ cwd, startedAt = Infinity }: CommandRun) =>
+  async (since: number): Promise<boolean> => {
+    const root = repositoryOf(cwd)
+    const args = ['-c', 'core.fsmonitor=false', 'ls-files', '-zmo', '--exclude-standard']
+    return namesOf(await git(root, args).catch(() => '')).some((name) => {
+      const at = statSync(resolve(root, name), { throwIfNoEntry: false })?.mtimeMs ?? 0
+      return at > since && at < startedAt
+    })
+  }
+
+/** Returns whether a call runs a script that its session has written. No later session has it. */
+function isScratch({ cwd, sessionSince = Infinity }: CommandRun, { launcher, tool }: Call): boolean {
+  const file = launcher.length > 0 || tool.includes('/') ? orUndefined(() => statSync(resolve(cwd, tool))) : undefined
+  return file?.isFile() === true && file.birthtimeMs > sessionSince
+}
+
+function callIn(ran: CommandRun): Call | undefined {
+  const root = repositoryOf(ran.cwd)
+  return callOf(withoutKeys(inAnyClone(ran, root)), relativePath(root, ran.cwd))
+}
+
+/** Returns the way of an item, if an agent may see it unasked. `own` stands in for a shape that has lost a value. */
+function knownIn(view: ItemView, own?: Way): readonly (Known & { readonly author: string })[] {
+  if (view.newer || !view.trust.confirmed || view.suspicious.length + view.destructive.length > 0) return []
+  const stated = wayIn(view)
+  const isWhole = (form: string): boolean => form.length <= FORM_CHARS_MAX && !/[\n`<]/.test(form)
+  const way = stated && (isWhole(stated.fails) && isWhole(stated.works) ? stated : own)
+  const isAgreed = view.tags?.includes(AGREED_TAG) ?? false
+  return way
+    ? [{ ...way, item: view.id, isAgreed, author: view.writtenBy, sessions: view.trust.evidence.worked }]
+    : []
+}
+
+const textOf = ({ fails, isOfMachine, works }: Way): string =>
+  `\`${works}\` worked ${isOfMachine ? 'on this machine' : 'here'} where \`${fails}\` failed.`
+
+/** A way of the project says more than one of the machine. */
+function adviceOf(ways: readonly Known[]): Advice | undefined {
+  const way = ways.find(({ isOfMachine }) => !isOfMachine) ?? ways[0]
+  return way && { item: way.item, text: `mcp-swarm: ${textOf(way)}` }
+}
