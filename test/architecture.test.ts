@@ -205,8 +205,8 @@ const modules: Readonly<Record<string, Rules>> = {
   },
   'agents/clients': { may: ['common', 'common/files'], packages: ['better-sqlite3'] },
   'agents/capture': {
-    may: ['agents/clients', 'common', 'common/files', 'engine', 'resolve', 'safety'],
-    packages: ['smol-toml', 'yaml'],
+    may: ['agents/clients', 'agents/projects', 'common', 'common/files', 'engine', 'resolve', 'safety'],
+    packages: ['smol-toml', 'unbash', 'yaml'],
   },
   'agents/folders': { may: ['agents/clients', 'common', 'common/files', 'safety'], packages: ['zod'] },
   'agents/origin': { may: ['common', 'common/files', 'engine', 'safety'], packages: ['unbash', 'zod'] },

@@ -355,7 +355,7 @@ export const COMMANDS = [
   ),
   sub(
     'knowledge publish <id>',
-    'make a private or project item visible to the whole swarm',
+    'show an item to the whole swarm, or limit it to this project',
     'knowledge.knowledgePublish',
     { '--project': 'offer it only in clones of this project; moves an item of another project here' },
   ),

@@ -48,11 +48,9 @@ $ mcp-swarm explain build.log`,
 
 The exit code is 126 if the command cannot be executed, 127 if it is not found, 128 plus the signal's number after a signal. On Linux the command runs in a pseudo-terminal, unless it is started with &. Ctrl-Z and fg work there; bg needs --no-pty. The command does not inherit descriptor 3, which make uses for parallel jobs. It gets your environment unchanged; NODE_OPTIONS applies only to it.
 
-A saved fix has the commands that succeeded in between, edited files, an added option that configures the build (--features, -tags), or a runner before the command (uv run, bundle exec). Nothing is saved if the cause is unclear. This needs git; set capture to ask or off to change it.
+A server or watcher gets the known fix of each error once, while it runs.
 
-In a team project (see "project"), commands, plain settings and the dependencies in build files are shared, without the output and the values. Elsewhere the fix stays on this machine. Of other edits, up to 30 lines, the team gets only the files and, after a push, the commit. Ignored files, logs and the settings of editors and agents do not count as edits.
-
-Each project keeps 50 captured edits of source code; older ones are deleted unless they helped again, or were edited or published.
+A saved fix has the commands and edits in between; "captures" says why one was not saved. This needs git; set capture to ask or off to change it. A team project (see "project") shares commands, plain settings and dependencies, without the output and the values. Of other edits, the team gets only the files and, after a push, the commit.
 $ mcp-swarm run -- npm test
 …the output of npm test…
 

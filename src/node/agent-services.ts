@@ -56,6 +56,7 @@ export async function openAgentServices(
     sightings: new Sightings(await journal(paths.ways, WAY_LINES_MAX, 'the forms of commands that work')),
     visibility: config.share.visibility,
     foldersOf: foldersIfCaptured,
+    ended: (ran, item) => capture.endedByWay(ran, item),
   })
   const environments = 'the environments of commands'
   const runs = new Runs(clock, await journal(paths.runs, RUN_LINES_MAX, environments))

@@ -162,17 +162,20 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
     if (failure.output === '') return ran ? record(call, { failure: { problem: null, output: '' } }) : undefined
     if (!ran)
       return say(await countedText(parts, await lookUp(parts, call, failure), { ...call, place: undefined }, about))
+    const endedAt = clock.now()
     // Only `run` names the project; agents send their folder.
     const project = event.project ?? (await projectHere(ran.cwd))
     const found = await lookUp(parts, call, failure, { ...ran, project })
     // A command that began before an error is not a step of its fix.
     if (found.answer.problem && !session.failures.get(found.key)) session.unended.clear()
-    const way = await ways.failed({ ...ran, project }, failure.output, found.problem, found.ways).catch(logError)
+    const way = await ways
+      .failed({ ...ran, endedAt, project }, failure.output, found.problem, found.ways)
+      .catch(logError)
     sayWay(call, way, ran)
     say(await countedText(parts, way ? withoutBuiltIn(found) : found, call, about))
     const item = found.all.fixes.find(({ band }) => band === 'known')?.id
     const recorded = record(call, { failure: { problem: found.all.problem, output: failure.output }, item })
-    const looked = capture.failed({ ...ran, project }, failure.output, found.all).catch(logError)
+    const looked = capture.failed({ ...ran, endedAt, project }, failure.output, found.all).catch(logError)
     if (event.hook_event_name === RUN) await Promise.all([looked, recorded])
     return { recorded: looked }
   }
@@ -187,7 +190,7 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
     const captured = capture.passed(ran).catch(logError)
     const recorded = record(call, { item: captured.then((kept) => kept?.item) })
     const said = captured.then((kept) => {
-      if (kept) call.say(isOfRun || kept.item ? kept : { text: `${kept.text} ${ASK_USER}` })
+      if (kept) call.say(isOfRun || !kept.draft ? kept : { text: `${kept.text} ${ASK_USER}` })
     })
     await (isOfRun
       ? Promise.all([said, learned, recorded])

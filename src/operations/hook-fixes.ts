@@ -1,5 +1,5 @@
 import { type CommandRun, environmentOf, isTrivial, placeOfError, wayIn } from '../agents/capture/index.ts'
-import { type ItemId, joinLines, sha256, TEST_AGENT } from '../common/index.ts'
+import { joinLines, sha256, TEST_AGENT } from '../common/index.ts'
 import { type Answer, type Ask, type Fix, problemOf } from '../engine/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
 import { type Failure, type HookCall, RUN } from './hook-call.ts'
@@ -26,7 +26,7 @@ export interface Found {
   readonly key: string
   readonly problem: ReturnType<typeof problemOf>
   /** The known items that are ways. They are left out of the answers, because `Ways` words them. */
-  readonly ways: readonly ItemId[]
+  readonly ways: readonly Fix[]
 }
 
 /** Loads the built-in fixes by asking sample questions: a cold node is too slow for a hook's time-out. */
@@ -66,7 +66,7 @@ export async function lookUp(
   const problem = problemOf(question)
   // Hashed, because a slice of a string keeps the whole log in memory.
   const key = sha256(`${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(problem)}`)
-  const ways = all.fixes.filter(wayIn).map(({ id }) => id)
+  const ways = all.fixes.filter(wayIn)
   return {
     all: without(all, wayIn),
     answer: without(answer.fixes.some(wayIn) ? all : answer, wayIn),

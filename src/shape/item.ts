@@ -1,4 +1,4 @@
-import { firstChars, lastChars } from '../common/index.ts'
+import { firstChars, lastChars, WAY_TAG } from '../common/index.ts'
 import { understand } from '../resolve/index.ts'
 import { shapeOfCommand } from './command.ts'
 import { type ErrorShape, shapeOfError } from './error.ts'
@@ -12,6 +12,8 @@ export interface Shapeable {
   readonly error?: string | undefined
   readonly commands?: readonly { readonly run: string }[] | undefined
   readonly verify?: string | { readonly run: string } | undefined
+  readonly tags?: readonly string[] | undefined
+  readonly avoid?: readonly { readonly tried: string }[] | undefined
   readonly patch?: string | undefined
   readonly origin?: Origin | undefined
 }
@@ -49,7 +51,9 @@ export function shapeOfItem<Item extends Shapeable>(
   const error = output === undefined ? undefined : shapeOfError(understand({ text: output }), filter)
   const item = given.origin ? { ...given, origin: shapeOfOrigin(given.origin, filter) } : given
   const { commands = [], verify } = item
-  const lines = [...commands, verify ?? ''].map((one) => (typeof one === 'string' ? one : one.run))
+  // What a way avoids is a command too.
+  const avoided = item.tags?.includes(WAY_TAG) ? (item.avoid ?? []).map(({ tried }) => tried) : []
+  const lines = [...commands, ...avoided, verify ?? ''].map((one) => (typeof one === 'string' ? one : one.run))
   const shapes = new Map(lines.map((line) => [line, shapeOfCommand(line, filter)]))
   const [prose, allowed] = [JSON.stringify(item).toLowerCase(), [error?.sample, ...shapes.values()].join('\n')]
   const repeated = valuesIn(failures).filter((value) =>

@@ -250,6 +250,14 @@ export class Capture {
     this.#failures.stepped(line, this.#ended(ran))
   }
 
+  /** Closes the errors of a command that has passed in another form. */
+  endedByWay(ran: CommandRun, item: ItemId): void {
+    using _snapshots = this.#holdSnapshots()
+    const failures = this.#failures.all(withoutLinks(ran))
+    for (const { id } of failures) this.#parts.log.update(id, 'way', item)
+    this.#failures.drop((one) => failures.includes(one), 'way')
+  }
+
   /** Records a success. Returns what to say about the fix, if anything. */
   async passed(given: CommandRun): Promise<Captured | undefined> {
     using _snapshots = this.#holdSnapshots()

@@ -10,8 +10,6 @@ export interface PastFailure {
   readonly problem: string
   /** Milliseconds since 1970. */
   readonly at: number
-  /** The form of the command that worked, in entries of earlier releases. */
-  readonly instead?: string
   readonly item?: ItemId
   /** Time between the failure and the success of the command, for verified fixes. Milliseconds. */
   readonly took?: number
@@ -30,11 +28,6 @@ export class History {
   constructor(journal: Journal) {
     this.#journal = journal
     for (const line of journal.lines) this.#take(line)
-  }
-
-  /** Returns the entries of a project, newest first. */
-  of(root: string): readonly PastFailure[] {
-    return this.#past.filter((one) => one.root === root).reverse()
   }
 
   /** Returns how long verified repairs took since a moment, with a known fix and without one. Milliseconds. */

@@ -41,6 +41,7 @@ export {
   placeOfError,
 } from './shell-line.ts'
 export { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
-export { type PastFix, pastFixes, transcripts } from './transcripts.ts'
+export { type PastFix, pastFixes, type PastWay, pastWays, transcripts } from './transcripts.ts'
 export { Sightings, WAY_LINES_MAX } from './ways/sightings.ts'
-export { type Advice, wayIn, Ways } from './ways/ways.ts'
+export { AGREED_TAG, fixOfWay, wayIn } from './ways/item.ts'
+export { type Advice, Ways } from './ways/ways.ts'

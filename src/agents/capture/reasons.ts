@@ -15,6 +15,7 @@ const REASONS = {
   unseen: 'Something changed that a patch cannot show, such as an ignored file, a file mode or a variable.',
   large: 'Too much changed: a fix has at most 3 commands, 10 files and 100 lines.',
   slow: 'The project could not be read: Git is missing or too slow, or over 256 MiB are neither committed nor ignored.',
+  way: 'Another form of the command worked, and is saved as the way that works.',
   known: 'A known fix may be the same one. It gets an outcome only if it is the only change.',
   off: 'Capture is off in a folder that the command or its fix touches.',
   deleted: 'Someone has deleted this fix before. To save it anyway, use `mcp-swarm share`.',

@@ -9,6 +9,9 @@ import { type Attempt, Failures } from './failures.ts'
 import { exitCodeIn, isUnfinished, leavesSandbox, looksFailed, NOT_STARTED, withoutWrapping } from './hook-forms.ts'
 import { type BareCommand, bareCommand, endByOutput, isLooking, isUpToDate, mentionsFailure } from './shell-line.ts'
 import { type Command, isEditing } from './steps.ts'
+import { Attempts, errorIn } from './ways/attempts.ts'
+import { callIn } from './ways/call.ts'
+import type { Way } from './ways/difference.ts'
 import { type FileChange, isSource } from './workspace.ts'
 
 /* Finds fixes in the past sessions of the coding agents on this machine. */
@@ -100,6 +103,37 @@ const PAUSE_MS_MAX = 8 * HOUR_MS
 const UPGRADES = / up(?:grade|date)\b| -U\b|\w(?:@|==)(?:[\^v]?\d|latest)/
 /** Time between two events. A session has no times for its edits, so the order of events stands in for all times. */
 const TICK_MS = 100
+
+/** A past failure, and another form of its command that worked. */
+export interface PastWay extends Pick<PastFix, 'failure'> {
+  readonly way: Way
+}
+
+/** Finds ways in the events of one session. */
+export async function pastWays(events: readonly Event[]): Promise<readonly PastWay[]> {
+  const attempts = new Attempts<PastWay['failure']>()
+  const found: PastWay[] = []
+  let editedAt = -1
+  const isEditedSince = async (at: number): Promise<boolean> => editedAt > at
+  for (const [at, event] of events.entries()) {
+    if (!('command' in event)) editedAt = at
+    if (!('command' in event) || isLooking(event.command)) continue
+    const bare = bareCommand(event)
+    const [call, end] = [callIn(bare), endOf(event, bare)]
+    if (end !== 'failed') {
+      const ways = end === 'passed' && call ? await attempts.passed(call, isEditedSince) : []
+      found.push(
+        ...ways.map(({ fails, failure, isOfMachine, works }) => ({ failure, way: { fails, works, isOfMachine } })),
+      )
+      attempts.ran(bare.command)
+      continue
+    }
+    const error = call && errorIn(event.output, understand({ text: event.output, exitCode: 1 }))
+    if (error)
+      await attempts.failed({ ...error, call, at, failure: { ...bare, output: event.output } }, isEditedSince)
+  }
+  return found
+}
 
 /** Finds fixes in the events of one session. Its record of edits takes the place of snapshots. */
 export function pastFixes(events: readonly Event[]): readonly PastFix[] {

@@ -1,16 +1,21 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import {
+  AGREED_TAG,
   causeInWords,
   fixOf,
+  fixOfWay,
   foldersOf,
   gitFixes,
   isOtherFix,
   narrowestIn,
   type PastFix,
   pastFixes,
+  type PastWay,
+  pastWays,
   subfoldersOf,
   transcripts,
+  wayIn,
 } from '../../agents/capture/index.ts'
 import {
   projectHere,
@@ -19,7 +24,7 @@ import {
   unfinished,
   withoutOwnSecrets,
 } from '../../common/files/index.ts'
-import { asSwarmError, firstChars, FIXES_MAX, LEARN_AGENT, messageOf, oneLine } from '../../common/index.ts'
+import { asSwarmError, firstChars, FIXES_MAX, LEARN_AGENT, messageOf, oneLine, WAY_TAG } from '../../common/index.ts'
 import type { Fix } from '../../engine/index.ts'
 import { modeOf } from '../../node/index.ts'
 import { firstLine } from '../../render/index.ts'
@@ -34,7 +39,9 @@ interface LearnedFix {
   readonly problem: string
   /** A folder of each project in which it was found, by the project. */
   readonly folders: Map<string | undefined, string>
-  readonly fix: ReturnType<typeof fixOf>
+  fix: ReturnType<typeof fixOf> | ReturnType<typeof fixOfWay>
+  /** The session in which it was first found. */
+  readonly session: number
   readonly words: string
   /** Why it stays on this machine; empty if it is shared. */
   readonly whyPrivate: string
@@ -45,14 +52,18 @@ const PATCHES = 'changes of source code, which stay on this machine:'
 const DELETED =
   'from folders that no longer exist, kept private; to share one later: mcp-swarm knowledge publish <id>'
 const KEPT = 'from folders with `questions: local`, which stay on this machine:'
+const MACHINE = 'about the programs of this machine, which stay here:'
 /** Most fixes are patches. The few that colleagues get are listed first. */
-const ORDER = ['', KEPT, DELETED, PATCHES]
+const ORDER = ['', MACHINE, KEPT, DELETED, PATCHES]
 
 /** Yields the fixes in past agent sessions and in this project's Git history. */
-async function* allPast(): AsyncGenerator<PastFix & { readonly agent: string }> {
-  for (const { agent, events } of transcripts(process.env['HOME'] || homedir(), process.env))
-    for (const one of pastFixes(events)) yield { ...one, agent }
-  for (const one of await gitFixes(process.cwd())) yield { ...one, agent: 'git history' }
+async function* allPast(): AsyncGenerator<(PastFix | PastWay) & Pick<LearnedFix, 'agent' | 'session'>> {
+  let session = 0
+  for (const { agent, events } of transcripts(process.env['HOME'] || homedir(), process.env)) {
+    session += 1
+    for (const one of [...pastFixes(events), ...(await pastWays(events))]) yield { ...one, agent, session }
+  }
+  for (const one of await gitFixes(process.cwd())) yield { ...one, agent: 'git history', session: 0 }
 }
 
 /** Returns a function that reads each folder once. */
@@ -62,7 +73,9 @@ function cached<Result>(read: (folder: string) => Result): (folder: string) => R
 }
 
 /** Returns whether a known fix may be this one. A note is no fix, and a built-in fix does not know the project's settings. */
-function covers({ solution, starter }: Fix, cause: PastFix['cause']): boolean {
+function covers({ solution, starter }: Fix, past: PastFix | PastWay): boolean {
+  if ('way' in past) return wayIn({ solution })?.works === past.way.works
+  const { cause } = past
   if (!solution || (starter && cause.lines.length > 0)) return false
   const commands = solution.commands?.map(({ run }) => run) ?? []
   return !isOtherFix(cause, { action: solution.action, commands, hasEdit: true })
@@ -74,14 +87,15 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
   const unknown = new Map<string, LearnedFix>()
   const [projectOf, modeIn, subfoldersIn] = [cached(projectHere), cached(modeOf), cached(subfoldersOf)]
   const skipped = new Set<string>()
-  for await (const { agent, cause, failure } of allPast()) {
+  for await (const past of allPast()) {
+    const { agent, failure, session } = past
     const { command, cwd, output } = failure
     const root = repositoryOf(cwd)
     const subfolders = await subfoldersIn(root).catch(
       (error: unknown) => void skipped.add(`${cwd}: ${messageOf(error)}`),
     )
     if (!subfolders) continue
-    const folders = foldersOf(failure, { root, subfolders }, cause)
+    const folders = foldersOf(failure, { root, subfolders }, 'way' in past ? {} : past.cause)
     const off = folders[(await Promise.all(folders.map(modeIn))).indexOf('off')]
     if (off !== undefined) {
       skipped.add(`${off}: capture is off there, or its settings are not valid`)
@@ -94,21 +108,31 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
       body: withoutOwnSecrets(body, cwd).value,
       headers: placeHeaders(cwd),
     })
-    const words = causeInWords(cause)
+    const words = 'way' in past ? `\`${past.way.works}\` instead of \`${past.way.fails}\`` : causeInWords(past.cause)
     // A failure that occurs in several sessions is listed once.
-    const key = `${problem?.message}\n${words}`
+    const key = 'way' in past ? `${past.way.isOfMachine || project}\n${words}` : `${problem?.message}\n${words}`
     if (problem === null) continue
     seen.add(key)
     // A fix for everyone would reveal an error that a user has kept private.
-    if (narrowestIn(shown) || shown.some((fix) => covers(fix, cause))) continue
+    if (('cause' in past && narrowestIn(shown)) || shown.some((fix) => covers(fix, past))) continue
     const isKept = projectSettingsOf(folders).keptBy !== undefined
-    const fix = fixOf(cause, failure)
-    const whyPrivate = fix.patch !== undefined ? PATCHES : isKept ? KEPT : existsSync(cwd) ? '' : DELETED
+    const fix = 'way' in past ? fixOfWay(past.way, output, project) : fixOf(past.cause, failure)
+    const whyPrivate =
+      'patch' in fix
+        ? PATCHES
+        : 'way' in past && past.way.isOfMachine
+          ? MACHINE
+          : isKept
+            ? KEPT
+            : existsSync(cwd)
+              ? ''
+              : DELETED
     const earlier = unknown.get(key)
     if (earlier && whyPrivate === DELETED) continue
-    const first = { agent, command, problem: problem.message, folders: new Map(), fix, words, whyPrivate }
+    const first = { agent, command, problem: problem.message, folders: new Map(), fix, session, words, whyPrivate }
     const one = earlier && earlier.whyPrivate !== DELETED ? earlier : first
-    one.folders.set(project, cwd)
+    if ('tags' in one.fix && one.session !== session) one.fix = { ...one.fix, tags: [WAY_TAG, AGREED_TAG] }
+    if (one.whyPrivate !== MACHINE || one.folders.size === 0) one.folders.set(project, cwd)
     unknown.set(key, one)
   }
   const found = [...unknown.values()].toSorted((a, b) => ORDER.indexOf(a.whyPrivate) - ORDER.indexOf(b.whyPrivate))

@@ -1,3 +1,5 @@
+import { shortHash } from '../../../common/index.ts'
+import type { Problem } from '../../../resolve/index.ts'
 import { riskOf } from '../../../safety/index.ts'
 import type { Call } from './call.ts'
 import { keyOf, type Way, wayBetween } from './difference.ts'
@@ -28,6 +30,18 @@ interface Open<Failure> extends Attempt<Failure> {
 const OPEN_MAX = 12
 /** Commands that only try something out. */
 const PROBES = /\s(?:-[ceV]|--(?:version|help)|list|show)(?!\S)/
+
+/** The shell could not enter the folder, so the command did not start. */
+const BEFORE_START = /^\S* ?(?:line \d+: |\d+: )?cd:/m
+
+/** Returns the error of a call; undefined if the output has none of its own. */
+export function errorIn(
+  output: string,
+  { primary }: Problem,
+): Pick<Attempt<unknown>, 'error' | 'message'> | undefined {
+  if (!primary || BEFORE_START.test(output)) return undefined
+  return { message: primary.message, error: shortHash(primary.fingerprints[0] ?? primary.message, 12) }
+}
 
 /** Returns whether files were edited after a time. */
 type IsEditedSince = (at: number) => Promise<boolean>

@@ -1,7 +1,10 @@
 import { basename } from 'node:path/posix'
 import { type Command as Simple, parse, type SyntaxNode } from 'unbash'
+import { relativePath, repositoryOf } from '../../../common/files/index.ts'
 import { anyOf } from '../../../common/index.ts'
+import { withoutKeys } from '../../../safety/index.ts'
 import { isTrivial } from '../shell-line.ts'
+import { type Command, inAnyClone } from '../steps.ts'
 
 /* Reads a shell line as one call of a tool: where and how it is started, and what it works on. */
 
@@ -79,6 +82,12 @@ export function callOf(line: string, from?: string): Call | undefined {
   const length = launcherLength(words)
   const [tool = '', ...args] = words.slice(length)
   return { folder, variables, launcher: [...prelude, ...words.slice(0, length)], tool, args }
+}
+
+/** Returns the call of a command, without secrets and with paths that hold in any clone. */
+export function callIn(ran: Command): Call | undefined {
+  const root = repositoryOf(ran.cwd)
+  return callOf(withoutKeys(inAnyClone(ran, root)), relativePath(root, ran.cwd))
 }
 
 const assignmentIn = (word: string): readonly string[] => ASSIGNMENT.exec(word) ?? []

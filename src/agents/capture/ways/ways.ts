@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { mainFolderOf, projectHere, relativePath, repositoryOf } from '../../../common/files/index.ts'
+import { mainFolderOf, projectHere, repositoryOf } from '../../../common/files/index.ts'
 import {
   type Clock,
   DAY_MS,
@@ -11,43 +11,38 @@ import {
   RecentMap,
   shortHash,
   type Visibility,
+  WAY_TAG,
 } from '../../../common/index.ts'
-import type { Ask, Fix, ItemView, NewItem } from '../../../engine/index.ts'
+import type { Ask, Fix, ItemView } from '../../../engine/index.ts'
 import { type Problem, shortenedOutput } from '../../../resolve/index.ts'
-import { withoutKeys } from '../../../safety/index.ts'
 import type { Boundary } from '../../projects/index.ts'
 import type { CommandRun } from '../capture.ts'
-import { inAnyClone } from '../steps.ts'
 import { git, namesOf, realFolderOf } from '../workspace.ts'
-import { type Attempt, Attempts } from './attempts.ts'
-import { type Call, callOf } from './call.ts'
+import { type Attempt, Attempts, errorIn } from './attempts.ts'
+import { type Call, callIn } from './call.ts'
 import { FORM_CHARS_MAX, hasFailingForm, isGone, keyOf, type Way } from './difference.ts'
+import { AGREED_TAG, fixOfWay, wayIn } from './item.ts'
 import type { Sightings } from './sightings.ts'
 
 /* Learns which form of a command works where another fails, and tells later sessions. Each way is an item. */
 
-/** The tag of a way's item. Its command is the form that works, and what it avoids is the form that fails. */
-const WAY_TAG = 'way'
-/** Marks a way that a second session has found. Outcomes cannot say it, because those of an item's author count for no one else. */
-const AGREED_TAG = 'agreed'
-
 /** Further sessions report no outcome, because each is a record on every node. */
 const REPORTS_MAX = 5
 const BRIEFING_MAX = 3
-const TEAM_WAYS_MAX = 100
+const LISTED_MAX = 100
 /** Time for which the ways of a project are not looked up again. Milliseconds. */
 const FRESH_MS = 2_000
 const SESSIONS_MAX = 200
 /** Part of an output that is kept for the item. */
 const OUTPUT_CHARS = 16 * 1024
-/** The shell could not enter the folder, so the command did not start. */
-const BEFORE_START = /^\S* ?(?:line \d+: |\d+: )?cd:/m
 
 interface Parts {
   readonly ask: Ask
-  readonly boundary: Pick<Boundary, 'amend' | 'report' | 'save' | 'withoutValues'>
+  readonly boundary: Pick<Boundary, 'amend' | 'report' | 'save'>
   readonly sightings: Sightings
   readonly clock: Clock
+  /** Called when a way has ended the failure of a command. */
+  readonly ended: (ran: CommandRun, item: ItemId) => void
   /** The setting `share.visibility`. */
   readonly visibility: Visibility
   /** Returns the folders whose settings apply to a failure; undefined unless `capture` is on in all of them. */
@@ -102,29 +97,33 @@ export class Ways {
     return adviceOf((await this.#waysFor(root, callIn(ran))).filter((way) => this.#isUsual(root, way, 0)))
   }
 
-  /** Records a failure, and returns the way that ended it before. `known`: the items that are known for its error. */
+  /** Records a failure, and returns the way that ended it before. `known`: the fixes that are known for its error. */
   async failed(
     ran: CommandRun,
     printed: string,
-    { primary }: Problem,
-    known: readonly ItemId[],
+    problem: Problem,
+    known: readonly Fix[],
   ): Promise<Advice | undefined> {
     const { clock, sightings } = this.#parts
     const [root, call] = [rootOf(ran.cwd), callIn(ran)]
-    if (!call || !primary || BEFORE_START.test(printed)) return undefined
+    const read = errorIn(printed, problem)
+    if (!call || !read) return undefined
     // Copied, because a slice of a string keeps the whole log in memory.
-    const { message, output } = structuredClone({
-      message: primary.message,
-      output: shortenedOutput(printed, primary.message, OUTPUT_CHARS),
+    const { error, message, output } = structuredClone({
+      ...read,
+      output: shortenedOutput(printed, read.message, OUTPUT_CHARS),
     })
-    const error = shortHash(primary.fingerprints[0] ?? message, 12)
     const failure = { ran, output, isScratch: isScratch(ran, call) }
-    const attempt = { call, message, error, failure, at: clock.now() }
+    const attempt = { call, message, error, failure, at: ran.endedAt ?? clock.now() }
     await this.#attemptsOf(ran).failed(attempt, isEditedBefore(ran))
     for (const way of await this.#waysOf(root)) if (isGone(way, call, message)) this.#drop(root, way)
     const ways = await this.#waysFor(root, call)
-    const isSame = (way: Known): boolean => known.includes(way.item) || sightings.of(root, way).errors.has(error)
-    const same = adviceOf(ways.filter(isSame))
+    const stated = known.flatMap((fix) => {
+      const way = fix.suspicious.length + fix.destructive.length === 0 && wayIn(fix)
+      return way && isWhole(way) && hasFailingForm(way, call) ? [{ ...way, item: fix.id }] : []
+    })
+    const seen = ways.filter((way) => sightings.of(root, way).errors.has(error))
+    const same = adviceOf([...seen, ...stated].filter((way) => !sightings.of(root, way).isGone))
     const advice = same ? { ...same, isSameError: true } : adviceOf(ways.filter((way) => this.#isUsual(root, way)))
     if (ran.mode !== 'off') for (const way of ways) sightings.ended(root, way, false)
     return advice
@@ -143,8 +142,7 @@ export class Ways {
     if (ran.mode !== undefined) return []
     for (const way of await this.#waysFor(root, call)) this.#parts.sightings.ended(root, way, true)
     const saved: Advice[] = []
-    for (const found of (await proved) ?? [])
-      if (found.isOfMachine || !found.failure.isScratch) saved.push(...(await this.#keep(root, found)))
+    for (const found of (await proved) ?? []) if (isProof(found, ran)) saved.push(...(await this.#keep(root, found)))
     return saved
   }
 
@@ -160,13 +158,17 @@ export class Ways {
     if (!folders) return []
     const place = { folders, isKept: ran.isKept }
     const known = (await this.#waysOf(root)).find((one) => keyOf(one) === keyOf(way))
-    const saved = known ? undefined : await boundary.save(await this.#itemOf(way, failure, place), place)
+    const fix = fixOfWay(way, output, ran.project)
+    const visibility = narrowest([fix.visibility, ran.visibility ?? 'swarm', this.#parts.visibility])
+    const about = { visibility, project: ran.project, agent: ran.agent, source: 'capture' } as const
+    const saved = known ? undefined : await boundary.save({ ...fix, ...about }, place)
     const item = known?.item ?? saved?.id
     // Someone has deleted this way before.
     if (!item || saved?.kept) return []
     const session = shortHash(this.#sessionOf(ran), 12)
     const isNew = !sightings.of(root, way).sessions.has(session)
     sightings.add(root, way, { item, session, error })
+    this.#parts.ended(ran, item)
     if (isNew && known?.isAgreed === false) await boundary.amend(item, { tags: [WAY_TAG, AGREED_TAG] }, place)
     if (isNew && (known?.sessions ?? 0) < REPORTS_MAX)
       await boundary.report({ of: item, result: 'worked', verified: true, agent: ran.agent }, place)
@@ -174,28 +176,6 @@ export class Ways {
     return saved
       ? [{ item, text: `mcp-swarm kept that ${textOf(way)} Undo: mcp-swarm knowledge delete ${item}` }]
       : []
-  }
-
-  async #itemOf(
-    { fails, isOfMachine, works }: Way,
-    { output, ran }: Failure,
-    place: { folders: readonly string[] },
-  ): Promise<NewItem> {
-    // The failing form is no command of the item, so it would leave with its values.
-    const { fields } = await this.#parts.boundary.withoutValues({ commands: [{ run: fails }] }, place, false)
-    const isLocal = isOfMachine || ran.project === undefined || fields.commands[0]?.run !== fails
-    return {
-      kind: 'fix',
-      error: output,
-      action: actionOf({ fails, isOfMachine, works }),
-      commands: [{ run: works }],
-      avoid: [{ tried: fails }],
-      tags: [WAY_TAG],
-      visibility: narrowest([isLocal ? 'private' : 'project', ran.visibility ?? 'swarm', this.#parts.visibility]),
-      project: ran.project,
-      source: 'capture',
-      agent: ran.agent,
-    }
   }
 
   #drop(root: string, way: Known): void {
@@ -230,14 +210,14 @@ export class Ways {
       const view = item && (await ask('get', item).catch(() => undefined))
       return view ? knownIn(view, way) : []
     })
-    const project = await projectHere(root)
-    // The list refuses a tag that no item has.
-    const team =
-      project && (await ask('list', { tag: [WAY_TAG], project, limit: TEAM_WAYS_MAX }).catch(() => undefined))
-    const all = [
-      ...(team ? team.items : []).map((view) => knownIn(view).filter((way) => !way.isOfMachine)),
-      ...(await Promise.all(own)),
-    ].flat()
+    const listed = async (filter: { project: string } | { visibility: 'private' }) => {
+      // The list refuses a tag that no item has.
+      const page = await ask('list', { tag: [WAY_TAG], limit: LISTED_MAX, ...filter }).catch(() => undefined)
+      const ways = page?.items.flatMap((view) => knownIn(view)) ?? []
+      return ways.filter(({ isOfMachine }) => isOfMachine === 'visibility' in filter)
+    }
+    const team = projectHere(root).then((project) => (project === undefined ? [] : listed({ project })))
+    const all = (await Promise.all([team, listed({ visibility: 'private' }), ...own])).flat()
     const ways = Map.groupBy(all, keyOf)
       .values()
       .flatMap((same) => {
@@ -263,18 +243,6 @@ export class Ways {
   }
 }
 
-const actionOf = ({ fails, isOfMachine, works }: Way): string =>
-  `Use \`${works}\` instead of \`${fails}\`${isOfMachine ? ' on this machine' : ', with your arguments'}.`
-
-/** Returns the way that a fix states; undefined for any other fix. */
-export function wayIn({ solution }: Pick<Fix, 'solution'>): Way | undefined {
-  const [fails, works] = [solution?.avoid?.[0]?.tried, solution?.commands?.[0]?.run]
-  if (fails === undefined || works === undefined) return undefined
-  return [true, false]
-    .map((isOfMachine) => ({ fails, works, isOfMachine }))
-    .find((way) => actionOf(way) === solution?.action)
-}
-
 const rootOf = (cwd: string): string => mainFolderOf(repositoryOf(realFolderOf(cwd)))
 
 /** Returns a function that tells whether a file was edited between a time and the start of a command. */
@@ -289,34 +257,36 @@ const isEditedBefore =
     })
   }
 
+/** An agent's sandbox may have made the difference, and only a way of the machine outlasts a scratch script. */
+const isProof = ({ failure, isOfMachine }: Way & Attempt<Failure>, passed: CommandRun): boolean =>
+  passed.isUnsandboxed === failure.ran.isUnsandboxed && (isOfMachine || !failure.isScratch)
+
 /** Returns whether a call runs a script that its session has written. No later session has it. */
 function isScratch({ cwd, sessionSince = Infinity }: CommandRun, { launcher, tool }: Call): boolean {
   const file = launcher.length > 0 || tool.includes('/') ? orUndefined(() => statSync(resolve(cwd, tool))) : undefined
   return file?.isFile() === true && file.birthtimeMs > sessionSince
 }
 
-function callIn(ran: CommandRun): Call | undefined {
-  const root = repositoryOf(ran.cwd)
-  return callOf(withoutKeys(inAnyClone(ran, root)), relativePath(root, ran.cwd))
-}
-
 /** Returns the way of an item, if an agent may see it unasked. `own` stands in for a shape that has lost a value. */
 function knownIn(view: ItemView, own?: Way): readonly (Known & { readonly author: string })[] {
   if (view.newer || !view.trust.confirmed || view.suspicious.length + view.destructive.length > 0) return []
   const stated = wayIn(view)
-  const isWhole = (form: string): boolean => form.length <= FORM_CHARS_MAX && !/[\n`<]/.test(form)
-  const way = stated && (isWhole(stated.fails) && isWhole(stated.works) ? stated : own)
+  const way = stated && (isWhole(stated) ? stated : own)
   const isAgreed = view.tags?.includes(AGREED_TAG) ?? false
   return way
     ? [{ ...way, item: view.id, isAgreed, author: view.writtenBy, sessions: view.trust.evidence.worked }]
     : []
 }
 
+/** Returns false if a form has lost a value, or would not fit into one quoted line. */
+const isWhole = ({ fails, works }: Way): boolean =>
+  [fails, works].every((form) => form.length <= FORM_CHARS_MAX && !/[\n`<]/.test(form))
+
 const textOf = ({ fails, isOfMachine, works }: Way): string =>
   `\`${works}\` worked ${isOfMachine ? 'on this machine' : 'here'} where \`${fails}\` failed.`
 
 /** A way of the project says more than one of the machine. */
-function adviceOf(ways: readonly Known[]): Advice | undefined {
+function adviceOf(ways: readonly (Way & Pick<Known, 'item'>)[]): Advice | undefined {
   const way = ways.find(({ isOfMachine }) => !isOfMachine) ?? ways[0]
   return way && { item: way.item, text: `mcp-swarm: ${textOf(way)}` }
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import Database from 'better-sqlite3'
-import { causeInWords, fixOf, pastFixes, transcripts } from '../../../../src/agents/capture/index.ts'
+import { causeInWords, fixOf, pastFixes, pastWays, transcripts } from '../../../../src/agents/capture/index.ts'
 
 const time = (minute: number): string => `2026-12-22T05:${String(minute).padStart(2, '0')}:00.000Z`
 
@@ -508,4 +508,25 @@ test('an installation that changed nothing is no fix', (t) => {
     ])
     assert.equal([...transcripts(home)].flatMap(({ events }) => pastFixes(events)).length, count, error)
   }
+})
+
+test('another form that worked is found in a past session, unless an edit came between', async (t) => {
+  const { home, write } = sessions(t)
+  const failure = claude(
+    1,
+    'Bash',
+    { command: 'pytest -q' },
+    "Exit code 1\nImportError: No module named 'django'",
+    true,
+  )
+  const edit = claude(2, 'Edit', { file_path: '/shop/a.py', old_string: 'a', new_string: 'b' }, 'done')
+  const success = claude(3, 'Bash', { command: 'uv run pytest' }, '3 passed')
+  write('.claude/projects/shop/one.jsonl', [...failure, ...success])
+  write('.claude/projects/shop/two.jsonl', [...failure, ...edit, ...success])
+  const found = await Promise.all([...transcripts(home)].map(({ events }) => pastWays(events)))
+  assert.equal(found.length, 2)
+  assert.deepEqual(
+    found.flat().map(({ way }) => way),
+    [{ fails: 'pytest', works: 'uv run pytest', isOfMachine: false }],
+  )
 })

@@ -35,6 +35,7 @@ function team(t: TestContext) {
         ask,
         boundary,
         clock: Date,
+        ended() {},
         visibility: 'swarm',
         foldersOf: async ({ cwd }) => [cwd],
         sightings: new Sightings({ lines: [...lines], append: (line) => lines.push(line), close: async () => {} }),
@@ -128,11 +129,13 @@ test('a way ends when its failing form passes, its working form is gone, or its 
   }
 })
 
-test('a form with a name that the repository lacks stays on its machine', async (t) => {
+test('a name that the repository lacks does not travel in a form', async (t) => {
   const { ana, ben } = team(t)
   const hers = ana.clone('lib')
   await hers.fail('python globex_report.py')
   assert.equal((await hers.pass('uv run globex_report.py')).length, 1)
   await hers.briefing()
-  assert.deepEqual((await ben.ask('list', { limit: 9 })).items, [])
+  const shared = JSON.stringify(await ben.ask('list', { limit: 9 }))
+  assert.match(shared, /uv run/)
+  assert.doesNotMatch(shared, /globex/)
 })
