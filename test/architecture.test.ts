@@ -98,6 +98,7 @@ const modules: Readonly<Record<string, Rules>> = {
   reports: {
     may: [
       'agents/capture',
+      'agents/packages',
       'agents/folders',
       'agents/projects',
       'agents/runs',
@@ -114,6 +115,7 @@ const modules: Readonly<Record<string, Rules>> = {
   operations: {
     may: [
       'agents/capture',
+      'agents/packages',
       'agents/clients',
       'agents/folders',
       'agents/projects',
@@ -164,6 +166,7 @@ const modules: Readonly<Record<string, Rules>> = {
   node: {
     may: [
       'agents/capture',
+      'agents/packages',
       'agents/folders',
       'agents/origin',
       'agents/projects',
@@ -205,20 +208,43 @@ const modules: Readonly<Record<string, Rules>> = {
   },
   'agents/clients': { may: ['common', 'common/files'], packages: ['better-sqlite3'] },
   'agents/capture': {
-    may: ['agents/clients', 'agents/projects', 'common', 'common/files', 'engine', 'resolve', 'safety'],
-    packages: ['smol-toml', 'unbash', 'yaml'],
+    may: [
+      'agents/clients',
+      'agents/packages',
+      'agents/projects',
+      'common',
+      'common/files',
+      'engine',
+      'resolve',
+      'safety',
+    ],
+    packages: ['unbash'],
   },
+  'agents/packages': { may: ['common', 'common/files', 'safety'], packages: ['smol-toml', 'yaml'] },
   'agents/folders': { may: ['agents/clients', 'common', 'common/files', 'safety'], packages: ['zod'] },
   'agents/origin': { may: ['common', 'common/files', 'engine', 'safety'], packages: ['unbash', 'zod'] },
   'agents/projects': {
-    may: ['agents/capture', 'agents/origin', 'common', 'common/files', 'engine', 'safety', 'shape'],
+    may: [
+      'agents/capture',
+      'agents/packages',
+      'agents/origin',
+      'common',
+      'common/files',
+      'engine',
+      'safety',
+      'shape',
+    ],
     packages: ['zod'],
   },
-  'agents/runs': { may: ['agents/capture', 'agents/clients', 'common', 'common/files'], packages: [] },
+  'agents/runs': {
+    may: ['agents/capture', 'agents/packages', 'agents/clients', 'common', 'common/files'],
+    packages: [],
+  },
   'agents/connect': { may: ['agents/clients', 'common', 'common/files'], packages: ['jsonc-parser', 'smol-toml'] },
   cli: {
     may: [
       'agents/capture',
+      'agents/packages',
       'agents/connect',
       'agents/runs',
       'common',

@@ -2,12 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import {
   type Advice,
   type CommandRun,
-  environmentOf,
   isLooking,
   isTrivial,
   isUpToDate,
   mentionsFailure,
 } from '../agents/capture/index.ts'
+import { environmentOf } from '../agents/packages/index.ts'
 import { endInSession, senderOf, textIn } from '../agents/clients/index.ts'
 import { projectHere } from '../common/files/index.ts'
 import { RecentMap } from '../common/index.ts'

@@ -1,4 +1,5 @@
-import { type CommandRun, environmentOf, isTrivial, placeOfError, wayIn } from '../agents/capture/index.ts'
+import { type CommandRun, isTrivial, placeOfError, wayIn } from '../agents/capture/index.ts'
+import { environmentOf } from '../agents/packages/index.ts'
 import { joinLines, sha256, TEST_AGENT } from '../common/index.ts'
 import { type Answer, type Ask, type Fix, problemOf } from '../engine/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { installedIn } from '../agents/capture/index.ts'
+import { installedIn } from '../agents/packages/index.ts'
 import { originOf } from '../agents/projects/index.ts'
 import {
   authored,

@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { bareCommand, environmentOf } from '../agents/capture/index.ts'
+import { bareCommand } from '../agents/capture/index.ts'
+import { environmentOf } from '../agents/packages/index.ts'
 import type { CommandPlace } from '../agents/runs/index.ts'
 import {
   badInput,

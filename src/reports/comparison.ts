@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
-import { isEditedSince, packagesAround } from '../agents/capture/index.ts'
+import { isEditedSince } from '../agents/capture/index.ts'
+import { packagesAround } from '../agents/packages/index.ts'
 import {
   blamedFor,
   candidatesOf,

@@ -29,7 +29,7 @@ import { type Cause, causeOf, changesOf, FILES_MAX, isEdit } from './cause.ts'
 import { type Attempt, type Failure as OpenFailure, Failures, isDuring, SLACK_MS } from './failures.ts'
 import { causeInWords, fixOf, quoted } from './fix.ts'
 import type { History } from './history.ts'
-import { installedIn, type Versions } from './installed.ts'
+import { installedIn, type Versions } from '../packages/index.ts'
 import { followsOwnEdits } from './own-work.ts'
 import { type Reason, RESULTS } from './reasons.ts'
 import {

@@ -19,16 +19,6 @@ export {
   savedOutput,
   withoutWrapping,
 } from './hook-forms.ts'
-export {
-  byVersion,
-  environmentOf,
-  installedIn,
-  type Locked,
-  lockedPackages,
-  lockfileNames,
-  packagesAround,
-  type Versions,
-} from './installed.ts'
 export { RESULTS } from './reasons.ts'
 export {
   type BareCommand,

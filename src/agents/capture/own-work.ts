@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { readText, relativePath } from '../../common/files/index.ts'
 import { orUndefined } from '../../common/index.ts'
-import { lockedPackages, lockfileNames } from './installed.ts'
+import { lockedPackages, lockfileNames } from '../packages/index.ts'
 import { isSource, type Move, namesOf, readGit, withTimes } from './workspace.ts'
 
 /* Most agents send no event for an edit, so Git and the times of files tell what a session did before a failure. */

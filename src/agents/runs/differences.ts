@@ -1,4 +1,4 @@
-import { byVersion } from '../capture/index.ts'
+import { byVersion } from '../packages/index.ts'
 
 /*
  * Finds which difference between environments explains why a command fails on some machines and passes on others.

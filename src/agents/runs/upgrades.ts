@@ -1,6 +1,6 @@
 import { type Clock, DAY_MS, readJson } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
-import { byVersion, type Versions } from '../capture/index.ts'
+import { byVersion, type Versions } from '../packages/index.ts'
 
 /** The versions of a package before and after a change. */
 export type Change = readonly [from: string, to: string]

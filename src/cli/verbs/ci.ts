@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import { environmentOf } from '../../agents/capture/index.ts'
+import { environmentOf } from '../../agents/packages/index.ts'
 import { projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
 import { asSwarmError, firstChars, joinLines, projectName } from '../../common/index.ts'
 import { type Answer, type Fix, resolveAlone } from '../../engine/index.ts'

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, posix } from 'node:path'
-import { byVersion, type Locked, lockedPackages, lockfileNames } from '../../agents/capture/index.ts'
+import { byVersion, type Locked, lockedPackages, lockfileNames } from '../../agents/packages/index.ts'
 import { type Changes, changesBetween } from '../../agents/runs/index.ts'
 import { projectHere, readText, repositoryOf } from '../../common/files/index.ts'
 import { codeOf, decodeConsole, orUndefined, SwarmError } from '../../common/index.ts'

@@ -81,6 +81,17 @@ function covers({ solution, starter }: Fix, past: PastFix | PastWay): boolean {
   return !isOtherFix(cause, { action: solution.action, commands, hasEdit: true })
 }
 
+/** Returns the item of a finding, its summary, and why it stays on this machine wherever it was found. */
+function described(past: PastFix | PastWay, project: string | undefined) {
+  if ('way' in past) {
+    const { fails, isOfMachine, works } = past.way
+    const fix = fixOfWay(past.way, past.failure.output, project)
+    return { fix, words: `\`${works}\` instead of \`${fails}\``, whyOwn: isOfMachine ? MACHINE : undefined }
+  }
+  const fix = fixOf(past.cause, past.failure)
+  return { fix, words: causeInWords(past.cause), whyOwn: fix.patch === undefined ? undefined : PATCHES }
+}
+
 export async function learn(flags: Flags<'learn'>): Promise<number> {
   const node = await runningNode(flags)
   const seen = new Set<string>()
@@ -108,7 +119,7 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
       body: withoutOwnSecrets(body, cwd).value,
       headers: placeHeaders(cwd),
     })
-    const words = 'way' in past ? `\`${past.way.works}\` instead of \`${past.way.fails}\`` : causeInWords(past.cause)
+    const { fix, whyOwn, words } = described(past, project)
     // A failure that occurs in several sessions is listed once.
     const key = 'way' in past ? `${past.way.isOfMachine || project}\n${words}` : `${problem?.message}\n${words}`
     if (problem === null) continue
@@ -116,17 +127,7 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
     // A fix for everyone would reveal an error that a user has kept private.
     if (('cause' in past && narrowestIn(shown)) || shown.some((fix) => covers(fix, past))) continue
     const isKept = projectSettingsOf(folders).keptBy !== undefined
-    const fix = 'way' in past ? fixOfWay(past.way, output, project) : fixOf(past.cause, failure)
-    const whyPrivate =
-      'patch' in fix
-        ? PATCHES
-        : 'way' in past && past.way.isOfMachine
-          ? MACHINE
-          : isKept
-            ? KEPT
-            : existsSync(cwd)
-              ? ''
-              : DELETED
+    const whyPrivate = whyOwn ?? (isKept ? KEPT : existsSync(cwd) ? '' : DELETED)
     const earlier = unknown.get(key)
     if (earlier && whyPrivate === DELETED) continue
     const first = { agent, command, problem: problem.message, folders: new Map(), fix, session, words, whyPrivate }

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { environmentOf, installedIn, lockedPackages, packagesAround } from '../../../../src/agents/capture/index.ts'
+import { environmentOf, installedIn, lockedPackages, packagesAround } from '../../../../src/agents/packages/index.ts'
 
 /** Lockfiles of each package manager, with one package. */
 const LOCKFILES: Readonly<Record<string, readonly [text: string, name: string, version: string]>> = {

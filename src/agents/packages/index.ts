@@ -1,0 +1,10 @@
+export {
+  byVersion,
+  environmentOf,
+  installedIn,
+  type Locked,
+  lockedPackages,
+  lockfileNames,
+  packagesAround,
+  type Versions,
+} from './installed.ts'
