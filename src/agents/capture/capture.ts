@@ -88,13 +88,19 @@ interface Place extends Pick<CommandRun, 'isKept'> {
   readonly folders: readonly string[]
 }
 
+/** Decides what leaves this machine: see `src/agents/projects`. */
+export interface Boundary {
+  save(item: NewItem, place: Place): Promise<Shared & { readonly waits?: true }>
+  amend(
+    id: ItemId,
+    change: { readonly solution: { readonly cause: string } } | { readonly tags: string[] },
+    place: Place,
+  ): Promise<boolean>
+  report(outcome: OutcomeInput, place: Place): Promise<unknown>
+}
+
 interface Parts {
-  /** Decides what leaves this machine: see `src/agents/projects`. */
-  readonly boundary: {
-    save(item: NewItem, place: Place): Promise<Shared & { readonly waits?: true }>
-    amend(id: ItemId, change: { readonly solution: { readonly cause: string } }, place: Place): Promise<boolean>
-    report(outcome: OutcomeInput, place: Place): Promise<unknown>
-  }
+  readonly boundary: Boundary
   readonly ask: Ask
   readonly workspace: Workspace
   readonly history: History

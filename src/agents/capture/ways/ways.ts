@@ -15,8 +15,7 @@ import {
 } from '../../../common/index.ts'
 import type { Ask, Fix, ItemView } from '../../../engine/index.ts'
 import { type Problem, shortenedOutput } from '../../../resolve/index.ts'
-import type { Boundary } from '../../projects/index.ts'
-import type { CommandRun } from '../capture.ts'
+import type { Boundary, CommandRun } from '../capture.ts'
 import { git, namesOf, realFolderOf } from '../workspace.ts'
 import { type Attempt, Attempts, errorIn } from './attempts.ts'
 import { type Call, callIn } from './call.ts'
@@ -38,7 +37,7 @@ const OUTPUT_CHARS = 16 * 1024
 
 interface Parts {
   readonly ask: Ask
-  readonly boundary: Pick<Boundary, 'amend' | 'report' | 'save'>
+  readonly boundary: Boundary
   readonly sightings: Sightings
   readonly clock: Clock
   /** Called when a way has ended the failure of a command. */
