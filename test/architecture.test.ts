@@ -208,16 +208,7 @@ const modules: Readonly<Record<string, Rules>> = {
   },
   'agents/clients': { may: ['common', 'common/files'], packages: ['better-sqlite3'] },
   'agents/capture': {
-    may: [
-      'agents/clients',
-      'agents/packages',
-      'agents/projects',
-      'common',
-      'common/files',
-      'engine',
-      'resolve',
-      'safety',
-    ],
+    may: ['agents/clients', 'agents/packages', 'common', 'common/files', 'engine', 'resolve', 'safety'],
     packages: ['unbash'],
   },
   'agents/packages': { may: ['common', 'common/files', 'safety'], packages: ['smol-toml', 'yaml'] },

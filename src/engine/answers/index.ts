@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { Upgrade } from './upgrade.ts'
 import { type ItemId, type NodeId, VISIBILITIES } from '../../common/index.ts'
 import { answerFields, GuideBody, Origin, Risk, Solution as StoredSolution, Step } from '../../knowledge/index.ts'
 import { ITEM_STATES } from '../../knowledge/trust/index.ts'
@@ -188,6 +189,7 @@ const OneAnswer = z.object({
     .describe(
       'Without a known fix: the node that hit this error first and is working on it. `ago_s` counts from then or, if `solved`, from when its command passed again.',
     ),
+  upgrade: Upgrade.optional(),
   differences: texts
     .optional()
     .describe(
