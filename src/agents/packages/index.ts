@@ -1,5 +1,4 @@
 export {
-  byVersion,
   environmentOf,
   installedIn,
   type Locked,
@@ -8,3 +7,5 @@ export {
   packagesAround,
   type Versions,
 } from './installed.ts'
+export { packageNotes } from './notes/notes.ts'
+export { byVersion } from './versions.ts'

@@ -4,6 +4,7 @@ import { parse as parseToml } from 'smol-toml'
 import { parse as parseYaml } from 'yaml'
 import { upFrom } from '../../common/files/index.ts'
 import { decodeConsole, fields, isObject, objects, readJson, RecentMap } from '../../common/index.ts'
+import { byVersion } from './versions.ts'
 
 /* Versions of the packages that a project has installed, as its lockfiles and package managers record them. */
 
@@ -25,10 +26,6 @@ const TEXT_CHARS = 20_000
 /** Extracts the version from forms such as `==2.1`, `v1.4.0`, `18.3.1(react@18.3.1)`. */
 const versionOf = (value: unknown): string | undefined =>
   typeof value === 'string' ? /^[v=]*(\d[\w.+-]{0,59})/.exec(value)?.[1] : undefined
-
-let collator: Intl.Collator | undefined
-export const byVersion = (a: string, b: string): number =>
-  (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b)
 
 /** A package in a lockfile. `isCopy`: it belongs to a dependency, and the project may use another version. */
 type Entry = readonly [name: unknown, version: unknown, isCopy?: boolean]

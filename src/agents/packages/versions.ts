@@ -1,0 +1,3 @@
+let collator: Intl.Collator | undefined
+export const byVersion = (a: string, b: string): number =>
+  (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b)
