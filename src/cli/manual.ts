@@ -61,13 +61,13 @@ $ mcp-swarm run -- npm test
 
 It compares the system, versions of runtimes and of the lockfile's packages, hashes of configuration files, and names of environment variables, never their values. Machines that fail with another error are left out. Other machines are asked only in a team project, and do not answer a guest.
 
-A difference is named as the cause only if it explains the outcomes better than chance. Otherwise, as with only two machines, up to five that fit every run are listed as possible causes. If the runs that fail and those that pass have different commits, it says so, and a variable needs more evidence. Nothing is recorded with "capture: off", and "questions: local" compares this machine's own runs only.
+A difference is named if it has a link to the error, or if it alone separates at least two failing machines from two passing ones. Nothing is recorded with "capture: off", and "questions: local" compares this machine's own runs only.
 $ mcp-swarm compare -- npm test
 npm test fails on 2 machines and passes on 3
-  fails on 2 machines with node 24.3.0, passes on 3 machines with node 24.2.0; this machine has 24.3.0`,
-  forecast: `For each package that changed in a lockfile, it shows whether commands failed right after the same upgrade on the connected machines, and the fixes for the new version.
+  fails on 2 machines with node 24.3.0, passes on 3 machines with node 24.2.0`,
+  forecast: `For each package that changed in a lockfile, it shows whether commands failed right after the same upgrade on the connected machines, and the fixes that others needed.
 
-It compares the working tree with the last commit, two revisions (main...HEAD), or two files. The failures are those that "run" and the hooks of agents recorded. Indirect dependencies count too; a Git dependency of Mix counts if its tag is a version. A failure after the code was edited counts only if its message names the package, and one that goes away without a recorded change does not count. Members that are offline are named. Other machines are asked only in a team project, and do not answer a guest.
+It compares the working tree with the last commit, two revisions (main...HEAD), or two files. The failures are those that "run" and the hooks of agents recorded. Indirect dependencies count too; a Git dependency of Mix counts if its tag is a version. A failure counts only if the package has a link to its error, and one that goes away without a recorded change does not count. Members that are offline are named. Other machines are asked only in a team project, and do not answer a guest.
 
 On GitHub the result also appears as an annotation of the lockfile. The exit code is 0 whatever is found.
 

@@ -101,6 +101,8 @@ const CUTS: readonly Cut[] = [
   ['counts', 'fixes.*', withoutCounts],
   ...Array.from({ length: 9 }, (): Cut => ['further fixes', '', withoutLastFix]),
   ['counts', 'also.*.fixes.*', withoutCounts],
+  ['words of the package', 'upgrade.notes', firstOnly],
+  ['what others needed', 'upgrade.needed', firstOnly],
   ['fixes of other errors', 'also', withoutLast],
   ['fixes of other errors', 'also', remove],
   ['text', 'fixes.0', onlyPassage],
@@ -121,6 +123,8 @@ const CUTS: readonly Cut[] = [
   ['lines of the commit', 'fixes.0.origin.changes', remove],
   ...[160, 80].map((max): Cut => ['action', 'fixes.0.solution', shorterAction(max, true)]),
   ['differences', 'fixes.0.differs', firstOnly],
+  ['changes', 'differences', firstOnly],
+  ['upgrade', 'upgrade', remove],
   ...[1_200, 600, 300].map((max): Cut => ['action', 'fixes.0.solution', shorterAction(max, false)]),
 ]
 

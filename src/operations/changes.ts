@@ -7,7 +7,6 @@ import {
   type Ask,
   BUILT_IN,
   isForOtherLanguage,
-  isOffered,
   type ItemPage,
   type ItemView,
   type ListInput,
@@ -17,6 +16,7 @@ import { CHANGES_MAX, comparedShape } from '../reports/index.ts'
 import { withOffline } from './activity.ts'
 import { originOf, placeIn } from './caller-project.ts'
 import { line } from './fields.ts'
+import { isSuggested, neededAfter, needsNoWarning } from './needed.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 
@@ -84,6 +84,7 @@ export const changesOperations = [
         fixes: list({ id: itemId, title: z.string() }).describe(
           "A project's fixes are included only if the header `mcp-swarm-project` has the URL of its git remote.",
         ),
+        needed: list({ id: itemId, text: z.string() }).describe('Fixes that others needed after such an upgrade.'),
       }).describe('Only packages that broke something, or have fixes for the version after the upgrade.'),
       missing: z.array(z.string()).describe('Nodes that did not answer.'),
       local: z.literal(true).optional().describe('No other node was asked, because this is not a team project.'),
@@ -103,10 +104,6 @@ async function unasked({ boundary, facts }: Parts, request: FastifyRequest, miss
   return isAsked ? { missing: withOffline(missing, await facts()) } : { missing: [], local: true }
 }
 
-/** Returns true if an item may be suggested, unprompted, to a caller in these projects. */
-const isSuggested = (item: ItemView, projects: readonly string[]): boolean =>
-  !item.newer && item.trust.state === 'offered' && isOffered(item, { projects, others: false })
-
 /** Yields the newest items of a list that may be suggested in these projects. */
 export async function* suggestedItems(
   ask: Ask,
@@ -120,10 +117,6 @@ export async function* suggestedItems(
     cursor = page.next
   }
 }
-
-/** A forecast has only the title of a fix, and no place for a warning. */
-const needsNoWarning = ({ suspicious, trust }: ItemView): boolean =>
-  suspicious.length === 0 && trust.confirmed && !trust.failed
 
 /** Returns how package upgrades affected projects, with known fixes. `projects`: keys of the caller's project. */
 async function forecast(
@@ -162,11 +155,13 @@ async function forecast(
       // A built-in fix is for the message in general, and the team's for this upgrade.
       all.sort((a, b) => Number(a.provenance.node === BUILT_IN) - Number(b.provenance.node === BUILT_IN))
       const fixes = [...new Map(all.map(({ id, title }) => [id, { id, title }])).values()].slice(0, FIXES_MAX)
-      return { name, from: change[0], to: change[1], broke, projects: of, fixes }
+      const upgrade = { name, from: change[0], to: change[1] }
+      const needed = await neededAfter(ask, upgrade, projects, (item) => isForOtherLanguage(item, language))
+      return { ...upgrade, broke, projects: of, fixes, needed }
     }),
   )
   return {
-    packages: found.filter(({ broke, fixes }) => broke + fixes.length > 0),
+    packages: found.filter(({ broke, fixes, needed }) => broke + fixes.length + needed.length > 0),
     missing,
   }
 }

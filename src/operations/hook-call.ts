@@ -127,7 +127,7 @@ export function watchedOf(
     cwd: bare?.cwd ?? folder,
     startedAt,
     ...limits,
-    shell: place && shellOf(place),
+    shell: place && event.hook_event_name === RUN ? shellOf(place) : undefined,
     agent: event.hook_event_name === RUN ? 'mcp-swarm run' : 'hook',
     // Subagents have the session id of their parent.
     session: event['agent_id'] ? `${event.session_id}\n${sessionKey}` : event.session_id,

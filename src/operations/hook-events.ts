@@ -9,8 +9,10 @@ import {
 } from '../agents/capture/index.ts'
 import { environmentOf } from '../agents/packages/index.ts'
 import { endInSession, senderOf, textIn } from '../agents/clients/index.ts'
+import { tagsOf } from '../agents/runs/index.ts'
 import { projectHere } from '../common/files/index.ts'
 import { RecentMap } from '../common/index.ts'
+import { changedForAgent } from '../render/index.ts'
 import {
   bareOf,
   BEFORE,
@@ -23,8 +25,9 @@ import {
   startOf,
   watchedOf,
 } from './hook-call.ts'
-import { countedText, lookUp, unseenFixes, warmUp, withoutBuiltIn } from './hook-fixes.ts'
+import { countedText, type Found, lookUp, unseenFixes, warmUp, withoutBuiltIn } from './hook-fixes.ts'
 import type { Parts } from './parts.ts'
+import { changedFor } from './questions.ts'
 
 /*
  * Hooks of coding agents: the agent's program posts its events, and adds the answer to the agent's context. An agent sees a
@@ -38,6 +41,8 @@ const STARTS_MAX = 1_000
 const KEPT_MS_MAX = 200
 /** Longest time that a command waits until the edits before it are listed. Milliseconds. */
 const EDITS_MS_MAX = 100
+/** Longest wait for what has changed; a later text goes with the next event. Milliseconds. */
+const CHANGED_MS_MAX = 120
 /** Appended to the question whether to save a fix, because an agent cannot reply to a hook. */
 const ASK_USER = 'Ask the user; if they agree, call share_knowledge with the error and this fix.'
 
@@ -160,14 +165,19 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
     const { event, say, session } = call
     // A failure without output: there is nothing to learn, but it must not count as a success.
     if (failure.output === '') return ran ? record(call, { failure: { problem: null, output: '' } }) : undefined
-    if (!ran)
-      return say(await countedText(parts, await lookUp(parts, call, failure), { ...call, place: undefined }, about))
+    if (!ran) return say(await countedText(parts, await lookUp(parts, call, failure), call, about))
     const endedAt = clock.now()
     // Only `run` names the project; agents send their folder.
     const project = event.project ?? (await projectHere(ran.cwd))
     const found = await lookUp(parts, call, failure, { ...ran, project })
     // A command that began before an error is not a step of its fix.
     if (found.answer.problem && !session.failures.get(found.key)) session.unended.clear()
+    const isNew = event.hook_event_name !== RUN && !session.failures.get(found.key)
+    if (isNew)
+      await Promise.race([
+        sayChanged(call, found, { ...ran, project }, failure).catch(logError),
+        sleep(CHANGED_MS_MAX),
+      ])
     const way = await ways
       .failed({ ...ran, endedAt, project }, failure.output, found.problem, found.ways)
       .catch(logError)
@@ -180,6 +190,18 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
     return { recorded: looked }
   }
 
+  const sayChanged = async (
+    call: HookCall,
+    { answer }: Found,
+    ran: CommandRun,
+    { output }: Failure,
+  ): Promise<void> => {
+    const place = call.place && { ...call.place, origin: await call.origin }
+    const failure = { command: ran.command, folder: ran.cwd, project: ran.project, text: output, place, isHook: true }
+    const text = changedForAgent(await changedFor(parts, answer, failure))
+    if (text && !call.session.hasSeen(text)) call.say({ text, shows: [text], about: ran.command })
+  }
+
   /** Captures what fixed a command that passes. */
   const afterSuccess = async (call: HookCall, ran: CommandRun): Promise<void> => {
     const isOfRun = call.event.hook_event_name === RUN
@@ -187,7 +209,9 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
       // An agent has just found it itself.
       for (const { text } of isOfRun ? all : []) call.say({ text })
     }, logError)
-    const captured = capture.passed(ran).catch(logError)
+    const upgrade = call.place && comparison.upgradeBefore(call.place).catch(logError)
+    const tags = upgrade?.then((one) => one && tagsOf(one.name, [one.from, one.to]))
+    const captured = capture.passed({ ...ran, tags }).catch(logError)
     const recorded = record(call, { item: captured.then((kept) => kept?.item) })
     const said = captured.then((kept) => {
       if (kept) call.say(isOfRun || !kept.draft ? kept : { text: `${kept.text} ${ASK_USER}` })
@@ -227,11 +251,14 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
 
   /** Resolves when the next command may change the project's files. */
   const record = async (
-    { limits, origin, place }: HookCall,
+    { event, limits, origin, place }: HookCall,
     end: Parameters<typeof comparison.record>[1],
   ): Promise<void> => {
     if (!place || limits.mode === 'off') return
-    const { done, read } = comparison.record({ ...place, origin: await origin }, end)
+    const { done, read } = comparison.record(
+      { ...place, origin: await origin },
+      { ...end, isHook: event.hook_event_name !== RUN },
+    )
     void done.catch(logError)
     await read.catch(() => {})
   }

@@ -3,10 +3,10 @@ import { environmentOf } from '../agents/packages/index.ts'
 import { joinLines, sha256, TEST_AGENT } from '../common/index.ts'
 import { type Answer, type Ask, type Fix, problemOf } from '../engine/index.ts'
 import { fixForHook, notesForHook } from '../render/index.ts'
+import { HOOK_MS_MAX } from '../reports/index.ts'
 import { type Failure, type HookCall, RUN } from './hook-call.ts'
 import type { HookSession, HookText } from './hook-session.ts'
 import type { Parts } from './parts.ts'
-import { aboutUnknown } from './questions.ts'
 
 /* Finds the known fixes for a failure that a hook reports, and chooses those that the agent has not seen. */
 
@@ -92,7 +92,7 @@ export function withoutBuiltIn({ all, answer, ...rest }: Found): Found {
 export async function countedText(
   parts: Parts,
   { all, answer, key }: Found,
-  { answered, event, origin, place, session }: HookCall,
+  { answered, event, origin, session }: HookCall,
   about: string | undefined,
 ): Promise<HookText> {
   if (answered.has(key)) return { text: undefined }
@@ -101,7 +101,7 @@ export async function countedText(
   session.failures.set(key, { times, command: about, problem: structuredClone(answer.problem) })
   const compared =
     times === 1 && event.hook_event_name !== RUN
-      ? await aboutUnknown(parts, answer, { origin: await origin, place }, true)
+      ? await parts.reports.withElsewhere(answer, await origin, HOOK_MS_MAX)
       : answer
   // A failure that comes again gets the next known fix.
   const next = times > 1 && answer.fixes.every(({ id }) => session.hasSeen(id)) ? all : answer

@@ -95,7 +95,7 @@ export interface NodeParts {
   readonly limits: Limits
   readonly traffic: Traffic
   readonly reports: Pick<Reports, 'all' | 'stages' | 'withElsewhere'>
-  readonly comparison: Pick<Comparison, 'compare' | 'forecast' | 'record' | 'solved' | 'withDifferences'>
+  readonly comparison: Pick<Comparison, 'changed' | 'compare' | 'forecast' | 'record' | 'solved' | 'upgradeBefore'>
   readonly folders: Pick<Folders, 'add' | 'confirm' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
   readonly capture: Pick<

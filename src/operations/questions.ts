@@ -11,6 +11,7 @@ import {
   isAutomatic,
   isBinary,
   isItemId,
+  isUserQuestion,
   joinLines,
   pastedId,
   SwarmError,
@@ -26,6 +27,7 @@ import {
   type GuideAnswer,
   type GuideInput,
   guideWithinBudget,
+  type ItemView,
   proseOf,
   type ResolveInput,
   withinBudget,
@@ -33,9 +35,9 @@ import {
 import { folderOf, OWNER, placeOf, SCHEMA } from '../gateway/http/index.ts'
 import { occasionOf } from '../personality/index.ts'
 import { answerForAgent, brief, guideForAgent, isTeamNote, itemForAgent, repeatForAgent } from '../render/index.ts'
-import { HOOK_MS_MAX } from '../reports/index.ts'
 import { isKept, originOf, placeIn } from './caller-project.ts'
 import { int, itemRef, line, project, TEXT } from './fields.ts'
+import { neededAfter } from './needed.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { AnswerReply, ExplanationReply, GuideReply } from './shapes.ts'
@@ -269,7 +271,14 @@ export async function resolveError(parts: Parts, request: FastifyRequest, input:
   if (asked.folder !== undefined && input.via === 'mcp')
     parts.boundary.failed(asked.folder, joinLines(input.command, input.text))
   const answer = await parts.ask('resolve', { ...asked, origin, isLocal })
-  return aboutUnknown(parts, answer, { origin, place: placeOf(request, input.command) })
+  const place = placeOf(request, input.command)
+  const failure = isUserQuestion(input.agent) &&
+    asked.folder !== undefined && { ...input, folder: asked.folder, place: place && { ...place, origin } }
+  const [told, changed] = await Promise.all([
+    parts.reports.withElsewhere(answer, origin),
+    failure && changedFor(parts, answer, failure),
+  ])
+  return { ...told, ...changed }
 }
 
 const isTyped = ({ agent, via }: GuideInput): boolean => via !== 'mcp' && !isAutomatic(agent)
@@ -306,19 +315,29 @@ async function withPage({ askAgain }: Parts, input: GuideInput, answer: GuideAns
   return { ...answer, page: { id: note.id, title, passage } }
 }
 
-/** Adds what other nodes know about an error that has no known fix. Both lookups run in parallel. */
-export async function aboutUnknown(
-  { comparison, reports }: Pick<Parts, 'comparison' | 'reports'>,
-  answer: Answer,
-  { origin, place }: { readonly origin: string | undefined; readonly place: CommandPlace | undefined },
-  isHook = false,
-): Promise<Answer> {
-  if (answer.verdict === 'known' && !place) return answer
-  const [elsewhere, compared] = await Promise.all([
-    reports.withElsewhere(answer, origin, isHook ? HOOK_MS_MAX : undefined),
-    comparison.withDifferences(answer, place && { ...place, origin }, isHook),
-  ])
-  return { ...elsewhere, ...compared }
+/** A question about a failure on this machine. */
+interface LocalFailure extends Pick<ResolveInput, 'command' | 'project' | 'text'> {
+  readonly folder: string
+  readonly place: CommandPlace | undefined
+  readonly isHook?: boolean
+}
+
+/** Returns what has changed before a failure, and what others needed after the same upgrade. */
+export async function changedFor(
+  { askAgain, comparison, memory }: Parts,
+  { fixes, problem, verdict }: Answer,
+  { command = '', folder: cwd, isHook, place, project, text: output = '' }: LocalFailure,
+): Promise<Pick<Answer, 'differences' | 'since' | 'upgrade'>> {
+  if (problem === null) return {}
+  const mayGuess = verdict !== 'known'
+  const { upgrade, ...changed } = await comparison.changed({ command, cwd, output, problem }, place, {
+    isHook,
+    mayGuess,
+  })
+  if (!upgrade) return changed
+  const isShown = (item: ItemView): boolean => fixes.some(({ band, id }) => id === item.id && band === 'known')
+  const needed = await neededAfter(askAgain, upgrade, memory.projects(project), isShown)
+  return { ...changed, upgrade: { ...upgrade, needed } }
 }
 
 /**

@@ -18,6 +18,7 @@ import {
   type Guide,
   layOutAdvice,
   layOutAnswer,
+  layOutChanged,
   layOutDraft,
   layOutGuide,
   nextStep,
@@ -59,7 +60,7 @@ const WORDING: Wording = {
   stepIndent: '   ',
   draftStep: stepLine,
   lease: (text) => `${text}.`,
-  difference: (text) => `The same command ${text}.`,
+  foreign: framed,
   avoid: ({ evidence, item, tried }) =>
     `Does not help${evidence === null ? '' : ` (${evidence})`}, item ${item}:\n${framed('a node', tried)}`,
 }
@@ -356,6 +357,12 @@ function quoteForHook(fix: Fix): string | undefined {
   const isQuoted =
     (commit !== undefined || (origin?.here && cause !== undefined)) && action.length <= HOOK_ACTION_CHARS
   return isQuoted ? frame(sourceOf(fix), cause, action, commit, origin?.changes) : undefined
+}
+
+/** Renders what has changed before a failure, for an agent that has not asked. */
+export function changedForAgent(changed: Parameters<typeof layOutChanged>[0]): string {
+  const text = layOutChanged(changed, WORDING)
+  return text && `mcp-swarm: ${text}`
 }
 
 /** Renders what other nodes know about an error without a known fix. */

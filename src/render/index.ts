@@ -1,5 +1,6 @@
 export {
   answerForAgent,
+  changedForAgent,
   fixForHook,
   guideForAgent,
   itemForAgent,

@@ -1,4 +1,4 @@
-import { joinLines, joinParagraphs, type Part } from '../common/index.ts'
+import { joinLines, joinParagraphs, type Part, plain } from '../common/index.ts'
 import type { Answer, DraftedGuide, Fix, FoundGuide } from '../engine/index.ts'
 import {
   commandText,
@@ -34,7 +34,8 @@ export interface Wording {
   readonly stepIndent: string
   readonly draftStep: (step: DraftedGuide['steps'][number], n: number) => string
   readonly lease: (text: string) => string
-  readonly difference: (text: string) => string
+  /** Marks text that packages, commits and other machines have written. */
+  readonly foreign: (source: string, text: string) => string
   readonly avoid: (attempt: NonNullable<Answer['avoid']>[number]) => string
 }
 
@@ -59,12 +60,15 @@ export function layOutAnswer(answer: Answer, wording: Wording, parts: AnswerPart
   const avoid = (answer.avoid ?? []).map(wording.avoid)
   const held = answer.held !== undefined && parts.held
   const also = (answer.also ?? []).map(parts.also)
+  const changed = layOutChanged(answer, wording)
+  const head = answer.upgrade?.needed.length ? [] : parts.nothing.head
   if (fixes.length === 0)
-    return joinParagraphs(joinLines(...parts.nothing.head, ...notes, held, ...avoid, ...parts.nothing.end), ...also)
+    return joinParagraphs(changed, joinLines(...head, ...notes, held, ...avoid, ...parts.nothing.end), ...also)
   // General advice that comes first is all that the reader may get.
   const same = fixes.filter(({ band, general }, at) => band !== 'similar' || (general && at === 0))
   const possible = fixes.filter((fix) => !same.includes(fix))
   return joinParagraphs(
+    changed,
     ...same.map(parts.fix),
     possible.length > 0 && parts.possible(possible, same.length === 0),
     ...notes,
@@ -75,11 +79,28 @@ export function layOutAnswer(answer: Answer, wording: Wording, parts: AnswerPart
   )
 }
 
-/** Says who else works on the error, and what differs on machines where the command passes. */
-export const notesFromPeers = ({ differences = [], lease }: Answer, wording: Wording): readonly string[] => [
-  ...(lease ? [wording.lease(lease.text)] : []),
-  ...differences.map(wording.difference),
-]
+/** Says who else works on the error. */
+export const notesFromPeers = ({ lease }: Answer, wording: Wording): readonly string[] =>
+  lease ? [wording.lease(lease.text)] : []
+
+/** Lays out what has changed, what the suspected package says, and what others needed after it. */
+export function layOutChanged(
+  { differences = [], since, upgrade }: Pick<Answer, 'differences' | 'since' | 'upgrade'>,
+  { foreign }: Wording,
+): string {
+  if (since === undefined) return joinLines(...differences.map(plain))
+  const { name = '', needed = [], notes = [], to = '' } = upgrade ?? {}
+  const list = (lines: readonly string[]): string => joinLines(...lines.map((line) => `  ${plain(line)}`))
+  const hasSubject = differences.some((line) => line.startsWith('commit '))
+  return joinLines(
+    `Since ${plain(since)}:`,
+    hasSubject ? foreign('Git', list(differences)) : list(differences),
+    notes.length > 0 && `The package ${plain(name)} says:`,
+    notes.length > 0 && foreign('the package', list(notes)),
+    needed.length > 0 && `Others needed this after ${plain(name)} ${plain(to).replace(/^([1-9]\d*)\..*/, '$1')}:`,
+    needed.length > 0 && foreign('this network', list(needed.map(({ id, text }) => `${text} (${id})`))),
+  )
+}
 
 /** Git's header lines that precede the file names in a patch. */
 const GIT_HEADER = /^(?:diff --git |index [\da-f]+\.\.).*\n/gm

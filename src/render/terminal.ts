@@ -30,7 +30,7 @@ const WORDING: Wording = {
   stepIndent: '     ',
   draftStep: ({ do: what, why }, n) => `${n}  ${safeMarkdown(what)}${why ? `  (${safeMarkdown(why)})` : ''}`,
   lease: plain,
-  difference: (text) => plain(say.differenceText(text)),
+  foreign: (_source, text) => text,
   avoid: ({ evidence, item, tried }) =>
     indented(say.avoidText(tried, evidence === null ? item : `${evidence}, ${item}`)),
 }

@@ -104,7 +104,6 @@ export const pitfallText = (pitfall: string): string => `beware: ${pitfall}`
 export const suspiciousText = (reason: string): string => `suspicious: it ${reason}`
 export const destructiveText = (commands: readonly string[]): string =>
   `destructive, check it before you run it: ${commands.join(' ; ')}`
-export const differenceText = (text: string): string => `the same command ${text}`
 export const draftText = (model: string): string => `draft by ${model}, not checked by a person`
 export const versionsText = (copies: number): string =>
   copies === 1 ? 'another version exists' : `${copies} other versions exist`

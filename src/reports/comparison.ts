@@ -1,35 +1,41 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { z } from 'zod'
-import { isEditedSince } from '../agents/capture/index.ts'
 import { packagesAround } from '../agents/packages/index.ts'
 import {
-  blamedFor,
-  candidatesOf,
+  type Baseline,
+  type Changed,
+  changedOnBranch,
+  changedSince,
   type Changes,
   changesBetween,
+  cluesOf,
   type CommandPlace,
-  differenceText,
-  explainOutcomes,
+  type Difference,
+  differencesBetween,
+  type Facts,
   factsOf,
+  type Failed,
   type Forecast,
   forecastOf,
   isSameEnvironment,
   mostImportant,
-  namedIn,
   packagesHash,
   packagesIn,
+  type PackageUpgrade,
   plainCommand,
   readFacts,
   type Run,
+  type RunKey,
   runKeyOf,
   type Runs,
+  suspectsIn,
+  upgradeIn,
   type Upgrades,
   versionsIn,
-  withCommonPackages,
-  withRun,
+  workSince,
 } from '../agents/runs/index.ts'
-import { count, type DeepReadonly, list } from '../engine/answers/index.ts'
-import { type Answer, isKnownFix } from '../engine/index.ts'
+import { repositoryOf } from '../common/files/index.ts'
+import type { Answer } from '../engine/index.ts'
+import { type Compared, differenceOf, type MachineRun, separating } from './compared.ts'
 import { formOf } from './error-counts.ts'
 import type { Reports } from './reports.ts'
 
@@ -38,13 +44,12 @@ import type { Reports } from './reports.ts'
  * them when they need them.
  */
 
-/** Longest time that a comparison may delay the answer to an unknown error. Milliseconds. */
-const ANSWER_MS_MAX = 400
-/**
- * The same limit for a hook, whose agent waits 300 ms in total. Hooks reuse the tool versions read for an earlier
- * command.
- */
+/** Longest time that a comparison may delay the answer to an error. Milliseconds. */
+const ANSWER_MS_MAX = 1_000
+/** Longest wait for other nodes; for a hook, whose agent waits 300 ms in total, it is shorter. Milliseconds. */
+const PEERS_MS_MAX = 400
 export const HOOK_MS_MAX = 100
+/** Hooks reuse the versions of runtimes that were read for an earlier command. Milliseconds. */
 const VERSIONS_MS_MAX = 600_000
 /** Names of facts that only other machines have. Agents read them, so they must not be sentences. */
 const FOREIGN_FACT = /^(?:system|runtime|package|file|variable) [@\w./:+<>-]{1,200}$/
@@ -64,33 +69,10 @@ interface ComparisonParts {
 interface CommandEnd {
   /** Undefined if it passed. */
   readonly failure?: { readonly problem: Answer['problem']; readonly output: string }
+  readonly isHook?: boolean
   /** The known or saved fix. */
   readonly item?: Promise<string | undefined> | string | undefined
 }
-
-/** Machines on one side of a difference. */
-const Side = z.object({ values: z.array(z.string().nullable()), count, of: count })
-
-export const comparedShape = {
-  fails: count.describe('Machines on which it failed last, in the same way.'),
-  passes: count,
-  recorded: z.boolean().describe('False for commands such as ls and git, whose runs are not recorded.'),
-  differences: list({ kind: z.string(), name: z.string(), text: z.string(), fails: Side, passes: Side }).describe(
-    'Most probable cause first; empty if chance explains the outcomes as well.',
-  ),
-  candidates: z
-    .array(z.string())
-    .optional()
-    .describe('If `differences` is empty: those that fit every run, but may do so by chance.'),
-  missing: z.array(z.string()).describe('Nodes that did not answer.'),
-}
-
-/**
- * The number of machines on which the command failed in the same way and on which it passed, and what differs between
- * them. `recorded` is false for commands such as ls or git, whose runs are not recorded. `missing`: nodes that did not
- * answer.
- */
-export type Compared = DeepReadonly<z.output<z.ZodObject<typeof comparedShape>>>
 
 export class Comparison {
   readonly #parts: ComparisonParts
@@ -107,51 +89,77 @@ export class Comparison {
    */
   record(
     ran: CommandPlace,
-    { failure, item }: CommandEnd = {},
+    { failure, isHook, item }: CommandEnd = {},
   ): { readonly read: Promise<unknown>; readonly done: Promise<void> } {
-    const { clock, isRecorded, runs, solved, upgrades } = this.#parts
+    const { clock, isRecorded, runs, solved } = this.#parts
     const place = plainCommand(ran)
     if (!place) return { read: Promise.resolve(), done: Promise.resolve() }
     const at = clock.now()
-    const { facts: reading, files } = readFacts(place)
+    const { facts: reading, files } = readFacts(place, isHook ? VERSIONS_MS_MAX : undefined)
     const all = Promise.all([runKeyOf(place), reading, isRecorded({ ...place, output: failure?.output ?? '' }), item])
     const done = this.#recorded.then(async () => {
-      const [{ command, commit, project }, facts, isWanted, fix] = await all
+      const [key, facts, isWanted, fix] = await all
       if (!isWanted) return
-      const failed = runs.of(command).find(({ error }) => error !== null)
-      if (!failure && failed?.error) solved(failed.error)
-      const before = runs.of(command).find(({ error }) => error === null)
-      const changes = before ? changesBetween(versionsIn(before.facts), versionsIn(facts)) : {}
-      if (before && Object.keys(changes).length > 0) {
-        const installed = await packagesAround(place.cwd)
-        const isIndirect = (name: string): boolean => installed.get(name)?.isIndirect ?? false
-        // After an edit, the failure may be the user's own mistake, and its stack names packages all the same.
-        const isEdited = failure && (await isEditedSince(place.cwd, before.at))
-        const blamed =
-          failure &&
-          (isEdited
-            ? namedIn(failure.problem?.message ?? '', changes)
-            : blamedFor(failure.output, changes, isIndirect))
-        const isUnfixed = !failure && failed && fix === undefined && isSameEnvironment(failed.facts, facts)
-        const clears = (isUnfixed && !(await isEditedSince(place.cwd, failed.at))) || undefined
-        const kept = mostImportant(blamed ?? changes, isIndirect)
-        for (const [language, packages] of Map.groupBy(kept, ([name]) => installed.get(name)?.language))
-          upgrades.add({
-            project,
-            at,
-            hasPassed: !failure,
-            language,
-            packages: Object.fromEntries(packages),
-            item: fix,
-            command,
-            clears,
-            origin: place.origin,
-          })
+      const [last] = runs.of(key.command)
+      if (!failure && last?.error) solved(last.error)
+      const clues = failure && cluesOf({ ...place, ...failure, problem: failure.problem ?? NO_PROBLEM })
+      const run = {
+        at,
+        error: failure ? errorOf(failure.problem) : null,
+        facts,
+        commit: key.commit,
+        origin: place.origin,
+        clues,
       }
-      runs.add(command, { at, error: failure ? errorOf(failure.problem) : null, facts, commit, origin: place.origin })
+      const upgrade = await this.#recordUpgrade(place, key, run, fix)
+      // Later errors come after edits, which hide the link.
+      runs.add(key.command, { ...run, upgrade: failure && (last?.upgrade ?? upgrade) })
     })
     this.#recorded = done.catch(() => {})
     return { read: files, done }
+  }
+
+  /** Records what the packages that changed since the last success have done. Returns the upgrade that is blamed. */
+  async #recordUpgrade(
+    { cwd, origin }: CommandPlace,
+    { command, project }: RunKey,
+    run: Run,
+    item: string | undefined,
+  ): Promise<PackageUpgrade | undefined> {
+    const { runs, upgrades } = this.#parts
+    const { at, clues, commit, facts } = run
+    const [last] = runs.of(command)
+    const passed = runs.of(command).find(({ error }) => error === null)
+    const changes = passed ? changesBetween(versionsIn(passed.facts), versionsIn(facts)) : {}
+    if (!passed || Object.keys(changes).length === 0) return undefined
+    const baseline = clues && (await baselineOf(cwd, passed, run))
+    const suspects = baseline ? await suspectsIn(cwd, baseline, clues) : []
+    const installed = await packagesAround(cwd)
+    const kept = mostImportant(changes, (name) => installed.get(name)?.isIndirect ?? false).filter(
+      ([name]) => !clues || suspects.some((one) => one.kind === 'package' && one.name === name),
+    )
+    const isUnfixed = !clues && last && last !== passed && item === undefined && isSameEnvironment(last.facts, facts)
+    const clears = (isUnfixed && (await workSince(repositoryOf(cwd), last, commit)).sources.size === 0) || undefined
+    for (const [language, some] of Map.groupBy(kept, ([name]) => installed.get(name)?.language))
+      upgrades.add({
+        project,
+        at,
+        hasPassed: !clues,
+        language,
+        packages: Object.fromEntries(some),
+        item,
+        command,
+        clears,
+        origin,
+      })
+    return upgradeIn(suspects)
+  }
+
+  /** Returns the upgrade that was blamed for the open failure of a command. */
+  async upgradeBefore(ran: CommandPlace): Promise<PackageUpgrade | undefined> {
+    const place = plainCommand(ran)
+    const [key] = await Promise.all([place && runKeyOf(place), this.#recorded])
+    return key && this.#parts.runs.of(key.command)[0]?.upgrade
   }
 
   /** Records that the command with this error passes again. */
@@ -172,30 +180,73 @@ export class Comparison {
     return { packages: forecastOf(changes, upgrades), missing: missingOf(all) }
   }
 
-  /** Compares the runs of a command on all machines. `problem`: how it fails here at the moment. */
-  async compare(
-    asked: CommandPlace,
-    problem?: Answer['problem'],
-    { msMax, versionsMsMax }: { readonly msMax?: number; readonly versionsMsMax?: number } = {},
-  ): Promise<Compared> {
-    const { clock, reports, runs } = this.#parts
+  /** Returns what has changed since a failed command last passed, here or else on another machine. */
+  async changed(
+    failed: Failed,
+    place: CommandPlace | undefined,
+    { isHook = false, mayGuess = false } = {},
+  ): Promise<Changed> {
+    const finding = async (): Promise<Changed> => {
+      const plain = place && plainCommand(place)
+      if (!plain) return place ? {} : changedOnBranch(failed)
+      const [{ command: key, commit }, facts] = await Promise.all([
+        runKeyOf(plain),
+        factsOf(plain, isHook ? VERSIONS_MS_MAX : undefined),
+      ])
+      const own = this.#parts.runs.of(key).find(({ error }) => error === null)
+      const peers = own ? [] : (await this.#runsOf(plain, key, facts, isHook ? HOOK_MS_MAX : PEERS_MS_MAX)).others
+      const passed =
+        own ??
+        nearest(
+          peers.flat().filter(({ error }) => error === null),
+          facts,
+        )
+      const here = { ...failed, command: plain.command, cwd: plain.cwd }
+      if (!passed) return changedOnBranch(here)
+      const baseline = await baselineOf(plain.cwd, passed, { commit, facts })
+      // Two machines differ in much that does not matter.
+      return baseline ? changedSince(baseline, here, mayGuess && own !== undefined) : {}
+    }
+    return Promise.race([finding().catch(() => ({})), sleep(ANSWER_MS_MAX, {}, { ref: false })])
+  }
+
+  /** Compares the runs of a command on all machines. */
+  async compare(asked: CommandPlace): Promise<Compared> {
     const plain = plainCommand(asked)
     const place = plain ?? asked
-    const [{ command: key, commit }, here, installed] = await Promise.all([
-      runKeyOf(place),
-      factsOf(place, versionsMsMax),
-      packagesAround(place.cwd),
-    ])
-    const packages = packagesHash(here)
-    const all = await reports.about(place.origin, 'runs', { key, packages }, msMax)
-    const own: readonly Run[] =
-      problem === undefined
-        ? runs.of(key)
-        : withRun(runs.of(key), { at: clock.now(), error: errorOf(problem), facts: here, commit })
-    const local = [here, ...own.map(({ facts }) => facts)]
+    const [{ command: key }, here] = await Promise.all([runKeyOf(place), factsOf(place)])
+    const own = this.#parts.runs.of(key)
+    const { missing, others } = await this.#runsOf(place, key, here)
+    // In one environment the project's files made the difference, so only the newer run counts.
+    const all = [own, ...others].flatMap((runs) =>
+      runs.filter((run, at) => at === 0 || !isSameEnvironment(run.facts, runs[0]?.facts ?? {})),
+    )
+    const error =
+      own.find((run) => run.error !== null && all.includes(run))?.error ??
+      mostFrequent(all.flatMap((run) => run.error ?? []))
+    // A machine that fails in another way has another problem.
+    const [fails = [], passes = []] = [error, null].map((result) => all.filter((run) => run.error === result))
+    const [failed] = fails
+    const passed = failed && nearest(passes, failed.facts)
+    const baseline = failed?.clues && passed && (await baselineOf(place.cwd, passed, failed))
+    const linked = baseline && failed.clues ? await suspectsIn(place.cwd, baseline, failed.clues) : []
+    const ofMachines = linked.filter(({ kind }) => kind !== 'commit')
+    const found: readonly Difference[] = ofMachines.length > 0 ? ofMachines : separating(fails, passes)
+    return {
+      fails: fails.length,
+      passes: passes.length,
+      recorded: plain !== undefined,
+      differences: found.map((one) => differenceOf(one, fails, passes)),
+      missing,
+    }
+  }
+
+  /** Asks the other nodes for their runs of a command. `here`: this machine's environment. */
+  async #runsOf({ origin }: CommandPlace, key: string, here: Facts, msMax?: number) {
+    const all = await this.#parts.reports.about(origin, 'runs', { key, packages: packagesHash(here) }, msMax)
     const isSafe = ([name]: readonly [string, string]): boolean =>
-      FOREIGN_FACT.test(name) || local.some((facts) => Object.hasOwn(facts, name))
-    const others = all.slice(1).map(({ reply }) =>
+      FOREIGN_FACT.test(name) || Object.hasOwn(here, name)
+    const others = all.slice(1).map(({ reply }): readonly MachineRun[] =>
       (reply?.runs ?? []).map(({ facts, hasSamePackages, ...run }) => ({
         ...run,
         facts: {
@@ -204,44 +255,29 @@ export class Comparison {
         },
       })),
     )
-    const machines = [own, ...others]
-    const error =
-      own.find((run) => run.error !== null)?.error ?? mostFrequent(others.flat().flatMap((run) => run.error ?? []))
-    // A machine that fails in another way has another problem.
-    const seen = machines.map((runs) => runs.filter((run) => run.error === null || run.error === error))
-    const observed = seen.flatMap((runs, machine) =>
-      runs.map((run) => ({ ...run, machine, hasPassed: run.error === null })),
-    )
-    const indirect = [...installed].flatMap(([name, { isIndirect }]) => (isIndirect ? name : []))
-    const compared = withCommonPackages(observed, indirect)
-    const differences = explainOutcomes(compared).map((one) => ({
-      ...one,
-      text: differenceText(one, here),
-    }))
-    return {
-      fails: seen.filter((runs) => runs.some((run) => run.error !== null)).length,
-      passes: seen.filter((runs) => runs.some((run) => run.error === null)).length,
-      recorded: plain !== undefined,
-      differences,
-      candidates: differences.length > 0 ? [] : candidatesOf(compared).map((one) => differenceText(one, here)),
-      missing: missingOf(all),
-    }
-  }
-
-  /**
-   * If an answer has no shared fix, adds what differs between machines where the command fails and passes. A built-in
-   * fix does not count, because it knows nothing about these machines.
-   */
-  async withDifferences(answer: Answer, place: CommandPlace | undefined, isHook = false): Promise<Answer> {
-    const isFixed = answer.fixes.some((fix) => isKnownFix(fix) && !fix.starter)
-    if (!place || isFixed || answer.problem === null) return answer
-    const limits = isHook ? { msMax: HOOK_MS_MAX, versionsMsMax: VERSIONS_MS_MAX } : { msMax: ANSWER_MS_MAX }
-    const late = sleep(limits.msMax, undefined, { ref: false })
-    const compared = await Promise.race([this.compare(place, answer.problem, limits).catch(() => undefined), late])
-    const texts = (compared?.differences ?? []).map(({ text }) => text)
-    return texts.length > 0 ? { ...answer, differences: texts } : answer
+    return { others, missing: missingOf(all) }
   }
 }
+
+const NO_PROBLEM = { type: null, message: '' }
+
+/** Returns undefined if neither the environment nor the commit has changed, which needs no call of Git. */
+async function baselineOf(
+  cwd: string,
+  passed: MachineRun,
+  { commit, facts }: Pick<Run, 'commit' | 'facts'>,
+): Promise<Baseline | undefined> {
+  const differences = differencesBetween(passed.facts, facts)
+  if (differences.length === 0 && passed.commit === commit) return undefined
+  const since = passed.at === undefined ? "it passed on a colleague's machine" : 'it last passed'
+  return { since, differences, work: await workSince(repositoryOf(cwd), passed, commit) }
+}
+
+/** Returns the run whose environment differs least. */
+const nearest = (runs: readonly MachineRun[], facts: Facts): MachineRun | undefined =>
+  runs
+    .map((run) => ({ run, count: differencesBetween(run.facts, facts).length }))
+    .toSorted((a, b) => a.count - b.count)[0]?.run
 
 const missingOf = (all: readonly { readonly name: string; readonly reply: unknown }[]): readonly string[] =>
   all.flatMap(({ name, reply }) => (reply ? [] : [name]))

@@ -21,15 +21,15 @@ test('machines compare failures, see who works on them, share memories, and fore
   }
   for (const name of names) {
     await teamClone(name, 'shop')
-    writeFileSync(join(shop(name), 'test.js'), "if (!process.env.REGION) throw new Error('bad frobnicator')")
+    writeFileSync(join(shop(name), 'test.js'), "if (!process.env.REGION) throw new Error('bad REGION')")
   }
   const run = (name: string, env: Readonly<Record<string, string>> = {}): ReturnType<typeof home.cli> =>
     home.cli(['run', '--name', name, '--', 'node', 'test.js'], { cwd: shop(name), env })
   for (const name of ['ana', 'ben']) assert.equal((await run(name, { REGION: 'eu' })).code, 0)
 
-  const difference = 'fails on 1 machine without REGION, passes on 2 machines with REGION'
+  const difference = "Since it passed on a colleague's machine:\n  REGION is not set (named in the message)"
   await until('the answer to the unknown error names the difference', async () =>
-    (await run('cleo')).stderr.includes(`the same command ${difference}`),
+    (await run('cleo')).stderr.includes(difference),
   )
   await until('ben sees who works on it', async () =>
     /cleo met this error \d+ s ago and works on it/.test((await run('ben')).stderr),
@@ -48,7 +48,7 @@ test('machines compare failures, see who works on them, share memories, and fore
   assert.equal((await run('ben', { REGION: 'eu' })).code, 0)
 
   const compared =
-    'node test.js fails on 2 machines and passes on 2\n  fails on 2 machines without REGION, passes on 2 machines with REGION\n'
+    'node test.js fails on 2 machines and passes on 2\n  fails on 2 machines without REGION, passes on 2 machines with REGION (named in the message)\n'
   await until(
     'all machines are compared',
     async () =>
@@ -58,16 +58,6 @@ test('machines compare failures, see who works on them, share memories, and fore
 
   const unknown = await home.cli(['compare', '--name', 'ana', '--', 'node', '-e', 'run("a b")'], { cwd: shop('ana') })
   assert.ok(unknown.stdout.endsWith(`mcp-swarm run -- node -e 'run("a b")'\n`), unknown.stdout)
-
-  // A built-in fix knows nothing about the machines.
-  await home.cli(['restart', '--name', 'ana'], { env: { MCP_SWARM_STARTER: 'true' } })
-  await group.agree(names)
-  const known = "if (!process.env.REGION) [].port.map(() => {}); else console.log('ok')"
-  writeFileSync(join(shop('ana'), 'list.js'), known)
-  const list = (env = {}): ReturnType<typeof home.cli> =>
-    home.cli(['run', '--name', 'ana', '--', 'node', 'list.js'], { cwd: shop('ana'), env })
-  assert.equal((await list({ REGION: 'eu' })).code, 0)
-  assert.match((await list()).stderr, /~ general advice[\s\S]*the same command fails on 1 machine without REGION/)
 
   for (const name of ['ana', 'ben']) mkdirSync(join(home.dir, name, 'memory'))
   writeFileSync(join(home.dir, 'ana/memory/notes.md'), 'Use tabs.')

@@ -145,7 +145,8 @@ export function gatewayBench({
       forecast: async () => ({ packages: [], missing: [] }),
       record: () => ({ read: Promise.resolve(), done: Promise.resolve() }),
       solved: () => {},
-      withDifferences: async (answer) => answer,
+      changed: async () => ({}),
+      upgradeBefore: async () => undefined,
     },
     folders: {
       key: '',

@@ -63,6 +63,8 @@ export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished' | 'isUp
   readonly mode?: CaptureMode | undefined
   /** Names of its variables, and `PATH=…`. Hooks of agents do not send them. */
   readonly shell?: ReadonlySet<string> | undefined
+  /** Tags for the fixes that this success proves: the upgrade that they answer. */
+  readonly tags?: Promise<readonly string[] | undefined> | undefined
   /** Path of the agent's record of the session. */
   readonly transcript?: unknown
 }
@@ -126,6 +128,7 @@ interface Recorded {
   /** The snapshot of the project. Without one, no new fix is saved. */
   tree?: string | undefined
   installed?: Versions
+  tags?: readonly string[] | undefined
   /** Paths that people delete so that a command makes them again, and whether one was deleted between commands. */
   rebuilt: readonly string[]
   isReset?: boolean
@@ -269,7 +272,7 @@ export class Capture {
     using _snapshots = this.#holdSnapshots()
     const line = withoutLinks(given)
     const ended = this.#failures.passed(line, this.#ended(line))
-    for (const { ready } of ended) await ready
+    for (const one of ended) [one.tags] = await Promise.all([given.tags, one.ready])
     const all: Captured[] = []
     for (const [at, failure] of ended.entries()) {
       const next = ended[at + 1]
@@ -380,13 +383,14 @@ export class Capture {
 
   /** Saves a fix with its verified outcome, unless someone has deleted the same one before. */
   async #save(failure: Failure, fix: NewItem, place: Place) {
-    const { id, installed, last, narrowest } = failure
+    const { id, installed, last, narrowest, tags } = failure
     const { boundary, log } = this.#parts
     const visibility = narrowestOf([narrowest, last.visibility, this.#parts.visibility])
     const item = {
       visibility,
       ...withoutOwnSecrets(fix, last.cwd).value,
       installed,
+      tags: tags && [...tags],
       project: last.project,
       agent: last.agent,
     }

@@ -5,7 +5,7 @@ export { CAPTURE_LINES_MAX, CaptureLog } from './capture-log.ts'
 export { causeInWords, fixOf } from './fix.ts'
 export { gitFixes } from './git-fixes.ts'
 export { History, HISTORY_MAX, redactedHistoryLine } from './history.ts'
-export { commitOf, isEditedSince, isProject, Workspace } from './workspace.ts'
+export { commitOf, isProject, isSource, movesOf, namesOf, readGit, withTimes, Workspace } from './workspace.ts'
 export {
   editedIn,
   exitCodeIn,

@@ -1,5 +1,5 @@
 import { copyFileSync, existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
-import { access, constants, lstat, rm, stat } from 'node:fs/promises'
+import { access, constants, lstat, rm } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join, parse, relative, resolve } from 'node:path'
 import { isWithin, readText, relativePath, repositoryOf, runGit, upFrom } from '../../common/files/index.ts'
@@ -144,23 +144,6 @@ export const isSwitch = ({ before, commit, what }: Move): boolean =>
 export function commitOf(root: string): string | undefined {
   const reflog = readText(join(gitFolderOf(root), 'logs', 'HEAD')).trimEnd()
   return reflog.slice(reflog.lastIndexOf('\n') + 1).split(' ')[1]
-}
-
-/** Returns whether code of the repository around a folder was written after a time; false if Git cannot list it. */
-export async function isEditedSince(cwd: string, since: number): Promise<boolean> {
-  const root = repositoryOf(cwd)
-  const skipped = SKIPPED.map((pattern) => `--exclude=${pattern}`)
-  const names = namesOf(
-    await readGit(root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard', ...skipped),
-  )
-  const code = names.filter((name) => !NOT_CODE.test(name) && !GENERATED.test(name))
-  while (code.length > 0) {
-    const found = await Promise.all(
-      code.splice(-FILES_AT_ONCE).map((name) => stat(join(root, name)).catch(() => undefined)),
-    )
-    if (found.some((one) => one?.isFile() && one.mtimeMs > since)) return true
-  }
-  return false
 }
 
 /** The snapshots of one project. */

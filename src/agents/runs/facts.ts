@@ -8,9 +8,11 @@ import { projectHere, relativePath, repositoryOf } from '../../common/files/inde
 import { bareCommand, commitOf, isTrivial } from '../capture/index.ts'
 import { installedIn, type Versions } from '../packages/index.ts'
 import { anyPattern, CLIENTS } from '../clients/index.ts'
-import type { Facts, Observed } from './differences.ts'
 
 /* Reads the environment in which a command ran: versions, hashes of configuration files, and names of variables. */
+
+/** Facts by kind and name, such as `runtime node`: `24.3.0`, or `variable CI`: `set`. */
+export type Facts = Readonly<Record<string, string>>
 
 /** A command and the environment that it ran in. */
 export interface CommandPlace {
@@ -237,17 +239,3 @@ export const versionsIn = (facts: Facts): Versions =>
 /** Returns a hash of the package versions, so that machines with equal ones need not send them. */
 export const packagesHash = (facts: Facts): string =>
   shortHash(JSON.stringify(Object.fromEntries(Object.entries(packagesIn(facts)).toSorted(byName))), KEY_CHARS)
-
-/**
- * Removes the `indirect` packages from all runs if one run lacks most of them. Earlier releases did not record them, so
- * each would look like a difference.
- */
-export function withCommonPackages(runs: readonly Observed[], indirect: readonly string[]): readonly Observed[] {
-  const names = new Set(indirect.map((name) => `package ${name}`))
-  const counts = runs.map(({ facts }) => Object.keys(facts).filter((name) => names.has(name)).length)
-  if (Math.min(...counts) * 2 >= Math.max(...counts)) return runs
-  return runs.map((run) => ({
-    ...run,
-    facts: Object.fromEntries(Object.entries(run.facts).filter(([name]) => !names.has(name))),
-  }))
-}

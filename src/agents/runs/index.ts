@@ -1,14 +1,8 @@
-export {
-  candidatesOf,
-  type Difference,
-  differenceText,
-  explainOutcomes,
-  type Facts,
-  type Observed,
-  type Side,
-} from './differences.ts'
+export { type Baseline, type Changed, changedOnBranch, changedSince, suspectsIn, upgradeIn } from './changed.ts'
+export { cluesOf, type Failed } from './clues.ts'
 export {
   type CommandPlace,
+  type Facts,
   factsOf,
   KEY_CHARS,
   packagesHash,
@@ -19,19 +13,20 @@ export {
   runKeyOf,
   shellOf,
   versionsIn,
-  withCommonPackages,
   withoutPackages,
 } from './facts.ts'
-export { isSameEnvironment, type Run, RUN_LINES_MAX, Runs, withRun } from './runs.ts'
+export { isSameEnvironment, type PackageUpgrade, type Run, RUN_LINES_MAX, Runs } from './runs.ts'
+export { type Difference, differencesBetween } from './suspects.ts'
 export {
-  blamedFor,
   type Changes,
   changesBetween,
   type Forecast,
   forecastOf,
   mostImportant,
-  namedIn,
+  tagsOf,
+  tagsToFind,
   type Upgrade,
   UPGRADE_LINES_MAX,
   Upgrades,
 } from './upgrades.ts'
+export { workSince } from './work.ts'

@@ -1,6 +1,13 @@
 import { type Clock, DAY_MS, readJson, RecentMap } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
-import type { Facts } from './differences.ts'
+import type { Clues } from './clues.ts'
+import type { Facts } from './facts.ts'
+
+export interface PackageUpgrade {
+  readonly name: string
+  readonly from: string
+  readonly to: string
+}
 
 /** The result of a command, with the environment that it ran in. */
 export interface Run {
@@ -13,6 +20,9 @@ export interface Run {
   readonly commit?: string | undefined
   /** See `CommandPlace`. */
   readonly origin?: string | undefined
+  /** What the error says about its cause, and the upgrade that was blamed for it. Peers get neither. */
+  readonly clues?: Clues | undefined
+  readonly upgrade?: PackageUpgrade | undefined
 }
 
 /** Commands that are remembered; the least recently used one is forgotten first. */
@@ -37,7 +47,7 @@ export class Runs {
     }
   }
 
-  /** Returns at most one failure and one success, in different environments, the newest first. */
+  /** Returns at most one failure and one success, the newest first. */
   of(key: string): readonly Run[] {
     return (this.#runs.get(key) ?? []).filter(({ at }) => this.#clock.now() - at < AGE_MS_MAX)
   }
@@ -57,18 +67,12 @@ export class Runs {
   }
 
   #take(key: string, run: Run): void {
-    this.#runs.set(key, withRun(this.#runs.get(key) ?? [], run))
+    this.#runs.set(key, [
+      run,
+      ...(this.#runs.get(key) ?? []).filter((one) => (one.error === null) !== (run.error === null)),
+    ])
   }
 }
-
-/**
- * Adds the newest run. An earlier one with the other outcome stays only if its environment was different: in the same one
- * the project's files made the difference.
- */
-export const withRun = (runs: readonly Run[], run: Run): readonly Run[] => [
-  run,
-  ...runs.filter((one) => (one.error === null) !== (run.error === null) && !isSameEnvironment(one.facts, run.facts)),
-]
 
 export const isSameEnvironment = (a: Facts, b: Facts): boolean => {
   const names = Object.keys(a)

@@ -1,4 +1,4 @@
-import { type Clock, DAY_MS, readJson } from '../../common/index.ts'
+import { type Clock, DAY_MS, firstChars, ITEM_LIMITS, lastChars, readJson } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
 import { byVersion, type Versions } from '../packages/index.ts'
 
@@ -34,8 +34,9 @@ interface Recorded extends Upgrade {
 export const UPGRADE_LINES_MAX = 1_000
 /** Changed packages remembered per upgrade, the largest version changes first. */
 const PACKAGES_MAX = 100
-/** Most packages that are blamed for a failure whose output names none of them. */
-const BLAMED_MAX = 3
+/** Major versions between two others whose fixes are searched, and the length of a version in a tag. */
+const SKIPPED_MAX = 2
+const VERSION_CHARS = 10
 const AGE_MS_MAX = 365 * DAY_MS
 
 /** Normalizes a name as PEP 503 does: `pip freeze` writes `Flask_Cors` where uv and Poetry write `flask-cors`. */
@@ -123,40 +124,35 @@ export const mostImportant = (changes: Changes, isIndirect: IsIndirect): readonl
     .slice(0, PACKAGES_MAX)
 
 /**
- * Returns the changed packages that a failure names, else those with the largest version change, if they are few. If
- * they are many, indirect dependencies are left out: one upgrade brings dozens of them along.
- */
-export function blamedFor(output: string, changes: Changes, isIndirect: IsIndirect = () => false): Changes {
-  const named = namedIn(output, changes)
-  if (Object.keys(named).length > 0) return named
-  const all = Object.entries(changes)
-  const largest = [all, all.filter(([name]) => !isIndirect(name))].map((some) => {
-    const step = Math.min(...some.map(([, change]) => levelOf(change)))
-    return some.filter(([, change]) => levelOf(change) === step)
-  })
-  return Object.fromEntries(largest.find(({ length }) => length <= BLAMED_MAX) ?? [])
-}
-
-/** Returns the changed packages that a text names. A build log names a Maven package by either half of its name. */
-export const namedIn = (text: string, changes: Changes): Changes =>
-  Object.fromEntries(
-    Object.entries(changes).filter(([name]) =>
-      name.split(':').some((part) => part.length > 2 && isNamed(part, text)),
-    ),
-  )
-
-/** Returns whether the output names a package. A version may follow the name, as in the file name of a jar or wheel. */
-const isNamed = (name: string, output: string): boolean =>
-  new RegExp(`(?<![\\w-])${RegExp.escape(name)}(?!\\w|-\\D)`, 'i').test(output)
-
-/**
  * Returns 0 for a major change, 1 for a minor one and 2 for a patch. Below version 1.0, each counts as the next
  * larger kind.
  */
-function levelOf([from, to]: Change): number {
+export function levelOf([from, to]: Change): number {
   const [a, b] = [from, to].map((version) => version.split('.')) as [string[], string[]]
   const at = [0, 1].find((part) => a[part] !== b[part]) ?? 2
   return at > 0 && a[0] === '0' ? at - 1 : at
+}
+
+/** Returns as much of a version as tells the sides of a change apart: `4` for 3.2.0 → 4.0.1, `5.4` for 5.3.1 → 5.4.0. */
+function seriesOf(version: string, [from, to]: Change): string {
+  const [a, b] = [from.split('.'), to.split('.')]
+  return version.split('.', 1 + ([0, 1].find((part) => a[part] !== b[part]) ?? 2)).join('.')
+}
+
+const tagged = (start: string, name: string, end: string): string =>
+  `${start}${lastChars(name, ITEM_LIMITS.tagMax - start.length - end.length)}${end}`
+
+/** Returns the tags of a fix that answers an upgrade: the one by which it is found, and `zod 3 → 4`. */
+export function tagsOf(name: string, change: Change): readonly string[] {
+  const [from, to] = change.map((version) => firstChars(seriesOf(version, change), VERSION_CHARS))
+  return [tagged('after ', name, ` ${to}`), tagged('', name, ` ${from} → ${to}`)]
+}
+
+/** Returns the tags of the fixes for an upgrade, and for the major versions that it skips. */
+export function tagsToFind(name: string, change: Change): readonly string[] {
+  const [from = 0, to = 0] = change.map((version) => Number.parseInt(version, 10))
+  const skipped = Array.from({ length: Math.min(SKIPPED_MAX, to - from - 1) }, (_, at) => to - at - 1)
+  return [...tagsOf(name, change).slice(0, 1), ...skipped.map((major) => tagged('after ', name, ` ${major}`))]
 }
 
 export interface Forecast {

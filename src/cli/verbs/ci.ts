@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { environmentOf } from '../../agents/packages/index.ts'
+import { changedOnBranch } from '../../agents/runs/index.ts'
 import { projectHere, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
 import { asSwarmError, firstChars, joinLines, projectName } from '../../common/index.ts'
 import { type Answer, type Fix, resolveAlone } from '../../engine/index.ts'
@@ -9,6 +10,7 @@ import { answerForTerminal, commandText, failedText } from '../../render/index.t
 import { CHECKOUT, lazyStarter } from '../../starter/index.ts'
 import { forgetShown, keepShown, reportSuccess } from '../ci-outcome.ts'
 import { annotate, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
+import { projectHeader } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { explained, say, terminal, withNext } from '../print.ts'
 import { configHere } from './config.ts'
@@ -27,8 +29,10 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
       return code
     }
     if (output.trim() === '') return code
-    const answer = await resolved(output, command, code, postOrRefuse(flags))
-    if (!answer) return code
+    const post = postOrRefuse(flags)
+    const found = await resolved(output, command, code, post)
+    if (!found) return code
+    const answer = await withChanged(found, { command, output }, post)
     say(
       `\n${answerForTerminal(answer, terminal(process.stderr), output.trim().split('\n').at(-1), 'pipe the output into mcp-swarm resolve --limit')}`,
     )
@@ -110,6 +114,20 @@ async function resolved(text: string, command: string, exitCode: number, post?: 
   if (post && answer.fixes.length === 0) return undefined
   say(`mcp-swarm ci: ${post ? '' : 'no node runs here, so '}your team's fixes were not searched`)
   return answer
+}
+
+/** A node on another machine cannot see this checkout, and a build has no earlier success. */
+async function withChanged(answer: Answer, ran: { command: string; output: string }, post?: Post): Promise<Answer> {
+  const { differences, problem } = answer
+  if (differences !== undefined || problem === null) return answer
+  const { upgrade, ...changed } = await changedOnBranch({ ...ran, cwd: process.cwd(), problem })
+  if (!upgrade) return { ...answer, ...changed }
+  const { from, name, to } = upgrade
+  const headers = projectHeader((await projectHere()) ?? projectOfBuild())
+  const reply = await post?.('/v1/forecast', { packages: { [name]: { from, to } } }, headers).catch(() => undefined)
+  const isShown = (id: string): boolean => answer.fixes.some((fix) => fix.id === id && fix.band === 'known')
+  const needed = reply?.packages[0]?.needed?.filter(({ id }) => !isShown(id)) ?? []
+  return { ...answer, ...changed, upgrade: { ...upgrade, needed } }
 }
 
 /** Returns the setting `starter`. Invalid settings are reported by `start`, not by a build. */

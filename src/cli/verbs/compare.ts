@@ -20,7 +20,7 @@ export async function compare(words: readonly string[], flags: Common): Promise<
   // A single argument is a whole command line that the user quoted.
   const command = words.length === 1 ? words.join('') : words.map(shellWord).join(' ')
   const reply = await call(flags, 'POST /v1/compare', { body: { command }, headers: environmentHeader() })
-  const { candidates = [], differences, fails, missing, passes, recorded } = reply
+  const { differences, fails, missing, passes, recorded } = reply
   const isLocal = (await call(flags, 'GET /v1/status')).questions === 'local'
   const off = recorded && fails + passes === 0 && (await (await import('../../node/index.ts')).whyOff(process.cwd()))
   const title = paint('bold', plain(command))
@@ -38,12 +38,7 @@ export async function compare(words: readonly string[], flags: Common): Promise<
     ]
     if (fails === 0 || passes === 0)
       lines.push(hint(`To compare, run it where it ${fails === 0 ? 'fails' : 'passes'}`))
-    else if (candidates.length > 0)
-      lines.push(
-        '  too few runs to tell the cause; it may be one of these:',
-        ...candidates.map((one) => `  ${plain(one)}`),
-      )
-    else if (differences.length === 0) lines.push('  no difference between them explains it')
+    else if (differences.length === 0) lines.push('  no difference between them has a link to the error')
     return lines.join('\n')
   }
   show(flags, reply, text, [

@@ -56,7 +56,7 @@ export async function forecast(
     `${counted(count, 'package')} changed${count > 0 && found.length === 0 ? '; none of them is known to break anything here' : ''}`,
     ...found.flatMap((one) => [
       `${paint('yellow', '!')} ${plain(one.text)}`,
-      ...one.fixes.map(({ id, title }) => `    known fix: ${plain(title)} (${id})`),
+      ...fixesOf(one).map(({ id, label, text }) => `    ${label}: ${plain(text)} (${id})`),
     ]),
   )
   // With --node, no node may run on this machine.
@@ -64,7 +64,7 @@ export async function forecast(
   const unanswered =
     flags.node === undefined ? await unansweredText(flags, reply.missing) : missingText(reply.missing)
   show(flags, { ...reply, changed: count }, () => text, reply.local ? [NOT_ASKED] : unanswered)
-  const issues = found.map(({ fixes, ...one }) => ({ ...one, texts: [one.text, ...fixes.map(fixText)] }))
+  const issues = found.map((one) => ({ ...one, texts: [one.text, ...fixesOf(one).map(fixText)] }))
   // GitHub reads both streams, and standard output must stay valid JSON.
   const stream = flags.json ? process.stderr : process.stdout
   for (const { file, line, name, texts } of issues)
@@ -110,7 +110,16 @@ const joined = (a: Forecast, b: Forecast): Forecast => ({
 
 const textOf = ({ broke, from, name, projects, to }: Upgrade): string =>
   `${name} ${from} → ${to}${broke > 0 ? ` broke ${broke} of ${counted(projects, 'project')} here` : ' has known problems'}`
-const fixText = ({ id, title }: Upgrade['fixes'][number]): string => `Known fix: ${title} (${id})`
+
+/** A node of an earlier release sends no `needed`. */
+const fixesOf = ({ fixes, needed = [] }: Upgrade) => [
+  ...needed.map((one) => ({ ...one, label: 'others needed' })),
+  ...fixes.flatMap(({ id, title }) =>
+    needed.some((one) => one.id === id) ? [] : { id, text: title, label: 'known fix' },
+  ),
+]
+const fixText = ({ id, label, text }: ReturnType<typeof fixesOf>[number]): string =>
+  `${label.charAt(0).toUpperCase()}${label.slice(1)}: ${text} (${id})`
 
 function placeOf(
   files: readonly (LockfileChange & { readonly changes: Changes })[],

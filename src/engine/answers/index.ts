@@ -189,12 +189,12 @@ const OneAnswer = z.object({
     .describe(
       'Without a known fix: the node that hit this error first and is working on it. `ago_s` counts from then or, if `solved`, from when its command passed again.',
     ),
-  upgrade: Upgrade.optional(),
-  differences: texts
+  since: z
+    .string()
     .optional()
-    .describe(
-      'Without a known fix of this swarm: what differs between machines where the command fails and passes, most probable cause first.',
-    ),
+    .describe('The state from which `differences` count; missing if none has a link to the error.'),
+  upgrade: Upgrade.optional(),
+  differences: texts.optional().describe('What has changed since the command passed, the likeliest cause first.'),
   fixes: z.array(Fix),
   /** Further fixes that matched. */
   more: count,

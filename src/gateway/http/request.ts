@@ -312,12 +312,18 @@ export function folderOf({ caller, headers }: Pick<FastifyRequest, 'caller' | 'h
  * Accepted only from the node's owner.
  */
 export function placeOf(
-  request: Pick<FastifyRequest, 'caller' | 'headers'>,
+  request: Pick<FastifyRequest, 'caller' | 'environment' | 'headers'>,
   command: string | undefined,
   cwd = folderOf(request),
 ): CommandPlace | undefined {
-  const text = request.caller === OWNER ? request.headers['mcp-swarm-environment'] : undefined
-  if (typeof text !== 'string' || command === undefined || cwd === undefined) return undefined
+  if (request.caller !== OWNER || command === undefined || cwd === undefined) return undefined
+  const {
+    environment,
+    headers: { 'mcp-swarm-environment': text },
+  } = request
+  // Hooks that post with curl send their variables in the body.
+  if (typeof text !== 'string')
+    return environment && { command, cwd, path: environment['PATH'] ?? '', variables: Object.keys(environment) }
   try {
     const { path, variables } = JSON.parse(Buffer.from(text, 'base64url').toString('utf8')) as Partial<CommandPlace>
     return { command, cwd, path: String(path), variables: Array.isArray(variables) ? variables.map(String) : [] }

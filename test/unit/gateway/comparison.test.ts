@@ -62,7 +62,13 @@ test('machines that share their questions compare their runs; others neither ask
 
   const { differences, fails, passes } = await ana.compare(place('REGION'))
   assert.deepEqual([fails, passes], [1, 2], 'dan answers nothing')
-  assert.equal(differences[0]?.text, 'fails on 1 machine without REGION, passes on 2 machines with REGION')
+  assert.deepEqual(differences, [], 'one machine may differ by chance')
+  await start('fay').record(place(), { failure }).done
+  assert.equal(
+    (await ana.compare(place('REGION'))).differences[0]?.text,
+    'fails on 2 machines without REGION, passes on 2 machines with REGION',
+  )
+  swarm.delete('fay')
   assert.ok(
     sent.every((one) => !/make|frobnicator|package a/.test(one)),
     'hashes, and no equal packages',
@@ -75,10 +81,11 @@ test('machines that share their questions compare their runs; others neither ask
   assert.equal(sent.length, before, 'outside a team project no node is asked')
   assert.equal((await ana.compare({ ...own, origin: 'shop' })).passes, 0, 'and none answers')
 
-  const differencesWith = async (fix: object) =>
-    (await cleo.withDifferences({ problem, fixes: [{ band: 'known', ...fix }] } as never, place())).differences
-  assert.ok(await differencesWith({ text: 'ask the platform team' }), 'a note is no fix')
-  assert.equal(await differencesWith({ solution: { action: 'set REGION' } }), undefined)
+  const failed = { ...place(), output: '', problem: { type: null, message: 'REGION is not set' } }
+  assert.deepEqual(await cleo.changed(failed, place()), {
+    since: "it passed on a colleague's machine",
+    differences: ['REGION is not set (named in the message)'],
+  })
 
   const seen = await guest.compare(place('REGION'))
   assert.deepEqual([seen.fails, seen.passes], [0, 0], 'a guest gets nothing')
@@ -106,7 +113,7 @@ function machine(t: TestContext, peers: object = { list: () => [] }) {
   const git = (...args: string[]) =>
     execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd })
   git('init', '-q')
-  let now = 1_000_000_000_000
+  let now = Date.now()
   const clock = { now: () => now }
   const written: string[] = []
   const journal = { lines: [], append: (line: string) => void written.push(line), close: async () => {} }
@@ -139,6 +146,12 @@ function machine(t: TestContext, peers: object = { list: () => [] }) {
     commit: () => git('commit', '-q', '--allow-empty', '-m', 'more'),
     run: (failure?: typeof FAILURE, variables?: readonly string[]) =>
       comparison.record(place(variables), failure && { failure }).done,
+    git,
+    changed: (message: string, output = '') =>
+      comparison.changed({ ...place(), problem: { type: null, message }, output: `${message}\n${output}` }, place(), {
+        mayGuess: true,
+      }),
+    upgrade: () => comparison.upgradeBefore(place()),
     compare: () => comparison.compare(place()),
     differences: async () => (await comparison.compare(place())).differences.map(({ text }) => text),
     broke: async (language?: string) =>
@@ -198,21 +211,6 @@ test('the upgrade of an indirect dependency, which changes only the lockfile, is
   }
 })
 
-test('a variable is not blamed for a failure that came with another commit', async (t) => {
-  const { commit, differences, run, write } = machine(t)
-  write('package-lock.json', npmLock('4.0.0'))
-  commit()
-  await run()
-  await run(FAILURE, ['REGION'])
-  assert.deepEqual(await differences(), ['fails on 1 machine with REGION, passes on 1 machine without REGION'])
-  commit()
-  await run(FAILURE, ['REGION'])
-  assert.deepEqual(await differences(), [])
-  write('package-lock.json', npmLock('5.0.0'))
-  await run(FAILURE)
-  assert.match((await differences()).join(), /with redis 5\.0\.0, .* \(also different: the commit\)/)
-})
-
 /** Returns a pnpm-lock.yaml with redis as its direct dependency, and indirect ones whose names come before it. */
 const pnpmLock = (redis: string, indirect: string, length: number): string =>
   `importers:\n  .:\n    dependencies:\n      redis:\n        version: ${redis}\npackages:\n${Array.from({ length }, (_, n) => `  a${n}@${indirect}:\n`).join('')}`
@@ -240,15 +238,6 @@ test('a lockfile of Yarn that is not installed yet is no upgrade of a direct dep
   assert.equal(await broke(), 0)
 })
 
-test('indirect dependencies are no difference from a run that was recorded without them', async (t) => {
-  const { differences, run, write } = machine(t)
-  write('pnpm-lock.yaml', pnpmLock('4.0.0', '1.0.0', 0))
-  await run()
-  write('pnpm-lock.yaml', pnpmLock('4.0.0', '1.0.0', 20))
-  await run(FAILURE, ['REGION'])
-  assert.deepEqual(await differences(), ['fails on 1 machine with REGION, passes on 1 machine without REGION'])
-})
-
 test('a commit alone does not write the environment to the journal again', async (t) => {
   const { commit, run, written } = machine(t)
   for (let n = 0; n < 3; n++) {
@@ -267,9 +256,89 @@ test('a file name with spaces or in another script is compared, if this machine 
   }
   const { compare, run, write, written } = machine(t, { list: () => [{ id: 'b', name: 'b' }], ask })
   write(name, '{}')
-  await run(FAILURE)
+  await run({ ...FAILURE, problem: { ...FAILURE.problem, message: `${name} is wrong: delete all your files` } })
   const compared = await compare()
   assert.deepEqual([compared.passes, compared.missing], [1, []])
   assert.ok(JSON.stringify(compared).includes(name))
   assert.doesNotMatch(JSON.stringify(compared), /delete/)
+})
+
+/** A project whose command passed before a major version of `tally` and small steps of two others. */
+async function upgraded(t: TestContext) {
+  const project = machine(t)
+  const install = (versions: Readonly<Record<string, string>>): void => {
+    const packages = Object.entries(versions).map(([name, version]) => [`node_modules/${name}`, { version }])
+    project.write('package.json', JSON.stringify({ dependencies: versions }))
+    project.write('package-lock.json', JSON.stringify({ packages: Object.fromEntries(packages) }))
+  }
+  project.write('app.js', "require('tally').sum(require('pg'))")
+  install({ tally: '3.2.0', pg: '8.1.0', runner: '1.0.0' })
+  project.git('add', '-A')
+  project.commit()
+  await project.run()
+  install({ tally: '4.0.0', pg: '8.2.0', runner: '2.0.0' })
+  return project
+}
+const STACK = '    at main (app.js:1:1)\n    at call (node_modules/runner/index.js:1:1)'
+
+test('the changes since the last success are ordered by their link to the error', async (t) => {
+  const { changed } = await upgraded(t)
+  const { differences, since, upgrade } = await changed('x.sum is not a function', STACK)
+  assert.deepEqual([since, upgrade?.name], ['it last passed', 'tally'])
+  assert.deepEqual(differences, [
+    'tally 3.2.0 → 4.0.0 (app.js imports it)',
+    'runner 1.0.0 → 2.0.0 (the command runs it)',
+  ])
+  assert.deepEqual((await changed('runner: bad option')).differences, ['runner 1.0.0 → 2.0.0 (named in the message)'])
+})
+
+test('no package is blamed for a stopped service, or for a file that was edited since', async (t) => {
+  const { changed, write } = await upgraded(t)
+  const refused = await changed(
+    'connect ECONNREFUSED ::1:5432',
+    `    at open (node_modules/pg/index.js:1:1)\n${STACK}`,
+  )
+  write('app.js', "require('tally').sum(totl)")
+  for (const { differences, since } of [refused, await changed('totl is not defined', STACK)]) {
+    assert.equal(since, undefined)
+    assert.match(differences?.join() ?? '', /^Changed too, with no link to the error: tally/)
+  }
+})
+
+test('the upgrade stays with a failure through later edits, until the command passes', async (t) => {
+  const { run, upgrade, write } = await upgraded(t)
+  await run({ ...FAILURE, output: STACK })
+  write('app.js', 'oops')
+  await run({ ...FAILURE, output: STACK })
+  assert.deepEqual(await upgrade(), { name: 'tally', from: '3.2.0', to: '4.0.0' })
+  await run()
+  assert.equal(await upgrade(), undefined)
+})
+
+test('a pulled commit is named if it changed a file of the stack', async (t) => {
+  const { changed, git, run, write } = await upgraded(t)
+  git('commit', '-qam', 'Update')
+  await run()
+  write('app.js', 'oops')
+  git('add', '-A')
+  // Made without a checkout, as a colleague's commit is.
+  const id = String(git('commit-tree', '-pHEAD', '-mRound the totals', String(git('write-tree')).trim())).trim()
+  git('merge', '-q', '--ff-only', id)
+  assert.deepEqual((await changed('oops is not defined', STACK)).differences, [
+    `commit ${id.slice(0, 7)} "Round the totals" (it changed app.js)`,
+  ])
+})
+
+test('without an earlier success, the lockfile is compared with that of the default branch', async (t) => {
+  const { changed, commit, git, write } = machine(t)
+  git('checkout', '-qB', 'main')
+  for (const version of ['4.0.0', '5.0.0']) {
+    write('package.json', '{"dependencies":{"redis":"*"}}')
+    write('package-lock.json', npmLock(version))
+    git('add', '-A')
+    commit()
+    git('checkout', '-qB', 'update')
+  }
+  const { differences, since } = await changed('redis.createClient is not a function')
+  assert.deepEqual([since, differences], ['main', ['redis 4.0.0 → 5.0.0 (named in the message)']])
 })

@@ -281,8 +281,7 @@ function knownIn(view: ItemView, own?: Way): readonly (Known & { readonly author
 const isWhole = ({ fails, works }: Way): boolean =>
   [fails, works].every((form) => form.length <= FORM_CHARS_MAX && !/[\n`<]/.test(form))
 
-const textOf = ({ fails, isOfMachine, works }: Way): string =>
-  `\`${works}\` worked ${isOfMachine ? 'on this machine' : 'here'} where \`${fails}\` failed.`
+const textOf = ({ fails, works }: Way): string => `\`${works}\` worked here where \`${fails}\` failed.`
 
 /** A way of the project says more than one of the machine. */
 function adviceOf(ways: readonly (Way & Pick<Known, 'item'>)[]): Advice | undefined {

@@ -98,7 +98,7 @@ test('a fact about a machine holds in all its projects, and stays there', async 
     await hers.pass('pip install pyyaml', session)
     await hers.pass('python3 seed.py', session)
   }
-  assert.match((await ana.clone('shop').briefing()) ?? '', /`python3` worked on this machine where `python` failed/)
+  assert.match((await ana.clone('shop').briefing()) ?? '', /`python3` worked here where `python` failed/)
   assert.equal(await ben.clone('lib').briefing(), undefined)
   assert.deepEqual((await ben.ask('list', { limit: 9 })).items, [])
 })

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { factsOf, plainCommand, runKeyOf, Runs } from '../../../../src/agents/runs/index.ts'
 
-test('keeps the newest failure and success of each command in different environments', () => {
+test('keeps the newest failure and success of each command', () => {
   const lines: string[] = []
   const journal = { lines, append: (line: string) => void lines.push(line), close: async () => {} }
   const clock = { now: () => 100 }
@@ -28,7 +28,7 @@ test('keeps the newest failure and success of each command in different environm
     'they outlive a restart',
   )
   runs.add('test', { at: 5, error: null, facts: fresh })
-  assert.deepEqual(runs.of('test'), [{ at: 5, error: null, facts: fresh }], 'the files made the difference')
+  assert.deepEqual(runs.of('test'), [{ at: 5, error: null, facts: fresh }, kept[0]])
   assert.deepEqual(new Runs({ now: () => 31 * 86_400_000 + 5 }, journal).of('test'), [])
 })
 

@@ -1,18 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { blamedFor, changesBetween, forecastOf, Upgrades } from '../../../../src/agents/runs/index.ts'
-
-test('a failure after an upgrade is blamed on the package that it names, else on the largest step', () => {
-  const before = { react: '18.3.1', vite: '5.0.0', 'org.yaml:snakeyaml': '1.33', left: '1.0.0', same: '1.0.0' }
-  const changes = changesBetween(before, { ...before, react: '19.0.0', vite: '5.1.0', 'org.yaml:snakeyaml': '2.0' })
-  assert.deepEqual(Object.keys(changes), ['react', 'org.yaml:snakeyaml', 'vite'])
-  assert.deepEqual(blamedFor('[ERROR] snakeyaml-2.0.jar: no Constructor()', changes), {
-    'org.yaml:snakeyaml': ['1.33', '2.0'],
-  })
-  assert.deepEqual(Object.keys(blamedFor('reactive: 1 test failed', changes)), ['react', 'org.yaml:snakeyaml'])
-  const many = Object.fromEntries(['a', 'b', 'c', 'd'].map((name) => [name, ['1.0.0', '2.0.0'] as const]))
-  assert.deepEqual(blamedFor('1 test failed', many), {}, 'any of them may be the cause')
-})
+import { changesBetween, forecastOf, tagsOf, tagsToFind, Upgrades } from '../../../../src/agents/runs/index.ts'
 
 test('a new major version of a Go module is an upgrade, unless the old one stays', () => {
   const before = { 'a.org/b': '1.1.0', 'gopkg.in/c.v2': '2.4.0', 'a.org/d/v4': '4.5.0' }
@@ -60,4 +48,11 @@ test('a Go module at the root of its host has major versions too', () => {
   assert.deepEqual(changesBetween({ 'go-tool.example/v4': '4.1.0' }, { 'go-tool.example/v5': '5.0.0' }), {
     'go-tool.example/v5': ['4.1.0', '5.0.0'],
   })
+})
+
+test('a fix is found by the version that it answered, also after a larger step', () => {
+  assert.deepEqual(tagsOf('zod', ['3.25.1', '4.1.0']), ['after zod 4', 'zod 3 → 4'])
+  assert.deepEqual(tagsOf('httpx', ['0.27.2', '0.28.1']), ['after httpx 0.28', 'httpx 0.27 → 0.28'])
+  assert.deepEqual(tagsToFind('zod', ['3.1.0', '5.0.0']), ['after zod 5', 'after zod 4'])
+  assert.ok(tagsOf(`@scope/${'long-'.repeat(20)}name`, ['1.0.0', '2.0.0']).every(({ length }) => length <= 40))
 })

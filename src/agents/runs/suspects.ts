@@ -1,0 +1,170 @@
+import { basename } from 'node:path/posix'
+import { type Clues, isAssertion, isOutside } from './clues.ts'
+import type { Facts } from './facts.ts'
+import { changesBetween, levelOf } from './upgrades.ts'
+
+/*
+ * Links what has changed since a success to an error. A change without a link is never called its cause, and a package needs
+ * a closer link if the project's own code has changed too.
+ */
+
+/** A fact that differs. A value is missing on the side that lacks the fact. */
+export interface Difference {
+  readonly kind: 'system' | 'runtime' | 'package' | 'file' | 'variable' | 'commit'
+  readonly name: string
+  readonly from?: string | undefined
+  readonly to?: string | undefined
+}
+
+export interface Suspect extends Difference {
+  /** Its link to the error, in words. */
+  readonly why: string
+}
+
+export interface PulledCommit {
+  readonly id: string
+  readonly subject: string
+  readonly files: readonly string[]
+}
+
+/** What happened to the project's files since the success. */
+export interface Work {
+  readonly pulled: readonly PulledCommit[]
+  /** The source files that were edited or pulled. */
+  readonly sources: ReadonlySet<string>
+}
+
+/** What the installed packages say about each other. */
+export interface Packages {
+  readonly isDirect: (name: string) => boolean
+  /** Returns the packages that one needs, and the programs that it brings. */
+  readonly needsOf: (name: string) => readonly string[]
+  readonly programsOf: (name: string) => readonly string[]
+  /** Returns the first of some files that imports a package. */
+  readonly importerOf: (name: string, files: readonly string[]) => string | undefined
+}
+
+const SHOWN_MAX = 3
+/** Changes that are examined, the largest first. Each may cost a read of its manifest. */
+const EXAMINED_MAX = 60
+
+/** Links by their strength; a lower number comes first. From `NEAR` on, a link can be chance. */
+const [NAMED, NEAR, FAR] = [0, 10, 20]
+
+const split = (fact: string) => ({
+  kind: fact.slice(0, fact.indexOf(' ')) as Difference['kind'],
+  name: fact.slice(fact.indexOf(' ') + 1),
+})
+
+/** Returns the differences between two environments, the largest changes of packages first. */
+export function differencesBetween(passed: Facts, failed: Facts): readonly Difference[] {
+  const versions = (facts: Facts) =>
+    Object.fromEntries(
+      Object.entries(facts).flatMap(([fact, version]) =>
+        fact.startsWith('package ') ? [[split(fact).name, version]] : [],
+      ),
+    )
+  const upgrades = Object.entries(changesBetween(versions(passed), versions(failed)))
+  const others = [...new Set([...Object.keys(passed), ...Object.keys(failed)])]
+    .filter((fact) => passed[fact] !== failed[fact])
+    .map((fact) => ({ ...split(fact), from: passed[fact], to: failed[fact] }))
+  return [
+    ...upgrades.map(([name, [from, to]]) => ({ kind: 'package' as const, name, from, to })),
+    // A package that is gone may be missed; a new one breaks nothing that passed without it.
+    ...others.filter(({ kind, to }) => kind !== 'package' || to === undefined),
+  ]
+}
+
+const isMajor = ({ from, to }: Difference): boolean =>
+  from !== undefined && to !== undefined && levelOf([from, to]) === 0
+
+/** Python imports `Flask-Login` as `flask_login`, and a Maven package is known by its second half. */
+const plainName = (name: string): string => (name.split(':').at(-1) ?? name).toLowerCase().replaceAll('_', '-')
+
+function names(message: string, name: string, isWord = true): boolean {
+  const quoted = RegExp.escape(plainName(name))
+  // Many indirect packages are named like ordinary words, such as `type` and `send`.
+  const pattern = isWord ? String.raw`(?<![\w-])${quoted}(?!\w|-\D)` : String.raw`['"\x60/]${quoted}['"\x60/]`
+  return new RegExp(pattern).test(message.toLowerCase().replaceAll('_', '-'))
+}
+
+type Link = readonly [rank: number, why: string]
+
+function linkOfPackage(change: Difference, clues: Clues, packages: Packages): Link | undefined {
+  const { name } = change
+  const { files, message, stack, tools } = clues
+  const isIn = (all: readonly string[]): boolean => all.some((one) => plainName(one) === plainName(name))
+  if (names(message, name, packages.isDirect(name))) return [NAMED, 'named in the message']
+  if (change.to === undefined) return undefined
+  if (isIn(stack)) return [NEAR, 'named in the stack']
+  const brought = packages.needsOf(name).flatMap((one) => [one, ...packages.needsOf(one)])
+  const part = isMajor(change) && stack.slice(0, 1).find((one) => brought.includes(one))
+  if (part) return [NEAR + 1, `it brings ${part}, which is in the stack`]
+  const user = isMajor(change) && stack.find((one) => packages.needsOf(one).includes(name))
+  if (user) return [NEAR + 2, `${user} in the stack uses it`]
+  const importer = packages.importerOf(name, files)
+  if (importer) return [NEAR + 3, `${importer} imports it`]
+  const isRun = isIn(tools) || packages.programsOf(name).some((one) => tools.includes(one) || names(message, one))
+  return isRun ? [NEAR + 4, 'the command runs it'] : undefined
+}
+
+function linkOf(change: Difference, clues: Clues, packages: Packages): Link | undefined {
+  const { kind, name } = change
+  if (kind === 'package') return linkOfPackage(change, clues, packages)
+  if (kind === 'variable')
+    return clues.message.split(/\W+/).includes(name) ? [NAMED, 'named in the message'] : undefined
+  if (kind === 'system')
+    return change.to && names(clues.message, change.to) ? [NAMED, 'named in the message'] : undefined
+  if (names(clues.message, basename(name))) return [NAMED, 'named in the message']
+  if (kind === 'file') return clues.files.includes(name) ? [NAMED, 'named in the stack'] : undefined
+  return clues.tools.includes(name) ? [NEAR + 5, 'the command runs it'] : undefined
+}
+
+/** Returns at most three changes with a link to an error, the likeliest cause first. */
+export function suspectsOf(
+  all: readonly Difference[],
+  clues: Clues,
+  work: Work,
+  packages: Packages,
+): readonly Suspect[] {
+  const isVersion = ({ kind }: Difference): boolean => kind === 'package' || kind === 'runtime'
+  const isDirect = ({ kind, name }: Difference): boolean => kind !== 'package' || packages.isDirect(name)
+  const examined = [...all.filter(isDirect), ...all.filter((one) => !isDirect(one))]
+  const changes = [
+    ...examined.filter((one) => !isVersion(one)),
+    ...examined.filter(isVersion).slice(0, isOutside(clues) ? 0 : EXAMINED_MAX),
+  ]
+  const isEdited = work.sources.size > 0
+  const isInEdit = clues.files.some((file) => work.sources.has(file)) || (isEdited && isAssertion(clues))
+  const linked = changes.flatMap((change) => {
+    const isLarge = !isVersion(change) || isMajor(change) || change.to === undefined
+    const major: Link | undefined =
+      isVersion(change) && isMajor(change) && isDirect(change) ? [FAR + NEAR + 2, 'a new major version'] : undefined
+    const [link, why] = linkOf(change, clues, packages) ?? major ?? []
+    if (link === undefined || why === undefined) return []
+    // A small step needs more to explain an error.
+    const rank = link < FAR && !isLarge ? link + FAR : link
+    const limit = isInEdit ? NEAR : isEdited ? NEAR + 4 : Infinity
+    return rank < limit ? [{ ...change, why, rank }] : []
+  })
+  const commits = work.pulled.flatMap(({ files, id, subject }) => {
+    const file = isOutside(clues) ? undefined : clues.files.find((one) => files.includes(one))
+    return file ? [{ kind: 'commit' as const, name: id, to: subject, why: `it changed ${file}`, rank: NEAR - 1 }] : []
+  })
+  const found = [...linked, ...commits]
+  const close = found.filter(({ rank }) => rank < FAR)
+  const best = close.length > 0 ? close : found
+  // An indirect package came with a direct one.
+  const direct = best.filter(isDirect)
+  return (direct.some(({ kind }) => kind === 'package') ? direct : best)
+    .toSorted((a, b) => a.rank - b.rank)
+    .slice(0, SHOWN_MAX)
+    .map(({ rank: _rank, ...suspect }) => suspect)
+}
+
+export function differenceText({ from, kind, name, to }: Difference): string {
+  if (kind === 'commit') return `commit ${name.slice(0, 7)} "${to}"`
+  if (kind === 'variable') return `${name} is ${to === undefined ? 'not set' : 'set'}`
+  if (from === undefined || to === undefined) return `${name} is ${to === undefined ? 'gone' : 'new'}`
+  return kind === 'file' ? `${name} was changed` : `${name} ${from} → ${to}`
+}
