@@ -228,7 +228,7 @@ const modules: Readonly<Record<string, Rules>> = {
     packages: ['zod'],
   },
   'agents/runs': {
-    may: ['agents/capture', 'agents/packages', 'agents/clients', 'common', 'common/files'],
+    may: ['agents/capture', 'agents/packages', 'agents/clients', 'common', 'common/files', 'safety'],
     packages: [],
   },
   'agents/connect': { may: ['agents/clients', 'common', 'common/files'], packages: ['jsonc-parser', 'smol-toml'] },

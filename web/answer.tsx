@@ -28,7 +28,7 @@ export function ErrorAnswer({ answer }: { readonly answer: Answer }): JSX.Elemen
       {more > 0 && <p>Further matches that are not shown: {number(more)}</p>}
       <Paragraphs lines={[elsewhere && say.elsewhereText(elsewhere, ago(elsewhere.ago_s * 1_000))]} />
       {lease && <p class="notice">{lease.text}</p>}
-      <Paragraphs kind="notice" lines={differences.map(say.differenceText)} />
+      <Paragraphs kind="notice" lines={differences} />
       {avoid.map(({ evidence, item, tried }) => (
         <p key={item} class="notice warn">
           {capitalised(say.avoidText(tried, evidence))} <a href={`#/knowledge/${item}`}>See the item</a>

@@ -134,12 +134,15 @@ export function suspectsOf(
     ...examined.filter((one) => !isVersion(one)),
     ...examined.filter(isVersion).slice(0, isOutside(clues) ? 0 : EXAMINED_MAX),
   ]
+  const isOnlyIndirect = !all.some((one) => one.kind === 'package' && isDirect(one))
   const isEdited = work.sources.size > 0
   const isInEdit = clues.files.some((file) => work.sources.has(file)) || (isEdited && isAssertion(clues))
   const linked = changes.flatMap((change) => {
     const isLarge = !isVersion(change) || isMajor(change) || change.to === undefined
     const major: Link | undefined =
-      isVersion(change) && isMajor(change) && isDirect(change) ? [FAR + NEAR + 2, 'a new major version'] : undefined
+      isVersion(change) && isMajor(change) && (isDirect(change) || isOnlyIndirect)
+        ? [FAR + NEAR + 2, 'a new major version']
+        : undefined
     const [link, why] = linkOf(change, clues, packages) ?? major ?? []
     if (link === undefined || why === undefined) return []
     // A small step needs more to explain an error.

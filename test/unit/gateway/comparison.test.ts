@@ -190,7 +190,10 @@ test('after an edit of the code, only an error that names a package is blamed on
   await run()
   write('package-lock.json', npmLock('5.0.0'))
   write('app.js', 'strat()')
-  await run({ ...FAILURE, output: 'bad frobnicator\n    at run (node_modules/redis/index.js:1:1)' })
+  await run({
+    ...FAILURE,
+    output: 'bad frobnicator\n    at run (node_modules/redis/index.js:1:1)\n    at app.js:1:1',
+  })
   assert.equal(await broke(), 0)
   await run({ ...FAILURE, problem: { ...FAILURE.problem, message: 'redis.createClient is not a function' } })
   assert.equal(await broke(), 1)
