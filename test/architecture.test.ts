@@ -211,7 +211,10 @@ const modules: Readonly<Record<string, Rules>> = {
     may: ['agents/clients', 'agents/packages', 'common', 'common/files', 'engine', 'resolve', 'safety'],
     packages: ['unbash'],
   },
-  'agents/packages': { may: ['common', 'common/files', 'safety'], packages: ['semver', 'smol-toml', 'yaml'] },
+  'agents/packages': {
+    may: ['common', 'common/files', 'safety'],
+    packages: ['jsonc-parser', 'semver', 'smol-toml', 'yaml'],
+  },
   'agents/folders': { may: ['agents/clients', 'common', 'common/files', 'safety'], packages: ['zod'] },
   'agents/origin': { may: ['common', 'common/files', 'engine', 'safety'], packages: ['unbash', 'zod'] },
   'agents/projects': {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { environmentOf, installedIn, lockedPackages, packagesAround } from '../../../../src/agents/packages/index.ts'
+import { projectWith, writeFiles } from './project.ts'
 
 /** Lockfiles of each package manager, with one package. */
 const LOCKFILES: Readonly<Record<string, readonly [text: string, name: string, version: string]>> = {
@@ -119,6 +120,8 @@ test("of several versions in a lockfile, the project's own comes first, else the
     ['go.mod', 'require ()\nrequire a v1.0.0\nexclude (\n\ta v0.9.0\n)\n', '1.0.0'],
     ['go.mod', 'exclude (\n\ta v0.9.0\n)\nrequire a v1.0.0\n', '1.0.0'],
     ['go.mod', 'require (\n\ta v1.0.0\n)\nreplace a => a v0.8.0\n', '0.8.0'],
+    ['go.mod', 'require a v1.2.3\nreplace (\n\ta v1.2.3 => a v1.4.0\n\ta => a v0.8.0\n)\n', '1.4.0'],
+    ['go.mod', 'require a v1.3.0\nreplace a v1.2.3 => a v1.4.0\n', '1.3.0'],
     ['Pipfile.lock', '{"_meta":{},"docs":{"a":{"version":"==2.0"}},"default":{"a":{"version":"==1.0"}}}', '1.0,2.0'],
     ['requirements.txt', 'a[b, c] == 1.2 # pinned\na==2.*\n', '1.2'],
     ['Gemfile.lock', '    a (1.16.0-arm64-darwin)\n    a (1.16.0-x86_64-linux)\n', '1.16.0'],
@@ -167,4 +170,38 @@ test('the importers of pnpm are read in any style of YAML, but not with a merge 
   for (const entry of [`'@a/b':\n        version: 1.0.0`, `"@a/b": "1.0.0"`, `'@a/b': {version: 1.0.0}`])
     assert.deepEqual(versionIn(entry), ['1.0.0'], entry)
   assert.throws(() => versionIn(`'@a/b': 1.0.0\n=======\n      '@a/b': 2.0.0`))
+})
+
+test('a virtual environment has the last word on Python packages, also on those that no file lists', async (t) => {
+  const locked = (version: string): string => `[[package]]\nname = "numpy"\nversion = "${version}"\n`
+  const lock = locked('2.0.2') + locked('2.3.4')
+  const folder = projectWith(t, { 'uv.lock': lock, 'requirements.txt': 'Flask_Login==0.5\nrich>=13\n' })
+  assert.deepEqual(await installedIn(folder), { Flask_Login: '0.5' }, 'the lockfile does not say which numpy')
+  assert.deepEqual(lockedPackages('uv.lock', lock).versions.get('numpy'), ['2.3.4', '2.0.2'])
+
+  const site = '.venv/lib/python3.14/site-packages'
+  writeFiles(folder, {
+    '.venv/pyvenv.cfg': '',
+    [`${site}/flask_login-0.6.dist-info/REQUESTED`]: '',
+    [`${site}/numpy-2.0.2.dist-info/REQUESTED`]: '',
+    [`${site}/mdurl-0.1.dist-info/METADATA`]: '',
+  })
+  assert.deepEqual(await installedIn(folder), { Flask_Login: '0.6', numpy: '2.0.2', mdurl: '0.1' })
+  assert.equal((await packagesAround(folder)).get('mdurl')?.isIndirect, true)
+})
+
+test('what is in node_modules wins over a lockfile, and the result is kept until a file changes', async (t) => {
+  const pnpm = (version: string): string => `packages:\n  a@${version}:\n  b@${version}:\n`
+  const root = projectWith(t, {
+    'pnpm-lock.yaml': pnpm('3.0.0'),
+    'node_modules/.pnpm/lock.yaml': pnpm('2.0.0'),
+    'web/package.json': '{"dependencies":{"a":"*"}}',
+    'web/node_modules/a/package.json': '{"version":"1.0.0"}',
+  })
+  const web = join(root, 'web')
+  assert.deepEqual(await installedIn(web), { a: '1.0.0', b: '2.0.0' })
+  assert.equal(await installedIn(web), await installedIn(web))
+  writeFiles(web, { 'node_modules/a/package.json': '{"version":"1.10.0"}' })
+  rmSync(join(root, 'node_modules'), { recursive: true })
+  assert.deepEqual(await installedIn(web), { a: '1.10.0', b: '3.0.0' })
 })
