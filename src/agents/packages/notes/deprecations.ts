@@ -12,27 +12,31 @@ export interface Deprecation {
 /** Characters around a keyword in which its comment or message is looked for. */
 const CONTEXT_CHARS = 1_000
 
-const KEYWORD = /@deprecated\b(?!\()|deprecate|(?:been|was|is) (?:removed|renamed|moved)|no longer/g
-/** The tag's first paragraph, the rest of the comment, and the name that is declared after it. */
-const COMMENT =
-  /^@deprecated(?<text>[^]*?)(?:\n[\s*]*(?:\n|@)[^]*?)??\*\/\s*(?:(?:export|declare|default|abstract|static|readonly|async|get|const|let|var|function|class|interface|type|enum) )*(?:[\w$]+\.)*(?<name>[\w$]+)/
-const SENTENCE = /(?:^\s*|[(,=]\s*)f?(['"`])(?<text>(?:(?!\1).){15,})\1/
+const TAG = '@deprecated'
+const KEYWORD = /@deprecated\b(?!\()| (?:deprecated|(?:been|was|is) (?:removed|renamed|moved)|no longer)|deprecate\(/g
+const DECLARATION =
+  /^\s*(?:(?:export|declare|default|abstract|static|readonly|async|get|const|let|var|function|class|interface|type|enum) )*(?:[\w$]+\.)*([\w$]+)/
+const SENTENCE = /(?:^\s*|[(,=]\s*)f?(['"`])((?:(?!\1).){15,})\1/
+
+/** Returns the first paragraph of the tag at the start of `source`, and the name that is declared after its comment. */
+function tagged(source: string) {
+  const [comment = '', code = ''] = source.slice(TAG.length).split('*/', 2)
+  const [paragraph = ''] = comment.split(/\n[ \t*]*(?:\r?\n|@)/, 1)
+  const name = DECLARATION.exec(code)?.[1]
+  return name ? { name, text: paragraph.replaceAll(/\n[ \t]*\*?/g, ' ').trim() } : undefined
+}
+
+/** Returns the message in the line around `index`. */
+function message(source: string, index: number) {
+  const line = source.slice(source.lastIndexOf('\n', index) + 1, index + CONTEXT_CHARS)
+  const text = line.length < 2 * CONTEXT_CHARS ? SENTENCE.exec(line.split('\n', 1)[0] ?? '')?.[2] : undefined
+  return text?.includes(' ') ? { text } : undefined
+}
 
 function* deprecationsIn({ file, text: source }: Source): Generator<Deprecation> {
   for (const { 0: keyword, index } of source.matchAll(KEYWORD)) {
-    const after = source.slice(index, index + CONTEXT_CHARS)
-    if (keyword === '@deprecated') {
-      const { name, text = '' } = COMMENT.exec(after)?.groups ?? {}
-      if (name) yield { file, name, text: text.replaceAll(/\s*\n\s*\*?/g, ' ').trim() }
-      continue
-    }
-    const line =
-      source
-        .slice(Math.max(0, index - CONTEXT_CHARS), index)
-        .split('\n')
-        .at(-1) + (after.split('\n', 1)[0] ?? '')
-    const text = line.length < CONTEXT_CHARS ? SENTENCE.exec(line)?.groups?.['text'] : undefined
-    if (text?.includes(' ')) yield { file, text }
+    const found = keyword === TAG ? tagged(source.slice(index, index + CONTEXT_CHARS)) : message(source, index)
+    if (found) yield { file, ...found }
   }
 }
 

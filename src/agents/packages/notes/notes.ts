@@ -23,24 +23,23 @@ const MESSAGE_CHARS_MAX = 1_000
 const OUTPUT_CHARS_MAX = 20_000
 const PACKAGES_MAX = 30
 
-/** An error that is a deprecation message itself also names the replacement, whose own deprecations would mislead. */
+/** An error that is a deprecation message needs no other, and those of the replacement that it names would mislead. */
 const EXPLAINED = /deprecated|removed|renamed|moved to|no longer/
 
-interface Words {
-  readonly changes: readonly Change[]
-  readonly deprecations: readonly Deprecation[]
+const knownChanges = new RecentMap<string, readonly Change[]>(PACKAGES_MAX)
+const knownDeprecations = new RecentMap<string, readonly Deprecation[]>(PACKAGES_MAX)
+
+function cached<T>(cache: RecentMap<string, T>, key: string, read: () => T): T {
+  const value = cache.get(key) ?? read()
+  cache.set(key, value)
+  return value
 }
 
-const cache = new RecentMap<string, Words>(PACKAGES_MAX)
-
-function wordsOf(installed: Package, { from, name, to }: Upgrade): Words {
-  const key = [installed.root, name, from, to].join('\n')
-  const words = cache.get(key) ?? {
-    changes: changesOf(installed, from, to),
-    deprecations: deprecationsOf(sourcesOf(installed)),
-  }
-  cache.set(key, words)
-  return words
+/** Returns the changes that mention a name. If some begin with it, the others only refer to it and are left out. */
+function about(changes: readonly Change[], mentions: (text: string) => boolean): readonly Change[] {
+  const named = changes.filter(({ text }) => mentions(text))
+  const leading = named.filter(({ text }) => mentions(/^[^`]*`[^` ]*`?/.exec(text)?.[0] ?? text))
+  return leading.length > 0 ? leading : named
 }
 
 const changeNote = ({ file, text, version }: Change): string => `${file}${version ? ` ${version}` : ''}: ${text}`
@@ -48,28 +47,30 @@ const changeNote = ({ file, text, version }: Change): string => `${file}${versio
 const deprecationNote = ({ file, name, text }: Deprecation): string =>
   `${file}: ${name ? `\`${name}\` is deprecated. ${text}` : text}`
 
-/** Returns the notes in groups, the best first. Only the first group that has any is shown. */
-function candidates(installed: Package, upgrade: Upgrade, failure: Failure): readonly (readonly string[])[] {
+/** Returns the notes that explain the error, the best first. */
+function candidates(installed: Package, { from, name, to }: Upgrade, failure: Failure): readonly string[] {
   const names = namesOf(failure)
   const mentions = mentioning(names)
-  const { changes, deprecations } = wordsOf(installed, upgrade)
-  const named = changes.filter(({ text }) => mentions(text))
-  const deprecated = (EXPLAINED.test(failure.message) ? [] : deprecations)
-    .filter(({ name, text }) => (name ? names.includes(name) : mentions(text) && !failure.output.includes(text)))
-    // A name that is deprecated in several places has much the same note in each.
-    .slice(0, 1)
+  const key = [installed.root, name, from, to].join('\n')
+  const changes = cached(knownChanges, key, () => changesOf(installed, from, to))
   const breaking = changes.filter(({ isBreaking }) => isBreaking)
-  return [
-    [
-      ...named.filter(({ isBreaking }) => isBreaking).map(changeNote),
-      ...(installed.language === 'javascript'
-        ? manifestNotes({ ...installed, ...failure, name: upgrade.name, names })
-        : []),
-      ...deprecated.map(deprecationNote),
-    ],
-    // Of many lines, any three would be arbitrary.
-    ...[named, breaking].filter(({ length }) => length <= NOTES_MAX).map((group) => group.map(changeNote)),
+  const notes = [
+    ...about(breaking, mentions).map(changeNote),
+    ...(installed.language === 'javascript' ? manifestNotes({ ...installed, ...failure, name, names }) : []),
   ]
+  if (notes.length > 0) return notes
+  if (EXPLAINED.test(failure.message)) return []
+  // The source is read last, since it is large.
+  const deprecations =
+    names.length > 0 ? cached(knownDeprecations, key, () => deprecationsOf(sourcesOf(installed))) : []
+  const deprecated = deprecations.find((one) =>
+    one.name ? names.includes(one.name) : mentions(one.text) && !failure.output.includes(one.text),
+  )
+  if (deprecated) return [deprecationNote(deprecated)]
+  // Within a major version, what breaks is seldom marked as breaking.
+  const unmarked = Number.parseInt(from) === Number.parseInt(to) ? about(changes, mentions) : []
+  // Of many lines, any three would be arbitrary.
+  return [unmarked, breaking].find(({ length }) => length > 0 && length <= NOTES_MAX)?.map(changeNote) ?? []
 }
 
 /** Returns a note as one short line; nothing if it seems to instruct an agent or has a destructive command. */
@@ -86,7 +87,7 @@ function notesOn(folder: string, upgrade: Upgrade, error: Failure): readonly str
     output: stripVTControlCharacters(lastChars(error.output, OUTPUT_CHARS_MAX)).replaceAll('\r', ''),
   }
   const installed = findPackage(folder, upgrade.name, upgrade.to, failure.output)
-  const best = installed && candidates(installed, upgrade, failure).find(({ length }) => length > 0)
+  const best = installed && candidates(installed, upgrade, failure)
   return [...new Set(best).values().flatMap(shown).take(NOTES_MAX)]
 }
 

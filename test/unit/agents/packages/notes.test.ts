@@ -34,7 +34,7 @@ test('a changelog gives the lines between the versions that name what is missing
   const changelog = [
     '## [5.0.0](https://example.org/v4.1.0...v5.0.0)\n- Removed `mean`.',
     '## 4.0.0\n### Breaking changes\n- `mean` is a\n  function ([#12](https://example.org/12))\n- Removed `of`.',
-    '- Results mean more.\n- Removed `sum`.\n- Removed `max`.',
+    '- Results mean more.\n- Removed `sum`.\n- Removed `max`, use `mean`.',
     '## 3.2.0\n- Removed `mean`.',
   ]
   const folder = projectWith(t, tally({ 'CHANGELOG.md': changelog.join('\n') }))
@@ -100,12 +100,14 @@ test('a Python package has its changelog in METADATA, and deprecation messages i
     '.venv/pyvenv.cfg': '',
     [`${site}/Tally-4.1.0.dist-info/METADATA`]: `Name: Tally\n\n${MOVED}`,
     [`${site}/Tally-4.1.0.dist-info/RECORD`]: 'tally/__init__.py,,\n',
-    [`${site}/tally/__init__.py`]: "@deprecated('`sum` is deprecated; use `total`.')\ndef sum(): ...\n",
+    [`${site}/tally/__init__.py`]: "@deprecated('`max` is deprecated; use `top`.')\ndef max(): ...\n",
   })
   const output = 'Traceback (most recent call last):\n  File "app.py", line 2, in <module>\n    tally.sum(1)\n'
   assert.deepEqual(await notesOn(folder, 'ValueError: too few', output), [
     'METADATA 4.0.0: BREAKING: `sum` moved to `legacy`.',
-    'tally/__init__.py: `sum` is deprecated; use `total`.',
+  ])
+  assert.deepEqual(await notesOn(folder, 'ValueError: too few', output.replace('sum', 'max')), [
+    'tally/__init__.py: `max` is deprecated; use `top`.',
   ])
 })
 
