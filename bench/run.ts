@@ -27,6 +27,7 @@ const DEFAULT_BENCHES = [
   'search',
   'reconcile',
   'bootstrap',
+  'upgrades',
 ]
 /** Files that benches import or start. */
 const HELPERS = ['added', 'gateway-echo', 'live-anchor', 'nodes', 'run', 'support', 'texts']
