@@ -4,8 +4,8 @@ const HEADING = /^\W*Since [^:]*:/
 const LINES_UNDER_HEADING = 3
 const NO_LINK = 'Changed too, with no link to the error:'
 const WITH_REASON = /\S+ \d\S* → \d\S* \(.+\)/
-/** A package is a name before a version: `zod 3.25.76`, or `zod 3 → 4`. */
-const PACKAGE = /(@?\w[\w./-]*) \d+(?:\.\d| →)/g
+/** A package is a name before a change of version, `zod 3 → 4`, or before a version at the start of a line. */
+const PACKAGE = /^@?\w[\w./-]*(?= \d+\.\d)|@?\w[\w./-]*(?= \d\S* →)/g
 
 /** Returns the lines that name a cause: those under the heading, and changes of version with a reason in brackets. */
 export function causesIn(answer: string): readonly string[] {
@@ -20,5 +20,4 @@ export function causesIn(answer: string): readonly string[] {
 }
 
 /** Returns the packages that a line names, in lower case. */
-export const packagesIn = (line = ''): readonly string[] =>
-  Array.from(line.matchAll(PACKAGE), ([, name = '']) => name.toLowerCase())
+export const packagesIn = (line = ''): readonly string[] => line.toLowerCase().match(PACKAGE) ?? []
