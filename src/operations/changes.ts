@@ -84,7 +84,9 @@ export const changesOperations = [
         fixes: list({ id: itemId, title: z.string() }).describe(
           "A project's fixes are included only if the header `mcp-swarm-project` has the URL of its git remote.",
         ),
-        needed: list({ id: itemId, text: z.string() }).describe('Fixes that others needed after such an upgrade.'),
+        needed: list({ id: itemId, text: z.string() })
+          .optional()
+          .describe('Fixes that others needed after such an upgrade.'),
       }).describe('Only packages that broke something, or have fixes for the version after the upgrade.'),
       missing: z.array(z.string()).describe('Nodes that did not answer.'),
       local: z.literal(true).optional().describe('No other node was asked, because this is not a team project.'),

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { upFrom } from '../../common/files/index.ts'
+import { repositoryOf, upFrom } from '../../common/files/index.ts'
 import { decodeConsole, fields, orUndefined, readJson, RecentMap } from '../../common/index.ts'
 import { dependenciesOf, type Entry, LOCKFILES, type Reader, versionOf, versionsByName } from './lockfiles.ts'
 import { distributionsIn, pythonName, sitePackagesIn } from './python.ts'
@@ -76,7 +76,11 @@ const manifestIn = (folder: string) => {
   return cached(file, async () => {
     const manifest = readJson(await readFile(file, 'utf8'))
     const direct = new Set(dependenciesOf(manifest).map(([name]) => name))
-    return { version: versionOf(fields(manifest)['version']), direct }
+    return {
+      version: versionOf(fields(manifest)['version']),
+      direct,
+      hasWorkspaces: 'workspaces' in fields(manifest),
+    }
   })
 }
 
@@ -103,7 +107,7 @@ async function sourcesAround(folder: string) {
       ),
     ),
   ])
-  return { manifest, environment, modules, lockfiles }
+  return { manifest, top: await manifestIn(repositoryOf(folder)), environment, modules, lockfiles }
 }
 
 /** A package of a project. `isIndirect`: only its dependencies have it. */
@@ -113,8 +117,11 @@ interface Installed {
   readonly isIndirect: boolean
 }
 
-function merged({ environment, lockfiles, manifest, modules }: Awaited<ReturnType<typeof sourcesAround>>) {
+function merged({ environment, lockfiles, manifest, modules, top }: Awaited<ReturnType<typeof sourcesAround>>) {
   const direct = manifest?.direct ?? new Set<string>()
+  // npm lists indirect packages beside direct ones. At the top of a workspace they may be those of a member.
+  const isUndeclared = (name: string): boolean =>
+    direct.size > 0 && !manifest?.hasWorkspaces && !top?.direct.has(name)
   const inPython = new Map(Object.entries({ ...environment?.copies, ...environment?.own }))
   const found = new Map<string, Installed>()
   const pythonNames = new Set<string>()
@@ -127,7 +134,7 @@ function merged({ environment, lockfiles, manifest, modules }: Awaited<ReturnTyp
       found.set(name, {
         version: inPython.get(python) ?? locked,
         language,
-        isIndirect: isIndirect && !direct.has(name),
+        isIndirect: (isIndirect || (language === 'javascript' && isUndeclared(name))) && !direct.has(name),
       })
     }
   }

@@ -111,7 +111,6 @@ const joined = (a: Forecast, b: Forecast): Forecast => ({
 const textOf = ({ broke, from, name, projects, to }: Upgrade): string =>
   `${name} ${from} → ${to}${broke > 0 ? ` broke ${broke} of ${counted(projects, 'project')} here` : ' has known problems'}`
 
-/** A node of an earlier release sends no `needed`. */
 const fixesOf = ({ fixes, needed = [] }: Upgrade) => [
   ...needed.map((one) => ({ ...one, label: 'others needed' })),
   ...fixes.flatMap(({ id, title }) =>
