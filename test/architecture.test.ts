@@ -118,6 +118,7 @@ const modules: Readonly<Record<string, Rules>> = {
       'agents/packages',
       'agents/clients',
       'agents/folders',
+      'agents/origin',
       'agents/projects',
       'agents/runs',
       'common',

@@ -346,7 +346,10 @@ export const COMMANDS = [
     '--visibility <who>': ['who can see it', VISIBILITY],
   }),
   knowledgeCommand('knowledge', 'list (the default), search and edit the shared knowledge'),
-  sub('knowledge list', 'list items, newest first; filter them by flags', 'knowledge.knowledgeList', LIST_FLAGS),
+  sub('knowledge list', 'list items, newest first; filter them by flags', 'knowledge.knowledgeList', {
+    ...LIST_FLAGS,
+    '--stale': "this project's items whose scripts, files or versions are gone",
+  }),
   sub(
     'knowledge search <words...>',
     'search items that contain all words, best match first',
@@ -371,6 +374,12 @@ export const COMMANDS = [
     '--erase': 'also remove its texts from every node; nothing brings them back',
     '--yes': 'do not ask',
     '--expected <version>': 'fail if the current version is another one',
+  }),
+  sub('knowledge retire', 'stop offering stale items in this project', 'stale.knowledgeRetire', {
+    '[ids...]': 'default: all stale items',
+    '--undo': 'offer them again (default: those retired last)',
+    '--any-branch': 'also if your checkout differs from the default branch',
+    '--yes': 'do not ask',
   }),
   sub(
     'knowledge fold <id>',

@@ -35,6 +35,7 @@ const FILES = {
   service: () => import('./verbs/service.ts'),
   share: () => import('./verbs/share.ts'),
   simulate: () => import('./verbs/simulate.ts'),
+  stale: () => import('./verbs/stale.ts'),
   start: () => import('./verbs/start.ts'),
   status: () => import('./verbs/status.ts'),
   stop: () => import('./verbs/stop.ts'),

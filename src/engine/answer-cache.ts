@@ -46,7 +46,9 @@ export class AnswerCache {
     const made = yield* this.#inFlight.once(key, make)
     const { nodes: _nodes, ...answer } = made.answer
     const isKnown = answer.fixes.some(({ band }) => band !== 'similar')
-    if (isKnown) this.#known.set(key, { made: { ...made, answer, missing: 0 }, at })
+    // A pull or a checkout changes whether a fix of a project fits the folder.
+    const isOfFolder = input.folder !== undefined && answer.fixes.some(({ origin }) => origin)
+    if (isKnown && !isOfFolder) this.#known.set(key, { made: { ...made, answer, missing: 0 }, at })
     return made
   }
 }

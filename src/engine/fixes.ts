@@ -212,11 +212,12 @@ function bandOf({ band, builtIn, match, verdict }: WeightedMatch, adaptation?: A
 }
 
 function originShown(item: SeenItem, { projects }: Asker): Pick<Fix, 'origin'> {
-  const { commit, files, project } = item.origin ?? {}
+  const { commit, files, folder, project } = item.origin ?? {}
   if (!project && !files) return {}
   return {
     origin: {
       ...(isHomeOf(item, projects) ? { here: true } : { project }),
+      ...(folder && { folder }),
       ...(files && { files }),
       ...(commit && { commit }),
     },

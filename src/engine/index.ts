@@ -1,7 +1,7 @@
 export { type SimilarGroup, similarGroups } from './swarm-jobs.ts'
 export { draftItem } from './draft-item.ts'
 export type { BuiltIn, Caller, Checkout } from './built-in-ports.ts'
-export type { AskerPlace, FolderCheck } from './origin.ts'
+export { type AskerPlace, type FolderCheck, needsClone } from './origin.ts'
 export { withCommandsReplaced } from './solution-change.ts'
 export { instructionText, isKnownFix, verdictOf } from './fixes.ts'
 export { resolveAlone, shortenedQuestion } from './resolve.ts'

@@ -35,6 +35,8 @@ export interface ResolveInput extends Question {
   readonly env?: Environment | undefined
   /** The folder of the home directories that redaction has replaced with `~`, in a durable request. */
   readonly homes?: string | undefined
+  /** Keys of the projects of which the caller has a clone on this machine. Never stored or sent. */
+  readonly clones?: readonly string[] | undefined
   /** Fixes in the answer: 1 to 10, by default 3. */
   readonly limit?: number | undefined
   /** Show only known fixes. */

@@ -27,6 +27,7 @@ import { type BrowsePage, type BrowseQuery, isInRange, isVersion, timeFacets, to
 import { authorsCalled, isReportedToFail, type ItemState, type Verdict } from '../knowledge/trust/index.ts'
 import { catchUp, type Lag, LAG_TICKS_MAX, withLag } from './catch-up.ts'
 import { byItem, type ItemView, judgedView, readItem } from './item-view.ts'
+import { isHomeOf } from './origin.ts'
 import type { RequestContext } from './request-context.ts'
 import type { TrustService } from './trust-service.ts'
 import { lastText } from './versions.ts'
@@ -59,6 +60,8 @@ export interface ListInput {
   readonly visibility?: Visibility | undefined
   /** URL of a project's git remote: items that are shared with this project. */
   readonly project?: string | undefined
+  /** Keys of a project: items that were made in it, whoever can see them. */
+  readonly home?: readonly string[] | undefined
   /** List built-in items instead. */
   readonly starter?: boolean | undefined
   /** Wait until every item is fetched and indexed, or fail with SWARM_BEHIND or SWARM_INDEXING. */
@@ -113,8 +116,8 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
     )
   const packages = (input.package ?? []).map((text) => parseDependency('package', text))
   const runtimes = (input.runtime ?? []).map((text) => parseDependency('runtime', text))
-  const checksVersions = packages.length + runtimes.length > 0
-  const limit = checksVersions || input.status !== undefined || input.failed ? FILTERED_HITS : HITS
+  const checksContent = packages.length + runtimes.length > 0 || input.home !== undefined
+  const limit = checksContent || input.status !== undefined || input.failed ? FILTERED_HITS : HITS
   const facets = facetsOf(node, input, packages, runtimes)
   const query: BrowseQuery = { facets, words, isLoose: true, first: pastedId(input.q), limit }
 
@@ -135,15 +138,12 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
     const found = yield* browse(node, input, query, after)
     const hits = found.hits.filter(({ item }) => isShown(trust.verdict(item), input))
     for (let at = 0; at < hits.length;) {
-      const reading = hits.slice(
-        at,
-        at + (checksVersions ? READ_MAX : Math.min(READ_MAX, input.limit - items.length)),
-      )
+      const reading = hits.slice(at, at + (checksContent ? READ_MAX : Math.min(READ_MAX, input.limit - items.length)))
       at += reading.length
       const heads = byItem(yield* node.heads(reading.map(({ item }) => item)))
       for (const hit of reading) {
         const head = heads.get(hit.item)
-        if (!head) continue
+        if (!head || (input.home && !isHomeOf(readItem(head.revision), input.home))) continue
         const view = isDeleted(input) ? yield* deletedView(node, head.revision, query) : judgedView(head, trust)
         if (view && isInPeriod(view, input) && appliesTo(view, packages, runtimes)) items.push(view)
         if (items.length >= input.limit)

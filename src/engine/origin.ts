@@ -28,24 +28,42 @@ export interface Asker {
   readonly folder: string | undefined
   /** Keys of the asker's project. */
   readonly projects: readonly string[]
+  /** Keys of the projects of which the asker has a clone. */
+  readonly clones?: readonly string[] | undefined
   readonly check: FolderCheck | undefined
 }
 
 /** Returns whether an item comes from one of these projects; undefined if it names none. */
-export function isHomeOf(item: Item | undefined, projects: readonly string[]): boolean | undefined {
+export function isHomeOf(
+  item: Pick<Item, 'origin' | 'scope'> | undefined,
+  projects: readonly string[],
+): boolean | undefined {
   const project = item?.scope?.project ?? item?.origin?.project
   return project === undefined ? undefined : projects.includes(project)
 }
 
+/** Returns whether a code fix says what to do in the words of its author. */
+const hasLesson = ({ provenance, solution }: Item): boolean =>
+  solution?.cause !== undefined || provenance.source === 'agent'
+
+/** Returns whether a code fix only names its files, so that its change must be read from a clone. */
+export const needsClone = (item: Item): boolean =>
+  item.origin?.files !== undefined && item.solution?.patch === undefined && !hasLesson(item)
+
 /** Returns an item as written for an asker, and why it is not known there. */
-export function placed(item: Item, { check, folder, projects }: Asker): { item: Item; misfits: readonly string[] } {
+export function placed(item: Item, asker: Asker): { item: Item; misfits: readonly string[] } {
+  const { check, clones = [], folder, projects } = asker
+  const { commit, folder: start, project } = item.origin ?? {}
   const isHome = isHomeOf(item, projects)
-  // Only the clones of its project have the change of a code fix. An asker who names no place may be in one.
-  const isCommitOnly = item.origin?.files !== undefined && item.solution?.patch === undefined
-  if (isCommitOnly && isHome === false && (folder !== undefined || projects.length > 0))
-    return { item, misfits: ['another project'] }
+  // Any repository may be a clone of a project without a name.
+  const isReadable = commit !== undefined && (project === undefined || clones.includes(project))
+  // An asker who names no place may be in the project of the fix.
+  if (needsClone(item) && !isHome && !isReadable && (folder !== undefined || projects.length > 0))
+    return { item, misfits: [isHome === false ? 'another project' : 'maybe another project'] }
   if (!check || folder === undefined || !item.solution || item.kind !== 'fix') return { item, misfits: [] }
-  const { lacks, solution } = check.fit(item, { folder, isHome })
+  // A lesson or a commit serves as an example in another project, whose files have other names.
+  const isExample = isHome === false && (hasLesson(item) || isReadable)
+  const { lacks, solution } = check.fit(isExample ? { ...item, origin: { folder: start } } : item, { folder, isHome })
   return { item: solution === item.solution ? item : { ...item, solution }, misfits: lacks }
 }
 

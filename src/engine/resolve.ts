@@ -120,6 +120,7 @@ interface Sources {
 const askerOf = ({ folderCheck: check, scopes }: Sources, input: ResolveInput): Asker => ({
   check,
   folder: input.folder,
+  clones: input.clones,
   projects: scopes?.audience(input).projects ?? [],
 })
 
@@ -559,7 +560,7 @@ function explainBuiltIn(
 
 /** Returns the reason, other than trust, why an item is not offered. */
 function whyNotOffered(problem: Problem, audience: Audience, item: Item): string | null {
-  if (!isOffered(item, audience)) return 'it belongs to another project'
+  if (!isOffered(item, audience)) return item.origin?.retired ? 'it was retired' : 'it belongs to another project'
   if (!item.solution && proseOf(item) === undefined) return 'it does not say what to do'
   return filledIn(item, problem.detail.primary) ? null : 'the text has nothing that fills its slots'
 }

@@ -85,11 +85,20 @@ export interface Audience {
   readonly others: boolean
 }
 
-/** isOffered says whether an audience may see an item. */
-export const isOffered = ({ scope }: Pick<Item, 'scope'>, { others, projects }: Audience): boolean =>
-  scope?.visibility === 'private'
+/** isOffered says whether an audience may see an item. A retired one is left to those who name another project. */
+export function isOffered(
+  { origin, scope }: Pick<Item, 'origin' | 'scope'>,
+  { others, projects }: Audience,
+): boolean {
+  if (
+    origin?.retired !== undefined &&
+    (projects.length === 0 || projects.includes(scope?.project ?? origin.project ?? ''))
+  )
+    return false
+  return scope?.visibility === 'private'
     ? !others
     : scope?.visibility !== 'project' || (scope.project !== undefined && projects.includes(scope.project))
+}
 
 /** visibilityOf returns `swarm` for an item without a scope, and for one that is missing or unreadable. */
 export const visibilityOf = (item: Pick<Item, 'scope'> | undefined): Visibility => item?.scope?.visibility ?? 'swarm'

@@ -428,7 +428,8 @@ function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shar
   const { scope: _narrower, ...rest } = known
   const { found, value: item } = redactDeep<Item>({ ...rest, ...(scope ? { scope } : {}) })
   const isMoved =
-    visibilityOf(item) === 'project' && (isWider(known, item) || !isOffered(known, node.scopes.audience(input)))
+    visibilityOf(item) === 'project' &&
+    (isWider(known, item) || !isOffered({ scope: known.scope }, node.scopes.audience(input)))
   if (!isWider(item, known) && !isMoved)
     return { reply: { id: input.id, duplicate: true, visibility: visibilityOf(known), redacted: [] } }
   // The key of a project makes the body longer, and peers refuse every page with an oversized one.

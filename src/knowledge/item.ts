@@ -158,6 +158,10 @@ export const Origin = z.looseObject({
   commit: Commit.optional(),
   /** Equal in a private item and in the shape that was shared of it. */
   pair: checksum.optional(),
+  /** All files of the code fix are new, so a branch that needs it lacks them. */
+  creates: z.boolean().optional(),
+  /** When the item was retired: only other projects are offered it. Milliseconds since 1970. */
+  retired: z.int().nonnegative().optional(),
 })
 export type Origin = z.infer<typeof Origin>
 

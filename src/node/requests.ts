@@ -24,7 +24,7 @@ import type { Admitted } from './swarm-entry.ts'
 /** The user's projects, which are opened after the way of requests because they use it. */
 export interface OwnProjects {
   readonly boundary: Pick<Boundary, 'wholeOf'>
-  readonly projects: Pick<Projects, 'find'>
+  readonly projects: Pick<Projects, 'find' | 'names'>
 }
 
 /** Limits of the cache of project keys, in characters of their names. */
@@ -77,9 +77,10 @@ export function wayOfRequests(
   const withClones =
     (answering: typeof answer): typeof answer =>
     async (request) => {
-      const reply = await answering(request)
-      if (request.kind !== 'resolve') return reply
-      return withOrigins(reply as Answer, request.input, (key) =>
+      if (request.kind !== 'resolve') return answering(request)
+      const clones = request.input.folder === undefined ? undefined : own()?.projects.names().flatMap(keysOf)
+      const input = { ...request.input, clones }
+      return withOrigins((await answering({ ...request, input })) as Answer, input, (key) =>
         own()?.projects.find((name) => keysOf(name).includes(key)),
       )
     }

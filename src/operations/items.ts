@@ -359,7 +359,7 @@ export const itemsOperations = [
 ]
 
 /** Leaves out a private fix whose shared shape is listed, so that its author sees one item. */
-function withoutWholes(items: readonly ItemView[]): readonly ItemView[] {
+export function withoutWholes<View extends ItemView>(items: readonly View[]): readonly View[] {
   const isPrivate = ({ scope }: ItemView): boolean => scope?.visibility === 'private'
   const shared = new Set(items.flatMap((item) => (!isPrivate(item) && item.origin?.pair) || []))
   return items.filter((item) => !isPrivate(item) || !shared.has(item.origin?.pair ?? ''))

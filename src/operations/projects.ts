@@ -89,7 +89,8 @@ export const projectsOperations = [
 
 const withWaiting = ({ boundary }: Parts, view: ProjectView) => ({ ...view, waiting: boundary.waitingIn(view.name) })
 
-const nameOf = async ({ projects }: Parts, request: Request, url: string | undefined): Promise<string> => {
+/** Returns the project with this URL, or else that of the caller's folder. */
+export const nameOf = async ({ projects }: Parts, request: Request, url: string | undefined): Promise<string> => {
   const folder = folderOf(request)
   const name = url === undefined ? folder && (await projects.visit(folder)) : projectName(url)
   if (name) return name

@@ -17,6 +17,7 @@ import { questionsOperations } from './questions.ts'
 import { requestsOperations } from './requests.ts'
 import { servedOperations } from './served.ts'
 import type { ValueOf } from './shapes.ts'
+import { staleOperations } from './stale.ts'
 import { swarmOperations } from './swarm.ts'
 import { transferOperations } from './transfer.ts'
 import { trustOperations } from './trust.ts'
@@ -28,6 +29,7 @@ const BY_TAG = {
     ...hooksOperations,
     ...trustOperations,
     ...itemsOperations,
+    ...staleOperations,
     ...transferOperations,
     ...capturesOperations,
   ],

@@ -98,7 +98,9 @@ export function brief(fix: Described, fixTokens: number): Brief {
   const both = second === undefined || second.startsWith('path ') ? undefined : `${first}, ${second}`
   const difference = both !== undefined && fits(both) ? both : first
   const different =
-    difference === undefined ? '' : ` (${difference.includes(' here, ') ? '' : 'here: '}${difference})`
+    difference === undefined
+      ? ''
+      : ` (${/ here, |\byour? | was removed in /.test(difference) ? '' : 'here: '}${difference})`
   const added = (solution?.patch ?? fix.origin?.changes)?.match(/(?<=^\+(?!\+\+ )).*\S/gm)
   const whole = solution?.action ?? passage ?? text
   // The title already names the problem, so the text begins at the remedy.

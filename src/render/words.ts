@@ -92,7 +92,7 @@ export function commitText({ origin, solution }: Pick<Fix, 'origin' | 'solution'
   const { applied, commit, files } = origin ?? {}
   if (!commit) return files && solution?.patch === undefined ? 'its change is not pushed yet' : undefined
   const { branch, id, subject } = commit
-  const state = applied === undefined ? '' : applied ? '; your branch has it already' : '; your branch lacks it'
+  const state = applied === undefined ? '' : applied ? '; already in your branch' : '; your branch lacks it'
   return `fixed in ${id.slice(0, 7)}${subject ? ` "${subject}"` : ''}${branch ? ` on ${branch}` : ''}${state}`
 }
 /** Returns the name of a fix's project without its host, if the asker has that project. */

@@ -10,6 +10,7 @@ export {
   type Fit,
   fitOf,
   isFromWindows,
+  isAfterRange,
   isInRange,
   isVersion,
   platformsOf,
@@ -24,7 +25,7 @@ export { type ConfirmedSample, sampleOf } from './search/confirmed-sample.ts'
 export type { Param, Role } from './occurrence.ts'
 export { kindOf, mask, type VariablePart, variablePartsOf } from './mask.ts'
 export { hasWhole } from './mentions.ts'
-export { packagesNamed } from './match/named-packages.ts'
+export { packageCalled, packagesNamed } from './match/named-packages.ts'
 export { type CandidateScores, judged, KNOWN_MIN, type Match, rank, scoreEach, SIMILAR_MIN } from './match/rank.ts'
 export {
   FAILED_BEFORE,

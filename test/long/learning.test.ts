@@ -82,7 +82,7 @@ test('a fix for other versions is marked, and no hook shows it', async (t) => {
   assert.deepEqual([(await best(five))?.band, (await best(five))?.differs], ['known', []])
   const other = await best(four)
   assert.equal(other?.band, 'similar')
-  assert.deepEqual(other?.differs, ['webpack 4.47.0 here, known fix is for 5.x'])
+  assert.deepEqual(other?.differs, ['for webpack 5; you have 4'])
   const [explained] = (await home.json<Explanation>(['explain'], { input: ERROR, cwd: four })).candidates
   assert.deepEqual([explained?.band, explained?.differs], [other.band, other.differs])
   const event = { hook_event_name: 'PostToolUse', tool_input: { command: 'node .' }, tool_response: ERROR }

@@ -1,13 +1,14 @@
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { gitFolderOf, repositoryOf } from '../../common/files/index.ts'
 import { DAY_MS, firstChars, projectName, RecentMap } from '../../common/index.ts'
 import type { Answer, Fix, ResolveInput } from '../../engine/index.ts'
 import { inbound } from '../../safety/index.ts'
-import { checksumOf, commitsIn, hasWord, type Hunk, type LoggedCommit, SIDES } from './changes.ts'
-import { readSmall } from './files.ts'
+import { checksumOf, commitsIn, hasWord, type Hunk, type LoggedCommit, SIDES, stateOfChange } from './changes.ts'
+import { groundOf, type Grounded } from './folder-check.ts'
+import { removalOf } from './history.ts'
+import { missingText } from './needs.ts'
 
-/* Adds to an answer what only the asker's machine knows: the names of projects, and the lines of commits. */
+/* Adds to an answer what only the asker's machine knows: the names of projects, and what its clones say of commits. */
 
 type Origin = NonNullable<Fix['origin']>
 type Commit = NonNullable<Origin['commit']>
@@ -35,11 +36,29 @@ const SEARCHES = new RecentMap<string, Search>(100)
 export async function withOrigins(answer: Answer, input: ResolveInput, cloneOf: CloneOf): Promise<Answer> {
   const completed = (fixes: readonly Fix[]): Promise<readonly Fix[]> =>
     Promise.all(
-      fixes.map(async (fix) => (fix.origin ? { ...fix, origin: await originFor(fix, input, cloneOf) } : fix)),
+      fixes.map(async (fix) => {
+        if (!fix.origin) return fix
+        const [origin, differs] = await Promise.all([originFor(fix, input, cloneOf), withRemovals(fix, input)])
+        return { ...fix, origin, differs }
+      }),
     )
   const [fixes, ...others] = await Promise.all([answer, ...(answer.also ?? [])].map((one) => completed(one.fixes)))
   const also = answer.also?.map((one, at) => ({ ...one, fixes: others[at] ?? [] }))
   return { ...answer, fixes: fixes ?? [], ...(also && { also }) }
+}
+
+const waitOf = (agent: string | undefined): number => WAIT_MS_MAX[agent === 'hook' ? 'hook' : 'other']
+
+/** Returns the differences of a fix, in which the commit that removed a script or path replaces its absence. */
+async function withRemovals(fix: Fix, { agent, folder }: ResolveInput): Promise<Fix['differs']> {
+  const { band, differs, origin } = fix
+  if (band !== 'similar' || folder === undefined || origin?.project !== undefined) return differs
+  const { missing } = groundOf(fix as Grounded, { folder, isHome: origin?.here })
+  const explained = differs.map(async (text) => {
+    const one = missing.find((each) => missingText(each) === text)
+    return (one && (await removalOf(repositoryOf(folder), one))) ?? text
+  })
+  return Promise.race([Promise.all(explained), sleep(waitOf(agent), differs, { ref: false })])
 }
 
 async function originFor(fix: Fix, { agent, folder, project: url }: ResolveInput, cloneOf: CloneOf): Promise<Origin> {
@@ -52,25 +71,19 @@ async function originFor(fix: Fix, { agent, folder, project: url }: ResolveInput
   const own = folder !== undefined && project === undefined && gitFolderOf(folder) ? repositoryOf(folder) : undefined
   const root = own ?? clone?.folder
   const search = root !== undefined && files && !fix.solution?.patch && searchIn(root, commit, files, fix.from.at)
-  const found = search ? await resultOf(search, WAIT_MS_MAX[agent === 'hook' ? 'hook' : 'other']) : undefined
+  const found = search ? await resultOf(search, waitOf(agent)) : undefined
   const changes = found && changesText(found.hunks)
   const { branch, id, subject } = commit
+  const state = own !== undefined && files && stateOfChange(own, files, commit)
   const isRewritten = found !== undefined && found.id !== id
   return {
     ...named,
     commit: isRewritten
       ? { id: firstChars(found.id, ID_CHARS), subject: screened(found.subject) ?? subject }
       : { id: firstChars(id, ID_CHARS), subject, branch },
-    ...(own !== undefined && files && { applied: isApplied(own, files, commit) }),
+    ...(state && { applied: state === 'applied' }),
     ...(changes && { changes }),
   }
-}
-
-/** Returns whether the files of a working tree have the lines that a commit adds, or else lack those that it removes. */
-function isApplied(root: string, files: readonly string[], { added = [], removed = [] }: Commit): boolean {
-  const linesOf = (file: string): readonly string[] => readSmall(join(root, file)).split('\n')
-  const present = new Set(files.flatMap((file) => linesOf(file).map((line) => checksumOf(file, line))))
-  return added.length > 0 ? added.every((one) => present.has(one)) : !removed.every((one) => present.has(one))
 }
 
 /** Questions during one search share its time limit, because a hook may ask twice. */

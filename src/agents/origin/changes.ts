@@ -1,5 +1,6 @@
+import { join } from 'node:path'
 import { shortHash } from '../../common/index.ts'
-import { git } from './files.ts'
+import { git, readSmall } from './files.ts'
 
 /* The changed lines of patches and commits, and how a fix is recognised among them. */
 
@@ -71,6 +72,35 @@ export const hasWord = (line: string): boolean => /[\p{L}\p{N}]/u.test(line)
 
 /** Returns 20 bits of a line: enough to recognise it in its file, and too few to read it. */
 export const checksumOf = (file: string, line: string): string => shortHash(`${file}\n${bare(line)}`, 4)
+
+/** The checksums of the lines of a change. */
+type Lines = Readonly<Partial<Record<(typeof SIDES)[number], readonly string[] | undefined>>>
+
+export function checksumsOf(hunks: readonly Hunk[], max = Infinity): Record<keyof Lines, string[]> {
+  const [added = [], removed = []] = SIDES.map((side) =>
+    hunks.flatMap((hunk) => hunk[side].filter(hasWord).map((line) => checksumOf(hunk.file, line))).slice(0, max),
+  )
+  return { added, removed }
+}
+
+/**
+ * Compares a working tree with a patch or a commit. `needed`: it has the lines from before the change. `other`: it has
+ * neither those nor the new ones. Undefined for a change that only moves or formats lines, which checksums do not show.
+ */
+export function stateOfChange(
+  root: string,
+  files: readonly string[],
+  change: Lines | string | undefined,
+): 'applied' | 'needed' | 'other' | undefined {
+  const lines = typeof change === 'string' ? checksumsOf(hunksIn(change)) : change
+  const [after, before] = [new Set(lines?.added), new Set(lines?.removed)]
+  const [added, removed] = [after.difference(before), before.difference(after)]
+  if (added.size + removed.size === 0) return undefined
+  const linesOf = (file: string): readonly string[] => readSmall(join(root, file)).split('\n')
+  const present = new Set(files.flatMap((file) => linesOf(file).map((line) => checksumOf(file, line))))
+  if (removed.size > 0 && removed.isSubsetOf(present)) return 'needed'
+  return added.isSubsetOf(present) ? 'applied' : removed.size === 0 ? 'needed' : 'other'
+}
 
 /** Share of a patch's text that a commit must have. The rest may have been tidied before the commit. */
 const SAME_SHARE_MIN = 0.6

@@ -1,11 +1,13 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
-import { gitFolderOf, isWithin, relativePath, repositoryOf, upFrom } from '../../common/files/index.ts'
-import { fields, orUndefined, readJson, shellWord } from '../../common/index.ts'
-import { type AskerPlace, type FolderCheck, type Item, withCommandsReplaced } from '../../engine/index.ts'
-import { isFile, readSmall } from './files.ts'
-import { isAbsolute, type Use, type UseKind, usesOf, within } from './uses.ts'
+import { gitFolderOf, isWithin, relativePath, repositoryOf } from '../../common/files/index.ts'
+import { orUndefined, shellWord } from '../../common/index.ts'
+import { type AskerPlace, type FolderCheck, type Item, needsClone, withCommandsReplaced } from '../../engine/index.ts'
+import { stateOfChange } from './changes.ts'
+import { isFile } from './files.ts'
+import { FILE, type Missing, missingText, NEEDS } from './needs.ts'
+import { isAbsolute, type Use, usesOf, within } from './uses.ts'
 
 /* Checks a fix against the files of its asker, and writes its commands for the asker's folder. It starts no program. */
 
@@ -13,83 +15,61 @@ type Solution = NonNullable<Item['solution']>
 
 export const FOLDER_CHECK: FolderCheck = { fit, overwritten }
 
-interface Need {
-  /** Returns whether a folder has it; undefined if its files do not say. */
-  readonly isIn: (folder: string, name: string) => boolean | undefined
-  readonly label: string
-}
-
-/** Returns the nearest of some files in a folder or above it in its repository. */
-const nearest = (folder: string, ...names: readonly string[]): string | undefined =>
-  upFrom(folder, '.git')
-    .flatMap((one) => names.map((name) => join(one, name)))
-    .find((file) => existsSync(file))
-
-const manifestHas = (folder: string, name: string, ...sections: readonly string[]): boolean => {
-  const manifest = fields(readJson(readSmall(nearest(folder, 'package.json'))))
-  return sections.some((section) => Object.hasOwn(fields(manifest[section]), name))
-}
-
-/** Other files, patterns and variables can define a rule that the file does not name. */
-const HAS_HIDDEN_RULES = /^(?:[-s]?include |import\b|mod\b|[^\s#:=][^:=\n]*[%$][^:=\n]*:(?!=)|[%$][^:=\n]*:(?!=))/m
-
-function hasRule(file: string | undefined, name: string): boolean | undefined {
-  if (file === undefined || name === '') return file !== undefined
-  const text = readSmall(file)
-  const heads = text.match(/^[^\s#][^:\n]*(?=:(?!=)|:= *\w+$)/gm) ?? []
-  if (heads.some((head) => head.split(/[\s@]+/).includes(name))) return true
-  return text === '' || HAS_HIDDEN_RULES.test(text) ? undefined : false
-}
-
-const MAKEFILES = ['GNUmakefile', 'makefile', 'Makefile']
-const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
-
-const NEEDS: Partial<Record<UseKind, Need>> = {
-  path: { label: 'file', isIn: (folder, name) => existsSync(join(folder, name)) },
-  script: { label: 'script', isIn: (folder, name) => manifestHas(folder, name, 'scripts') },
-  bin: {
-    label: 'script',
-    isIn: (folder, name) =>
-      manifestHas(folder, name, 'scripts', 'dependencies', 'devDependencies') ||
-      nearest(folder, name.includes('.') ? name : `node_modules/.bin/${name}`) !== undefined,
-  },
-  workspace: { label: 'workspace script', isIn: () => undefined },
-  target: {
-    label: 'make target',
-    isIn: (folder, name) => hasRule(MAKEFILES.map((one) => join(folder, one)).find(isFile), name),
-  },
-  recipe: {
-    label: 'recipe',
-    isIn: (folder, name) => hasRule(nearest(folder, 'justfile', 'Justfile', '.justfile'), name),
-  },
-  compose: { label: 'Compose file', isIn: (folder) => nearest(folder, ...COMPOSE_FILES) !== undefined },
-}
-
 const isRelative = ({ folder, name }: Use): boolean => !isAbsolute(within(folder, name))
 
-function fit({ origin, solution }: Item, { folder: given, isHome }: AskerPlace): ReturnType<FolderCheck['fit']> {
-  const runs = solution?.commands?.map(({ run }) => run) ?? []
-  const isBound = origin?.files !== undefined || runs.some((run) => usesOf(run).some(isRelative))
-  // Outside a repository, the asker may mean any project.
-  if (!solution || !isBound || (isHome === undefined && gitFolderOf(given) === undefined))
-    return { solution, lacks: [] }
-  const folder = orUndefined(() => realpathSync(given)) ?? given
-  const root = repositoryOf(folder)
-  const files = isHome ? [] : (origin?.files ?? [])
-  const unedited = files.some((file) => existsSync(join(root, file))) ? [] : files.slice(0, 1)
-  const tried = startsOf(folder, root, origin?.folder).map((start) => ({
-    start,
-    lacks: lacksIn(start, runs, isHome),
-  }))
-  const { lacks, start } = tried.find((one) => one.lacks.length === 0) ?? {
-    start: folder,
-    lacks: tried[0]?.lacks ?? [],
-  }
+export const APPLIED = 'already in your branch'
+
+/** The parts of a fix that rely on the files of a project. */
+export interface Grounded {
+  readonly origin?: Item['origin']
+  readonly solution?: Pick<Solution, 'commands' | 'patch'> | undefined
+}
+
+function fit(item: Item, place: AskerPlace): ReturnType<FolderCheck['fit']> {
+  const { solution } = item
+  const isUnnamed = place.isHome === undefined
+  // Outside a repository, the asker may mean any project, and has none of its commits.
+  if (!solution || (isUnnamed && gitFolderOf(place.folder) === undefined))
+    return { solution, lacks: needsClone(item) ? ['another project'] : [] }
+  const { change, missing, path } = groundOf(item, place)
+  const isOther = isUnnamed && change === 'other' && needsClone(item)
   return {
-    solution: start === folder ? solution : startingIn(relativePath(folder, start), solution),
-    lacks: [...unedited.map((file) => `no file ${file}`), ...lacks],
+    solution: path === '' ? solution : startingIn(path, solution),
+    lacks: [
+      ...new Set(missing.map(missingText)),
+      ...(change === 'applied' ? [APPLIED] : isOther ? ['another project'] : []),
+    ],
   }
 }
+
+/** Returns what a fix relies on and a folder lacks, whether its change is needed there, and the path to where its commands start. */
+export function groundOf({ origin, solution }: Grounded, { folder: given, isHome }: AskerPlace) {
+  const runs = solution?.commands?.map(({ run }) => run) ?? []
+  const { commit, creates, files = [] } = origin ?? {}
+  if (files.length === 0 && !runs.some((run) => usesOf(run).some(isRelative))) return { missing: [], path: '' }
+  const folder = orUndefined(() => realpathSync(given)) ?? given
+  const root = repositoryOf(folder)
+  const hasFiles = (isHome && creates) || files.some((file) => FILE.isIn(root, file))
+  const unedited = hasFiles ? [] : files.slice(0, 1).map((name) => ({ need: FILE, folder: root, name }))
+  const tried = startsOf(folder, root, origin?.folder).map((start) => ({
+    start,
+    missing: missingIn(start, runs, isHome),
+  }))
+  const { missing, start } = tried.find((one) => one.missing.length === 0) ?? {
+    start: folder,
+    missing: tried[0]?.missing ?? [],
+  }
+  return {
+    missing: [...unedited, ...missing],
+    // Whoever has pulled the change of a fix still needs to run its commands.
+    change: hasFiles && runs.length === 0 ? stateOfChange(root, files, solution?.patch ?? commit) : undefined,
+    path: start === folder ? '' : relativePath(folder, start),
+  }
+}
+
+/** Returns whether the scripts and paths that an item uses exist in a folder of its project. It starts no program. */
+export const hasGround = (item: Grounded, folder: string): boolean =>
+  groundOf(item, { folder, isHome: true }).missing.length === 0
 
 /**
  * Returns the folders in which a fix's commands may start, the likeliest first. That is the author's, unless the asker is
@@ -103,15 +83,14 @@ function startsOf(folder: string, root: string, ofAuthor: string | undefined): r
 }
 
 /** Returns what commands need and a folder lacks. What its files do not say counts only in the fix's own project. */
-function lacksIn(start: string, runs: readonly string[], isHome: boolean | undefined): readonly string[] {
-  const lacks = runs.flatMap((run, at) =>
+function missingIn(start: string, runs: readonly string[], isHome: boolean | undefined): readonly Missing[] {
+  return runs.flatMap((run, at) =>
     usesOf(run).flatMap((use) => {
-      const need = isRelative(use) && NEEDS[use.kind]
-      if (!need || (need.isIn(join(start, use.folder), use.name) ?? isHome !== false)) return []
-      return mayBeMade(use, runs.slice(0, at + 1)) ? [] : `no ${need.label} ${use.name}`.trim()
+      const [need, folder] = [isRelative(use) && NEEDS[use.kind], join(start, use.folder)]
+      if (!need || (need.isIn(folder, use.name) ?? isHome !== false)) return []
+      return mayBeMade(use, runs.slice(0, at + 1)) ? [] : { need, folder, name: use.name }
     }),
   )
-  return [...new Set(lacks)]
 }
 
 /** Returns whether an earlier command names the file or a folder above it: `python -m venv .venv`, `cmake -B build`. */

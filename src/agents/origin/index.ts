@@ -1,4 +1,6 @@
 export { withOrigins } from './answers.ts'
 export { filesIn } from './changes.ts'
-export { FOLDER_CHECK } from './folder-check.ts'
+export { FOLDER_CHECK, hasGround } from './folder-check.ts'
+export { differenceFromDefault } from './history.ts'
 export { Pushes } from './pushes.ts'
+export { type Staleness, stalenessIn } from './stale.ts'

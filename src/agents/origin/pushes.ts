@@ -12,8 +12,9 @@ import {
   readJson,
 } from '../../common/index.ts'
 import type { Ask, Item } from '../../engine/index.ts'
-import { checksumOf, commitsIn, hasWord, type Hunk, hunksIn, linesOfPatch } from './changes.ts'
+import { checksumsOf, commitsIn, type Hunk, hunksIn, linesOfPatch } from './changes.ts'
 import { git } from './files.ts'
+import { defaultAmong, remoteBranches } from './history.ts'
 
 /* Notices when a code fix of this machine is pushed, and gives its item the commit. */
 
@@ -140,30 +141,21 @@ async function pushedCommit(root: string, patch: readonly Hunk[], since: number)
   const best = placed.find(({ isFinal }) => isFinal) ?? placed[0]
   if (!best) return undefined
   const { branch, hunks, id, isFinal, subject } = best
-  const checksums = (side: 'added' | 'removed'): string[] =>
-    hunks
-      .flatMap((hunk) => hunk[side].filter(hasWord).map((line) => checksumOf(hunk.file, line)))
-      .slice(0, ITEM_LIMITS.changedLineEntriesMax)
   const commit = {
     id,
     subject: firstChars(subject.trim(), TEXT_CHARS_MAX) || undefined,
     branch: firstChars(branch, TEXT_CHARS_MAX) || undefined,
-    added: checksums('added'),
-    removed: checksums('removed'),
+    ...checksumsOf(hunks, ITEM_LIMITS.changedLineEntriesMax),
   }
   return { isFinal, origin: { files: [...new Set(hunks.map(({ file }) => file))], commit } }
 }
 
 /** Leaves room within the limits of an item for the placeholders of values. */
 const TEXT_CHARS_MAX = 120
-const USUAL_DEFAULTS = ['main', 'master']
 
 /** Returns the remote branch of a commit, without its remote: a default branch, or else the one with the oldest tip. */
 async function branchOf(root: string, id: string): Promise<{ readonly branch: string; readonly isFinal: boolean }> {
-  const format = '--format=%(if)%(symref)%(then)* %(symref:lstrip=3)%(else)%(refname:lstrip=3)%(end)'
-  const listed = await git(root, 'for-each-ref', format, '--sort=committerdate', `--contains=${id}`, 'refs/remotes')
-  const branches = listed.trim().split('\n')
-  const usual =
-    branches.find((one) => one.startsWith('* '))?.slice(2) ?? branches.find((one) => USUAL_DEFAULTS.includes(one))
-  return { branch: usual ?? branches[0] ?? '', isFinal: usual !== undefined }
+  const branches = await remoteBranches(root, `--contains=${id}`)
+  const usual = defaultAmong(branches)
+  return { branch: (usual ?? branches[0])?.name ?? '', isFinal: usual !== undefined }
 }

@@ -9,6 +9,8 @@ export function originOf({ action, guide, origin, patch }: NewItem, given: strin
   if (origin || action === undefined || guide || given === undefined || !gitFolderOf(given)) return origin
   const real = orUndefined(() => realpathSync(given)) ?? given
   const [folder, files] = [relativePath(repositoryOf(real), real) || '.', filesIn(patch ?? '')]
+  const creates = files.length > 0 && patch?.match(/^--- \/dev\/null/gm)?.length === files.length
   // A path that an item cannot have must not keep the fix from being saved.
-  return ShareBody.shape.origin.safeParse({ folder, ...(files.length > 0 && { files }) }).data
+  return ShareBody.shape.origin.safeParse({ folder, ...(files.length > 0 && { files }), ...(creates && { creates }) })
+    .data
 }

@@ -122,8 +122,14 @@ export class Projects {
     return known && { name: known.name, folder: known.folder }
   }
 
+  names(): readonly string[] {
+    return [...this.#known.keys()]
+  }
+
   list(): readonly ProjectView[] {
-    return [...this.#known.keys()].sort().map((name) => this.view(name))
+    return this.names()
+      .toSorted()
+      .map((name) => this.view(name))
   }
 
   #verdictOn({ colleague, decision, folder, name, person }: KnownProject): Verdict {

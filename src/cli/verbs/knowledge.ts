@@ -32,7 +32,8 @@ type Page = Reply<'GET /v1/items'>
 const LIMIT = 20
 const PAGE_MAX = 100
 
-export const knowledgeList = (flags: Flags<'knowledge list'>): Promise<number> => list(flags, {})
+export const knowledgeList = async (flags: Flags<'knowledge list'>): Promise<number> =>
+  flags.stale ? (await import('./stale.ts')).listStale(flags) : list(flags, {})
 
 export const knowledgeSearch = (words: readonly string[], flags: Flags<'knowledge search'>): Promise<number> =>
   list(flags, { q: words.join(' ') })
@@ -126,7 +127,8 @@ const rowOf = (item: ItemView): string[] => [
   titleOf(item),
 ]
 
-const titleOf = (item: ItemView): string => `${itemMarks(item, terminal())}${firstChars(plain(item.title), 100)}`
+const titleOf = (item: ItemView): string =>
+  `${item.origin?.retired ? dim('[retired] ') : ''}${itemMarks(item, terminal())}${firstChars(plain(item.title), 100)}`
 
 export async function knowledgePublish(id: string, flags: Flags<'knowledge publish'>): Promise<number> {
   const project = flags.project ? await projectHere() : undefined

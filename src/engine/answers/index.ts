@@ -75,12 +75,13 @@ export const ItemTrust = z.object({
 })
 export type ItemTrust = DeepReadonly<z.output<typeof ItemTrust>>
 
-const { commit, files, project } = answerFields(Origin.shape)
+const { commit, files, folder, project } = answerFields(Origin.shape)
 
 const FixOrigin = z.object({
   here: z.literal(true).optional().describe("It comes from the asker's project."),
   project: project.describe('The hash of another project that it comes from.'),
   name: z.string().optional().describe('The name of its project, if the asker has a clone of it.'),
+  folder,
   files,
   commit,
   applied: z.boolean().optional().describe("Whether the asker's files have the change of the commit."),

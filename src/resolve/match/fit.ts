@@ -1,5 +1,5 @@
 import { instructionsOf } from '../mentions.ts'
-import { coerce, satisfies } from 'semver'
+import { coerce, gtr, satisfies, validRange } from 'semver'
 import type { Item } from '../../knowledge/index.ts'
 
 /** The environment of a problem; unknown values are left out. */
@@ -91,8 +91,16 @@ function versions(
   return Object.entries(wanted ?? {}).map(([name, range]) => {
     const version = Object.entries(here ?? {}).find(([known]) => known.toLowerCase() === name.toLowerCase())?.[1]
     if (version === undefined || !isVersion(version)) return undefined
-    return isInRange(version, range) || `${name} ${version} here, known fix is for ${range}`
+    const [, major] = /^([1-9]\d*)\.x$/.exec(range) ?? []
+    const own = major ? version.split('.')[0] : version
+    return isInRange(version, range) || `for ${name} ${major ?? range}; you have ${own}`
   })
+}
+
+/** Returns whether a version is later than all that a range includes. */
+export function isAfterRange(version: string, range: string): boolean {
+  const [own, wanted] = [coerce(version), range.length <= RANGE_CHARS_MAX && validRange(range.replaceAll(',', ' '))]
+  return own !== null && typeof wanted === 'string' && gtr(own, wanted)
 }
 
 const VERSION = /^v?\d{1,9}(?:\.\d{1,9}){0,2}(?:-[\w.-]+)?(?:\+[\w.-]+)?$/

@@ -33,3 +33,28 @@ export function packagesNamed(
   }
   return Object.keys(packages).length > 0 ? { packages } : undefined
 }
+
+/** A frame of a JavaScript or Python stack, with its path. */
+const FRAME = /^\s+(?:at (?:.*\()?(?!node:)([^\n()]+):\d+:\d+\)?(?: \{)?$|File "([^"<\n]+)", line \d)/gm
+const PACKAGE_IN_PATH = /^.*\b(?:node_modules|(?:site|dist)-packages)\/(@[\w.-]+\/[\w.-]+|[\w.-]+?)(?:\/|\.py$)/
+const MANIFEST = /(?:^|\/)(?:package\.json|pyproject\.toml|Pipfile|requirements[^/]*\.txt)$/
+
+/**
+ * Returns the version range of the package that failed when the project's code called it: a fix of that code is written
+ * for this version. Undefined if the fix changes a list of packages, and thus maybe the version.
+ */
+export function packageCalled(
+  output: string,
+  files: readonly string[],
+  installed: Readonly<Record<string, string>>,
+): Item['applies'] {
+  if (files.some((file) => MANIFEST.test(file))) return undefined
+  const frames = [...output.matchAll(FRAME)]
+  // Python prints the innermost frame last.
+  const outwards = frames[0]?.[2] === undefined ? frames : frames.toReversed()
+  const owners = outwards.map(([, js, py]) => PACKAGE_IN_PATH.exec((js ?? py ?? '').replaceAll('\\', '/'))?.[1])
+  const called = plainName(owners[owners.indexOf(undefined) - 1] ?? '')
+  const [name, version = ''] = Object.entries(installed).find(([one]) => plainName(one) === called) ?? []
+  const range = rangeOf(version)
+  return name && range ? { packages: { [name]: range } } : undefined
+}

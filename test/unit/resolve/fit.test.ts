@@ -33,7 +33,7 @@ test('operating systems and processors have several names', () => {
 test('reports versions out of range, and ignores invalid versions', () => {
   const packages = { react: '19.1.0', vite: 'workspace:*' }
   assert.deepEqual(fitOf({ applies }, { packages }), {
-    misfits: ['react 19.1.0 here, known fix is for ^18'],
+    misfits: ['for react ^18; you have 19.1.0'],
     met: 0,
   })
 })

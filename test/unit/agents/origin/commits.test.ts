@@ -125,3 +125,24 @@ test('in another project a code fix is a possible match that names its project',
   assert.deepEqual([fix?.band, fix?.differs[0], fix?.origin?.name], ['similar', 'another project', SHOP])
   assert.equal((await answerOn('b', { project: 'git.example.com/acme/billing' })).fixes[0]?.origin?.name, undefined)
 })
+
+test('a code fix is known in another project only with a commit that the asker can read, or a lesson', async (t) => {
+  const { answerOn, author, boundary, id, pushes, stored } = await team(t)
+  const billing = { project: 'git.example.com/acme/billing', folder: folderWith(t, { 'sum.js': '' }) }
+  const bandWith = async (clones: readonly string[]) => (await answerOn('b', { ...billing, clones })).fixes[0]?.band
+  assert.equal(await bandWith([]), 'similar')
+  const clones = (await stored()).match(/p_\w{32}/g) ?? []
+  assert.equal(await bandWith(clones), 'similar')
+  shell(author, 'git commit -qam "Add up"; git push -q hub HEAD')
+  await pushes.check()
+  assert.deepEqual([await bandWith([]), await bandWith(clones)], ['similar', 'known'])
+  await boundary.amend(id, { solution: { cause: 'An array has no total.' } }, { folders: [author] })
+  assert.equal(await bandWith([]), 'known')
+})
+
+test('a code fix of a repository without a name is not known by the name of its file', async (t) => {
+  const ask = asker(realGateway({ nodes: 1 }).world, 'a')
+  await ask('share', { error: ERROR, action: 'Change sum.js:5.', source: 'capture', origin: { files: ['sum.js'] } })
+  const [fix] = (await ask('resolve', { text: ERROR, folder: folderWith(t, { 'sum.js': '' }) })).fixes
+  assert.deepEqual([fix?.band, fix?.differs[0]], ['similar', 'maybe another project'])
+})

@@ -100,3 +100,21 @@ test('only an existing file counts as overwritten', (t) => {
   ])
     assert.deepEqual(FOLDER_CHECK.overwritten([{ run: run ?? '' }], folder), files, run)
 })
+
+test('a code fix needs its files, and a branch that lacks its change', (t) => {
+  const folder = folderWith(t, { '.git/HEAD': '', 'a.py': 'import os\nprint(os.sep)\n' })
+  const lacksOf = (file: string, lines: string, more: Partial<Item> = {}, runs: readonly string[] = []) => {
+    const { solution, ...item } = fixWith(runs)
+    const patch = `--- a/${file}\n+++ b/${file}\n@@ -1 +1 @@\n${lines}\n`
+    const fix = { ...item, solution: { ...solution, patch }, origin: { files: [file], ...more.origin } } as Item
+    return FOLDER_CHECK.fit(fix, { folder, isHome: true }).lacks
+  }
+  assert.deepEqual(lacksOf('a.py', '+import os'), ['already in your branch'])
+  assert.deepEqual(lacksOf('a.py', '-import sys'), ['already in your branch'])
+  assert.deepEqual(lacksOf('a.py', '+import re'), [])
+  assert.deepEqual(lacksOf('a.py', '-print(os.sep)\n+import os'), [], 'the old line is still there')
+  assert.deepEqual(lacksOf('a.py', '-import os\n+  import os'), [], 'checksums do not show indentation')
+  assert.deepEqual(lacksOf('a.py', '+import os', {}, ['pip install six']), [], 'its commands are still needed')
+  assert.deepEqual(lacksOf('b.py', '+import re'), ['no file b.py'])
+  assert.deepEqual(lacksOf('b.py', '+import re', { origin: { creates: true } }), [])
+})
