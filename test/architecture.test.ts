@@ -226,6 +226,7 @@ const modules: Readonly<Record<string, Rules>> = {
       'common',
       'common/files',
       'engine',
+      'resolve',
       'safety',
       'shape',
     ],

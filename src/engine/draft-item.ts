@@ -13,7 +13,7 @@ import {
 } from '../common/index.ts'
 import { plainDeep, redact, redactDeep, redactFix, summed } from '../safety/index.ts'
 import { Item, pickFields, SOLUTION_FIELDS } from '../knowledge/index.ts'
-import { beforeRedaction, packageCalled, packagesNamed } from '../resolve/index.ts'
+import { beforeRedaction, packagesNamed } from '../resolve/index.ts'
 import type { NewGuide, NewItem } from './inputs.ts'
 import { withRisks } from './item-view.ts'
 import { readError } from './read-output.ts'
@@ -36,7 +36,7 @@ export function draftItem(
   const { clean, found, read } = redacted(fields)
   const { qa, slug, tags, text } = clean
   const title = clean.title ?? titleOf(clean, read ? [headline(read.error), read.firstLine] : [])
-  const applies = clean.applies ?? (read && versionsOf(clean, read.error, installed))
+  const applies = clean.applies ?? (read && packagesNamed(messageOf(read.error), wordsOfFix(clean), installed))
   const item = {
     v: 1 as const,
     kind: kindOf(clean),
@@ -97,19 +97,6 @@ function withExported(parsed: Item['error'], exported: Item['error']): Item['err
 }
 
 type DraftInput = Omit<NewItem, 'installed' | 'source' | 'visibility' | 'project'>
-
-/** Returns the major versions that a fix relies on: of the packages in its message, or else of the one that its code calls. */
-function versionsOf(
-  input: DraftInput,
-  error: NonNullable<Item['error']>,
-  installed: Readonly<Record<string, string>>,
-) {
-  const files = input.origin?.files
-  return (
-    packagesNamed(messageOf(error), wordsOfFix(input), installed) ??
-    (files && packageCalled(error.sample ?? '', files, installed))
-  )
-}
 
 const messageOf = ({ message = '', type = '' }: NonNullable<Item['error']>): string => `${type} ${message}`
 const wordsOfFix = ({ action = '', commands = [], patch = '' }: DraftInput): string =>

@@ -15,7 +15,7 @@ import {
 import type { Ask, Item, NewItem, OutcomeInput, RequestMap, Shared } from '../../engine/index.ts'
 import { redactDeep } from '../../safety/index.ts'
 import { shapeOfItem } from '../../shape/index.ts'
-import { originOf } from './origin.ts'
+import { withGround } from './origin.ts'
 import type { Projects } from './projects.ts'
 import { withRepository } from './tracked.ts'
 
@@ -114,7 +114,7 @@ export class Boundary {
 
   /** Saves a captured fix, or what an agent wrote. */
   async save(item: NewItem, place: Place): Promise<Saved> {
-    const saved = await this.#save({ ...item, origin: originOf(item, place.folders[0]) }, place)
+    const saved = await this.#save(withGround(item, place.folders[0]), place)
     const { commands, error, patch, verify } = item
     this.#saved.set(saved.id, { commands, error: error && endsOf(error), patch, verify })
     return saved

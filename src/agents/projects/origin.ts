@@ -2,6 +2,7 @@ import { realpathSync } from 'node:fs'
 import { gitFolderOf, relativePath, repositoryOf } from '../../common/files/index.ts'
 import { orUndefined } from '../../common/index.ts'
 import { type NewItem, ShareBody } from '../../engine/index.ts'
+import { packageCalled } from '../../resolve/index.ts'
 import { filesIn } from '../origin/index.ts'
 
 /** Returns where in its repository a fix was made; the engine adds the project. Other items, and other places, have none. */
@@ -13,4 +14,11 @@ export function originOf({ action, guide, origin, patch }: NewItem, given: strin
   // A path that an item cannot have must not keep the fix from being saved.
   return ShareBody.shape.origin.safeParse({ folder, ...(files.length > 0 && { files }), ...(creates && { creates }) })
     .data
+}
+
+/** Adds the origin of a fix, and the version that its code is written for. Its shape has no stack that would show that. */
+export function withGround(item: NewItem, folder: string | undefined): NewItem {
+  const origin = originOf(item, folder)
+  const applies = item.applies ?? (origin?.files && packageCalled(item.error ?? '', origin.files, item.installed ?? {}))
+  return { ...item, origin, ...(applies && { applies }) }
 }
