@@ -4,6 +4,7 @@ import type { Reply } from '../../src/cli/client.ts'
 import type { Answer } from '../../src/engine/index.ts'
 import { Home } from '../support/cli.ts'
 import { folderWith, shell } from '../support/clones.ts'
+import { answerJudge } from '../support/openapi.ts'
 
 const ERROR = 'Error: the ledger database is not running'
 const PUSH = 'git update-ref refs/remotes/origin/main HEAD'
@@ -56,4 +57,17 @@ test('stale items are explained, retired only from the default branch and for th
 
   await retire('--undo')
   assert.equal((await best(cwd))?.id, fix?.id)
+
+  // The dashboard has no folder, and names the project.
+  const project = 'git.example.com/acme/shop'
+  const judge = answerJudge()
+  for (const [route, path, length] of [
+    ['GET /v1/stale', `/v1/stale?project=${project}`, 3],
+    ['POST /v1/stale/retire', '/v1/stale/retire', 2],
+    ['POST /v1/stale/undo', '/v1/stale/undo', 2],
+  ] as const) {
+    const reply = await home.ask<{ items: unknown[] }>(path, route.startsWith('GET') ? {} : { body: { project } })
+    const verdict = judge({ route, status: 200, type: 'application/json', text: JSON.stringify(reply) })
+    assert.deepEqual([verdict, reply.items.length], [undefined, length])
+  }
 })

@@ -19,6 +19,7 @@ export function originOf({ action, guide, origin, patch }: NewItem, given: strin
 /** Adds the origin of a fix, and the version that its code is written for. Its shape has no stack that would show that. */
 export function withGround(item: NewItem, folder: string | undefined): NewItem {
   const origin = originOf(item, folder)
-  const applies = item.applies ?? (origin?.files && packageCalled(item.error ?? '', origin.files, item.installed ?? {}))
+  const applies =
+    item.applies ?? (origin?.files && packageCalled(item.error ?? '', origin.files, item.installed ?? {}))
   return { ...item, origin, ...(applies && { applies }) }
 }

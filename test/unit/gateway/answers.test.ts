@@ -44,6 +44,10 @@ const ELSEWHERE = new Set([
   'POST /v1/lessons',
   'PUT /v1/config/file',
   '* /mcp',
+  // They need a clone: see `integration/stale.test.ts`.
+  'GET /v1/stale',
+  'POST /v1/stale/retire',
+  'POST /v1/stale/undo',
   // This answer never ends: see `live.test.ts`.
   'GET /v1/live',
 ])

@@ -150,7 +150,12 @@ test('a code fix of a repository without a name is not known by the name of its 
 test('the shape of a code fix names the major version of the package that its code calls', async (t) => {
   const { answerOn, author, boundary, colleague } = await team(t)
   const error = `TypeError: Missing parameter name\n    at get (${author}/node_modules/express/index.js:1:9)\n    at main (${author}/sum.js:5:1)`
-  const fix = { error, action: 'Change sum.js:5.', patch: shell(author, 'git diff'), installed: { express: '4.21.0' } }
+  const fix = {
+    error,
+    action: 'Change sum.js:5.',
+    patch: shell(author, 'git diff'),
+    installed: { express: '4.21.0' },
+  }
   await boundary.save({ ...fix, source: 'capture', project: SHOP }, { folders: [author] })
   const asked = { text: error, project: SHOP, folder: colleague, env: { packages: { express: '5.1.0' } } }
   const [found] = (await answerOn('b', asked)).fixes
