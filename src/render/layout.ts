@@ -55,7 +55,7 @@ interface AnswerParts {
 
 /** Lays out an answer: fixes of the same problem in full, then possible matches, then what else is known. */
 export function layOutAnswer(answer: Answer, wording: Wording, parts: AnswerParts): string {
-  const { fixes } = answer
+  const fixes = answer.fixes.filter(({ id }) => !answer.upgrade?.needed.some((one) => one.id === id))
   const notes = notesFromPeers(answer, wording)
   const avoid = (answer.avoid ?? []).map(wording.avoid)
   const held = answer.held !== undefined && parts.held

@@ -114,6 +114,8 @@ async function packagesOf(cwd: string): Promise<Packages> {
         return Object.keys({ ...fields(dependencies), ...fields(peerDependencies) })
       }),
     programsOf: (name) => Object.keys(fields(manifestOf(name)['bin'])),
+    readerOf: (name, files) =>
+      files.find((file) => new RegExp(`\\b${RegExp.escape(name)}\\b`).test(textOf(join(root, file)))),
     importerOf(name, files) {
       const module = RegExp.escape(name.replaceAll('-', '_'))
       const imports = new RegExp(

@@ -32,6 +32,8 @@ export interface Work {
   readonly pulled: readonly PulledCommit[]
   /** The source files that were edited or pulled. */
   readonly sources: ReadonlySet<string>
+  /** Data or settings were edited too. */
+  readonly hasOtherEdits?: boolean
 }
 
 /** What the installed packages say about each other. */
@@ -40,6 +42,8 @@ export interface Packages {
   /** Returns the packages that one needs, and the programs that it brings. */
   readonly needsOf: (name: string) => readonly string[]
   readonly programsOf: (name: string) => readonly string[]
+  /** Returns the first of some files that names a variable. */
+  readonly readerOf: (name: string, files: readonly string[]) => string | undefined
   /** Returns the first of some files that imports a package. */
   readonly importerOf: (name: string, files: readonly string[]) => string | undefined
 }
@@ -58,20 +62,18 @@ const split = (fact: string) => ({
 
 /** Returns the differences between two environments, the largest changes of packages first. */
 export function differencesBetween(passed: Facts, failed: Facts): readonly Difference[] {
-  const versions = (facts: Facts) =>
-    Object.fromEntries(
-      Object.entries(facts).flatMap(([fact, version]) =>
-        fact.startsWith('package ') ? [[split(fact).name, version]] : [],
-      ),
-    )
-  const upgrades = Object.entries(changesBetween(versions(passed), versions(failed)))
-  const others = [...new Set([...Object.keys(passed), ...Object.keys(failed)])]
-    .filter((fact) => passed[fact] !== failed[fact])
-    .map((fact) => ({ ...split(fact), from: passed[fact], to: failed[fact] }))
+  const all: Difference[] = []
+  for (const fact in passed)
+    if (passed[fact] !== failed[fact]) all.push({ ...split(fact), from: passed[fact], to: failed[fact] })
+  for (const fact in failed) if (!(fact in passed)) all.push({ ...split(fact), to: failed[fact] })
+  const packages = all.filter(({ kind }) => kind === 'package')
+  const versions = (side: 'from' | 'to') =>
+    Object.fromEntries(packages.flatMap((one) => (one[side] ? [[one.name, one[side]]] : [])))
+  const upgrades = Object.entries(changesBetween(versions('from'), versions('to')))
   return [
     ...upgrades.map(([name, [from, to]]) => ({ kind: 'package' as const, name, from, to })),
     // A package that is gone may be missed; a new one breaks nothing that passed without it.
-    ...others.filter(({ kind, to }) => kind !== 'package' || to === undefined),
+    ...all.filter(({ kind, to }) => kind !== 'package' || to === undefined),
   ]
 }
 
@@ -103,16 +105,19 @@ function linkOfPackage(change: Difference, clues: Clues, packages: Packages): Li
   const user = isMajor(change) && stack.find((one) => packages.needsOf(one).includes(name))
   if (user) return [NEAR + 2, `${user} in the stack uses it`]
   const importer = packages.importerOf(name, files)
-  if (importer) return [NEAR + 3, `${importer} imports it`]
   const isRun = isIn(tools) || packages.programsOf(name).some((one) => tools.includes(one) || names(message, one))
+  if (importer) return [isRun ? NEAR + 2 : NEAR + 3, `${importer} imports it`]
   return isRun ? [NEAR + 4, 'the command runs it'] : undefined
 }
 
 function linkOf(change: Difference, clues: Clues, packages: Packages): Link | undefined {
   const { kind, name } = change
   if (kind === 'package') return linkOfPackage(change, clues, packages)
-  if (kind === 'variable')
-    return clues.message.split(/\W+/).includes(name) ? [NAMED, 'named in the message'] : undefined
+  if (kind === 'variable') {
+    if (clues.message.split(/\W+/).includes(name)) return [NAMED, 'named in the message']
+    const reader = packages.readerOf(name, clues.files)
+    return reader ? [NEAR - 1, `${reader} reads it`] : undefined
+  }
   if (kind === 'system')
     return change.to && names(clues.message, change.to) ? [NAMED, 'named in the message'] : undefined
   if (names(clues.message, basename(name))) return [NAMED, 'named in the message']
@@ -148,14 +153,16 @@ export function suspectsOf(
     // A small step needs more to explain an error.
     const rank = link < FAR && !isLarge ? link + FAR : link
     const limit = isInEdit ? NEAR : isEdited ? NEAR + 4 : Infinity
-    return rank < limit ? [{ ...change, why, rank }] : []
+    return rank < limit && (isLarge || link === NAMED || !work.hasOtherEdits) ? [{ ...change, why, rank }] : []
   })
   const commits = work.pulled.flatMap(({ files, id, subject }) => {
     const file = isOutside(clues) ? undefined : clues.files.find((one) => files.includes(one))
     return file ? [{ kind: 'commit' as const, name: id, to: subject, why: `it changed ${file}`, rank: NEAR - 1 }] : []
   })
   const found = [...linked, ...commits]
-  const close = found.filter(({ rank }) => rank < FAR)
+  // Beside what the error itself points to, an import or the command says little.
+  const closeMax = found.some(({ rank }) => rank < NEAR) ? NEAR + 3 : FAR
+  const close = found.filter(({ rank }) => rank < closeMax)
   const best = close.length > 0 ? close : found
   // An indirect package came with a direct one.
   const direct = best.filter(isDirect)

@@ -28,14 +28,19 @@ export async function workSince(
   ])
   const uncommitted = namesOf(status).map((line) => line.slice('XY '.length))
   // A file that was only committed since then has not changed.
-  const files = await withTimes(
-    root,
-    [...new Set([...uncommitted, ...commits.flatMap((one) => one.files)])].filter(isSource),
-  )
+  const timed = await withTimes(root, [...new Set([...uncommitted, ...commits.flatMap((one) => one.files)])])
   return {
     pulled: commits.filter(({ isOwn }) => !isOwn),
-    sources: new Set(files.flatMap((one) => (one.at > at ? one.file : []))),
+    ...editsIn(timed.flatMap((one) => (one.at > at ? one.file : []))),
   }
+}
+
+/** Files that change with an upgrade, and documents. */
+const OF_UPGRADE =
+  /lock|(?:^|\/)(?:package\.json|pyproject\.toml|Cargo\.toml|go\.(?:mod|sum)|requirements[^/]*)$|\.md$/
+
+function editsIn(files: readonly string[]): Omit<Work, 'pulled'> {
+  return { sources: new Set(files.filter(isSource)), hasOtherEdits: files.some((file) => !OF_UPGRADE.test(file)) }
 }
 
 /** `hash`: that of a commit's id, as runs have it. Returns nothing unless that commit is an ancestor. */
@@ -114,6 +119,6 @@ async function compared(root: string, lockfiles: readonly string[]): Promise<Bra
     branch: ref.endsWith('/HEAD') ? 'the default branch' : ref.replace(/^refs\/\w+\//, ''),
     before: factsIn((_, at) => before[at] ?? ''),
     after: factsIn((file) => readText(join(root, file))),
-    work: { pulled: [], sources: new Set(changed.filter(isSource)) },
+    work: { pulled: [], ...editsIn(changed) },
   }
 }
