@@ -19,12 +19,13 @@ import { bench, printSection, progress } from './support.ts'
 import { type BrokenProject, type Innocent, NPM_MINORS, type Upgrade } from './upgrades/cases.ts'
 import { INNOCENT } from './upgrades/innocent.ts'
 import { timeLargeLockfile } from './upgrades/large-lockfile.ts'
+import { LATER_UPGRADES } from './upgrades/later-upgrades.ts'
 import { NAMED_UPGRADES } from './upgrades/named-upgrades.ts'
 import { cached, packageSet } from './upgrades/packages.ts'
 import { causesIn, packagesIn } from './upgrades/score.ts'
 import { inSync, startTeam, type Team, teamProject } from './upgrades/team.ts'
 
-const UPGRADES: readonly Upgrade[] = [...NAMED_UPGRADES]
+const UPGRADES: readonly Upgrade[] = [...NAMED_UPGRADES, ...LATER_UPGRADES]
 /** PostgreSQL's AuthenticationOk and ReadyForQuery: all that a client needs to connect. */
 const DATABASE_GREETING = Buffer.from('R\0\0\0\x08\0\0\0\0Z\0\0\0\x05I')
 
