@@ -80,6 +80,7 @@ export async function lookUp(
 const without = (answer: Answer, isLeftOut: (fix: Fix) => unknown): Answer => ({
   ...answer,
   fixes: answer.fixes.filter((fix) => !isLeftOut(fix)),
+  also: answer.also?.map((other) => ({ ...other, fixes: other.fixes.filter((fix) => !isLeftOut(fix)) })),
 })
 
 /** What worked here says more than a built-in fix. */
