@@ -170,7 +170,7 @@ export const LATER_UPGRADES: readonly Upgrade[] = [
       ...PIP_UPDATES.unchanged,
       'python-dateutil': '2.9.0.post0',
       six: '1.17.0',
-      pytz: '2026.6',
+      pytz: '2026.4',
       tzdata: '2026.6',
     },
     projects: [

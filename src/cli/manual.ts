@@ -137,6 +137,7 @@ $ mcp-swarm knowledge fold k_rnhpqzeyvlcrnb7x --into k_hgiypcu65rixvxuc`,
 $ mcp-swarm knowledge split k_hgiypcu65rixvxuc --error-file error.log --action "apt-get update"`,
   'knowledge alike': `Changes nothing.
 $ mcp-swarm knowledge alike --tool npm`,
+  'knowledge retire': `Nothing is deleted, and other projects are still offered the items. Run it on the default branch, without uncommitted changes. An item that may be newer than your checkout is kept. "knowledge list --stale" shows the items first.`,
   'knowledge history': `The newest 16 versions, all conflicting ones, and all of an item that several nodes wrote are kept.
 $ mcp-swarm knowledge history k_hgiypcu65rixvxuc`,
   'knowledge diff': `$ mcp-swarm knowledge diff k_hgiypcu65rixvxuc 93a2`,

@@ -269,7 +269,7 @@ function isScratch({ cwd, sessionSince = Infinity }: CommandRun, { launcher, too
 /** Returns the way of an item, if an agent may see it unasked. `own` stands in for a shape that has lost a value. */
 function knownIn(view: ItemView, own?: Way): readonly (Known & { readonly author: string })[] {
   if (view.newer || !view.trust.confirmed || view.suspicious.length + view.destructive.length > 0) return []
-  const stated = wayIn(view)
+  const stated = view.origin?.retired === undefined ? wayIn(view) : undefined
   const way = stated && (isWhole(stated) ? stated : own)
   const isAgreed = view.tags?.includes(AGREED_TAG) ?? false
   return way
