@@ -119,6 +119,7 @@ const modules: Readonly<Record<string, Rules>> = {
       'agents/clients',
       'agents/folders',
       'agents/origin',
+      'agents/precedents',
       'agents/projects',
       'agents/runs',
       'common',
@@ -170,6 +171,7 @@ const modules: Readonly<Record<string, Rules>> = {
       'agents/packages',
       'agents/folders',
       'agents/origin',
+      'agents/precedents',
       'agents/projects',
       'agents/runs',
       'cluster/admission',
@@ -218,6 +220,7 @@ const modules: Readonly<Record<string, Rules>> = {
   },
   'agents/folders': { may: ['agents/clients', 'common', 'common/files', 'safety'], packages: ['zod'] },
   'agents/origin': { may: ['common', 'common/files', 'engine', 'safety'], packages: ['unbash', 'zod'] },
+  'agents/precedents': { may: ['common', 'common/files', 'engine', 'safety'], packages: [] },
   'agents/projects': {
     may: [
       'agents/capture',

@@ -135,6 +135,12 @@ const CUTS: readonly Cut[] = [
 const GUIDE_CUTS: readonly Cut[] = [
   ...COMMON_CUTS,
   ['counts', 'guide', withoutCounts],
+  [
+    'unlikely files',
+    'precedent.files',
+    (files: readonly { readonly likely: boolean }[]) => files.filter(({ likely }) => likely),
+  ],
+  ['other commits', 'precedent.commits', firstOnly],
   ['other guides', 'others', firstOnly],
   ...[250, 200, 150, 0].map((max): Cut => ['checks of steps', 'guide', withoutSearches(max)]),
   ...[2_000, 800, 300].map((max): Cut => ['text', 'guide.text', shorter(max)]),
@@ -148,6 +154,7 @@ const GUIDE_CUTS: readonly Cut[] = [
   // A guide has at most 30 steps.
   ...Array.from({ length: 30 }, (): Cut => ['later steps', 'guide.steps', withoutLast]),
   ['page of the team', 'page', remove],
+  ['precedent', 'precedent', remove],
   ['evidence', 'guide.evidence.text', () => null],
   ...[300, 160].map((max): Cut => ['words of steps', 'guide.steps.*.do', shorter(max)]),
   ['pitfalls', 'guide.steps.*.pitfalls', remove],

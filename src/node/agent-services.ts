@@ -13,6 +13,7 @@ import {
 import { Folders } from '../agents/folders/index.ts'
 import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../agents/runs/index.ts'
 import { newestLines } from '../common/files/index.ts'
+import { CHECK_LINES_MAX, Checks, Precedents } from '../agents/precedents/index.ts'
 import { type NodeId, nodeId } from '../common/index.ts'
 import type { Ask } from '../engine/index.ts'
 import { Comparison, Reports } from '../reports/index.ts'
@@ -57,6 +58,14 @@ export async function openAgentServices(
     visibility: config.share.visibility,
     foldersOf: foldersIfCaptured,
     ended: (ran, item) => capture.endedByWay(ran, item),
+  })
+  const precedents = new Precedents({
+    folder: paths.precedents,
+    checks: new Checks(await journal(paths.checks, CHECK_LINES_MAX, 'the checks that have passed')),
+    clones: () =>
+      team.projects
+        .list()
+        .flatMap(({ folder, name: project, team: isTeam }) => (isTeam && folder ? { name: project, folder } : [])),
   })
   const environments = 'the environments of commands'
   const runs = new Runs(clock, await journal(paths.runs, RUN_LINES_MAX, environments))
@@ -109,6 +118,7 @@ export async function openAgentServices(
     capture,
     exposed,
     otherNodeOf,
+    precedents,
     projects,
     comparison,
     folders,

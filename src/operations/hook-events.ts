@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import {
   type Advice,
   type CommandRun,
+  commitOf,
   isLooking,
   isTrivial,
   isUpToDate,
@@ -10,7 +11,7 @@ import {
 import { environmentOf } from '../agents/packages/index.ts'
 import { endInSession, senderOf, textIn } from '../agents/clients/index.ts'
 import { tagsOf } from '../agents/runs/index.ts'
-import { projectHere } from '../common/files/index.ts'
+import { projectHere, repositoryOf } from '../common/files/index.ts'
 import { RecentMap } from '../common/index.ts'
 import { changedForAgent } from '../render/index.ts'
 import {
@@ -209,6 +210,7 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
       // An agent has just found it itself.
       for (const { text } of isOfRun ? all : []) call.say({ text })
     }, logError)
+    if (ran.mode !== 'off') parts.precedents.passed(ran, commitOf(repositoryOf(ran.cwd)))
     const upgrade = call.place && comparison.upgradeBefore(call.place).catch(logError)
     const tags = upgrade?.then((one) => one && tagsOf(one.name, [one.from, one.to]))
     const captured = capture.passed({ ...ran, tags }).catch(logError)

@@ -1,6 +1,7 @@
 import type { z } from 'zod'
 import type { Capture, Ways } from '../agents/capture/index.ts'
 import type { Folders } from '../agents/folders/index.ts'
+import type { Precedents } from '../agents/precedents/index.ts'
 import type { Boundary, Exposed, Projects } from '../agents/projects/index.ts'
 import type { AuditEvent, AuditFilter, AuditPage, Clock, LogLevel, Visibility } from '../common/index.ts'
 import type { Ask } from '../engine/index.ts'
@@ -102,6 +103,7 @@ export interface NodeParts {
     Capture,
     'editing' | 'failed' | 'keep' | 'passed' | 'recent' | 'repeats' | 'starting' | 'stepped' | 'teach'
   >
+  readonly precedents: Pick<Precedents, keyof Precedents>
   readonly ways: Pick<Ways, keyof Ways>
   readonly boundary: Pick<
     Boundary,

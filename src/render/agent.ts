@@ -25,6 +25,7 @@ import {
   notesFromPeers,
   type Wording,
 } from './layout.ts'
+import { isWorthShowing, precedentHead, precedentRows } from './precedent.ts'
 import {
   commandText,
   commitText,
@@ -172,7 +173,8 @@ const GUIDE_LABELS = { known: 'Known way', unconfirmed: 'Unconfirmed way', simil
 
 /** Renders the answer to a goal. */
 export function guideForAgent(answer: GuideAnswer): string {
-  const { behind, draft, guide, omitted, others, page, recalled, receipt, unindexed } = answer
+  const { behind, draft, guide, omitted, others, page, precedent, recalled, receipt, unindexed } = answer
+  const done = isWorthShowing(precedent) && precedentForAgent(precedent)
   const pageText =
     page &&
     joinLines(
@@ -186,7 +188,8 @@ export function guideForAgent(answer: GuideAnswer): string {
       : `(${behind} changes from other nodes are still on their way: ask again in a moment.)`
   if (!guide)
     return joinLines(
-      page ? 'No guide for this.' : 'Nothing known about how to do this.',
+      !precedent?.strong && (page || done ? 'No guide for this.' : 'Nothing known about how to do this.'),
+      done,
       pageText,
       draft && 'A draft that no person has checked:',
       draft && frame(`the model ${draft.model}`, layOutDraft(draft, WORDING)),
@@ -194,8 +197,10 @@ export function guideForAgent(answer: GuideAnswer): string {
     )
   const next = nextStep(guide)
   return joinParagraphs(
+    precedent?.strong && done,
     pageText,
     guideText(guide),
+    !precedent?.strong && done,
     others.length > 0 && frame('several nodes', ...others.map(({ id, title }) => `Another guide: ${title} (${id})`)),
     omitted && omittedText(omitted),
     ...recalledText(recalled),
@@ -207,6 +212,10 @@ export function guideForAgent(answer: GuideAnswer): string {
     ),
   )
 }
+
+/** Anyone may have written a repository's subjects and paths. */
+export const precedentForAgent = (precedent: NonNullable<GuideAnswer['precedent']>): string =>
+  frame("the repository's history", precedentHead(precedent), precedentRows(precedent, false))
 
 function guideText(guide: Guide): string {
   const { band, confidence, destructive, differs, id, of, steps, title } = guide

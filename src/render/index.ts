@@ -18,6 +18,7 @@ export {
   firstLine,
   goalForTerminal,
   guideForTerminal,
+  precedentForTerminal,
   indented,
   itemForTerminal,
   itemMarks,

@@ -3,6 +3,7 @@ import type { Answer, Fix, GuideAnswer, ItemView } from '../engine/index.ts'
 import { safeMarkdown } from '../safety/shown/index.ts'
 import { type BriefFix, briefsWithin } from './brief.ts'
 import { type Guide, layOutAdvice, layOutAnswer, layOutDraft, layOutGuide, nextStep, type Wording } from './layout.ts'
+import { isWorthShowing, precedentHead, precedentRows } from './precedent.ts'
 import * as say from './words.ts'
 
 /* Text for people. It names commands of the command line, and text of other machines cannot control the terminal. */
@@ -106,7 +107,15 @@ function possibleText(fixes: readonly Fix[], isAlone: boolean, terminal: Termina
 
 /** Renders the answer to a goal. */
 export function guideForTerminal(
-  { draft, guide, omitted, others, page, receipt }: Omit<GuideAnswer, 'guide'> & { readonly guide: Guide | null },
+  {
+    draft,
+    guide,
+    omitted,
+    others,
+    page,
+    precedent,
+    receipt,
+  }: Omit<GuideAnswer, 'guide'> & { readonly guide: Guide | null },
   terminal: Terminal,
   goal: string,
 ): string {
@@ -118,9 +127,12 @@ export function guideForTerminal(
       indented(safeMarkdown(page.passage)),
       indented(paint('dim', `the whole page: mcp-swarm knowledge get ${page.id}`)),
     )
+  const done = isWorthShowing(precedent) && precedentForTerminal(precedent, terminal)
+  if (!guide && precedent?.strong) return joinParagraphs(done, pageText)
   if (!guide)
     return joinLines(
-      `${paint('yellow', page ? 'no guide' : 'nothing known')} about how to: ${firstChars(plain(goal), 120)}`,
+      `${paint('yellow', page || done ? 'no guide' : 'nothing known')} about how to: ${firstChars(plain(goal), 120)}`,
+      done,
       pageText,
       draft && paint('yellow', `${say.draftText(plain(draft.model))}:`),
       draft && indented(layOutDraft(draft, WORDING)),
@@ -133,8 +145,16 @@ export function guideForTerminal(
     next !== undefined && `next step: mcp-swarm guide ${guide.id} --step ${next}`,
     receipt !== null && `did it help? mcp-swarm outcome ${receipt} worked|failed`,
   ]
-  return joinParagraphs(pageText, guideText(guide, terminal), ...hints.map((hint) => hint && paint('dim', hint)))
+  const parts = [pageText, guideText(guide, terminal)]
+  const ordered = precedent?.strong ? [done, ...parts] : [...parts, done]
+  return joinParagraphs(...ordered, ...hints.map((hint) => hint && paint('dim', hint)))
 }
+
+export const precedentForTerminal = (
+  precedent: NonNullable<GuideAnswer['precedent']>,
+  { now, paint }: Terminal,
+): string =>
+  joinLines(paint(precedent.strong ? 'green' : 'yellow', precedentHead(precedent, now)), precedentRows(precedent))
 
 /** Renders a guide without its steps. */
 export const goalForTerminal = (guide: Guide, terminal: Terminal): string =>

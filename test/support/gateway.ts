@@ -167,6 +167,12 @@ export function gatewayBench({
     exposed: async () => [],
     otherNodeOf: () => undefined,
     whyCaptureOff: async () => undefined,
+    precedents: {
+      elsewhere: async () => undefined,
+      here: async () => undefined,
+      passed: () => {},
+      prepare: async () => undefined,
+    },
     ways: {
       briefing: async () => undefined,
       before: async () => undefined,

@@ -1,14 +1,22 @@
 import { projectHere, withoutOwnSecrets } from '../../common/files/index.ts'
 import { ASK_AGENT, asSwarmError, distinctTerms, MEMORY_SAME, pastedId, stem } from '../../common/index.ts'
 import type { Answer, Fix } from '../../engine/index.ts'
-import { answerForTerminal, goalForTerminal, guideForTerminal, isTeamNote } from '../../render/index.ts'
+import {
+  answerForTerminal,
+  goalForTerminal,
+  guideForTerminal,
+  isTeamNote,
+  precedentForTerminal,
+} from '../../render/index.ts'
 import { GOAL, isComplaint, stop, synonymsOf } from '../../resolve/concepts/index.ts'
 import { call, type LocalNode, type Reply, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { fitGuide, fittedGuide } from '../guide-check.ts'
 import { readError } from '../input.ts'
 import { joinParagraphs, paint, plain, say, sayMessage, show, terminal } from '../print.ts'
+import { whileWaiting } from '../progress.ts'
 import { stackHere } from '../stack.ts'
+import { HISTORY_MS_MAX, READING_HISTORY } from './guide.ts'
 import { type Memory, renderMemory } from './memory.ts'
 import { EXIT_NOTHING_KNOWN, searchText } from './resolve.ts'
 
@@ -37,9 +45,9 @@ const CLOSE_MIN = 0.25
 export async function ask(words: readonly string[], flags: Flags<'ask'>): Promise<number> {
   const { text } = await readError(words, flags.file)
   const node = await runningNode(flags)
-  const best = bestOf(await answersTo(node, text, flags.limit), text)
+  const best = bestOf(await whileWaiting(READING_HISTORY, answersTo(node, text, flags.limit)), text)
   const { guide, memories, resolve } = best
-  const verdict = verdictOf(best)
+  const verdict = precedentOf(best, text) ? 'known' : verdictOf(best)
   const hasFixes = resolve.verdict !== 'nothing' || verdict === 'nothing'
   const steps = await guideText(guide, text, node)
   sayMessage(flags, guide?.guide ? guide : hasFixes ? resolve : {})
@@ -50,7 +58,11 @@ export async function ask(words: readonly string[], flags: Flags<'ask'>): Promis
       const fixes = hasFixes && answerForTerminal(resolve, terminal(), words.join(' '))
       const found = isGuideFirst(best, text) ? [steps, fixes] : [fixes, steps]
       const answers = memories.map(remembered)
-      return joinParagraphs(...(areMemoriesFirst(best) ? [...answers, ...found] : [...found, ...answers]))
+      const done = precedentOf(best, text)
+      return joinParagraphs(
+        done && precedentForTerminal(done, terminal()),
+        ...(areMemoriesFirst(best) ? [...answers, ...found] : [...found, ...answers]),
+      )
     },
     searchText({ ...resolve, nodes: undefined }),
   )
@@ -58,6 +70,12 @@ export async function ask(words: readonly string[], flags: Flags<'ask'>): Promis
   if (id && verdict === 'nothing') say(`to see the item with this id: mcp-swarm knowledge get ${id}`)
   return verdict === 'nothing' ? EXIT_NOTHING_KNOWN : 0
 }
+
+/** Returns a strong precedent, unless the text is an error or a question for a fact. */
+const precedentOf = ({ guide, resolve }: Answers, text: string) =>
+  guide?.precedent?.strong && resolve.verdict !== 'known' && GOAL.test(text) && !isComplaint(text)
+    ? guide.precedent
+    : undefined
 
 const areKeywords = (text: string): boolean => text.trim().split(/\s+/).length <= KEYWORDS_MAX && !GOAL.test(text)
 
@@ -86,7 +104,7 @@ async function guideText(answer: Answers['guide'], goal: string, node: LocalNode
     return goalForTerminal(answer.guide, terminal())
   const guide = fittedGuide(answer.guide, await fitGuide(answer.guide, node))
   // The team's page is among the fixes.
-  return guideForTerminal({ ...answer, guide, page: undefined }, terminal(), goal)
+  return guideForTerminal({ ...answer, guide, page: undefined, precedent: undefined }, terminal(), goal)
 }
 
 function remembered(memory: Memory): string {
@@ -104,6 +122,7 @@ async function answersTo(node: LocalNode, error: string, limit: number | undefin
     call(node, 'POST /v1/resolve', { body: { error, max_fixes: limit, ...about } }),
     isQuestion
       ? call(node, 'POST /v1/guide', {
+          timeoutMs: HISTORY_MS_MAX,
           body: { goal: text, stack: stack.length > 0 ? stack : undefined, ...about },
         })
       : null,

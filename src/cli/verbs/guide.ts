@@ -4,6 +4,7 @@ import { answeringNode, call, type LocalNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { type CheckedStep, checkSteps, fitGuide, fittedGuide, keepFailures } from '../guide-check.ts'
 import { dim, joinLines, out, paint, plain, say, sayMessage, show, terminal } from '../print.ts'
+import { whileWaiting } from '../progress.ts'
 import { projectHere } from '../../common/files/index.ts'
 import { guideForTerminal } from '../../render/index.ts'
 import { safeMarkdown } from '../../safety/shown/index.ts'
@@ -12,6 +13,10 @@ import { EXIT_NOTHING_KNOWN, searchText } from './resolve.ts'
 
 /** Exit code when a step is not done yet, or its check failed. */
 const EXIT_NOT_DONE = 1
+
+/** The first goal in a repository waits until its history is read. Milliseconds. */
+export const HISTORY_MS_MAX = 300_000
+export const READING_HISTORY = 'reading the history of this repository'
 
 export async function guide(words: readonly string[], flags: Flags<'guide'>): Promise<number> {
   const goal = words.join(' ').trim()
@@ -25,7 +30,8 @@ export async function guide(words: readonly string[], flags: Flags<'guide'>): Pr
   const id = pastedId(goal)
   const stack = flags.stack ?? (await stackHere())
   const node = await answeringNode(flags)
-  const answer = await call(node, 'POST /v1/guide', {
+  const asking = call(node, 'POST /v1/guide', {
+    timeoutMs: HISTORY_MS_MAX,
     body: {
       ...(id ? { guide: id } : { goal }),
       stack: stack.length > 0 ? stack : undefined,
@@ -36,6 +42,7 @@ export async function guide(words: readonly string[], flags: Flags<'guide'>): Pr
       agent: 'mcp-swarm guide',
     },
   })
+  const answer = await whileWaiting(READING_HISTORY, asking)
   if (flags.check && answer.guide) return checkGuide(answer.guide, node, flags)
   const here = answer.guide ? await fitGuide(answer.guide, node) : []
   sayMessage(flags, answer)
@@ -43,7 +50,7 @@ export async function guide(words: readonly string[], flags: Flags<'guide'>): Pr
   const steps = answer.guide?.steps.map((step, at) => ({ ...step, here: here[at] }))
   const json = { ...answer, guide: answer.guide && { ...answer.guide, steps } }
   show(flags, json, () => guideForTerminal(fitted, terminal(), goal), searchText(answer))
-  return answer.guide ? 0 : EXIT_NOTHING_KNOWN
+  return answer.guide || answer.precedent?.strong ? 0 : EXIT_NOTHING_KNOWN
 }
 
 async function checkGuide(

@@ -124,6 +124,9 @@ export function nodePaths(state: StatePaths, name: string) {
     history: inDir('history.jsonl'),
     captures: inDir('captures.jsonl'),
     ways: inDir('ways.jsonl'),
+    /** The index of each repository's history, and the checks that have passed in it. */
+    precedents: inDir('precedents'),
+    checks: inDir('checks.jsonl'),
     workspaces: inDir('workspaces'),
     /** The repositories in which the user has worked, and the fixes that wait until one is a team project. */
     projects: inDir('projects.json'),

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { Precedent } from './precedent.ts'
 import { Upgrade } from './upgrade.ts'
 import { type ItemId, type NodeId, VISIBILITIES } from '../../common/index.ts'
 import { answerFields, GuideBody, Origin, Risk, Solution as StoredSolution, Step } from '../../knowledge/index.ts'
@@ -238,6 +239,7 @@ const FoundGuide = Fix.omit({
 
 export const GuideAnswer = z.object({
   match: foundBy,
+  precedent: Precedent.optional(),
   guide: FoundGuide.nullable(),
   others: list({ id: itemId, title: z.string(), confidence: z.number(), band }),
   page: z

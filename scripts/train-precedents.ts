@@ -1,0 +1,130 @@
+/*
+ * Fits the weights of `src/agents/precedents/rank.ts` to the feature commits of some repositories:
+ *
+ *   npm run train:precedents -- GIT_DIR GIT_DIR...
+ *
+ * A subject is the goal, and only its parent's files and ancestors are visible. The newest 150 feature commits of each
+ * repository are left for measuring. The second round starts from the present first one, so run it twice after a change.
+ */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { type Candidate, measure, type Measures, withCompanions } from '../src/agents/precedents/features.ts'
+import { git, readCommits } from '../src/agents/precedents/git.ts'
+import { type Stored, type View, viewAt } from '../src/agents/precedents/history.ts'
+import { chanceOf, measuresOf, ranked, seedsOf } from '../src/agents/precedents/rank.ts'
+
+const [LEFT_OUT, TAKEN] = [150, 200]
+/** One in so many goals is also asked in another repository, where no answer is strong. */
+const FOREIGN_EVERY = 3
+const FEATURE = /^(?:feat(?:ure)?(?:\([^)]*\))?!?:|(?:add|implement|support|introduce) )/i
+const RELATED = new Set(['together', 'sameFolder', 'sameName'])
+const ROUNDS = 300
+const ADAM = { step: 0.08, first: 0.9, second: 0.99 }
+/** Strength of the L2 penalty, relative to one goal. */
+const PENALTY = 0.3
+
+/** Rows that compete, each with its share of the right answer. */
+type Group = readonly { readonly measures: Measures; readonly share: number }[]
+
+function fit(groups: readonly Group[], names: readonly string[]): Measures {
+  const tables = groups.map((rows) =>
+    rows.map(({ measures, share }) => ({ share, values: names.map((name) => measures[name] ?? 0) })),
+  )
+  const weights = names.map(() => ({ value: 0, first: 0, second: 0, slope: 0 }))
+  for (let round = 1; round <= ROUNDS; round++) {
+    for (const one of weights) one.slope = PENALTY * one.value
+    for (const rows of tables) {
+      const odds = rows.map(({ values }) =>
+        Math.exp(values.reduce((sum, one, at) => sum + one * (weights[at]?.value ?? 0), 0)),
+      )
+      const [total, right] = [odds.reduce((a, b) => a + b), rows.reduce((sum, { share }) => sum + share, 0)]
+      for (const [row, { share, values }] of rows.entries()) {
+        const error = (right * (odds[row] ?? 0)) / total - share
+        for (let at = 0; at < values.length; at++)
+          (weights[at] as { slope: number }).slope += error * (values[at] ?? 0)
+      }
+    }
+    for (const one of weights) {
+      one.first += (1 - ADAM.first) * (one.slope - one.first)
+      one.second += (1 - ADAM.second) * (one.slope ** 2 - one.second)
+      const scale = Math.sqrt(one.second / (1 - ADAM.second ** round)) + Number.EPSILON
+      one.value -= (ADAM.step * one.first) / (1 - ADAM.first ** round) / scale
+    }
+  }
+  return Object.fromEntries(names.map((name, at) => [name, Number(weights[at]?.value.toFixed(2))]))
+}
+
+async function featuresOf(root: string) {
+  const log = await git(root, ['log', '--no-merges', '--topo-order', '--format=%H %s'])
+  const ids = [...log.matchAll(/^(\w+) (.*)/gm)].flatMap(([, id = '', subject = '']) =>
+    FEATURE.test(subject) ? id : [],
+  )
+  return (await readCommits(root, ids))
+    .map(({ changes, id, isMass, subject }) => ({
+      id,
+      goal: subject.replace(/^\w+(?:\([^)]*\))?!?:\s*/, '').replaceAll(/\(?#\d+\)?/g, ''),
+      wanted: isMass ? [] : changes.flatMap(({ from, path, status }) => (status === 'added' ? [] : (from ?? path))),
+    }))
+    .filter(({ wanted }) => wanted.length > 0)
+    .slice(LEFT_OUT, LEFT_OUT + TAKEN)
+}
+
+function observed(view: View, goal: string, wanted: readonly string[]) {
+  const { candidates: alone, ...measured } = measure(view, goal)
+  const shareOf = ({ at }: Candidate): number =>
+    Number(wanted.includes(view.files[at]?.path ?? '')) / (wanted.length || 1)
+  const candidates = withCompanions(view, alone, seedsOf(alone)).map((one) => ({ ...one, share: shareOf(one) }))
+  return { candidates, measured, isForeign: wanted.length === 0 }
+}
+
+const roots = process.argv.slice(2)
+if (roots.length < 2) throw new Error('usage: npm run train:precedents -- GIT_DIR GIT_DIR...')
+const features = await Promise.all(roots.map(featuresOf))
+const all: ReturnType<typeof observed>[] = []
+for (const [at, root] of roots.entries()) {
+  const stored: Stored = { commits: new Map(), contents: new Map() }
+  const foreign = features.filter((_, other) => other !== at).flat()
+  let view: View | undefined
+  for (const [n, { goal, id, wanted }] of (features[at] ?? []).entries()) {
+    view = await viewAt(root, `${id}^`, stored, view)
+    all.push(observed(view, goal, wanted))
+    if (n % FOREIGN_EVERY === 0) all.push(observed(view, foreign[(2 * n) % foreign.length]?.goal ?? '', []))
+  }
+}
+
+const own = all.filter(({ candidates, isForeign }) => !isForeign && candidates.length > 0)
+const groups = own.map(({ candidates }) => candidates)
+const names = Object.keys(groups[0]?.[0]?.measures ?? {})
+const [alone, together] = [
+  fit(
+    groups,
+    names.filter((name) => !RELATED.has(name)),
+  ),
+  fit(groups, names),
+]
+const judged = all.map(({ candidates, isForeign, measured }) => {
+  const files = ranked(candidates, together)
+  const recall = (count: number): number => files.slice(0, count).reduce((sum, { share }) => sum + share, 0)
+  return { measures: measuresOf(files, measured), isForeign, isRight: recall(5) > 0.499, recall: recall(10) }
+})
+const strong = fit(
+  judged.map(({ isRight, measures }) => [
+    { measures, share: Number(isRight) },
+    { measures: {}, share: Number(!isRight) },
+  ]),
+  Object.keys(judged[0]?.measures ?? {}),
+)
+const source = `/** Written by \`npm run train:precedents\`. */\nexport const WEIGHTS = ${JSON.stringify({ alone, together, strong }, null, 2)}\n`
+writeFileSync(join(import.meta.dirname, '../src/agents/precedents/weights.ts'), source)
+
+const percent = (values: readonly (number | boolean)[]): string =>
+  `${((100 * values.reduce((sum: number, one) => sum + Number(one), 0)) / values.length).toFixed(1)} %`
+const [asked, others] = [judged.filter((one) => !one.isForeign), judged.filter((one) => one.isForeign)]
+console.log(`${asked.length} goals, fitted: recall@10 ${percent(asked.map(({ recall }) => recall))}`)
+for (const least of [0.6, 0.65, 0.7, 0.75, 0.8]) {
+  const isStrong = ({ measures }: (typeof judged)[number]): boolean => chanceOf(measures, strong) >= least
+  const right = percent(asked.filter(isStrong).map(({ isRight }) => isRight))
+  console.log(
+    `from ${least}: strong ${percent(asked.map(isStrong))}, of those right ${right}, foreign ${percent(others.map(isStrong))}`,
+  )
+}

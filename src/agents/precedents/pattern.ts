@@ -1,0 +1,129 @@
+import { basename, dirname } from 'node:path/posix'
+import type { Similar } from './features.ts'
+import type { Past, View } from './history.ts'
+import type { Ranking } from './rank.ts'
+import { wordsIn } from './terms.ts'
+
+/* Finds the earlier commits that did the same kind of work as a goal, and the new files that it needs by analogy. */
+
+export interface Pattern {
+  /** The closest first. */
+  readonly commits: readonly Past[]
+  /** Their subjects all say what the goal says, apart from the name of the thing that is built. */
+  readonly isRepeated: boolean
+  readonly added: readonly { readonly path: string; readonly like: string; readonly times: number }[]
+}
+
+/** Similar commits among which the closest is chosen, and files that it is compared with. */
+const CLOSEST_AMONG = 8
+const FIRST_FILES = 5
+/** Share of the closest commit's score, and of its files, that a commit of the same kind has. */
+const [LIKE_WORDS, LIKE_FILES] = [0.5, 0.5]
+/** Words of the name of what is built. */
+const NAME_WORDS_MAX = 3
+const ADDED_MAX = 3
+const REPEATED_MIN = 2
+/** Stems that any goal may have. */
+const GENERAL: ReadonlySet<string> = new Set(
+  wordsIn(
+    'add added new create make build implement support introduce allow use feat feature option another other others repo need want',
+  ).map(({ stem }) => stem),
+)
+
+const stemsOf = (text: string): ReadonlySet<string> => new Set(wordsIn(text).map(({ stem }) => stem))
+
+export function patternOf(view: View, goal: string, { files, similar }: Ranking): Pattern {
+  const first = files.slice(0, FIRST_FILES)
+  const asked = wordsIn(goal).filter(({ stem }) => !GENERAL.has(stem))
+  const fit = ({ past, score }: Similar): number =>
+    score * first.reduce((sum, { at, probability }) => sum + (past.files.includes(at) ? probability : 0), 0)
+  const isAbout = ({ past }: Similar): boolean => asked.some(({ stem }) => stemsOf(past.commit.subject).has(stem))
+  const related = similar.filter(isAbout)
+  const [closest] = related
+    .slice(0, CLOSEST_AMONG)
+    .filter((one) => fit(one) > 0)
+    .toSorted((a, b) => fit(b) - fit(a))
+  if (!closest) return { commits: [], isRepeated: false, added: [] }
+  const own = placesOf(view, closest.past)
+  const isLike = ({ past, score }: Similar): boolean => {
+    const other = placesOf(view, past)
+    return (
+      score >= LIKE_WORDS * closest.score &&
+      other.intersection(own).size >= LIKE_FILES * Math.max(own.size, other.size)
+    )
+  }
+  const commits = [closest, ...related.filter((one) => one !== closest && isLike(one))].map(({ past }) => past)
+  const subjects = commits.map(({ commit }) => stemsOf(commit.subject))
+  const shared = asked.filter(({ stem }) => 2 * subjects.filter((one) => one.has(stem)).length > subjects.length)
+  const name = asked.filter((one) => !shared.includes(one)).map(({ word }) => word.toLowerCase())
+  const isAnalogous = shared.length > 0 && name.length <= NAME_WORDS_MAX
+  const added = isAnalogous && name.length > 0 ? addedFor(view, commits, name, stemsOf(goal)) : []
+  return { commits, added, isRepeated: isAnalogous && commits.length >= REPEATED_MIN && added.length > 0 }
+}
+
+const addedBy = ({ renamed: moved }: View, { commit }: Past): readonly string[] =>
+  commit.changes.flatMap(({ path, status }) => (status === 'added' ? (moved.get(path) ?? path) : []))
+
+/** Returns the place of a new file without its name, which differs each time. */
+const kindOf = (path: string, words: ReadonlySet<string>): string =>
+  renamed(path, words, ['x']) ?? `${dirname(path)}/`
+
+/** Returns what a commit has changed, with the kinds of its new files in place of their paths. */
+function placesOf(view: View, past: Past): ReadonlySet<string> {
+  const added = new Set(addedBy(view, past))
+  const paths = past.files.map((at) => view.files[at]?.path ?? '')
+  return new Set(
+    paths.map((path) => (added.has(path) ? `${dirname(dirname(path))}/*${/\.\w+$/.exec(path)?.[0]}` : path)),
+  )
+}
+
+function addedFor(
+  view: View,
+  commits: readonly Past[],
+  name: readonly string[],
+  goal: ReadonlySet<string>,
+): Pattern['added'] {
+  const all = commits.map((past) => {
+    const present = new Set(past.files.map((at) => view.files[at]?.path))
+    const words = stemsOf(past.commit.subject).difference(goal).difference(GENERAL)
+    return addedBy(view, past).flatMap((like) => {
+      const path = present.has(like) && renamed(like, words, name)
+      return path ? [{ path, like, kind: kindOf(like, words) }] : []
+    })
+  })
+  const existing = new Set(view.files.map(({ path }) => path))
+  return (all.find(({ length }) => length > 0) ?? [])
+    .map(({ kind, like, path }) => ({
+      path,
+      like,
+      times: all.filter((some) => some.some((one) => one.kind === kind)).length,
+    }))
+    .filter(({ path }) => !existing.has(path))
+    .slice(0, ADDED_MAX)
+}
+
+/** Replaces the run of old words in a file's name, and in its folder, by a new name. Undefined if there is none. */
+function renamed(path: string, old: ReadonlySet<string>, name: readonly string[]): string | undefined {
+  const inPart = (part: string): string => {
+    const found = wordsIn(part.replace(/(?<=.)\..*/, '')).filter(({ stem }) => old.has(stem))
+    const [first, last] = [found[0]?.word, found.at(-1)?.word]
+    if (first === undefined || last === undefined) return part
+    const [from, to] = [
+      part.indexOf(first),
+      part.lastIndexOf(last, part.replace(/(?<=.)\..*/, '').length) + last.length,
+    ]
+    const isCapital = /^\p{Lu}/u.test(first)
+    const gap =
+      /[-_]/.exec(part)?.[0] ?? (isCapital || /\.go$/.test(path) ? '' : /\.(?:py|rb|rs)$/.test(path) ? '_' : '-')
+    const words = name.map((word) => (isCapital ? word.charAt(0).toUpperCase() + word.slice(1) : word))
+    return part.slice(0, from) + words.join(gap) + part.slice(to)
+  }
+  const folder = dirname(path)
+  const file = inPart(basename(path))
+  const parent = inPart(basename(folder))
+  if (file === basename(path) && parent === basename(folder)) return undefined
+  // A numbered file, such as a migration, gets another number.
+  return [dirname(folder), parent, file.replace(/^\d+/, (digits) => 'N'.repeat(digits.length))]
+    .filter((one) => one !== '.')
+    .join('/')
+}

@@ -1,0 +1,98 @@
+/* The words of a text as a sorted array of numbers, which is small and can be searched without an inverted index. */
+
+/** Each entry has the hash of a word in its upper 24 bits, and how often the word occurs in the lower 8. */
+export type Terms = Uint32Array
+
+const COUNT_MAX = 0xff
+const WORD = /\p{Lu}+(?!\p{Ll})\d*|\p{Lu}?[\p{Ll}\p{Lo}]+\d*/gu
+/** A name of code with several words: `buildApp`, `max_age`, `color-scheme`. */
+const NAME = /[A-Za-z\d]{1,40}(?:[_-][A-Za-z\d]{1,40}|(?<=[a-z\d])[A-Z][A-Za-z\d]{0,40}){1,6}/g
+const STOP: ReadonlySet<string> = new Set(
+  'a an and are as at be by can for from how in into is it like of on or our please should that the this to we when with you'.split(
+    ' ',
+  ),
+)
+
+const stemOf = (word: string): string =>
+  word.length > 4
+    ? word.replace(/ies$/, 'y').replace(/(?:ing|ed|es|(?<!s)s|e)$/, '')
+    : word.replace(/(?<=..[^s])s$/, '')
+
+/** Returns the words of a text in their order, each as it was written and as its stem. */
+export const wordsIn = (text: string): readonly { readonly word: string; readonly stem: string }[] =>
+  (text.match(WORD) ?? []).flatMap((word) => {
+    const lower = word.toLowerCase()
+    return lower.length < 2 || STOP.has(lower) ? [] : { word, stem: stemOf(lower) }
+  })
+
+/** Returns the names of code in a text, in one spelling for all their forms. */
+export const namesIn = (text: string): readonly string[] => (text.match(NAME) ?? []).map((name) => nameOf(name))
+
+export const nameOf = (...words: readonly string[]): string =>
+  `=${stemOf(words.join('').toLowerCase().replaceAll(/[_-]/g, ''))}`
+
+/** FNV-1a. */
+export function hashOf(term: string): number {
+  let hash = 0x81_1c_9d_c5
+  for (let at = 0; at < term.length; at++) hash = Math.imul(hash ^ term.charCodeAt(at), 0x01_00_01_93)
+  return hash >>> 8
+}
+
+export function termsOf(text: string): Terms {
+  const counts = new Map<number, number>()
+  const add = (term: string, count: number): void => {
+    const hash = hashOf(term)
+    counts.set(hash, (counts.get(hash) ?? 0) + count)
+  }
+  // A file repeats its tokens, so each is split once.
+  const tokens = new Map<string, number>()
+  for (const token of text.match(/[\p{L}\d_-]{2,80}/gu) ?? []) tokens.set(token, (tokens.get(token) ?? 0) + 1)
+  for (const [token, count] of tokens) {
+    for (const { stem } of wordsIn(token)) add(stem, count)
+    for (const name of namesIn(token)) add(name, count)
+  }
+  return Uint32Array.from(counts, ([hash, count]) => hash * (COUNT_MAX + 1) + Math.min(count, COUNT_MAX)).sort()
+}
+
+/** Returns how often a text has a word. */
+function countIn(terms: Terms, hash: number): number {
+  let [low, high] = [0, terms.length - 1]
+  while (low <= high) {
+    const middle = (low + high) >> 1
+    const entry = terms[middle] ?? 0
+    if (entry >>> 8 === hash) return entry & COUNT_MAX
+    if (entry >>> 8 < hash) low = middle + 1
+    else high = middle - 1
+  }
+  return 0
+}
+
+export interface Scored {
+  /** BM25 of each text. */
+  readonly scores: Float64Array
+  /** The share of the question's weight that each text has; rare words weigh more. */
+  readonly shares: Float64Array
+  /** The texts with each word. */
+  readonly places: readonly (readonly number[])[]
+}
+
+export function score(hashes: readonly number[], texts: readonly Terms[]): Scored {
+  const [scores, shares] = [new Float64Array(texts.length), new Float64Array(texts.length)]
+  const average = texts.reduce((sum, { length }) => sum + length, 0) / texts.length || 1
+  let total = 0
+  const places = hashes.map((hash) => {
+    const hits: number[] = []
+    for (let at = 0; at < texts.length; at++) if (countIn(texts[at] as Terms, hash) > 0) hits.push(at)
+    const weight = Math.log(1 + (texts.length - hits.length + 0.5) / (hits.length + 0.5))
+    total += weight
+    for (const at of hits) {
+      const text = texts[at] as Terms
+      const count = countIn(text, hash)
+      scores[at] =
+        (scores[at] ?? 0) + (weight * count * 2.2) / (count + 1.2 * (0.25 + (0.75 * text.length) / average))
+      shares[at] = (shares[at] ?? 0) + weight
+    }
+    return hits
+  })
+  return { scores, shares: shares.map((one) => one / (total || 1)), places }
+}

@@ -1,0 +1,58 @@
+/** Written by `npm run train:precedents`. */
+export const WEIGHTS = {
+  "alone": {
+    "covered": 0.26,
+    "named": 0.33,
+    "busy": -0.24,
+    "often": 0.08,
+    "age": -0.21,
+    "size": 0.09,
+    "closest": 1.45,
+    "isTest": -0.21,
+    "isDocument": -1.58,
+    "isData": 0.32,
+    "rawByWords": 0.48,
+    "content": 2.15,
+    "names": 1.1,
+    "place": 0.7,
+    "votes": 1.11,
+    "lateVotes": 0.49,
+    "byWords": -0.21,
+    "built": -0.33
+  },
+  "together": {
+    "covered": 0.22,
+    "named": 0.36,
+    "busy": -0.25,
+    "often": 0.07,
+    "age": -0.21,
+    "size": 0.09,
+    "closest": 1.5,
+    "isTest": -0.25,
+    "isDocument": -1.53,
+    "isData": 0.3,
+    "rawByWords": 0.45,
+    "content": 2.13,
+    "names": 1.11,
+    "place": 0.62,
+    "votes": 1.17,
+    "lateVotes": 0.39,
+    "byWords": -0.19,
+    "built": -0.32,
+    "together": 0.07,
+    "sameFolder": 0.04,
+    "sameName": 0.36
+  },
+  "strong": {
+    "bias": -4.27,
+    "mass": 2.96,
+    "top": 0.65,
+    "covered": -0.03,
+    "named": 0.11,
+    "said": 1.72,
+    "agreed": 1.2,
+    "unsaid": -0.81,
+    "unknown": -1.63,
+    "words": 0.47
+  }
+}
