@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { bareCommand } from '../agents/capture/index.ts'
@@ -35,9 +34,11 @@ import {
 } from '../engine/index.ts'
 import { folderOf, OWNER, placeOf, SCHEMA } from '../gateway/http/index.ts'
 import { occasionOf } from '../personality/index.ts'
-import { answerForAgent, brief, guideForAgent, isTeamNote, itemForAgent, repeatForAgent } from '../render/index.ts'
+import { answerForAgent, brief, guideForAgent, itemForAgent, repeatForAgent } from '../render/index.ts'
 import { isKept, originOf, placeIn } from './caller-project.ts'
 import { int, itemRef, line, project, TEXT } from './fields.ts'
+import { withPage } from './guide-page.ts'
+import { withPrecedent } from './guide-precedent.ts'
 import { neededAfter } from './needed.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
@@ -121,9 +122,6 @@ export const GuideBody = z
     message: 'either `goal` (words) or `guide` (an id) is needed',
     path: ['goal'],
   })
-
-/** Token limit of the passage of a page beside a guide. */
-const PASSAGE_TOKENS = 70
 
 /** Token limit of each line of a possible match in short form. */
 const OTHER_TOKENS = 24
@@ -300,45 +298,7 @@ export async function findGuide(parts: Parts, request: FastifyRequest, input: Gu
     isLocal,
     trace: request.id,
   })
-  return withPrecedent(parts, await withPage(parts, input, answer), input, folder)
-}
-
-/** Longest wait for the indexes of other projects, which are built meanwhile. Milliseconds. */
-const ELSEWHERE_MS_MAX = 2_000
-
-/** Adds how the asker's repository did it. Beside a strong precedent, general knowledge would only contradict it. */
-async function withPrecedent(
-  { log, precedents }: Parts,
-  answer: GuideAnswer,
-  { goal, id, step }: GuideInput,
-  folder: string | undefined,
-): Promise<GuideAnswer> {
-  if (folder === undefined || goal === undefined || id !== undefined || step !== undefined) return answer
-  // Members read this log, so it names no folder.
-  const failed = (): undefined => void log('warn', 'the history of a repository cannot be read')
-  const here = await precedents.here(folder, goal).catch(failed)
-  const isOfTeam = answer.guide?.band === 'known' && !answer.guide.starter
-  const searched = (): Promise<GuideAnswer['precedent']> =>
-    Promise.race([
-      precedents.elsewhere(folder, goal).catch(failed),
-      sleep(ELSEWHERE_MS_MAX, undefined, { ref: false }),
-    ])
-  const precedent = (here && !here.strong && !isOfTeam ? await searched() : undefined) ?? here
-  if (!precedent?.strong || !(answer.guide?.starter ?? true)) return { ...answer, ...(precedent && { precedent }) }
-  return { ...answer, precedent, match: 'none', guide: null, others: [], draft: undefined, receipt: null }
-}
-
-/** Adds the team's best page about a goal, which is no guide but may say how it is done here. */
-async function withPage({ askAgain }: Parts, input: GuideInput, answer: GuideAnswer): Promise<GuideAnswer> {
-  const { agent, goal, id, project, step, via } = input
-  const { guide, others } = answer
-  const isSettled = guide?.band === 'known' && !guide.starter
-  if (goal === undefined || id !== undefined || step !== undefined || isSettled) return answer
-  const { fixes } = await askAgain('resolve', { text: goal, isLocal: true, agent, project, via })
-  const note = fixes.find((fix) => isTeamNote(fix) && ![guide, ...others].some((one) => one?.id === fix.id))
-  if (!note) return answer
-  const { fix: passage, problem: title } = brief(note, PASSAGE_TOKENS)
-  return { ...answer, page: { id: note.id, title, passage } }
+  return withPrecedent(parts, await withPage(parts, { ...input, folder }, answer), input, folder)
 }
 
 /** A question about a failure on this machine. */

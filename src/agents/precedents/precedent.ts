@@ -13,7 +13,7 @@ import { rank } from './rank.ts'
 export type Precedent = NonNullable<GuideAnswer['precedent']>
 
 /** The least confidence of a strong precedent; `npm run train:precedents` prints what others would give. */
-const STRONG_MIN = 0.7
+const STRONG_MIN = 0.65
 /** Below this confidence no file is worth showing. */
 const SHOWN_MIN = 0.35
 const FILES_MAX = 10
