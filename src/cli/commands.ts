@@ -291,6 +291,7 @@ export const COMMANDS = [
       read(list),
     ],
     '--step <number>': ['only this step', read(between(1, 1000))],
+    '--save': 'save what earlier commits have done alike as a guide of this project',
     '--from-commits <range>': 'draft a guide from the commits of a branch, such as main..feature',
     '--check': 'run the checks of its steps in this project, and show what is done',
     '--allow <risk>': [

@@ -1,13 +1,24 @@
-import { basename } from 'node:path'
+import { basename, dirname } from 'node:path/posix'
 import { runGit } from '../common/files/index.ts'
 import { firstChars, ITEM_LIMITS as MAX, readJson, shellWord, SwarmError } from '../common/index.ts'
+import type { GuideAnswer } from '../engine/index.ts'
 import { counted, say } from './print.ts'
+
+/* Makes a guide with steps by file, from a precedent or from the commits of a branch. */
 
 interface Commit {
   readonly id: string
   readonly subject: string
-  readonly body: string
-  readonly files: readonly { readonly path: string; readonly isNew: boolean }[]
+  readonly files: readonly { readonly path: string; readonly state: string }[]
+}
+
+/** What a feature does to one file. */
+interface FileWork {
+  readonly path: string
+  readonly verb: 'Add' | 'Add a file like' | 'Change'
+  readonly more?: string | undefined
+  readonly why?: string | undefined
+  readonly verify?: string | undefined
 }
 
 /** A longer range contains several features. */
@@ -16,9 +27,7 @@ const OUTPUT_BYTES = 16 * 1024 * 1024
 /** Generated files. */
 const GENERATED =
   /(?:^|\/)(?:package-lock\.json|npm-shrinkwrap\.json|yarn\.lock|pnpm-lock\.yaml|bun\.lock|poetry\.lock|uv\.lock|Cargo\.lock|go\.sum|Gemfile\.lock|composer\.lock)$/
-const TEST_FOLDER = /(?:^|\/)(?:tests?|spec|__tests__|e2e)\//
 const TEST_NAME = /[._-](?:test|spec)\.\w+$|(?:^|\/)test_\w+\.py$/
-const isTest = (path: string): boolean => TEST_FOLDER.test(path) || TEST_NAME.test(path)
 /** Test commands by file extension. */
 const RUNNERS: readonly (readonly [RegExp, (file: string) => string])[] = [
   [/\.py$/, (file) => `python -m pytest -q ${file}`],
@@ -28,11 +37,60 @@ const RUNNERS: readonly (readonly [RegExp, (file: string) => string])[] = [
   [/\.[cm]?[jt]sx?$/, () => 'npm test'],
 ]
 
-/** Drafts a guide for `share` from the commits of a range such as `main..feature`: one step per commit, in order. */
+/** Subjects that say nothing about the feature. */
+const TIDYING =
+  /^(?:fixup|squash|amend)!|\b(?:wip|review|comments?|feedback|typos?|lint\w*|format\w*|clean ?up|nits?|oops)\b/i
+
+/** With more files than a guide has steps, those of a folder share one. `checks` end the guide. */
+function guideOf(goal: string, files: readonly FileWork[], checks: readonly string[] = []) {
+  const room = MAX.stepEntriesMax - checks.length
+  const groups = [...Map.groupBy(files, ({ path }) => (files.length > room ? dirname(path) : path))]
+  if (groups.length > room)
+    say(
+      `! a guide has at most ${MAX.stepEntriesMax} steps: the last ${counted(groups.length - room, 'folder')} did not fit`,
+    )
+  const steps = groups.slice(0, room).map(([place, all]) => {
+    const [{ more = '', path, verb, verify, why }] = all as [FileWork]
+    return {
+      do: firstChars(all.length > 1 ? `Add or change the files in ${place}` : `${verb} ${path}${more}`, MAX.stepMax),
+      ...(why && { why: firstChars(why, MAX.stepWhyMax) }),
+      files: all.slice(0, MAX.fileEntriesMax).map((one) => one.path),
+      ...(verify && { verify }),
+    }
+  })
+  const title = firstChars(plainSubject(goal), MAX.titleMax)
+  return {
+    kind: 'guide' as const,
+    title,
+    guide: { goal: title, steps: [...steps, ...checks.map((verify) => ({ do: `Run ${verify}`, verify }))] },
+  }
+}
+
+/** Returns the guide for what several commits have done alike; undefined if there is no such pattern. */
+export function guideOfPrecedent(goal: string, precedent: GuideAnswer['precedent']) {
+  if (!precedent?.strong || precedent.times < 2 || precedent.project !== undefined) return undefined
+  const { checks, commits, files, pattern = goal, times: all } = precedent
+  const usual = files
+    .filter(({ times }) => 2 * times >= all && times > 1)
+    .map(({ like, path, times }): FileWork => ({
+      path: like ?? path,
+      verb: like === undefined ? 'Change' : 'Add a file like',
+      why: `${times} of ${all} times; see git show ${commits[0]?.id.slice(0, 7)}`,
+    }))
+  return usual.length === 0
+    ? undefined
+    : guideOf(
+        pattern,
+        usual,
+        checks.map(({ run }) => run),
+      )
+}
+
+/** Drafts a guide for `share` from the files that a range such as `main..feature` changes, in the order of its commits. */
 export async function draftGuide(range: string, cwd = process.cwd()) {
   const git = (...args: readonly string[]): Promise<string> =>
     runGit(cwd, ['-c', 'core.quotePath=false', ...args], { maxBuffer: OUTPUT_BYTES })
-  const shape = ['--reverse', '--no-merges', '--no-renames', '--name-status', '--format=%x1e%H%x1f%s%x1f%b%x1f']
+  const shape = ['--reverse', '--no-merges', '--no-renames', '--name-status', '--format=%x1e%H%x1f%s%x1f']
   const log = git('log', ...shape, `--max-count=${COMMITS_MAX + 1}`, '--end-of-options', range, '--')
   const commits = commitsIn(await log.catch((error: unknown) => refuseRange(range, error)))
   if (commits.length === 0 || commits.length > COMMITS_MAX)
@@ -43,14 +101,23 @@ export async function draftGuide(range: string, cwd = process.cwd()) {
         : `there are more than ${COMMITS_MAX} commits in ${range}`,
       'Name two commits with fewer between them: mcp-swarm guide --from-commits main..feature',
     )
-  const all = merged(commits)
-  const excess = all.length - MAX.stepEntriesMax
-  if (excess > 0)
-    say(`! a guide has at most ${MAX.stepEntriesMax} steps: the last ${counted(excess, 'commit')} did not fit`)
-  const steps = []
-  for (const commit of all.slice(0, MAX.stepEntriesMax)) steps.push(stepOf(commit, await installed(commit, git)))
-  const title = firstChars(plainSubject(commits[0]?.subject ?? ''), MAX.titleMax)
-  return { kind: 'guide', title, guide: { goal: title, steps } }
+  const changes = commits.flatMap(({ files, id, subject }) => files.map((file) => ({ ...file, id, subject })))
+  const files: FileWork[] = []
+  for (const [path, all] of Map.groupBy(changes, (one) => one.path)) {
+    const [first, last] = [all[0], all.at(-1)]
+    if (!first || !last || last.state === 'D') continue
+    const subject = all.find((one) => !TIDYING.test(one.subject))?.subject
+    const packages =
+      basename(path) === 'package.json' ? await installed(git, `${first.id}^:${path}`, `${last.id}:${path}`) : []
+    files.push({
+      path,
+      verb: first.state === 'A' ? 'Add' : 'Change',
+      more: packages.length > 0 ? ` (npm install ${packages.join(' ')})` : undefined,
+      why: subject && plainSubject(subject),
+      verify: checkOf(path, first.state === 'A'),
+    })
+  }
+  return guideOf(commits[0]?.subject ?? '', files)
 }
 
 function refuseRange(range: string, error: unknown): never {
@@ -64,64 +131,29 @@ const commitsIn = (log: string): readonly Commit[] =>
     .split('\u001E')
     .slice(1)
     .map((text) => {
-      const [id = '', subject = '', body = '', names = ''] = text.split('\u001F')
-      const files = names
-        .split('\n')
-        .map((line) => line.split('\t'))
-        .flatMap(([state, path]) => (path === undefined || state === 'D' ? [] : [{ path, isNew: state === 'A' }]))
-      return {
-        id,
-        subject: subject.trim(),
-        body: body.trim(),
-        files: files.filter(({ path }) => !GENERATED.test(path)),
-      }
+      const [id = '', subject = '', names = ''] = text.split('\u001F')
+      const files = [...names.matchAll(/^(\w)\t(.+)$/gm)].map(([, state = '', path = '']) => ({ state, path }))
+      return { id, subject: subject.trim(), files: files.filter(({ path }) => !GENERATED.test(path)) }
     })
 
-const FIXUP = /^(?:(?:fixup|squash|amend)! *)+/
-
-/** Merges each fixup commit into the commit whose subject it names, or else into the previous one. */
-function merged(commits: readonly Commit[]): readonly Commit[] {
-  const kept: Commit[] = []
-  for (const commit of commits) {
-    const named = commit.subject.replace(FIXUP, '')
-    const target = kept.findLast(({ subject }) => subject.startsWith(named)) ?? kept.at(-1)
-    if (!target || named === commit.subject) kept.push(commit)
-    else kept[kept.indexOf(target)] = { ...target, files: [...target.files, ...commit.files] }
-  }
-  return kept
-}
-
-/** Returns the dependencies that a commit added to package.json. */
+/** Returns the dependencies that one version of package.json has more than another. */
 async function installed(
-  { files, id }: Commit,
   git: (...args: readonly string[]) => Promise<string>,
+  ...versions: readonly string[]
 ): Promise<readonly string[]> {
-  const manifest = files.find(({ path }) => basename(path) === 'package.json')?.path
-  if (manifest === undefined) return []
-  const namesAt = async (revision: string): Promise<readonly string[]> => {
-    const text = await git('show', `${revision}:${manifest}`).catch(() => '')
-    const { dependencies, devDependencies } = (readJson(text) ?? {}) as Partial<Record<string, object>>
+  const namesIn = async (version: string): Promise<readonly string[]> => {
+    const { dependencies, devDependencies } = (readJson(await git('show', version).catch(() => '')) ?? {}) as Partial<
+      Record<string, object>
+    >
     return Object.keys({ ...dependencies, ...devDependencies })
   }
-  const [before, after] = await Promise.all([namesAt(`${id}^`), namesAt(id)])
+  const [before = [], after = []] = await Promise.all(versions.map(namesIn))
   return after.filter((name) => !before.includes(name))
 }
 
-function stepOf({ body, files, subject }: Commit, packages: readonly string[]) {
-  const paths = [...new Set(files.map(({ path }) => path))]
-  // Folders of tests also have data and support files, such as __init__.py.
-  const test = paths.find((path) => TEST_NAME.test(path)) ?? paths.find(isTest)
-  const created = files.find(({ isNew, path }) => isNew && !isTest(path))?.path
-  const runner = test === undefined ? undefined : RUNNERS.find(([ending]) => ending.test(test))?.[1](shellWord(test))
-  const verify = runner ?? (created === undefined ? undefined : `test -f ${shellWord(created)}`)
-  const install = packages.length > 0 ? ` (npm install ${packages.join(' ')})` : ''
-  const [why = ''] = body.split(/\n\s*\n/)
-  return {
-    do: firstChars(`${plainSubject(subject)}${install}`, MAX.stepMax),
-    ...(why === '' ? {} : { why: firstChars(why.replaceAll(/\s+/g, ' '), MAX.stepWhyMax) }),
-    ...(paths.length > 0 ? { files: paths.slice(0, MAX.fileEntriesMax) } : {}),
-    ...(verify === undefined ? {} : { verify }),
-  }
+function checkOf(path: string, isNew: boolean): string | undefined {
+  const runner = TEST_NAME.test(path) ? RUNNERS.find(([ending]) => ending.test(path))?.[1] : undefined
+  return runner?.(shellWord(path)) ?? (isNew ? `test -f ${shellWord(path)}` : undefined)
 }
 
 /** Removes `feat(cart): ` and similar prefixes. */

@@ -27,13 +27,13 @@ $ npm test 2>&1 | mcp-swarm resolve
   why: same message, same tool node (exact, confidence 1.00)
   evidence: worked 7 of 8 times for 4 people
   from: alpha, 3 min ago, k_yvw2vwkqqwz2kkru`,
-  guide: `Searches the team's guides, then the built-in ones, for the languages and tools of this project. --check shows which steps are done here. Exit code 4: no guide. 5: checks refused.
+  guide: `Shows how it was done in this repository, and searches the team's guides, then the built-in ones. --check shows which steps are done here. Exit code 4: no guide and no strong precedent. 5: checks refused.
 
 The project's languages and tools are read from its manifests in this folder or up to four folders above, and in parts such as frontend/ and apps/*; only their names and major versions are sent to the node. A guide for another major version is never known. The first steps of a built-in guide are marked "may be done" if their checks find something here. Unless a guide of the team is known, the team's page that fits the goal best is named first.
 
 --check runs the check of each step in this project, with sh (on Windows, the Bash of Git). Most checks of built-in guides search for a word, so look at the line that they found; --step shows the whole command. A step is done, open (nothing found), failed, or unchecked (no check, a redacted value in it, or it needs --allow). Read-only checks time out after 10 s, others after 5 minutes. Destructive commands never run, and checks of an unconfirmed guide only with --allow. Exit code 0 if all steps are done, otherwise 1.
 
---from-commits makes a draft with one step per commit. Edit it, then save it: mcp-swarm share guide.json.
+--from-commits makes a draft with one step for each file. Edit it, then save it: mcp-swarm share guide.json.
 $ mcp-swarm guide "support a dark theme in our frontend"
 ✓ known guide  Add dark mode to a React app
   1/5  Move every colour into CSS custom properties on \`:root\`.

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { gitFolderOf } from '../common/files/index.ts'
 import type { GuideAnswer, GuideInput } from '../engine/index.ts'
 import type { Parts } from './parts.ts'
 
@@ -22,7 +23,7 @@ export async function withPrecedent(
       precedents.elsewhere(folder, goal).catch(failed),
       sleep(ELSEWHERE_MS_MAX, undefined, { ref: false }),
     ])
-  const precedent = (here && !here.strong && !isOfTeam ? await searched() : undefined) ?? here
+  const precedent = (!here?.strong && !isOfTeam && gitFolderOf(folder) ? await searched() : undefined) ?? here
   if (!precedent?.strong || !(answer.guide?.starter ?? true)) return { ...answer, ...(precedent && { precedent }) }
   return { ...answer, precedent, match: 'none', guide: null, others: [], draft: undefined, receipt: null }
 }

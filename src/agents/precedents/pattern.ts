@@ -11,6 +11,8 @@ export interface Pattern {
   readonly commits: readonly Past[]
   /** Their subjects all say what the goal says, apart from the name of the thing that is built. */
   readonly isRepeated: boolean
+  /** The goal without that name. */
+  readonly kind?: string | undefined
   readonly added: readonly { readonly path: string; readonly like: string; readonly times: number }[]
 }
 
@@ -58,7 +60,11 @@ export function patternOf(view: View, goal: string, { files, similar }: Ranking)
   const name = asked.filter((one) => !shared.includes(one)).map(({ word }) => word.toLowerCase())
   const isAnalogous = shared.length > 0 && name.length <= NAME_WORDS_MAX
   const added = isAnalogous && name.length > 0 ? addedFor(view, commits, name, stemsOf(goal)) : []
-  return { commits, added, isRepeated: isAnalogous && commits.length >= REPEATED_MIN && added.length > 0 }
+  const start = name.length > 0 && isAnalogous ? goal.toLowerCase().indexOf(name[0] ?? '') : -1
+  // Only a name at the end of a goal can be left out.
+  const isAtEnd = start > 0 && wordsIn(goal.slice(start)).length === name.length
+  const kind = isAtEnd ? goal.slice(0, start).replace(/(?:\s+(?:for|to|of|in|on|the|an?))*\s*$/i, '') : undefined
+  return { commits, added, kind, isRepeated: isAnalogous && commits.length >= REPEATED_MIN && added.length > 0 }
 }
 
 const addedBy = ({ renamed: moved }: View, { commit }: Past): readonly string[] =>

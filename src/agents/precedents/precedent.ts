@@ -27,7 +27,7 @@ const LINE_CHARS_MIN = 8
 export function precedentIn(view: View, goal: string): Precedent | undefined {
   const ranking = rank(view, goal)
   if (ranking.files.length === 0) return undefined
-  const { added, commits, isRepeated } = patternOf(view, goal, ranking)
+  const { added, commits, isRepeated, kind } = patternOf(view, goal, ranking)
   const strong = isRepeated || ranking.confidence >= STRONG_MIN
   const isShown = strong || ranking.confidence >= SHOWN_MIN
   // The files that those commits added are examples, and need no change.
@@ -54,6 +54,7 @@ export function precedentIn(view: View, goal: string): Precedent | undefined {
   return {
     strong,
     times: commits.length,
+    pattern: kind,
     commits: commits.slice(0, COMMITS_MAX).map(summaryOf),
     files: [...(isShown ? added : []).map((one) => ({ ...one, likely: true })), ...files].slice(0, FILES_MAX),
     checks: [],

@@ -1,9 +1,9 @@
 import { pastedId, SwarmError } from '../../common/index.ts'
-import type { FoundGuide } from '../../engine/index.ts'
+import type { FoundGuide, GuideAnswer } from '../../engine/index.ts'
 import { answeringNode, call, type LocalNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { type CheckedStep, checkSteps, fitGuide, fittedGuide, keepFailures } from '../guide-check.ts'
-import { dim, joinLines, out, paint, plain, say, sayMessage, show, terminal } from '../print.ts'
+import { dim, joinLines, out, paint, plain, say, sayMessage, show, terminal, wrongUsage } from '../print.ts'
 import { whileWaiting } from '../progress.ts'
 import { projectHere } from '../../common/files/index.ts'
 import { guideForTerminal } from '../../render/index.ts'
@@ -20,6 +20,8 @@ export const READING_HISTORY = 'reading the history of this repository'
 
 export async function guide(words: readonly string[], flags: Flags<'guide'>): Promise<number> {
   const goal = words.join(' ').trim()
+  if (flags.save && (flags.check || flags.fromCommits !== undefined || flags.step !== undefined))
+    throw wrongUsage('--save cannot be combined with --check, --step or --from-commits', 'Use one of them.')
   if (flags.fromCommits !== undefined) return draft(flags.fromCommits, goal)
   if (goal === '')
     throw new SwarmError(
@@ -37,12 +39,13 @@ export async function guide(words: readonly string[], flags: Flags<'guide'>): Pr
       stack: stack.length > 0 ? stack : undefined,
       step: flags.step,
       // Steps that were left out would not be checked.
-      max_tokens: flags.check ? undefined : flags.maxTokens,
+      max_tokens: flags.check || flags.save ? undefined : flags.maxTokens,
       project: await projectHere(),
       agent: 'mcp-swarm guide',
     },
   })
   const answer = await whileWaiting(READING_HISTORY, asking)
+  if (flags.save) return save(goal, answer.precedent, node, flags)
   if (flags.check && answer.guide) return checkGuide(answer.guide, node, flags)
   const here = answer.guide ? await fitGuide(answer.guide, node) : []
   sayMessage(flags, answer)
@@ -51,6 +54,34 @@ export async function guide(words: readonly string[], flags: Flags<'guide'>): Pr
   const json = { ...answer, guide: answer.guide && { ...answer.guide, steps } }
   show(flags, json, () => guideForTerminal(fitted, terminal(), goal), searchText(answer))
   return answer.guide || answer.precedent?.strong ? 0 : EXIT_NOTHING_KNOWN
+}
+
+/** Saves the pattern of a precedent as a guide of this project. */
+async function save(
+  goal: string,
+  precedent: GuideAnswer['precedent'],
+  node: LocalNode,
+  flags: Flags<'guide'>,
+): Promise<number> {
+  const item = (await import('../guide-draft.ts')).guideOfPrecedent(goal, precedent)
+  if (!item)
+    throw new SwarmError(
+      'SWARM_NOT_FOUND',
+      'no two commits of this repository have done this in the same way',
+      'Draft a guide from one branch instead: mcp-swarm guide --from-commits main..feature',
+    )
+  const [project, { config }] = await Promise.all([projectHere(), (await import('./config.ts')).configHere()])
+  // Its paths mean nothing in another project, and without a remote no colleague has this one.
+  const visibility = project === undefined || config.share.visibility === 'private' ? 'private' : 'project'
+  const saved = await call(node, 'POST /v1/items', { body: { ...item, source: 'cli', project, visibility } })
+  const where = saved.visibility === 'private' ? 'on this machine' : 'for this project'
+  return show(flags, saved, () =>
+    joinLines(
+      `${saved.duplicate ? 'known already:' : 'kept'} ${saved.id} ${where}: ${plain(item.title)}`,
+      ...item.guide.steps.map((step, at) => `  ${at + 1}  ${plain(step.do)}`),
+      dim(`to improve it: mcp-swarm knowledge edit ${saved.id}`),
+    ),
+  )
 }
 
 async function checkGuide(

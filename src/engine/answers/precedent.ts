@@ -5,6 +5,7 @@ export const Precedent = z
     strong: z.boolean().describe('The first files are likely to be right.'),
     project: z.string().optional().describe('Another project on this machine, if the asker has no precedent.'),
     times: z.int().describe('Earlier commits that did the same kind of work.'),
+    pattern: z.string().optional().describe('The goal without the name that differs each time.'),
     commits: z
       .array(z.object({ id: z.string(), subject: z.string(), at: z.number() }))
       .describe('Up to three of them, the closest first.'),

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { draftGuide } from '../../../src/cli/guide-draft.ts'
-import { longTest } from '../../support/effort.ts'
 
 type Commit = (message: string, files: Readonly<Record<string, string>>) => void
 
@@ -32,14 +31,14 @@ function repository(t: TestContext): { readonly folder: string; readonly commit:
   return { folder, commit }
 }
 
-test('a branch becomes a draft with a step for each commit', async (t) => {
+test('a branch becomes a draft with a step for each file, and none for a review', async (t) => {
   const { commit, folder } = repository(t)
   commit('feat(api): limit requests\n\nScrapers took the shop down.\n\nMore words.', {
     'package.json': '{"dependencies":{"fastify":"5","@fastify/rate-limit":"10"}}',
     'package-lock.json': '{}',
     'src/limit.js': '1',
   })
-  commit('fixup! limit requests', { 'src/limit.js': '2', 'src/app.js': '1' })
+  commit('Fix review comments', { 'src/limit.js': '2', 'src/app.js': '1' })
   commit('test the limit', { 'test/limit.test.js': '1' })
 
   assert.deepEqual(await draftGuide('main..feature', folder), {
@@ -49,12 +48,13 @@ test('a branch becomes a draft with a step for each commit', async (t) => {
       goal: 'Limit requests',
       steps: [
         {
-          do: 'Limit requests (npm install @fastify/rate-limit)',
-          why: 'Scrapers took the shop down.',
-          files: ['package.json', 'src/limit.js', 'src/app.js'],
-          verify: 'test -f src/limit.js',
+          do: 'Change package.json (npm install @fastify/rate-limit)',
+          why: 'Limit requests',
+          files: ['package.json'],
         },
-        { do: 'Test the limit', files: ['test/limit.test.js'], verify: 'npm test' },
+        { do: 'Add src/limit.js', why: 'Limit requests', files: ['src/limit.js'], verify: 'test -f src/limit.js' },
+        { do: 'Add src/app.js', files: ['src/app.js'], verify: 'test -f src/app.js' },
+        { do: 'Add test/limit.test.js', why: 'Test the limit', files: ['test/limit.test.js'], verify: 'npm test' },
       ],
     },
   })
@@ -66,27 +66,23 @@ test('a branch becomes a draft with a step for each commit', async (t) => {
 test('keeps file names with letters outside ASCII', async (t) => {
   const { commit, folder } = repository(t)
   commit('add the menu', { 'src/café.js': '1' })
-  assert.deepEqual((await draftGuide('main..feature', folder)).guide.steps[0]?.files, ['src/café.js'])
-})
-
-test('merges a fixup into the commit that it names, not into the latest', async (t) => {
-  const { commit, folder } = repository(t)
-  commit('add the cart', { 'cart.js': '1' })
-  commit('add the checkout', { 'checkout.js': '1' })
-  commit('fixup! add the cart', { 'cart.css': '1' })
-  const { steps } = (await draftGuide('main..feature', folder)).guide
   assert.deepEqual(
-    steps.map(({ files }) => files),
-    [['cart.js', 'cart.css'], ['checkout.js']],
+    (await draftGuide('main..feature', folder)).guide.steps.map((step) => step.do),
+    ['Add src/café.js'],
   )
 })
 
-longTest('says so when there are more commits than a guide has steps', async (t) => {
+test('with more files than a guide has steps, those of a folder share one', async (t) => {
   const { commit, folder } = repository(t)
-  for (let at = 1; at <= 32; at++) commit(`step ${at}`, { 'a.js': String(at) })
-  const write = t.mock.method(process.stderr, 'write', () => true)
-  assert.equal((await draftGuide('main..feature', folder)).guide.steps.length, 30)
-  assert.match(String(write.mock.calls[0]?.arguments[0]), /at most 30 steps: the last 2 commits/)
+  commit('add the icons', {
+    'app.js': '',
+    ...Object.fromEntries(Array.from({ length: 32 }, (_, at) => [`icons/${at}.svg`, ''])),
+  })
+  const { steps } = (await draftGuide('main..feature', folder)).guide
+  assert.deepEqual(
+    steps.map((step) => step.do),
+    ['Add app.js', 'Add or change the files in icons'],
+  )
 })
 
 test('spaces at the start of a subject are dropped', async (t) => {
@@ -98,6 +94,6 @@ test('spaces at the start of a subject are dropped', async (t) => {
 test('the check of a step runs the test, not a support file beside it', async (t) => {
   const { commit, folder } = repository(t)
   commit('test the cart', { 'tests/__init__.py': '', 'tests/test_cart.py': '' })
-  const [step] = (await draftGuide('main..feature', folder)).guide.steps
+  const [, step] = (await draftGuide('main..feature', folder)).guide.steps
   assert.equal(step?.verify, 'python -m pytest -q tests/test_cart.py')
 })
