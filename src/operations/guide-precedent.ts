@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { gitFolderOf } from '../common/files/index.ts'
 import type { GuideAnswer, GuideInput } from '../engine/index.ts'
+import { isWorthShowing } from '../render/index.ts'
 import type { Parts } from './parts.ts'
 
 /** Longest wait for the indexes of other projects, which are built meanwhile. Milliseconds. */
@@ -24,6 +25,8 @@ export async function withPrecedent(
       sleep(ELSEWHERE_MS_MAX, undefined, { ref: false }),
     ])
   const precedent = (!here?.strong && !isOfTeam && gitFolderOf(folder) ? await searched() : undefined) ?? here
-  if (!precedent?.strong || !(answer.guide?.starter ?? true)) return { ...answer, ...(precedent && { precedent }) }
+  // A built-in guide to another goal says less than any commit of this repository.
+  const isCloser = precedent?.strong || (answer.guide?.band === 'similar' && isWorthShowing(precedent))
+  if (!isCloser || !(answer.guide?.starter ?? true)) return { ...answer, ...(precedent && { precedent }) }
   return { ...answer, precedent, match: 'none', guide: null, others: [], draft: undefined, receipt: null }
 }

@@ -26,3 +26,4 @@ export {
   warnings,
 } from './terminal.ts'
 export { commandText, DOUBTS, failedText, lagText } from './words.ts'
+export { isWorthShowing } from './precedent.ts'

@@ -1,4 +1,4 @@
-import { ago, counted, joinLines, plain } from '../common/index.ts'
+import { counted, DAY_MS, joinLines, plain } from '../common/index.ts'
 import type { GuideAnswer } from '../engine/index.ts'
 
 /* A precedent in the words that people and agents both get. */
@@ -12,9 +12,21 @@ const COLUMN_CHARS_MAX = 44
 export const isWorthShowing = (precedent: Precedent | undefined): precedent is Precedent =>
   precedent?.files.some(({ likely }) => likely) === true
 
+const UNITS = [
+  ['year', 365],
+  ['month', 30],
+  ['week', 7],
+] as const
+
+function daysAgo(ms: number): string {
+  const days = Math.max(0, Math.floor(ms / DAY_MS))
+  const [unit, length] = UNITS.find(([, one]) => days >= 2 * one) ?? ['day', 1]
+  return days === 0 ? 'today' : `${counted(Math.floor(days / length), unit)} ago`
+}
+
 export function precedentHead({ commits: [closest], project, strong, times }: Precedent, now?: number): string {
   if (!closest) return `No commit is like it; these files ${strong ? 'fit' : 'may fit'} its words`
-  const when = now === undefined ? new Date(closest.at).toISOString().slice(0, 10) : `${ago(now - closest.at)} ago`
+  const when = now === undefined ? new Date(closest.at).toISOString().slice(0, 10) : daysAgo(now - closest.at)
   const commit = `${closest.id.slice(0, 7)} ${plain(closest.subject)} (${when})`
   if (!strong) return `Perhaps like ${commit}`
   const where = project === undefined ? 'here' : `in ${plain(project)}`
@@ -29,9 +41,13 @@ export function precedentRows(
   const rows = [
     ...files
       .filter(({ likely }) => likely)
-      .map(({ like, line, path, times }) =>
+      .map(({ like, line, path, siblings, times }) =>
         like === undefined
-          ? ['change', `${path}${line ? `:${line}` : ''}`, all > 1 && times > 0 ? `${times} of ${all} times` : '']
+          ? [
+              'change',
+              `${path}${line ? `:${line}` : ''}${siblings ? ` and ${siblings} beside it` : ''}`,
+              all > 1 && times > 0 ? `${times} of ${all} times` : '',
+            ]
           : ['new', path, `like ${like}`],
       ),
     ...checks.map(({ run, why }) => ['check', run, why]),

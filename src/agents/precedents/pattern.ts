@@ -21,6 +21,8 @@ const CLOSEST_AMONG = 8
 const FIRST_FILES = 5
 /** Share of the closest commit's score, and of its files, that a commit of the same kind has. */
 const [LIKE_WORDS, LIKE_FILES] = [0.5, 0.5]
+/** A commit that is 500 commits older fits a tenth less. */
+const RECENCY = 0.15
 /** Words of the name of what is built. */
 const NAME_WORDS_MAX = 3
 const ADDED_MAX = 3
@@ -38,7 +40,9 @@ export function patternOf(view: View, goal: string, { files, similar }: Ranking)
   const first = files.slice(0, FIRST_FILES)
   const asked = wordsIn(goal).filter(({ stem }) => !GENERAL.has(stem))
   const fit = ({ past, score }: Similar): number =>
-    score * first.reduce((sum, { at, probability }) => sum + (past.files.includes(at) ? probability : 0), 0)
+    score *
+    past.weight ** RECENCY *
+    first.reduce((sum, { at, probability }) => sum + (past.files.includes(at) ? probability : 0), 0)
   const isAbout = ({ past }: Similar): boolean => asked.some(({ stem }) => stemsOf(past.commit.subject).has(stem))
   const related = similar.filter(isAbout)
   const [closest] = related
@@ -64,7 +68,15 @@ export function patternOf(view: View, goal: string, { files, similar }: Ranking)
   // Only a name at the end of a goal can be left out.
   const isAtEnd = start > 0 && wordsIn(goal.slice(start)).length === name.length
   const kind = isAtEnd ? goal.slice(0, start).replace(/(?:\s+(?:for|to|of|in|on|the|an?))*\s*$/i, '') : undefined
-  return { commits, added, kind, isRepeated: isAnalogous && commits.length >= REPEATED_MIN && added.length > 0 }
+  // The commit to look at is the one that added the example.
+  const isExample = (past: Past): number => Number(addedBy(view, past).includes(added[0]?.like ?? ''))
+  const ordered = commits.toSorted((a, b) => isExample(b) - isExample(a))
+  return {
+    commits: ordered,
+    added,
+    kind,
+    isRepeated: isAnalogous && commits.length >= REPEATED_MIN && added.length > 0,
+  }
 }
 
 const addedBy = ({ renamed: moved }: View, { commit }: Past): readonly string[] =>
@@ -111,7 +123,11 @@ function addedFor(
 /** Replaces the run of old words in a file's name, and in its folder, by a new name. Undefined if there is none. */
 function renamed(path: string, old: ReadonlySet<string>, name: readonly string[]): string | undefined {
   const inPart = (part: string): string => {
-    const found = wordsIn(part.replace(/(?<=.)\..*/, '')).filter(({ stem }) => old.has(stem))
+    const all = wordsIn(part.replace(/(?<=.)\..*/, ''))
+    // `body-limit` and "rate limit" have a word in common.
+    const found = all.some(({ stem }) => old.has(stem))
+      ? all.filter(({ stem, word }) => old.has(stem) || name.includes(word.toLowerCase()))
+      : []
     const [first, last] = [found[0]?.word, found.at(-1)?.word]
     if (first === undefined || last === undefined) return part
     const [from, to] = [

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { dirname, extname } from 'node:path/posix'
 import { readText } from '../../common/files/index.ts'
 import { firstChars, oneLine } from '../../common/index.ts'
 import type { GuideAnswer } from '../../engine/index.ts'
@@ -15,11 +16,13 @@ export type Precedent = NonNullable<GuideAnswer['precedent']>
 /** The least confidence of a strong precedent; `npm run train:precedents` prints what others would give. */
 const STRONG_MIN = 0.65
 /** Below this confidence no file is worth showing. */
-const SHOWN_MIN = 0.35
+const SHOWN_MIN = { alone: 0.3, withCommits: 0.1 } as const
 const FILES_MAX = 10
 const COMMITS_MAX = 3
 /** Files that are shown, and the share of the first one's probability that each needs. */
 const LIKELY = { max: 5, share: 0.15 } as const
+/** More files of one kind in a folder are shown as one. */
+const SIBLINGS_MAX = 3
 const SUBJECT_CHARS = 100
 /** A shorter line, such as a bracket, is in a file many times. */
 const LINE_CHARS_MIN = 8
@@ -29,7 +32,7 @@ export function precedentIn(view: View, goal: string): Precedent | undefined {
   if (ranking.files.length === 0) return undefined
   const { added, commits, isRepeated, kind } = patternOf(view, goal, ranking)
   const strong = isRepeated || ranking.confidence >= STRONG_MIN
-  const isShown = strong || ranking.confidence >= SHOWN_MIN
+  const isShown = strong || ranking.confidence >= (commits.length > 1 ? SHOWN_MIN.withCommits : SHOWN_MIN.alone)
   // The files that those commits added are examples, and need no change.
   const examples = new Set(
     added.length === 0
@@ -46,11 +49,12 @@ export function precedentIn(view: View, goal: string): Precedent | undefined {
     }))
     .filter(({ path }) => !examples.has(path))
   const least = LIKELY.share * (changed[0]?.probability ?? 0)
-  const files = changed.map(({ path, probability, times }, at) => ({
+  const all = changed.map(({ path, probability, times }, at) => ({
     path,
     times,
     likely: isShown && (isRepeated ? 2 * times >= commits.length : at < LIKELY.max && probability >= least),
   }))
+  const files = isRepeated ? withSiblingsLast(all) : all
   return {
     strong,
     times: commits.length,
@@ -59,6 +63,21 @@ export function precedentIn(view: View, goal: string): Precedent | undefined {
     files: [...(isShown ? added : []).map((one) => ({ ...one, likely: true })), ...files].slice(0, FILES_MAX),
     checks: [],
   }
+}
+
+/** Lets one file stand for many of a folder that always change together, such as translations. */
+function withSiblingsLast(files: Precedent['files']): Precedent['files'] {
+  const groups = [
+    ...Map.groupBy(
+      files.filter(({ likely }) => likely),
+      ({ path }) => `${dirname(path)}/${extname(path)}`,
+    ).values(),
+  ]
+  const rest = groups.flatMap((group) => (group.length > SIBLINGS_MAX ? group.slice(1) : []))
+  const first = groups.flatMap(([one, ...others]) =>
+    one && others.length >= SIBLINGS_MAX ? [{ ...one, siblings: others.length }] : one ? [one, ...others] : [],
+  )
+  return [...first, ...rest.map((one) => ({ ...one, likely: false })), ...files.filter(({ likely }) => !likely)]
 }
 
 /** Anyone may have written a subject. */

@@ -16,6 +16,7 @@ export const Precedent = z
           like: z.string().optional().describe('The file is new, and is made like this one.'),
           line: z.int().optional().describe('Where the closest commit has added its lines.'),
           times: z.int().describe('Those of the commits that changed it, or added such a file.'),
+          siblings: z.int().optional().describe('Further files of its kind and folder that change with it.'),
           likely: z.boolean().describe('Likely enough to be shown.'),
         }),
       )
