@@ -171,7 +171,7 @@ export const LATER_UPGRADES: readonly Upgrade[] = [
       'python-dateutil': '2.9.0.post0',
       six: '1.17.0',
       pytz: '2026.4',
-      tzdata: '2026.6',
+      tzdata: '2026.4',
     },
     projects: [
       script('prices', ['prices.py', PRICES], /applymap/, ['Round the prices with map', 'applymap', 'map']),
