@@ -38,6 +38,8 @@ export interface Changed {
 
 /** Changes without a link that are named. */
 const UNLINKED_MAX = 3
+/** The words of an import that are no names of it. */
+const KEYWORDS = /\b(?:import|from|as|type|use|const|let|var|require|await|default)\b/g
 /** A larger file is generated, or data. */
 const SOURCE_BYTES_MAX = 512 * 1024
 
@@ -119,10 +121,22 @@ async function packagesOf(cwd: string): Promise<Packages> {
     importerOf(name, files) {
       const module = RegExp.escape(name.replaceAll('-', '_'))
       const imports = new RegExp(
-        String.raw`['"]${RegExp.escape(name)}['"/]|^\s*(?:from|import|use) ${module}\b`,
+        String.raw`^.{0,200}['"]${RegExp.escape(name)}['"/]|^\s*(?:from|import|use) ${module}\b.*`,
         'im',
       )
-      return files.find((file) => !file.endsWith('.json') && imports.test(textOf(join(root, file))))
+      for (const file of files.filter((one) => !one.endsWith('.json'))) {
+        const line = imports.exec(textOf(join(root, file)))?.[0]
+        if (line)
+          return {
+            file,
+            names:
+              line
+                .replace(/['"].*/, '')
+                .replaceAll(KEYWORDS, '')
+                .match(/[\w$]{2,}/g) ?? [],
+          }
+      }
+      return undefined
     },
   }
 }

@@ -3,7 +3,7 @@ import { readdir, readFile, stat } from 'node:fs/promises'
 import { homedir, release } from 'node:os'
 import { basename, join } from 'node:path'
 import { promisify } from 'node:util'
-import { RecentMap, shortHash } from '../../common/index.ts'
+import { RecentMap, rememberingWeakly, shortHash } from '../../common/index.ts'
 import { projectHere, relativePath, repositoryOf } from '../../common/files/index.ts'
 import { bareCommand, commitOf, isTrivial } from '../capture/index.ts'
 import { installedIn, type Versions } from '../packages/index.ts'
@@ -114,7 +114,7 @@ export function readFacts(
     ([system, runtimes, [packages, hashes, variables]]) => ({
       ...system,
       ...named('runtime', runtimes),
-      ...named('package', Object.entries(packages).slice(0, PACKAGES_MAX)),
+      ...packageFacts(packages),
       ...named('file', hashes),
       ...named('variable', setIn([...place.variables, ...variables])),
     }),
@@ -137,6 +137,10 @@ export const shellOf = ({ path, variables }: CommandPlace): ReadonlySet<string> 
 
 const named = (kind: string, facts: readonly (readonly [name: string, value: string])[]): Facts =>
   Object.fromEntries(facts.map(([name, value]) => [`${kind} ${name}`, value]))
+
+const packageFacts = rememberingWeakly((versions: Versions) =>
+  named('package', Object.entries(versions).slice(0, PACKAGES_MAX)),
+)
 
 const listed = (folder: string): Promise<readonly string[]> => readdir(folder).catch(() => [])
 const textOf = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '')

@@ -44,8 +44,11 @@ export interface Packages {
   readonly programsOf: (name: string) => readonly string[]
   /** Returns the first of some files that names a variable. */
   readonly readerOf: (name: string, files: readonly string[]) => string | undefined
-  /** Returns the first of some files that imports a package. */
-  readonly importerOf: (name: string, files: readonly string[]) => string | undefined
+  /** Returns the first of some files that imports a package, and the names that it takes from it. */
+  readonly importerOf: (
+    name: string,
+    files: readonly string[],
+  ) => { readonly file: string; readonly names: readonly string[] } | undefined
 }
 
 const SHOWN_MAX = 3
@@ -106,7 +109,8 @@ function linkOfPackage(change: Difference, clues: Clues, packages: Packages): Li
   if (user) return [NEAR + 2, `${user} in the stack uses it`]
   const importer = packages.importerOf(name, files)
   const isRun = isIn(tools) || packages.programsOf(name).some((one) => tools.includes(one) || names(message, one))
-  if (importer) return [isRun ? NEAR + 2 : NEAR + 3, `${importer} imports it`]
+  const isUsed = importer?.names.some((one) => message.split(/[^\w$]+/).includes(one))
+  if (importer) return [isUsed ? NEAR : isRun ? NEAR + 2 : NEAR + 3, `${importer.file} imports it`]
   return isRun ? [NEAR + 4, 'the command runs it'] : undefined
 }
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { orUndefined, projectName } from '../index.ts'
+import { orUndefined, projectName, RecentMap } from '../index.ts'
 import { readText } from './basics.ts'
 import { runGit } from './git.ts'
 
@@ -34,6 +34,20 @@ export async function cloneHere(named?: string): Promise<Clone | undefined> {
   const folder = env['GIT_DIR'] ?? gitFolderOf(resolve(cwd))
   if (folder === undefined) return undefined
   const settings = readText(join(folder, 'config'))
+  // The settings of a worktree are in another folder.
+  if (named === undefined || settings === '') return readClone(cwd, env, settings)
+  const last = CLONES.get(folder)
+  if (last?.settings === settings && performance.now() - last.at < CLONE_MS_MAX) return last.clone
+  const clone = readClone(cwd, env, settings)
+  CLONES.set(folder, { settings, clone, at: performance.now() })
+  return clone
+}
+
+/** A node asks about a clone several times for each command. Only the user's own Git settings can change it unseen. */
+const CLONES = new RecentMap<string, { settings: string; clone: Promise<Clone>; at: number }>(100)
+const CLONE_MS_MAX = 10_000
+
+async function readClone(cwd: string, env: NodeJS.ProcessEnv, settings: string): Promise<Clone> {
   const mayBeChosen = settings === '' || /\[mcp-swarm\]/i.test(settings)
   const [listed, chosen] = await Promise.all([
     git(cwd, env, 'remote', '-v'),

@@ -275,6 +275,7 @@ async function upgraded(t: TestContext) {
     project.write('package-lock.json', JSON.stringify({ packages: Object.fromEntries(packages) }))
   }
   project.write('app.js', "require('tally').sum(require('pg'))")
+  project.write('jobs.js', "const sums = require('tally')\nconst tasks = require('runner')")
   install({ tally: '3.2.0', pg: '8.1.0', runner: '1.0.0' })
   project.git('add', '-A')
   project.commit()
@@ -292,6 +293,7 @@ test('the changes since the last success are ordered by their link to the error'
     'tally 3.2.0 → 4.0.0 (app.js imports it)',
     'runner 1.0.0 → 2.0.0 (the command runs it)',
   ])
+  assert.equal((await changed('tasks.all is not a function', '    at jobs.js:3:1')).upgrade?.name, 'runner')
   assert.deepEqual((await changed('runner: bad option')).differences, ['runner 1.0.0 → 2.0.0 (named in the message)'])
 })
 
