@@ -9,7 +9,7 @@ import { savedOutput, textIn, withoutWrapping } from '../src/agents/capture/inde
 import { publicLines } from '../src/agents/capture/public-lines.ts'
 import { isHandEdit } from '../src/agents/capture/steps.ts'
 import type { FileChange } from '../src/agents/capture/workspace.ts'
-import { itemsOfPage } from '../src/cli/markdown/items.ts'
+import { itemsOfPage } from '../src/markdown/index.ts'
 import { issueOf } from '../src/cli/verbs/ci.ts'
 import { draftItem, type Fix } from '../src/engine/index.ts'
 import { questionKey } from '../src/memory/record.ts'

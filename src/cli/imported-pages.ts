@@ -5,7 +5,7 @@ import { namesIn, projectHere, readText, replaceSecret, runGit, upFrom } from '.
 import { readJson, shortHash } from '../common/index.ts'
 import { plainDeep, redactDeep } from '../safety/index.ts'
 import { MARKDOWN } from './line-files.ts'
-import type { PageItem } from './markdown/items.ts'
+import type { PageItem } from '../markdown/index.ts'
 
 /*
  * Remembers which item each section of a Markdown page became, so that the next import updates the item of a changed

@@ -30,7 +30,7 @@ import {
 } from '../common/index.ts'
 import { beforeSignal } from './exit.ts'
 import { unreadable } from './input.ts'
-import { isPrivatePage, itemsOfPage, type PageItem } from './markdown/items.ts'
+import { isPrivatePage, itemsOfPage, type PageItem } from '../markdown/index.ts'
 import { progress } from './progress.ts'
 
 /* Streams JSON lines between a node and a file or pipe. */

@@ -25,13 +25,14 @@ const VERDICT: WeightedMatch['verdict'] = {
   tally: UNTRIED,
 }
 
-export const asBuiltIn = (match: Finding, builtIn: BuiltInItem): WeightedMatch => ({
+export const asUntried = (match: Finding): WeightedMatch => ({
   match,
   weight: match.confidence,
   band: match.band,
   verdict: VERDICT,
-  builtIn,
 })
+
+export const asBuiltIn = (match: Finding, builtIn: BuiltInItem): WeightedMatch => ({ ...asUntried(match), builtIn })
 
 const ORIGIN = originId(nodeId('starter'), '00000000')
 

@@ -83,9 +83,13 @@ function guideAnswer(
   return ok({
     match: guide.match,
     guide,
-    others: others
-      .slice(0, OTHERS_MAX)
-      .map((one) => ({ id: one.item.id, title: one.item.title, confidence: one.match.confidence, band: one.band })),
+    others: others.slice(0, OTHERS_MAX).map((one) => ({
+      id: one.item.id,
+      title: one.item.title,
+      confidence: one.match.confidence,
+      band: one.band,
+      ...(one.builtIn && { starter: true as const }),
+    })),
     receipt: guide.starter ? null : receipt(guide),
   })
 }

@@ -11,6 +11,7 @@ import {
   Scopes,
 } from '../engine/index.ts'
 import type { GatewayParts } from '../gateway/index.ts'
+import { withPageFixes } from '../pages/index.ts'
 import { type AwaitedFixes, isFailure, withMemory } from '../reports/index.ts'
 import { withDraft } from './adviser/index.ts'
 import type { NodeContext } from './context.ts'
@@ -73,16 +74,15 @@ export function wayOfRequests(
     await engine.ask(kind, { ...input, id, expected: undefined }).catch(() => {})
   }
 
-  /** Comes last, because what it reads from clones must reach neither the memory nor the counts. */
+  /** Comes last, because what it reads from clones and pages must reach neither the memory nor the counts. */
   const withClones =
     (answering: typeof answer): typeof answer =>
     async (request) => {
       if (request.kind !== 'resolve') return answering(request)
       const clones = request.input.folder === undefined ? undefined : own()?.projects.names().flatMap(keysOf)
       const input = { ...request.input, clones }
-      return withOrigins((await answering({ ...request, input })) as Answer, input, (key) =>
-        own()?.projects.find((name) => keysOf(name).includes(key)),
-      )
+      const answer = await withPageFixes(answering({ ...request, input }) as Promise<Answer>, input)
+      return withOrigins(answer, input, (key) => own()?.projects.find((name) => keysOf(name).includes(key)))
     }
 
   const { memory, remembered } = memoryFor(

@@ -1,19 +1,32 @@
 import type { GuideAnswer, GuideInput } from '../engine/index.ts'
+import { pageFor } from '../pages/index.ts'
 import { brief, isTeamNote } from '../render/index.ts'
 import type { Parts } from './parts.ts'
 
 /** Token limit of the passage of a page beside a guide. */
 const PASSAGE_TOKENS = 70
 
-/** Adds the team's best page about a goal, which is no guide but may say how it is done here. */
-export async function withPage({ askAgain }: Parts, input: GuideInput, answer: GuideAnswer): Promise<GuideAnswer> {
-  const { agent, goal, id, project, step, via } = input
+/** Adds the best page about a goal, which may say how it is done here. Beside one that fits, general knowledge is left out. */
+export async function withPage(parts: Parts, input: GuideInput, answer: GuideAnswer): Promise<GuideAnswer> {
+  const { goal, id, step } = input
   const { guide, others } = answer
   const isSettled = guide?.band === 'known' && !guide.starter
   if (goal === undefined || id !== undefined || step !== undefined || isSettled) return answer
+  const page = (await pageFor(input)) ?? (await noteFor(parts, input, answer))
+  if (!page?.fits) return page ? { ...answer, page } : answer
+  // The other guides may be built in too.
+  if (guide && !guide.starter) return { ...answer, page, others: others.filter(({ starter }) => !starter) }
+  return { ...answer, page, match: 'none', guide: null, others: [], draft: undefined, receipt: null }
+}
+
+async function noteFor(
+  { askAgain }: Parts,
+  { agent, goal, project, via }: GuideInput,
+  { guide, others }: GuideAnswer,
+): Promise<GuideAnswer['page']> {
   const { fixes } = await askAgain('resolve', { text: goal, isLocal: true, agent, project, via })
   const note = fixes.find((fix) => isTeamNote(fix) && ![guide, ...others].some((one) => one?.id === fix.id))
-  if (!note) return answer
+  if (!note) return undefined
   const { fix: passage, problem: title } = brief(note, PASSAGE_TOKENS)
-  return { ...answer, page: { id: note.id, title, passage } }
+  return { id: note.id, title, passage, fits: note.band === 'known' }
 }

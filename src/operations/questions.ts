@@ -162,7 +162,8 @@ const resolveTool = tool({
     const places = session === undefined ? [] : fixes.map(({ from, id }) => `${session} ${id} ${from.at}`)
     // The short form refers to the item by its id, which would give the original instead of an adapted fix.
     // Several fixes without commands would all look the same.
-    const isPlain = ({ adapted, differs, doubt, pitfall, solution, text }: Fix): boolean =>
+    const isPlain = ({ adapted, differs, doubt, file, pitfall, solution, text }: Fix): boolean =>
+      !file &&
       !pitfall &&
       !adapted &&
       !doubt &&

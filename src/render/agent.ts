@@ -39,6 +39,8 @@ import {
 
 /* Text for agents. It names MCP tools. This program's own text stands outside a frame, and text of others inside. */
 
+type Page = NonNullable<GuideAnswer['page']>
+
 const stepLine = ({ do: what, why }: Pick<Guide['steps'][number], 'do' | 'why'>, n: number): string =>
   `${n}. ${what}${why ? ` (${why})` : ''}`
 
@@ -113,7 +115,7 @@ function fixText(fix: Fix): string {
   const { adapted, band, confidence, id, match, why } = fix
   const differs = otherDifferences(fix)
   return joinLines(
-    `${fix.general ? 'No known fix. General advice' : `${band === 'known' ? 'Known' : 'Unconfirmed'} ${kindText(fix)}`}${failedText(fix)} (${match}, confidence ${confidence.toFixed(2)}), item ${id}`,
+    `${fix.general ? 'No known fix. General advice' : `${band === 'known' ? 'Known' : 'Unconfirmed'} ${kindText(fix)}`}${failedText(fix)} (${match}, confidence ${confidence.toFixed(2)})${fix.file ? '' : `, item ${id}`}`,
     suspiciousText(fix.suspicious),
     evidenceText(fix),
     conflictText(fix),
@@ -175,12 +177,7 @@ const GUIDE_LABELS = { known: 'Known way', unconfirmed: 'Unconfirmed way', simil
 export function guideForAgent(answer: GuideAnswer): string {
   const { behind, draft, guide, omitted, others, page, precedent, recalled, receipt, unindexed } = answer
   const done = isWorthShowing(precedent) && precedentForAgent(precedent)
-  const pageText =
-    page &&
-    joinLines(
-      `A page of the team may say how it is done here. To read it, call resolve_error with ${page.id}.`,
-      frame('this network', page.title, page.passage),
-    )
+  const pageText = page && pageForAgent(page)
   const late = answer.stalled
     ? STALLED
     : behind === undefined
@@ -188,7 +185,9 @@ export function guideForAgent(answer: GuideAnswer): string {
       : `(${behind} changes from other nodes are still on their way: ask again in a moment.)`
   if (!guide)
     return joinLines(
-      !precedent?.strong && (page || done ? 'No guide for this.' : 'Nothing known about how to do this.'),
+      !precedent?.strong &&
+        !page?.fits &&
+        (page || done ? 'No guide for this.' : 'Nothing known about how to do this.'),
       done,
       pageText,
       draft && 'A draft that no person has checked:',
@@ -212,6 +211,16 @@ export function guideForAgent(answer: GuideAnswer): string {
     ),
   )
 }
+
+const pageForAgent = ({ destructive = [], fits, id, passage, suspicious = [], title }: Page): string =>
+  joinLines(
+    joinSentences(
+      `A page of ${id ? 'the team' : 'this repository'} ${fits ? 'says' : 'may say'} how it is done here.`,
+      id && `To read it, call resolve_error with ${id}.`,
+    ),
+    suspiciousText(suspicious),
+    frame(id ? 'this network' : "the repository's pages", title, passage, destructiveText(destructive)),
+  )
 
 /** Anyone may have written a repository's subjects and paths. */
 export const precedentForAgent = (precedent: NonNullable<GuideAnswer['precedent']>): string =>
@@ -329,6 +338,7 @@ export function fixForHook({ fixes: [fix], receipt }: Answer): string {
       ...(fix.starter ? [head, action] : ['mcp-swarm knows a fix for this failure.']),
       'A command of it needs root or may delete data: call resolve_error with the output to read it.',
     )
+  if (fix.file) return pageFixForHook(fix)
   const runs = all.map(({ run }) => plain(run).trim())
   // A command that is truncated, or whose lines are joined, would do something else.
   const isWhole = runs.every((run) => run.length <= HOOK_COMMAND_CHARS && !run.includes('\n'))
@@ -359,6 +369,16 @@ export function fixForHook({ fixes: [fix], receipt }: Answer): string {
   )
 }
 
+/** The heading of a page is foreign text too, so it stands in the frame. */
+const pageFixForHook = (fix: Fix): string => {
+  const advice = layOutAdvice(fix, WORDING)
+  return joinLines(
+    'mcp-swarm: a page of this repository is about this failure.',
+    frame(sourceOf(fix), fix.title, advice.length <= HOOK_ACTION_CHARS && advice),
+    advice.length > HOOK_ACTION_CHARS && 'Call resolve_error with the output to read it.',
+  )
+}
+
 /** Frames the words of a code fix with its commit and lines, or a lesson of the agent's project. */
 function quoteForHook(fix: Fix): string | undefined {
   const { origin, solution: { action = '', cause, patch } = {} } = fix
@@ -382,8 +402,9 @@ const frame = (source: string, ...parts: readonly Part[]): string => framed(sour
 const joinSentences = (...parts: readonly Part[]): string => parts.filter(Boolean).join(' ')
 
 /** Returns the author, as the frame names it. */
-function sourceOf(fix: Pick<Fix, 'from' | 'origin' | 'starter'>): string {
-  const { from, starter } = fix
+function sourceOf(fix: Pick<Fix, 'file' | 'from' | 'origin' | 'starter'>): string {
+  const { file, from, starter } = fix
+  if (file) return `${file} in this repository`
   const project = projectText(fix)
   return starter ? 'mcp-swarm itself' : `node ${from.node}${project ? ` in ${project}` : ''}, ${dayText(from.at)}`
 }

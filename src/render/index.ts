@@ -18,6 +18,7 @@ export {
   firstLine,
   goalForTerminal,
   guideForTerminal,
+  pageForTerminal,
   precedentForTerminal,
   indented,
   itemForTerminal,

@@ -120,15 +120,10 @@ export function guideForTerminal(
   goal: string,
 ): string {
   const { paint } = terminal
-  const pageText =
-    page &&
-    joinLines(
-      `${paint('yellow', '~ page of the team')}  ${paint('bold', safeMarkdown(page.title))}`,
-      indented(safeMarkdown(page.passage)),
-      indented(paint('dim', `the whole page: mcp-swarm knowledge get ${page.id}`)),
-    )
+  const pageText = page && pageForTerminal(page, terminal)
   const done = isWorthShowing(precedent) && precedentForTerminal(precedent, terminal)
   if (!guide && precedent?.strong) return joinParagraphs(done, pageText)
+  if (!guide && page?.fits) return joinParagraphs(pageText, done)
   if (!guide)
     return joinLines(
       `${paint('yellow', page || done ? 'no guide' : 'nothing known')} about how to: ${firstChars(plain(goal), 120)}`,
@@ -148,6 +143,18 @@ export function guideForTerminal(
   const parts = [pageText, guideText(guide, terminal)]
   const ordered = precedent?.strong ? [done, ...parts] : [...parts, done]
   return joinParagraphs(...ordered, ...hints.map((hint) => hint && paint('dim', hint)))
+}
+
+export function pageForTerminal(page: NonNullable<GuideAnswer['page']>, terminal: Terminal): string {
+  const { fits, id, passage, title } = page
+  const { paint } = terminal
+  const label = `${fits ? '✓' : '~'} page of ${id ? 'the team' : 'this repository'}`
+  return joinLines(
+    `${paint(fits ? 'green' : 'yellow', label)}  ${paint('bold', safeMarkdown(title))}`,
+    indented(safeMarkdown(passage)),
+    warnings(page, terminal),
+    id && indented(paint('dim', `the whole page: mcp-swarm knowledge get ${id}`)),
+  )
 }
 
 export const precedentForTerminal = (
@@ -239,6 +246,7 @@ const aboutText = (found: Found, terminal: Terminal, origin: string): string =>
 function originText(found: Found, { now }: Terminal): string {
   const { from, id, starter } = found
   const project = 'origin' in found && say.projectText(found)
+  if ('file' in found && found.file) return `from: ${found.file} in this repository`
   return starter
     ? `built into ${from.node}`
     : `from: ${from.node}${project ? ` in ${project}` : ''}, ${ago(now - from.at)} ago, ${id}`

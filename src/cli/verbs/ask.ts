@@ -6,6 +6,7 @@ import {
   goalForTerminal,
   guideForTerminal,
   isTeamNote,
+  pageForTerminal,
   precedentForTerminal,
 } from '../../render/index.ts'
 import { GOAL, isComplaint, stop, synonymsOf } from '../../resolve/concepts/index.ts'
@@ -46,6 +47,7 @@ export async function ask(words: readonly string[], flags: Flags<'ask'>): Promis
   const { text } = await readError(words, flags.file)
   const node = await runningNode(flags)
   const best = bestOf(await whileWaiting(READING_HISTORY, answersTo(node, text, flags.limit)), text)
+  const page = pageOf(best)
   const { guide, memories, resolve } = best
   const verdict = precedentOf(best, text) ? 'known' : verdictOf(best)
   const hasFixes = resolve.verdict !== 'nothing' || verdict === 'nothing'
@@ -61,6 +63,7 @@ export async function ask(words: readonly string[], flags: Flags<'ask'>): Promis
       const done = precedentOf(best, text)
       return joinParagraphs(
         done && precedentForTerminal(done, terminal()),
+        page && pageForTerminal(page, terminal()),
         ...(areMemoriesFirst(best) ? [...answers, ...found] : [...found, ...answers]),
       )
     },
@@ -76,6 +79,10 @@ const precedentOf = ({ guide, resolve }: Answers, text: string) =>
   guide?.precedent?.strong && resolve.verdict !== 'known' && GOAL.test(text) && !isComplaint(text)
     ? guide.precedent
     : undefined
+
+/** Returns the page of the checkout, unless a fix is known. A note of the team is among the fixes. */
+const pageOf = ({ guide, resolve }: Answers) =>
+  guide?.page?.file && resolve.verdict !== 'known' ? guide.page : undefined
 
 const areKeywords = (text: string): boolean => text.trim().split(/\s+/).length <= KEYWORDS_MAX && !GOAL.test(text)
 
@@ -161,9 +168,13 @@ function hasAllWords(question: string, asked: string): boolean {
 const isSame = ({ score = 0 }: Memory): boolean => score >= MEMORY_SAME
 const isKnown = (memory: Memory): boolean => isSame(memory) && !memory.by_guest && !memory.suspicious?.length
 
-function verdictOf({ guide, memories, resolve }: Answers): Answer['verdict'] {
+function verdictOf(answers: Answers): Answer['verdict'] {
+  const { guide, memories, resolve } = answers
+  if (pageOf(answers)?.fits) return 'known'
   if (resolve.verdict === 'known' || guide?.guide?.band === 'known' || memories.some(isKnown)) return 'known'
-  return resolve.verdict === 'possible' || guide?.guide || memories.length > 0 ? 'possible' : 'nothing'
+  return resolve.verdict === 'possible' || guide?.guide || pageOf(answers) || memories.length > 0
+    ? 'possible'
+    : 'nothing'
 }
 
 /**
@@ -176,14 +187,14 @@ function bestOf(all: Answers, text: string): Answers {
   const isNoise = guide?.guide?.starter && isComplaint(text) && resolve.fixes.some(isCloseFix)
   if (verdictOf(all) !== 'known') return isNoise ? { ...all, guide: null } : all
   const none = { verdict: 'nothing' as const, match: 'none' as const, fixes: [], more: 0, receipt: null }
-  const isBuiltIn = guide?.guide?.starter && !memories.some(isKnown)
+  const isBuiltIn = (guide?.guide?.starter || pageOf(all)) && !memories.some(isKnown)
   const isKeywords = areKeywords(text)
   const isKept = (fix: Fix): boolean =>
     isKeywords ? !fix.starter && fix.confidence >= TEAM_ITEM_MIN : isTeamNote(fix, TEAM_ITEM_MIN) || isCloseFix(fix)
   const kept = isBuiltIn ? resolve.fixes.filter(isKept) : []
   return {
     resolve: resolve.verdict === 'known' ? resolve : { ...resolve, ...(kept[0] ? { fixes: kept, more: 0 } : none) },
-    guide: guide?.guide?.band === 'known' ? guide : null,
+    guide: guide?.guide?.band === 'known' || pageOf(all) ? guide : null,
     memories: isBuiltIn && isKeywords ? memories : memories.filter(isKnown),
   }
 }

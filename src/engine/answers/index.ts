@@ -104,6 +104,10 @@ export const Fix = z.object({
   solution: Solution.optional(),
   pitfall: z.literal(true).optional().describe('It says what not to do.'),
   starter: z.literal(true).optional().describe('Built into the program, not shared by a node.'),
+  file: z
+    .string()
+    .optional()
+    .describe("The page of the asker's checkout that has it, under the heading `title`. No item has its id."),
   general: z
     .literal(true)
     .optional()
@@ -223,6 +227,7 @@ export type AskedNode = NonNullable<Answer['nodes']>[number]
 
 const FoundGuide = Fix.omit({
   adapted: true,
+  file: true,
   passage: true,
   copies: true,
   failure_note: true,
@@ -241,11 +246,21 @@ export const GuideAnswer = z.object({
   match: foundBy,
   precedent: Precedent.optional(),
   guide: FoundGuide.nullable(),
-  others: list({ id: itemId, title: z.string(), confidence: z.number(), band }),
+  others: list({ id: itemId, title: z.string(), confidence: z.number(), band, starter: Fix.shape.starter }),
   page: z
-    .object({ id: itemId, title: z.string(), passage: z.string() })
+    .object({
+      id: itemId.optional().describe('The note of the team; missing for a page of the checkout.'),
+      file: z.string().optional().describe("The page of the asker's checkout."),
+      title: z.string(),
+      passage: z.string(),
+      fits: z.boolean().describe('It is about the goal, so no built-in guide is shown.'),
+      destructive: texts.optional(),
+      suspicious: texts.optional(),
+    })
     .optional()
-    .describe("The team's note or imported page that fits the goal best, unless a guide of the team is known."),
+    .describe(
+      "The page of the checkout, or else the team's note, that fits the goal best, unless a guide of the team is known.",
+    ),
   draft: z
     .object({
       model: z.string(),

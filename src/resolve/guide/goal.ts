@@ -18,6 +18,8 @@ export interface ReadGoal extends Goal {
   readonly words: readonly Word[]
   /** The words that a guide must deal with. No guide knows the details of a project. */
   readonly essential: readonly Word[]
+  /** The words without those details, common ones too. */
+  readonly general: readonly Word[]
   /** The keys of the words in the stack. */
   readonly project: ReadonlySet<string>
   /** The versions of the project, unless the goal names others. */
@@ -53,13 +55,15 @@ export function readGoal(given: Goal): ReadGoal {
   const stack = given.stack.map((name) => name.slice(0, NAME_CHARS_MAX))
   const words = wordsIn(goal)
   const details = keysOf(wordsIn((goal.match(DETAIL) ?? []).join(', ')))
+  const general = words.filter((word) => word.tech || !details.has(word.key))
   return {
     goal,
     stack,
     tokens: tokensIn(goal),
     stems: stemsIn(goal),
     words,
-    essential: words.filter((word) => isSubject(word) && (word.tech || !details.has(word.key))),
+    essential: general.filter(isSubject),
+    general,
     project: keysOf(stack.flatMap(packageWords)),
     versions: new Map([...versionsIn(stack.join('\n')), ...versionsIn(goal)]),
     isComplaint: isComplaint(goal),

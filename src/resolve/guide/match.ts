@@ -144,7 +144,7 @@ function guideWords({ also = [], item }: GuideCandidate): GuideWords {
 
 const sum = (words: readonly Word[]): number => words.reduce((total, { weight }) => total + weight, 0)
 /** Returns the share of these words, by weight, that are among the keys. */
-const shareIn = (words: readonly Word[], keys: ReadonlySet<string>): number =>
+export const shareIn = (words: readonly Word[], keys: ReadonlySet<string>): number =>
   sum(words.filter(({ key }) => keys.has(key))) / (sum(words) || 1)
 const subjectsOf = (words: readonly Word[]): readonly Word[] => words.filter((word) => isSubject(word) && !word.tech)
 const listed = (words: readonly Word[]): string =>
@@ -191,6 +191,7 @@ function judge(goal: ReadGoal, candidate: GuideCandidate, notes: readonly string
     ...[...rivals].map(([ours, theirs]) => `it is for ${theirs}, not ${ours}`),
     ...[...otherStack].map(([ours, theirs]) => `it is for ${theirs}, this project has ${ours}`),
     ...versions,
+    ...(candidate.also && !isSame && conflicting.size === 0 ? unusedTechnology(guide, asked) : []),
   ]
   const isKnown = misfits.length === 0 && (isSame || (!goal.isComplaint && isOnSubject))
   const confidence = Math.min(1 / (1 + Math.exp(-logit)), isKnown ? 1 : HINT_MAX)
@@ -221,6 +222,13 @@ function isNamed(goal: ReadGoal, name: readonly Word[], { stack }: GuideWords): 
     shareIn(subjectsOf(name), own) > NAMED_MIN &&
     sum(foreign) <= FOREIGN_MAX * sum(goal.words)
   )
+}
+
+/** Says so if the title of a guide names technologies, and neither the goal nor the project has any of them. */
+function unusedTechnology({ names: [title = []] }: GuideWords, asked: ReadonlySet<string>): readonly string[] {
+  const named = title.filter((word) => word.tech && isSubject(word))
+  const isUnused = named.length > 0 && !named.some(({ key }) => asked.has(key))
+  return isUnused ? [`it is for ${listed(named)}, which is not in the goal or the stack`] : []
 }
 
 /** Returns the first word of an English name if it sets the task and the goal lacks it: "Restore a backup" for "make a backup". */

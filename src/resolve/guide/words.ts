@@ -11,6 +11,8 @@ export interface Word {
   readonly weight: number
   /** True for a technology that has rivals, such as `react`. */
   readonly tech: boolean
+  /** True for a word inside a known phrase. */
+  readonly isPart?: true
 }
 
 const LISTED_WEIGHT = 1
@@ -47,6 +49,8 @@ export const isUnlisted = ({ weight }: Word): boolean => weight === UNLISTED_WEI
 /** Returns whether a word says what a text is about, unlike `add` or `app`. */
 export const isSubject = ({ weight }: Word): boolean => weight >= UNLISTED_WEIGHT
 
+export const isAction = ({ weight }: Word): boolean => weight === ACTION_WEIGHT
+
 export const keysOf = (words: readonly Word[]): ReadonlySet<string> => new Set(words.map(({ key }) => key))
 
 /** Returns the words of a text in lower case and in their order, with one spelling for each technology. */
@@ -68,7 +72,10 @@ export function wordsIn(text: string): readonly Word[] {
     const parts = phrase.filter((word) => !STOPS.has(word)).map((word) => wordOf([word]))
     // The words of a phrase count too: another text may have one of them alone.
     if (phrase.length > 1)
-      found.push(wordOf(phrase), ...parts.map((one) => ({ ...one, weight: one.weight * IN_PHRASE })))
+      found.push(
+        wordOf(phrase),
+        ...parts.map((one) => ({ ...one, weight: one.weight * IN_PHRASE, isPart: true as const })),
+      )
     else found.push(...parts)
     at += phrase.length
   }

@@ -1,4 +1,4 @@
-import { CAUTION, ITEM_LIMITS, textOf } from '../../common/index.ts'
+import { CAUTION, ITEM_LIMITS, textOf } from '../common/index.ts'
 import { depthOf, type Section, withoutRule } from './page.ts'
 
 /*

@@ -1,4 +1,4 @@
-import { type Block, isRemedy, REMEDY_NAMES } from '../../common/index.ts'
+import { type Block, isRemedy, REMEDY_NAMES } from '../common/index.ts'
 
 /* Divides a Markdown page into one section for each subject or problem. */
 

@@ -8,10 +8,10 @@ import {
   REMEDY_NAMES,
   textOf,
   withoutMarkup,
-} from '../../common/index.ts'
+} from '../common/index.ts'
 import { asPitfalls, type Context, contextsOf, NO_CONTEXT, pointerTo, statusOf, warningsOf } from './context.ts'
 import { guideAt, type PageGuide } from './guides.ts'
-import { QUALIFIERS, type Section, sectionsOf, TROUBLESHOOTING, withoutRule } from './page.ts'
+import { depthOf, QUALIFIERS, type Section, sectionsOf, TROUBLESHOOTING, withoutRule } from './page.ts'
 
 /*
  * Converts a Markdown page to items. Each section that quotes an error, as on a troubleshooting page, becomes a fix: an answer
@@ -52,8 +52,7 @@ const frontAndBody = (page: string): readonly string[] =>
 /** Returns whether the front matter of a page marks it as private. */
 export const isPrivatePage = (page: string): boolean => PRIVATE_FIELD.test(frontAndBody(page)[0] ?? '')
 
-/** Returns the items of a page; none for one without text. `name` is its title if it has none, and `folder` the name of its folder. */
-export function itemsOfPage(name: string, page: string, folder = ''): readonly PageItem[] {
+function readPage(name: string, page: string, folder: string) {
   const [front = '', body = ''] = frontAndBody(page)
   const all = blocksOf(body.trim())
   const top = all.find(({ heading }) => heading?.level === 1 && heading.text !== '')?.heading?.text
@@ -62,7 +61,44 @@ export function itemsOfPage(name: string, page: string, folder = ''): readonly P
     ITEM_LIMITS.titleMax,
   )
   const parts = withSubsections(sectionsOf(all, TROUBLESHOOTING.test(`${name}\n${title}`))).flatMap(splitProblems)
-  const status = statusOf(front, parts, folder)
+  return { all, parts, status: statusOf(front, parts, folder), title }
+}
+
+/** A section that says how things are today. */
+export interface Topic {
+  readonly heading: string
+  /** The headings above it, the outermost first. */
+  readonly above: readonly string[]
+  /** Its text without the heading, after the warnings that it inherits. */
+  readonly text: string
+}
+
+/** The heading in a decision record below which stands what its title announces. */
+const DECISION = /^decision(?: outcome)?$/i
+
+/** Returns the sections of a page that have text, and are neither outdated nor a story of the past. */
+export function topicsOfPage(name: string, page: string, folder = ''): readonly Topic[] {
+  const { parts, status, title } = readPage(name, page, folder)
+  if (status || CHANGELOG.test(name) || POSTMORTEM.test(title)) return []
+  const open: Section[] = []
+  return contextsOf(parts).flatMap(({ isOutdated, warnings = [pointerTo(title)] }, at) => {
+    const part = parts[at] as Section
+    while (open.length > 0 && depthOf(open.at(-1) as Section) >= depthOf(part)) open.pop()
+    const above = open.map(({ heading }) => heading).filter(Boolean)
+    open.push(part)
+    const text = withoutRule(textOf(part.blocks.slice(depthOf(part) > 0 ? 1 : 0)))
+    if (isOutdated || text === '') return []
+    return {
+      heading: DECISION.test(part.heading) ? title : part.heading || title,
+      above,
+      text: [...warnings, text].join('\n\n'),
+    }
+  })
+}
+
+/** Returns the items of a page; none for one without text. `name` is its title if it has none, and `folder` the name of its folder. */
+export function itemsOfPage(name: string, page: string, folder = ''): readonly PageItem[] {
+  const { all, parts, status, title } = readPage(name, page, folder)
   // An outdated page is only a note. An answer shows a passage of it, so the title says so.
   if (status) return notesOf(title.toLowerCase().includes(status) ? title : `(${status}) ${title}`, all)
   let guideEnd = 0

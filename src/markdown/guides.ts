@@ -1,4 +1,4 @@
-import { type Block, firstChars, ITEM_LIMITS, sha256, textOf } from '../../common/index.ts'
+import { type Block, firstChars, ITEM_LIMITS, sha256, textOf } from '../common/index.ts'
 import { asPitfalls, type Context, pointerTo, PREREQUISITES, prerequisitesOf } from './context.ts'
 import { depthOf, type Section, withoutRule } from './page.ts'
 

@@ -1,0 +1,1 @@
+export { isPrivatePage, itemsOfPage, type PageItem, type Topic, topicsOfPage } from './items.ts'

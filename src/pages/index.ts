@@ -1,0 +1,2 @@
+export { withPageFixes } from './errors.ts'
+export { pageFor } from './goals.ts'
