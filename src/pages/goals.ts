@@ -9,7 +9,8 @@ import { type Page, PageReader } from './read.ts'
 /** Length of a passage: a few short paragraphs. */
 const PASSAGE_CHARS = 600
 /** Paths of pages for those who work on a project. Other pages may be the manual of its product. */
-const FOR_TEAM = /^readme|contributing|agents\.md$|conventions|guidelines|development|\b(?:adrs?|decisions)\//i
+const FOR_TEAM =
+  /^readme|contributing|(?<!docs\/)agents\.md$|conventions|guidelines|development|\b(?:adrs?|decisions)\//i
 
 interface Section extends NamedSection {
   readonly file: string

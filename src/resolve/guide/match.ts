@@ -74,11 +74,13 @@ function ranked(
   // One word, such as `tests` or `docker`, is the subject of several guides, and does not say which one is meant.
   const close = goal.words.filter(isSubject).length === 1 ? KNOWN_MIN : best.found.confidence - TIED
   const isAmbiguous = others.some(({ found, guide }) => found.confidence >= close && !haveSameGoal(guide, best.guide))
-  return [best, ...others].map(({ found, guide }) => {
+  return [best, ...others].map(({ found, guide, unused }) => {
     // A guide that fits less well than a hint is a hint too.
     const confidence = Math.min(found.confidence, best.found.confidence)
     const isMeant = found.level === 'exact' || (!isAmbiguous && haveSameGoal(guide, best.guide))
     const isKnown = confidence >= KNOWN_MIN && isMeant
+    if (isKnown && unused.length > 0)
+      return { ...found, confidence: HINT_MAX, band: 'similar', differs: [...unused, ...found.differs] }
     return { ...found, confidence, band: isKnown ? 'known' : 'similar' }
   })
 }
@@ -191,7 +193,6 @@ function judge(goal: ReadGoal, candidate: GuideCandidate, notes: readonly string
     ...[...rivals].map(([ours, theirs]) => `it is for ${theirs}, not ${ours}`),
     ...[...otherStack].map(([ours, theirs]) => `it is for ${theirs}, this project has ${ours}`),
     ...versions,
-    ...(candidate.also && !isSame && conflicting.size === 0 ? unusedTechnology(guide, asked) : []),
   ]
   const isKnown = misfits.length === 0 && (isSame || (!goal.isComplaint && isOnSubject))
   const confidence = Math.min(1 / (1 + Math.exp(-logit)), isKnown ? 1 : HINT_MAX)
@@ -207,7 +208,7 @@ function judge(goal: ReadGoal, candidate: GuideCandidate, notes: readonly string
       ...(isOnSubject ? [] : otherSubject(goal, guide)),
     ],
   }
-  return { found, logit }
+  return { found, logit, unused: candidate.also && !isSame ? unusedTechnology(guide, asked) : [] }
 }
 
 /**
@@ -224,11 +225,11 @@ function isNamed(goal: ReadGoal, name: readonly Word[], { stack }: GuideWords): 
   )
 }
 
-/** Says so if the title of a guide names technologies, and neither the goal nor the project has any of them. */
-function unusedTechnology({ names: [title = []] }: GuideWords, asked: ReadonlySet<string>): readonly string[] {
+/** Says so if the title of a guide is about technologies that neither the goal nor the project has. */
+function unusedTechnology({ names: [title = []], needs }: GuideWords, asked: ReadonlySet<string>): readonly string[] {
   const named = title.filter((word) => word.tech && isSubject(word))
-  const isUnused = named.length > 0 && !named.some(({ key }) => asked.has(key))
-  return isUnused ? [`it is for ${listed(named)}, which is not in the goal or the stack`] : []
+  const isUnused = named.length > 0 && asked.isDisjointFrom(keysOf(named).union(keysIn([...needs.keys()])))
+  return isUnused ? [`it is for ${listed(named)}, which the goal and the stack lack`] : []
 }
 
 /** Returns the first word of an English name if it sets the task and the goal lacks it: "Restore a backup" for "make a backup". */

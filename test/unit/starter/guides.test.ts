@@ -154,6 +154,12 @@ test('one word that several guides are about finds no certain guide', () => {
   assert.equal(bandFor('dark mode'), 'known')
 })
 
+test('a guide for a technology is known only if the goal or the stack has it', () => {
+  const goal = 'How do I back up the production database?'
+  const bands = [[], ['sqlite'], ['pg']].map((stack) => guideFor({ goal, stack }).guide?.band)
+  assert.deepEqual(bands, ['similar', 'similar', 'known'])
+})
+
 test('a search can be limited to files with a word in their path', (t) => {
   const cwd = mkdtempSync(join(tmpdir(), 'guides-'))
   t.after(() => rmSync(cwd, { recursive: true }))
