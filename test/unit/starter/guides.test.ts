@@ -151,7 +151,7 @@ test('a built-in guide can be read by its id, one step at a time', async () => {
 test('one word that several guides are about finds no certain guide', () => {
   const bandFor = (goal: string): string | undefined => guideFor({ goal, stack: ['node'] }).guide?.band
   for (const goal of ['docker', 'tests', 'login', 'port in use']) assert.equal(bandFor(goal), 'similar', goal)
-  assert.equal(bandFor('dark mode'), 'known')
+  assert.equal(guideFor({ goal: 'dark mode', stack: ['react'] }).guide?.band, 'known')
 })
 
 test('a guide for a technology is known only if the goal or the stack has it', () => {
