@@ -40,6 +40,7 @@ export const HookBody = z.looseObject({
   tool_response: z.unknown().optional().describe('Output of the command, as text or in fields.'),
   error: z.string().optional().describe('The same, from clients that report failures separately.'),
   is_interrupt: z.boolean().optional(),
+  prompt: z.string().optional().describe("The user's prompt; neither stored nor sent."),
 })
 
 export type HookEvent = z.output<typeof HookBody>
@@ -47,6 +48,7 @@ export type HookEvent = z.output<typeof HookBody>
 /** Event of `mcp-swarm run`, which has the exit code and waits for the captured fix. */
 export const RUN = 'Run'
 export const BEFORE = /^(?:PreToolUse|BeforeTool)$/
+export const PROMPT = /^(?:UserPromptSubmit|BeforeAgent|BeforeSubmitPrompt)$/
 export const AFTER = /^(?:PostToolUse|AfterTool)/
 
 const COMMAND_CHARS = 4_000

@@ -138,7 +138,7 @@ export const handlerOf = rememberingWeakly(createHandler)
 
 /** Returns the answer in the agent's own format, without `schema`. */
 function answerTo(event: HookEvent, client: string | undefined, { isDelivered, session, turn }: HookRequest): object {
-  if (senderOf(event)?.ignoresTextAt === event.hook_event_name) return {}
+  if (senderOf(event)?.ignoresTextAt?.includes(event.hook_event_name)) return {}
   const texts = session.take(turn, isDelivered)
   if (texts.length === 0) return {}
   // Cursor expects its own form even from a hook of Claude Code.

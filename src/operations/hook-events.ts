@@ -21,12 +21,14 @@ import {
   type Failure,
   failureSoFar,
   type HookCall,
+  PROMPT,
   RUN,
   type Start,
   startOf,
   watchedOf,
 } from './hook-call.ts'
 import { countedText, type Found, lookUp, unseenFixes, warmUp, withoutBuiltIn } from './hook-fixes.ts'
+import { createPromptHandler } from './hook-prompt.ts'
 import type { Parts } from './parts.ts'
 import { changedFor } from './questions.ts'
 
@@ -62,6 +64,7 @@ export const errorLogger =
 export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Handled> {
   const { askAgain, capture, clock, comparison, ways } = parts
   const logError = errorLogger(parts)
+  const handlePrompt = createPromptHandler(parts)
   const starts = new RecentMap<string, Start>(STARTS_MAX)
   const preloaded = new RecentMap<string | undefined, true>(SESSIONS_MAX)
 
@@ -76,6 +79,7 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
     // `run` has no session, and would wait for the preload even if its command succeeds.
     const isOfRun = name === RUN || (BEFORE.test(name) && event.session_id === undefined)
     if (!isOfRun && !preloaded.get(event.session_id)) startLate(call).catch(logError)
+    if (PROMPT.test(name)) return handlePrompt(call)
     if (event['reads_background'] === true && isTrivial(command ?? '')) return afterReading(call)
     // Some agents run their hooks after every tool. Only commands fail.
     if (command === undefined ? event.tool_name !== undefined : isLooking(command)) return undefined
@@ -103,12 +107,15 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
       say({ text: briefing.text, shows: [briefing.text, ...briefing.items.map(briefed)] })
   }
 
-  /** Warms up the node after the answer, and loads the lockfiles of a session's project. */
+  /** Warms up the node after the answer, and loads the lockfiles and the history of a session's project. */
   const preload = async ({ event, folder, isDelivered }: HookCall): Promise<void> => {
     preloaded.set(event.session_id, true)
     await isDelivered
     warmUp(askAgain)
-    if (folder !== undefined) void environmentOf(folder, '').catch(logError)
+    if (folder === undefined) return
+    void environmentOf(folder, '').catch(logError)
+    // The first search reports a history that cannot be read.
+    void parts.precedents.prepare(folder).catch(() => {})
   }
 
   const beforeCommand = async (call: HookCall, key: string): Promise<void> => {

@@ -12,6 +12,8 @@ const REMEMBERED_MAX = 100
 const OWED_MAX = 20
 /** Most commands whose end is looked for. Each costs a read of the session file, and a rejected one never ends. */
 const UNENDED_MAX = 4
+/** Answers that may carry the text for a prompt: its own, and those around the next command. Then the work has begun. */
+const PROMPT_ANSWERS_MAX = 3
 /** Length of the command that a late text names. */
 const NAMED_CHARS = 100
 
@@ -21,6 +23,8 @@ export interface HookText {
   readonly about?: string | undefined
   /** Keys for `hasSeen`, such as the ids of the fixes in the text. */
   readonly shows?: readonly string[]
+  /** The text helps with the last prompt, and is dropped soon after it. */
+  readonly isForPrompt?: true
   /** A fix to save if the user agrees. */
   readonly draft?: string | undefined
 }
@@ -57,6 +61,8 @@ export class HookSession {
   /** The turn in which each command last passed. */
   readonly #passed = new RecentMap<string, number>(REMEMBERED_MAX)
   #owed: readonly Owed[] = []
+  /** The turn of the last prompt, and the answers since. */
+  #prompt = { turn: 0, answers: 0 }
 
   /** Returns whether a text with this key was delivered, or will be. */
   hasSeen(key: string): boolean {
@@ -72,6 +78,13 @@ export class HookSession {
   owe({ text, ...rest }: HookText, turn: number): void {
     if (!text || this.#owed.some((one) => one.text === text)) return
     this.#owed = [...this.#owed, { ...rest, text, turn, isOnItsWay: false }].slice(-OWED_MAX)
+    this.#dropOutdated()
+  }
+
+  /** Notes a new prompt, which outdates the text for the one before. */
+  prompted(turn: number): void {
+    this.#prompt = { turn, answers: 0 }
+    this.#dropOutdated()
   }
 
   /** Closes the errors of a command that has passed, and returns them. */
@@ -84,7 +97,8 @@ export class HookSession {
 
   /** Returns the texts for the answer to a request. They are owed again unless `isDelivered` resolves to true. */
   take(turn: number, isDelivered: Promise<boolean>): readonly HookText[] {
-    this.#owed = this.#owed.filter((one) => !this.#isOutdated(one))
+    this.#dropOutdated()
+    this.#prompt.answers += 1
     const taken = this.#owed.filter(({ isOnItsWay }) => !isOnItsWay)
     for (const one of taken) one.isOnItsWay = true
     void isDelivered.then((hasArrived) => {
@@ -99,7 +113,12 @@ export class HookSession {
     }))
   }
 
-  #isOutdated({ about, turn }: Owed): boolean {
+  #dropOutdated(): void {
+    this.#owed = this.#owed.filter((one) => !this.#isOutdated(one))
+  }
+
+  #isOutdated({ about, isForPrompt, turn }: Owed): boolean {
+    if (isForPrompt) return turn !== this.#prompt.turn || this.#prompt.answers >= PROMPT_ANSWERS_MAX
     return this.#passed.entries().some(([command, passedIn]) => passedIn > turn && runs(command, about))
   }
 }

@@ -12,6 +12,7 @@ export {
 } from './agent.ts'
 export { brief, isTeamNote } from './brief.ts'
 export type { Guide } from './layout.ts'
+export { hintForPrompt } from './prompt.ts'
 export {
   answerForTerminal,
   copiesText,

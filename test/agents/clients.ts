@@ -25,7 +25,7 @@ export interface RealClient {
   readonly args: readonly string[]
 }
 
-const TASK = 'npm test fails, repair it'
+export const TASK = 'npm test fails, repair it'
 
 /** `model`: the address of the scripted model; `project`: the folder the client works in. */
 export const realClients = (model: string, project: string): Readonly<Record<string, RealClient>> => ({

@@ -2,19 +2,21 @@
  * Lets real coding agents repair a broken project after `mcp-swarm connect`, against the scripted model of
  * ../shared/agents. Every agent has a home of its own and a network that is the loopback interface alone.
  *
- *   node test/agents/try.ts [AGENT...] [--hook] [--cold] [--scope project] [--keep]
+ *   node test/agents/try.ts [AGENT...] [--hook] [--cold] [--task] [--scope project] [--keep]
  *
  * --hook: the agent does not ask, the fix has to reach it by the hook. --cold: no node runs when the agent starts.
+ * --task: the prompt also asks for a feature, whose precedent has to reach the model.
  * Needs `unshare`, `ip`, and the agents on the PATH; those that are not there are left out. Exit code 0: all repaired it.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
-import { CLIENT_MS_MAX, MODEL_PORT, modelFolder, type RealClient, realClients } from './clients.ts'
+import { commitEndpoints } from '../support/shop-history.ts'
+import { CLIENT_MS_MAX, MODEL_PORT, modelFolder, type RealClient, realClients, TASK } from './clients.ts'
 import { offline } from './offline.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -24,6 +26,7 @@ const { positionals, values: flags } = parseArgs({
   options: {
     hook: { type: 'boolean', default: false },
     cold: { type: 'boolean', default: false },
+    task: { type: 'boolean', default: false },
     scope: { type: 'string', default: 'user' },
     keep: { type: 'boolean', default: false },
   },
@@ -52,6 +55,7 @@ async function tryAgent(agent: string, folder: string, mock: string): Promise<Re
   const client = realClients(`http://127.0.0.1:${MODEL_PORT}`, project)[agent] as RealClient
   mkdirSync(home)
   cpSync(join(mock, 'project'), project, { recursive: true })
+  if (flags.task) commitEndpoints(project)
   // No key, token or setting of this machine reaches the agent.
   const env = { HOME: home, PATH: process.env['PATH'], TERM: 'xterm', NO_COLOR: '1' }
   const swarm = (...args: string[]): string => {
@@ -97,11 +101,16 @@ async function tryAgent(agent: string, folder: string, mock: string): Promise<Re
     if (flags.cold) swarm('stop')
 
     const began = performance.now()
-    const child = spawn(client.program, client.args, {
-      ...run,
-      stdio: ['ignore', 'pipe', 'pipe'],
-      timeout: CLIENT_MS_MAX,
-    })
+    const prompt = flags.task ? `${TASK}. Then add an endpoint for invoices.` : TASK
+    const child = spawn(
+      client.program,
+      client.args.map((one) => (one === TASK ? prompt : one)),
+      {
+        ...run,
+        stdio: ['ignore', 'pipe', 'pipe'],
+        timeout: CLIENT_MS_MAX,
+      },
+    )
     let shown = ''
     child.stdout.on('data', (data: Buffer) => (shown += data.toString()))
     child.stderr.on('data', (data: Buffer) => (shown += data.toString()))
@@ -121,6 +130,12 @@ async function tryAgent(agent: string, folder: string, mock: string): Promise<Re
       isUntouched[at] ? textOf(file) !== before[at] : (textOf(file)?.includes('mcp-swarm') ?? false),
     )
     const isRepaired = lines.some(({ next }) => next.startsWith('says: SCRIPT DONE') && /passe[sd]/.test(next))
+    const hasPrecedent = (name: string): boolean =>
+      readFileSync(join(folder, 'requests', name), 'utf8').includes('routes/invoices.js')
+    const requests = flags.task ? readdirSync(join(folder, 'requests')).sort() : []
+    const told = requests.findIndex(hasPrecedent)
+    if (flags.task && told < 0) throw new Error(`the model of ${agent} did not get the precedent`)
+    if (flags.task) console.log(`${agent}: the precedent came with request ${told + 1} of ${requests.length}`)
     if (!isRepaired)
       console.log(`${agent}:\n${lines.map(({ next }) => `  → ${next}`).join('\n')}\n${shown.slice(-2_000)}`)
     return { agent, seconds, lines, isRepaired, isReported, left }

@@ -36,16 +36,17 @@ test('the hook does not use a snap of curl', async (t) => {
   assert.doesNotMatch(readFileSync(join(home.dir, '.cline/hooks/PostToolUse'), 'utf8'), /curl/)
 })
 
-/** Records trust in the hook after commands, as Codex 0.177 does. */
-function trustHooks(folder: string, timeout = 15): void {
+/** Records trust in the hook for an event, as Codex 0.177 does. */
+function trustHook(folder: string, event: string, timeout = 15): void {
   const file = join(folder, 'hooks.json')
   const command = /"command": (".*")/.exec(readFileSync(file, 'utf8'))?.[1]
   const hook = `{"async":false,"command":${command},"timeout":${timeout},"type":"command"}`
-  const hash = sha256(`{"event_name":"post_tool_use","hooks":[${hook}],"matcher":"Bash"}`)
-  appendFileSync(
-    join(folder, 'config.toml'),
-    `[hooks.state."${file}:post_tool_use:0:0"]\ntrusted_hash = "sha256:${hash}"\n`,
-  )
+  const hash = sha256(`{"event_name":"${event}","hooks":[${hook}]${event === 'post_tool_use' ? ',"matcher":"Bash"' : ''}}`)
+  appendFileSync(join(folder, 'config.toml'), `[hooks.state."${file}:${event}:0:0"]\ntrusted_hash = "sha256:${hash}"\n`)
+}
+
+function trustHooks(folder: string, timeout?: number): void {
+  for (const event of ['post_tool_use', 'user_prompt_submit']) trustHook(folder, event, timeout)
 }
 
 test('doctor warns until Codex trusts the hooks', async (t) => {
@@ -53,7 +54,9 @@ test('doctor warns until Codex trusts the hooks', async (t) => {
   const options = { env: { HOME: home.dir } }
   await home.cli(['connect', 'codex', '--no-test'], options)
   assert.match((await home.cli(['doctor'], options)).stdout, /! Codex +connected, but its hooks are not trusted/)
-  trustHooks(join(home.dir, '.codex'))
+  trustHook(join(home.dir, '.codex'), 'post_tool_use')
+  assert.match((await home.cli(['doctor'], options)).stdout, /! Codex +connected, but its hooks are not trusted/)
+  trustHook(join(home.dir, '.codex'), 'user_prompt_submit')
   assert.match((await home.cli(['doctor'], options)).stdout, /✓ Codex +connected, with hooks/)
 
   const hooks = join(home.dir, '.codex/hooks.json')

@@ -62,7 +62,7 @@ function hooks(scope: Scope, place: Place, hook: HookCommand): readonly EntryTar
   const own = commandHook(hook())
   const afterReading = { matcher: 'Read', hooks: [{ ...own, if: 'Read(//**/tasks/*.output)' }] }
   return [
-    ...hooksAt(file, ['PreToolUse', 'PostToolUse', 'PostToolUseFailure'], 'Bash', own),
+    ...hooksAt(file, ['PreToolUse', 'PostToolUse', 'PostToolUseFailure', 'UserPromptSubmit'], 'Bash', own),
     { file, format: 'json', path: ['hooks', 'PostToolUse'], entry: afterReading, position: 1 },
   ]
 }

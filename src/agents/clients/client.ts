@@ -72,7 +72,7 @@ interface Settings {
   entry(scope: Scope, place: Place, server: Server): EntryTarget | undefined
   /** Returns more files of the user that need the same entry. */
   otherFiles?(place: Place): readonly string[]
-  /** Returns the hooks for commands and for the start of a session. */
+  /** Returns the hooks for commands, for the start of a session and for the user's prompt. */
   hooks?(scope: Scope, place: Place, hook: HookCommand): readonly HookTarget[]
   /** Message about a step that the user must take before the client runs new hooks. */
   readonly afterHooks?: string
@@ -111,8 +111,8 @@ interface PrivateFiles {
 interface HookForms {
   /** Returns true for an event that only this client sends. The next two members apply to such events. */
   isSender?(event: Fields): boolean
-  /** Name of the event whose answer cannot carry a text. */
-  readonly ignoresTextAt?: string
+  /** Names of the events whose answer cannot carry a text. */
+  readonly ignoresTextAt?: readonly string[]
   /** True if only its transcript has the exit code and the folder of a command. */
   readonly endsInTranscript?: true
   /** Returns events with the fields of Claude Code for an event of an entirely different form. */

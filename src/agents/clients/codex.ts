@@ -36,7 +36,12 @@ export const codex: Client = {
     entry: plainEntry(server),
   }),
   hooks: (scope, place, hook) =>
-    hooksAt(fileOf(HOME, scope, place, 'hooks.json'), ['PreToolUse', 'PostToolUse'], 'Bash', commandHook(hook())),
+    hooksAt(
+      fileOf(HOME, scope, place, 'hooks.json'),
+      ['PreToolUse', 'PostToolUse', 'UserPromptSubmit'],
+      'Bash',
+      commandHook(hook()),
+    ),
   afterHooks: 'Codex skips new hooks until you trust them: start `codex`, and confirm when it asks.',
   // `connect` may have had another CODEX_HOME.
   skipsHooks: (place, written) =>
@@ -83,14 +88,16 @@ function fallbacks(file: string, place: Place, isOfUser: boolean): readonly stri
   return FALLBACK.test(readText(join(HOME.of(place), 'config.toml'))) ? [join(folder, 'CLAUDE.md')] : []
 }
 
+/** The hooks whose trust is checked, each with its name in Codex's hash. */
+const TRUSTED_EVENTS = { PostToolUse: 'post_tool_use', UserPromptSubmit: 'user_prompt_submit' }
+
 /**
- * Returns whether Codex trusts our hook after commands in one of these files. It records a hash of each hook, as JSON with
+ * Returns whether Codex trusts our hook for an event in one of these files. It records a hash of each hook, as JSON with
  * sorted keys, so its trust ends when `connect` changes the command.
  */
-function isTrusted(files: readonly string[]): boolean {
-  const texts = files.map(readText)
+function isTrustedAt(texts: readonly string[], event: string, name: string): boolean {
   return texts
-    .flatMap((text) => objectsIn(objectsIn(readJson(text), 'hooks')[0], 'PostToolUse'))
+    .flatMap((text) => objectsIn(objectsIn(readJson(text), 'hooks')[0], event))
     .flatMap((group) => objectsIn(group, 'hooks').map((hook) => ({ hook, matcher: group['matcher'] })))
     .filter(({ hook }) => HOOK.test(String(hook['command'])))
     .some(({ hook, matcher }) => {
@@ -98,9 +105,14 @@ function isTrusted(files: readonly string[]): boolean {
       const timeout = Math.max(1, Number(hook['timeout'] ?? 600))
       const hashed = { async: false, ...hook, timeout, commandWindows: undefined }
       const sorted = Object.fromEntries(Object.entries(hashed).sort(([a], [b]) => (a < b ? -1 : 1)))
-      const hash = sha256(JSON.stringify({ event_name: 'post_tool_use', hooks: [sorted], matcher }))
+      const hash = sha256(JSON.stringify({ event_name: name, hooks: [sorted], matcher }))
       return texts.some((text) => text.includes(hash))
     })
+}
+
+function isTrusted(files: readonly string[]): boolean {
+  const texts = files.map(readText)
+  return Object.entries(TRUSTED_EVENTS).every(([event, name]) => isTrustedAt(texts, event, name))
 }
 
 const objectsIn = (parent: unknown, key: string): readonly Fields[] =>

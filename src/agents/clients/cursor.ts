@@ -29,7 +29,7 @@ export const cursor: Client = {
   settingsFolders: /(?:\.config|\.local\/share)\/cursor|cursor\/user/,
   variables: /CURSOR_.*/,
   isSender: (event) => isOfCursor(event),
-  ignoresTextAt: 'PreToolUse',
+  ignoresTextAt: ['PreToolUse', 'BeforeSubmitPrompt', 'UserPromptSubmit'],
   hookFields,
   hookAnswer: (text) => ({ additional_context: text }),
 }

@@ -47,10 +47,10 @@ export const geminiLike = (
 })
 
 export const gemini: Client = {
-  ...geminiLike('gemini', 'Gemini CLI', HOME, 'GEMINI.md', ['BeforeTool', 'AfterTool']),
+  ...geminiLike('gemini', 'Gemini CLI', HOME, 'GEMINI.md', ['BeforeTool', 'AfterTool', 'BeforeAgent']),
   variables: /GEMINI_.*/,
   isSender: (event) => event['hook_event_name'] === 'BeforeTool',
-  ignoresTextAt: 'BeforeTool',
+  ignoresTextAt: ['BeforeTool'],
   output: {
     block: /<hook_context>(?:(?!<hook_context>)[\s\S])*?<\/hook_context>/g,
     lines: [

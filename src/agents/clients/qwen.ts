@@ -6,6 +6,11 @@ const HOME = dotFolder('.qwen', 'QWEN_HOME')
 
 /** Qwen Code is a fork of Gemini CLI, and wraps the output of a command in the same way. */
 export const qwen: Client = {
-  ...geminiLike('qwen', 'Qwen Code', HOME, 'QWEN.md', ['PreToolUse', 'PostToolUse', 'PostToolUseFailure']),
+  ...geminiLike('qwen', 'Qwen Code', HOME, 'QWEN.md', [
+    'PreToolUse',
+    'PostToolUse',
+    'PostToolUseFailure',
+    'UserPromptSubmit',
+  ]),
   output: { unfinished: [/Background shell started/] },
 }

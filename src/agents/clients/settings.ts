@@ -28,7 +28,7 @@ export const json = (file: string, path: readonly string[], entry: EntryTarget['
   entry,
 })
 
-/** Returns hooks for `events` of the tool `matcher`, and for the start of a session. */
+/** Returns hooks for `events` and for the start of a session. Those of tools are only for the tool `matcher`. */
 export const hooksAt = (
   file: string,
   events: readonly string[],
@@ -39,7 +39,7 @@ export const hooksAt = (
     file,
     format: 'json',
     path: ['hooks', event],
-    entry: { ...(event === 'SessionStart' ? {} : { matcher }), hooks: [hook] },
+    entry: { ...(event.includes('Tool') ? { matcher } : {}), hooks: [hook] },
   }))
 
 /** Returns the folder `name` in the home directory, unless `variable` names another. */

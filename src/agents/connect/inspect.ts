@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { basename, dirname } from 'node:path'
 import { readText } from '../../common/files/index.ts'
 import { asSwarmError, HOOK_MEDIA_TYPE, orUndefined, shellWord } from '../../common/index.ts'
-import type { Client, Place, Scope } from '../clients/index.ts'
+import type { Client, HookTarget, Place, Scope } from '../clients/index.ts'
 import { entryTarget, hookTargets } from './clients.ts'
 import { entryIn, hasFormatOf, hasHook, serverOf } from './entry.ts'
 import { textOf } from './files.ts'
@@ -37,7 +37,8 @@ export interface Available {
 /** Inspects a client's user-level settings, and the files in `written`, which `connect` wrote for it. */
 export function inspect(client: Client, place: Place, written: readonly string[], available: Available): Inspection {
   const target = entryTarget(client, 'user', place)
-  const userFiles = [target, ...hookTargets(client, 'user', place)].flatMap((one) => one?.file ?? [])
+  const hooks = hookTargets(client, 'user', place)
+  const userFiles = [target, ...hooks].flatMap((one) => one?.file ?? [])
   const ofUser = new Set([...userFiles, ...(client.otherFiles?.(place) ?? [])])
   const isOfUser = (file: string): boolean =>
     ofUser.has(file) || dirname(file) === dirname(client.instructions('user', place) ?? '')
@@ -55,7 +56,7 @@ export function inspect(client: Client, place: Place, written: readonly string[]
     try {
       const text = textOf(file) ?? ''
       const entry = target && hasFormatOf(target, file) ? entryIn(text, { ...target, file }) : undefined
-      const why = whyBroken(file, text, serverOf(entry).command, available)
+      const why = whyBroken(file, text, serverOf(entry).command, available) ?? whyIncomplete(file, text, hooks)
       hasServer ||= entry !== undefined
       isHooked ||= hasHook(text)
       if (userFiles.includes(file) && entry === undefined && (file === target?.file || !hasHook(text)))
@@ -97,6 +98,17 @@ function whyBroken(file: string, text: string, command: string | undefined, avai
   if (isForOtherSocket(text, available.sockets)) return `the hooks in ${file} call a node that does not run`
   const lacksVariables = text.includes('--unix-socket') && !text.includes(HOOK_MEDIA_TYPE)
   return lacksVariables ? `the hooks in ${file} do not remove the secrets in the agent's variables` : undefined
+}
+
+/** Returns which events lack our hook in a file that has some. A project's file has the name and form of the user's. */
+function whyIncomplete(file: string, text: string, hooks: readonly HookTarget[]): string | undefined {
+  if (!hasHook(text)) return undefined
+  const missing = hooks
+    .filter((one) => 'path' in one)
+    .filter((one) => basename(one.file) === basename(file))
+    .filter((one) => !hasHook(JSON.stringify(entryIn(text, { ...one, file }) ?? [])))
+    .map(({ path }) => path.at(-1))
+  return missing.length > 0 ? `${file} has no hook for ${[...new Set(missing)].join(', ')}` : undefined
 }
 
 /** Returns whether the hooks call none of these sockets. The command appears verbatim in a script, and escaped in JSON. */

@@ -11,11 +11,13 @@ const BLOCK =
 
 const WITH_TOOLS = `When a command, build or test fails, first call the tool \`resolve_error\` of the MCP server \`mcp-swarm\` with its output:
 a colleague may have fixed it already. Say with \`report_outcome\` whether the fix worked. When you fixed an error that it
-did not know, keep the fix with \`share_knowledge\`.`
+did not know, keep the fix with \`share_knowledge\`. Before you build a feature, call \`guide_feature\` with the goal: it
+shows how this team did it before.`
 
 const WITH_COMMANDS = `When a command, build or test fails, first run \`mcp-swarm resolve < OUTPUT\`, or run the command as \`mcp-swarm run -- COMMAND\`:
 a colleague may have fixed it already. When you fixed an error that it did not know, keep the fix:
-\`mcp-swarm share --error "..." --action "..."\`.`
+\`mcp-swarm share --error "..." --action "..."\`. Before you build a feature, run \`mcp-swarm guide "GOAL"\`: it shows how
+this team did it before.`
 
 /** Adds the instructions. `hasTools` is true if the agent has the MCP server. */
 export function withBlock(text: string, hasTools: boolean): string {

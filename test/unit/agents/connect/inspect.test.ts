@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
@@ -46,6 +46,16 @@ test('a moved program and another node are found in the settings of every agent'
       assert.match(faults({ socket: '/run/other.sock' }), /call a node that does not run/, which)
       if (settings) assert.equal(faults({ program: '/new' }), `${settings} starts ${PROGRAM}, which does not exist`)
     }
+})
+
+test('hooks without the one for the prompt are named', (t) => {
+  const claude = AGENTS.find(({ id }) => id === 'claude') as Client
+  for (const scope of ['user', 'project'] as const) {
+    const { faults, place } = connected(t, claude, scope)
+    const file = join(scope === 'user' ? place.home : place.project, '.claude/settings.json')
+    writeFileSync(file, readFileSync(file, 'utf8').replace('UserPromptSubmit', 'Stop'))
+    assert.equal(faults(), `${file} has no hook for UserPromptSubmit`)
+  }
 })
 
 test('settings that an agent has emptied or damaged are named, and a deleted project is no fault', (t) => {
