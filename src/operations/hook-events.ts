@@ -64,7 +64,7 @@ export const errorLogger =
 export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Handled> {
   const { askAgain, capture, clock, comparison, ways } = parts
   const logError = errorLogger(parts)
-  const handlePrompt = createPromptHandler(parts)
+  const prompts = createPromptHandler(parts)
   const starts = new RecentMap<string, Start>(STARTS_MAX)
   const preloaded = new RecentMap<string | undefined, true>(SESSIONS_MAX)
 
@@ -79,7 +79,7 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
     // `run` has no session, and would wait for the preload even if its command succeeds.
     const isOfRun = name === RUN || (BEFORE.test(name) && event.session_id === undefined)
     if (!isOfRun && !preloaded.get(event.session_id)) startLate(call).catch(logError)
-    if (PROMPT.test(name)) return handlePrompt(call)
+    if (PROMPT.test(name)) return prompts.handle(call)
     if (event['reads_background'] === true && isTrivial(command ?? '')) return afterReading(call)
     // Some agents run their hooks after every tool. Only commands fail.
     if (command === undefined ? event.tool_name !== undefined : isLooking(command)) return undefined
@@ -114,8 +114,7 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
     warmUp(askAgain)
     if (folder === undefined) return
     void environmentOf(folder, '').catch(logError)
-    // The first search reports a history that cannot be read.
-    void parts.precedents.prepare(folder).catch(() => {})
+    prompts.prepare(folder)
   }
 
   const beforeCommand = async (call: HookCall, key: string): Promise<void> => {

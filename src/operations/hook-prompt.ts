@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { projectHere } from '../common/files/index.ts'
+import { TEST_AGENT } from '../common/index.ts'
 import type { Answer, Ask, GuideAnswer } from '../engine/index.ts'
 import { hintForPrompt } from '../render/index.ts'
 import { withPage } from './guide-page.ts'
@@ -17,40 +18,38 @@ const PRECEDENT_MS_MAX = 120
 /** Time after which the prompt goes on without a text. Milliseconds. */
 const PROMPT_MS_MAX = 200
 
-/** For each kind of question: the setting with which the node sends it to an endpoint, and its empty answer. */
-const ENDPOINTS: Readonly<Record<string, { readonly setting: string; readonly nothing: object }>> = {
-  guide: {
-    setting: 'adviser.url',
-    nothing: { match: 'none', guide: null, others: [], receipt: null } satisfies GuideAnswer,
-  },
-  resolve: { setting: 'embeddings.url', nothing: { fixes: [] } satisfies Partial<Answer> },
+const NO_GUIDE: GuideAnswer = { match: 'none', guide: null, others: [], receipt: null }
+const NO_FIXES: Pick<Answer, 'fixes'> = { fixes: [] }
+
+export interface PromptHandler {
+  /** Resolves when the answer may be sent. */
+  handle(call: HookCall): Promise<void>
+  /** Reads a folder's history and pages, and the guides, before a prompt needs them. */
+  prepare(folder: string): void
 }
 
-/** Returns a function that leaves out the questions which would reach an endpoint. */
-const withoutEndpoints =
-  ({ askAgain, settings }: Parts): Ask =>
-  (kind, input) => {
-    const endpoint = ENDPOINTS[kind]
-    const isSent = settings.some(({ key, value }) => key === endpoint?.setting && value)
-    return isSent ? Promise.resolve(endpoint?.nothing as never) : askAgain(kind, input)
-  }
+export function createPromptHandler(parts: Parts): PromptHandler {
+  const { askAgain, log, precedents, settings } = parts
+  const failed = (): undefined => void log('warn', 'guides, pages or commits for a prompt cannot be read')
+  // The node sends a goal without a guide to its adviser, and a search for notes to its embedding endpoint.
+  const isSet = (name: string): boolean => settings.some(({ key, value }) => key === name && value)
+  const forPages = isSet('embeddings.url') ? { ...parts, askAgain: (async () => NO_FIXES) as Ask } : parts
 
-/** Returns the handler of prompts. It resolves when the answer may be sent. */
-export function createPromptHandler(all: Parts): (call: HookCall) => Promise<void> {
-  const parts = { ...all, askAgain: withoutEndpoints(all) }
-  const failed = (): undefined => void parts.log('warn', 'the task of a prompt could not be looked up')
+  /** Most of the time for a goal goes to the built-in guides, which a prompt never gets. */
+  const mayAskForGuide = async (): Promise<boolean> =>
+    !isSet('adviser.url') && (await askAgain('list', { kind: 'guide', limit: 1 })).items.length > 0
 
-  const askTeam = async (goal: string, folder: string): Promise<GuideAnswer> => {
+  const askTeam = async (goal: string, folder: string, agent = 'hook'): Promise<GuideAnswer> => {
     const project = await projectHere(folder)
-    const input = { goal, folder, project, env: { os: process.platform }, isLocal: true, via: 'api', agent: 'hook' }
-    return withPage(parts, input, await parts.askAgain('guide', input))
+    const input = { goal, folder, project, env: { os: process.platform }, isLocal: true, via: 'api', agent }
+    return withPage(forPages, input, (await mayAskForGuide()) ? await askAgain('guide', input) : NO_GUIDE)
   }
 
   const answer = async ({ say, session }: HookCall, goal: string, folder: string): Promise<void> => {
     const tell = (hint: ReturnType<typeof hintForPrompt>): void => {
       if (hint && !session.hasSeen(hint.key)) say({ text: hint.text, shows: [hint.key], isForPrompt: true })
     }
-    const searched = parts.precedents.here(folder, goal).catch(failed)
+    const searched = precedents.here(folder, goal).catch(failed)
     const [ofTeam, precedent] = await Promise.all([
       askTeam(goal, folder).catch(failed),
       Promise.race([searched, sleep(PRECEDENT_MS_MAX, undefined)]),
@@ -60,7 +59,7 @@ export function createPromptHandler(all: Parts): (call: HookCall) => Promise<voi
     else searched.then((late) => tell(hintForPrompt({ precedent: late }))).catch(failed)
   }
 
-  return async (call) => {
+  const handle = async (call: HookCall): Promise<void> => {
     const { event, folder, session, turn } = call
     // Qwen Code also sends this event with the results of tools.
     if (folder === undefined || !event.prompt) return
@@ -68,4 +67,9 @@ export function createPromptHandler(all: Parts): (call: HookCall) => Promise<voi
     const goal = taskIn(event.prompt)
     if (goal !== undefined) await Promise.race([answer(call, goal, folder).catch(failed), sleep(PROMPT_MS_MAX)])
   }
+
+  const prepare = (folder: string): void =>
+    void Promise.all([precedents.prepare(folder), askTeam('add a warm-up', folder, TEST_AGENT)]).catch(failed)
+
+  return { handle, prepare }
 }

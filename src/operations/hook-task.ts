@@ -12,8 +12,7 @@ const TASK_WORDS_MIN = 3
 /** A command for the agent's program: `/review`, `!ls`. */
 const COMMAND = /^\s*(?:\/[\w:-]+(?:\s|$)|!)/
 /** Code, and the tagged blocks that the agent's program adds. */
-const NOT_TYPED =
-  /```[\s\S]*?(?:```|$(?![\s\S]))|^<([\w:-]+)[^>\n]*>[\s\S]*?(?:<\/\1>|$(?![\s\S]))/gm
+const NOT_TYPED = /```[\s\S]*?(?:```|$(?![\s\S]))|^<([\w:-]+)[^>\n]*>[\s\S]*?(?:<\/\1>|$(?![\s\S]))/gm
 const QUOTED = /^(?:>| {4}|\t)/
 const SENTENCE_END = /(?<=[.!?])\s+/
 

@@ -41,8 +41,13 @@ function trustHook(folder: string, event: string, timeout = 15): void {
   const file = join(folder, 'hooks.json')
   const command = /"command": (".*")/.exec(readFileSync(file, 'utf8'))?.[1]
   const hook = `{"async":false,"command":${command},"timeout":${timeout},"type":"command"}`
-  const hash = sha256(`{"event_name":"${event}","hooks":[${hook}]${event === 'post_tool_use' ? ',"matcher":"Bash"' : ''}}`)
-  appendFileSync(join(folder, 'config.toml'), `[hooks.state."${file}:${event}:0:0"]\ntrusted_hash = "sha256:${hash}"\n`)
+  const hash = sha256(
+    `{"event_name":"${event}","hooks":[${hook}]${event === 'post_tool_use' ? ',"matcher":"Bash"' : ''}}`,
+  )
+  appendFileSync(
+    join(folder, 'config.toml'),
+    `[hooks.state."${file}:${event}:0:0"]\ntrusted_hash = "sha256:${hash}"\n`,
+  )
 }
 
 function trustHooks(folder: string, timeout?: number): void {
