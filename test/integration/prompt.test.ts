@@ -27,7 +27,7 @@ test("a task gets the team's precedent or guide once, and the node keeps nothing
   await home.start('a')
   const prompt = promptIn(home, cwd)
   const guide = { steps: [{ do: 'Create the key in the vault' }] }
-  const title = 'Rotate and replace the signing key of webhooks'
+  const title = 'Replace the signing key of webhooks'
   await home.ask('/v1/items', { body: { kind: 'guide', title, guide } })
 
   await until('the precedent is shown', async () => (await prompt(ENDPOINT)).includes(`routes/${PRIVATE}.js`))
