@@ -45,11 +45,17 @@ function precedentHint({ precedent }: Found): Hint | undefined {
   return text === undefined || files.length === 0 ? undefined : { key, text }
 }
 
-/** Shows the passage whole or not at all, because a part of a command would do something else. */
+/** Quotes only the checkout, and a passage whole or not at all: a part of a command would do something else. */
 function pageHint({ page }: Found): Hint | undefined {
-  if (!page || !('fits' in page && page.fits === true)) return undefined
-  const head = 'mcp-swarm: a page is about this task (more: guide_feature).'
-  const textWith = (passage?: string): string => joinLines(head, framed('a page', joinLines(titleOf(page), passage)))
-  const whole = textWith(page.passage)
-  return { key: `page ${page.title}`, text: fits(whole) ? whole : textWith() }
+  if (!page?.fits || page.suspicious?.length) return undefined
+  const { destructive = [], id, passage } = page
+  const textWith = (quote?: string): string =>
+    joinLines(
+      id
+        ? `mcp-swarm: the team has a page about this task. To read it, call resolve_error with ${id}.`
+        : 'mcp-swarm: this repository has a page about this task.',
+      framed(id ? 'the team' : "the repository's pages", joinLines(titleOf(page), quote)),
+    )
+  const isQuoted = !id && destructive.length === 0 && fits(textWith(passage))
+  return { key: `page ${page.title}`, text: textWith(isQuoted ? passage : undefined) }
 }

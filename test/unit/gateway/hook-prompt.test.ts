@@ -56,6 +56,15 @@ test('a long precedent loses its last files, and a weak one is not shown', () =>
   assert.equal(hintForPrompt({ precedent: { ...PRECEDENT, strong: false } }), undefined)
 })
 
+test('a page is quoted only if it fits the task and the budget, and deletes nothing', () => {
+  const page = { title: 'CONTRIBUTING.md, "Database"', passage: 'Run `make migrate`.', fits: true }
+  const textOf = (more: object): string | undefined => hintForPrompt({ page: { ...page, ...more } })?.text
+  assert.match(textOf({}) ?? '', /CONTRIBUTING.*make migrate/s)
+  assert.equal(textOf({ fits: false }), undefined)
+  for (const more of [{ destructive: ['make migrate'] }, { passage: page.passage.repeat(40) }, { id: 'k_1' }])
+    assert.match(textOf(more) ?? '', /"Database"\n⟦end of data⟧$/)
+})
+
 /** Returns a session whose first prompt was answered while the index was being built. */
 async function beforeIndex(t: TestContext) {
   const { promise, resolve } = Promise.withResolvers<typeof PRECEDENT>()
