@@ -8,7 +8,7 @@ const nodesOf = (seed: number): number => 2 + (seed % 4)
 test('replication loses no acknowledged write, brings no deleted item back, and shows every conflict', () => {
   let forgotten = 0
   let conflicts = 0
-  for (let seed = effort(24, 16); seed <= 25; seed++) {
+  for (let seed = effort(20, 16); seed <= effort(21, 25); seed++) {
     const verdict = simulateKnowledge({ seed, nodes: nodesOf(seed) })
     assert.ok((verdict.writes['edit'] ?? 0) > 0, `seed ${seed} changed nothing`)
     forgotten += verdict.forgotten

@@ -144,13 +144,13 @@ test('a new fix is compared with the known one, whatever other projects have', (
   assert.equal(world.share('a', { error: ERROR, action: 'another' }).near?.[0]?.id, known.id)
 })
 
-test('publishing moves an item from one project to another, and leaves one for all as it is', () => {
+test('publishing moves an item from one project to another, and narrows one for all', () => {
   const world = simulate({ seed: 6, nodes: 2 })
   const { id } = world.run(20).share('a', { error: ERROR, action: 'only here', visibility: 'project', project: HERE })
   const open = world.share('a', { error: 'TypeError: x is not a function', action: 'everywhere' })
   const isMoved = (item: typeof id): boolean =>
     !world.run(20).wait('b', 'widen', { id: item, visibility: 'project', project: THERE }).duplicate
-  assert.deepEqual([isMoved(id), isMoved(id), isMoved(open.id)], [true, false, false])
+  assert.deepEqual([isMoved(id), isMoved(id), isMoved(open.id)], [true, false, true])
   assert.equal(world.run(20).resolve('a', ERROR, THERE).fixes[0]?.id, id)
   assert.deepEqual(world.resolve('a', ERROR, HERE).fixes, [])
 })
