@@ -18,8 +18,8 @@ const entriesOf = (folder: string): readonly Dirent[] =>
 const pathOf = ({ name, parentPath }: Dirent): string => join(parentPath, name)
 
 /**
- * Returns the root of the checkout that has a folder, and its pages: those of the folder and above it first, then those
- * in their `docs/`. Links are left out, because they may lead to any file of the machine.
+ * Returns the root of the checkout that has a folder, and its pages: those of the folder and above it, and those in
+ * their `docs/`, the likeliest to answer first. Links are left out, because they may lead to any file of the machine.
  */
 export function pagesAround(folder: string): { readonly root: string; readonly files: readonly string[] } {
   const above = upFrom(folder)
@@ -36,6 +36,7 @@ export function pagesAround(folder: string): { readonly root: string; readonly f
       if (entry.isFile() && MARKDOWN.test(entry.name)) files.push(entry)
     }
   }
-  const wellKnownFirst = files.toSorted((a, b) => Number(PAGE.test(b.name)) - Number(PAGE.test(a.name)))
+  const rankOf = ({ name }: Dirent): number => Number(PAGE.test(name)) + Number(/^troubleshooting/i.test(name))
+  const wellKnownFirst = files.toSorted((a, b) => rankOf(b) - rankOf(a))
   return { root, files: [...new Set(wellKnownFirst.map(pathOf))].slice(0, PAGES_MAX) }
 }

@@ -1,6 +1,6 @@
 import { lstatSync } from 'node:fs'
 import { basename, dirname, parse } from 'node:path'
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { readText, relativePath } from '../common/files/index.ts'
 import { orUndefined, RecentMap, TEST_AGENT } from '../common/index.ts'
 import { pagesAround } from './files.ts'
@@ -13,6 +13,8 @@ export const CHECKOUTS_MAX = 8
 /** Time for reading changed pages, for a hook and for other callers. Milliseconds. */
 const HOOK_MS_MAX = 40
 const READ_MS_MAX = 3_000
+/** Pause in reading after that time, in which the question is answered without competition. Milliseconds. */
+const PAUSE_MS = 300
 
 export interface Page {
   /** The path from the root of the checkout. */
@@ -36,6 +38,7 @@ type Parser<Part> = (page: Page) => Iterable<Part>
 export class PageReader<Part> {
   readonly #parse: Parser<Part>
   readonly #checkouts = new RecentMap<string, Map<string, Parsed<Part>>>(CHECKOUTS_MAX)
+  #pause: Promise<void> | undefined
 
   constructor(parse: Parser<Part>) {
     this.#parse = parse
@@ -45,6 +48,7 @@ export class PageReader<Part> {
   async read({ agent, folder }: Asker): Promise<readonly Part[]> {
     if (folder === undefined) return []
     const { files, root } = pagesAround(folder)
+    this.#pause = undefined
     const before = this.#checkouts.get(root)
     const pages = new Map<string, Parsed<Part>>()
     let [bytes, last] = [0, Promise.resolve()]
@@ -63,18 +67,27 @@ export class PageReader<Part> {
     }
     this.#checkouts.set(root, pages)
     const { promise: late, resolve } = Promise.withResolvers<void>()
-    const timer = setTimeout(resolve, agent === 'hook' || agent === TEST_AGENT ? HOOK_MS_MAX : READ_MS_MAX)
+    const pause = (): void => {
+      this.#pause = sleep(PAUSE_MS, undefined, { ref: false })
+      resolve()
+    }
+    const timer = setTimeout(pause, agent === 'hook' || agent === TEST_AGENT ? HOOK_MS_MAX : READ_MS_MAX)
     await Promise.race([Promise.all(pages.values().map(({ done }) => done)), late])
     clearTimeout(timer)
     return [...pages.values()].flatMap(({ parts }) => parts)
   }
 
-  async #fill(parts: Part[], root: string, path: string): Promise<void> {
+  async #turn(): Promise<void> {
     await nextTurn()
+    await this.#pause
+  }
+
+  async #fill(parts: Part[], root: string, path: string): Promise<void> {
+    await this.#turn()
     const names = { file: relativePath(root, path), name: parse(path).name, folder: basename(dirname(path)) }
     for (const part of this.#parse({ ...names, text: readText(path) })) {
       parts.push(part)
-      await nextTurn()
+      await this.#turn()
     }
   }
 }

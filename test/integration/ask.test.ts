@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Home, until } from '../support/cli.ts'
@@ -110,4 +112,33 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
     'reset the database',
   ])
   assert.deepEqual([reported.verdict, reported.memories[0]?.question], ['possible', question])
+})
+
+test("a checkout's pages replace built-in advice, and the node keeps nothing of them", async (t) => {
+  const home = new Home(t)
+  await home.startWith({ MCP_SWARM_STARTER: 'true' }, 'alpha', '--with', 'memory')
+  const cwd = mkdtempSync(join(tmpdir(), 'shop-'))
+  t.after(() => rmSync(cwd, { recursive: true }))
+  execFileSync('git', ['init', '--quiet'], { cwd })
+  writeFileSync(join(cwd, 'package.json'), '{"dependencies":{"react":"^19.0.0"}}')
+  const [error, goal] = ['Error: listen EADDRINUSE: address already in use :::3000', 'add dark mode to the React app']
+  const said = async (...args: string[]): Promise<string> => (await home.cli(args, { cwd })).stdout
+  assert.match(await said('guide', goal), /built into/)
+  writeFileSync(join(cwd, 'README.md'), `## Dark mode\n\nUse zebra.css.\n\n## \`${error}\`\n\nRun \`make zebra\`.\n`)
+
+  for (const args of [
+    ['guide', goal],
+    ['ask', goal],
+    ['resolve', error],
+    ['ask', error],
+  ]) {
+    const text = await said(...args)
+    assert.match(text, /README\.md[^]*zebra|zebra[^]*README\.md/)
+    assert.doesNotMatch(text, /built into|outcome|remembered|asked before/)
+  }
+  const { fixes } = JSON.parse(await said('resolve', '--json', error))
+  assert.notEqual((await home.cli(['knowledge', 'get', fixes[0].id])).code, 0)
+  const memories = await home.cli(['memory', 'export'])
+  assert.equal(memories.code, 0)
+  assert.doesNotMatch(memories.stdout, /zebra/)
 })

@@ -137,7 +137,11 @@ async function answersTo(node: LocalNode, error: string, limit: number | undefin
   ])
   // A remembered answer names its item, and is skipped if that item is already shown.
   const shown = [...resolve.fixes, ...(guide?.guide ? [guide.guide] : [])].map(({ id }) => `(${id})`)
-  const others = memories.filter(({ response }) => !shown.some((id) => response.includes(id)))
+  // One that the node kept of its own answer may be the built-in advice that a page replaces.
+  const hasPage = guide?.page?.fits || resolve.fixes.some(({ file }) => file)
+  const others = memories.filter(
+    ({ response, source }) => !shown.some((id) => response.includes(id)) && !(hasPage && source === 'request'),
+  )
   others.sort((a, b) => Number(isKnown(b)) - Number(isKnown(a)))
   const { recalled: _recalled, ...answer } = resolve
   return { resolve: isQuestion ? answer : resolve, guide, memories: others.slice(0, MEMORIES_MAX) }

@@ -108,11 +108,15 @@ function judged<One extends NamedSection>(goal: ReadGoal, name: Name, section: O
   if (!found || !lacksOnlyWords(found)) return undefined
   const named = section.context.union(keysOf(name.words))
   const said = named.union(name.at === undefined ? openingOf(section) : named)
+  // A page need not name the technologies of its own project.
+  const isImplied = (word: Word): boolean =>
+    word.isPart || isAction(word) || (word.tech && goal.project.has(word.key))
   // The ranker knows a guide by its subjects, but the task of a project may have only common words: "add a column".
   const isSameTask =
     !goal.isComplaint &&
-    sharedWith(goal, said).length > 1 &&
-    goal.general.every((word) => word.isPart || isAction(word) || said.has(word.key)) &&
+    (sharedWith(goal, said).length > 1 ||
+      goal.general.some((word) => word.written.includes(' ') && named.has(word.key))) &&
+    goal.general.every((word) => isImplied(word) || said.has(word.key)) &&
     shareIn(name.words, keysOf(goal.words)) > NAMED_MIN
   const isSure = found.band === 'known' || isSameTask
   const isHint = found.confidence >= HINT_MIN && sharedWith(goal, named).filter(isSubject).length > 1
