@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { projectHere } from '../common/files/index.ts'
 import { TEST_AGENT } from '../common/index.ts'
-import type { Answer, Ask, GuideAnswer } from '../engine/index.ts'
+import type { Answer, Ask, GuideAnswer, GuideInput } from '../engine/index.ts'
 import { hintForPrompt } from '../render/index.ts'
 import { withPage } from './guide-page.ts'
 import type { HookCall } from './hook-call.ts'
@@ -39,22 +39,24 @@ export function createPromptHandler(parts: Parts): PromptHandler {
   const mayAskForGuide = async (): Promise<boolean> =>
     !isSet('adviser.url') && (await askAgain('list', { kind: 'guide', limit: 1 })).items.length > 0
 
-  const askTeam = async (goal: string, folder: string, agent = 'hook'): Promise<GuideAnswer> => {
+  const inputOf = async (goal: string, folder: string, agent: string): Promise<GuideInput> => {
     const project = await projectHere(folder)
-    const input = { goal, folder, project, env: { os: process.platform }, isLocal: true, via: 'api', agent }
-    return withPage(forPages, input, (await mayAskForGuide()) ? await askAgain('guide', input) : NO_GUIDE)
+    return { goal, folder, project, env: { os: process.platform }, isLocal: true, via: 'api', agent }
   }
+
+  const askForGuide = async (input: GuideInput): Promise<GuideAnswer> =>
+    (await mayAskForGuide()) ? askAgain('guide', input) : NO_GUIDE
 
   const answer = async ({ say, session }: HookCall, goal: string, folder: string): Promise<void> => {
     const tell = (hint: ReturnType<typeof hintForPrompt>): void => {
       if (hint && !session.hasSeen(hint.key)) say({ text: hint.text, shows: [hint.key], isForPrompt: true })
     }
     const searched = precedents.here(folder, goal).catch(failed)
-    const [ofTeam, precedent] = await Promise.all([
-      askTeam(goal, folder).catch(failed),
-      Promise.race([searched, sleep(PRECEDENT_MS_MAX, undefined)]),
-    ])
-    const hint = hintForPrompt({ ...ofTeam, precedent })
+    const inTime = Promise.race([searched, sleep(PRECEDENT_MS_MAX, undefined)])
+    const input = await inputOf(goal, folder, 'hook')
+    const ofTeam = await askForGuide(input)
+    const hint =
+      hintForPrompt({ ...ofTeam, precedent: await inTime }) ?? hintForPrompt(await withPage(forPages, input, ofTeam))
     if (hint) tell(hint)
     else searched.then((late) => tell(hintForPrompt({ precedent: late }))).catch(failed)
   }
@@ -68,8 +70,13 @@ export function createPromptHandler(parts: Parts): PromptHandler {
     if (goal !== undefined) await Promise.race([answer(call, goal, folder).catch(failed), sleep(PROMPT_MS_MAX)])
   }
 
+  const warmUp = async (folder: string): Promise<unknown> => {
+    const input = await inputOf('add a warm-up', folder, TEST_AGENT)
+    return withPage(forPages, input, await askForGuide(input))
+  }
+
   const prepare = (folder: string): void =>
-    void Promise.all([precedents.prepare(folder), askTeam('add a warm-up', folder, TEST_AGENT)]).catch(failed)
+    void Promise.all([precedents.prepare(folder), warmUp(folder)]).catch(failed)
 
   return { handle, prepare }
 }
