@@ -27,7 +27,7 @@ $ npm test 2>&1 | mcp-swarm resolve
   why: same message, same tool node (exact, confidence 1.00)
   evidence: worked 7 of 8 times for 4 people
   from: alpha, 3 min ago, k_yvw2vwkqqwz2kkru`,
-  guide: `Shows how it was done in this repository, and searches the team's guides, then the built-in ones. --check shows which steps are done here. Exit code 4: no guide and no strong precedent. 5: checks refused.
+  guide: `Shows how it was done in this repository, and searches the team's guides, then the built-in ones. --check shows which steps are done here. Exit code 4: no guide, strong precedent or fitting page. 5: checks refused.
 
 The project's languages and tools are read from its manifests in this folder or up to four folders above, and in parts such as frontend/ and apps/*; only their names and major versions are sent to the node. A guide for another major version is never known. The first steps of a built-in guide are marked "may be done" if their checks find something here. Unless a guide of the team is known, the team's page that fits the goal best is named first.
 

@@ -136,7 +136,7 @@ function renamed(path: string, old: ReadonlySet<string>, name: readonly string[]
     ]
     const isCapital = /^\p{Lu}/u.test(first)
     const gap =
-      /[-_]/.exec(part)?.[0] ?? (isCapital || /\.go$/.test(path) ? '' : /\.(?:py|rb|rs)$/.test(path) ? '_' : '-')
+      /[-_]/.exec(part)?.[0] ?? (isCapital || path.endsWith('.go') ? '' : /\.(?:py|rb|rs)$/.test(path) ? '_' : '-')
     const words = name.map((word) => (isCapital ? word.charAt(0).toUpperCase() + word.slice(1) : word))
     return part.slice(0, from) + words.join(gap) + part.slice(to)
   }

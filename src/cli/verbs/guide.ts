@@ -53,7 +53,7 @@ export async function guide(words: readonly string[], flags: Flags<'guide'>): Pr
   const steps = answer.guide?.steps.map((step, at) => ({ ...step, here: here[at] }))
   const json = { ...answer, guide: answer.guide && { ...answer.guide, steps } }
   show(flags, json, () => guideForTerminal(fitted, terminal(), goal), searchText(answer))
-  return answer.guide || answer.precedent?.strong ? 0 : EXIT_NOTHING_KNOWN
+  return answer.guide || answer.precedent?.strong || answer.page?.fits ? 0 : EXIT_NOTHING_KNOWN
 }
 
 /** Saves the pattern of a precedent as a guide of this project. */
@@ -70,7 +70,8 @@ async function save(
       'no two commits of this repository have done this in the same way',
       'Draft a guide from one branch instead: mcp-swarm guide --from-commits main..feature',
     )
-  const [project, { config }] = await Promise.all([projectHere(), (await import('./config.ts')).configHere()])
+  const { configHere } = await import('./config.ts')
+  const [project, { config }] = await Promise.all([projectHere(), configHere()])
   // Its paths mean nothing in another project, and without a remote no colleague has this one.
   const visibility = project === undefined || config.share.visibility === 'private' ? 'private' : 'project'
   const saved = await call(node, 'POST /v1/items', { body: { ...item, source: 'cli', project, visibility } })
