@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { projectHere } from '../common/files/index.ts'
-import { TEST_AGENT } from '../common/index.ts'
 import type { Answer, Ask, GuideAnswer, GuideInput } from '../engine/index.ts'
 import { hintForPrompt } from '../render/index.ts'
 import { withPage } from './guide-page.ts'
@@ -24,7 +23,7 @@ const NO_FIXES: Pick<Answer, 'fixes'> = { fixes: [] }
 export interface PromptHandler {
   /** Resolves when the answer may be sent. */
   handle(call: HookCall): Promise<void>
-  /** Reads a folder's history and pages, and the guides, before a prompt needs them. */
+  /** Reads a folder's history before a prompt needs it. */
   prepare(folder: string): void
 }
 
@@ -39,9 +38,9 @@ export function createPromptHandler(parts: Parts): PromptHandler {
   const mayAskForGuide = async (): Promise<boolean> =>
     !isSet('adviser.url') && (await askAgain('list', { kind: 'guide', limit: 1 })).items.length > 0
 
-  const inputOf = async (goal: string, folder: string, agent: string): Promise<GuideInput> => {
+  const inputOf = async (goal: string, folder: string): Promise<GuideInput> => {
     const project = await projectHere(folder)
-    return { goal, folder, project, env: { os: process.platform }, isLocal: true, via: 'api', agent }
+    return { goal, folder, project, env: { os: process.platform }, isLocal: true, via: 'api', agent: 'hook' }
   }
 
   const askForGuide = async (input: GuideInput): Promise<GuideAnswer> =>
@@ -53,7 +52,7 @@ export function createPromptHandler(parts: Parts): PromptHandler {
     }
     const searched = precedents.here(folder, goal).catch(failed)
     const inTime = Promise.race([searched, sleep(PRECEDENT_MS_MAX, undefined)])
-    const input = await inputOf(goal, folder, 'hook')
+    const input = await inputOf(goal, folder)
     const ofTeam = await askForGuide(input)
     const hint =
       hintForPrompt({ ...ofTeam, precedent: await inTime }) ?? hintForPrompt(await withPage(forPages, input, ofTeam))
@@ -70,13 +69,7 @@ export function createPromptHandler(parts: Parts): PromptHandler {
     if (goal !== undefined) await Promise.race([answer(call, goal, folder).catch(failed), sleep(PROMPT_MS_MAX)])
   }
 
-  const warmUp = async (folder: string): Promise<unknown> => {
-    const input = await inputOf('add a warm-up', folder, TEST_AGENT)
-    return withPage(forPages, input, await askForGuide(input))
-  }
-
-  const prepare = (folder: string): void =>
-    void Promise.all([precedents.prepare(folder), warmUp(folder)]).catch(failed)
+  const prepare = (folder: string): void => void precedents.prepare(folder).catch(failed)
 
   return { handle, prepare }
 }
