@@ -58,7 +58,7 @@ function guideAnswer(
   matches: readonly WeightedMatch[],
   heads: ReadonlyMap<string, StoredRevision>,
   step: number | undefined,
-  receipt: (shown: FoundGuide) => string,
+  receipt: (shown: FoundGuide) => string | null,
 ): Result<GuideAnswer> {
   const all = matches.flatMap((weighed) => {
     const head = heads.get(weighed.match.item)
@@ -107,7 +107,9 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
   const goal = readGoal({ goal: input.goal ?? '', stack: input.stack ?? [] })
   const question = questionChecksum(goal.words.map(({ key }) => key))
   const caller = { via: input.via ?? 'api', agent: input.agent }
-  const receipt = (shown: FoundGuide): string => trust.show([shown], caller, { question })
+  // The goal of a hook is the user's prompt, of which nothing is stored.
+  const receipt = (shown: FoundGuide): string | null =>
+    input.agent === 'hook' ? null : trust.show([shown], caller, { question })
 
   const builtInGuides = (matches: readonly Finding[]) => offeredBuiltIn(node.builtIn(), matches, input)
 

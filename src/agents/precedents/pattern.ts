@@ -27,6 +27,8 @@ const RECENCY = 0.15
 const NAME_WORDS_MAX = 3
 const ADDED_MAX = 3
 const REPEATED_MIN = 2
+/** Goals about what exists, which need no new file. */
+const CHANGES = /^\W*(?:fix|remove|delete|rename|refactor|update|upgrade|improve|change)\b/i
 /** Stems that any goal may have. */
 const GENERAL: ReadonlySet<string> = new Set(
   wordsIn(
@@ -63,7 +65,8 @@ export function patternOf(view: View, goal: string, { files, similar }: Ranking)
   const shared = asked.filter(({ stem }) => 2 * subjects.filter((one) => one.has(stem)).length > subjects.length)
   const name = asked.filter((one) => !shared.includes(one)).map(({ word }) => word.toLowerCase())
   const isAnalogous = shared.length > 0 && name.length <= NAME_WORDS_MAX
-  const added = isAnalogous && name.length > 0 ? addedFor(view, commits, name, stemsOf(goal)) : []
+  const added =
+    isAnalogous && name.length > 0 && !CHANGES.test(goal) ? addedFor(view, commits, name, stemsOf(goal)) : []
   const start = name.length > 0 && isAnalogous ? goal.toLowerCase().indexOf(name[0] ?? '') : -1
   // Only a name at the end of a goal can be left out.
   const isAtEnd = start > 0 && wordsIn(goal.slice(start)).length === name.length
