@@ -19,7 +19,22 @@ export interface Clone {
 }
 
 /** Returns the project of this folder. Undefined without a remote or Git. */
-export const projectHere = async (cwd?: string): Promise<string | undefined> => (await cloneHere(cwd))?.project
+export async function projectHere(cwd?: string): Promise<string | undefined> {
+  const read = async (): Promise<string | undefined> => (await cloneHere(cwd))?.project
+  const folder = cwd && gitFolderOf(resolve(cwd))
+  // The settings of a worktree are in another folder.
+  const settings = folder && readText(join(folder, 'config'))
+  if (!folder || !settings) return read()
+  const last = PROJECTS.get(folder)
+  if (last?.settings === settings && performance.now() - last.at < PROJECT_MS_MAX) return last.project
+  const project = read()
+  PROJECTS.set(folder, { settings, project, at: performance.now() })
+  return project
+}
+
+/** A node asks several times for each command. Only the user's own Git settings can change the answer unseen. */
+const PROJECTS = new RecentMap<string, { settings: string; project: Promise<string | undefined>; at: number }>(100)
+const PROJECT_MS_MAX = 10_000
 
 /** Returns undefined if the current folder was deleted. */
 export const currentFolder = (): string | undefined => orUndefined(() => process.cwd())
@@ -34,20 +49,6 @@ export async function cloneHere(named?: string): Promise<Clone | undefined> {
   const folder = env['GIT_DIR'] ?? gitFolderOf(resolve(cwd))
   if (folder === undefined) return undefined
   const settings = readText(join(folder, 'config'))
-  // The settings of a worktree are in another folder.
-  if (named === undefined || settings === '') return readClone(cwd, env, settings)
-  const last = CLONES.get(folder)
-  if (last?.settings === settings && performance.now() - last.at < CLONE_MS_MAX) return last.clone
-  const clone = readClone(cwd, env, settings)
-  CLONES.set(folder, { settings, clone, at: performance.now() })
-  return clone
-}
-
-/** A node asks about a clone several times for each command. Only the user's own Git settings can change it unseen. */
-const CLONES = new RecentMap<string, { settings: string; clone: Promise<Clone>; at: number }>(100)
-const CLONE_MS_MAX = 10_000
-
-async function readClone(cwd: string, env: NodeJS.ProcessEnv, settings: string): Promise<Clone> {
   const mayBeChosen = settings === '' || /\[mcp-swarm\]/i.test(settings)
   const [listed, chosen] = await Promise.all([
     git(cwd, env, 'remote', '-v'),
