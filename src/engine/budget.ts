@@ -87,6 +87,9 @@ const withoutSearches =
         )
       : guide
 
+const withoutWeakPrecedent = (answer: GuideAnswer): GuideAnswer =>
+  answer.guide && answer.precedent?.strong === false ? { ...answer, precedent: undefined } : answer
+
 /** Cuts that apply to answers of any kind. */
 const COMMON_CUTS: readonly Cut[] = [
   ['nodes that searched', 'nodes', remove],
@@ -134,13 +137,14 @@ const CUTS: readonly Cut[] = [
  */
 const GUIDE_CUTS: readonly Cut[] = [
   ...COMMON_CUTS,
-  ['counts', 'guide', withoutCounts],
   [
     'unlikely files',
     'precedent.files',
     (files: readonly { readonly likely: boolean }[]) => files.filter(({ likely }) => likely),
   ],
   ['other commits', 'precedent.commits', firstOnly],
+  ['weak precedent', '', withoutWeakPrecedent],
+  ['counts', 'guide', withoutCounts],
   ['other guides', 'others', firstOnly],
   ...[250, 200, 150, 0].map((max): Cut => ['checks of steps', 'guide', withoutSearches(max)]),
   ...[2_000, 800, 300].map((max): Cut => ['text', 'guide.text', shorter(max)]),

@@ -90,7 +90,7 @@ const shareTool = tool({
       commands: json.list(json.object({ run: json.text() })),
       title: json.text(),
       text: json.text(),
-      visibility: { type: 'string', enum: ['swarm'], description: 'Guide or note for all projects' },
+      visibility: json.text('"swarm": guide or note for all projects'),
       guide: json.object({ steps: json.list(json.object({ do: json.text(), pitfalls: json.list(json.text()) })) }),
     }),
     annotations: WRITES,
