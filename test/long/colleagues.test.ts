@@ -48,7 +48,7 @@ test('machines compare failures, see who works on them, share memories, and fore
   assert.equal((await run('ben', { REGION: 'eu' })).code, 0)
 
   const compared =
-    'node test.js fails on 2 machines and passes on 2\n  fails on 2 machines without REGION, passes on 2 machines with REGION (named in the message)\n'
+    'node test.js fails on 2 machines and passes on 2\n  fails on 2 machines without REGION, passes on 2 machines with REGION\n'
   await until(
     'all machines are compared',
     async () =>
