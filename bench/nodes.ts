@@ -119,12 +119,12 @@ export interface Held {
   readonly knowledge: { readonly items: number; readonly indexing: boolean }
 }
 
-/** Waits until a node has so many items, and finds them all. */
-export async function untilIndexed(client: Client, items: number): Promise<void> {
+/** Waits until a node finds all its items; with `items`, until it has so many. */
+export async function untilIndexed(client: Client, items?: number): Promise<void> {
   for (;;) {
     const { knowledge } = await client.json<Held>('GET', '/v1/status')
-    if (knowledge.items === items && !knowledge.indexing) return
-    await sleep(200)
+    if (knowledge.items === (items ?? knowledge.items) && !knowledge.indexing) return
+    await sleep(50)
   }
 }
 

@@ -24,17 +24,19 @@ export async function bench(run: (scope: Scope) => Promise<void>): Promise<void>
 /** Reports progress on standard error; the tables go to standard output. */
 export const progress = (text: string): void => void process.stderr.write(`… ${text}\n`)
 
-/** Returns a whole number from the command line: `--rounds 30`. */
-export function option(name: string, fallback: number): number {
+/** Returns the value of a flag of the command line; empty if it has none. */
+export function flag(name: string): string | undefined {
   const at = process.argv.indexOf(`--${name}`)
-  return at < 0 ? fallback : wholeNumber(name, process.argv[at + 1])
+  return at < 0 ? undefined : (process.argv[at + 1] ?? '')
 }
 
+/** Returns a whole number from the command line: `--rounds 30`. */
+export const option = (name: string, fallback: number): number =>
+  flag(name) === undefined ? fallback : wholeNumber(name, flag(name))
+
 /** Returns the parts that `--only a,b` selects; all of them without that flag. */
-export function selected(parts: readonly string[]): readonly string[] {
-  const at = process.argv.indexOf('--only')
-  return at < 0 ? parts : oneOf('part', (process.argv[at + 1] ?? '').split(','), parts)
-}
+export const selected = (parts: readonly string[], name = 'only'): readonly string[] =>
+  oneOf('part', flag(name)?.split(',') ?? parts, parts)
 
 /** Returns the resident memory of a process. Linux only. */
 export const residentMiB = (pid: number | undefined): number =>
