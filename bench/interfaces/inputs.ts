@@ -102,6 +102,8 @@ export function repositoryWith(commits: number): string {
   git(['fast-import', '--quiet'], Array.from({ length: commits }, (_, at) => commitAt(at)).join(''))
   git(['remote', 'add', 'origin', 'https://git.example/team/shop.git'])
   git(['checkout', '-q', 'main'])
+  // Git reads every file again that is as new as the index, until a later command rewrites the index.
+  execFileSync('sh', ['-c', 'sleep 1; git status'], { cwd: draft })
   renameSync(draft, folder)
   return folder
 }

@@ -14,6 +14,7 @@ export type Facet =
   | 'runtime'
   | 'os'
   | 'name'
+  | 'source'
   | 'year'
   | 'month'
   | 'day'

@@ -65,6 +65,8 @@ export interface ListInput {
   readonly home?: readonly string[] | undefined
   /** Order of the first `SORTED_MAX` matches, which are counted too. `best` is that of a list without it. */
   readonly sort?: (typeof SORTS)[number] | undefined
+  /** Only what hooks, `run` and `learn` have saved. */
+  readonly isCaptured?: boolean | undefined
   /** List built-in items instead. */
   readonly starter?: boolean | undefined
   /** Wait until every item is fetched and indexed, or fail with SWARM_BEHIND or SWARM_INDEXING. */
@@ -265,6 +267,7 @@ function facetsOf(
   const byAuthor = (nodes: readonly string[]): readonly string[] => nodes.map((id) => facet('author', id))
   return [
     ...one('kind', kind),
+    ...one('source', input.isCaptured ? 'capture' : undefined),
     ...one('language', language),
     ...one('tool', tool),
     ...tag.flatMap((word) => one('tag', word)),

@@ -1,4 +1,4 @@
-import { failedTestOf, type Problem, type ProblemInput, shortenedOutput, understand } from '../resolve/index.ts'
+import { type Problem, type ProblemInput, understand } from '../resolve/index.ts'
 import { type ReadOutput, readOutput } from './read-output.ts'
 
 /*
@@ -9,29 +9,17 @@ import { type ReadOutput, readOutput } from './read-output.ts'
 /** The results of reading a text. */
 export interface Reading {
   readonly problem?: Problem
-  /** The part of the text that the capture of a fix keeps. */
-  readonly shortened?: string
   /** What an item keeps of the text. */
   readonly output?: ReadOutput
 }
 
-/** A text, and the result that its request will ask for. `shortened` comes with `problem`. */
+/** A text, and the result that its request will ask for. */
 export interface TextToRead extends ProblemInput {
   readonly needs: keyof Reading
 }
 
-/** Characters that are kept for a capture. */
-const SHORTENED_CHARS = 64 * 1024
-
-export function readText({ needs, ...input }: TextToRead): Reading {
-  const { text = '' } = input
-  if (needs === 'output') return { output: readOutput(text) }
-  const problem = understand(input)
-  if (needs === 'problem') return { problem }
-  const { primary } = problem
-  const shortened = primary ? shortenedOutput(text, primary.message, SHORTENED_CHARS, failedTestOf(problem)) : ''
-  return { problem, shortened }
-}
+export const readText = ({ needs, ...input }: TextToRead): Reading =>
+  needs === 'output' ? { output: readOutput(input.text ?? '') } : { problem: understand(input) }
 
 const held = new Set<{ readonly input: ProblemInput; readonly reading: Reading }>()
 
@@ -48,10 +36,6 @@ export const isSameInput = (a: ProblemInput, b: ProblemInput): boolean =>
 /** Returns a held reading that has the needed result. */
 export const heldReading = ({ needs, ...asked }: TextToRead): Reading | undefined =>
   held.values().find(({ input, reading }) => needs in reading && isSameInput(input, asked))?.reading
-
-/** Returns the part of a failed command's output that matters, if another thread has found it; else the whole. */
-export const shortenedIfHeld = (text: string): string =>
-  held.values().find(({ input, reading }) => reading.shortened && input.text === text)?.reading.shortened ?? text
 
 /** Returns what is stored of an output. */
 export const outputOf = (text: string): ReadOutput =>

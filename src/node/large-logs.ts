@@ -24,9 +24,8 @@ function textOf({ input, kind }: Request): TextToRead | undefined {
   if (kind === 'outcome') return { text: input.error, needs: 'problem' }
   if (kind === 'share') return input.imported ? undefined : { text: input.error, needs: 'output' }
   if (kind !== 'resolve' && kind !== 'explain') return undefined
-  const { agent, command, exitCode, report, text } = input
-  // The failure that a hook reports is also stored, for the capture of its fix.
-  return { command, exitCode, report, text, needs: kind === 'resolve' && agent === 'hook' ? 'shortened' : 'problem' }
+  const { command, exitCode, report, text } = input
+  return { command, exitCode, report, text, needs: 'problem' }
 }
 
 /** Reads large texts in another thread, one at a time. */

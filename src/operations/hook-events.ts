@@ -192,7 +192,9 @@ export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Ha
     say(await countedText(parts, way ? withoutBuiltIn(found) : found, call, about))
     const item = found.all.fixes.find(({ band }) => band === 'known')?.id
     const recorded = record(call, { failure: { problem: found.all.problem, output: failure.output }, item })
-    const looked = capture.failed({ ...ran, endedAt, project }, failure.output, found.all).catch(logError)
+    const looked = capture
+      .failed({ ...ran, endedAt, project }, failure.output, found.all, found.problem)
+      .catch(logError)
     if (event.hook_event_name === RUN) await Promise.all([looked, recorded])
     return { recorded: looked }
   }

@@ -84,21 +84,21 @@ export function storedExcerpt(detail: Detail, charsMax: number): string {
 const messageAndPlace = ({ primary, test, thrower }: Detail): string =>
   JSON.stringify([primary?.message, test, thrower])
 
-/**
- * Shortens a text whose error has this message to its end, or to the lines around the error if that is further up.
- * `test`: see `failedTestOf`.
- */
-export function shortenedOutput(text: string, message: string, charsMax: number, test?: string): string {
-  const isSame = (part: Problem): boolean =>
-    part.primary?.message === message && (test === undefined || failedTestOf(part) === test)
+/** Text on each side of an error that is redacted with it. A key must be redacted whole, and none is longer. */
+const AROUND_CHARS = 24 * 1024
+
+/** Shortens the text of a problem to its end, or to the lines around the error if that is further up. */
+export function shortenedOutput(text: string, problem: Problem, charsMax: number): string {
+  const { primary } = problem
   const end = lastChars(text, charsMax)
-  if (end === text || isSame(understand({ text: end }))) return end
-  // A key must be redacted while it is whole: the excerpt may begin inside it.
-  const redacted = redactedOutput(text).text
-  // Parsing all of a long log again takes as long as redacting it.
-  const at = redacted.indexOf(message)
-  const near =
-    at < 0 ? undefined : understand({ text: redacted.slice(Math.max(0, at - charsMax / 2), at + charsMax / 2) })
-  const { detail } = near && isSame(near) ? near : understand({ text: redacted })
-  return detail.primary ? storedExcerpt(detail, charsMax) : end
+  if (end === text || !primary) return end
+  const isSame = (part: Problem): boolean =>
+    part.primary?.message === primary.message && failedTestOf(part) === failedTestOf(problem)
+  const [from = 0, to = 0] = primary.span.map((line) => text.split('\n', line - 1).join('\n').length)
+  if (from >= text.length - charsMax && isSame(understand({ text: end }))) return end
+  const around = redactedOutput(text.slice(Math.max(0, from - AROUND_CHARS), to + AROUND_CHARS))
+  const near = understand({ text: around.text })
+  if (isSame(near)) return storedExcerpt(near.detail, charsMax)
+  // Another error wins in that part. The lines of this one cannot begin inside a key.
+  return firstChars(redactOutput(problem.detail.ownLines, around.secrets).text, charsMax)
 }

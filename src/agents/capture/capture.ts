@@ -1,17 +1,10 @@
 import { randomBytes } from 'node:crypto'
-import { existsSync, globSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { isWithin, mainFolderOf, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
+import { isWithin, mainFolderOf, namesIn, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
 import { type Clock, HOUR_MS, type ItemId, RecentMap, type Visibility } from '../../common/index.ts'
-import {
-  type Answer,
-  type Ask,
-  type NewItem,
-  type OutcomeInput,
-  type Shared,
-  shortenedIfHeld,
-} from '../../engine/index.ts'
-import { failedTestOf, hasManyCauses, shortenedOutput, understand } from '../../resolve/index.ts'
+import { type Answer, type Ask, type NewItem, type OutcomeInput, type Shared } from '../../engine/index.ts'
+import { failedTestOf, shortenedOutput, understand } from '../../resolve/index.ts'
 import {
   appliedOf,
   hasFailed,
@@ -196,21 +189,26 @@ export class Capture {
       if (isWithin(root, path)) edited.add(relativePath(root, path))
   }
 
-  async failed(given: CommandRun, printed: string, answer: Answer): Promise<void> {
+  /** `read`: the problem in the output, if the caller has it. */
+  async failed(
+    given: CommandRun,
+    output: string,
+    answer: Answer,
+    read = understand({ text: output }),
+  ): Promise<void> {
     using _snapshots = this.#holdSnapshots()
     const [line, period] = [withoutLinks(given), this.#ended(given)]
     const root = this.#parts.workspace.rootOf(line.cwd)
     if (root === undefined || line.mode === 'off' || (await this.#parts.modeOf(line.cwd)) === 'off') return
     const [id, problem] = [`c${randomBytes(3).toString('hex')}`, answer.problem?.message ?? '']
     const entry = { id, root: mainFolderOf(root), command: line.command, problem, at: period.to }
-    const output = shortenedIfHeld(printed)
     if (answer.problem === null) {
       const { mode } = await this.#placeOf({ last: line, output, root }, await copiedSubfoldersOf(root))
       return mode === 'off' ? undefined : this.#parts.log.add({ ...entry, result: 'no-error' })
     }
-    const test = hasManyCauses(answer.problem) ? failedTestOf(understand({ text: output })) : undefined
+    const test = failedTestOf(read)
     // Copied, because a slice of a string keeps the whole log in memory. A string alone would not be copied.
-    const error = structuredClone({ output: shortenedOutput(output, problem, OUTPUT_CHARS, test), problem, test })
+    const error = structuredClone({ output: shortenedOutput(output, read, OUTPUT_CHARS), problem, test })
     const [known, narrowest] = [knownIn(answer), narrowestIn(answer.fixes)]
     const observed = { ...error, root, id, last: line, known, narrowest, rebuilt: rebuiltIn([root, line.cwd]) }
     const { failure, tried } = this.#failures.failed(line, period, observed)
@@ -480,9 +478,9 @@ export class Capture {
   }
 }
 
-const REBUILT = '{node_modules,vendor,build,dist,target,.venv,*[.-]lock,*-lock.*,*.db,*.sqlite*,.env}'
+const REBUILT = /^(?:node_modules|vendor|build|dist|target|\.venv|\.env)$|^[^.].*(?:[.-]lock$|-lock\.|\.db$|\.sqlite)/
 const rebuiltIn = (folders: readonly string[]): readonly string[] =>
-  folders.flatMap((cwd) => globSync(REBUILT, { cwd }).map((name) => join(cwd, name)))
+  folders.flatMap((cwd) => namesIn(cwd).flatMap((name) => (REBUILT.test(name) ? join(cwd, name) : [])))
 
 const named = ({ command }: Command): string => quoted(briefly(command, 40))
 const askFor = (id: string): string =>

@@ -1,5 +1,5 @@
 import type { ItemId } from '../../common/index.ts'
-import type { Ask, Item, ItemPage, ItemView } from '../../engine/index.ts'
+import type { Ask, ItemPage, ItemView } from '../../engine/index.ts'
 import { shapeOfItem } from '../../shape/index.ts'
 import type { Projects } from './projects.ts'
 import { withRepository } from './tracked.ts'
@@ -20,18 +20,14 @@ export interface Exposed {
   readonly why: string
 }
 
-/** `learn` imports what it finds, and names the agent in whose session that was. */
-const isCaptured = ({ agent, section_key: section, source }: Item['provenance']): boolean =>
-  source === 'capture' || (source === 'import' && agent !== undefined && section === undefined)
-
 export async function exposedFixes(parts: ExposedParts): Promise<readonly Exposed[]> {
   const { ask, self } = parts
   const found: Exposed[] = []
   let cursor: string | null | undefined
   while (cursor !== null) {
-    const page: ItemPage = await ask('list', { kind: 'fix', node: self, limit: 100, cursor })
+    const page: ItemPage = await ask('list', { kind: 'fix', node: self, isCaptured: true, limit: 100, cursor })
     for (const item of page.items) {
-      if (item.newer || item.scope?.visibility === 'private' || !isCaptured(item.provenance)) continue
+      if (item.newer || item.scope?.visibility === 'private') continue
       const why = await whyExposed(parts, await ask('get', item.id))
       if (why !== undefined && !(await wasPublished(ask, item.id)))
         found.push({ id: item.id, title: item.title, why })

@@ -1,4 +1,5 @@
 import type { ExecFileOptions } from 'node:child_process'
+import { setImmediate } from 'node:timers/promises'
 
 /** Runs Git in a folder and returns its output. Rejects when it fails; the error has its `stderr`. */
 export async function runGit(
@@ -7,6 +8,8 @@ export async function runGit(
   limits: Pick<ExecFileOptions, 'env' | 'maxBuffer' | 'timeout'>,
   input?: string,
 ): Promise<string> {
+  // Starting a program blocks a node for milliseconds, so an answer that is ready goes first.
+  await setImmediate()
   // Loaded here, because most commands start no program.
   const { execFile } = process.getBuiltinModule('node:child_process')
   const { promisify } = process.getBuiltinModule('node:util')

@@ -18,8 +18,12 @@ interface DerivedFacets {
 /** The fields that facets are made of. */
 type FacetFields = Pick<Item, 'applies' | 'scope' | 'tags'> & {
   readonly kind: string
-  readonly provenance: Pick<Item['provenance'], 'at'>
+  readonly provenance: Pick<Item['provenance'], 'at'> & Partial<Item['provenance']>
 }
+
+/** `learn` imports what it finds, and names the agent in whose session that was. */
+const isCaptured = ({ agent, section_key: section, source }: FacetFields['provenance']): boolean =>
+  source === 'capture' || (source === 'import' && agent !== undefined && section === undefined)
 
 export function facetsOf(item: FacetFields, { author, codes, languages, tools }: DerivedFacets): readonly string[] {
   const { applies = {}, provenance, scope } = item
@@ -29,6 +33,7 @@ export function facetsOf(item: FacetFields, { author, codes, languages, tools }:
     ['author', [author]],
     ['visibility', [scope?.visibility ?? 'swarm']],
     ['project', [scope?.project]],
+    ['source', isCaptured(provenance) ? ['capture'] : []],
     ['year', [day.slice(0, 4)]],
     ['month', [day.slice(0, 7)]],
     ['day', [day]],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { draftItem, heldReading, problemOf, type ResolveInput, shortenedIfHeld } from '../../../src/engine/index.ts'
+import { draftItem, heldReading, problemOf, type ResolveInput } from '../../../src/engine/index.ts'
 import { LargeLogs } from '../../../src/node/large-logs.ts'
 import { understand } from '../../../src/resolve/index.ts'
 
@@ -26,12 +26,6 @@ test('the engine gets the problem that the thread has read, also after other que
   problemOf({ text: ERROR })
   assert.equal(problemOf(input), heldReading({ ...input, needs: 'problem' })?.problem)
   assert.deepEqual(problemOf(input).primary, understand(input).primary)
-})
-
-test('the capture of a fix gets only the end of a large log from a hook', async () => {
-  const text = log('hook')
-  await new LargeLogs().afterReading({ kind: 'resolve', input: { text, agent: 'hook' } }, async () => {})
-  assert.equal(shortenedIfHeld(text), text.slice(-64 * 1024))
 })
 
 test('a large log is shared as the same item, with its secrets removed from the fix too', async () => {

@@ -7,7 +7,7 @@ test('an error far above the end is kept without secrets, even if an earlier lin
   const message = 'the schema has no table of orders'
   for (const first of ['', `Checking whether ${message}\n`]) {
     const text = `${first}${filler}password=a1b2c3d4\nTypeError: ${message}\n    at run (/app/a.js:1:1)\n${filler}`
-    const short = shortenedOutput(text, message, 2_000)
+    const short = shortenedOutput(text, understand({ text }), 2_000)
     assert.equal(understand({ text: short }).primary?.message, message)
     assert.match(short, /password=<secret>/)
   }
@@ -25,7 +25,7 @@ test("two rows of equal length in Terraform's box are not joined when they are r
 ╵
 ${'Copying a file to the cache\n'.repeat(200)}`
   const message = understand({ text }).primary?.message ?? ''
-  assert.equal(understand({ text: shortenedOutput(text, message, 2_000) }).primary?.message, message)
+  assert.equal(understand({ text: shortenedOutput(text, understand({ text }), 2_000) }).primary?.message, message)
 })
 
 test('the error of a long run stays that of its test, although the last test fails with the same message', () => {
@@ -33,5 +33,5 @@ test('the error of a long run stays that of its test, although the last test fai
   const text = `${failure('TestAdds')}${'Copying a file to the cache\n'.repeat(200)}${failure('TestFills')}`
   const test = failedTestOf(understand({ text }))
   assert.notEqual(test, failedTestOf(understand({ text: text.slice(-2_000) })))
-  assert.equal(failedTestOf(understand({ text: shortenedOutput(text, 'got 3, want 4', 2_000, test) })), test)
+  assert.equal(failedTestOf(understand({ text: shortenedOutput(text, understand({ text }), 2_000) })), test)
 })

@@ -110,7 +110,7 @@ export class Ways {
     // Copied, because a slice of a string keeps the whole log in memory.
     const { error, message, output } = structuredClone({
       ...read,
-      output: shortenedOutput(printed, read.message, OUTPUT_CHARS),
+      output: shortenedOutput(printed, problem, OUTPUT_CHARS),
     })
     const failure = { ran, output, isScratch: isScratch(ran, call) }
     const attempt = { call, message, error, failure, at: ran.endedAt ?? clock.now() }
