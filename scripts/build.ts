@@ -18,7 +18,7 @@ import { basename, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { setFlagsFromString } from 'node:v8'
 import { build, type BuildOptions, type Plugin } from 'esbuild'
-import { FREQUENT, FREQUENT_CACHE, FREQUENT_FILE, loadFrequent } from '../src/cli/frequent.ts'
+import { ALONE, filesOfScript, FREQUENT, loadScript, runScript } from '../src/cli/frequent.ts'
 import { sha256 } from '../src/common/index.ts'
 import { packOf, readEntries, readGuides } from '../src/starter/index.ts'
 
@@ -99,7 +99,7 @@ const withoutParts: Plugin = {
     bundler.onResolve({ filter: /\.ts$/ }, ({ kind, path, resolveDir }) => {
       if (kind !== 'dynamic-import') return undefined
       const name = basename(path, '.ts')
-      parts[name] = join(resolveDir, path)
+      if (name !== ALONE) parts[name] = join(resolveDir, path)
       return { external: true, path: `./${name}.js` }
     }),
 }
@@ -120,27 +120,48 @@ const program = await build({
   splitting: true,
   plugins: [englishOnly, usedBuiltins],
 })
-const frequentOnly: Plugin = {
-  name: 'frequent-only',
-  setup: (bundler) =>
-    bundler.onResolve({ filter: /^\.\/verbs\// }, ({ kind, path }) =>
-      kind === 'dynamic-import' && !FREQUENT.includes(basename(path, '.ts')) ? { external: true } : undefined,
-    ),
-}
-await build({
-  ...forNode,
-  entryPoints: { [basename(FREQUENT_FILE, '.js')]: 'src/cli/command-line.ts' },
-  format: 'iife',
-  banner: { js: "'use strict';" },
-  plugins: [usedBuiltins, frequentOnly],
-})
 const dist = fileURLToPath(outdir)
-// V8 would otherwise compile each function only at its first call.
-setFlagsFromString('--no-lazy')
-const compiled = loadFrequent(dist)
-// Bytecode is accepted only with the flags that were set when it was saved.
-setFlagsFromString('--lazy')
-writeFileSync(join(dist, FREQUENT_CACHE), compiled.createCachedData())
+
+/** Builds a script of `src/cli/frequent.ts`. `isLeftOut` gets the path of each import on demand. */
+const buildScript = (name: string, entry: string, isLeftOut: (path: string) => boolean): Promise<unknown> =>
+  build({
+    ...forNode,
+    entryPoints: { [basename(filesOfScript(name).source, '.js')]: entry },
+    format: 'cjs',
+    define: { ...forNode.define, 'import.meta.dirname': 'DIST' },
+    banner: {
+      js: "(function (DIST) { 'use strict'; const module = {}, __dirname = DIST + '/level', require = (name) => process.getBuiltinModule('node:module').createRequire(DIST + '/')(name);",
+    },
+    // Only code that no script reaches uses `import.meta.url`.
+    logOverride: { 'empty-import-meta': 'silent' },
+    footer: { js: 'return module.exports })' },
+    plugins: [
+      englishOnly,
+      usedBuiltins,
+      {
+        name: 'left-out',
+        setup: (bundler) =>
+          bundler.onResolve({ filter: /\.ts$/ }, ({ kind, path }) =>
+            kind === 'dynamic-import' && isLeftOut(path) ? { external: true } : undefined,
+          ),
+      },
+    ],
+  })
+
+for (const verb of FREQUENT) {
+  await buildScript(verb, 'src/cli/command-line.ts', (path) => !['./program.ts', `./verbs/${verb}.ts`].includes(path))
+  // V8 would otherwise compile each function only at its first call.
+  setFlagsFromString('--no-lazy')
+  const script = loadScript(dist, verb)
+  // Bytecode is accepted only with the flags that were set when it was saved.
+  setFlagsFromString('--lazy')
+  writeFileSync(join(dist, filesOfScript(verb).cache), script.createCachedData())
+}
+await buildScript(ALONE, 'src/cli/alone.ts', () => false)
+// All its functions would take longer to load than the few that an answer needs take to compile.
+const alone = loadScript(dist, ALONE)
+runScript(alone, dist)
+writeFileSync(join(dist, filesOfScript(ALONE).cache), alone.createCachedData())
 
 const packages = fileURLToPath(new URL('../node_modules/', import.meta.url))
 cpSync(join(packages, 'better-sqlite3/prebuilds'), join(dist, 'prebuilds'), { recursive: true })
@@ -198,6 +219,6 @@ const files = globSync('**/*', { cwd: dist })
   .sort()
 // The bytecode of one source differs from build to build.
 const hashes = files
-  .filter((file) => file !== FREQUENT_CACHE)
+  .filter((file) => !file.endsWith('.cache'))
   .map((file) => `${file} ${sha256(readFileSync(join(dist, file)))}`)
 writeFileSync(join(dist, 'build.json'), JSON.stringify({ build: sha256(hashes.join('\n')).slice(0, 16), files }))

@@ -237,7 +237,7 @@ const modules: Readonly<Record<string, Rules>> = {
     may: ['agents/clients', 'agents/packages', 'common', 'common/files', 'engine', 'resolve', 'safety'],
     packages: ['unbash'],
   },
-  'agents/stack': { may: ['resolve/concepts'], packages: [] },
+  'agents/stack': { may: ['common/files', 'resolve/concepts'], packages: [] },
   'agents/packages': {
     may: ['common', 'common/files', 'safety'],
     packages: ['jsonc-parser', 'semver', 'smol-toml', 'yaml'],

@@ -6,6 +6,8 @@ import type { Problem } from './client.ts'
 import { say } from './print.ts'
 import { configHere } from './verbs/config.ts'
 
+export { answerHook } from './hook-alone.ts'
+
 const ANSWERS = {
   'POST /v1/ask': askWithoutNode,
   'POST /v1/resolve': resolveWithoutNode,

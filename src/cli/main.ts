@@ -1,7 +1,11 @@
 import { preventHangAtExit, preventRestartByLaunchd } from './exit.ts'
-import { FREQUENT, lendImports, loadFrequent } from './frequent.ts'
+import { ALONE, type Alone, FREQUENT, lendAlone, loadScript, RARE_FLAG, runScript } from './frequent.ts'
 
 const [, , verb = '', ...rest] = process.argv
+
+const isBuilt = import.meta.url.endsWith('.js')
+const script = <Exports>(name: string): Exports =>
+  runScript(loadScript(import.meta.dirname, name), import.meta.dirname)
 
 async function main(): Promise<void> {
   if (process.platform === 'win32') (await import('./windows.ts')).ignoreProgramsHere()
@@ -12,7 +16,8 @@ async function main(): Promise<void> {
     preventRestartByLaunchd()
   }
   preventHangAtExit()
-  lendImports({ alone: () => import('./alone.ts'), hookAlone: () => import('./hook-alone.ts') })
+  let alone: Alone | undefined
+  lendAlone(async () => (alone ??= isBuilt ? script<Alone>(ALONE) : await import('./alone.ts')))
   // An agent waits for the first answer of `mcp`, so nothing else is loaded before it.
   if (verb === 'mcp' && rest.length === 0) {
     const { mcp } = await import('./verbs/mcp.ts')
@@ -22,8 +27,7 @@ async function main(): Promise<void> {
     process.stdout.write('', () => process.exit(code))
     return
   }
-  const isBuilt = import.meta.url.endsWith('.js')
-  if (isBuilt && FREQUENT.includes(verb)) loadFrequent(import.meta.dirname).runInThisContext()
+  if (isBuilt && FREQUENT.includes(verb) && !rest.some((arg) => RARE_FLAG.test(arg))) script(verb)
   else await import('./command-line.ts')
 }
 

@@ -41,6 +41,8 @@ export interface ResolveInput extends Question {
   readonly limit?: number | undefined
   /** Show only known fixes. */
   readonly strict?: boolean | undefined
+  /** Leave out the built-in fixes, which take half of the time. */
+  readonly isOfTeam?: boolean | undefined
   /** The project whose standing decides whether peers learn that this error occurred: see `ErrorCounts`. */
   readonly origin?: string | undefined
 }

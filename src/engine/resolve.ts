@@ -205,7 +205,7 @@ function answerFrom(sources: Sources, asked: ResolveInput, problem: Problem, sha
   }
   const own = answerWith(NO_MATCHES)
   // A known fix of the team needs no other. A known note or a guest's fix leaves room for a known one.
-  const builtIn = own.fixes.some(isKnownFix) || isEmpty(problem) ? undefined : sources.builtIn()
+  const builtIn = input.isOfTeam || own.fixes.some(isKnownFix) || isEmpty(problem) ? undefined : sources.builtIn()
   if (!builtIn) return own
   const cause = checkout?.causeOf(problem, input)
   const found = builtInMatches(builtIn, problem, input, own, cause, sources.trust)

@@ -30,7 +30,7 @@ async function noteFor(
   { agent, goal, project, via }: GuideInput,
   { guide, others }: GuideAnswer,
 ): Promise<GuideAnswer['page']> {
-  const { fixes } = await askAgain('resolve', { text: goal, isLocal: true, agent, project, via })
+  const { fixes } = await askAgain('resolve', { text: goal, isLocal: true, isOfTeam: true, agent, project, via })
   const note = fixes.find((fix) => isTeamNote(fix) && ![guide, ...others].some((one) => one?.id === fix.id))
   if (!note) return undefined
   const { fix: passage, problem: title } = brief(note, PASSAGE_TOKENS)

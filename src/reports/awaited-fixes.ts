@@ -24,7 +24,6 @@ const ERROR_CHARS = 200
 
 interface AwaitedParts {
   readonly clock: Clock
-  /** Asks without the built-in fixes, which are no news and take most of the time. */
   readonly ask: Ask
   /** True while new items cannot be found yet. */
   readonly isIndexing: () => boolean
@@ -50,7 +49,13 @@ export class AwaitedFixes {
     if (isFixed) return void this.#questions.delete(form)
     this.#questions.set(form, {
       at: this.#parts.clock.now(),
-      input: { ...shortenedQuestion(input, QUESTION_CHARS), limit: undefined, strict: true, isLocal: true },
+      input: {
+        ...shortenedQuestion(input, QUESTION_CHARS),
+        limit: undefined,
+        strict: true,
+        isLocal: true,
+        isOfTeam: true,
+      },
     })
   }
 

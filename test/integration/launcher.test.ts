@@ -17,7 +17,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { FREQUENT_CACHE, FREQUENT_FILE, loadFrequent } from '../../src/cli/frequent.ts'
+import { ALONE, filesOfScript, FREQUENT, loadScript } from '../../src/cli/frequent.ts'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
 import { effort } from '../support/effort.ts'
 
@@ -153,12 +153,20 @@ test('a bundle older than the sources is not used', (t) => {
 
 test('the frequent commands come with bytecode that V8 accepts, and run without it', (t) => {
   const dist = join(dirname(LAUNCHER), '../dist')
-  assert.equal(loadFrequent(dist).cachedDataRejected, false)
-  assert.doesNotMatch(readFileSync(join(dist, FREQUENT_FILE), 'utf8'), /\b_*require\(|\bimport\((?!"\.\/verbs\/)/)
+  for (const name of [...FREQUENT, ALONE]) {
+    assert.equal(loadScript(dist, name).cachedDataRejected, false)
+    const imports = readFileSync(join(dist, filesOfScript(name).source), 'utf8').match(/(?<=\bimport\(")[^"]+/g) ?? []
+    const unreached = /^\.\/(?:verbs\/.*|help|config)\.ts$|\/guide-draft\.ts$/
+    assert.deepEqual(
+      imports.filter((path) => !unreached.test(path)),
+      [],
+      name,
+    )
+  }
   const copy = folder(t)
   cpSync(dist, copy, { recursive: true, filter: (file) => file === dist || /\.js$|package\.json$/.test(file) })
   for (const cache of [undefined, 'from another version']) {
-    if (cache) writeFileSync(join(copy, FREQUENT_CACHE), cache)
+    if (cache) writeFileSync(join(copy, filesOfScript('run').cache), cache)
     assert.match(run(process.execPath, [join(copy, 'main.js'), 'run', '--help'], '').out, /^Usage: mcp-swarm run/)
   }
 })

@@ -51,10 +51,15 @@ const maxOf = (values: ArrayLike<number>): number => {
 
 /** Returns the places of the largest values. */
 export function best(values: Float64Array, count: number): readonly number[] {
-  const least = values.length > count ? (values.toSorted().at(-count) ?? 0) : 0
   const places: number[] = []
-  for (let at = 0; at < values.length; at++) if ((values[at] ?? 0) >= least && values[at]) places.push(at)
-  return places.toSorted((a, b) => (values[b] ?? 0) - (values[a] ?? 0)).slice(0, count)
+  for (let at = 0, least = 0; at < values.length; at++) {
+    const value = values[at] ?? 0
+    if (value <= least) continue
+    places.splice(places.findLastIndex((one) => (values[one] ?? 0) >= value) + 1, 0, at)
+    if (places.length > count) places.pop()
+    if (places.length === count) least = values[places.at(-1) ?? 0] ?? 0
+  }
+  return places
 }
 
 /** Returns what does not depend on a goal: the texts, and how often each file changes at all and for features. */

@@ -1,14 +1,15 @@
-import { globSync } from 'node:fs'
 import { readFile, readdir } from 'node:fs/promises'
 import { basename, dirname, extname, join, resolve } from 'node:path'
+import { namesIn as entriesIn } from '../../common/files/index.ts'
 import { isTechnology } from '../../resolve/concepts/index.ts'
 
 /** A larger manifest is generated. Bytes. */
 const FILE_BYTES_MAX = 512 * 1024
 /** Parent folders that are searched for a manifest. */
 const UP_MAX = 4
-/** Folders below a project's own that hold its parts, as in a monorepo. */
-const PARTS = '{frontend,backend,client,server,web,ui,api,app,apps/*,crates/*,packages/*,services/*}'
+/** Folders below a project's own that are a part of it, and those that hold several, as in a monorepo. */
+const PART = /^(?:frontend|backend|client|server|web|ui|api|app)$/
+const PARTS = /^(?:apps|crates|packages|services)$/
 const PART_MANIFESTS_MAX = 40
 /** Limit of names in a question. */
 const STACK_MAX = 32
@@ -101,7 +102,12 @@ interface Manifest {
  */
 export async function stackHere(cwd = process.cwd()): Promise<readonly string[]> {
   const { folder, manifests } = await manifestsHere(cwd)
-  const parts = globSync(`${PARTS}/{${Object.keys(READERS).join(',')}}`, { cwd: folder })
+  const below = (path: string): readonly string[] =>
+    entriesIn(join(folder, path)).flatMap((name) => (name.startsWith('.') ? [] : join(path, name)))
+  const parts = below('')
+    .flatMap((name) => (PARTS.test(name) ? below(name) : PART.test(name) ? name : []))
+    .flatMap(below)
+    .filter((path) => readerOf(basename(path)))
   return read(folder, [...manifests, ...parts.toSorted().slice(0, PART_MANIFESTS_MAX)])
 }
 

@@ -5,7 +5,7 @@ import type { NodePaths } from '../../common/files/index.ts'
 import { fields, HOOK_MEDIA_TYPE, hookBody, readJson } from '../../common/index.ts'
 import { environmentHeader, httpCall, pickNode, type Problem, projectFlags, textOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { importHookAlone } from '../frequent.ts'
+import { importAlone } from '../frequent.ts'
 import { out, plain, say } from '../print.ts'
 
 /** Time limit, because the agent waits. Milliseconds. */
@@ -31,7 +31,7 @@ export async function hook(flags: Flags<'hook'>): Promise<number> {
     const { paths } = pickNode(projectFlags(flags, typeof cwd === 'string' ? cwd : undefined) ?? flags)
     if (![paths.socket, paths.starting, paths.identity].some(existsSync)) {
       const answer =
-        MAY_ASK.test(event) && !hasPassed(given) && (await (await importHookAlone()).answerHook(given, flags))
+        MAY_ASK.test(event) && !hasPassed(given) && (await (await importAlone()).answerHook(given, flags))
       if (answer) out(JSON.stringify(answer))
       return 0
     }

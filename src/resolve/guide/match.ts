@@ -1,4 +1,11 @@
-import { correctionOf, isReversed, type ItemId, roundedScore, withoutBigrams } from '../../common/index.ts'
+import {
+  correctionOf,
+  isReversed,
+  type ItemId,
+  rememberingWeakly,
+  roundedScore,
+  withoutBigrams,
+} from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { KNOWN_MIN, type Match } from '../index.ts'
 import { readGoal, type ReadGoal } from './goal.ts'
@@ -154,12 +161,17 @@ const listed = (words: readonly Word[]): string =>
     .slice(0, SHOWN_MAX)
     .join(', ')
 
+/** Returns the words of a goal, and those together with the stack of its project. */
+const keysOfGoal = rememberingWeakly(({ project, words }: ReadGoal) => {
+  const own = keysOf(words)
+  return { own, asked: own.union(project) }
+})
+
 /** Scores a guide. `logit` is the score before a hint is capped; `notes` are differences that make any guide a hint. */
 function judge(goal: ReadGoal, candidate: GuideCandidate, notes: readonly string[]) {
   const guide = guideWords(candidate)
   const [title = []] = guide.tokens
-  const own = keysOf(goal.words)
-  const asked = own.union(goal.project)
+  const { asked, own } = keysOfGoal(goal)
   const rivals = rivalsBetween(own, guide.head)
   const otherStack = rivals.size > 0 ? new Map<string, string>() : rivalsBetween(asked, guide.stack)
   // Rival technologies have their own penalty, so they do not also count as missing words.
@@ -175,7 +187,7 @@ function judge(goal: ReadGoal, candidate: GuideCandidate, notes: readonly string
   const logit =
     WEIGHTS.bias +
     WEIGHTS.covered * shareIn(words, guide.head) +
-    WEIGHTS.inside * shareIn(words, guide.all.difference(guide.head)) +
+    WEIGHTS.inside * (shareIn(words, guide.all) - shareIn(words, guide.head)) +
     WEIGHTS.named * Math.max(...guide.names.map((name) => shareIn(counted(name), asked))) +
     WEIGHTS.subject * Number(isOnSubject) +
     WEIGHTS.same * Number(isSame) +
@@ -216,7 +228,7 @@ function judge(goal: ReadGoal, candidate: GuideCandidate, notes: readonly string
  * scattered over several names, or that only the steps have, do not count.
  */
 function isNamed(goal: ReadGoal, name: readonly Word[], { stack }: GuideWords): boolean {
-  const own = keysOf(goal.words)
+  const { own } = keysOfGoal(goal)
   const foreign = goal.essential.filter(({ key }) => !stack.has(key) && !name.some((word) => word.key === key))
   return (
     lackedVerb(name, own) === undefined &&
@@ -238,7 +250,7 @@ const lackedVerb = (name: readonly Word[], own: ReadonlySet<string>): Word | und
 
 /** Names the words that keep a guide from being about the subject of a goal, other than those that it lacks entirely. */
 function otherSubject(goal: ReadGoal, { all, head, names }: GuideWords): readonly string[] {
-  const verbs = names.map((name) => lackedVerb(name, keysOf(goal.words)))
+  const verbs = names.map((name) => lackedVerb(name, keysOfGoal(goal).own))
   const inPassing = goal.essential.filter(({ key }) => all.has(key) && !head.has(key))
   return [
     ...(verbs.every(Boolean) ? [`only the guide says "${verbs[0]?.written}"`] : []),

@@ -1,4 +1,5 @@
 import { intersects, validRange } from 'semver'
+import { rememberingWeakly } from '../../common/index.ts'
 import { rivals } from '../concepts/index.ts'
 import { tokensIn } from './words.ts'
 
@@ -39,14 +40,21 @@ export const otherVersions = (ours: Versions, needs: ReadonlyMap<string, string>
     return versions.length > 0 && isOther ? `it is for ${name} ${range}, not ${versions.join(', ')}` : []
   })
 
+/** Returns the groups of rivals of which a set has a name, each with that name. A goal is compared with every guide. */
+const rivalsIn = rememberingWeakly((names: ReadonlySet<string>) =>
+  rivals.flatMap((sides) => {
+    const name = sides.flat().find((one) => names.has(one))
+    return name ? [{ name, sides }] : []
+  }),
+)
+
 /** Returns the pairs of technologies that exclude each other. */
 export const rivalsBetween = (ours: ReadonlySet<string>, theirs: ReadonlySet<string>): ReadonlyMap<string, string> =>
   new Map(
-    rivals.flatMap((sides) => {
-      const [our, their] = [ours, theirs].map((names) => sides.flat().find((name) => names.has(name)))
-      const isShared = sides.some(
-        (side) => side.some((name) => ours.has(name)) && side.some((name) => theirs.has(name)),
-      )
-      return our && their && !isShared ? [[our, their] as const] : []
+    rivalsIn(theirs).flatMap(({ name: their, sides }) => {
+      const our = rivalsIn(ours).find((one) => one.sides === sides)?.name
+      const isShared = (side: readonly string[]): boolean =>
+        side.some((name) => ours.has(name)) && side.some((name) => theirs.has(name))
+      return our && !sides.some(isShared) ? [[our, their] as const] : []
     }),
   )
