@@ -6,7 +6,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { openNetwork } from '../test/support/netns.ts'
 import { Home } from '../test/support/cli.ts'
 import type { Scope } from '../test/support/scope.ts'
@@ -21,8 +20,6 @@ const groups = selected(Object.keys(GROUPS))
 const loads = selected(['usual', 'large', 'busy'], 'loads')
 const data = flag('data') ?? join(PROJECT, '../shared/data/errors')
 const COMMITS = 10_000
-/** Time between two calls, in which the node ends what it does after an answer. Milliseconds. */
-const PAUSE_MS = 50
 const ANCHOR = 'anchor: an empty Node.js script'
 const INSIDE = 'MCP_SWARM_BENCH_NAMESPACE'
 
@@ -44,9 +41,11 @@ async function measureLoad(scope: Scope, load: string): Promise<void> {
   const user = newUser()
   const measure: Setting['measure'] = async (row, call, times = 1) => {
     const samples = samplesOf(row, load)
-    while (samples.length < Math.max(1, times * rounds)) {
+    // The other loads only need a median.
+    const wanted = load === 'usual' ? times * rounds : Math.min(times * rounds, rounds / 2)
+    while (samples.length < Math.max(1, wanted)) {
       samples.push(await call())
-      await sleep(PAUSE_MS)
+      await user.untilAtRest()
     }
     progress(`${load}: ${row}: ${digits(median(samples.map(({ ms }) => ms)))} ms`)
     // The anchor is spread over the whole run, because the speed of a machine varies.

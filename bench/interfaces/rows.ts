@@ -2,7 +2,6 @@
 import { randomUUID } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { LAUNCHER } from '../../test/support/cli.ts'
 import type { Scope } from '../../test/support/scope.ts'
 import { untilIndexed } from '../nodes.ts'
@@ -28,8 +27,6 @@ const FEW = 0.25
 const ONCE = 0
 const CALLERS = 8
 const QUESTIONS = 160
-/** An agent's first command follows the start of its session after so long. Milliseconds. */
-const THINKING_MS = 3_000
 
 /** Returns an event of Claude Code. */
 const eventOf = (user: User, session: string, name: string, fields: object): string =>
@@ -57,7 +54,6 @@ async function hooks({ inputs, measure, size, user }: Setting): Promise<void> {
   await measure('hook at the start of a session', () =>
     user.program(hook, eventOf(user, randomUUID(), 'SessionStart', { source: 'startup' })),
   )
-  await sleep(THINKING_MS)
   await measure('hook for a prompt', () => send('UserPromptSubmit', { prompt: `Implement this: ${inputs.goal()}` }))
   await measure('hook before a command', () => send('PreToolUse', bash('npm test')))
   await measure('hook after a success', () =>

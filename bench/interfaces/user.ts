@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Client as McpClient } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
+import { orUndefined } from '../../src/common/index.ts'
 import { finished, type Home, LAUNCHER } from '../../test/support/cli.ts'
 import type { Scope } from '../../test/support/scope.ts'
 import { Client, socketOf } from '../nodes.ts'
@@ -19,6 +20,10 @@ export interface Sample {
 const NODE = 'alpha'
 /** Exit codes of an answer: success, a failed command of `run`, some lines refused, nothing known. */
 const ANSWERED = [0, 1, 2, 4]
+
+/** Time for which a node at rest is watched, and the longest wait for that. Milliseconds. */
+const REST_MS = 50
+const REST_MS_MAX = 20_000
 
 interface Hooks {
   readonly hooks: { readonly PreToolUse: readonly [{ readonly hooks: readonly [{ readonly command: string }] }] }
@@ -50,6 +55,21 @@ export class User {
         await sleep(20)
       }
     })
+  }
+
+  /** Waits until the node has ended what it does after an answer: it runs no program, and uses hardly any processor. */
+  async untilAtRest(): Promise<void> {
+    const read = (file: string): string => orUndefined(() => readFileSync(`/proc/${this.#pid}/${file}`, 'utf8')) ?? ''
+    const ticks = (): number =>
+      read('stat')
+        .split(' ')
+        .slice(13, 15)
+        .reduce((sum, one) => sum + Number(one), 0)
+    for (let waited = 0; waited < REST_MS_MAX; waited += REST_MS) {
+      const before = ticks()
+      await sleep(REST_MS)
+      if (ticks() - before <= 1 && read(`task/${this.#pid}/children`) === '') return
+    }
   }
 
   async served(call: () => Promise<unknown>): Promise<Sample> {

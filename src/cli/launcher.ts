@@ -9,8 +9,15 @@ const isSingleFile = (): boolean => process.getBuiltinModule('node:sea').isSea()
 export const ignoresHangup = (): boolean => process.env['_MCP_SWARM_NOHUP'] === '1'
 
 /** Returns the command of this program without arguments, to start it again. */
-export const ownCommand = (): readonly [program: string, ...args: string[]] =>
-  isSingleFile() ? [process.execPath] : [process.execPath, ...process.execArgv, process.argv[1] ?? '']
+export const ownCommand = (...nodeFlags: readonly string[]): readonly [program: string, ...args: string[]] =>
+  isSingleFile()
+    ? [process.execPath]
+    : [
+        process.execPath,
+        ...nodeFlags.filter((flag) => !process.execArgv.includes(flag)),
+        ...process.execArgv,
+        process.argv[1] ?? '',
+      ]
 
 /**
  * Returns the absolute path of `bin/mcp-swarm` of this installation, or of the single file; undefined on Windows and in

@@ -141,3 +141,16 @@ export function lazily<Value extends object | boolean>(make: () => Value): () =>
   let value: Value | undefined
   return () => (value ??= make())
 }
+
+/** Returns the places of the largest values above 0, the largest first. */
+export function placesOfLargest(values: Float64Array, count: number): readonly number[] {
+  const places: number[] = []
+  for (let at = 0, least = 0; at < values.length; at++) {
+    const value = values[at] ?? 0
+    if (value <= least) continue
+    places.splice(places.findLastIndex((one) => (values[one] ?? 0) >= value) + 1, 0, at)
+    if (places.length > count) places.pop()
+    if (places.length === count) least = values[places.at(-1) ?? 0] ?? 0
+  }
+  return places
+}

@@ -27,5 +27,5 @@ export interface PreparedSearch {
 export function openPreparedSearch(file: string | Buffer): PreparedSearch {
   const db = new Database(file, { readonly: true })
   const attachment = db.prepare<[], string>('SELECT text FROM attachment').pluck().get() ?? ''
-  return { find: searchHandler(db).methods.find, attachment }
+  return { find: searchHandler(db, true).methods.find, attachment }
 }

@@ -1,5 +1,5 @@
 import type { Database } from 'better-sqlite3'
-import { facet, fused, spellingsOf, termsIn } from '../common/index.ts'
+import { facet, fused, placesOfLargest, spellingsOf, termsIn } from '../common/index.ts'
 import type { Candidate, SearchQuery } from '../resolve/index.ts'
 import { ChecksumError } from './database-file.ts'
 import { allOf, facetToken, FOR_ONE_PROJECT, type SearchWriter, tokensOf } from './search-write.ts'
@@ -30,6 +30,8 @@ const SHARED_IDENTIFIED_MAX = 32
 /** A fingerprint identifies the problem when at most this many documents have it. */
 const IDENTIFYING_MAX = 8
 
+const BM25 = '-bm25(fts, 6, 2, 2, 0)'
+
 /** Estimated postings of a word that are read for each document that has the facets. */
 const POSTINGS_PER_MATCH = 16
 
@@ -58,11 +60,12 @@ interface Match extends Omit<Candidate, 'item' | 'meta'> {
   readonly rarity: number
 }
 
-/** Returns a function that finds the candidates for a question. */
+/** Returns a function that finds the candidates for a question. `isFixed`: the documents never change. */
 export function searchFinder(
   db: Database,
   writer: SearchWriter,
   vectors: SearchVectors,
+  isFixed: boolean,
 ): (query: SearchQuery) => readonly Candidate[] {
   // With a bare parameter as its key or limit, SQLite would plan this statement again at each call.
   const sharing = db
@@ -79,7 +82,7 @@ export function searchFinder(
   // without its `+`, SQLite would run the search again for each document in it.
   const bestOf = db
     .prepare<[string, number, string, number, Filter & { only: string | null }], [id: number, score: number]>(
-      `SELECT rowid, -bm25(fts, 6, 2, 2, 0) AS score FROM fts WHERE fts MATCH ? AND rowid > CAST(? AS INTEGER)
+      `SELECT rowid, ${BM25} AS score FROM fts WHERE fts MATCH ? AND rowid > CAST(? AS INTEGER)
        AND (@only IS NULL OR +rowid IN (SELECT value FROM json_each(@only))) AND ${isWanted('fts.rowid')}
        ORDER BY rowid IN (SELECT value FROM json_each(?)) DESC, score DESC, rowid DESC LIMIT ? + 0`,
     )
@@ -103,6 +106,8 @@ export function searchFinder(
   db.exec('CREATE VIRTUAL TABLE IF NOT EXISTS temp.words USING fts5vocab(main, fts, instance)')
   const nextWord = db.prepare<[string], string>('SELECT term FROM temp.words WHERE term >= ? LIMIT 1').pluck()
 
+  const summed = isFixed ? summingScorer(db) : undefined
+
   const countOfAny = (facets: readonly string[]): number => facets.reduce((sum, one) => sum + writer.countOf(one), 0)
 
   const filterOf = ({ except, projects }: SearchQuery): Filter => ({
@@ -125,8 +130,13 @@ export function searchFinder(
       const best = bestOf.all(matchOf(groups), from, JSON.stringify(named), named.length + limit, { ...filter, only })
       for (const [id, value] of best) scores.set(id, Math.max(value, scores.get(id) ?? 0))
     }
+    if (summed && facets.length === 0 && !filter.except && !filter.projects)
+      for (const [id, value] of summed(rare, named, limit)) scores.set(id, value)
     // If many documents are for one project, the filter leaves few to score, and a shortlist would only apply it twice.
-    if (rare.length > TERMS_MIN && postings >= Math.max(SHORTLIST_POSTINGS_MIN, writer.countOf(FOR_ONE_PROJECT))) {
+    else if (
+      rare.length > TERMS_MIN &&
+      postings >= Math.max(SHORTLIST_POSTINGS_MIN, writer.countOf(FOR_ONE_PROJECT))
+    ) {
       const lists = rare.map((term) => JSON.parse(having.get(matchOf([[term]]), filter) ?? '[]') as number[])
       score([rare], 0, JSON.stringify([...named, ...shortlistOf(lists)]))
     } else if (rare.length > 0) score([rare])
@@ -210,6 +220,33 @@ export function searchFinder(
     return firstOf(near ? fused(matches) : matches, limit).flatMap(({ id, rarity: _rarity, ...match }) =>
       shownOf.all(id).map((shown) => Object.assign(match, shown, spellings.size > 0 && { spellings })),
     )
+  }
+}
+
+/**
+ * Returns a function that scores the named documents and the best others. BM25 is a sum over the terms, so it keeps
+ * each term's share in each document: most words of an error occur in other errors too.
+ */
+function summingScorer(db: Database) {
+  const postingsOf = db.prepare<[string], number[]>(`SELECT rowid, ${BM25} FROM fts WHERE fts MATCH ?`).raw()
+  const lastId = db.prepare<[], number>('SELECT max(id) FROM doc').pluck().get() ?? 0
+  /** Ids and shares by turns. Only terms of the index get here, which bounds the size. */
+  const shares = new Map<string, Float64Array>()
+  const read = (term: string): Float64Array => Float64Array.from(postingsOf.all(allOf([[term]])).flat())
+  return (
+    terms: readonly string[],
+    named: readonly number[],
+    limit: number,
+  ): readonly (readonly [number, number])[] => {
+    const sums = new Float64Array(lastId + 1)
+    for (const term of terms) {
+      const own = shares.getOrInsertComputed(term, read)
+      for (let at = 0; at < own.length; at += 2) sums[own[at] ?? 0] = (sums[own[at] ?? 0] ?? 0) + (own[at + 1] ?? 0)
+    }
+    const ofNamed = named.flatMap((id) => (sums[id] ? [[id, sums[id]] as const] : []))
+    for (const id of named) sums[id] = 0
+    const others = placesOfLargest(sums, named.length + limit - ofNamed.length)
+    return [...ofNamed, ...others.map((id) => [id, sums[id] ?? 0] as const)]
   }
 }
 

@@ -99,13 +99,13 @@ export function openSearchFile({ file, of }: SearchOptions): {
 }
 
 /** The search index's methods over an open database. */
-export function searchHandler(db: Database) {
+export function searchHandler(db: Database, isFixed = false) {
   const vectors = searchVectors(db)
   const writer = searchWriter(db, vectors)
   return {
     methods: {
       index: writer.index,
-      find: searchFinder(db, writer, vectors),
+      find: searchFinder(db, writer, vectors, isFixed),
       browse: searchBrowser(db, writer),
       lacking: vectors.lacking,
       keep: vectors.keep,

@@ -85,11 +85,11 @@ test('without Node.js 26: exit code 78, the reason and a next step', (t) => {
   assert.equal(run(launcher, ['version', '--json'], path).out, `started ${root}/bin/../dist/main.js version --json\n`)
 })
 
-test('only a node gets fewer malloc arenas, not the command of `run`', (t) => {
+test('only a node gets the settings that save memory, not the command of `run`', (t) => {
   const { launcher, path } = tree(t)
-  script(join(path, 'node'), '[ "$1" = --version ] && echo v26.0.0 || echo "arenas $MALLOC_ARENA_MAX"')
-  assert.equal(run(launcher, ['start'], path).out, 'arenas 2\n')
-  assert.equal(run(launcher, ['run', 'make'], path).out, 'arenas \n')
+  script(join(path, 'node'), '[ "$1" = --version ] && echo v26.0.0 || echo "arenas $MALLOC_ARENA_MAX ${1%%/*}"')
+  assert.equal(run(launcher, ['start'], path).out, 'arenas 2 --max-semi-space-size=8\n')
+  assert.equal(run(launcher, ['run', 'make'], path).out, 'arenas  \n')
 })
 
 /** Makes a folder with a `node` that prints the name of the folder when it runs a program. */

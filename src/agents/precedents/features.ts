@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path/posix'
-import { rememberingWeakly } from '../../common/index.ts'
+import { placesOfLargest, rememberingWeakly } from '../../common/index.ts'
 import type { Past, View } from './history.ts'
 import { hashOf, nameOf, namesIn, score, wordsIn } from './terms.ts'
 
@@ -49,19 +49,6 @@ const maxOf = (values: ArrayLike<number>): number => {
   return max
 }
 
-/** Returns the places of the largest values. */
-export function best(values: Float64Array, count: number): readonly number[] {
-  const places: number[] = []
-  for (let at = 0, least = 0; at < values.length; at++) {
-    const value = values[at] ?? 0
-    if (value <= least) continue
-    places.splice(places.findLastIndex((one) => (values[one] ?? 0) >= value) + 1, 0, at)
-    if (places.length > count) places.pop()
-    if (places.length === count) least = values[places.at(-1) ?? 0] ?? 0
-  }
-  return places
-}
-
 /** Returns what does not depend on a goal: the texts, and how often each file changes at all and for features. */
 const tablesOf = rememberingWeakly(({ files, history }: View) => {
   const [busy, built] = [new Float64Array(files.length), new Float64Array(files.length)]
@@ -89,7 +76,7 @@ export function measure(view: View, goal: string): Measured {
   const said = score(hashes, messages)
   const saidNames = score(names, messages).scores
   const relevance = said.scores.map((one, at) => one + (saidNames[at] ?? 0) / 2)
-  const similar = best(relevance, NEIGHBOURS).map((at) => ({
+  const similar = placesOfLargest(relevance, NEIGHBOURS).map((at) => ({
     past: history[at] as Past,
     score: relevance[at] ?? 0,
     share: said.shares[at] ?? 0,
@@ -117,7 +104,7 @@ export function measure(view: View, goal: string): Measured {
   }
   const tops = Object.entries(evidence).map(([name, values]) => ({ name, values, max: maxOf(values) || 1 }))
   const newest = history.slice(0, SMOOTHING).flatMap((past) => past.files)
-  const proposed = new Set([...tops.flatMap(({ values }) => best(values, PROPOSED)), ...newest])
+  const proposed = new Set([...tops.flatMap(({ values }) => placesOfLargest(values, PROPOSED)), ...newest])
   const asked = new Set([...hashes, ...names])
   const candidates = [...proposed].map((at) => {
     const { commits, content: terms, name, path } = files[at] as View['files'][number]
