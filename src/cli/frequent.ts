@@ -30,7 +30,7 @@ export function loadScript(folder: string, name: string): Script {
 }
 
 /** Runs a script, which is a function of its folder, and returns its exports. */
-export const runScript = <Exports>(script: Script, folder: string): Exports => script.runInThisContext()(folder)
+export const runScript = (script: Script, folder: string): unknown => script.runInThisContext()(folder)
 
 /** The exports of `alone.ts`: the code that answers without a node, which is large and seldom needed. */
 export interface Alone {

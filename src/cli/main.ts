@@ -4,8 +4,7 @@ import { ALONE, type Alone, FREQUENT, lendAlone, loadScript, RARE_FLAG, runScrip
 const [, , verb = '', ...rest] = process.argv
 
 const isBuilt = import.meta.url.endsWith('.js')
-const script = <Exports>(name: string): Exports =>
-  runScript(loadScript(import.meta.dirname, name), import.meta.dirname)
+const script = (name: string): unknown => runScript(loadScript(import.meta.dirname, name), import.meta.dirname)
 
 async function main(): Promise<void> {
   if (process.platform === 'win32') (await import('./windows.ts')).ignoreProgramsHere()
@@ -17,7 +16,7 @@ async function main(): Promise<void> {
   }
   preventHangAtExit()
   let alone: Alone | undefined
-  lendAlone(async () => (alone ??= isBuilt ? script<Alone>(ALONE) : await import('./alone.ts')))
+  lendAlone(async () => (alone ??= isBuilt ? (script(ALONE) as Alone) : await import('./alone.ts')))
   // An agent waits for the first answer of `mcp`, so nothing else is loaded before it.
   if (verb === 'mcp' && rest.length === 0) {
     const { mcp } = await import('./verbs/mcp.ts')

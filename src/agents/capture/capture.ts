@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { isWithin, mainFolderOf, namesIn, relativePath, withoutOwnSecrets } from '../../common/files/index.ts'
 import { type Clock, HOUR_MS, type ItemId, RecentMap, type Visibility } from '../../common/index.ts'
-import { type Answer, type Ask, type NewItem, type OutcomeInput, type Shared } from '../../engine/index.ts'
+import type { Answer, Ask, NewItem, OutcomeInput, Shared } from '../../engine/index.ts'
 import { failedTestOf, shortenedOutput, understand } from '../../resolve/index.ts'
 import {
   appliedOf,

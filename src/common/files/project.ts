@@ -44,7 +44,7 @@ export async function cloneHere(named?: string): Promise<Clone | undefined> {
   const cwd = named ?? currentFolder()
   if (cwd === undefined) return undefined
   // A node that was started in a Git hook inherits the variables of that repository, and is asked about others.
-  const env = named === undefined ? process.env : { ...process.env, GIT_DIR: undefined, GIT_COMMON_DIR: undefined }
+  const env = { ...process.env, ...(named !== undefined && { GIT_DIR: undefined, GIT_COMMON_DIR: undefined }) }
   // Starting Git takes a tenth of a short command's run time, so calls that cannot find anything are skipped.
   const folder = env['GIT_DIR'] ?? gitFolderOf(resolve(cwd))
   if (folder === undefined) return undefined
