@@ -2,7 +2,7 @@
  * Runs benches. Each prints its figures beside an anchor: a baseline that is measured in the same run.
  * docs/performance.md has the current figures.
  *
- * `npm run bench` runs those below, in about half an hour; `npm run bench -- failover [OPTION...]` runs one file of
+ * `npm run bench` runs those below, in about an hour; `npm run bench -- failover [OPTION...]` runs one file of
  * this folder. Some need npm's registry, root for network namespaces, or etcd as an anchor.
  */
 import { spawnSync } from 'node:child_process'
@@ -10,27 +10,9 @@ import { globSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { oneOf } from '../scripts/options.ts'
 
-const DEFAULT_BENCHES = [
-  'up',
-  'cli',
-  'memory',
-  'spread',
-  'built-in',
-  'gateway',
-  'gateway-workers',
-  'live',
-  'failover',
-  'coordination',
-  'quiet',
-  'many',
-  'write',
-  'search',
-  'reconcile',
-  'bootstrap',
-  'upgrades',
-]
+const DEFAULT_BENCHES = ['interfaces', 'failover', 'spread', 'bootstrap', 'quiet', 'many', 'search', 'reconcile']
 /** Files that benches import or start. */
-const HELPERS = ['added', 'gateway-echo', 'live-anchor', 'nodes', 'run', 'support', 'texts']
+const HELPERS = ['added', 'nodes', 'run', 'support', 'texts']
 const benches = globSync('*.ts', { cwd: import.meta.dirname })
   .map((file) => basename(file, '.ts'))
   .filter((one) => !HELPERS.includes(one))
