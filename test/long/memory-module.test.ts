@@ -26,9 +26,9 @@ test('clients are notified when the memory tools appear and disappear', async (t
     t.after(() => client.close())
   }
   await home.start('beta', '--with', 'memory')
-  await until('recall, remember and forget are there', () => seen.legacy === 7 && seen.auto === 7)
+  await until('recall, remember and forget are there', () => seen.legacy === 8 && seen.auto === 8)
   await home.cli(['stop', '--name', 'beta'])
-  await until('they are gone', () => seen.legacy === 4 && seen.auto === 4)
+  await until('they are gone', () => seen.legacy === 5 && seen.auto === 5)
 })
 
 test('the only node is found by logs, audit and migrate while it is stopped', async (t) => {
