@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { Home, LAUNCHER } from '../support/cli.ts'
+import { cloneOf } from '../support/projects.ts'
 
 /** Lines of the README that need another machine, a browser or the network, or that run until Ctrl-C. */
 const ELSEWHERE = /git clone|scripts\/up|npm pack|npm install -g|nodes approve|dashboard|^export PATH/
@@ -12,8 +13,7 @@ const FINE = new Set([0, 4])
 
 test('the commands of README work in their order, and uninstall leaves nothing', (t) => {
   const home = new Home(t)
-  const project = join(home.dir, 'project')
-  mkdirSync(project)
+  const project = cloneOf('shop', home)
   writeFileSync(
     join(project, 'package.json'),
     JSON.stringify({ scripts: { test: 'node -e "require(\'left-pad\')"' } }),
