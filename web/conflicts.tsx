@@ -78,7 +78,20 @@ function Conflict({
   const [texts, setTexts] = useState<Texts | Error>()
   const [chosen, setChosen] = useState<Readonly<Record<string, number>>>({})
   useEffect(() => void textsOf(id, versions).then(setTexts, setTexts), [])
-  if (!texts || texts instanceof Error) return <Problem error={texts} />
+  const heading = (
+    <h2>
+      <a class="title" href={`#/knowledge/${id}`}>
+        {title ?? id}
+      </a>
+    </h2>
+  )
+  if (!texts || texts instanceof Error)
+    return (
+      <article class="conflict">
+        {heading}
+        <Problem error={texts} />
+      </article>
+    )
   const all = texts.items.map((item) => item && editable(item))
   const start = all.findIndex((one) => one !== null)
   const first = all[start] ?? {}
@@ -111,11 +124,7 @@ function Conflict({
   )
   return (
     <article class="conflict">
-      <h2>
-        <a class="title" href={`#/knowledge/${id}`}>
-          {title ?? id}
-        </a>
-      </h2>
+      {heading}
       <div class="sides">
         {versions.map((version, at) => (
           <div key={version.version}>
