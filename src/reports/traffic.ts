@@ -165,8 +165,8 @@ function addOne(all: Readonly<Tallies>, [, kind, ms, result]: Counted): void {
 }
 
 function redactedLater({ agent, by, text }: Asker, message = text): () => Asker {
-  // A slice would keep a whole log in memory.
-  const start = structuredClone(message?.trimStart().slice(0, QUESTION_CHARS.read))
+  // A slice would keep a whole log in memory. A string alone would not be copied.
+  const { start } = structuredClone({ start: message?.trimStart().slice(0, QUESTION_CHARS.read) })
   return lazily(() => ({
     by,
     agent,

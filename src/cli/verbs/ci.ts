@@ -20,10 +20,10 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
   const { code, isStopped, printed } = await runBare(words, { pty: false })
   // A build server masks its secrets in its log, but not in the output that this process reads.
   const [command, output] = withoutOwnSecrets([words.join(' '), code === 0 ? '' : printed()] as const).value
-  const note = noteOf(command, flags.cacheDir)
   const issues: Issue[] = []
   try {
     if (isStopped) return code
+    const note = noteOf(command, flags.cacheDir)
     if (code === 0) {
       await reportSuccess(note, postTo(flags))
       return code

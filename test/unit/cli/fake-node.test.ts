@@ -103,7 +103,10 @@ longTest('forecast asks about every changed package, also across a change of the
   git('add', 'yarn.lock')
   git('commit', '-qm', 'start')
   rmSync(join(home.dir, 'yarn.lock'))
-  writeFileSync(join(home.dir, 'bun.lock'), names.map((name) => `    "${name}": ["${name}@2.0.0"],\n`).join(''))
+  writeFileSync(
+    join(home.dir, 'bun.lock'),
+    JSON.stringify({ packages: Object.fromEntries(names.map((name) => [name, [`${name}@2.0.0`]])) }, null, 2),
+  )
   git('add', 'bun.lock')
   const { stderr, stdout } = await home.cli(['forecast', ...NODE])
   assert.match(stdout + stderr, /^310 packages changed.*\n.*still lacks 500 changes/)

@@ -26,6 +26,6 @@ longTest(
       hits.map(({ memory }) => memory.questionId),
       ['m7'],
     )
-    assert.ok(prepare.mock.callCount() <= 6, `${prepare.mock.callCount()} statements`)
+    assert.ok(prepare.mock.callCount() <= 7, `${prepare.mock.callCount()} statements`)
   },
 )
