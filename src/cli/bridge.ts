@@ -93,6 +93,7 @@ export class Bridge {
   readonly #ended = new AbortController()
   /** Each agent session has its own bridge. */
   readonly #session = crypto.randomUUID()
+  #probe: Promise<boolean> | undefined
   #watching: Promise<void> | undefined
   #exit = 0
 
@@ -270,10 +271,15 @@ export class Bridge {
       },
       body: message.method === 'tools/call' ? withoutSecrets(body) : body,
       silenceMsMax: CALL_MS_MAX,
-      hangs: remote || headers['mcp-method'] === LISTEN.method ? undefined : () => hangs(node),
+      hangs: remote || headers['mcp-method'] === LISTEN.method ? undefined : () => this.#hangs(node),
       ...(!remote && { agent: this.#agent }),
       signal,
     })
+  }
+
+  /** All open calls share one probe: each is a new connection, and a busy node accepts them one at a time. */
+  #hangs(node: LocalNode): Promise<boolean> {
+    return (this.#probe ??= hangs(node).finally(() => (this.#probe = undefined)))
   }
 }
 

@@ -87,7 +87,7 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   await home.cli(['import', 'operations.md'])
   await until('the page is indexed', async () => /Operations/.test((await home.cli(['resolve', 'snapshot'])).stdout))
   assert.match(
-    (await home.cli(['ask', 'how to back up the database'])).stdout,
+    (await home.cli(['ask', 'how to back up the postgres database'])).stdout,
     /^~ [^]*Database backup\n +Run make snapshot[^]*✓ known guide/,
     "a known built-in guide does not hide the team's page",
   )

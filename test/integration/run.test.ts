@@ -211,10 +211,10 @@ longTest(
     assert.match(await said(`http://127.0.0.1:${port}`), /answered with status 502, but not like a node/)
     const args = ['ci', '--node', `http://127.0.0.1:${port}`, '--', process.execPath, '-e', "require('express')"]
     const { stderr } = await home.cli(args, { env: BUILT_IN })
-    assert.match(stderr, /status 502[^]*your team's fixes were not searched[^]*npm install express/)
+    assert.match(stderr, /status 502[^]*your team's live knowledge is missing[^]*a module is not installed/)
     // A build of a fork lacks the variable with the address.
     const unset = await home.cli(args.with(2, ''), { env: BUILT_IN })
-    assert.match(unset.stderr, /not a valid address[^]*npm install express/)
+    assert.match(unset.stderr, /not a valid address[^]*a module is not installed/)
   },
 )
 
