@@ -99,7 +99,11 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   const known = (await home.cli(['ask', 'upload files from the browser directly to S3'])).stdout
   assert.match(known, /^✓ known guide[^]*5\/5/)
   assert.doesNotMatch(known, /…\n|left out/)
-  assert.equal((await home.cli(['ask', question])).stderr, '', 'no sentence says that nothing is known')
+  assert.match(
+    (await home.cli(['ask', question])).stderr,
+    /^This is known[^\n]*\n$/,
+    'one sentence, for the whole answer',
+  )
   const nothing = await home.cli(['ask', 'how to bake bread'])
   assert.equal(nothing.code, 4)
   assert.match(nothing.stdout, /^nothing known about: how to bake bread/)

@@ -222,7 +222,7 @@ longTest('run works without a node', async (t) => {
   const home = new Home(t)
   const { code, stderr } = await home.cli(['run', '--', 'sh', '-c', 'echo boom >&2; exit 3'])
   assert.equal(code, 3)
-  assert.match(stderr, /^boom\n[\s\S]*No node can answer/)
+  assert.match(stderr, /^boom\n[\s\S]*live knowledge is missing/)
 })
 
 longTest('ci reads an error behind an unfinished line, and reports it where GitHub and GitLab find it', async (t) => {

@@ -10,6 +10,9 @@ const TEXT_CHARS_MAX = 200
 /** Any large repository has a short number somewhere, as in a hash or a lockfile. */
 const BY_CHANCE = /^[\d\W]{0,7}$/
 
+/** Searches run one after the other, because each uses all cores. They never reject. */
+let lastSearch: Promise<unknown> = Promise.resolve()
+
 /**
  * Calls `make` with what a repository's tracked files and paths contain. It runs twice: the first call only collects the
  * texts that it asks for, so that Git searches once.
@@ -23,10 +26,10 @@ export async function withRepository<Made>(root: string, make: (repository: Repo
   if (texts.length === 0) return first
   const searched = texts.slice(0, TEXTS_MAX).flatMap((text) => ['-e', text])
   // The index, because the working tree may have a value that was pasted to try something.
-  const [words, files] = await Promise.all([
-    git(root, ['grep', '--cached', '--no-color', '--no-line-number', '--no-column', '-IhowF', ...searched]),
-    git(root, ['ls-files', '-z']),
-  ])
+  const grep = ['grep', '--cached', '--no-color', '--no-line-number', '--no-column', '-IhowF', ...searched]
+  const search = lastSearch.then(() => Promise.all([git(root, grep), git(root, ['ls-files', '-z'])]))
+  lastSearch = search.then(() => {})
+  const [words, files] = await search
   const [found, paths] = [new Set(words.split('\n')), `/${files.replaceAll('\0', '/\0/')}`]
   // A module is named without its extension.
   const isPath = (text: string): boolean => paths.includes(`/${text}/`) || paths.includes(`/${text}.`)
