@@ -13,6 +13,7 @@ import {
   type Visibility,
 } from '../../common/index.ts'
 import type { Ask, Item, NewItem, OutcomeInput, RequestMap, Shared } from '../../engine/index.ts'
+import { packagesNamed } from '../../resolve/index.ts'
 import { redactDeep } from '../../safety/index.ts'
 import { shapeOfItem } from '../../shape/index.ts'
 import { withGround } from './origin.ts'
@@ -208,8 +209,12 @@ export class Boundary {
     const { error: _output, origin: _origin, verify: _check, ...advice } = item
     const { origin, verify: _shapedCheck, ...shapedAdvice } = fields
     const action = item.patch === undefined ? fields.action : fields.action?.replace(' as in the patch', '')
+    // A project has hundreds of packages, and a shape may wait on disk. Only those that its error names count.
+    const named = packagesNamed(joinLines(error?.message, error?.sample), '', item.installed ?? {})?.packages ?? {}
+    const installed = Object.entries(item.installed ?? {}).filter(([name]) => Object.hasOwn(named, name))
     const shape = redactDeep<NewItem>({
       ...fields,
+      ...(item.installed && { installed: Object.fromEntries(installed) }),
       action,
       origin: origin && {
         ...origin,
