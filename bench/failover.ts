@@ -1,6 +1,6 @@
 /**
- * Measures how long writes fail when the leader ends: `node bench/failover.ts [--trials 15] [--only etcd|swarm] [--idle]`.
- * Takes about four minutes for each group. With `--idle` the group has had no request for five seconds before the signal.
+ * Measures how long writes fail when the leader ends: `node bench/failover.ts [--trials 15] [--only etcd|swarm]
+ * [--signals SIGKILL] [--idle]`. Takes about four minutes for each group. With `--idle` the group has had no request for five seconds before the signal.
  * `etcd` is the anchor (Debian: etcd-server).
  */
 import { type EtcdTimers, etcdGroup, etcdVersion } from './failover/etcd.ts'
@@ -13,6 +13,7 @@ import type { Scope } from '../test/support/scope.ts'
 const count = option('trials', 15)
 const isIdle = process.argv.includes('--idle')
 const groups = selected(['etcd', 'swarm'])
+const signals = selected(SIGNALS, 'signals')
 
 const ETCD: readonly EtcdTimers[] = [
   { heartbeatMs: 100, electionMs: 1000 },
@@ -27,7 +28,7 @@ interface Result {
 
 async function measure(group: Group): Promise<Result[]> {
   const results: Result[] = []
-  for (const signal of SIGNALS) {
+  for (const signal of SIGNALS.filter((one) => signals.includes(one))) {
     progress(`${group.title}: ${count} times ${signal}`)
     const all = await trials(group, signal, count, isIdle)
     results.push({ title: group.title, signal, all })
