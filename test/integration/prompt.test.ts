@@ -38,7 +38,10 @@ test("a task gets the team's precedent or guide once, and the node keeps nothing
   await until('the guide is shown', async () => (await prompt(task)).includes(title))
 
   await home.cli(['stop'])
-  const files = readdirSync(home.dir, { recursive: true, withFileTypes: true }).filter((one) => one.isFile())
+  const files = readdirSync(home.dir, { recursive: true, withFileTypes: true }).filter(
+    // Other tests share the copy of the program.
+    (one) => one.isFile() && !one.parentPath.startsWith(join(home.dir, 'program')),
+  )
   const having = (word: string): readonly string[] =>
     files.map(({ name, parentPath }) => join(parentPath, name)).filter((file) => readFileSync(file).includes(word))
   assert.notDeepEqual(having('webhooks'), [])
