@@ -1,4 +1,4 @@
-import { copyFileSync, existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { access, constants, lstat, rm } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join, parse, relative, resolve } from 'node:path'
@@ -296,7 +296,8 @@ export class Workspace {
     writeFileSync(join(repository, 'info', 'attributes'), attributes)
     if (index === undefined || !existsSync(index)) return
     writeFileSync(join(repository, 'objects', 'info', 'alternates'), `${objects}\n`)
-    copyFileSync(index, join(repository, 'index'))
+    // Git compares the content of files that are as new as the index, and trusts the times of older ones.
+    cpSync(index, join(repository, 'index'), { dereference: true, preserveTimestamps: true })
     try {
       // Ignore rules do not apply to files in the index, so those are removed from it.
       const ignored = await this.#listed(root, '--cached', '--ignored', '--exclude-standard')

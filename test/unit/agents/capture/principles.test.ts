@@ -232,3 +232,21 @@ test('an edit is the fix although it was made while the error was looked up', as
   await pass('make')
   assert.deepEqual(results(), ['saved'])
 })
+
+test('an edit of equal length is seen although Git had added the file in the same second', async (t) => {
+  const { cwd, edit, fail, pass, results, shell } = await bench(t)
+  // Git compares whole seconds.
+  const inOneSecond = async (): Promise<boolean> => {
+    await edit('tox.ini', 'one\n')
+    const added = statSync(join(cwd, 'tox.ini')).ctimeMs
+    shell('git add tox.ini')
+    await edit('tox.ini')
+    return Math.floor(added / 1000) === Math.floor(statSync(join(cwd, 'tox.ini')).ctimeMs / 1000)
+  }
+  while (!(await inOneSecond()));
+  await sleep(1_000 - (Date.now() % 1_000) + APART_MS)
+  await fail('make')
+  await edit('tox.ini', 'one\n')
+  await pass('make')
+  assert.deepEqual(results(), ['saved'])
+})
