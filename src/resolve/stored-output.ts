@@ -86,6 +86,8 @@ const messageAndPlace = ({ primary, test, thrower }: Detail): string =>
 
 /** Text on each side of an error that is redacted with it. A key must be redacted whole, and none is longer. */
 const AROUND_CHARS = 24 * 1024
+/** Lines that are searched for secrets in the rest of a text. Redacting all of it takes a second for each megabyte. */
+const MAY_NAME_SECRET = /pass|pwd|secret|token|key|credential|auth|bearer|login|:[^\s:@]{1,200}@| -[pu]/i
 
 /** Shortens the text of a problem to its end, or to the lines around the error if that is further up. */
 export function shortenedOutput(text: string, problem: Problem, charsMax: number): string {
@@ -96,9 +98,13 @@ export function shortenedOutput(text: string, problem: Problem, charsMax: number
     part.primary?.message === primary.message && failedTestOf(part) === failedTestOf(problem)
   const [from = 0, to = 0] = primary.span.map((line) => text.split('\n', line - 1).join('\n').length)
   if (from >= text.length - charsMax && isSame(understand({ text: end }))) return end
-  const around = redactedOutput(text.slice(Math.max(0, from - AROUND_CHARS), to + AROUND_CHARS))
+  const own = redactedOutput(text.slice(Math.max(0, from - AROUND_CHARS), to + AROUND_CHARS))
+  // A secret that is named anywhere in the text may be repeated beside the error, without its name.
+  const naming = text.split('\n').filter((line) => MAY_NAME_SECRET.test(line))
+  const { secrets } = redactedOutput(naming.join('\n'))
+  const around = redactOutput(own.text, secrets)
   const near = understand({ text: around.text })
   if (isSame(near)) return storedExcerpt(near.detail, charsMax)
   // Another error wins in that part. The lines of this one cannot begin inside a key.
-  return firstChars(redactOutput(problem.detail.ownLines, around.secrets).text, charsMax)
+  return firstChars(redactOutput(problem.detail.ownLines, [...own.secrets, ...secrets]).text, charsMax)
 }

@@ -35,3 +35,11 @@ test('the error of a long run stays that of its test, although the last test fai
   assert.notEqual(test, failedTestOf(understand({ text: text.slice(-2_000) })))
   assert.equal(failedTestOf(understand({ text: shortenedOutput(text, understand({ text }), 2_000) })), test)
 })
+
+test('a secret that is named far above an error is removed from the lines around it', () => {
+  const filler = 'Copying a file to the cache\n'.repeat(2_000)
+  for (const naming of ['password=Xk39fQ2vLm', 'Using postgres://shop:Xk39fQ2vLm@db/shop']) {
+    const text = `${naming}\n${filler}Trying Xk39fQ2vLm\nTypeError: the schema has no table\n    at run (/app/a.js:1:1)\n${filler}`
+    assert.match(shortenedOutput(text, understand({ text }), 2_000), /Trying <secret>/)
+  }
+})
