@@ -3,7 +3,7 @@
  * `bench/quiet.ts` runs it.
  */
 import { type NodeId, seededRandom } from '../src/common/index.ts'
-import type { CoordinationEffect } from '../src/cluster/leadership/index.ts'
+import type { CoordinationEffect } from '../src/swarm/leadership/index.ts'
 // The rest of a node loads it anyway.
 import { z } from 'zod'
 
@@ -20,9 +20,9 @@ function usedMiB(): number {
 const self = `12D3KooW${'a'.repeat(44)}` as NodeId
 if (!z.string().safeParse(self).success) throw new Error('zod is not loaded')
 const before = usedMiB()
-const { Coordinator } = await import('../src/cluster/leadership/index.ts')
-const { Members } = await import('../src/cluster/membership/index.ts')
-const { timings } = await import('../src/raft/index.ts')
+const { Coordinator } = await import('../src/swarm/leadership/index.ts')
+const { Members } = await import('../src/swarm/membership/index.ts')
+const { timings } = await import('../src/swarm/raft/index.ts')
 
 const clock = { now: () => 1_800_000_000_000 }
 const random = seededRandom(1)

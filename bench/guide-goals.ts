@@ -6,9 +6,9 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { BUILT_IN_MIN } from '../src/engine/guide.ts'
+import { packOf, readGuides, starterOf } from '../src/answer/starter/index.ts'
+import { BUILT_IN_MIN } from '../src/node/engine/guide.ts'
 import { match, readGoal } from '../src/resolve/guide/index.ts'
-import { packOf, readGuides, starterOf } from '../src/starter/index.ts'
 
 interface Goal {
   readonly goal: string

@@ -5,7 +5,7 @@
  * need `node --max-old-space-size=10000`, and most of an hour.
  */
 import assert from 'node:assert/strict'
-import { simulate, type World } from '../src/simulation/index.ts'
+import { simulate, type World } from '../src/swarm/simulation/index.ts'
 import { bench, digits, option, printSection, progress } from './support.ts'
 
 const largest = option('nodes', 100)

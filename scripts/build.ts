@@ -18,9 +18,9 @@ import { basename, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { setFlagsFromString } from 'node:v8'
 import { build, type BuildOptions, type Plugin } from 'esbuild'
+import { packOf, readEntries, readGuides } from '../src/answer/starter/index.ts'
 import { ALONE, filesOfScript, FREQUENT, loadScript, runScript } from '../src/cli/frequent.ts'
 import { sha256 } from '../src/common/index.ts'
-import { packOf, readEntries, readGuides } from '../src/starter/index.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const outdir = new URL('../dist/', import.meta.url)
@@ -110,11 +110,11 @@ const program = await build({
   ...forNode,
   entryPoints: {
     ...parts,
-    'knowledge-worker': 'src/storage/knowledge-worker.ts',
-    'backup-worker': 'src/storage/backup-worker.ts',
-    'requests-worker': 'src/storage/requests-worker.ts',
-    'memory-worker': 'src/storage/memory/memory-worker.ts',
-    'search-worker': 'src/storage/search-worker.ts',
+    'knowledge-worker': 'src/node/storage/knowledge-worker.ts',
+    'backup-worker': 'src/node/storage/backup-worker.ts',
+    'requests-worker': 'src/node/storage/requests-worker.ts',
+    'memory-worker': 'src/node/storage/memory/memory-worker.ts',
+    'search-worker': 'src/node/storage/search-worker.ts',
     'log-worker': 'src/node/log-worker.ts',
   },
   splitting: true,

@@ -1,21 +1,21 @@
 /**
  * Writes documents that are generated from the code: docs/config.md, config/default.yaml, docs/item.schema.json,
- * docs/schema, docs/errors.md, docs/cli.md, docs/mcp-swarm.1, docs/openapi.json, src/shape/vocabulary.json,
- * src/gateway/mcp/tools.json.
+ * docs/schema, docs/errors.md, docs/cli.md, docs/mcp-swarm.1, docs/openapi.json, src/privacy/shape/vocabulary.json,
+ * src/api/gateway/mcp/tools.json.
  * With `--check` it only compares, and exits with 1 when a file is out of date.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import { pluginFiles } from '../src/agents/connect/index.ts'
-import { errorTable } from '../src/common/index.ts'
-import { Config, leafKeys, settingFields } from '../src/node/config/index.ts'
+import { openapi } from '../src/api/gateway/openapi.ts'
+import { tools } from '../src/api/operations/index.ts'
 import { VERSION } from '../src/cli/version.ts'
-import { openapi } from '../src/gateway/openapi.ts'
-import { tools } from '../src/operations/index.ts'
+import { errorTable } from '../src/common/index.ts'
+import { itemJsonSchema, kindJsonSchemas } from '../src/knowledge/index.ts'
+import { Config, leafKeys, settingFields } from '../src/node/config/index.ts'
 import { cliPage } from './cli-page.ts'
 import { manPage } from './man-page.ts'
 import { vocabularyJson } from './vocabulary.ts'
-import { itemJsonSchema, kindJsonSchemas } from '../src/knowledge/index.ts'
 
 /** The tools that every node has. */
 const usualTools = tools.flatMap(({ definition, name, needsMemory }) => (needsMemory ? [] : { name, ...definition }))
@@ -206,8 +206,8 @@ function generated(): ReadonlyMap<string, string> {
     ['docs/cli.md', cliPage(WRITTEN)],
     ['docs/mcp-swarm.1', manPage()],
     ['docs/openapi.json', `${JSON.stringify(openapi(VERSION), null, 2)}\n`],
-    ['src/shape/vocabulary.json', vocabularyJson()],
-    ['src/gateway/mcp/tools.json', `${JSON.stringify(usualTools, null, 2)}\n`],
+    ['src/privacy/shape/vocabulary.json', vocabularyJson()],
+    ['src/api/gateway/mcp/tools.json', `${JSON.stringify(usualTools, null, 2)}\n`],
     ...pluginFiles(VERSION),
   ])
 }

@@ -7,9 +7,12 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { packOf, readEntries, starterOf } from '../src/answer/starter/index.ts'
 import { itemId } from '../src/common/index.ts'
-import { draftItem, resolveAlone } from '../src/engine/index.ts'
 import { Item } from '../src/knowledge/index.ts'
+import { draftItem, resolveAlone } from '../src/node/engine/index.ts'
+import { openSearchIndex } from '../src/node/storage/index.ts'
+import { NO_REPOSITORY, shapeOfItem } from '../src/privacy/shape/index.ts'
 import {
   type Candidate,
   fitOf,
@@ -21,9 +24,6 @@ import {
   toDocument,
   understand,
 } from '../src/resolve/index.ts'
-import { NO_REPOSITORY, shapeOfItem } from '../src/shape/index.ts'
-import { packOf, readEntries, starterOf } from '../src/starter/index.ts'
-import { openSearchIndex } from '../src/storage/index.ts'
 
 interface Given {
   readonly id: string

@@ -15,7 +15,7 @@ import { mutate } from '../test/mutants/mutant.ts'
 import { wholeNumber } from './options.ts'
 
 /** Time limit of one run: Raft alone takes about 40 ms and a swarm 300, but a fault that multiplies messages never ends. */
-const SEED_MS_MAX = { raft: 10_000, 'cluster/leadership': 60_000, 'cluster/admission': 10_000, knowledge: 60_000 }
+const SEED_MS_MAX = { 'swarm/raft': 10_000, 'swarm/leadership': 60_000, 'swarm/admission': 10_000, knowledge: 60_000 }
 const HEAP_MB_MAX = 512
 
 interface Task {
@@ -62,9 +62,9 @@ interface Trials {
 }
 
 function trials(module: Task['module'], ticks: number): Promise<Trials> {
-  if (module === 'raft') return raft(ticks)
+  if (module === 'swarm/raft') return raft(ticks)
   if (module === 'knowledge') return knowledge()
-  return module === 'cluster/leadership' ? coordination() : admission()
+  return module === 'swarm/leadership' ? coordination() : admission()
 }
 
 async function knowledge(): Promise<Trials> {
@@ -124,7 +124,7 @@ const trialsOf = ({ directed, seedsMax }: Mutant, runs: number | undefined): rea
 /** Returns the seed at which the fault was caught, or why it was not. */
 async function judge(mutant: Mutant, scenario: Trial, seedLast: number, ticks: number): Promise<string> {
   const begun = performance.now()
-  const module = mutant.module ?? 'raft'
+  const module = mutant.module ?? 'swarm/raft'
   const { caught, seed } = await run({ mutant, module, scenario, seedFirst: 1, seedLast, ticks })
   const ms = Math.round(performance.now() - begun)
   const row = (how: string, by: string): string =>
@@ -152,7 +152,10 @@ async function main(): Promise<void> {
   )
   // A mutant that cannot be applied would fail its run, and so count as caught.
   for (const mutant of chosen)
-    mutate(readFileSync(new URL(`../src/${mutant.module ?? 'raft'}/${mutant.file}`, import.meta.url), 'utf8'), mutant)
+    mutate(
+      readFileSync(new URL(`../src/${mutant.module ?? 'swarm/raft'}/${mutant.file}`, import.meta.url), 'utf8'),
+      mutant,
+    )
   const given = values.runs ?? values.lives
   const runs = given === undefined ? undefined : wholeNumber('runs', given)
   const ticks = wholeNumber('ticks', values.ticks)

@@ -50,12 +50,12 @@ const started = new Set<string>()
  */
 const FAST: Readonly<Record<string, readonly string[]>> = {
   simulations: ['sim', 'golden'],
-  storage: ['contract', 'unit/storage', 'unit/memory'],
-  requests: ['unit/gateway', 'unit/engine'],
-  errors: ['unit/resolve', 'unit/starter', 'unit/safety'],
+  storage: ['contract', 'unit/node/storage', 'unit/node/memory'],
+  requests: ['unit/api', 'unit/node/engine'],
+  errors: ['unit/resolve', 'unit/answer/starter', 'unit/privacy/safety'],
   // These start many processes, which takes twice as long from a process with a large heap.
-  capture: ['unit/agents/capture'],
-  commands: ['unit/agents', 'unit/cli'],
+  capture: ['unit/capture'],
+  commands: ['unit/agents', 'unit/cli', 'unit/repository', 'unit/privacy/projects'],
   others: [''],
 }
 

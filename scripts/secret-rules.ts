@@ -1,5 +1,5 @@
 /**
- * Writes src/safety/gitleaks.ts from gitleaks' rule file (config/gitleaks.toml of its repository):
+ * Writes src/privacy/safety/gitleaks.ts from gitleaks' rule file (config/gitleaks.toml of its repository):
  * `node scripts/secret-rules.ts <gitleaks.toml> <tag or commit>`.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -39,7 +39,7 @@ const lines = readRules(readFileSync(file, 'utf8'))
     return [id, entropy, keywords.map((word) => word.toLowerCase()).join(','), source].join('\t')
   })
 writeFileSync(
-  new URL('../src/safety/gitleaks.ts', import.meta.url),
+  new URL('../src/privacy/safety/gitleaks.ts', import.meta.url),
   `/*!
  * The forms of the tokens of well-known services, from gitleaks ${version}, written by \`node scripts/secret-rules.ts\`:
  * change that instead. One rule per line: name, least entropy in bits per character, keywords, pattern.

@@ -56,7 +56,7 @@ async function work(): Promise<void> {
   const { simulateKnowledge } = await import('../test/sim/knowledge.ts')
   const { simulateTeam } = await import('../test/sim/team.ts')
   const { simulateWire } = await import('../test/sim/wire.ts')
-  const { story, World } = await import('../src/simulation/index.ts')
+  const { story, World } = await import('../src/swarm/simulation/index.ts')
   const kinds = [
     { kind: 'raft', one: (seed: number) => runSeed(seed, RAFT_TICKS), end: watchTranscript(RaftWorld.prototype) },
     {

@@ -1,5 +1,5 @@
 /*
- * Fits the weights of `src/agents/precedents/rank.ts` to the feature commits of some repositories:
+ * Fits the weights of `src/repository/precedents/rank.ts` to the feature commits of some repositories:
  *
  *   npm run train:precedents -- GIT_DIR GIT_DIR...
  *
@@ -8,10 +8,10 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Candidate, measure, type Measures, withCompanions } from '../src/agents/precedents/features.ts'
-import { git, readCommits } from '../src/agents/precedents/git.ts'
-import { type Stored, type View, viewAt } from '../src/agents/precedents/history.ts'
-import { chanceOf, measuresOf, ranked, seedsOf } from '../src/agents/precedents/rank.ts'
+import { type Candidate, measure, type Measures, withCompanions } from '../src/repository/precedents/features.ts'
+import { git, readCommits } from '../src/repository/precedents/git.ts'
+import { type Stored, type View, viewAt } from '../src/repository/precedents/history.ts'
+import { chanceOf, measuresOf, ranked, seedsOf } from '../src/repository/precedents/rank.ts'
 
 const [LEFT_OUT, TAKEN] = [150, 200]
 /** One in so many goals is also asked in another repository, where no answer is strong. */
@@ -115,7 +115,7 @@ const strong = fit(
   Object.keys(judged[0]?.measures ?? {}),
 )
 const source = `/** Written by \`npm run train:precedents\`. */\nexport const WEIGHTS = ${JSON.stringify({ alone, together, strong }, null, 2)}\n`
-writeFileSync(join(import.meta.dirname, '../src/agents/precedents/weights.ts'), source)
+writeFileSync(join(import.meta.dirname, '../src/repository/precedents/weights.ts'), source)
 
 const percent = (values: readonly (number | boolean)[]): string =>
   `${((100 * values.reduce((sum: number, one) => sum + Number(one), 0)) / values.length).toFixed(1)} %`

@@ -2,9 +2,13 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
+import { idOf, packOf, readEntries, readGuides, starterOf } from '../src/answer/starter/index.ts'
+import type { Entry } from '../src/answer/starter/pack.ts'
 import { type ItemId, itemId } from '../src/common/index.ts'
-import { draftItem, instructionText } from '../src/engine/index.ts'
 import { Item } from '../src/knowledge/index.ts'
+import { draftItem, instructionText } from '../src/node/engine/index.ts'
+import { openPreparedSearch, prepareSearch } from '../src/node/storage/index.ts'
+import { NO_REPOSITORY, shapeOfItem } from '../src/privacy/shape/index.ts'
 import {
   type Candidate,
   type Problem,
@@ -13,10 +17,6 @@ import {
   toDocument,
   understand,
 } from '../src/resolve/index.ts'
-import { NO_REPOSITORY, shapeOfItem } from '../src/shape/index.ts'
-import { idOf, packOf, readEntries, readGuides, starterOf } from '../src/starter/index.ts'
-import type { Entry } from '../src/starter/pack.ts'
-import { openPreparedSearch, prepareSearch } from '../src/storage/index.ts'
 
 export interface Example {
   readonly set: string

@@ -23,12 +23,12 @@ import { homedir, tmpdir } from 'node:os'
 import { basename, delimiter, dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
+import { packOf, readEntries, starterOf } from '../src/answer/starter/index.ts'
 import { shortHash } from '../src/common/index.ts'
-import { resolveAlone } from '../src/engine/index.ts'
-import { packOf, readEntries, starterOf } from '../src/starter/index.ts'
+import { resolveAlone } from '../src/node/engine/index.ts'
+import { oneOf } from './options.ts'
 import { startKubernetes, startMysql, startPostgres, type TrialHost } from './trial-servers.ts'
 import { readTrials, type Trial } from './trials.ts'
-import { oneOf } from './options.ts'
 
 const project = join(import.meta.dirname, '..')
 const knowledge = join(project, 'knowledge')

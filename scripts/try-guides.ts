@@ -8,11 +8,11 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { packOf, readGuides, starterOf } from '../src/answer/starter/index.ts'
 import { checkSteps } from '../src/cli/guide-check.ts'
 import { planOf } from '../src/resolve/guide/index.ts'
-import { packOf, readGuides, starterOf } from '../src/starter/index.ts'
-import { readSamples, type Step } from './trials.ts'
 import { oneOf } from './options.ts'
+import { readSamples, type Step } from './trials.ts'
 
 const knowledge = join(import.meta.dirname, '../knowledge')
 const entries = readGuides(knowledge)

@@ -1,6 +1,6 @@
-/** Collects the words of the built-in fixes for `src/shape`. They are public, so a message may carry them to other nodes. */
+/** Collects the words of the built-in fixes for `src/privacy/shape`. They are public, so a message may carry them to other nodes. */
 import { join } from 'node:path'
-import { readEntries } from '../src/starter/index.ts'
+import { readEntries } from '../src/answer/starter/index.ts'
 
 /** Quoted text, paths and addresses in a sample error, which are examples of values. */
 const EXAMPLES = /'[^'\n]*'|"[^"\n]*"|\S*[/\\@=]\S*/g

@@ -1,7 +1,7 @@
 import { GitCommitHorizontal, ThumbsDown, ThumbsUp } from 'lucide-preact'
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import * as say from '../src/render/words.ts'
+import * as say from '../src/answer/render/words.ts'
 import { api } from './api.ts'
 import { OtherVersions, Warnings } from './item-text.tsx'
 import { Action, Badge, capitalised, Paragraphs, Time, useApi } from './parts.tsx'

@@ -1,7 +1,7 @@
 import { MessageCircle, Plus } from 'lucide-preact'
 import { Fragment, type JSX } from 'preact'
 import { ago } from '../src/common/moment.ts'
-import * as say from '../src/render/words.ts'
+import * as say from '../src/answer/render/words.ts'
 import { FoundCard } from './answer-card.tsx'
 import { Changes, Page, Precedent } from './answer-project.tsx'
 import type { Asked, Question } from './asking.ts'

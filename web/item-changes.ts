@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import type { Lines } from '../src/render/words.ts'
+import type { Lines } from '../src/answer/render/words.ts'
 import { api } from './api.ts'
 import type { Changed, Item, Reply } from './types.ts'
 

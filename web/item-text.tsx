@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { leavesOf } from '../src/common/item-json.ts'
-import * as say from '../src/render/words.ts'
+import * as say from '../src/answer/render/words.ts'
 import { Markdown } from './markdown.tsx'
 import { Badge, capitalised, Copy, Paragraphs, Time } from './parts.tsx'
 import type { Guide, Item, Solution, Version } from './types.ts'

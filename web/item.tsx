@@ -1,7 +1,7 @@
 import { ChevronLeft, Pencil, Trash2 } from 'lucide-preact'
 import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { commitText } from '../src/render/words.ts'
+import { commitText } from '../src/answer/render/words.ts'
 import { api, hasStatus } from './api.ts'
 import { Differences } from './differences.tsx'
 import { EditItem } from './editor.tsx'

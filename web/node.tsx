@@ -1,7 +1,7 @@
 import { ArrowLeft } from 'lucide-preact'
 import type { ComponentChildren, JSX } from 'preact'
 import { useId, useState } from 'preact/hooks'
-import { lagText } from '../src/render/words.ts'
+import { lagText } from '../src/answer/render/words.ts'
 import { hostsOf, type Machine } from './machines.ts'
 import { NodeActions } from './node-actions.tsx'
 import { day, elapsed, Empty, Heading, number } from './parts.tsx'

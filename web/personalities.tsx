@@ -1,7 +1,7 @@
 import { Plus } from 'lucide-preact'
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
-import type { Personality } from '../src/personality/index.ts'
+import type { Personality } from '../src/node/personality/index.ts'
 import { api, hasStatus } from './api.ts'
 import { Action, Badge, Field, focusOnMount, Problem, submitTo, useApi, useTask } from './parts.tsx'
 import { mayDiscard } from './route.ts'

@@ -15,7 +15,7 @@ async function linesOf(file: File): Promise<Blob | string> {
   if (!MARKDOWN.test(file.name)) return file
   const [page, { isPrivatePage, itemsOfPage, readItemPage }] = await Promise.all([
     file.text(),
-    import('../src/markdown/index.ts'),
+    import('../src/repository/markdown/index.ts'),
   ])
   const { id } = readItemPage(page) ?? {}
   const known = id && (await api('GET', `/v1/items/${id}`).catch(() => undefined))

@@ -1,5 +1,5 @@
-import type { Answer, Fix, GuideAnswer, ItemTrust } from '../src/engine/answers/index.ts'
-import type { ReplyOf as Reply } from '../src/operations/table.ts'
+import type { Answer, Fix, GuideAnswer, ItemTrust } from '../src/answer/schemas/index.ts'
+import type { ReplyOf as Reply } from '../src/api/operations/table.ts'
 
 /* Types of the API's replies, derived from the node's own declarations. */
 

@@ -223,7 +223,7 @@ export class Bridge {
 
   #withStack(call: string): Promise<string> {
     // An upgrade during the session removes the modules that are not loaded yet.
-    return Promise.all([import('../agents/stack/index.ts'), this.#folder.enter()])
+    return Promise.all([import('../repository/stack/index.ts'), this.#folder.enter()])
       .then(([{ withStack }]) => withStack(call))
       .catch(() => call)
   }

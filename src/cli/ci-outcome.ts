@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { shortHash } from '../common/index.ts'
-import type { Fix } from '../engine/index.ts'
+import type { Fix } from '../node/engine/index.ts'
 import type { Post } from './ci-report.ts'
 import { say } from './print.ts'
 

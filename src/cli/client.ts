@@ -5,6 +5,7 @@ import { hostname } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Readable } from 'node:stream'
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
+import type { ProblemDocument, ReplyOf, RouteName } from '../api/operations/index.ts'
 import {
   codeOf,
   type ErrorCode,
@@ -37,11 +38,10 @@ import {
   statePaths,
   withoutOwnSecrets,
 } from '../common/files/index.ts'
+import type { ItemPage, ItemView } from '../node/engine/index.ts'
 import { importAlone } from './frequent.ts'
 import { plain, say, UNSET_VARIABLE, wrongUsage } from './print.ts'
 import { systemFolder, type Unit, unitAt, unitCommand, unitFor } from './units.ts'
-import type { ItemPage, ItemView } from '../engine/index.ts'
-import type { ProblemDocument, ReplyOf, RouteName } from '../operations/index.ts'
 
 /** Flags of every command. */
 export interface Common {

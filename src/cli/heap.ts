@@ -1,6 +1,6 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { FULL_COLLECTION, releaseMemory } from '../common/index.ts'
-import { systemTimers } from '../network/index.ts'
+import { systemTimers } from '../swarm/network/index.ts'
 import { garbageCollector } from './exit.ts'
 
 /** A node is idle if it uses at most this much processor time per second. Microseconds. */

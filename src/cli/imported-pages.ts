@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import { namesIn, projectHere, readText, replaceSecret, runGit, upFrom } from '../common/files/index.ts'
 import { readJson, shortHash } from '../common/index.ts'
-import { plainDeep, redactDeep } from '../safety/index.ts'
+import { namesIn, projectHere, readText, replaceSecret, runGit, upFrom } from '../common/files/index.ts'
+import { plainDeep, redactDeep } from '../privacy/safety/index.ts'
+import type { PageItem } from '../repository/markdown/index.ts'
 import { MARKDOWN } from './line-files.ts'
-import type { PageItem } from '../markdown/index.ts'
 
 /*
  * Remembers which item each section of a Markdown page became, so that the next import updates the item of a changed

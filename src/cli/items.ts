@@ -1,3 +1,4 @@
+import { copiesText } from '../answer/render/index.ts'
 import {
   type Fields,
   firstChars,
@@ -8,8 +9,7 @@ import {
   SwarmError,
   visibilityInScope,
 } from '../common/index.ts'
-import type { ItemView } from '../engine/index.ts'
-import { copiesText } from '../render/index.ts'
+import type { ItemView } from '../node/engine/index.ts'
 import { type CallOptions, call, type Common, type Reply } from './client.ts'
 import type { Flags } from './commands.ts'
 import { flagText } from './flags.ts'

@@ -14,9 +14,6 @@ import {
 import { basename, dirname, join, resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { type Common, type Query, runningNode, send } from './client.ts'
-import { counted, plain, say, wrongUsage } from './print.ts'
-import { draftPath, fileToWrite, outputError } from '../common/files/index.ts'
 import {
   asUtf8,
   decodeConsole,
@@ -28,9 +25,12 @@ import {
   SwarmError,
   ITEM_LIMITS,
 } from '../common/index.ts'
+import { draftPath, fileToWrite, outputError } from '../common/files/index.ts'
+import { isPrivatePage, itemsOfPage, type PageItem } from '../repository/markdown/index.ts'
+import { type Common, type Query, runningNode, send } from './client.ts'
 import { beforeSignal } from './exit.ts'
 import { unreadable } from './input.ts'
-import { isPrivatePage, itemsOfPage, type PageItem } from '../markdown/index.ts'
+import { counted, plain, say, wrongUsage } from './print.ts'
 import { progress } from './progress.ts'
 
 /* Streams JSON lines between a node and a file or pipe. */

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters, styleText } from 'node:util'
+import type { Terminal } from '../answer/render/index.ts'
 import {
   ago,
   asSwarmError,
@@ -11,8 +12,7 @@ import {
   RecentMap,
   SwarmError,
 } from '../common/index.ts'
-import type { Shared } from '../engine/index.ts'
-import type { Terminal } from '../render/index.ts'
+import type { Shared } from '../node/engine/index.ts'
 
 type Style = Parameters<typeof styleText>[0]
 

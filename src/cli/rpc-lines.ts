@@ -1,4 +1,4 @@
-import type { McpRequest } from '../gateway/mcp/index.ts'
+import type { McpRequest } from '../api/gateway/mcp/index.ts'
 
 /*
  * JSON-RPC messages on standard input and output, one per line. Imports nothing, because an agent waits for the first

@@ -58,7 +58,7 @@ export const ASK_AGENT = 'mcp-swarm ask'
 /** The `agent` of the past errors that `learn` looks up, and of the sample questions of `connect` and `bench`. */
 export const LEARN_AGENT = 'mcp-swarm learn'
 export const TEST_AGENT = 'mcp-swarm test'
-/** The tag of a fix that names another form of a command; see `src/agents/capture/ways`. */
+/** The tag of a fix that names another form of a command; see `src/capture/ways`. */
 export const WAY_TAG = 'way'
 
 /** Returns false for questions that no user is waiting on. Reports and the memory leave them out. */

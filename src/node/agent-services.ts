@@ -1,3 +1,5 @@
+import { Folders } from '../agents/folders/index.ts'
+import type { NodeParts } from '../api/operations/index.ts'
 import {
   Capture,
   CAPTURE_LINES_MAX,
@@ -9,19 +11,17 @@ import {
   WAY_LINES_MAX,
   Ways,
   Workspace,
-} from '../agents/capture/index.ts'
-import { Folders } from '../agents/folders/index.ts'
-import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../agents/runs/index.ts'
-import { type Journal, newestLines } from '../common/files/index.ts'
-import { CHECK_LINES_MAX, Checks, Precedents } from '../agents/precedents/index.ts'
+} from '../capture/index.ts'
+import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../capture/runs/index.ts'
 import { type NodeId, nodeId } from '../common/index.ts'
-import type { Ask } from '../engine/index.ts'
-import type { NodeParts } from '../operations/index.ts'
-import { Comparison, Reports } from '../reports/index.ts'
+import { type Journal, newestLines } from '../common/files/index.ts'
+import { CHECK_LINES_MAX, Checks, Precedents } from '../repository/precedents/index.ts'
 import { foldersIfCaptured, isRecorded, modeOf, whyOff } from './capture.ts'
 import { journalOf, type StartContext } from './context.ts'
+import type { Ask } from './engine/index.ts'
 import { isAtLeast, reportPeers } from './gateway-ports.ts'
 import { openProjects } from './projects.ts'
+import { Comparison, Reports } from './reports/index.ts'
 import type { Core } from './start-engine.ts'
 
 /** Longest wait for an answer about shared folders. Milliseconds. */

@@ -1,6 +1,14 @@
 import { existsSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { basename, isAbsolute, join, sep } from 'node:path'
 import {
+  type BackupFacts,
+  type BackupPort,
+  type BackupView,
+  type RestoreOptions,
+  type RestoreView,
+  retryOnOverload,
+} from '../api/operations/index.ts'
+import {
   asSwarmError,
   firstChars,
   HOUR_MS,
@@ -10,20 +18,12 @@ import {
   shellWord,
   SwarmError,
 } from '../common/index.ts'
+import { makeDirectory, namesIn, type NodePaths, readText, stateError, unfinished } from '../common/files/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
+import type { Engine } from './engine/index.ts'
 import { allIds, formerKeyFile } from './membership.ts'
-import type { Engine } from '../engine/index.ts'
-import { makeDirectory, namesIn, type NodePaths, readText, stateError, unfinished } from '../common/files/index.ts'
-import {
-  type BackupFacts,
-  type BackupPort,
-  type BackupView,
-  type RestoreOptions,
-  type RestoreView,
-  retryOnOverload,
-} from '../operations/index.ts'
-import { type CopySource, isDraft, type MadeBackup, makeBackup, type Manifest, readBackup } from '../storage/index.ts'
+import { type CopySource, isDraft, type MadeBackup, makeBackup, type Manifest, readBackup } from './storage/index.ts'
 
 /** Revisions restored per batch: a few milliseconds of signature checks, after which other work can run. */
 const BATCH = 64

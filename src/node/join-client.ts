@@ -1,5 +1,5 @@
-import { nodeFlags } from '../common/files/index.ts'
 import { type NodeId, readJson } from '../common/index.ts'
+import { nodeFlags } from '../common/files/index.ts'
 import {
   JOIN_REQUEST_VERSION,
   JoinReply,
@@ -11,9 +11,9 @@ import {
   proveTicket,
   SAME_SWARM,
   words,
-} from '../cluster/admission/index.ts'
-import { createIdentity, type JoinToken, type NodeKey, swarmTag } from '../network/index.ts'
-import type { hostsAt, sendJoinRequest } from '../network/libp2p/index.ts'
+} from '../swarm/admission/index.ts'
+import { createIdentity, type JoinToken, type NodeKey, swarmTag } from '../swarm/network/index.ts'
+import type { hostsAt, sendJoinRequest } from '../swarm/network/libp2p/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import { authorityOf, enterSwarm, keepAsked, readAsked } from './membership.ts'

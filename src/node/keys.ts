@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto'
-import { idOf, Keyring, mintId, mintKey, Sessions } from '../gateway/access/index.ts'
+import { idOf, Keyring, mintId, mintKey, Sessions } from '../api/access/index.ts'
 import { type Clock, SwarmError } from '../common/index.ts'
+import { createSecret, type NodePaths, readSecret, replaceSecret, restore, tryRemove } from '../common/files/index.ts'
 import type { NodeContext } from './context.ts'
 import { placeCheck } from './state-dir.ts'
-import { createSecret, type NodePaths, readSecret, replaceSecret, restore, tryRemove } from '../common/files/index.ts'
 
 /** 200 keys have some 80 KiB. */
 const KEYS_BYTES_MAX = 1024 * 1024

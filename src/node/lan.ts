@@ -1,12 +1,12 @@
 import { X509Certificate } from 'node:crypto'
 import { hostname, networkInterfaces } from 'node:os'
-import type { Keyring } from '../gateway/access/index.ts'
-import { newKeyCommand, nodeFlags, type NodePaths } from '../common/files/index.ts'
+import type { Keyring } from '../api/access/index.ts'
+import type { Gateway, LanOptions } from '../api/gateway/index.ts'
+import { type Certificate, loadCertificate, userCertificate } from '../api/gateway/tls/index.ts'
 import { apiExpiryWarnings, asSwarmError, dayText, SwarmError } from '../common/index.ts'
+import { newKeyCommand, nodeFlags, type NodePaths } from '../common/files/index.ts'
 import { type Config, listenAddress } from './config/index.ts'
 import type { NodeContext } from './context.ts'
-import type { Gateway, LanOptions } from '../gateway/index.ts'
-import { type Certificate, loadCertificate, userCertificate } from '../gateway/tls/index.ts'
 
 export type Lan = LanOptions & ReturnType<typeof served>
 

@@ -1,6 +1,6 @@
-import { type NodePaths, refuseHolder, refuseOtherContainer, takeLock } from '../common/files/index.ts'
 import { SwarmError } from '../common/index.ts'
-import { lockInKernel } from '../storage/index.ts'
+import { type NodePaths, refuseHolder, refuseOtherContainer, takeLock } from '../common/files/index.ts'
+import { lockInKernel } from './storage/index.ts'
 
 /**
  * Takes the lock of a node's folder, like `takeLock`. A pid from another container is meaningless here, so such a

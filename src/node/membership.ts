@@ -1,6 +1,18 @@
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { z } from 'zod'
+import { type Clock, isNodeId, type NodeId, orUndefined, readJson, SwarmError } from '../common/index.ts'
+import {
+  createSecret,
+  namesIn,
+  nodePaths,
+  type NodePaths,
+  readSecret,
+  readText,
+  replaceSecret,
+  restore,
+  type StatePaths,
+} from '../common/files/index.ts'
 import {
   Appointment,
   Authority,
@@ -16,21 +28,7 @@ import {
   type StoredAdmission,
   Succession,
   type TrustLists,
-} from '../cluster/admission/index.ts'
-import { type Clock, isNodeId, type NodeId, orUndefined, readJson, SwarmError } from '../common/index.ts'
-import type { Config } from './config/index.ts'
-import type { NodeContext } from './context.ts'
-import {
-  createSecret,
-  namesIn,
-  nodePaths,
-  type NodePaths,
-  readSecret,
-  readText,
-  replaceSecret,
-  restore,
-  type StatePaths,
-} from '../common/files/index.ts'
+} from '../swarm/admission/index.ts'
 import {
   createIdentity,
   decodeGroupKey,
@@ -42,7 +40,9 @@ import {
   groupKeyOf,
   type NodeKey,
   swarmTag,
-} from '../network/index.ts'
+} from '../swarm/network/index.ts'
+import type { Config } from './config/index.ts'
+import type { NodeContext } from './context.ts'
 
 /*
  * Membership files. The state directory has `swarm.json`, which names the user's swarm, and on the founding machine

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { z } from 'zod'
-import { fileReason, readText } from '../common/files/index.ts'
 import { isNodeId, nodeId, type NodeId, readJson, SwarmError } from '../common/index.ts'
-import { type Engine, MEMORY_FILE, reportModule } from '../engine/index.ts'
+import { fileReason, readText } from '../common/files/index.ts'
 import type { NodeContext } from './context.ts'
+import { type Engine, MEMORY_FILE, reportModule } from './engine/index.ts'
 
 /** Nodes that are recorded; a node that was removed is preferred again when it returns. */
 const USED_MAX = 8

@@ -1,11 +1,11 @@
+import { lazyStarter } from '../answer/starter/index.ts'
 import type { NodeId } from '../common/index.ts'
-import { MEMORY_FILE } from '../engine/index.ts'
-import { EmbeddingEndpoint, endpointOf } from '../memory/embeddings/index.ts'
-import { systemTimers } from '../network/index.ts'
-import { lazyStarter } from '../starter/index.ts'
+import { systemTimers } from '../swarm/network/index.ts'
 import { Adviser } from './adviser/index.ts'
 import type { StartContext } from './context.ts'
-import { memoryUrl, openMemory } from './memory.ts'
+import { MEMORY_FILE } from './engine/index.ts'
+import { memoryUrl, openMemory } from './memory-module.ts'
+import { EmbeddingEndpoint, endpointOf } from './memory/embeddings/index.ts'
 
 /** Timeout for closing the memory, whose server may be down; unsent questions wait on disk. Milliseconds. */
 const MEMORY_STOP_MS = 1_000

@@ -1,6 +1,10 @@
-import { withOrigins } from '../agents/origin/index.ts'
-import type { Boundary, Projects } from '../agents/projects/index.ts'
+import type { GatewayParts } from '../api/gateway/index.ts'
 import { remembering, SwarmError } from '../common/index.ts'
+import type { Boundary, Projects } from '../privacy/projects/index.ts'
+import { withOrigins } from '../repository/origin/index.ts'
+import { itemsOf, withPageFixes } from '../repository/pages/index.ts'
+import { withDraft } from './adviser/index.ts'
+import type { NodeContext } from './context.ts'
 import {
   type Answer,
   type Ask,
@@ -9,16 +13,12 @@ import {
   isDecision,
   type Request,
   Scopes,
-} from '../engine/index.ts'
-import type { GatewayParts } from '../gateway/index.ts'
-import { itemsOf, withPageFixes } from '../pages/index.ts'
-import { type AwaitedFixes, isFailure, withMemory } from '../reports/index.ts'
-import { withDraft } from './adviser/index.ts'
-import type { NodeContext } from './context.ts'
+} from './engine/index.ts'
 import { LargeLogs } from './large-logs.ts'
+import { memoryFor } from './memory-module.ts'
 import { memoryNodeChooser } from './memory-node.ts'
-import { memoryFor } from './memory.ts'
 import type { Modules } from './modules.ts'
+import { type AwaitedFixes, isFailure, withMemory } from './reports/index.ts'
 import type { Core } from './start-engine.ts'
 import type { Admitted } from './swarm-entry.ts'
 

@@ -1,9 +1,9 @@
 import { readFileSync, statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
+import type { Keyring } from '../api/access/index.ts'
+import type { SettingsFilePort } from '../api/operations/index.ts'
 import { SwarmError } from '../common/index.ts'
-import type { Keyring } from '../gateway/access/index.ts'
-import type { SettingsFilePort } from '../operations/index.ts'
 import {
   checkSettings,
   FILE_SETTING,

@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs'
 import { readFolders } from '../agents/folders/index.ts'
-import type { NodePaths, StatePaths } from '../common/files/index.ts'
+import { userCertificate } from '../api/gateway/tls/index.ts'
 import { asSwarmError, type SwarmError } from '../common/index.ts'
-import { userCertificate } from '../gateway/tls/index.ts'
-import { endpointOf } from '../memory/embeddings/index.ts'
-import { loadOrCreateIdentity, parseJoin } from '../network/index.ts'
+import type { NodePaths, StatePaths } from '../common/files/index.ts'
+import { loadOrCreateIdentity, parseJoin } from '../swarm/network/index.ts'
 import type { Config } from './config/index.ts'
 import { openKeyring } from './keys.ts'
 import { keptOf, readRoot, swarmFile } from './membership.ts'
-import { memoryUrl } from './memory.ts'
+import { memoryUrl } from './memory-module.ts'
+import { endpointOf } from './memory/embeddings/index.ts'
 
 /* Reads files as a start does, and creates none. */
 
@@ -34,7 +34,7 @@ export const settingFileFaults = (config: Readonly<Config>): readonly SwarmError
 export async function addressFaults({ discovery, swarm }: Readonly<Config>): Promise<readonly SwarmError[]> {
   const others = discovery.bootstrap.flatMap((address) => faultsOf(() => parseJoin(address)))
   if (swarm.hosts.length === 0) return others
-  const { pickPort } = await import('../network/libp2p/index.ts')
+  const { pickPort } = await import('../swarm/network/libp2p/index.ts')
   return pickPort(swarm.hosts, 0, false).then(
     () => others,
     (error: unknown) => [asSwarmError(error), ...others],

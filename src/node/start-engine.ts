@@ -2,18 +2,18 @@ import { randomBytes, randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { uptime } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { CHECKOUT } from '../answer/starter/index.ts'
+import { Load } from '../api/http/index.ts'
 import { type NodeId, type Random, readJson } from '../common/index.ts'
-import { type Answer, Engine, type EngineParts, SHOWN_MAX, shownIn, Ticker } from '../engine/index.ts'
-import { Load } from '../gateway/http/index.ts'
-import { BY_KEY, ERROR_LINES_MAX, ErrorCounts, type Reports, Traffic, TRAFFIC_LINES_MAX } from '../reports/index.ts'
-import { createIdentity, encodeGroupKey, systemTimers } from '../network/index.ts'
-import { timings } from '../raft/index.ts'
-import { FOLDER_CHECK } from '../agents/origin/index.ts'
-import { CHECKOUT } from '../starter/index.ts'
+import { FOLDER_CHECK } from '../repository/origin/index.ts'
+import { createIdentity, encodeGroupKey, systemTimers } from '../swarm/network/index.ts'
+import { timings } from '../swarm/raft/index.ts'
 import { journalOf, type NodeContext, type StartContext, trying } from './context.ts'
+import { type Answer, Engine, type EngineParts, SHOWN_MAX, shownIn, Ticker } from './engine/index.ts'
 import { keepMembership } from './membership.ts'
-import { answered, serveMemory } from './memory.ts'
+import { answered, serveMemory } from './memory-module.ts'
 import type { Modules } from './modules.ts'
+import { BY_KEY, ERROR_LINES_MAX, ErrorCounts, type Reports, Traffic, TRAFFIC_LINES_MAX } from './reports/index.ts'
 import { loadOrigin, loadSleepTime, placeCheck, renewOrigin, saveSleepTime } from './state-dir.ts'
 import type { NodeData, Stored } from './stores.ts'
 import type { Admitted } from './swarm-entry.ts'
@@ -172,7 +172,7 @@ async function createTransport(
   { admission, entry, key, membership }: Admitted,
   engine: () => Engine,
 ) {
-  const { createLibp2pTransport } = await import('../network/libp2p/index.ts')
+  const { createLibp2pTransport } = await import('../swarm/network/libp2p/index.ts')
   return createLibp2pTransport({
     key,
     swarm: membership.swarm,

@@ -21,7 +21,7 @@ import {
   type StatePaths,
   tryRemove,
 } from '../common/files/index.ts'
-import { systemTimers } from '../network/index.ts'
+import { systemTimers } from '../swarm/network/index.ts'
 
 /**
  * Creates the folders, for this user only. Throws SWARM_STATE_DIR or SWARM_DISK_FULL with the folder's name and the

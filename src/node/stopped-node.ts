@@ -1,7 +1,7 @@
 import { createReadStream, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
+import type { RestoreOptions } from '../api/operations/index.ts'
 import { isObject, isPrivateOrigin, type OriginId, readJson, SwarmError } from '../common/index.ts'
-import type { Config } from './config/index.ts'
 import {
   makeDirectory,
   type NodePaths,
@@ -10,15 +10,15 @@ import {
   tryRemove,
   unfinished,
 } from '../common/files/index.ts'
-import type { RestoreOptions } from '../operations/index.ts'
-import { hasToken, type MemoryStore, moveMemories } from '../memory/index.ts'
-import { lockNode } from './lock.ts'
-import { memoryUrl } from './memory.ts'
-import { holdsSecret, redactDeep, redactOutput } from '../safety/index.ts'
-import { type Manifest, readBackup, storedTexts } from '../storage/index.ts'
-import { swarmTag } from '../network/index.ts'
+import { holdsSecret, redactDeep, redactOutput } from '../privacy/safety/index.ts'
+import { swarmTag } from '../swarm/network/index.ts'
 import { isOwnBackup, ofAnotherSwarm, wasFirstBackup } from './backups.ts'
+import type { Config } from './config/index.ts'
+import { lockNode } from './lock.ts'
 import { allIds, currentSwarm } from './membership.ts'
+import { memoryUrl } from './memory-module.ts'
+import { hasToken, type MemoryStore, moveMemories } from './memory/index.ts'
+import { type Manifest, readBackup, storedTexts } from './storage/index.ts'
 
 interface MoveOptions {
   readonly name: string
@@ -50,7 +50,7 @@ export async function moveMemory({ config, name, paths, to: target, onProgress }
       'Set memory.url to the store that it uses, or to the new store: there is nothing to move.',
     )
   // A node without a memory does not load the databases.
-  const { openMemoryStore } = await import('../storage/memory/index.ts')
+  const { openMemoryStore } = await import('./storage/memory/index.ts')
   await using opened = new AsyncDisposableStack()
   const open = async (url: string) =>
     opened.adopt(await openMemoryStore({ url, file: paths.memory }), (store) => store.close())
@@ -147,7 +147,7 @@ interface MemoryServer {
 }
 
 async function* textsOn({ node, url }: MemoryServer): AsyncGenerator<{ item: string; body: string }> {
-  const store = await (await import('../storage/memory/index.ts')).openMemoryStore({ url, file: '' })
+  const store = await (await import('./storage/memory/index.ts')).openMemoryStore({ url, file: '' })
   try {
     let after: string | null = null
     do {
@@ -173,7 +173,7 @@ export async function itemsWithSecrets(
   msMax: number,
   server?: MemoryServer,
 ) {
-  const read = store === 'memory' ? (await import('../storage/memory/index.ts')).storedMemories : storedTexts
+  const read = store === 'memory' ? (await import('./storage/memory/index.ts')).storedMemories : storedTexts
   const until = performance.now() + msMax
   const found = new Set<string>()
   const likely = new Set<string>()

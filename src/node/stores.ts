@@ -1,12 +1,12 @@
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { readReason, tryRemove, unfinished } from '../common/files/index.ts'
 import { asSwarmError, SwarmError } from '../common/index.ts'
-import { systemTimers } from '../network/index.ts'
-import { openKnowledgeStore, openRaftStore, openRequestStore, openSearchIndex } from '../storage/index.ts'
+import { readReason, tryRemove, unfinished } from '../common/files/index.ts'
+import { systemTimers } from '../swarm/network/index.ts'
 import type { NodeContext, StartContext } from './context.ts'
 import { countLost, newestBackup, recordDamage } from './damage.ts'
 import { identityIfThere } from './state-dir.ts'
+import { openKnowledgeStore, openRaftStore, openRequestStore, openSearchIndex } from './storage/index.ts'
 
 /** Opens the databases, and the Raft log of the swarm `tag`. */
 export async function openData(context: StartContext, tag: string) {

@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { asSwarmError, messageOf, type NodeId } from '../common/index.ts'
+import { isProjectNode, nodeFlags } from '../common/files/index.ts'
 import {
   Admission,
   type JoinReply,
@@ -8,10 +10,8 @@ import {
   SwarmSearch,
   targetsOfRound,
   words,
-} from '../cluster/admission/index.ts'
-import { isProjectNode, nodeFlags } from '../common/files/index.ts'
-import { asSwarmError, messageOf, type NodeId } from '../common/index.ts'
-import { createIdentity, encodeGroupKey, type NodeKey, swarmTag, type UnknownSwarm } from '../network/index.ts'
+} from '../swarm/admission/index.ts'
+import { createIdentity, encodeGroupKey, type NodeKey, swarmTag, type UnknownSwarm } from '../swarm/network/index.ts'
 import type { NodeContext } from './context.ts'
 import {
   type AdmissionStatus,
@@ -269,8 +269,8 @@ export async function admit(context: NodeContext, key: NodeKey, role: JoinParts[
   const token = isSpent ? null : tokenOf(config)
   // Loaded when needed, because most starts send no join request.
   const sendJoinRequest: SendJoinRequest = async (...to) =>
-    (await import('../network/libp2p/index.ts')).sendJoinRequest(...to)
-  const hostsAt = async (address: string) => (await import('../network/libp2p/index.ts')).hostsAt(address)
+    (await import('../swarm/network/libp2p/index.ts')).sendJoinRequest(...to)
+  const hostsAt = async (address: string) => (await import('../swarm/network/libp2p/index.ts')).hostsAt(address)
   const parts = { ...context, role, key }
   const entry = new SwarmEntry({ ...parts, token, hostsAt, sendJoinRequest })
   await entry.first()

@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import { readJson } from '../common/index.ts'
 import { type NodePaths, readText, stateError } from '../common/files/index.ts'
-import type { Admission } from '../cluster/admission/index.ts'
-import type { Engine } from '../engine/index.ts'
-import { systemTimers } from '../network/index.ts'
-import { countSharedSince } from '../storage/index.ts'
+import type { Admission } from '../swarm/admission/index.ts'
+import { systemTimers } from '../swarm/network/index.ts'
 import type { NodeContext } from './context.ts'
+import type { Engine } from './engine/index.ts'
+import { countSharedSince } from './storage/index.ts'
 
 /** The last time that another machine had all changes of a node, milliseconds since 1970; 0 before the first. */
 const SyncTime = z.object({ node: z.string(), at: z.number() })

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { StatePaths } from '../common/files/index.ts'
 import { decodeConsole, SwarmError } from '../common/index.ts'
-import { type JoinToken, parseToken } from '../network/index.ts'
+import type { StatePaths } from '../common/files/index.ts'
+import { type JoinToken, parseToken } from '../swarm/network/index.ts'
 import { type Config, HIDDEN_PATH, NO_TOKEN } from './config/index.ts'
 
 /** Returns true if the token file is gone on a machine that has joined a swarm, which needs no token to start. */

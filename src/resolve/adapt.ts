@@ -1,6 +1,6 @@
 import { matchesIn, remembering } from '../common/index.ts'
-import { destructiveIn, riskOf, worse } from '../safety/index.ts'
 import { DETAIL_FIELDS, type Item } from '../knowledge/index.ts'
+import { destructiveIn, riskOf, worse } from '../privacy/safety/index.ts'
 import { SUMMARIES_MAX } from './limits.ts'
 import { isAboutAnyPlace } from './match/generic.ts'
 import { fileName, isOwnName, isSharedName } from './match/names.ts'
@@ -8,9 +8,9 @@ import { serviceAt, unreachedService } from './match/services.ts'
 import { differ, replacedWords, similarity, templateWords } from './match/words.ts'
 import { hasWhole, holdsForAny, isListed, isPinnedIn, PREFIXED, PREFIXES, replaceWhole } from './mentions.ts'
 import type { Occurrence, Param } from './occurrence.ts'
-import { packageOf, rewritten, withoutVersion } from './slots.ts'
 import { parse } from './parse.ts'
 import { isSettings } from './parse/place.ts'
+import { packageOf, rewritten, withoutVersion } from './slots.ts'
 
 /*
  * Adapts a fix that names a value of its own error: "install gd" for "ext-gd is missing" becomes "install gmp" for

@@ -1,5 +1,5 @@
 import { type Block, blocksOf, firstChars, joinLines, matchesIn, remedyStart } from '../common/index.ts'
-import { safeMarkdown } from '../safety/shown/index.ts'
+import { safeMarkdown } from '../privacy/shown/index.ts'
 import { sectionHeadings } from './match/sections.ts'
 import { askedRoots, rootsOf } from './plain.ts'
 import type { Problem } from './understand.ts'

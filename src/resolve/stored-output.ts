@@ -1,5 +1,5 @@
 import { firstChars, lastChars } from '../common/index.ts'
-import { redact, redactDeep, type RedactedOutput, redactOutput, withoutKeys } from '../safety/index.ts'
+import { redact, redactDeep, type RedactedOutput, redactOutput, withoutKeys } from '../privacy/safety/index.ts'
 import { clean, restored } from './text/clean.ts'
 import { outputOfResult } from './text/escaped.ts'
 import { QUIET_LINE } from './text/prefix.ts'

@@ -1,5 +1,5 @@
 import { distinctTerms, firstChars, joinLines, lazily, remembering } from '../common/index.ts'
-import { redactOutput } from '../safety/index.ts'
+import { redactOutput } from '../privacy/safety/index.ts'
 import { describedError } from './described.ts'
 import { fingerprints, type Level } from './fingerprint.ts'
 import {

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { openMemoryStore } from '../../src/storage/memory/index.ts'
+import { openMemoryStore } from '../../src/node/storage/memory/index.ts'
 import { effort } from '../support/effort.ts'
 import { openMemoryHere } from '../support/memory-here.ts'
 import { scratch } from '../support/storage.ts'

@@ -2,7 +2,13 @@ import assert from 'node:assert/strict'
 import { suite, test, type TestContext } from 'node:test'
 import { BrokenInvariant } from '../../src/common/errors.ts'
 import { type Done, seededRandom } from '../../src/common/index.ts'
-import { encodeState, type RaftBatch, type RaftFound, type RaftState, type RaftStore } from '../../src/raft/index.ts'
+import {
+  encodeState,
+  type RaftBatch,
+  type RaftFound,
+  type RaftState,
+  type RaftStore,
+} from '../../src/swarm/raft/index.ts'
 import { bornState, dataEntry, drawLog, member, SWARM } from '../support/raft-log.ts'
 import { result, value } from '../support/storage.ts'
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after } from 'node:test'
-import { openSearchIndex } from '../../src/storage/index.ts'
+import { openSearchIndex } from '../../src/node/storage/index.ts'
 import { searchContract } from './search-contract.ts'
 
 const dirs: string[] = []

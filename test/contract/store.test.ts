@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { openKnowledgeStore } from '../../src/storage/index.ts'
+import { openKnowledgeStore } from '../../src/node/storage/index.ts'
 import { fixedClock, scratch } from '../support/storage.ts'
 import { storeContract } from './store-contract.ts'
 

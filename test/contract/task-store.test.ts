@@ -3,8 +3,8 @@ import { existsSync, readFileSync, statSync, truncateSync, writeFileSync } from 
 import { join } from 'node:path'
 import { suite, test, type TestContext } from 'node:test'
 import type { Result } from '../../src/common/index.ts'
-import type { TaskRow, TaskStore } from '../../src/router/tasks/index.ts'
-import { openRequestStore } from '../../src/storage/index.ts'
+import type { TaskRow, TaskStore } from '../../src/swarm/router/tasks/index.ts'
+import { openRequestStore } from '../../src/node/storage/index.ts'
 import { scratch } from '../support/storage.ts'
 
 const value = <T>(result: Result<T>): T => {

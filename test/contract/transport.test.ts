@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { type TestContext, suite, test } from 'node:test'
 import { FRAME_BYTES_MAX, type NodeId } from '../../src/common/index.ts'
-import type { Transport } from '../../src/network/index.ts'
-import { createLibp2pTransport } from '../../src/network/libp2p/index.ts'
+import type { Transport } from '../../src/swarm/network/index.ts'
+import { createLibp2pTransport } from '../../src/swarm/network/libp2p/index.ts'
 import { type Member, quiet, scratch, text, Witness } from '../support/swarm.ts'
 import { TestSwarm } from '../support/test-swarm.ts'
 

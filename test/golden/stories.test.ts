@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { simulate } from '../../src/simulation/index.ts'
+import { simulate } from '../../src/swarm/simulation/index.ts'
 
 /*
  * Complete scenarios, compared with a transcript, so that changes without an assertion show. After an intended change

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { markSuspect } from '../../src/storage/database-file.ts'
+import { markSuspect } from '../../src/node/storage/database-file.ts'
 import { Home } from '../support/cli.ts'
 
 interface Report {

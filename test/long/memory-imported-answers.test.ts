@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { trustedMemories } from '../../src/node/memory.ts'
+import { trustedMemories } from '../../src/node/memory-module.ts'
 import { realGateway } from '../support/real-gateway.ts'
 import { realMemory } from '../support/real-memory.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import pg from 'pg'
-import { LOCKS } from '../../src/storage/memory/pg-dialect.ts'
+import { LOCKS } from '../../src/node/storage/memory/pg-dialect.ts'
 import { memoryContract } from '../contract/memory-store-contract.ts'
 import { asks, cosine, openRawStore, remember, vectors } from '../support/memories.ts'
 import { Postgres, whyNoPgvector } from '../support/postgres.ts'

@@ -6,7 +6,7 @@ import { identify } from '@libp2p/identify'
 import { tcp } from '@libp2p/tcp'
 import { createLibp2p } from 'libp2p'
 import { nodeId } from '../../src/common/index.ts'
-import { Relays, relayService } from '../../src/network/libp2p/relay.ts'
+import { Relays, relayService } from '../../src/swarm/network/libp2p/relay.ts'
 import { until } from '../support/cli.ts'
 
 const FAR = nodeId('12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA')

@@ -1,5 +1,5 @@
 import { test } from 'node:test'
-import { simulate } from '../../src/simulation/index.ts'
+import { simulate } from '../../src/swarm/simulation/index.ts'
 
 test('a node can be removed as soon as it is listed as dead', () => {
   const world = simulate({ seed: 5, nodes: 3 }).run(60)

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { Workspace } from '../../src/agents/capture/index.ts'
+import { Workspace } from '../../src/capture/index.ts'
 import { pageAddresses } from '../../src/cli/imported-pages.ts'
 import { Home } from '../support/cli.ts'
 

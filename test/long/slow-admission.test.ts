@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { generateNodeKey } from '../../src/network/index.ts'
-import { sendJoinRequest } from '../../src/network/libp2p/index.ts'
+import { generateNodeKey } from '../../src/swarm/network/index.ts'
+import { sendJoinRequest } from '../../src/swarm/network/libp2p/index.ts'
 import { addressOf, member, quiet } from '../support/swarm.ts'
 import { TestSwarm } from '../support/test-swarm.ts'
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { isItemId, type ItemId } from '../../src/common/index.ts'
 import type { Revision } from '../../src/knowledge/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
-import { MemoryDisk } from '../../src/storage/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
+import { MemoryDisk } from '../../src/node/storage/index.ts'
 import { item, KEEP_S, remove } from '../sim/horizon.ts'
 
 const keepBriefly = (world: World): void =>

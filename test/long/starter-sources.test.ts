@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { resolveAlone } from '../../src/engine/index.ts'
-import { lazyStarter } from '../../src/starter/index.ts'
+import { resolveAlone } from '../../src/node/engine/index.ts'
+import { lazyStarter } from '../../src/answer/starter/index.ts'
 import { answerTo } from '../support/built-in.ts'
 
 test('a node that runs from the sources makes the same fixes', () => {

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline'
 import { test } from 'node:test'
 import Database from 'better-sqlite3'
 import { seededRandom } from '../../src/common/index.ts'
-import { openKnowledgeStore } from '../../src/storage/index.ts'
+import { openKnowledgeStore } from '../../src/node/storage/index.ts'
 import { everything, fixedClock, ORIGIN, scratch } from '../support/storage.ts'
 import { besides } from '../support/storage-files.ts'
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { type RecordId, shortHash } from '../../src/common/index.ts'
-import { openKnowledgeStore } from '../../src/storage/index.ts'
+import { openKnowledgeStore } from '../../src/node/storage/index.ts'
 import { commit, fixedClock, revision, revisions, scratch } from '../support/storage.ts'
 import { written } from '../support/storage-files.ts'
 

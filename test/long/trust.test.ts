@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import type { Answer, PurgeView } from '../../src/engine/index.ts'
+import type { Answer, PurgeView } from '../../src/node/engine/index.ts'
 import { Home, until } from '../support/cli.ts'
 import { ACTION, HERE, THERE } from '../support/errors.ts'
 

@@ -21,18 +21,14 @@ const CHANGES: readonly (readonly [file: string, find: string, replace: string])
     '...(follows.length > 0 ? { follows } : {}),',
     `...(follows.length > 0 ? { follows } : {}), ext: '{"mood":"fine"}',`,
   ],
+  ['src/swarm/membership/prober.ts', 'return { seq, ...this.#state,', "return { mood: 'fine', seq, ...this.#state,"],
   [
-    'src/cluster/membership/prober.ts',
-    'return { seq, ...this.#state,',
-    "return { mood: 'fine', seq, ...this.#state,",
-  ],
-  [
-    'src/cluster/membership/messages.ts',
+    'src/swarm/membership/messages.ts',
     '  digest: z.string().max(64),',
     '  digest: z.string().max(64), mood: z.literal("fine").optional(),',
   ],
   [
-    'src/engine/upkeep.ts',
+    'src/node/engine/upkeep.ts',
     'limiter.tick()\n',
     `limiter.tick()
         for (const peer of parts.transport.peers()) for (let n = 0; n < 10; n++)

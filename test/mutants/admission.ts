@@ -1,8 +1,8 @@
 import type { Mutant } from './mutant.ts'
 
-const module = 'cluster/admission'
+const module = 'swarm/admission'
 
-/** Rules that keep excluded machines out on every node; see src/cluster/admission/DESIGN.md. */
+/** Rules that keep excluded machines out on every node; see src/swarm/admission/DESIGN.md. */
 export const admission: readonly Mutant[] = [
   {
     name: 'trust digest sent only once per connection',

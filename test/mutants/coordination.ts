@@ -1,10 +1,10 @@
 import type { Mutant } from './mutant.ts'
 
-const module = 'cluster/leadership'
+const module = 'swarm/leadership'
 
 /**
  * How swarms form, merge and lose members, and requests to leaders. See
- * src/cluster/leadership/DESIGN.md.
+ * src/swarm/leadership/DESIGN.md.
  */
 export const coordination: readonly Mutant[] = [
   {

@@ -7,7 +7,7 @@ export interface Mutant {
   /** The real fault that it represents. */
   readonly why: string
   /** Folder in `src`, `raft` by default. It selects the random runs and scenarios that must notice the fault. */
-  readonly module?: 'cluster/leadership' | 'cluster/admission' | 'knowledge'
+  readonly module?: 'swarm/leadership' | 'swarm/admission' | 'knowledge'
   /** File in that folder. */
   readonly file: string
   /** Text to replace; it occurs exactly once in the file. */

@@ -6,7 +6,7 @@ import {
   JOIN_REQUEST_VERSION,
   type StoredAdmission,
   type Signer,
-} from '../../src/cluster/admission/index.ts'
+} from '../../src/swarm/admission/index.ts'
 import {
   assert,
   type Identity,
@@ -17,11 +17,11 @@ import {
   seededRandom,
   shortHash,
 } from '../../src/common/index.ts'
-import type { Transport } from '../../src/network/index.ts'
-import { decode, encode, streamClassOf } from '../../src/engine/index.ts'
-import { drawFaults } from '../../src/simulation/faults.ts'
-import { SimNetwork } from '../../src/simulation/network.ts'
-import { Timeline } from '../../src/simulation/timeline.ts'
+import type { Transport } from '../../src/swarm/network/index.ts'
+import { decode, encode, streamClassOf } from '../../src/node/engine/index.ts'
+import { drawFaults } from '../../src/swarm/simulation/faults.ts'
+import { SimNetwork } from '../../src/swarm/simulation/network.ts'
+import { Timeline } from '../../src/swarm/simulation/timeline.ts'
 
 /** The join request of a new machine without a token. */
 export const BETA_REQUEST = {
@@ -328,7 +328,7 @@ const judged = (admission: Admission | undefined, peer: NodeId, shown: string): 
   return verdict === undefined ? 'it is gone' : verdict.ok ? null : verdict.error.why
 }
 
-/** Throws when a promise of `src/cluster/admission` is broken. */
+/** Throws when a promise of `src/swarm/admission` is broken. */
 export function simulateAdmission(seed: number): AdmissionVerdict {
   const world = new AdmissionWorld(seed)
   for (let second = 0; second < TROUBLE_S; second++) {

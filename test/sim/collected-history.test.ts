@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { HISTORY_KEPT, type ItemId } from '../../src/common/index.ts'
 import { newRecordId } from '../../src/knowledge/index.ts'
-import type { World } from '../../src/simulation/index.ts'
+import type { World } from '../../src/swarm/simulation/index.ts'
 import { longTest } from '../support/effort.ts'
 import { collected, item, known, remove, swarm } from './horizon.ts'
 import { restoreOwn } from './unchecked.ts'

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodeId, seededRandom } from '../../src/common/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
-import { write } from '../../src/simulation/fault-injector.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
+import { write } from '../../src/swarm/simulation/fault-injector.ts'
 import { effort, longTest } from '../support/effort.ts'
 
 const view = (world: World, name: string) => world.status(name).coordination

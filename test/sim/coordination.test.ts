@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { simulateSwarm } from '../../src/simulation/index.ts'
+import { simulateSwarm } from '../../src/swarm/simulation/index.ts'
 import { simulateRegister } from './register.ts'
 import { violation } from '../support/linearizable.ts'
 import { effort } from '../support/effort.ts'

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ItemId } from '../../src/common/index.ts'
-import { guideWithinBudget, withinBudget } from '../../src/engine/index.ts'
-import { answerForAgent, fixForHook, guideForAgent, guideForTerminal } from '../../src/render/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import { guideWithinBudget, withinBudget } from '../../src/node/engine/index.ts'
+import { answerForAgent, fixForHook, guideForAgent, guideForTerminal } from '../../src/answer/render/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 
 const ERROR = 'Error: ledger checksum mismatch in shard'
 const FIX = { error: ERROR, action: 'Rebuild the ledger' }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type ItemId, nodeId, type Result, seededRandom } from '../../src/common/index.ts'
-import type { Changed, RequestMap, Request } from '../../src/engine/index.ts'
+import type { Changed, RequestMap, Request } from '../../src/node/engine/index.ts'
 import { newRecordId } from '../../src/knowledge/index.ts'
-import { answerForAgent } from '../../src/render/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import { answerForAgent } from '../../src/answer/render/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 import { restoreOwn } from './unchecked.ts'
 

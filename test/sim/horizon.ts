@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { ItemId } from '../../src/common/index.ts'
-import { type World, simulate } from '../../src/simulation/index.ts'
-import { MemoryDisk } from '../../src/storage/index.ts'
+import { type World, simulate } from '../../src/swarm/simulation/index.ts'
+import { MemoryDisk } from '../../src/node/storage/index.ts'
 
 /* Swarms in which deleted items are forgotten. */
 

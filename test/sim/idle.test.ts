@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodeId } from '../../src/common/index.ts'
-import { encode } from '../../src/engine/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import { encode } from '../../src/node/engine/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 
 const WORKER = 'd'

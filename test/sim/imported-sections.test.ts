@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { ExportMetadata } from '../../src/engine/inputs.ts'
-import { simulate } from '../../src/simulation/index.ts'
+import type { ExportMetadata } from '../../src/node/engine/inputs.ts'
+import { simulate } from '../../src/swarm/simulation/index.ts'
 
 test('a changed section conflicts with the import of a colleague, also of one whose clock is ahead', () => {
   const world = simulate({ seed: 1, nodes: 2 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { simulate } from '../../src/simulation/index.ts'
+import { simulate } from '../../src/swarm/simulation/index.ts'
 
 test('every node finds similar errors and sums up the day when asked; `horizon` moves when its node is killed', () => {
   const world = simulate({ seed: 11, nodes: 3 })

@@ -1,9 +1,9 @@
 import { assert, HISTORY_KEPT, type ItemId, nodeOf, pick, seededRandom } from '../../src/common/index.ts'
-import type { RequestMap, TrustParts } from '../../src/engine/index.ts'
+import type { RequestMap, TrustParts } from '../../src/node/engine/index.ts'
 import { type Revision, revisionId, versionsOf } from '../../src/knowledge/index.ts'
-import { NO_FAULTS, type Faults } from '../../src/simulation/faults.ts'
-import { isOne } from '../../src/simulation/swarm.ts'
-import { simulate, type World } from '../../src/simulation/world.ts'
+import { NO_FAULTS, type Faults } from '../../src/swarm/simulation/faults.ts'
+import { isOne } from '../../src/swarm/simulation/swarm.ts'
+import { simulate, type World } from '../../src/swarm/simulation/world.ts'
 import { byItem, isQuiet, rowsOf, type Written, Writers } from './writers.ts'
 
 export interface RunOptions {

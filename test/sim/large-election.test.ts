@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { decode } from '../../src/engine/wire.ts'
-import { simulate } from '../../src/simulation/index.ts'
+import { decode } from '../../src/node/engine/wire.ts'
+import { simulate } from '../../src/swarm/simulation/index.ts'
 import { longTest } from '../support/effort.ts'
 
 const NODES = 12

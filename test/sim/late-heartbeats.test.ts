@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { simulate } from '../../src/simulation/index.ts'
+import { simulate } from '../../src/swarm/simulation/index.ts'
 
 test('a voter that misses the heartbeats names the leader of the others', () => {
   const world = simulate({ seed: 1, nodes: 3 })

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type ItemId, unwrap } from '../../src/common/index.ts'
-import type { Answer } from '../../src/engine/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import type { Answer } from '../../src/node/engine/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { longTest } from '../support/effort.ts'
 
 const failed = (what: string, file: string): string =>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodeId } from '../../src/common/index.ts'
-import { simulate } from '../../src/simulation/index.ts'
+import { simulate } from '../../src/swarm/simulation/index.ts'
 import { MembershipWorld } from '../support/membership-world.ts'
 import { effort, longTest } from '../support/effort.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type ItemId, itemId } from '../../src/common/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { restoreOwn } from './unchecked.ts'
 
 const guide = (...steps: readonly string[]): { title: string; guide: { steps: { do: string }[] } } => ({

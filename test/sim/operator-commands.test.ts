@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { newMember } from '../../src/cluster/leadership/cluster-history.ts'
-import { ROSTER_MAX } from '../../src/cluster/leadership/state.ts'
+import { newMember } from '../../src/swarm/leadership/cluster-history.ts'
+import { ROSTER_MAX } from '../../src/swarm/leadership/state.ts'
 import { nodeId } from '../../src/common/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { effort, longTest } from '../support/effort.ts'
 
 const view = (world: World, name: string) => world.status(name).coordination

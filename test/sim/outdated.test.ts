@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DAY_MS, type ItemId } from '../../src/common/index.ts'
-import { answerForAgent, fixForHook } from '../../src/render/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import { answerForAgent, fixForHook } from '../../src/answer/render/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 
 /* Projects change, and the fix that was right last year must give way. */
 

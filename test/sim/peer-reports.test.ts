@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodeId } from '../../src/common/index.ts'
-import { simulate } from '../../src/simulation/index.ts'
+import { simulate } from '../../src/swarm/simulation/index.ts'
 
 const SECRET = 'password=Xk39fQ2vLm'
 

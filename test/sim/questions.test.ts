@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { NO_FAULTS, simulate, type World } from '../../src/simulation/index.ts'
+import { NO_FAULTS, simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 
 const SEEDS = effort(4, 20)

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { NodeId } from '../../src/common/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
-import { MemoryDisk } from '../../src/storage/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
+import { MemoryDisk } from '../../src/node/storage/index.ts'
 import { longTest } from '../support/effort.ts'
 
 const error = (n: number): string => `Error: part${n} of machine${n} broke`

@@ -1,9 +1,9 @@
 import { assert, pick, type Result, seededRandom } from '../../src/common/index.ts'
-import type { SettingView } from '../../src/engine/index.ts'
-import { drawFrames, drawFaultRates } from '../../src/simulation/faults.ts'
-import { isOne } from '../../src/simulation/swarm.ts'
-import { FaultInjector, write } from '../../src/simulation/fault-injector.ts'
-import { simulate, type World } from '../../src/simulation/world.ts'
+import type { SettingView } from '../../src/node/engine/index.ts'
+import { drawFrames, drawFaultRates } from '../../src/swarm/simulation/faults.ts'
+import { isOne } from '../../src/swarm/simulation/swarm.ts'
+import { FaultInjector, write } from '../../src/swarm/simulation/fault-injector.ts'
+import { simulate, type World } from '../../src/swarm/simulation/world.ts'
 
 const TROUBLE_S = 30
 /** Requests of each client per virtual second, at the most. */

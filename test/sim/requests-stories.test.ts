@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import type { TaskRequestView } from '../../src/engine/index.ts'
-import { NO_FAULTS, simulate, type World } from '../../src/simulation/index.ts'
+import type { TaskRequestView } from '../../src/node/engine/index.ts'
+import { NO_FAULTS, simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { longTest } from '../support/effort.ts'
 
 const OWNER = { key: 'owner', all: true }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 
 const view = (world: World, name: string) => world.status(name).coordination
 const set = (world: World, at: string, value: string) =>

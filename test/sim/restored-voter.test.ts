@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 
 const set = (world: World, at: string, key: string, value = 1) =>

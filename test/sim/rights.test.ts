@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { nodeId, SwarmError } from '../../src/common/index.ts'
 import { newRecordId } from '../../src/knowledge/index.ts'
 import type { AuthorFact } from '../../src/knowledge/trust/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { restoreOwn } from './unchecked.ts'
 
 type Request = Parameters<World['ask']>[1]

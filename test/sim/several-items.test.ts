@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Answer, NewItem, ResolveInput } from '../../src/engine/index.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import type { Answer, NewItem, ResolveInput } from '../../src/node/engine/index.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { longTest } from '../support/effort.ts'
 
 /* More items about one error or goal must not make its answer worse. */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { itemId, nodeId, originId } from '../../src/common/index.ts'
 import { signAll } from '../../src/knowledge/signatures.ts'
-import { simulate } from '../../src/simulation/index.ts'
-import { EPOCH_MS, simIdentity } from '../../src/simulation/sim-node.ts'
+import { simulate } from '../../src/swarm/simulation/index.ts'
+import { EPOCH_MS, simIdentity } from '../../src/swarm/simulation/sim-node.ts'
 
 /* A store that fails for a while, and then works again. */
 

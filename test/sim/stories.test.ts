@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { NO_FAULTS, simulate, story, type World } from '../../src/simulation/index.ts'
+import { NO_FAULTS, simulate, story, type World } from '../../src/swarm/simulation/index.ts'
 import { effort } from '../support/effort.ts'
-import { SimNode } from '../../src/simulation/sim-node.ts'
+import { SimNode } from '../../src/swarm/simulation/sim-node.ts'
 import { BrokenInvariant } from '../../src/common/index.ts'
 
 const ENOSPC =

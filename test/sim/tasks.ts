@@ -1,7 +1,7 @@
 import { assert, pick, type Result, seededRandom } from '../../src/common/index.ts'
-import type { TaskRequestView } from '../../src/engine/index.ts'
-import { NO_FAULTS, type Faults } from '../../src/simulation/faults.ts'
-import { simulate, type World } from '../../src/simulation/world.ts'
+import type { TaskRequestView } from '../../src/node/engine/index.ts'
+import { NO_FAULTS, type Faults } from '../../src/swarm/simulation/faults.ts'
+import { simulate, type World } from '../../src/swarm/simulation/world.ts'
 import type { RunOptions } from './knowledge.ts'
 
 /** Duration of the faults, virtual seconds. */

@@ -1,4 +1,4 @@
-import { Admission, issue, type StoredAdmission } from '../../src/cluster/admission/index.ts'
+import { Admission, issue, type StoredAdmission } from '../../src/swarm/admission/index.ts'
 import {
   assert,
   type Clock,
@@ -10,12 +10,12 @@ import {
   seededRandom,
 } from '../../src/common/index.ts'
 import { type Revision, revisionId } from '../../src/knowledge/index.ts'
-import type { Role } from '../../src/cluster/membership/index.ts'
+import type { Role } from '../../src/swarm/membership/index.ts'
 import { simSigner } from './admission.ts'
-import { NO_FAULTS } from '../../src/simulation/faults.ts'
-import { isOne } from '../../src/simulation/swarm.ts'
-import { EPOCH_MS } from '../../src/simulation/sim-node.ts'
-import { simulate, type World } from '../../src/simulation/world.ts'
+import { NO_FAULTS } from '../../src/swarm/simulation/faults.ts'
+import { isOne } from '../../src/swarm/simulation/swarm.ts'
+import { EPOCH_MS } from '../../src/swarm/simulation/sim-node.ts'
+import { simulate, type World } from '../../src/swarm/simulation/world.ts'
 import { byItem, isQuiet, rowsOf, Writers } from './writers.ts'
 
 const HOUR_MS = 3_600_000

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type ItemId, type NodeId, nodeId, originId } from '../../src/common/index.ts'
-import type { AuthorFact, ItemView, TrustParts } from '../../src/engine/index.ts'
+import type { AuthorFact, ItemView, TrustParts } from '../../src/node/engine/index.ts'
 import { newRecordId, type OutcomeResult, type Revision, type SwarmRecord } from '../../src/knowledge/index.ts'
 import type { UnsignedRevision } from '../../src/knowledge/index.ts'
 import { signAll } from '../../src/knowledge/signatures.ts'
-import { simIdentity } from '../../src/simulation/sim-node.ts'
-import { simulate, type World } from '../../src/simulation/index.ts'
+import { simIdentity } from '../../src/swarm/simulation/sim-node.ts'
+import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { effort, longTest } from '../support/effort.ts'
 
 /** The start of simulations. */

@@ -2,8 +2,8 @@ import { nodeId, originId } from '../../src/common/index.ts'
 import { HybridClock } from '../../src/knowledge/clock.ts'
 import type { Draft } from '../../src/knowledge/index.ts'
 import { signAll } from '../../src/knowledge/signatures.ts'
-import type { World } from '../../src/simulation/index.ts'
-import { EPOCH_MS, simIdentity } from '../../src/simulation/sim-node.ts'
+import type { World } from '../../src/swarm/simulation/index.ts'
+import { EPOCH_MS, simIdentity } from '../../src/swarm/simulation/sim-node.ts'
 
 /** Gives a node a revision of its own that no request would write, through a backup. */
 export function restoreOwn(world: World, name: string, { body, item }: Pick<Draft, 'body' | 'item'>): void {

@@ -1,8 +1,8 @@
 import { assert, type ItemId, type NodeId, pick, type Random, seededRandom } from '../../src/common/index.ts'
-import type { Request } from '../../src/engine/index.ts'
-import type { Role } from '../../src/cluster/membership/index.ts'
-import { drawFrames, SIMULATED_ROLES } from '../../src/simulation/faults.ts'
-import { simulate, type World } from '../../src/simulation/world.ts'
+import type { Request } from '../../src/node/engine/index.ts'
+import type { Role } from '../../src/swarm/membership/index.ts'
+import { drawFrames, SIMULATED_ROLES } from '../../src/swarm/simulation/faults.ts'
+import { simulate, type World } from '../../src/swarm/simulation/world.ts'
 
 /** Duration of the requests, virtual seconds; then all nodes catch up. */
 const TROUBLE_S = 30

@@ -1,7 +1,7 @@
 import { assert, type ItemId, type NodeId, nodeOf, pick, revisionHash } from '../../src/common/index.ts'
-import type { Changed, RequestMap, Reported, Request, Shared } from '../../src/engine/index.ts'
+import type { Changed, RequestMap, Reported, Request, Shared } from '../../src/node/engine/index.ts'
 import { type Revision, revisionId } from '../../src/knowledge/index.ts'
-import type { World } from '../../src/simulation/world.ts'
+import type { World } from '../../src/swarm/simulation/world.ts'
 
 /** Subjects of the items. There are few, so that writers meet. */
 const SUBJECTS = ['the disk is full', 'the port is taken', 'the module is missing', 'the type is wrong'] as const

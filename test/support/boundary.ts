@@ -1,10 +1,10 @@
-import { CaptureLog } from '../../src/agents/capture/index.ts'
-import type { Ask } from '../../src/engine/index.ts'
-import type { GatewayParts } from '../../src/gateway/parts.ts'
+import { CaptureLog } from '../../src/capture/index.ts'
+import type { Ask } from '../../src/node/engine/index.ts'
+import type { GatewayParts } from '../../src/api/gateway/parts.ts'
 
 export const TEAM_PROJECT = 'git.example.com/acme/shop'
 
-/** A boundary that lets everything pass, for tests of the parts before it. `unit/agents/projects` has the real one. */
+/** A boundary that lets everything pass, for tests of the parts before it. `unit/privacy/projects` has the real one. */
 export const openBoundary = (ask: Ask): GatewayParts['boundary'] => ({
   failed: () => {},
   isTeam: async () => true,

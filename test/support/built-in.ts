@@ -1,7 +1,7 @@
 import { join } from 'node:path'
-import { type Answer, resolveAlone, type ResolveInput } from '../../src/engine/index.ts'
-import { NO_FAULTS, simulate } from '../../src/simulation/index.ts'
-import { CHECKOUT, packOf, readEntries, readGuides, starterOf } from '../../src/starter/index.ts'
+import { type Answer, resolveAlone, type ResolveInput } from '../../src/node/engine/index.ts'
+import { NO_FAULTS, simulate } from '../../src/swarm/simulation/index.ts'
+import { CHECKOUT, packOf, readEntries, readGuides, starterOf } from '../../src/answer/starter/index.ts'
 import { asker } from './real-gateway.ts'
 
 /* The built-in items, made once for all tests of a process: it takes seconds. */

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import type { Changed, ItemView } from '../../src/engine/index.ts'
+import type { Changed, ItemView } from '../../src/node/engine/index.ts'
 import { Home, until } from './cli.ts'
 import { ACTION, HERE } from './errors.ts'
 import type { Scope } from './scope.ts'

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ItemId, itemId, shortHash } from '../../src/common/index.ts'
-import { draftItem } from '../../src/engine/draft-item.ts'
-import type { NewItem } from '../../src/engine/index.ts'
+import { draftItem } from '../../src/node/engine/draft-item.ts'
+import type { NewItem } from '../../src/node/engine/index.ts'
 import { goalQuery, match, readGoal } from '../../src/resolve/guide/index.ts'
 import { Item } from '../../src/knowledge/index.ts'
 import { type Match, toDocument } from '../../src/resolve/index.ts'
-import { openMemorySearch } from '../../src/storage/index.ts'
+import { openMemorySearch } from '../../src/node/storage/index.ts'
 
 const folder = join(import.meta.dirname, '../fixtures/guides')
 

@@ -1,10 +1,10 @@
 import * as fc from 'fast-check'
 import type { z } from 'zod'
-import { admissionMessages, Certificate, JoinRequest } from '../../src/cluster/admission/index.ts'
+import { admissionMessages, Certificate, JoinRequest } from '../../src/swarm/admission/index.ts'
 import { itemId, nodeId, originId } from '../../src/common/index.ts'
-import { coordinationMessages } from '../../src/cluster/leadership/index.ts'
+import { coordinationMessages } from '../../src/swarm/leadership/index.ts'
 import { Announce, Heads, Page, Pull } from '../../src/knowledge/index.ts'
-import { membershipMessages } from '../../src/cluster/membership/index.ts'
+import { membershipMessages } from '../../src/swarm/membership/index.ts'
 
 /*
  * Messages of every kind, generated from the schemas of the wire: the right shape with arbitrary contents. New fields

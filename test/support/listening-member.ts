@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { type NodeId, ok, originId, seededRandom } from '../../src/common/index.ts'
-import { Ticker, Engine, type EngineParts } from '../../src/engine/index.ts'
-import { MemoryRaftStore, timings } from '../../src/raft/index.ts'
-import { createIdentity, generateNodeKey, systemTimers } from '../../src/network/index.ts'
-import { createLibp2pTransport } from '../../src/network/libp2p/index.ts'
+import { Ticker, Engine, type EngineParts } from '../../src/node/engine/index.ts'
+import { MemoryRaftStore, timings } from '../../src/swarm/raft/index.ts'
+import { createIdentity, generateNodeKey, systemTimers } from '../../src/swarm/network/index.ts'
+import { createLibp2pTransport } from '../../src/swarm/network/libp2p/index.ts'
 import { quiet } from './swarm.ts'
 import type { TestSwarm } from './test-swarm.ts'
-import { MemoryDisk, openMemorySearch } from '../../src/storage/index.ts'
+import { MemoryDisk, openMemorySearch } from '../../src/node/storage/index.ts'
 
 /** A reply that fits every operation of a memory: readers take the fields that they know. */
 const ANYTHING = {

@@ -1,12 +1,7 @@
 import { assert, type NodeId, nodeId, type Random, seededRandom } from '../../src/common/index.ts'
-import {
-  type Health,
-  Members,
-  type MembersEffect,
-  type MembershipMessage,
-} from '../../src/cluster/membership/index.ts'
+import { type Health, Members, type MembersEffect, type MembershipMessage } from '../../src/swarm/membership/index.ts'
 // The simulation's clock alone.
-import { Timeline } from '../../src/simulation/timeline.ts'
+import { Timeline } from '../../src/swarm/simulation/timeline.ts'
 
 const TICK_MS = 100
 

@@ -6,8 +6,8 @@ import {
   type MemoryQuery,
   type MemoryStore,
   questionIdOf,
-} from '../../src/memory/index.ts'
-import { openMemoryStore } from '../../src/storage/memory/index.ts'
+} from '../../src/node/memory/index.ts'
+import { openMemoryStore } from '../../src/node/storage/memory/index.ts'
 
 /** A draft whose texts are plain strings. */
 export type RawDraft = Pick<Draft, keyof Draft>

@@ -1,7 +1,7 @@
-import type { MemoryStore } from '../../src/memory/index.ts'
-import { storeOf } from '../../src/storage/memory/calls.ts'
-import { liteService, openLite } from '../../src/storage/memory/sqlite-service.ts'
-import { resultOf } from '../../src/storage/worker.ts'
+import type { MemoryStore } from '../../src/node/memory/index.ts'
+import { storeOf } from '../../src/node/storage/memory/calls.ts'
+import { liteService, openLite } from '../../src/node/storage/memory/sqlite-service.ts'
+import { resultOf } from '../../src/node/storage/worker.ts'
 
 /** Opens the real SQLite memory in this thread. A thread of its own takes half a second to load the sources. */
 export async function openMemoryHere(file: string): Promise<MemoryStore> {

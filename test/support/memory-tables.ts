@@ -1,6 +1,6 @@
 import { type Kysely, sql } from 'kysely'
-import { migrate, MIGRATIONS } from '../../src/storage/memory/migrations.ts'
-import type { Backend } from '../../src/storage/memory/tables.ts'
+import { migrate, MIGRATIONS } from '../../src/node/storage/memory/migrations.ts'
+import type { Backend } from '../../src/node/storage/memory/tables.ts'
 
 /**
  * Rows of the tables of each version: statements recorded when the version was released, which never change.

@@ -5,7 +5,7 @@ import {
   Members,
   type MembersEffect,
   type MembershipMessage,
-} from '../../src/cluster/membership/index.ts'
+} from '../../src/swarm/membership/index.ts'
 
 export const [b, c, d, e] = ['b', 'c', 'd', 'e'].map(nodeId) as [NodeId, NodeId, NodeId, NodeId]
 export const STATE = { digest: 'd', items: 3 }

@@ -1,6 +1,6 @@
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import { operations } from '../../src/operations/table.ts'
-import { openapi } from '../../src/gateway/openapi.ts'
+import { operations } from '../../src/api/operations/table.ts'
+import { openapi } from '../../src/api/gateway/openapi.ts'
 
 /** The parts of a node's answer that the document describes. */
 export interface Heard {

@@ -1,6 +1,6 @@
 import { basename } from 'node:path'
 import type { Random } from '../../src/common/index.ts'
-import type { RaftFs, RaftHandle } from '../../src/storage/raft-store.ts'
+import type { RaftFs, RaftHandle } from '../../src/node/storage/raft-store.ts'
 
 interface Inode {
   live: Buffer

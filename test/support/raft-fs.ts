@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { type RaftFs, type RaftHandle, systemFs } from '../../src/storage/raft-store.ts'
+import { type RaftFs, type RaftHandle, systemFs } from '../../src/node/storage/raft-store.ts'
 
 /**
  * Wraps the system's file system. `before` is called before each operation (`write raft.wal`), and may throw instead.

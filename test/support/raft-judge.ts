@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { Entry, GroupConfig, HardState, MemberId, Raft, Snapshot } from '../../src/raft/index.ts'
+import type { Entry, GroupConfig, HardState, MemberId, Raft, Snapshot } from '../../src/swarm/raft/index.ts'
 
 /** State that survives the process. */
 export interface Disk {

@@ -1,5 +1,5 @@
 import type { Random } from '../../src/common/index.ts'
-import type { Entry, MemberId, RaftBatch, RaftState } from '../../src/raft/index.ts'
+import type { Entry, MemberId, RaftBatch, RaftState } from '../../src/swarm/raft/index.ts'
 import { groupOf } from './raft-script.ts'
 
 export const SWARM = 'a1b2c3d4e5f6'

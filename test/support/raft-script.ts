@@ -13,13 +13,13 @@ import {
   type RaftMessage,
   type Snapshot,
   type Timing,
-} from '../../src/raft/index.ts'
+} from '../../src/swarm/raft/index.ts'
 import { entryWords, messageWords, stateWords, writeWords } from './raft-words.ts'
 
 /*
  * A group of bare Raft cores driven by hand: no timer ticks, no message arrives and no disk writes unless the script
  * says so, and every step is recorded in words. The scenarios of test/golden/raft and test/mutants and the tests of
- * test/unit/raft are written with it; random runs with faults are in raft-world.ts.
+ * test/unit/swarm/raft are written with it; random runs with faults are in raft-world.ts.
  *
  * 1. A message waits until `deliver`. Over a cut link, or to a member that is down, it is lost.
  * 2. A disk writes at once, unless `hang` was called; then it writes at `flush`, in order (R2).

@@ -1,4 +1,4 @@
-import type { Entry, GroupConfig, HardState, RaftEffect, RaftMessage } from '../../src/raft/index.ts'
+import type { Entry, GroupConfig, HardState, RaftEffect, RaftMessage } from '../../src/swarm/raft/index.ts'
 
 /** `3/t2` is entry 3 of term 2. */
 const at = (index: number, term: number): string => `${index}/t${term}`

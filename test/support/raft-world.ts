@@ -9,7 +9,7 @@ import {
   type RaftMessage,
   raftLimits,
   timings,
-} from '../../src/raft/index.ts'
+} from '../../src/swarm/raft/index.ts'
 import { type Disk, RaftJudge } from './raft-judge.ts'
 
 /** Probability of each fault. */

@@ -1,5 +1,5 @@
 import type { Done } from '../../src/common/index.ts'
-import { openRaftStore } from '../../src/storage/index.ts'
+import { openRaftStore } from '../../src/node/storage/index.ts'
 import { bornState, dataEntry, SWARM } from './raft-log.ts'
 import { fixedClock } from './storage.ts'
 

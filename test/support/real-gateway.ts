@@ -1,11 +1,11 @@
 import type { InjectOptions, LightMyRequestResponse } from 'fastify'
 import { SwarmError } from '../../src/common/index.ts'
-import type { RequestMap } from '../../src/engine/index.ts'
-import { Traffic } from '../../src/reports/traffic.ts'
-import type { StatusFacts } from '../../src/operations/index.ts'
-import { NO_FAULTS, simulate, type World } from '../../src/simulation/index.ts'
+import type { RequestMap } from '../../src/node/engine/index.ts'
+import { Traffic } from '../../src/node/reports/traffic.ts'
+import type { StatusFacts } from '../../src/api/operations/index.ts'
+import { NO_FAULTS, simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { type Bench, type BenchOptions, gatewayBench } from './gateway.ts'
-import { Load } from '../../src/gateway/http/load.ts'
+import { Load } from '../../src/api/http/load.ts'
 
 type Request = Parameters<World['ask']>[1]
 type WorldOptions = Parameters<typeof simulate>[0]

@@ -1,7 +1,7 @@
 import { itemId } from '../../src/common/index.ts'
 import { Item } from '../../src/knowledge/index.ts'
 import { type Match, type ProblemInput, rank, toDocument, understand } from '../../src/resolve/index.ts'
-import { openMemorySearch } from '../../src/storage/index.ts'
+import { openMemorySearch } from '../../src/node/storage/index.ts'
 
 export const fix = (sample: string, action = 'do the right thing', more: object = {}): Item =>
   Item.parse({

@@ -7,8 +7,8 @@ import {
   type NodeView,
   type NodeResult,
   Router,
-} from '../../src/router/index.ts'
-import { outbound } from '../../src/safety/index.ts'
+} from '../../src/swarm/router/index.ts'
+import { outbound } from '../../src/privacy/safety/index.ts'
 
 export const QUESTION = outbound('peers', 'swarm', {}).value
 

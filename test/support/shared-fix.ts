@@ -1,8 +1,8 @@
 import { itemId, unwrap } from '../../src/common/index.ts'
-import { draftItem, type NewItem } from '../../src/engine/index.ts'
+import { draftItem, type NewItem } from '../../src/node/engine/index.ts'
 import { Item } from '../../src/knowledge/index.ts'
 import { type Match, rank, sampleOf, toDocument, understand } from '../../src/resolve/index.ts'
-import { openMemorySearch } from '../../src/storage/index.ts'
+import { openMemorySearch } from '../../src/node/storage/index.ts'
 
 /** Shares a fix as `mcp-swarm share` does, and returns its match for another error. `helped`, `failed`: errors of outcomes. */
 export function matchOf(

@@ -1,4 +1,4 @@
-import { openKnowledgeStore } from '../../src/storage/index.ts'
+import { openKnowledgeStore } from '../../src/node/storage/index.ts'
 import { fixedClock, revisions } from './storage.ts'
 
 /*

@@ -1,5 +1,5 @@
 import { SwarmError } from '../../src/common/index.ts'
-import { hostWorker } from '../../src/storage/worker.ts'
+import { hostWorker } from '../../src/node/storage/worker.ts'
 
 /** Answers each request with itself and the size of its batch. Some words make it fail in various ways. */
 hostWorker<string>(({ file }: { readonly file: string }) => {

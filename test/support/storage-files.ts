@@ -1,8 +1,8 @@
 import { existsSync, openSync, closeSync, readdirSync, readSync, writeSync, statSync, truncateSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import type { KnowledgeStore, Revision, StoreState } from '../../src/knowledge/index.ts'
-import { openKnowledgeStore } from '../../src/storage/index.ts'
-import { openKnowledgeFile } from '../../src/storage/knowledge-service.ts'
+import { openKnowledgeStore } from '../../src/node/storage/index.ts'
+import { openKnowledgeFile } from '../../src/node/storage/knowledge-service.ts'
 import { body, commit, everything, fixedClock, revision, revisions } from './storage.ts'
 
 export const PAGE = 4096

@@ -1,8 +1,8 @@
 /** A transport in its own process, for tests: options as JSON in argv[2], events as JSON lines on stdout. */
 import { type NodeId, seededRandom } from '../../src/common/index.ts'
-import { loadOrCreateIdentity } from '../../src/network/index.ts'
+import { loadOrCreateIdentity } from '../../src/swarm/network/index.ts'
 import { TestSwarm } from './test-swarm.ts'
-import { createLibp2pTransport, type Libp2pTransportOptions } from '../../src/network/libp2p/index.ts'
+import { createLibp2pTransport, type Libp2pTransportOptions } from '../../src/swarm/network/libp2p/index.ts'
 
 interface NodeSettings {
   readonly identity: string

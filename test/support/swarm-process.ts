@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
-import type { Libp2pTransportOptions } from '../../src/network/libp2p/index.ts'
+import type { Libp2pTransportOptions } from '../../src/swarm/network/libp2p/index.ts'
 
 const PATIENCE_MS = 40_000
 

@@ -10,8 +10,8 @@ import {
   type Timers,
   type Transport,
   type TransportEvents,
-} from '../../src/network/index.ts'
-import { createLibp2pTransport, type Libp2pTransportOptions } from '../../src/network/libp2p/index.ts'
+} from '../../src/swarm/network/index.ts'
+import { createLibp2pTransport, type Libp2pTransportOptions } from '../../src/swarm/network/libp2p/index.ts'
 import { TestSwarm } from './test-swarm.ts'
 
 /** Longer than anything takes on a busy machine. A test that reaches it has failed. Milliseconds. */

@@ -9,10 +9,16 @@ import {
   issuerOf,
   Authority,
   type StoredAdmission,
-} from '../../src/cluster/admission/index.ts'
+} from '../../src/swarm/admission/index.ts'
 import { type Clock, ok, type Result } from '../../src/common/index.ts'
-import { createIdentity, encodeNodeKey, type GroupKey, keyOfSeed, type NodeKey } from '../../src/network/index.ts'
-import type { Libp2pTransportOptions } from '../../src/network/libp2p/index.ts'
+import {
+  createIdentity,
+  encodeNodeKey,
+  type GroupKey,
+  keyOfSeed,
+  type NodeKey,
+} from '../../src/swarm/network/index.ts'
+import type { Libp2pTransportOptions } from '../../src/swarm/network/libp2p/index.ts'
 
 /** Answers the decisions among `effects` with the store's result. Returns `effects` and those that follow. */
 export const storeDecisions = (

@@ -17,7 +17,7 @@ import {
   SwarmError,
 } from '../../common/index.ts'
 import { isWithin, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
-import { holdsSecret, redact } from '../../safety/index.ts'
+import { holdsSecret, redact } from '../../privacy/safety/index.ts'
 import { agentSettings, type IsAgentSetting } from './agent-settings.ts'
 import {
   AGENT_SETTING,

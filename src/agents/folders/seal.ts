@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, hash, randomBytes } from 'node:crypto'
-import { redact } from '../../safety/index.ts'
+import { redact } from '../../privacy/safety/index.ts'
 
 /*
  * Encrypts the messages that one user's machines exchange about their folders, so that other members cannot read them.

@@ -1,6 +1,3 @@
-import { stackHere } from '../../agents/stack/index.ts'
-import { projectHere } from '../../common/files/index.ts'
-import { pastedId } from '../../common/index.ts'
 import {
   answerForTerminal,
   goalForTerminal,
@@ -9,7 +6,10 @@ import {
   pageForTerminal,
   precedentForTerminal,
   SIGNS,
-} from '../../render/index.ts'
+} from '../../answer/render/index.ts'
+import { pastedId } from '../../common/index.ts'
+import { projectHere } from '../../common/files/index.ts'
+import { stackHere } from '../../repository/stack/index.ts'
 import { answeringNode, call, type Reply, sayIfAlone } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { fitGuide, fittedGuide } from '../guide-check.ts'

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { Readable } from 'node:stream'
-import { fileToWrite, projectHere } from '../../common/files/index.ts'
 import { asSwarmError, firstChars, iso, SwarmError } from '../../common/index.ts'
-import { readItemPage } from '../../markdown/index.ts'
-import { textOfPage } from '../../pages/index.ts'
+import { fileToWrite, projectHere } from '../../common/files/index.ts'
+import { readItemPage } from '../../repository/markdown/index.ts'
+import { textOfPage } from '../../repository/pages/index.ts'
 import {
   call,
   type Common,

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { isProjectNode, nodeFlags, readReason, readText, stateDirFlag } from '../../common/files/index.ts'
 import { asSwarmError, decodeConsole, nearest, readJson, SwarmError } from '../../common/index.ts'
+import { isProjectNode, nodeFlags, readReason, readText, stateDirFlag } from '../../common/files/index.ts'
 import {
   checkSettings,
   COMMAND_LINE,
@@ -114,7 +114,7 @@ export async function configGet(key: string, flags: Flags<'config get'>): Promis
     throw new SwarmError(code, why, `To read the value that this node last saw, add --local. ${next}`)
   })
   if (setting.version !== '0') return show(flags, setting, ({ value }) => valueText(value))
-  const { SWARM_SETTINGS } = await import('../../engine/index.ts')
+  const { SWARM_SETTINGS } = await import('../../node/engine/index.ts')
   const known = Object.entries(SWARM_SETTINGS).find(([name]) => name === key)?.[1]
   show(flags, setting, () => `${key} is not set${known ? `; the default is ${valueText(known.fallback)}` : ''}`)
   return 4

@@ -1,6 +1,4 @@
 import { existsSync } from 'node:fs'
-import { lockFile, makeDirectory, stateError } from '../../common/files/index.ts'
-import { type AuditAction, DAY_MS, SwarmError } from '../../common/index.ts'
 import {
   keyAuditEvent,
   type Keyring,
@@ -9,8 +7,10 @@ import {
   sameOf,
   type Scope,
   SCOPES,
-} from '../../gateway/access/index.ts'
-import type { RouteName } from '../../operations/index.ts'
+} from '../../api/access/index.ts'
+import type { RouteName } from '../../api/operations/index.ts'
+import { type AuditAction, DAY_MS, SwarmError } from '../../common/index.ts'
+import { lockFile, makeDirectory, stateError } from '../../common/files/index.ts'
 import { openAuditLog } from '../../node/audit/index.ts'
 import { call, type CallOptions, type Common, knownNodes, pickNode, START_OR_NAME, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
@@ -148,7 +148,7 @@ async function ask<Answer>(
   if (node.holder && node.holder.command !== 'keys') return call(node, route, asked) as Promise<Answer>
   if (!existsSync(node.paths.dir))
     throw new SwarmError('SWARM_NO_NODE', `there is no node "${node.name}" here`, START_OR_NAME)
-  const { checkBody } = await import('../../operations/index.ts')
+  const { checkBody } = await import('../../api/operations/index.ts')
   checkBody(route, asked.body)
   const { name, paths } = node
   const clock = { now: () => Date.now() }

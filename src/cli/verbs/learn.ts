@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
+import { firstLine } from '../../answer/render/index.ts'
 import {
   AGREED_TAG,
   causeInWords,
@@ -16,7 +17,8 @@ import {
   subfoldersOf,
   transcripts,
   wayIn,
-} from '../../agents/capture/index.ts'
+} from '../../capture/index.ts'
+import { asSwarmError, firstChars, FIXES_MAX, LEARN_AGENT, messageOf, oneLine, WAY_TAG } from '../../common/index.ts'
 import {
   projectHere,
   projectSettingsOf,
@@ -24,10 +26,8 @@ import {
   unfinished,
   withoutOwnSecrets,
 } from '../../common/files/index.ts'
-import { asSwarmError, firstChars, FIXES_MAX, LEARN_AGENT, messageOf, oneLine, WAY_TAG } from '../../common/index.ts'
-import type { Fix } from '../../engine/index.ts'
 import { modeOf } from '../../node/index.ts'
-import { firstLine } from '../../render/index.ts'
+import type { Fix } from '../../node/engine/index.ts'
 import { call, type LocalNode, placeHeaders, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { counted, out, plain, say, show } from '../print.ts'

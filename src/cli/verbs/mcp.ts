@@ -1,4 +1,4 @@
-import { resultWithoutNode } from '../../gateway/mcp/index.ts'
+import { resultWithoutNode } from '../../api/gateway/mcp/index.ts'
 import type { Bridge, Client } from '../bridge.ts'
 import type { Flags } from '../commands.ts'
 import { linesOf, parsed, printFailure, printMessage } from '../rpc-lines.ts'

@@ -1,6 +1,6 @@
-import { projectHere } from '../../common/files/index.ts'
+import { indented, warnings } from '../../answer/render/index.ts'
 import { firstChars, SwarmError } from '../../common/index.ts'
-import { indented, warnings } from '../../render/index.ts'
+import { projectHere } from '../../common/files/index.ts'
 import {
   call,
   type Common,

@@ -1,6 +1,6 @@
-import { nodeFlags, readText, refuseCommand } from '../../common/files/index.ts'
+import { lagText } from '../../answer/render/index.ts'
 import { shortId, SwarmError } from '../../common/index.ts'
-import { lagText } from '../../render/index.ts'
+import { nodeFlags, readText, refuseCommand } from '../../common/files/index.ts'
 import {
   call,
   type Common,

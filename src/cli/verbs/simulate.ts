@@ -1,5 +1,5 @@
 import { SwarmError } from '../../common/index.ts'
-import { story, simulateSwarm } from '../../simulation/index.ts'
+import { story, simulateSwarm } from '../../swarm/simulation/index.ts'
 import type { Flags } from '../commands.ts'
 import { out, outJson, wrongUsage } from '../print.ts'
 

@@ -1,4 +1,4 @@
-import { firstLine } from '../../render/index.ts'
+import { firstLine } from '../../answer/render/index.ts'
 import { call, type Common, type Reply, requireProject } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { flagText } from '../flags.ts'

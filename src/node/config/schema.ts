@@ -1,7 +1,7 @@
 import { isIP, isIPv4 } from 'node:net'
 import { z } from 'zod'
 import { LOG_LEVELS, NODE_NAME, NODE_NAME_RULE, TOPIC, VISIBILITIES, withUrlHost } from '../../common/index.ts'
-import { ROLES } from '../../cluster/membership/index.ts'
+import { ROLES } from '../../swarm/membership/index.ts'
 
 /** Default port of the API for other machines; the local API uses 7700. */
 const PORT = 7743

@@ -1,7 +1,7 @@
 import { closeSync, existsSync, fstatSync, openSync, renameSync, writeSync } from 'node:fs'
 import { pino } from 'pino'
 import type { LogLevel } from '../../common/index.ts'
-import { withoutKeys } from '../../safety/index.ts'
+import { withoutKeys } from '../../privacy/safety/index.ts'
 
 /** Log text buffered while the disk is full, which is when most messages occur. Bytes. */
 const WAITING_BYTES_MAX = 64 * 1024

@@ -3,7 +3,7 @@ import type { Detail } from '../understand.ts'
 import { namesChecksum } from './names.ts'
 import { stableWords } from './words.ts'
 
-/* The shape of an error lacks its values and the text around it (`src/shape`). Checksums tell whether an asked error has the same. */
+/* The shape of an error lacks its values and the text around it (`src/privacy/shape`). Checksums tell whether an asked error has the same. */
 
 /** Ten bits, too few to reveal a value: one guess in a thousand fits. */
 const MESSAGE_CHARS = 2

@@ -1,5 +1,5 @@
 import { anyOf } from '../../common/index.ts'
-import { redactOutput } from '../../safety/index.ts'
+import { redactOutput } from '../../privacy/safety/index.ts'
 import type { Draft } from '../occurrence.ts'
 import { SUREFIRE_ROW } from '../tools/surefire.ts'
 

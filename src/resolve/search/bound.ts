@@ -1,5 +1,5 @@
 import type { Item } from '../../knowledge/index.ts'
-import { riskOf } from '../../safety/index.ts'
+import { riskOf } from '../../privacy/safety/index.ts'
 import { decidingNames, fileName } from '../match/names.ts'
 import { hasWord } from '../match/words.ts'
 import { hasWhole, instructionsOf } from '../mentions.ts'

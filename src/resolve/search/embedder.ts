@@ -1,5 +1,5 @@
 import type { Done } from '../../common/index.ts'
-import type { Outbound } from '../../safety/index.ts'
+import type { Outbound } from '../../privacy/safety/index.ts'
 
 /**
  * An embedding vector, one byte per dimension. Only vectors of one space can be compared; the space names the

@@ -1,5 +1,5 @@
 import { matchesIn, plain, readJson } from '../../common/index.ts'
-import { withoutKeys } from '../../safety/index.ts'
+import { withoutKeys } from '../../privacy/safety/index.ts'
 
 /* Decodes output that a program has put into a string, into the result of a tool, or into HTML or XML. */
 

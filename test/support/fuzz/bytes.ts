@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import { operations } from '../../../src/operations/table.ts'
+import { operations } from '../../../src/api/operations/table.ts'
 
 const PATHS = [...operations.keys()].map((route) => route.split(' ')[1] ?? '/')
 const line = fc.oneof(

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
-import { operations } from '../../../src/operations/table.ts'
-import { GuideBody, ResolveBody } from '../../../src/operations/questions.ts'
+import { operations } from '../../../src/api/operations/table.ts'
+import { GuideBody, ResolveBody } from '../../../src/api/operations/questions.ts'
 import type { Home } from '../cli.ts'
 import type { HttpCase } from './send.ts'
 import { text, valuesOf } from './values.ts'

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
-import { ShareBody } from '../../../src/engine/index.ts'
-import { ResolveBody } from '../../../src/operations/questions.ts'
-import { tools } from '../../../src/operations/table.ts'
+import { ShareBody } from '../../../src/node/engine/index.ts'
+import { ResolveBody } from '../../../src/api/operations/questions.ts'
+import { tools } from '../../../src/api/operations/table.ts'
 import type { HttpCase } from './send.ts'
 import { junk, rarely, text, valuesOf } from './values.ts'
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { z } from 'zod'
-import { operations, routeOf } from '../../../src/operations/table.ts'
+import { operations, routeOf } from '../../../src/api/operations/table.ts'
 import type { HttpCase } from './send.ts'
 import { junk, rarely, text, valuesOf } from './values.ts'
 

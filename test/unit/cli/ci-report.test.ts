@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { postTo, reportIssues } from '../../../src/cli/ci-report.ts'
 import { placeOf } from '../../../src/cli/verbs/ci.ts'
-import { selfSigned } from '../../../src/gateway/tls/self-signed.ts'
+import { selfSigned } from '../../../src/api/gateway/tls/self-signed.ts'
 
 test('a certificate that a node made leads to NODE_EXTRA_CA_CERTS', async (t) => {
   const server = createServer(selfSigned({ subject: 'alpha', hosts: ['127.0.0.1'] }, Date.now()))

@@ -8,7 +8,7 @@ import { projectChecks } from '../../../src/cli/verbs/doctor/agents.ts'
 import { memoryChecks, separateMemories } from '../../../src/cli/verbs/doctor/memory.ts'
 import { connections, fullMembers, peersCheck } from '../../../src/cli/verbs/doctor/swarm.ts'
 import { clockRemedy } from '../../../src/cli/verbs/status.ts'
-import { generateNodeKey } from '../../../src/network/index.ts'
+import { generateNodeKey } from '../../../src/swarm/network/index.ts'
 import { realMemory } from '../../support/real-memory.ts'
 import { TestSwarm } from '../../support/test-swarm.ts'
 

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { versionIn } from '../../../src/cli/items.ts'
 import { groupText } from '../../../src/cli/verbs/knowledge.ts'
 import { fieldDiffs, asShared, authored, isWhole } from '../../../src/common/index.ts'
-import { ShareBody } from '../../../src/engine/index.ts'
+import { ShareBody } from '../../../src/node/engine/index.ts'
 
 /** Output of `knowledge get --json`. */
 const item = {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { markdownFiles } from '../../../src/cli/line-files.ts'
-import { itemsOfPage } from '../../../src/markdown/index.ts'
+import { itemsOfPage } from '../../../src/repository/markdown/index.ts'
 
 const fenced = (text: string, language = ''): string => `\`\`\`${language}\n${text}\n\`\`\``
 

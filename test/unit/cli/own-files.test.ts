@@ -5,7 +5,7 @@ import { dirname, join, relative } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { filesIn, refuseForeignFolder } from '../../../src/cli/own-files.ts'
 import { shortHash } from '../../../src/common/index.ts'
-import { encodeNodeKey, generateNodeKey } from '../../../src/network/node-key.ts'
+import { encodeNodeKey, generateNodeKey } from '../../../src/swarm/network/node-key.ts'
 
 const KEY = generateNodeKey()
 

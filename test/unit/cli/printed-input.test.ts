@@ -3,9 +3,9 @@ import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { test } from 'node:test'
 import { editText } from '../../../src/cli/text-editor.ts'
-import { JoinRequests } from '../../../src/cluster/admission/join-requests.ts'
+import { JoinRequests } from '../../../src/swarm/admission/join-requests.ts'
 import { nodeId } from '../../../src/common/index.ts'
-import { findMember } from '../../../src/engine/swarm-requests.ts'
+import { findMember } from '../../../src/node/engine/swarm-requests.ts'
 import { authorsCalled } from '../../../src/knowledge/trust/index.ts'
 
 test('a node is found by its id as `nodes` prints it', () => {

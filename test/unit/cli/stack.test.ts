@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { stackHere } from '../../../src/agents/stack/index.ts'
+import { stackHere } from '../../../src/repository/stack/index.ts'
 
 const MANY = Array.from({ length: 40 }, (_, at) => `addon${at}`)
 const cases: Readonly<Record<string, readonly [files: Readonly<Record<string, string>>, stack: readonly string[]]>> =

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { type Memory, renderMemory } from '../../../src/cli/verbs/memory.ts'
-import type { Ask } from '../../../src/engine/index.ts'
-import type { MemoryPort } from '../../../src/operations/index.ts'
-import { type QuestionRecorder, withMemory } from '../../../src/reports/question-recorder.ts'
-import type { MemoryReplies } from '../../../src/memory/index.ts'
-import { memoryFor, trustedMemories } from '../../../src/node/memory.ts'
+import type { Ask } from '../../../src/node/engine/index.ts'
+import type { MemoryPort } from '../../../src/api/operations/index.ts'
+import { type QuestionRecorder, withMemory } from '../../../src/node/reports/question-recorder.ts'
+import type { MemoryReplies } from '../../../src/node/memory/index.ts'
+import { memoryFor, trustedMemories } from '../../../src/node/memory-module.ts'
 import { asker, realGateway } from '../../support/real-gateway.ts'
 import { realMemory } from '../../support/real-memory.ts'
-import { SWARM_WIDE } from '../../../src/engine/scopes.ts'
+import { SWARM_WIDE } from '../../../src/node/engine/scopes.ts'
 
 const [ANNA, EVE] = [
   '12D3KooWEqBMAovgJoc7QSXMvFuXAV1yUH2qxHoTLzzw6fR8ZQvd',

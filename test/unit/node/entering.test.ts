@@ -7,13 +7,13 @@ import {
   type JoinRequest,
   SAME_SWARM,
   words,
-} from '../../../src/cluster/admission/index.ts'
+} from '../../../src/swarm/admission/index.ts'
 import { Config } from '../../../src/node/config/index.ts'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
 import type { SendJoinRequest } from '../../../src/node/join-client.ts'
 import { SwarmEntry } from '../../../src/node/swarm-entry.ts'
 import { currentSwarm, openMembership } from '../../../src/node/membership.ts'
-import { createIdentity, generateNodeKey, type JoinToken, type NodeKey } from '../../../src/network/index.ts'
+import { createIdentity, generateNodeKey, type JoinToken, type NodeKey } from '../../../src/swarm/network/index.ts'
 import { scratch } from '../../support/swarm.ts'
 import { storeDecisions, TestSwarm } from '../../support/test-swarm.ts'
 

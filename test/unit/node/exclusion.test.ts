@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { NodeStatus } from '../../../src/engine/index.ts'
+import type { NodeStatus } from '../../../src/node/engine/index.ts'
 import { withExclusion } from '../../../src/node/gateway-ports.ts'
 import { markedAsUnsent } from '../../../src/node/requests.ts'
 import type { SwarmEntry } from '../../../src/node/swarm-entry.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { draftItem, heldReading, problemOf, type ResolveInput } from '../../../src/engine/index.ts'
+import { draftItem, heldReading, problemOf, type ResolveInput } from '../../../src/node/engine/index.ts'
 import { LargeLogs } from '../../../src/node/large-logs.ts'
 import { understand } from '../../../src/resolve/index.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { copyFileSync, existsSync, readdirSync, renameSync, writeFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { Admission, Membership } from '../../../src/cluster/admission/index.ts'
+import { Admission, Membership } from '../../../src/swarm/admission/index.ts'
 import { makeDirectory, nodePaths, type StatePaths, statePaths } from '../../../src/common/files/index.ts'
 import {
   currentSwarm,
@@ -12,7 +12,7 @@ import {
   prepareRoot,
   replaceRoot,
 } from '../../../src/node/membership.ts'
-import { createIdentity, generateNodeKey, type NodeKey } from '../../../src/network/index.ts'
+import { createIdentity, generateNodeKey, type NodeKey } from '../../../src/swarm/network/index.ts'
 import { swarmKeysPort } from '../../../src/node/gateway-ports.ts'
 import { scratch } from '../../support/swarm.ts'
 import { TestSwarm } from '../../support/test-swarm.ts'

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
-import { generateNodeKey } from '../../../src/network/index.ts'
-import { MEMORY_FILE } from '../../../src/router/index.ts'
+import { generateNodeKey } from '../../../src/swarm/network/index.ts'
+import { MEMORY_FILE } from '../../../src/swarm/router/index.ts'
 import { memoryNodeChooser } from '../../../src/node/memory-node.ts'
 import { scratch } from '../../support/swarm.ts'
 

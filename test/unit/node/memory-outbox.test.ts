@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdirSync } from 'node:fs'
 import { nodePaths, statePaths } from '../../../src/common/files/index.ts'
-import { openMemory } from '../../../src/node/memory.ts'
+import { openMemory } from '../../../src/node/memory-module.ts'
 import { longTest } from '../../support/effort.ts'
 import { scratch } from '../../support/storage.ts'
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { itemId, unwrap } from '../../../src/common/index.ts'
-import { draftItem, type NewItem } from '../../../src/engine/index.ts'
+import { draftItem, type NewItem } from '../../../src/node/engine/index.ts'
 import { Item } from '../../../src/knowledge/index.ts'
 import { passageOf, rank, toDocument, understand } from '../../../src/resolve/index.ts'
-import { openMemorySearch } from '../../../src/storage/index.ts'
+import { openMemorySearch } from '../../../src/node/storage/index.ts'
 
 type Given = Omit<NewItem, 'source'> & { readonly title: string }
 

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { itemId, cosineOf, fused, quantised, similarityAboveUsual, usualOf } from '../../../src/common/index.ts'
 import { type Candidate, rank, toDocument, understand } from '../../../src/resolve/index.ts'
-import { SignBits } from '../../../src/storage/sign-bits.ts'
+import { SignBits } from '../../../src/node/storage/sign-bits.ts'
 import { fix } from '../../support/resolve-world.ts'
 
 const values = fc

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { distinctTerms } from '../../../src/common/index.ts'
-import { simulate } from '../../../src/simulation/index.ts'
+import { simulate } from '../../../src/swarm/simulation/index.ts'
 import { fix, knowing } from '../../support/resolve-world.ts'
 
 const ERRORS = {

@@ -1,6 +1,6 @@
 import { asSwarmError } from '../../../common/index.ts'
-import { EmbeddingEndpoint, endpointOf } from '../../../memory/embeddings/index.ts'
-import { outbound } from '../../../safety/index.ts'
+import { EmbeddingEndpoint, endpointOf } from '../../../node/memory/embeddings/index.ts'
+import { outbound } from '../../../privacy/safety/index.ts'
 import { configHere } from '../config.ts'
 import { type Check, ok, problem, warning } from './check.ts'
 

@@ -21,7 +21,7 @@ import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { holderOf, takeLock } from '../../../../src/common/files/index.ts'
 import { lockNode } from '../../../../src/node/lock.ts'
-import { lockInKernel } from '../../../../src/storage/index.ts'
+import { lockInKernel } from '../../../../src/node/storage/index.ts'
 import { until } from '../../../support/cli.ts'
 import { smallDisk } from '../../../support/small-disk.ts'
 

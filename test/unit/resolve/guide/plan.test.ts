@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { itemId, tokenBound } from '../../../../src/common/index.ts'
-import { GUIDE_TOKENS, type GuideAnswer, guideWithinBudget } from '../../../../src/engine/index.ts'
-import { budgetedGuide } from '../../../../src/operations/questions.ts'
+import { GUIDE_TOKENS, type GuideAnswer, guideWithinBudget } from '../../../../src/node/engine/index.ts'
+import { budgetedGuide } from '../../../../src/api/operations/questions.ts'
 import { planOf } from '../../../../src/resolve/guide/index.ts'
 import type { Item } from '../../../../src/knowledge/index.ts'
-import { guideForAgent } from '../../../../src/render/index.ts'
+import { guideForAgent } from '../../../../src/answer/render/index.ts'
 import { guideItem } from '../../../support/guides.ts'
 
 type Guide = Extract<Item, { kind: 'guide' }>

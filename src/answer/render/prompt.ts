@@ -1,0 +1,61 @@
+import { joinLines, oneLine, tokenBound } from '../../common/index.ts'
+import type { GuideAnswer } from '../../node/engine/index.ts'
+import { framed } from '../../privacy/shown/index.ts'
+import { precedentForAgent } from './agent.ts'
+import { clipped } from './brief.ts'
+
+/* The few lines that an agent gets with a task of its user, without having asked. */
+
+/** Token limits of the whole text, and of a title in it. */
+const TOKENS_MAX = 150
+const TITLE_TOKENS = 30
+
+interface Hint {
+  readonly text: string
+  /** Equal for texts about the same guide, commit or page. */
+  readonly key: string
+}
+
+type Found = { readonly [Key in 'guide' | 'page' | 'precedent']?: GuideAnswer[Key] | undefined }
+
+/** Renders the best of what the team has for a task; undefined unless it is sure to fit. */
+export const hintForPrompt = (found: Found): Hint | undefined =>
+  guideHint(found) ?? precedentHint(found) ?? pageHint(found)
+
+const titleOf = ({ title }: { readonly title: string }): string => clipped(oneLine(title), TITLE_TOKENS)
+
+const fits = (text: string): boolean => tokenBound(text) <= TOKENS_MAX
+
+/** Shows only the title, because the agent could take a peer's steps for instructions. */
+function guideHint({ guide }: Found): Hint | undefined {
+  if (guide?.band !== 'known' || guide.starter || guide.suspicious.length > 0) return undefined
+  const head = `mcp-swarm: the team has a guide for this task. To read it, call guide_feature with guide ${guide.id}.`
+  return { key: guide.id, text: joinLines(head, framed('the team', titleOf(guide))) }
+}
+
+/** Leaves out the checks, and then the last files, until the text fits. */
+function precedentHint({ precedent }: Found): Hint | undefined {
+  if (!precedent?.strong) return undefined
+  const files = precedent.files.filter(({ likely }) => likely)
+  const shorter = files.map((_, at) => ({ ...precedent, checks: [], files: files.slice(0, files.length - at) }))
+  const text = [precedent, ...shorter]
+    .map((one) => joinLines('mcp-swarm, for this task (more: guide_feature):', precedentForAgent(one)))
+    .find(fits)
+  const key = `precedent ${precedent.commits[0]?.id ?? files[0]?.path}`
+  return text === undefined || files.length === 0 ? undefined : { key, text }
+}
+
+/** Quotes only the checkout, and a passage whole or not at all: a part of a command would do something else. */
+function pageHint({ page }: Found): Hint | undefined {
+  if (!page?.fits || page.suspicious?.length) return undefined
+  const { destructive = [], id, passage } = page
+  const textWith = (quote?: string): string =>
+    joinLines(
+      id
+        ? `mcp-swarm: the team has a page about this task. To read it, call resolve_error with ${id}.`
+        : 'mcp-swarm: this repository has a page about this task.',
+      framed(id ? 'the team' : "the repository's pages", joinLines(titleOf(page), quote)),
+    )
+  const isQuoted = !id && destructive.length === 0 && fits(textWith(passage))
+  return { key: `page ${page.title}`, text: textWith(isQuoted ? passage : undefined) }
+}

@@ -1,0 +1,44 @@
+import { join } from 'node:path'
+import { readText } from '../../common/files/index.ts'
+import { type Caller, type Checkout, type Fix, instructionText } from '../../node/engine/index.ts'
+import { riskOf } from '../../privacy/safety/index.ts'
+import { ABOUT_TOOLS, checkFor, forProject, lockfileOf, otherManager } from './managers.ts'
+import { listsPackage, notInstalled } from './not-installed.ts'
+import { idOf } from './pack.ts'
+import { dependenciesOf } from './project-files.ts'
+
+/** Reads the project in the caller's folder, which only a node on the same machine can. */
+export const CHECKOUT: Checkout = {
+  declares(name, caller) {
+    const { folder } = caller
+    if (folder === undefined) return false
+    const lockfile = lockfileOf('pip', caller)
+    const isLocked = lockfile !== undefined && listsPackage(readText(join(folder, lockfile)), name)
+    return isLocked || Object.hasOwn(dependenciesOf(folder), name)
+  },
+  causeOf({ primary }, caller) {
+    const { action, entry, run } = notInstalled(primary?.message ?? '', caller) ?? {}
+    if (action === undefined) return undefined
+    return { ...(entry && { fix: idOf(entry) }), solution: { action, commands: run ? [{ run }] : [] } }
+  },
+  fitted: (fix, caller) => (fix.starter ? withOwnManager(fix, caller) : withOtherManager(fix, caller)),
+}
+
+function withOwnManager(fix: Fix, caller: Caller): Fix {
+  const { solution } = fix
+  if (!solution || solution.commands?.some(({ run }) => ABOUT_TOOLS.test(run))) return fix
+  const commands = solution.commands?.map((one) => {
+    const { note, run } = forProject(one.run, caller)
+    const why = [one.why, note].filter(Boolean).join('; ')
+    return { ...one, ...(run !== one.run && { run, risk: riskOf(run) }), ...(why && { why }) }
+  })
+  const check = solution.verify && checkFor(solution.verify.run, caller)
+  const verify = check && { ...solution.verify, run: check, risk: riskOf(check) }
+  return { ...fix, solution: { ...solution, commands, ...(verify && { verify }) } }
+}
+
+/** The commands of a shared fix stay as they were written. */
+function withOtherManager(fix: Fix, caller: Caller): Fix {
+  const difference = fix.solution && otherManager(instructionText(fix.solution), caller)
+  return difference ? { ...fix, differs: [...fix.differs, difference] } : fix
+}

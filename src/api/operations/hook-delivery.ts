@@ -1,0 +1,185 @@
+import { once } from 'node:events'
+import { type IncomingMessage, request as httpRequest } from 'node:http'
+import { text as streamText } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { z } from 'zod'
+import { senderOf, textIn } from '../../agents/clients/index.ts'
+import {
+  bareCommand,
+  editedIn,
+  endInSession,
+  hookAnswer,
+  hookEvents,
+  isOfCursor,
+  isTrivial,
+  savedOutput,
+} from '../../capture/index.ts'
+import {
+  fields,
+  HOOK_MEDIA_TYPE,
+  hookBody,
+  joinLines,
+  readJson,
+  RecentMap,
+  rememberingWeakly,
+  sha256,
+} from '../../common/index.ts'
+import { withoutOwnSecrets } from '../../common/files/index.ts'
+import { callerVisibility, folderOf, OWNER, placeOf, readBody } from '../http/index.ts'
+import { originOf, placeIn } from './caller-project.ts'
+import {
+  AFTER,
+  commandOf,
+  HookBody,
+  type HookCall,
+  type HookEvent,
+  type HookQuery,
+  type HookRequest,
+} from './hook-call.ts'
+import { createEventHandler, errorLogger } from './hook-events.ts'
+import { HookSession, type HookText } from './hook-session.ts'
+import type { Call } from './operation.ts'
+import type { Parts } from './parts.ts'
+
+/* Takes the request of a hook to its node and session, and answers with the texts that the session is owed. */
+
+/** Cache sizes. */
+const SESSIONS_MAX = 200
+const EVENTS_MAX = 1_000
+/** Longest wait for a failure to be recorded before the next command of the same call. Milliseconds. */
+const RECORDED_MS_MAX = 30
+/** Time after which a call with several commands is answered; the rest follows with the next event. Milliseconds. */
+const CALL_MS_MAX = 250
+/** Window for detecting duplicate events; short, because some models reuse a call id in every turn. Milliseconds. */
+const REPEATED_MS_MAX = 2_000
+/** Longest wait for another node; the agent gives up on a hook long before. Milliseconds. */
+const ANSWER_MS_MAX = 3_000
+
+/** Returns the handler of requests, which remembers the sessions. */
+function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQuery>>) => Promise<object> {
+  const { capture, clock } = parts
+  const handleEvent = createEventHandler(parts)
+  const logError = errorLogger(parts)
+  const sessions = new RecentMap<string, HookSession>(SESSIONS_MAX)
+  /** When each session id was first seen, milliseconds since 1970. */
+  const firstSeen = new RecentMap<string, number>(SESSIONS_MAX)
+  const recentEvents = new RecentMap<string, number>(EVENTS_MAX)
+  let turns = 0
+
+  /** Cursor, VS Code and Copilot CLI also run the hooks of Claude Code, so their events may come twice. */
+  const isRepeated = (event: HookEvent): boolean => {
+    const { hook_event_name: name, session_id: session, tool_use_id: id } = event
+    if (id === undefined) return false
+    const key = sha256(JSON.stringify([name, session, id, commandOf(event), textIn(event.tool_response).length]))
+    const before = recentEvents.get(key)
+    recentEvents.set(key, clock.now())
+    return before !== undefined && clock.now() - before < REPEATED_MS_MAX
+  }
+
+  const open = (event: HookEvent, { caller }: FastifyRequest, reply: FastifyReply): HookRequest => {
+    // A caller with a key must not get the texts of another caller's session.
+    const sessionKey = sha256(JSON.stringify([caller.keyId, event.session_id, event['agent_id']]))
+    const session = sessions.get(sessionKey) ?? new HookSession()
+    // Events without a session share nothing.
+    if (event.session_id) sessions.set(sessionKey, session)
+    const turn = ++turns
+    const say = (text: HookText): void => session.owe(text, turn)
+    return { session, sessionKey, turn, say, isDelivered: deliveryOf(reply), answered: new Set() }
+  }
+
+  const callOf = async (given: HookEvent, request: FastifyRequest, shared: HookRequest): Promise<HookCall> => {
+    const isOwner = request.caller === OWNER
+    const folder = isOwner ? given.cwd : undefined
+    const typed = commandOf(given)
+    // A long output of `git log` or `curl` is content, in which an error message means nothing.
+    const mayShowFailure = typed === undefined ? given.tool_name === undefined : !isTrivial(typed)
+    if (isOwner && AFTER.test(given.hook_event_name))
+      Object.assign(given, endInSession(given), mayShowFailure && (await savedOutput(given)))
+    // Most hooks post with curl, which removes nothing.
+    const event = isOwner ? withoutOwnSecrets(given, folder, request.environment).value : given
+    const command = commandOf(event)
+    const place = placeOf(request, command, event.cwd)
+    const where = placeIn(request, folder && bareCommand({ command: command ?? '', cwd: folder }).cwd)
+    const origin = originOf(parts, request, where).catch(logError)
+    const mode = (['off', 'ask'] as const).find((one) => one === request.headers['mcp-swarm-capture'])
+    const sessionSince = event.session_id ? (firstSeen.get(event.session_id) ?? clock.now()) : undefined
+    if (event.session_id && sessionSince) firstSeen.set(event.session_id, sessionSince)
+    const limits = { isKept: where.isKept, mode, sessionSince, visibility: callerVisibility(request) }
+    return { event, command, folder, isOwner, actor: request.caller.actor, limits, origin, place, ...shared }
+  }
+
+  return async ({ query: { client }, reply, request }) => {
+    const [first, ...later] = hookEvents(request.body)
+    const event = readBody(HookBody, first)
+    const isOwner = request.caller === OWNER
+    const folder = isOwner && event.cwd && bareCommand({ command: commandOf(event) ?? '', cwd: event.cwd }).cwd
+    // `run`, which sends its folder in a header, has chosen its node already.
+    const other = folder && folderOf(request) === undefined && parts.otherNodeOf(folder)
+    if (other) return reply.send(await passOn(request, other))
+    if (isOwner && event.cwd) for (const file of editedIn(fields(request.body))) capture.editing(event.cwd, file)
+    if (isRepeated(event)) return reply.send({})
+    const shared = open(event, request, reply)
+    const late = later.length > 0 ? sleep(CALL_MS_MAX) : undefined
+    let handled = await handleEvent(await callOf(event, request, shared))
+    const handleLater = async (): Promise<void> => {
+      for (const next of later) {
+        // The next command may be a step of the fix for this one.
+        await Promise.race([handled?.recorded, sleep(RECORDED_MS_MAX)])
+        handled = await handleEvent(await callOf(readBody(HookBody, next), request, shared))
+      }
+    }
+    await Promise.race([handleLater().catch(logError), late])
+    return reply.send(answerTo(event, client, shared))
+  }
+}
+
+export const handlerOf = rememberingWeakly(createHandler)
+
+/** Returns the answer in the agent's own format, without `schema`. */
+function answerTo(event: HookEvent, client: string | undefined, { isDelivered, session, turn }: HookRequest): object {
+  if (senderOf(event)?.ignoresTextAt?.includes(event.hook_event_name)) return {}
+  const texts = session.take(turn, isDelivered)
+  if (texts.length === 0) return {}
+  const answer = answerWith(event, client, joinLines(...texts.map(({ text }) => text)))
+  return { ...answer, draft: texts.find(({ draft }) => draft !== undefined)?.draft }
+}
+
+/** Returns a text in the agent's format. Cursor expects its own even from a hook of Claude Code. */
+export const answerWith = (event: HookEvent, client: string | undefined, text: string): object =>
+  hookAnswer(isOfCursor(event) ? 'cursor' : client, event.hook_event_name, text)
+
+/** Resolves when a request is over; to true if its answer reached the caller. */
+function deliveryOf({ raw, request: { socket } }: FastifyReply): Promise<boolean> {
+  const { promise, resolve } = Promise.withResolvers<boolean>()
+  if (socket.destroyed) resolve(false)
+  // Node.js 26.1 also emits `finish` after a write that failed.
+  raw.once('finish', () => resolve(!socket.errored)).once('close', () => resolve(false))
+  return promise
+}
+
+/**
+ * Passes an event to the node that its folder's project file names: `connect` writes one socket for all folders. Returns
+ * that node's answer, or an empty one if it does not run.
+ */
+async function passOn(
+  { body, environment = {}, headers, url }: FastifyRequest,
+  socketPath: string,
+): Promise<unknown> {
+  const own = Object.entries(headers).filter(([name]) => name.startsWith('mcp-swarm-'))
+  const call = httpRequest({
+    socketPath,
+    method: 'POST',
+    path: url,
+    headers: { ...Object.fromEntries(own), 'content-type': HOOK_MEDIA_TYPE },
+    signal: AbortSignal.timeout(ANSWER_MS_MAX),
+  })
+  call.on('error', () => {}).end(hookBody(environment, JSON.stringify(body)))
+  try {
+    const [response] = (await once(call, 'response')) as [IncomingMessage]
+    const answer = await streamText(response)
+    return (response.statusCode === 200 && readJson(answer)) || {}
+  } catch {
+    return {}
+  }
+}

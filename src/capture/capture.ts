@@ -1,0 +1,493 @@
+import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { type Clock, HOUR_MS, type ItemId, RecentMap, type Visibility } from '../common/index.ts'
+import { isWithin, mainFolderOf, namesIn, relativePath, withoutOwnSecrets } from '../common/files/index.ts'
+import type { Answer, Ask, NewItem, OutcomeInput, Shared } from '../node/engine/index.ts'
+import { installedIn, type Versions } from '../repository/packages/index.ts'
+import { failedTestOf, shortenedOutput, understand } from '../resolve/index.ts'
+import {
+  appliedOf,
+  hasFailed,
+  isApplied,
+  isEditOf,
+  isOtherFix,
+  knownIn,
+  narrowestIn,
+  narrowestOf,
+  type ShownFix,
+  workedOf,
+} from './applied.ts'
+import { briefly, type CaptureEntry, type CaptureLog } from './capture-log.ts'
+import { type Cause, causeOf, changesOf, FILES_MAX, isEdit } from './cause.ts'
+import { type Attempt, type Failure as OpenFailure, Failures, isDuring, SLACK_MS } from './failures.ts'
+import { causeInWords, fixOf, quoted } from './fix.ts'
+import type { History } from './history.ts'
+import { followsOwnEdits } from './own-work.ts'
+import { type Reason, RESULTS } from './reasons.ts'
+import {
+  type Command,
+  inAnyClone,
+  isHandEdit,
+  mayHoldSecret,
+  OUTPUT_VARIABLES,
+  type Period,
+  stepsIn,
+  SWITCHES,
+} from './steps.ts'
+import { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
+import { hasUserStep } from './transcripts.ts'
+import { isSwitch, movesOf, realFolderOf, withoutLinks, type Workspace } from './workspace.ts'
+
+/** A command of an agent, or of a person under `mcp-swarm run`. */
+export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished' | 'isUpToDate'> {
+  /** Start of the command, milliseconds since 1970; its end if the start is unknown. */
+  readonly startedAt?: number | undefined
+  /** When its end was reported. An agent may edit files while a slow lookup of the error delays capture. */
+  readonly endedAt?: number | undefined
+  /** When the node first saw its session, milliseconds since 1970. */
+  readonly sessionSince?: number | undefined
+  readonly agent: string
+  readonly project?: string | undefined
+  /** The default visibility that the command's own variables set. */
+  readonly visibility?: Visibility
+  /** Its variables keep everything on this machine, or limit capture. */
+  readonly isKept?: boolean | undefined
+  readonly mode?: CaptureMode | undefined
+  /** Names of its variables, and `PATH=…`. Hooks of agents do not send them. */
+  readonly shell?: ReadonlySet<string> | undefined
+  /** Tags for the fixes that this success proves: the upgrade that they answer. */
+  readonly tags?: Promise<readonly string[] | undefined> | undefined
+  /** Path of the agent's record of the session. */
+  readonly transcript?: unknown
+}
+
+/** Result of a command that succeeded. */
+export interface Captured {
+  readonly text: string
+  /** Id of a fix that waits for a person's confirmation; see `keep`. */
+  readonly draft?: string
+  readonly item?: ItemId
+}
+
+export type CaptureMode = 'off' | 'ask' | 'on'
+
+/** Cause and remedy of a failure, in the words of whoever ended it. */
+export interface Lesson {
+  readonly cause: string
+  readonly remedy?: string | undefined
+}
+
+/** The folders whose project files apply to a fix or an outcome, that of its command first. */
+interface Place extends Pick<CommandRun, 'isKept'> {
+  readonly folders: readonly string[]
+}
+
+/** Decides what leaves this machine: see `src/privacy/projects`. */
+export interface Boundary {
+  save(item: NewItem, place: Place): Promise<Shared & { readonly waits?: true }>
+  amend(
+    id: ItemId,
+    change: { readonly solution: { readonly cause: string } } | { readonly tags: string[] },
+    place: Place,
+  ): Promise<boolean>
+  report(outcome: OutcomeInput, place: Place): Promise<unknown>
+}
+
+interface Parts {
+  readonly boundary: Boundary
+  readonly ask: Ask
+  readonly workspace: Workspace
+  readonly history: History
+  readonly log: CaptureLog
+  readonly clock: Clock
+  /** The setting `share.visibility`. */
+  readonly visibility?: Visibility
+  /** Returns the setting `capture` for a folder. */
+  readonly modeOf: (folder: string) => Promise<CaptureMode>
+}
+
+/** What the node keeps with an open failure. */
+interface Recorded {
+  readonly id: string
+  /** The last run with this error. */
+  last: CommandRun
+  /** The known fixes for the error that have no outcome yet. */
+  known: readonly ShownFix[]
+  /** Set if a known item for the error is not for everyone. The new fix must not reveal it. */
+  readonly narrowest: ReturnType<typeof narrowestIn>
+  /** Settles when the following are read, as they were at the failure. */
+  ready?: Promise<unknown>
+  /** The snapshot of the project. Without one, no new fix is saved. */
+  tree?: string | undefined
+  installed?: Versions
+  tags?: readonly string[] | undefined
+  /** Paths that people delete so that a command makes them again, and whether one was deleted between commands. */
+  rebuilt: readonly string[]
+  isReset?: boolean
+  /** The length of Git's reflog. */
+  moves?: number
+}
+type Failure = OpenFailure & Recorded
+
+interface WantedLesson {
+  /** Returns the item that has the lesson; undefined if that is gone. */
+  readonly save: (lesson: Lesson) => Promise<ItemId | undefined>
+  /** When it was offered to a person, milliseconds since 1970. Agents are asked by a notice. */
+  readonly offeredAt: number | undefined
+}
+
+const WHERE: Readonly<Record<Visibility | 'waits', string>> = {
+  waits: 'Kept on this machine; `mcp-swarm project share` shares the fixes of this project.',
+  private: 'Kept on this machine.',
+  project: 'Shared with the team, for this project only.',
+  swarm: 'Shared with the team.',
+}
+const OUTPUT_CHARS = 64 * 1024
+const PROBLEM_CHARS = 80
+/** Steps after a failure before which edits are listed. A fix has fewer, and a mistyped command never passes. */
+const LISTED_STEPS_MAX = 6
+/** `run` has no session: a person's own work is what they have edited within a working day, and not committed. */
+const WORKING_MS = 8 * HOUR_MS
+/** Drafts, and captures that wait for their lesson. */
+const WAITING_MAX = 20
+/** With these reasons something may have helped, but only whoever did it can say what. */
+const UNTOLD: ReadonlySet<Reason> = new Set(['chance', 'large', 'unsafe', 'unseen'])
+
+/** Records failures, changes and successes of commands, and saves as a fix what made a failing command succeed. */
+export class Capture {
+  readonly #parts: Parts
+  readonly #failures = new Failures<Recorded>(({ id }, why) => this.#parts.log.update(id, why))
+  readonly #drafts = new RecentMap<string, () => Promise<Captured | undefined>>(WAITING_MAX)
+  readonly #lessons = new RecentMap<string, WantedLesson>(WAITING_MAX)
+
+  constructor(parts: Parts) {
+    this.#parts = parts
+  }
+
+  /** Lists the edits so far before a step or the failed command, which may write the same files. */
+  async starting(given: Command): Promise<void> {
+    using _snapshots = this.#holdSnapshots()
+    const [now, line] = [this.#parts.clock.now(), withoutLinks(given)]
+    const isWriter = (one: Failure): boolean =>
+      line.command.endsWith(one.ran.command) ||
+      (one.steps.filter(({ isSpent }) => !isSpent).length < LISTED_STEPS_MAX &&
+        stepsIn(one, line, { from: now, to: now }).length > 0)
+    const root = this.#parts.workspace.rootOf(line.cwd)
+    const failures = this.#failures.all().filter((one) => one.root === root)
+    for (const one of failures) one.isReset ||= !one.rebuilt.every(existsSync)
+    if (root === undefined || !failures.some(isWriter) || isHandEdit(line.command)) return
+    for (const { at, file } of await this.#parts.workspace.written(root))
+      for (const { commands, edited, since } of failures)
+        if (at > since && at < now && !isDuring(commands, at)) edited.add(file)
+  }
+
+  /** Records a file that an agent's edit tool wrote. Its time proves nothing, because a command may run meanwhile. */
+  editing(cwd: string, file: string): void {
+    const path = realFolderOf(resolve(cwd, file))
+    for (const { edited, root } of this.#failures.all())
+      if (isWithin(root, path)) edited.add(relativePath(root, path))
+  }
+
+  /** `read`: the problem in the output, if the caller has it. */
+  async failed(
+    given: CommandRun,
+    output: string,
+    answer: Answer,
+    read = understand({ text: output }),
+  ): Promise<void> {
+    using _snapshots = this.#holdSnapshots()
+    const [line, period] = [withoutLinks(given), this.#ended(given)]
+    const root = this.#parts.workspace.rootOf(line.cwd)
+    if (root === undefined || line.mode === 'off' || (await this.#parts.modeOf(line.cwd)) === 'off') return
+    const [id, problem] = [`c${randomBytes(3).toString('hex')}`, answer.problem?.message ?? '']
+    const entry = { id, root: mainFolderOf(root), command: line.command, problem, at: period.to }
+    if (answer.problem === null) {
+      const { mode } = await this.#placeOf({ last: line, output, root }, await copiedSubfoldersOf(root))
+      return mode === 'off' ? undefined : this.#parts.log.add({ ...entry, result: 'no-error' })
+    }
+    const test = failedTestOf(read)
+    // Copied, because a slice of a string keeps the whole log in memory. A string alone would not be copied.
+    const error = structuredClone({ output: shortenedOutput(output, read, OUTPUT_CHARS), problem, test })
+    const [known, narrowest] = [knownIn(answer), narrowestIn(answer.fixes)]
+    const observed = { ...error, root, id, last: line, known, narrowest, rebuilt: rebuiltIn([root, line.cwd]) }
+    const { failure, tried } = this.#failures.failed(line, period, observed)
+    if (!tried) return void (await (failure.ready = this.#read(failure, entry)))
+
+    const applied = appliedOf(failure.known, tried)
+    const isNew = (fix: ShownFix): boolean => failure.known.every(({ item }) => item !== fix.item)
+    failure.known = [...failure.known, ...known.filter((fix) => isNew(fix) && !isApplied(fix, tried))]
+    failure.last = { ...line, command: failure.ran.command }
+    this.#parts.log.update(failure.id, 'open')
+    if (applied && hasFailed(applied, tried)) await this.#report(failure, applied, 'failed')
+  }
+
+  /** Reads the state of the project at a new failure. */
+  async #read(failure: Failure, entry: Omit<CaptureEntry, 'result'>): Promise<void> {
+    const { last, root, since } = failure
+    const [subfolders, moves] = await Promise.all([copiedSubfoldersOf(root).catch(() => undefined), movesOf(root)])
+    if (!subfolders || (await this.#placeOf(failure, subfolders)).mode === 'off') {
+      // Its error may quote a folder of which nothing is recorded.
+      this.#parts.log.add({ ...entry, command: '', problem: '', result: 'open' })
+      return this.#failures.drop((one) => one === failure, subfolders ? 'off' : 'slow')
+    }
+    this.#parts.log.add({ ...entry, result: 'open' })
+    const until = since + SLACK_MS.after
+    const from = Math.max(last.sessionSince ?? since - WORKING_MS, this.#failures.passedAt(last))
+    const work = { from, moves, to: last.startedAt ?? until, hasCommits: last.sessionSince !== undefined }
+    const hidden = await this.#hiddenOf(subfolders)
+    const [tree, installed, isOwn] = await Promise.all([
+      this.#parts.workspace.snapshot(root, hidden, until),
+      installedIn(last.cwd),
+      followsOwnEdits(root, last.cwd, work),
+    ])
+    Object.assign(failure, { tree, installed, isOwn, moves: moves.length })
+  }
+
+  /** Returns whether the output contains this command's previous error. */
+  repeats(ran: CommandRun, output: string): boolean {
+    return this.#failures.repeats(withoutLinks(ran), output)
+  }
+
+  /** Records a command whose result is not known. It may be a part of the fix for other commands. */
+  stepped(ran: CommandRun): void {
+    using _snapshots = this.#holdSnapshots()
+    const line = withoutLinks(ran)
+    for (const { id } of this.#failures.all(line)) this.#parts.log.update(id, 'maybe-passed')
+    this.#failures.stepped(line, this.#ended(ran))
+  }
+
+  /** Closes the errors of a command that has passed in another form. */
+  endedByWay(ran: CommandRun, item: ItemId): void {
+    using _snapshots = this.#holdSnapshots()
+    const failures = this.#failures.all(withoutLinks(ran))
+    for (const { id } of failures) this.#parts.log.update(id, 'way', item)
+    this.#failures.drop((one) => failures.includes(one), 'way')
+  }
+
+  /** Records a success. Returns what to say about the fix, if anything. */
+  async passed(given: CommandRun): Promise<Captured | undefined> {
+    using _snapshots = this.#holdSnapshots()
+    const line = withoutLinks(given)
+    const ended = this.#failures.passed(line, this.#ended(line))
+    for (const one of ended) [one.tags] = await Promise.all([given.tags, one.ready])
+    const all: Captured[] = []
+    for (const [at, failure] of ended.entries()) {
+      const next = ended[at + 1]
+      // This error went away before anything was done.
+      const isGone = next && next.tree === failure.tree && next.steps.length === failure.steps.length
+      const found = isGone ? 'unchanged' : await this.#causeOf(failure, line).catch((): Reason => 'slow')
+      const mayAsk = !failure.isOwn && !ended.some(({ id }) => this.#lessons.has(id))
+      const captured = found && (await this.#settle(failure, found, mayAsk))
+      if (captured) all.push(captured)
+    }
+    // The first error is the one that a colleague meets.
+    return all[0]
+  }
+
+  /** Returns what ended a failure, or why that is no fix; undefined if it was a known fix, which gets its outcome. */
+  async #causeOf(failure: Failure, success: CommandRun): Promise<Cause | Reason | undefined> {
+    const { againAt = -Infinity, known, last, moves, problem, root, since, tree: before } = failure
+    const { workspace } = this.#parts
+    if (hasUserStep(success.transcript, since)) return 'others'
+    // People run Git without `mcp-swarm run`.
+    const isSeen = [last, ...failure.steps].some(({ command }) => SWITCHES.test(command))
+    if (!isSeen && (await movesOf(root)).slice(moves).some(isSwitch)) return 'switched'
+    // The user may have turned capture off for a subfolder since the failure.
+    const hidden = await this.#hiddenOf(await copiedSubfoldersOf(root))
+    const after = before && (await workspace.snapshot(root, hidden))
+    const { edits, isOwnWork, steps } = changesOf(
+      failure,
+      before && after ? await workspace.changed(root, before, after) : [],
+    )
+    const unseen = after ? await workspace.unseen(root, hidden, problem) : []
+    const isUnseen =
+      failure.isReset === true ||
+      hasOtherShell(last.shell, success.shell) ||
+      failure.edited.values().some((file) => file.split('/').includes('node_modules')) ||
+      unseen.some((one) => one.at > since && isEdit(failure, one))
+
+    const worked = workedOf(known, steps, isUnseen || edits.length > 0)
+    if (worked && (await this.#report(failure, worked, 'worked'))) return undefined
+    if (!before || !after) return 'slow'
+    const changes =
+      edits.length <= FILES_MAX && (await workspace.diff(root, [before, after], edits).catch(() => false as const))
+    const cause = changes ? causeOf(changes, steps, failure.output) : 'large'
+    // If the error came again after the edit, something else made the command succeed.
+    const isUntried = typeof cause === 'object' && !isUnseen && edits.some(({ at }) => at > againAt)
+    const edit = isUntried && known.find((fix) => isEditOf(fix, cause))
+    if (edit && (await this.#report(failure, edit, 'worked'))) return undefined
+    if (isOwnWork) return 'own-work'
+    if (isUnseen && cause !== 'switched' && cause !== 'hides') return 'unseen'
+    const isKnown = typeof cause === 'object' && known.some((fix) => !isOtherFix(cause, fix))
+    return isKnown ? 'known' : cause
+  }
+
+  /** Saves a fix, or asks whether to save it. If only its author knows the fix, asks for the lesson. */
+  async #settle(failure: Failure, found: Cause | Reason, mayAsk: boolean): Promise<Captured | undefined> {
+    const { id, last, ran, root } = failure
+    const cause = typeof found === 'string' ? undefined : found
+    const stop = (reason: Reason): undefined => void this.#parts.log.update(id, reason)
+    if (typeof found === 'string') stop(found)
+    // A lesson about a login might repeat its password.
+    const isAskable =
+      mayAsk && failure.known.length === 0 && !failure.steps.some(({ command }) => mayHoldSecret(command))
+    if (typeof found === 'string' && !(isAskable && UNTOLD.has(found))) return undefined
+    const subfolders = await subfoldersOf(root).catch(() => undefined)
+    if (!subfolders) return stop('slow')
+    const touched = cause ?? { steps: failure.steps.map(({ command }) => command) }
+    const { mode, place } = await this.#placeOf(failure, subfolders, touched)
+    if (mode === 'off') return stop('off')
+    if (cause && mode === 'on') return this.#keep(failure, cause, place, mayAsk)
+    if (cause) {
+      this.#parts.log.update(id, 'asked')
+      this.#drafts.set(id, () => this.#keep(failure, cause, place, false))
+      return { text: `Save what fixed ${quoted(ran.command)} (${causeInWords(cause)})?`, draft: id }
+    }
+    if (mode === 'ask') return undefined
+    this.#wantLesson(failure, async ({ cause: why, remedy }) => {
+      const fix = {
+        kind: 'fix',
+        error: failure.output,
+        ...(remedy ? { cause: why, action: remedy } : { action: why }),
+      } as const
+      return (await this.#save(failure, { ...fix, source: 'agent' }, place))?.id
+    })
+    return last.session ? { text: `mcp-swarm cannot tell what fixed ${named(ran)}. ${askFor(id)}` } : undefined
+  }
+
+  async #keep(failure: Failure, cause: Cause, place: Place, mayAsk: boolean): Promise<Captured | undefined> {
+    const { last, output, ran, root, steps } = failure
+    const fix = fixOf(cause, { command: inAnyClone(ran, root), output, cwd: ran.cwd, root })
+    const saved = await this.#save(failure, { ...fix, source: 'capture' }, place)
+    if (!saved) return undefined
+    const { duplicate, id: item, visibility, waits } = saved
+    const where = WHERE[waits ? 'waits' : visibility]
+    if (mayAsk && !duplicate && (cause.files.length > 0 || steps.length > 1)) {
+      this.#wantLesson(failure, async ({ cause: why, remedy }) => {
+        const solution = { cause: remedy ? `${why} Remedy: ${remedy}` : why }
+        const change = withoutOwnSecrets({ solution }, ran.cwd).value
+        return (await this.#parts.boundary.amend(item, change, place)) ? item : undefined
+      })
+      if (last.session) return { item, text: `mcp-swarm kept what fixed ${named(ran)}. ${askFor(failure.id)}` }
+    }
+    const undo = duplicate ? '' : ` Undo: mcp-swarm knowledge delete ${item} --erase`
+    return { item, text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}. ${where}${undo}` }
+  }
+
+  #wantLesson({ id, last }: Failure, save: WantedLesson['save']): void {
+    this.#lessons.set(id, { save, offeredAt: last.session ? undefined : this.#parts.clock.now() })
+  }
+
+  /** Saves a fix with its verified outcome, unless someone has deleted the same one before. */
+  async #save(failure: Failure, fix: NewItem, place: Place) {
+    const { id, installed, last, narrowest, tags } = failure
+    const { boundary, log } = this.#parts
+    const visibility = narrowestOf([narrowest, last.visibility, this.#parts.visibility])
+    const item = {
+      visibility,
+      ...withoutOwnSecrets(fix, last.cwd).value,
+      installed,
+      tags: tags && [...tags],
+      project: last.project,
+      agent: last.agent,
+    }
+    const saved = await boundary.save(item, place).catch((error: unknown) => {
+      log.update(id, 'refused')
+      throw error
+    })
+    if (saved.kept) return void log.update(id, 'deleted')
+    await boundary.report({ of: saved.id, result: 'worked', verified: true, agent: last.agent }, place)
+    this.#remember(failure, saved.id, true)
+    return saved
+  }
+
+  /** Reports the outcome of a known fix. Returns false if the user has reported since that it failed. */
+  async #report(failure: Failure, fix: ShownFix, result: 'failed' | 'worked'): Promise<boolean> {
+    failure.known = failure.known.filter(({ item }) => item !== fix.item)
+    const item = result === 'worked' && (await this.#parts.ask('get', fix.item).catch(() => undefined))
+    if (item && !item.trust.confirmed) return false
+    const { agent, cwd, isKept } = failure.last
+    const outcome = { of: fix.receipt, item: fix.item, result, verified: true, agent }
+    await this.#parts.boundary.report(outcome, { folders: [cwd], isKept })
+    if (result === 'worked') this.#remember(failure, fix.item, false)
+    return true
+  }
+
+  #remember({ id, problem, ran: { command }, root, since }: Failure, item: ItemId, isCaptured: boolean): void {
+    const { clock, history, log } = this.#parts
+    const past = { root: mainFolderOf(root), command, problem: briefly(problem, PROBLEM_CHARS), item, isCaptured }
+    history.add({ ...past, at: clock.now(), took: clock.now() - since })
+    log.update(id, isCaptured ? 'saved' : 'worked', item)
+  }
+
+  /** Saves a fix that a person confirmed. */
+  async keep(draft: string): Promise<Captured | undefined> {
+    const save = this.#drafts.get(draft)
+    this.#drafts.delete(draft)
+    return save && ((await save()) ?? { text: `Not saved. ${RESULTS.deleted}` })
+  }
+
+  /** Saves the lesson of a capture, and returns its item; undefined if none is wanted, or the item is gone. */
+  async teach(id: string, lesson: Lesson): Promise<ItemId | undefined> {
+    const item = await this.#lessons.get(id)?.save(lesson)
+    this.#lessons.delete(id)
+    return item
+  }
+
+  /** Returns the last failures of the project around a folder, newest first. */
+  recent(cwd: string): readonly (CaptureEntry & Pick<WantedLesson, 'offeredAt'>)[] {
+    const root = this.#parts.workspace.rootOf(realFolderOf(cwd))
+    const all = root === undefined ? [] : this.#parts.log.of(mainFolderOf(root))
+    return all.map((one) => ({ ...one, offeredAt: this.#lessons.get(one.id)?.offeredAt }))
+  }
+
+  /** Returns how long verified repairs took; see `History`. */
+  repairs(...asked: Parameters<History['repairs']>): ReturnType<History['repairs']> {
+    return this.#parts.history.repairs(...asked)
+  }
+
+  /** Returns the folders whose settings apply to a failure and its fix, and the strictest of their capture modes. */
+  async #placeOf(
+    { last, output, root }: Pick<Failure, 'last' | 'output' | 'root'>,
+    subfolders: readonly string[],
+    cause?: Partial<Cause>,
+  ): Promise<{ readonly mode: CaptureMode; readonly place: Place }> {
+    const folders = foldersOf({ ...last, output }, { root, subfolders }, cause)
+    const modes = [last.mode, ...(await Promise.all(folders.map((folder) => this.#parts.modeOf(folder))))]
+    const mode = (['off', 'ask'] as const).find((one) => modes.includes(one)) ?? 'on'
+    return { mode, place: { folders, isKept: last.isKept } }
+  }
+
+  /** Returns the folders in which capture is off. */
+  async #hiddenOf(subfolders: readonly string[]): Promise<readonly string[]> {
+    const modes = await Promise.all(subfolders.map((folder) => this.#parts.modeOf(folder)))
+    return subfolders.filter((_, at) => modes[at] === 'off')
+  }
+
+  /** Every method that reads a snapshot or may end a failure needs this hold; its end releases the snapshots. */
+  #holdSnapshots(): Disposable {
+    return this.#parts.workspace.hold(() => this.#failures.all())
+  }
+
+  /** Returns the period of a command that has just ended. What is missing by now, it has deleted itself. */
+  #ended({ endedAt, isUnfinished, isUpToDate, session, startedAt }: CommandRun): Period {
+    for (const one of this.#failures.all()) one.rebuilt = one.rebuilt.filter(existsSync)
+    const now = endedAt ?? this.#parts.clock.now()
+    return { from: startedAt ?? now, to: now, session, isUnfinished, isUpToDate }
+  }
+}
+
+const REBUILT = /^(?:node_modules|vendor|build|dist|target|\.venv|\.env)$|^[^.].*(?:[.-]lock$|-lock\.|\.db$|\.sqlite)/
+const rebuiltIn = (folders: readonly string[]): readonly string[] =>
+  folders.flatMap((cwd) => namesIn(cwd).flatMap((name) => (REBUILT.test(name) ? join(cwd, name) : [])))
+
+const named = ({ command }: Command): string => quoted(briefly(command, 40))
+const askFor = (id: string): string =>
+  `For colleagues, call add_lesson: capture ${id}, cause and remedy in a sentence each.`
+
+/** Returns whether a variable or PATH was changed, as by `export` or `nvm use`. That may be the fix, and is no step. */
+const hasOtherShell = (before: CommandRun['shell'], after: CommandRun['shell']): boolean =>
+  before !== undefined &&
+  after !== undefined &&
+  [...before.symmetricDifference(after)].some((name) => name.startsWith('PATH=') || !OUTPUT_VARIABLES.test(name))

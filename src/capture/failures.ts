@@ -1,0 +1,225 @@
+import { DAY_MS, RecentMap } from '../common/index.ts'
+import { isWithin, mainFolderOf, repositoryOf } from '../common/files/index.ts'
+import type { Reason } from './reasons.ts'
+import { bareCommand } from './shell-line.ts'
+import {
+  type Command,
+  isEditing,
+  isHandEdit,
+  lastArgumentOf,
+  type Period,
+  type Step,
+  stepsIn,
+  TEMPORARY,
+} from './steps.ts'
+
+/* Follows each failure until the same command passes, for hooks, `run` and `learn`. */
+
+export interface Attempt extends Command, Pick<Period, 'session'> {
+  /** True if the agent asked to run it outside its sandbox. */
+  readonly isUnsandboxed?: boolean
+}
+
+/** What the caller knows of a failed command. */
+interface Observed {
+  /** Commands below this folder may be a part of the fix. */
+  readonly root: string
+  /** The message of the error. */
+  readonly problem: string
+  /** The test that failed with it: all tests may have one message. */
+  readonly test?: string | undefined
+  readonly output: string
+  /** True if it came after the session's own edits of source code. */
+  isOwn?: boolean
+}
+
+/** An error of a command that has not passed since. Times are milliseconds since 1970. */
+export interface Failure extends Observed {
+  readonly ran: Attempt
+  readonly since: number
+  /** When the same error last came again. */
+  againAt?: number
+  /** It has failed outside the agent's sandbox. */
+  isBeyondSandbox: boolean
+  readonly steps: Step[]
+  /** The times in which commands of the project ran, other than those that edit. */
+  readonly commands: Period[]
+  /** The command lines that edited files. */
+  readonly editing: string[]
+  /** Files that are known to be edited, whatever their time says. */
+  readonly edited: Set<string>
+  /** The times from another failure to its end, whose changes belong to that one. */
+  readonly claimed: Period[]
+}
+
+const FAILURES_MAX = 200
+/** Commands and time after which a failure is forgotten: a mistyped command never passes. */
+const COMMANDS_MAX = 200
+const OPEN_MS_MAX = 4 * DAY_MS
+/** Errors of one command that are followed: the first, and the last ones. */
+const ERRORS_MAX = 3
+/** Tolerance for the time stamps of files, milliseconds. Small, because agents edit right before and after a command. */
+export const SLACK_MS = { before: 10, after: 1 } as const
+const THEN = /\s*(?:&&|[;\n]) *$/
+const UNINSTALLS = / (?:uninstall|remove) /
+/** Parts of a message that differ in every run: an address in memory, a time of day, and the id of a request. */
+const OF_ONE_RUN = /\b0x[\da-f]{10,16}\b|\d\d:\d\d:\d\d(?:[.,]\d{1,9})?|(?<=request[ _-]?id\W{1,4})[\w-]{8,64}/gi
+
+/** An output that `tail` has cut may not show its test. */
+const isSameError = (a: Observed, b: Observed): boolean =>
+  a.problem.replaceAll(OF_ONE_RUN, '') === b.problem.replaceAll(OF_ONE_RUN, '') &&
+  (a.test === undefined || b.test === undefined || a.test === b.test)
+
+/** Returns whether a file with this time was written while one of these commands ran. */
+export const isDuring = (commands: readonly Period[], at: number): boolean =>
+  commands.some(({ from, to }) => at >= from - SLACK_MS.before && at <= to + SLACK_MS.after)
+
+const keyOf = ({ command, cwd }: Command): string => `${cwd}\n${command}`
+
+/** The open failures, the oldest first. `More`: what the caller keeps with each. */
+export class Failures<More = unknown> {
+  #open: readonly (Failure & More)[] = []
+  readonly #passed = new RecentMap<string, number>(FAILURES_MAX)
+  readonly #onDropped: (failure: Failure & More, why: Reason) => void
+
+  constructor(onDropped: (failure: Failure & More, why: Reason) => void = () => {}) {
+    this.#onDropped = onDropped
+  }
+
+  /** Returns all open failures, or the errors of one command. */
+  all(ran?: Command): readonly (Failure & More)[] {
+    return ran ? this.#open.filter((one) => one.ran.cwd === ran.cwd && one.ran.command === ran.command) : this.#open
+  }
+
+  /** Returns when a command last passed; 0 if that is not known. */
+  passedAt(ran: Command): number {
+    return this.#passed.get(keyOf(ran)) ?? 0
+  }
+
+  /** Returns whether an output contains the last error of its command. */
+  repeats(ran: Command, output: string): boolean {
+    return this.all(ran)
+      .slice(-1)
+      .some(({ problem }) => output.includes(problem))
+  }
+
+  /** Gives up on some failures. */
+  drop(isMeant: (failure: Failure & More) => boolean, why: Reason): void {
+    const dropped = this.#open.filter(isMeant)
+    this.#open = this.#open.filter((one) => !dropped.includes(one))
+    for (const one of dropped) this.#onDropped(one, why)
+  }
+
+  /** Records a failed command. If its error has come before, returns that failure, and the steps since as `tried`. */
+  failed(line: Attempt, period: Period, observed: Observed & More) {
+    const ran = this.#withoutFirstPart(line, period, observed)
+    this.#saw(ran, period)
+    const errors = this.all(ran)
+    const again = errors.find((one) => isSameError(one, observed))
+    const isBeyondSandbox = ran.isUnsandboxed === true
+    if (again) {
+      const tried = again.steps.map((step) => ({ ...step }))
+      Object.assign(again, { againAt: period.to, isBeyondSandbox: isBeyondSandbox || again.isBeyondSandbox })
+      for (const step of again.steps) step.isSpent = true
+      // The errors in between came from attempts that were taken back.
+      this.drop((one) => errors.indexOf(one) > errors.indexOf(again), 'unchanged')
+      return { failure: again, tried }
+    }
+    const lists = { steps: [], commands: [], editing: [], edited: new Set<string>(), claimed: [] }
+    const failure: Failure & More = { ...observed, ...lists, ran, since: period.to, isBeyondSandbox }
+    const forgotten = [...errors.slice(1, 2 - ERRORS_MAX), ...this.#open.slice(0, 1 - FAILURES_MAX)]
+    this.#open = [...this.#open, failure]
+    this.drop((one) => forgotten.includes(one), 'forgotten')
+    return { failure }
+  }
+
+  /** Records a success, and returns the failures that it has ended. */
+  passed(line: Attempt, period: Period): readonly (Failure & More)[] {
+    const ran = this.#withoutFirstPart(line, period)
+    this.#passed.set(keyOf(ran), period.to)
+    if (this.all(ran).length === 0) {
+      this.stepped(ran, period)
+      return []
+    }
+    this.#saw(ran, period)
+    const errors = this.all(ran)
+    this.drop((one) => errors.includes(one) && ran.isUnsandboxed === true && !one.isBeyondSandbox, 'sandbox')
+    // With two agents in one folder, it is not clear whose commands and edits helped.
+    const isShared = ({ steps }: Failure): boolean =>
+      new Set([...steps, period].flatMap(({ session }) => session ?? [])).size > 1
+    this.drop((one) => errors.includes(one) && isShared(one), 'others')
+    const ended = this.all(ran)
+    this.#open = this.#open.filter((one) => !ended.includes(one))
+    for (const other of this.#open)
+      for (const { againAt, root, since } of ended.slice(0, 1)) {
+        // Two commands with one error have one fix.
+        if (other.root !== root || ended.some((one) => isSameError(one, other))) continue
+        const from = againAt ?? since
+        other.claimed.push({ from, to: period.to })
+        for (const step of other.steps) if (step.to > from) step.isSpent = true
+      }
+    return ended
+  }
+
+  /** Records a command that may be a part of the fix for other commands. */
+  stepped(ran: Command, period: Period): void {
+    this.#saw(ran, period)
+    const removed = UNINSTALLS.test(ran.command) && lastArgumentOf(ran.command)
+    for (const one of this.#open) {
+      if (keyOf(one.ran) === keyOf(ran)) continue
+      const steps = stepsIn(one, ran, period)
+      if (isInProject(ran.cwd, one.root)) {
+        const isSpent = one.steps.some((step) => step.isSpent && lastArgumentOf(step.command) === removed)
+        one.steps.push(...steps.map((step) => ({ ...step, isSpent })))
+        // The edit of another agent would look like a part of the fix.
+        if (one.ran.session && period.session && one.ran.session !== period.session && isEditing(ran.command))
+          one.steps.push({ ...period, command: ran.command, isRepeatable: false })
+      } else if (isHelping(one, ran, period))
+        one.steps.push(...steps.map((step) => ({ ...step, isRepeatable: false })))
+    }
+  }
+
+  /** Records when a command may have written files, whatever its result was. */
+  #saw({ command, cwd }: Command, period: Period): void {
+    const all = this.#open.filter(({ root }) => isWithin(root, cwd))
+    if (all.length > 0 && !isHandEdit(command)) for (const one of all) one.commands.push(period)
+    else for (const one of all) one.editing.push(command)
+    const isOld = ({ commands, editing, since, steps }: Failure): boolean =>
+      Math.max(commands.length + editing.length, steps.length) > COMMANDS_MAX || period.to - since > OPEN_MS_MAX
+    this.drop(isOld, 'forgotten')
+  }
+
+  /**
+   * Reads `FIX && COMMAND` for a command that has failed: records FIX as a command of its own, and returns COMMAND. Any
+   * other line is returned as it is. `error` is that of the line, and a new one may come from FIX.
+   */
+  #withoutFirstPart(line: Attempt, period: Period, error?: Observed): Attempt {
+    const firstOf = ({ ran }: Failure): string => line.command.slice(0, -ran.command.length)
+    const failure = this.#open.findLast(
+      (one) => one.ran.cwd === line.cwd && line.command.endsWith(one.ran.command) && THEN.test(firstOf(one)),
+    )
+    if (!failure || this.all(line).length > 0) return line
+    const first = bareCommand({ cwd: line.cwd, command: firstOf(failure).replace(THEN, '') })
+    const isUnfinished = error && !isSameError(failure, error)
+    this.stepped(first, isUnfinished ? { ...period, isUnfinished } : period)
+    return isUnfinished ? line : { ...line, command: failure.ran.command }
+  }
+}
+
+const isWorktree = (root: string): boolean => mainFolderOf(root) !== root
+
+/** Returns whether a folder belongs to a project. A worktree does not, although agents create theirs inside it. */
+function isInProject(folder: string, root: string): boolean {
+  const own = repositoryOf(folder)
+  return isWithin(root, folder) && (own === root || !isWithin(root, own) || !isWorktree(own))
+}
+
+/** Returns whether a command in another project, such as the build of a library, may be a part of the fix. */
+function isHelping({ ran, root }: Failure, { cwd }: Command, period: Period): boolean {
+  if (TEMPORARY.test(cwd) && !TEMPORARY.test(root)) return false
+  // A subagent with a worktree has a task of its own; elsewhere it may work on this failure.
+  const [one, other] = [period, ran].map(({ session }) =>
+    isWorktree(repositoryOf(cwd)) ? session : session?.split('\n')[0],
+  )
+  return one !== undefined && one === other
+}

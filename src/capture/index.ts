@@ -1,0 +1,37 @@
+export { endInSession, isOfCursor, textIn } from '../agents/clients/index.ts'
+export { isOtherFix, narrowestIn } from './applied.ts'
+export { Capture, type CaptureMode, type Captured, type CommandRun } from './capture.ts'
+export { CAPTURE_LINES_MAX, CaptureLog } from './capture-log.ts'
+export { causeInWords, fixOf } from './fix.ts'
+export { gitFixes } from './git-fixes.ts'
+export { History, HISTORY_MAX, redactedHistoryLine } from './history.ts'
+export { commitOf, isProject, isSource, movesOf, namesOf, readGit, withTimes, Workspace } from './workspace.ts'
+export {
+  editedIn,
+  exitCodeIn,
+  HOOK_CLIENTS,
+  hookAnswer,
+  hookEvents,
+  isStillRunning,
+  leavesSandbox,
+  looksFailed,
+  ranUntilTimeout,
+  savedOutput,
+  withoutWrapping,
+} from './hook-forms.ts'
+export { RESULTS } from './reasons.ts'
+export {
+  type BareCommand,
+  bareCommand,
+  endByOutput,
+  isLooking,
+  isTrivial,
+  isUpToDate,
+  mentionsFailure,
+  placeOfError,
+} from './shell-line.ts'
+export { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
+export { type PastFix, pastFixes, type PastWay, pastWays, transcripts } from './transcripts.ts'
+export { Sightings, WAY_LINES_MAX } from './ways/sightings.ts'
+export { AGREED_TAG, fixOfWay, wayIn } from './ways/item.ts'
+export { type Advice, Ways } from './ways/ways.ts'

@@ -1,0 +1,194 @@
+import { type Clock, DAY_MS, firstChars, ITEM_LIMITS, lastChars, readJson } from '../../common/index.ts'
+import type { Journal } from '../../common/files/index.ts'
+import { byVersion, type Versions } from '../../repository/packages/index.ts'
+
+/** The versions of a package before and after a change. */
+export type Change = readonly [from: string, to: string]
+export type Changes = Readonly<Record<string, Change>>
+
+/** The first result of a command after a project's packages changed. */
+export interface Upgrade {
+  /** Hash of the project. */
+  readonly project: string
+  /** Milliseconds since 1970. */
+  readonly at: number
+  readonly hasPassed: boolean
+  /** Packages that probably caused a failure. */
+  readonly packages: Changes
+  /** Language of the packages; missing in upgrades that earlier releases recorded. */
+  readonly language?: string | undefined
+  /** The fix that helped. */
+  readonly item?: string | undefined
+}
+
+/** An upgrade as this machine records it. */
+interface Recorded extends Upgrade {
+  /** Hash of the command. */
+  readonly command?: string | undefined
+  /** See `CommandPlace`. */
+  readonly origin?: string | undefined
+  /** True if the command passed after its failure although nothing had changed, so that had another cause. */
+  readonly clears?: true | undefined
+}
+
+export const UPGRADE_LINES_MAX = 1_000
+/** Changed packages remembered per upgrade, the largest version changes first. */
+const PACKAGES_MAX = 100
+/** Major versions between two others whose fixes are searched, and the length of a version in a tag. */
+const SKIPPED_MAX = 2
+const VERSION_CHARS = 10
+const AGE_MS_MAX = 365 * DAY_MS
+
+/** Normalizes a name as PEP 503 does: `pip freeze` writes `Flask_Cors` where uv and Poetry write `flask-cors`. */
+const pythonName = (name: string): string => name.toLowerCase().replaceAll(/[-_.]+/g, '-')
+
+/** Remembers how package upgrades affected commands in this machine's projects. */
+export class Upgrades {
+  readonly #clock: Clock
+  readonly #journal: Journal
+  #upgrades: Recorded[] = []
+
+  constructor(clock: Clock, journal: Journal) {
+    this.#clock = clock
+    this.#journal = journal
+    for (const line of journal.lines) {
+      const upgrade = (readJson(line) ?? {}) as Recorded
+      if (typeof upgrade.at === 'number' && typeof upgrade.packages === 'object') this.#take(upgrade)
+    }
+  }
+
+  add(upgrade: Recorded): void {
+    const names = Object.keys(upgrade.packages)
+    const isKnown = this.#upgrades.some(
+      (one) =>
+        one.project === upgrade.project &&
+        one.origin === upgrade.origin &&
+        one.hasPassed === upgrade.hasPassed &&
+        (one.hasPassed || one.command === upgrade.command) &&
+        one.item === upgrade.item &&
+        one.language === upgrade.language &&
+        names.every((name) => one.packages[name]?.[1] === upgrade.packages[name]?.[1]),
+    )
+    if (names.length === 0 || (isKnown && !upgrade.clears)) return
+    this.#take(upgrade)
+    this.#journal.append(JSON.stringify(upgrade))
+  }
+
+  #take(upgrade: Recorded): void {
+    const isCleared = ({ command, hasPassed, packages }: Recorded): boolean =>
+      !hasPassed &&
+      command === upgrade.command &&
+      Object.entries(packages).some(([name, [, to]]) => upgrade.packages[name]?.[1] === to)
+    const kept = upgrade.clears ? this.#upgrades.filter((one) => !isCleared(one)) : this.#upgrades
+    this.#upgrades = [...kept.slice(1 - UPGRADE_LINES_MAX), upgrade]
+  }
+
+  /** Returns the upgrades of these packages, without the other packages that changed. */
+  of(names: ReadonlySet<string>, isShown: (origin?: string) => boolean = () => true): readonly Upgrade[] {
+    const spellings = Map.groupBy(names, pythonName)
+    return this.#upgrades.flatMap(({ clears: _clears, command: _command, origin, ...upgrade }) => {
+      const packages = Object.entries(upgrade.packages).flatMap(([name, change]) =>
+        (spellings.get(pythonName(name)) ?? [])
+          .filter((asked) => asked === name || upgrade.language === 'python')
+          .map((asked) => [asked, change] as const),
+      )
+      const isOld = this.#clock.now() - upgrade.at > AGE_MS_MAX
+      return packages.length === 0 || isOld || !isShown(origin)
+        ? []
+        : [{ ...upgrade, packages: Object.fromEntries(packages) }]
+    })
+  }
+}
+
+/** The major version is a part of a Go module's name: `github.com/golang-jwt/jwt/v5`, `gopkg.in/yaml.v3`. */
+const withoutMajor = (name: string): string => name.replace(/^(?:([\w-]+\..+)\/|(gopkg\.in\/.+)\.)v\d+$/, '$1$2')
+
+/** Returns the packages whose version changed, the largest changes first. */
+export function changesBetween(before: Versions, after: Versions): Changes {
+  const gone = new Map(
+    Object.entries(before).flatMap(([name, from]) => (name in after ? [] : [[withoutMajor(name), from]])),
+  )
+  const changed = Object.entries(after).flatMap(([name, to]) => {
+    const from = before[name] ?? gone.get(withoutMajor(name))
+    return from === undefined || from === to ? [] : [[name, [from, to]] as const]
+  })
+  return Object.fromEntries(changed.toSorted(([, a], [, b]) => levelOf(a) - levelOf(b)))
+}
+
+type IsIndirect = (name: string) => boolean
+
+/** Returns the changes that are remembered: those of indirect dependencies are dropped first. */
+export const mostImportant = (changes: Changes, isIndirect: IsIndirect): readonly (readonly [string, Change])[] =>
+  Object.entries(changes)
+    .toSorted(([a], [b]) => Number(isIndirect(a)) - Number(isIndirect(b)))
+    .slice(0, PACKAGES_MAX)
+
+/**
+ * Returns 0 for a major change, 1 for a minor one and 2 for a patch. Below version 1.0, each counts as the next
+ * larger kind.
+ */
+export function levelOf([from, to]: Change): number {
+  const [a, b] = [from, to].map((version) => version.split('.')) as [string[], string[]]
+  const at = [0, 1].find((part) => a[part] !== b[part]) ?? 2
+  return at > 0 && a[0] === '0' ? at - 1 : at
+}
+
+/** Returns as much of a version as tells the sides of a change apart: `4` for 3.2.0 → 4.0.1, `5.4` for 5.3.1 → 5.4.0. */
+function seriesOf(version: string, [from, to]: Change): string {
+  const [a, b] = [from.split('.'), to.split('.')]
+  return version.split('.', 1 + ([0, 1].find((part) => a[part] !== b[part]) ?? 2)).join('.')
+}
+
+const tagged = (start: string, name: string, end: string): string =>
+  `${start}${lastChars(name, ITEM_LIMITS.tagMax - start.length - end.length)}${end}`
+
+/** Returns the tags of a fix that answers an upgrade: the one by which it is found, and `zod 3 → 4`. */
+export function tagsOf(name: string, change: Change): readonly string[] {
+  const [from, to] = change.map((version) => firstChars(seriesOf(version, change), VERSION_CHARS))
+  return [tagged('after ', name, ` ${to}`), tagged('', name, ` ${from} → ${to}`)]
+}
+
+/** Returns the tags of the fixes for an upgrade, and for the major versions that it skips. */
+export function tagsToFind(name: string, change: Change): readonly string[] {
+  const [from = 0, to = 0] = change.map((version) => Number.parseInt(version, 10))
+  const skipped = Array.from({ length: Math.min(SKIPPED_MAX, to - from - 1) }, (_, at) => to - at - 1)
+  return [...tagsOf(name, change).slice(0, 1), ...skipped.map((major) => tagged('after ', name, ` ${major}`))]
+}
+
+export interface Forecast {
+  readonly name: string
+  readonly from: string
+  readonly to: string
+  /** Projects in which a command failed after the upgrade; `of` counts all projects that upgraded. */
+  readonly broke: number
+  readonly of: number
+  /** Fixes that helped. */
+  readonly items: readonly string[]
+}
+
+/** Returns how similar upgrades affected projects. Packages that broke none are left out. */
+export function forecastOf(changes: Changes, upgrades: readonly Upgrade[]): readonly Forecast[] {
+  return Object.entries(changes)
+    .flatMap(([name, change]): readonly Forecast[] => {
+      const like = upgrades.filter(({ hasPassed, packages }) => isLike(packages[name], change, hasPassed))
+      const projects = [...Map.groupBy(like, ({ project }) => project).values()]
+      const broken = projects.filter((all) => all.some(({ hasPassed }) => !hasPassed))
+      const items = new Set(broken.flatMap((all) => all.flatMap(({ item }) => item ?? [])))
+      const [from, to] = change
+      return broken.length === 0
+        ? []
+        : [{ name, from, to, broke: broken.length, of: projects.length, items: [...items] }]
+    })
+    .toSorted((a, b) => b.broke - a.broke)
+}
+
+/**
+ * Returns whether a past upgrade is evidence about a planned one. Their version ranges must overlap. A successful one must also
+ * have reached the planned version or, for a major upgrade, the same major version.
+ */
+function isLike(past: Change | undefined, [from, to]: Change, hasPassed: boolean): boolean {
+  if (!past || byVersion(past[0], to) >= 0 || byVersion(from, past[1]) >= 0) return false
+  // A major upgrade that failed says nothing about a patch on its way.
+  if (!hasPassed) return levelOf([from, to]) <= levelOf(past) || byVersion(to, past[1]) >= 0
+  return byVersion(past[1], to) >= 0 || (levelOf([from, to]) === 0 && levelOf([past[1], to]) > 0)
+}

@@ -1,0 +1,30 @@
+import { WAY_TAG } from '../../common/index.ts'
+import type { Fix } from '../../node/engine/index.ts'
+import type { Way } from './difference.ts'
+
+/* A way is stored as a fix. Its command is the form that works, and what it avoids is the form that fails. */
+
+/** Marks a way that a second session has found. Outcomes cannot say so, because an author's own count for no one else. */
+export const AGREED_TAG = 'agreed'
+
+const actionOf = ({ fails, isOfMachine, works }: Way): string =>
+  `Use \`${works}\` instead of \`${fails}\`${isOfMachine ? ' on this machine' : ', with your arguments'}.`
+
+/** Returns the item of a way. Only a project with a remote can be named to the team. */
+export const fixOfWay = (way: Way, error: string, project: string | undefined) => ({
+  kind: 'fix' as const,
+  error,
+  action: actionOf(way),
+  commands: [{ run: way.works }],
+  avoid: [{ tried: way.fails }],
+  tags: [WAY_TAG],
+  visibility: way.isOfMachine || project === undefined ? ('private' as const) : ('project' as const),
+})
+
+/** Returns the way that a fix states; undefined for any other fix. */
+export function wayIn({ solution }: Pick<Fix, 'solution'>): Way | undefined {
+  const [fails, works] = [solution?.avoid?.[0]?.tried, solution?.commands?.[0]?.run]
+  if (fails === undefined || works === undefined) return undefined
+  const ways = [true, false].map((isOfMachine) => ({ fails, works, isOfMachine }))
+  return ways.find((way) => actionOf(way) === solution?.action)
+}

@@ -1,0 +1,290 @@
+import { statSync } from 'node:fs'
+import { resolve } from 'node:path'
+import {
+  type Clock,
+  DAY_MS,
+  type ItemId,
+  joinLines,
+  narrowest,
+  orUndefined,
+  RecentMap,
+  shortHash,
+  type Visibility,
+  WAY_TAG,
+} from '../../common/index.ts'
+import { mainFolderOf, projectHere, repositoryOf } from '../../common/files/index.ts'
+import type { Ask, Fix, ItemView } from '../../node/engine/index.ts'
+import { type Problem, shortenedOutput } from '../../resolve/index.ts'
+import type { Boundary, CommandRun } from '../capture.ts'
+import { git, namesOf, realFolderOf } from '../workspace.ts'
+import { type Attempt, Attempts, errorIn } from './attempts.ts'
+import { type Call, callIn } from './call.ts'
+import { FORM_CHARS_MAX, hasFailingForm, isGone, keyOf, type Way } from './difference.ts'
+import { AGREED_TAG, fixOfWay, wayIn } from './item.ts'
+import type { Sightings } from './sightings.ts'
+
+/* Learns which form of a command works where another fails, and tells later sessions. Each way is an item. */
+
+/** Further sessions report no outcome, because each is a record on every node. */
+const REPORTS_MAX = 5
+const BRIEFING_MAX = 3
+const LISTED_MAX = 100
+/** Time for which the ways of a project are not looked up again. Milliseconds. */
+const FRESH_MS = 2_000
+const SESSIONS_MAX = 200
+/** Part of an output that is kept for the item. */
+const OUTPUT_CHARS = 16 * 1024
+
+interface Parts {
+  readonly ask: Ask
+  readonly boundary: Boundary
+  readonly sightings: Sightings
+  readonly clock: Clock
+  /** Called when a way has ended the failure of a command. */
+  readonly ended: (ran: CommandRun, item: ItemId) => void
+  /** The setting `share.visibility`. */
+  readonly visibility: Visibility
+  /** Returns the folders whose settings apply to a failure; undefined unless `capture` is on in all of them. */
+  readonly foldersOf: (ran: CommandRun & { readonly output: string }) => Promise<readonly string[] | undefined>
+}
+
+interface Failure {
+  readonly ran: CommandRun
+  readonly output: string
+  readonly isScratch: boolean
+}
+
+interface Known extends Way {
+  readonly item: ItemId
+  readonly isAgreed: boolean
+  /** Sessions that have found it, as far as this node knows. */
+  readonly sessions: number
+}
+
+/** One line for an agent or a person. */
+export interface Advice {
+  readonly item: ItemId
+  readonly text: string
+  /** The way has ended this very error before. */
+  readonly isSameError?: boolean
+}
+
+export class Ways {
+  readonly #parts: Parts
+  readonly #attempts = new RecentMap<string, Attempts<Failure>>(SESSIONS_MAX)
+  readonly #known = new RecentMap<string, { readonly at: number; readonly ways: Promise<readonly Known[]> }>(
+    SESSIONS_MAX,
+  )
+
+  constructor(parts: Parts) {
+    this.#parts = parts
+  }
+
+  /** Returns the agreed ways of a project and of this machine whose failing form mostly fails here. */
+  async briefing(cwd: string): Promise<{ readonly text: string; readonly items: readonly ItemId[] } | undefined> {
+    const root = rootOf(cwd)
+    const ways = (await this.#waysOf(root)).filter((way) => this.#isUsual(root, way))
+    const byForm = Map.groupBy(ways, (way) => keyOf(way).split('\n')[0])
+    const best = [...byForm.values()].flatMap((all) => all.slice(0, 1)).slice(0, BRIEFING_MAX)
+    const text = joinLines('mcp-swarm, from earlier sessions:', ...best.map((way) => `- ${textOf(way)}`))
+    return best.length === 0 ? undefined : { text, items: best.map(({ item }) => item) }
+  }
+
+  /** Returns the agreed way for a command whose form has not passed here lately. */
+  async before(ran: CommandRun): Promise<Advice | undefined> {
+    const root = rootOf(ran.cwd)
+    return adviceOf((await this.#waysFor(root, callIn(ran))).filter((way) => this.#isUsual(root, way, 0)))
+  }
+
+  /** Records a failure, and returns the way that ended it before. `known`: the fixes that are known for its error. */
+  async failed(
+    ran: CommandRun,
+    printed: string,
+    problem: Problem,
+    known: readonly Fix[],
+  ): Promise<Advice | undefined> {
+    const { clock, sightings } = this.#parts
+    const [root, call] = [rootOf(ran.cwd), callIn(ran)]
+    const read = errorIn(printed, problem)
+    if (!call || !read) return undefined
+    // Copied, because a slice of a string keeps the whole log in memory.
+    const { error, message, output } = structuredClone({
+      ...read,
+      output: shortenedOutput(printed, problem, OUTPUT_CHARS),
+    })
+    const failure = { ran, output, isScratch: isScratch(ran, call) }
+    const attempt = { call, message, error, failure, at: ran.endedAt ?? clock.now() }
+    await this.#attemptsOf(ran).failed(attempt, isEditedBefore(ran))
+    for (const way of await this.#waysOf(root)) if (isGone(way, call, message)) this.#drop(root, way)
+    const ways = await this.#waysFor(root, call)
+    const stated = known.flatMap((fix) => {
+      const way = fix.suspicious.length + fix.destructive.length === 0 && wayIn(fix)
+      return way && isWhole(way) && hasFailingForm(way, call) ? [{ ...way, item: fix.id }] : []
+    })
+    const seen = ways.filter((way) => sightings.of(root, way).errors.has(error))
+    const same = adviceOf([...seen, ...stated].filter((way) => !sightings.of(root, way).isGone))
+    const advice = same ? { ...same, isSameError: true } : adviceOf(ways.filter((way) => this.#isUsual(root, way)))
+    if (ran.mode !== 'off') for (const way of ways) sightings.ended(root, way, false)
+    return advice
+  }
+
+  /** Records a command whose result is unclear. */
+  stepped(ran: CommandRun): void {
+    this.#attemptsOf(ran).ran(ran.command)
+  }
+
+  /** Records a success, and returns the ways that it has shown for the first time. */
+  async passed(ran: CommandRun): Promise<readonly Advice[]> {
+    const [root, call] = [rootOf(ran.cwd), callIn(ran)]
+    const proved = call && this.#attemptsOf(ran).passed(call, isEditedBefore(ran))
+    this.stepped(ran)
+    if (ran.mode !== undefined) return []
+    for (const way of await this.#waysFor(root, call)) this.#parts.sightings.ended(root, way, true)
+    const saved: Advice[] = []
+    for (const found of (await proved) ?? []) if (isProof(found, ran)) saved.push(...(await this.#keep(root, found)))
+    return saved
+  }
+
+  /** Counts a session for a known way, or saves a new one. */
+  async #keep(
+    root: string,
+    { error, fails, failure, isOfMachine, works }: Way & Attempt<Failure>,
+  ): Promise<readonly Advice[]> {
+    const { boundary, foldersOf, sightings } = this.#parts
+    const { output, ran } = failure
+    const way = { fails, works, isOfMachine }
+    const folders = await foldersOf({ ...ran, output })
+    if (!folders) return []
+    const place = { folders, isKept: ran.isKept }
+    const known = (await this.#waysOf(root)).find((one) => keyOf(one) === keyOf(way))
+    const fix = fixOfWay(way, output, ran.project)
+    const visibility = narrowest([fix.visibility, ran.visibility ?? 'swarm', this.#parts.visibility])
+    const about = { visibility, project: ran.project, agent: ran.agent, source: 'capture' } as const
+    const saved = known ? undefined : await boundary.save({ ...fix, ...about }, place)
+    const item = known?.item ?? saved?.id
+    // Someone has deleted this way before.
+    if (!item || saved?.kept) return []
+    const session = shortHash(this.#sessionOf(ran), 12)
+    const isNew = !sightings.of(root, way).sessions.has(session)
+    sightings.add(root, way, { item, session, error })
+    this.#parts.ended(ran, item)
+    if (isNew && known?.isAgreed === false) await boundary.amend(item, { tags: [WAY_TAG, AGREED_TAG] }, place)
+    if (isNew && (known?.sessions ?? 0) < REPORTS_MAX)
+      await boundary.report({ of: item, result: 'worked', verified: true, agent: ran.agent }, place)
+    this.#known.clear()
+    return saved
+      ? [{ item, text: `mcp-swarm kept that ${textOf(way)} Undo: mcp-swarm knowledge delete ${item}` }]
+      : []
+  }
+
+  #drop(root: string, way: Known): void {
+    this.#parts.sightings.drop(root, way)
+    this.#known.clear()
+  }
+
+  /** Returns whether sessions agree on a way, and its failing form has mostly failed here. */
+  #isUsual(root: string, way: Known, passesMax = 0.5): boolean {
+    const { results } = this.#parts.sightings.of(root, way)
+    return way.isAgreed && results.filter(Boolean).length <= passesMax * Math.max(0, results.length - 1)
+  }
+
+  async #waysFor(root: string, call: Call | undefined): Promise<readonly Known[]> {
+    return call ? (await this.#waysOf(root)).filter((way) => hasFailingForm(way, call)) : []
+  }
+
+  /** Returns the ways of a project and of this machine, the best supported first. */
+  #waysOf(root: string): Promise<readonly Known[]> {
+    const now = this.#parts.clock.now()
+    const last = this.#known.get(root)
+    if (last && now - last.at < FRESH_MS) return last.ways
+    const ways = this.#lookUp(root)
+    this.#known.set(root, { at: now, ways })
+    return ways
+  }
+
+  async #lookUp(root: string): Promise<readonly Known[]> {
+    const { ask, sightings } = this.#parts
+    const own = sightings.all(root).map(async ({ item, way }) => {
+      // A person may have deleted or edited it.
+      const view = item && (await ask('get', item).catch(() => undefined))
+      return view ? knownIn(view, way) : []
+    })
+    const listed = async (filter: { project: string } | { visibility: 'private' }) => {
+      // The list refuses a tag that no item has.
+      const page = await ask('list', { tag: [WAY_TAG], limit: LISTED_MAX, ...filter }).catch(() => undefined)
+      const ways = page?.items.flatMap((view) => knownIn(view)) ?? []
+      return ways.filter(({ isOfMachine }) => isOfMachine === 'visibility' in filter)
+    }
+    const team = projectHere(root).then((project) => (project === undefined ? [] : listed({ project })))
+    const all = (await Promise.all([team, listed({ visibility: 'private' }), ...own])).flat()
+    const ways = Map.groupBy(all, keyOf)
+      .values()
+      .flatMap((same) => {
+        const [way] = same
+        if (!way || sightings.of(root, way).isGone) return []
+        // Two machines may have saved one way before they met.
+        const isAgreed = same.some((one) => one.isAgreed || one.author !== way.author)
+        return [{ ...way, isAgreed, sessions: Math.max(way.sessions, sightings.of(root, way).sessions.size) }]
+      })
+    return ways.toArray().toSorted((a, b) => b.sessions - a.sessions)
+  }
+
+  /** The commands of a person on one day count as a session. */
+  #sessionOf({ session }: CommandRun): string {
+    return session ?? String(Math.floor(this.#parts.clock.now() / DAY_MS))
+  }
+
+  #attemptsOf(ran: CommandRun): Attempts<Failure> {
+    const key = `${repositoryOf(ran.cwd)}\n${this.#sessionOf(ran)}`
+    const attempts = this.#attempts.get(key) ?? new Attempts()
+    this.#attempts.set(key, attempts)
+    return attempts
+  }
+}
+
+const rootOf = (cwd: string): string => mainFolderOf(repositoryOf(realFolderOf(cwd)))
+
+/** Returns a function that tells whether a file was edited between a time and the start of a command. */
+const isEditedBefore =
+  ({ cwd, startedAt = Infinity }: CommandRun) =>
+  async (since: number): Promise<boolean> => {
+    const root = repositoryOf(cwd)
+    const args = ['-c', 'core.fsmonitor=false', 'ls-files', '-zmo', '--exclude-standard']
+    return namesOf(await git(root, args).catch(() => '')).some((name) => {
+      const at = statSync(resolve(root, name), { throwIfNoEntry: false })?.mtimeMs ?? 0
+      return at > since && at < startedAt
+    })
+  }
+
+/** An agent's sandbox may have made the difference, and only a way of the machine outlasts a scratch script. */
+const isProof = ({ failure, isOfMachine }: Way & Attempt<Failure>, passed: CommandRun): boolean =>
+  passed.isUnsandboxed === failure.ran.isUnsandboxed && (isOfMachine || !failure.isScratch)
+
+/** Returns whether a call runs a script that its session has written. No later session has it. */
+function isScratch({ cwd, sessionSince = Infinity }: CommandRun, { launcher, tool }: Call): boolean {
+  const file = launcher.length > 0 || tool.includes('/') ? orUndefined(() => statSync(resolve(cwd, tool))) : undefined
+  return file?.isFile() === true && file.birthtimeMs > sessionSince
+}
+
+/** Returns the way of an item, if an agent may see it unasked. `own` stands in for a shape that has lost a value. */
+function knownIn(view: ItemView, own?: Way): readonly (Known & { readonly author: string })[] {
+  if (view.newer || !view.trust.confirmed || view.suspicious.length + view.destructive.length > 0) return []
+  const stated = view.origin?.retired === undefined ? wayIn(view) : undefined
+  const way = stated && (isWhole(stated) ? stated : own)
+  const isAgreed = view.tags?.includes(AGREED_TAG) ?? false
+  return way
+    ? [{ ...way, item: view.id, isAgreed, author: view.writtenBy, sessions: view.trust.evidence.worked }]
+    : []
+}
+
+/** Returns false if a form has lost a value, or would not fit into one quoted line. */
+const isWhole = ({ fails, works }: Way): boolean =>
+  [fails, works].every((form) => form.length <= FORM_CHARS_MAX && !/[\n`<]/.test(form))
+
+const textOf = ({ fails, works }: Way): string => `\`${works}\` worked here where \`${fails}\` failed.`
+
+/** A way of the project says more than one of the machine. */
+function adviceOf(ways: readonly (Way & Pick<Known, 'item'>)[]): Advice | undefined {
+  const way = ways.find(({ isOfMachine }) => !isOfMachine) ?? ways[0]
+  return way && { item: way.item, text: `mcp-swarm: ${textOf(way)}` }
+}

@@ -1,0 +1,215 @@
+import { statSync } from 'node:fs'
+import { join } from 'node:path'
+import { z } from 'zod'
+import { isProject } from '../../capture/index.ts'
+import { type Clock, projectName, readJson, RecentMap, sha256, SwarmError } from '../../common/index.ts'
+import {
+  gitFolderOf,
+  mainFolderOf,
+  projectHere,
+  projectSettingsOf,
+  repositoryOf,
+  restore,
+  runGit,
+} from '../../common/files/index.ts'
+
+/* The repositories in which this user has worked, and which of them are team projects. */
+
+/** Projects that are remembered without a decision of the user; the oldest is forgotten first. */
+export const PROJECTS_MAX = 1_000
+/** Lifetime of a clone's cached name and user. A change of its own Git settings counts at once. Milliseconds. */
+const CLONE_MS_MAX = 30_000
+const GIT_MS_MAX = 1_000
+
+const Known = z.object({
+  /** The name that all clones share, or the folder of a repository without a remote. */
+  name: z.string(),
+  /** The clone that was used last. */
+  folder: z.string().optional(),
+  /** A hash of the user's Git address there. */
+  person: z.string().optional(),
+  decision: z.enum(['share', 'keep']).optional(),
+  /** A node of another person who has worked in it. */
+  colleague: z.object({ id: z.string(), name: z.string(), swarm: z.string() }).optional(),
+})
+export type KnownProject = z.output<typeof Known>
+type Clone = Pick<KnownProject, 'folder' | 'name' | 'person'>
+const Stored = z.object({ v: z.literal(1), projects: z.array(Known) })
+
+export const ProjectView = z.object({
+  name: z.string().describe('The name that its clones share, or the folder of a repository without a remote.'),
+  folder: z.string().nullable().describe('The clone that was used last.'),
+  team: z.boolean().describe('Its errors and fixes may reach the swarm.'),
+  reason: z.enum(['colleague', 'shared', 'setting', 'kept', 'file', 'variable', 'alone']),
+  why: z.string().describe('The reason as a sentence.'),
+})
+export type ProjectView = z.output<typeof ProjectView>
+type Verdict = Pick<ProjectView, 'reason' | 'team' | 'why'>
+
+export interface ProjectParts {
+  readonly file: string
+  /** Its text; empty if it is missing. */
+  readonly stored: string
+  /** Writes the file, or throws. */
+  readonly write: (text: string) => void
+  readonly clock: Clock
+  readonly swarm: string
+  /** Returns the swarm setting `projects`. */
+  readonly patterns: () => readonly string[]
+  readonly isGuest: (node: string) => boolean
+  /** Called after a project was added or changed. */
+  readonly changed: () => void
+  readonly warn: (error: unknown) => void
+}
+
+export class Projects {
+  readonly #parts: ProjectParts
+  readonly #known: Map<string, KnownProject>
+  readonly #clones = new RecentMap<string, { readonly stamp: string; readonly clone: Promise<Clone> }>(100)
+
+  /** Throws SWARM_STATE_DIR for a damaged file: without it, a project that the user keeps could be shared. */
+  constructor(parts: ProjectParts) {
+    this.#parts = parts
+    const stored = parts.stored === '' ? { projects: [] } : Stored.safeParse(readJson(parts.stored)).data
+    if (!stored) throw new SwarmError('SWARM_STATE_DIR', `${parts.file} is damaged`, restore(parts.file))
+    this.#known = new Map(stored.projects.map((one) => [one.name, one]))
+  }
+
+  /** Returns the name of a folder's project; undefined outside a repository. */
+  async nameOf(folder: string): Promise<string | undefined> {
+    return (await this.#cloneOf(folder))?.name
+  }
+
+  /** Like `nameOf`, and records that the user has worked there. */
+  async visit(folder: string): Promise<string | undefined> {
+    const clone = await this.#cloneOf(folder)
+    if (!clone) return undefined
+    const before = this.#known.get(clone.name)
+    const isSamePerson = before?.person === clone.person
+    // A colleague was compared with the earlier address, and may be this user after all.
+    const colleague = isSamePerson ? before?.colleague : undefined
+    if (before?.folder !== clone.folder || !isSamePerson) this.#try({ ...before, ...clone, colleague })
+    return clone.name
+  }
+
+  async #cloneOf(folder: string): Promise<Clone | undefined> {
+    const root = repositoryOf(folder)
+    if (gitFolderOf(root) === undefined || !isProject(root)) return undefined
+    const settings = statSync(join(mainFolderOf(root), '.git', 'config'), { throwIfNoEntry: false })
+    const stamp = `${settings?.mtimeMs} ${Math.floor(this.#parts.clock.now() / CLONE_MS_MAX)}`
+    const cached = this.#clones.get(root)
+    const clone = cached?.stamp === stamp ? cached.clone : readClone(root)
+    this.#clones.set(root, { stamp, clone })
+    return clone
+  }
+
+  /** Returns whether the errors and fixes of a project may reach the swarm. It is given by its name, or by its folder. */
+  isTeam(project: string): boolean {
+    const known = this.#known.get(project) ?? this.#known.values().find(({ folder }) => folder === project)
+    return known !== undefined && this.#verdictOn(known).team
+  }
+
+  view(name: string): ProjectView {
+    const known = this.#known.get(name) ?? { name }
+    return { name, folder: known.folder ?? null, ...this.#verdictOn(known) }
+  }
+
+  /** Returns the first project that passes a test of its name. */
+  find(
+    isWanted: (name: string) => boolean,
+  ): { readonly name: string; readonly folder: string | undefined } | undefined {
+    const known = this.#known.values().find(({ name }) => isWanted(name))
+    return known && { name: known.name, folder: known.folder }
+  }
+
+  names(): readonly string[] {
+    return [...this.#known.keys()]
+  }
+
+  list(): readonly ProjectView[] {
+    return this.names()
+      .toSorted()
+      .map((name) => this.view(name))
+  }
+
+  #verdictOn({ colleague, decision, folder, name, person }: KnownProject): Verdict {
+    const { isGuest, patterns, swarm } = this.#parts
+    const file = folder === undefined ? undefined : projectSettingsOf([folder]).keptBy
+    if (file !== undefined) return keptByFile(file)
+    if (decision === 'keep') return { team: false, reason: 'kept', why: 'you chose to keep it here' }
+    if (decision === 'share') return { team: true, reason: 'shared', why: 'you chose to share it' }
+    const pattern = patterns().find((one) => matches(one, name))
+    if (pattern)
+      return { team: true, reason: 'setting', why: `it matches ${pattern} in the swarm setting \`projects\`` }
+    if (colleague?.swarm === swarm && !isGuest(colleague.id))
+      return { team: true, reason: 'colleague', why: `another person has worked in it, on ${colleague.name}` }
+    return { team: false, reason: 'alone', why: whyAlone(name === folder, person) }
+  }
+
+  /** Saves the user's decision. Throws if it cannot be written. */
+  decide(name: string, decision: 'keep' | 'share'): void {
+    this.#put({ ...this.#known.get(name), name, decision })
+  }
+
+  /** Returns the projects that may be compared with those of other people. */
+  comparable(): readonly (KnownProject & { readonly person: string })[] {
+    return [...this.#known.values()].flatMap(({ person, ...known }) => {
+      const isKept = ['kept', 'file'].includes(this.#verdictOn(known).reason)
+      return person && known.name !== known.folder && !isKept ? { ...known, person } : []
+    })
+  }
+
+  /** Records that another person has worked in a project. */
+  met(name: string, node: { readonly id: string; readonly name: string }): void {
+    const known = this.#known.get(name)
+    if (known && this.#verdictOn(known).reason !== 'colleague' && known.colleague?.id !== node.id)
+      this.#try({ ...known, colleague: { ...node, swarm: this.#parts.swarm } })
+  }
+
+  #try(project: KnownProject): void {
+    try {
+      this.#put(project)
+    } catch (error) {
+      this.#parts.warn(error)
+    }
+  }
+
+  #put(project: KnownProject): void {
+    const all = [...[...this.#known.values()].filter(({ name }) => name !== project.name), project]
+    const forgotten = all.filter(({ decision }) => decision === undefined).slice(0, -PROJECTS_MAX)
+    const projects = all.filter((one) => !forgotten.includes(one))
+    this.#parts.write(JSON.stringify({ v: 1, projects }))
+    this.#known.clear()
+    for (const one of projects) this.#known.set(one.name, one)
+    this.#parts.changed()
+  }
+}
+
+export const keptByFile = (file: string): Verdict => ({
+  team: false,
+  reason: 'file',
+  why: `${file} says \`questions: local\``,
+})
+
+function whyAlone(lacksRemote: boolean, person: string | undefined): string {
+  if (lacksRemote) return 'it has no remote by which the clones of colleagues could be recognised'
+  return person
+    ? 'no other person of the swarm has worked in it'
+    : 'Git has no `user.email` here, so colleagues cannot be told from you'
+}
+
+async function readClone(root: string): Promise<Clone> {
+  const env = { ...process.env, GIT_DIR: undefined, GIT_COMMON_DIR: undefined }
+  const [remote, printed] = await Promise.all([
+    projectHere(root),
+    runGit(root, ['config', 'user.email'], { env, timeout: GIT_MS_MAX }).catch(() => ''),
+  ])
+  const [folder, address] = [mainFolderOf(root), printed.trim().toLowerCase()]
+  return { name: remote ?? folder, folder, person: address === '' ? undefined : sha256(address) }
+}
+
+/** Returns whether a project has this name or URL, in which `*` stands for any text. */
+function matches(pattern: string, name: string): boolean {
+  const parts = projectName(pattern)?.split('*')
+  return parts !== undefined && new RegExp(`^${parts.map((part) => RegExp.escape(part)).join('.*')}$`).test(name)
+}

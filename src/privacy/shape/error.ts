@@ -1,0 +1,57 @@
+import { anyOf, firstChars } from '../../common/index.ts'
+import { checksumsOf, type Problem, understand } from '../../resolve/index.ts'
+import type { Filter } from './filter.ts'
+import { shapeOfMessage } from './message.ts'
+
+/** An error without the output around it, and without its values. */
+export interface ErrorShape {
+  /** A line that is read as this error. */
+  readonly sample: string
+  readonly message: string
+  readonly tool?: string | undefined
+  readonly type?: string | undefined
+  readonly code?: string | undefined
+  readonly checksum: string
+}
+
+/** Longer messages quote data. Characters. */
+const MESSAGE_CHARS_MAX = 600
+
+/** Names of code that no value resembles: a package of Java, a package with its version, and an installed one. */
+const CODE_NAME = anyOf(
+  [
+    /(?<![\w./@-])(?:com|org|net|io|javax?|jakarta)(?:\.[a-z]\w*){1,8}(?:\.[A-Z]\w*|:[a-z][\w-]+)?/,
+    /(?<![\w./@-])(?:@[a-z][\w.-]*\/)?[a-z][\w.-]*(?:@"?[\^~]?|==)\d{1,3}(?:\.\d{1,3}){2}\b/,
+    /\b(?:node_modules|(?:site|dist)-packages)\/(?:@[\w.-]+\/)?\w[\w.-]*/,
+  ],
+  { flags: 'g' },
+)
+const NAMES_MAX = 12
+
+/** Returns the shape of a problem's error; undefined without one, or if only placeholders would be left of it. */
+export function shapeOfError({ detail }: Problem, filter: Filter): ErrorShape | undefined {
+  const { context, ownLines, primary } = detail
+  if (!primary) return undefined
+  const { code, tool, type } = primary
+  const shaped = (text: string): string => shapeOfMessage(firstChars(text, MESSAGE_CHARS_MAX), filter, tool)
+  // Further lines of a message may be source code.
+  const [said = ''] = primary.message.split('\n', 1)
+  const message = shaped(said)
+  if (!/\p{L}{2}/u.test(`${type ?? ''}${code ?? ''}${message.replaceAll(/<[a-z-]+>/g, '')}`)) return undefined
+  // A source line may have the message too, but has more around it.
+  const [line = ''] = ownLines
+    .split('\n')
+    .filter((one) => one.includes(said))
+    .toSorted((a, b) => a.length - b.length)
+  const label = line.slice(0, line.indexOf(said))
+  const fixed = [type, code].flatMap((one) => (one ? RegExp.escape(one) : []))
+  const parts = fixed.length === 0 ? [label] : label.split(new RegExp(`(${fixed.join('|')})`))
+  const printed = parts.map((part, at) => (at % 2 === 1 ? part : shaped(part))).join('') + message
+  const made = `${type ?? 'error'}: ${message}`
+  const isReadAlike = (text: string): boolean => understand({ text }).primary?.message === message
+  const bare = [printed, made].find(isReadAlike) ?? printed
+  const around = [...new Set(context.match(CODE_NAME))].filter((name) => !bare.includes(name)).slice(0, NAMES_MAX)
+  const named = `${bare}\n\n${around.join(' ')}`
+  const sample = around.length > 0 && isReadAlike(named) ? named : bare
+  return { sample, message, tool: tool || undefined, type, code, checksum: checksumsOf(detail) }
+}

@@ -1,0 +1,265 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import { Boundary, Colleagues, exposedFixes, Projects } from '../../../../src/privacy/projects/index.ts'
+import { checkSetting } from '../../../../src/swarm/leadership/index.ts'
+import type { ItemId } from '../../../../src/common/index.ts'
+import type { NewItem } from '../../../../src/node/engine/index.ts'
+import { HandClock } from '../../../support/gateway.ts'
+import { asker, realGateway } from '../../../support/real-gateway.ts'
+
+const SHOP = 'git.example.com/acme/shop'
+
+function clone(t: TestContext, email: string, files: Readonly<Record<string, string>> = {}): string {
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'clone-')))
+  t.after(() => rmSync(root, { recursive: true, force: true }))
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(root, name), text)
+  const script = `git init -q && git remote add origin https://${SHOP}.git && git config user.email "$0" && git add -A`
+  execFileSync('sh', ['-c', script, email], { cwd: root })
+  return root
+}
+
+function projectsOf({ disk = { text: '' }, guests = new Set<string>(), patterns = [] as string[] } = {}): Projects {
+  return new Projects({
+    file: 'projects.json',
+    stored: disk.text,
+    write: (text) => (disk.text = text),
+    clock: new HandClock(),
+    swarm: 'swarm',
+    patterns: () => patterns,
+    isGuest: (node) => guests.has(node),
+    changed: () => {},
+    warn: (error) => assert.ifError(error),
+  })
+}
+
+/** Two nodes whose users have worked in the same project. */
+async function pair(t: TestContext, emails: readonly [string, string]) {
+  const [guests, sent] = [new Set<string>(), [] as string[]]
+  const projects = [projectsOf({ guests }), projectsOf({ guests })] as const
+  const nodes: Colleagues[] = projects.map(
+    (own, at) =>
+      new Colleagues({
+        projects: own,
+        clock: new HandClock(),
+        key: 'secret',
+        members: () => [{ id: `n${1 - at}`, name: `n${1 - at}` }],
+        async ask(_id, workers) {
+          const reply = nodes[1 - at]?.answer(`n${at}`, workers)
+          sent.push(JSON.stringify([workers, reply]))
+          return reply
+        },
+      }),
+  )
+  for (const [at, email] of emails.entries()) await projects[at]?.visit(clone(t, email))
+  const compare = async () => {
+    await nodes[0]?.ask()
+    return projects.map((one) => one.isTeam(SHOP))
+  }
+  return { compare, guests, projects, sent }
+}
+
+test('two people make a team project, and exchange neither its name nor their addresses', async (t) => {
+  const { compare, guests, projects, sent } = await pair(t, ['one@example.com', 'two@example.com'])
+  assert.deepEqual(await compare(), [true, true])
+  await compare()
+  assert.equal(sent.length, 1, 'a node that has answered is not asked again')
+  assert.doesNotMatch(sent.join(), /acme|shop|example/)
+  guests.add('n1')
+  assert.equal(projects[0].isTeam(SHOP), false, 'a guest does not count')
+})
+
+test('machines with one address, or without one, are one person', async (t) => {
+  for (const other of ['One@Example.com', ''])
+    assert.deepEqual(await (await pair(t, ['one@example.com', other])).compare(), [false, false], other)
+})
+
+test('a kept project is not even compared', async (t) => {
+  const { compare, projects, sent } = await pair(t, ['one@example.com', 'two@example.com'])
+  projects[0].decide(SHOP, 'keep')
+  assert.deepEqual([await compare(), sent], [[false, false], []])
+})
+
+test('a project file comes before a decision, and that before the swarm setting; decisions outlast a restart', async (t) => {
+  const [disk, patterns, root] = [{ text: '' }, [] as string[], clone(t, 'one@example.com')]
+  const projects = projectsOf({ disk, patterns })
+  await projects.visit(root)
+  const reason = (of = projects) => of.view(SHOP).reason
+  patterns.push('git.example.com/other/*', 'git.example.com/acme/sho')
+  assert.equal(reason(), 'alone')
+  patterns.push('https://git.example.com/ACME/*')
+  assert.equal(reason(), 'setting')
+  projects.decide(SHOP, 'keep')
+  assert.equal(reason(projectsOf({ disk, patterns })), 'kept')
+  projects.decide(SHOP, 'share')
+  writeFileSync(join(root, '.mcp-swarm.yaml'), '# questions: redacted\n{ "questions": "local" }\n')
+  assert.deepEqual([reason(), projects.isTeam(SHOP)], ['file', false])
+  assert.throws(() => projectsOf({ disk: { text: disk.text.slice(0, 20) } }), /projects\.json is damaged/)
+})
+
+test('the swarm setting must name a host', () => {
+  const accepted = [['github.com/acme/*'], 'github.com/a/*, github.com/b/*', ['*'], ['*/acme/shop'], 3]
+  assert.deepEqual(
+    accepted.map((value) => checkSetting('projects', value).ok),
+    [true, true, false, false, false],
+  )
+})
+
+const ERROR = "Error: the ledger of tenant 'jsmith' is out of balance by 81000\nrow (17, Jo Example, asthma)"
+const fix = (run = 'make ledger'): NewItem => ({
+  kind: 'fix',
+  source: 'capture',
+  error: ERROR,
+  action: `Run \`${run}\`.`,
+  commands: [{ run }],
+})
+
+/** The real boundary on node `a` of a simulated swarm. */
+function machine(t: TestContext) {
+  const { world } = realGateway({ nodes: 2 })
+  const [ask, root, projects] = [
+    asker(world, 'a'),
+    clone(t, 'one@example.com', { Makefile: 'ledger:\n' }),
+    projectsOf(),
+  ]
+  const disk = { text: '' }
+  const open = (): Boundary =>
+    new Boundary({
+      ask,
+      projects,
+      stored: disk.text,
+      write: (text) => (disk.text = text),
+      visibility: 'swarm',
+      replaced: () => {},
+    })
+  const settled = (name: string) => {
+    world.run(2_000)
+    return asker(world, name)
+  }
+  const itemsOn = async (name: string) => {
+    const { items } = await settled(name)('list', { limit: 100 })
+    return Promise.all(items.map(({ id }) => asker(world, name)('get', id)))
+  }
+  const answerOn = async (name: string, text = ERROR) =>
+    (await settled(name)('resolve', { text, isLocal: true })).fixes
+  return { answerOn, ask, boundary: open(), itemsOn, open, place: { folders: [root] }, projects, root, world }
+}
+
+test('a fix waits on its machine, and its shape is shared when the project becomes a team project', async (t) => {
+  const { answerOn, boundary, itemsOn, open, place, projects } = machine(t)
+  assert.deepEqual(await boundary.save(fix(), place).then(({ visibility, waits }) => [visibility, waits]), [
+    'private',
+    true,
+  ])
+  await boundary.release()
+  assert.deepEqual(await itemsOn('b'), [])
+  assert.equal((await answerOn('a'))[0]?.band, 'known')
+
+  projects.decide(SHOP, 'share')
+  await open().release()
+  assert.doesNotMatch(JSON.stringify(await itemsOn('b')), /jsmith|81000|Example|asthma/)
+  assert.equal((await itemsOn('a')).length, 1, 'the shared fix has replaced the private one')
+  const [known] = await answerOn('b')
+  assert.deepEqual([known?.band, known?.solution?.action], ['known', 'Run `make ledger`.'])
+})
+
+test('a shape is known for its own error, and only similar for one with other names', async (t) => {
+  const { answerOn, boundary, place, projects } = machine(t)
+  projects.decide(SHOP, 'share')
+  const error = (key: string): string =>
+    `Traceback (most recent call last):\n  File "a.py", line 3, in load\nKeyError: '${key}'`
+  await boundary.save({ ...fix(), error: error('jsmith') }, place)
+  const bands = async (key: string) => (await answerOn('b', error(key))).map(({ band }) => band)
+  assert.deepEqual([await bands('jsmith'), await bands('mgarcia')], [['known'], ['similar']])
+})
+
+test('a fix that was deleted while it waited is not shared', async (t) => {
+  const { ask, boundary, itemsOn, place, projects } = machine(t)
+  await ask('delete', { id: (await boundary.save(fix(), place)).id, source: 'api' })
+  projects.decide(SHOP, 'share')
+  await boundary.release()
+  assert.deepEqual([await itemsOn('b'), boundary.waitingIn(SHOP)], [[], 0])
+})
+
+test('the author keeps a step whose argument does not travel; only committed or staged text counts as tracked', async (t) => {
+  const { answerOn, boundary, place, projects, root } = machine(t)
+  projects.decide(SHOP, 'share')
+  writeFileSync(join(root, 'Makefile'), 'ledger:\n# globex\n')
+  await boundary.save(fix('./fix.sh ledger globex'), place)
+  const runsOn = async (name: string) => (await answerOn(name)).map(({ solution }) => solution?.commands?.[0]?.run)
+  assert.deepEqual(await runsOn('b'), ['./fix.sh ledger <value>'])
+  assert.ok((await runsOn('a')).includes('./fix.sh ledger globex'))
+})
+
+for (const when of ['shared', 'waiting', 'restarted'])
+  test(`an amendment reaches the private fix whole and its shape without values, and outcomes still count: ${when}`, async (t) => {
+    const { answerOn, ask, boundary, itemsOn, open, place, projects } = machine(t)
+    if (when !== 'waiting') projects.decide(SHOP, 'share')
+    const { id } = await boundary.save(fix('./fix.sh ledger globex'), place)
+    await boundary.report({ of: id, result: 'worked', verified: true }, place)
+    const solution = { cause: 'The tenant jsmith lacks a row.', action: 'Add the row of globex.' }
+    const amending = when === 'restarted' ? open() : boundary
+    assert.ok(await amending.amend(id, { solution }, place))
+    const item = await ask('get', id)
+    assert.equal(!item.newer && item.trust.evidence.worked, 1)
+    projects.decide(SHOP, 'share')
+    await amending.release()
+    const [shown] = await answerOn('b')
+    assert.deepEqual([shown?.band, shown?.solution?.cause], ['known', 'The tenant <value> lacks a row.'])
+    assert.doesNotMatch(JSON.stringify(await itemsOn('b')), /jsmith|globex/)
+    assert.match(JSON.stringify(await itemsOn('a')), /Add the row of globex/)
+  })
+
+test("variables and a subfolder's file narrow what leaves a team project, for good", async (t) => {
+  const { boundary, itemsOn, place, projects, root } = machine(t)
+  projects.decide(SHOP, 'share')
+  const inner = join(root, 'payroll')
+  mkdirSync(inner)
+  writeFileSync(join(inner, '.mcp-swarm.yaml'), 'share:\n  visibility: private\n')
+  await boundary.save(fix('make'), { ...place, isKept: true })
+  await boundary.save(fix(), { folders: [root, inner] })
+  await boundary.release()
+  assert.deepEqual([(await itemsOn('a')).length, await itemsOn('b')], [2, []])
+})
+
+test("an outcome leaves only a team project, and an agent's note loses the values of a failure", async (t) => {
+  const { ask, boundary, itemsOn, place, projects, root } = machine(t)
+  const { id } = await ask('share', { source: 'cli', error: 'Error: the cache is stale', action: 'Clear it' })
+  const outcome = {
+    of: id,
+    result: 'failed',
+    verified: true,
+    note: 'not for jsmith',
+    error: 'Error: cache of Globex is stale',
+  } as const
+  const triedOn = async (name: string) =>
+    (await itemsOn(name)).map((item) => !item.newer && item.trust.evidence.tried)
+  await boundary.report(outcome, place)
+  assert.deepEqual([await triedOn('a'), await triedOn('b')], [[1], [0]])
+
+  projects.decide(SHOP, 'share')
+  boundary.failed(root, ERROR)
+  await boundary.report(outcome, place)
+  assert.deepEqual(await triedOn('b'), [1])
+  assert.match(JSON.stringify(await itemsOn('b')), /not for <value>/)
+})
+
+test('captured fixes with their whole output are named as exposed; shapes, typed and published ones are not', async (t) => {
+  const { ask, boundary, place, projects, root, world } = machine(t)
+  projects.decide(SHOP, 'share')
+  const { id: whole } = await ask('share', fix('make all'))
+  const { id: shape } = await boundary.save(fix(), place)
+  await ask('share', { ...fix('make typed'), source: 'cli' })
+  const { id: published } = await ask('share', { ...fix('make other'), visibility: 'private' })
+  await ask('widen', { id: published, visibility: 'swarm' })
+  const exposed = async (): Promise<readonly ItemId[]> => {
+    world.run(2_000)
+    return (await exposedFixes({ ask, self: 'a', projects, folderOf: () => root })).map(({ id }) => id).sort()
+  }
+  assert.deepEqual(await exposed(), [whole])
+  projects.decide(SHOP, 'keep')
+  assert.deepEqual(await exposed(), [whole, shape].sort())
+})
