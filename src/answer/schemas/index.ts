@@ -479,3 +479,4 @@ export const Explanation = z.object({
 })
 export type Explanation = DeepReadonly<z.output<typeof Explanation>>
 export type ExplainedCandidate = Explanation['candidates'][number]
+export { line, project } from './fields.ts'

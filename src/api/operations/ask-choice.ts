@@ -2,12 +2,18 @@ import { isTeamNote } from '../../answer/render/index.ts'
 import { distinctTerms, MEMORY_SAME, stem } from '../../common/index.ts'
 import type { Answer, Fix, GuideAnswer } from '../../node/engine/index.ts'
 import { GOAL, isComplaint, stop, synonymsOf } from '../../resolve/concepts/index.ts'
-import type { Memory } from './memories.ts'
-import type { ValueOf } from './shapes.ts'
 
 /* Decides what a person is shown for a text that may be an error, a goal or a question. Pure. */
 
-type Remembered = ValueOf<typeof Memory>
+/** The fields of a remembered answer that decide whether it is shown. */
+interface Remembered {
+  readonly question: string
+  readonly response: string
+  readonly source: string
+  readonly score?: number | undefined
+  readonly by_guest?: boolean | undefined
+  readonly suspicious?: readonly unknown[] | undefined
+}
 
 export interface Answers {
   readonly resolve: Answer

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Answer, Fix, GuideAnswer } from '../../answer/schemas/index.ts'
+import { Answer, Fix, GuideAnswer, project } from '../../answer/schemas/index.ts'
 import { ASK_AGENT, asSwarmError, badInput, FIXES_MAX, INPUT_BYTES_MAX } from '../../common/index.ts'
 import { gitFolderOf, projectHere, repositoryOf } from '../../common/files/index.ts'
 import { occasionOf } from '../../node/personality/index.ts'
@@ -8,12 +8,13 @@ import { isComplaint } from '../../resolve/concepts/index.ts'
 import { covers } from '../access/index.ts'
 import { OWNER } from '../http/index.ts'
 import { type Answers, choose, type Chosen, isQuestion, PARTS } from './ask-choice.ts'
-import { int, project, TEXT } from './fields.ts'
+import { int, TEXT } from './fields.ts'
 import { Memory } from './memories.ts'
 import { shown } from './memory-fields.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { type Asking, findGuide, GuideBody, guideInput, resolveError, resolveInput } from './questions.ts'
+import type { ValueOf } from './shapes.ts'
 
 /* The one question of people, for `mcp-swarm ask` and the dashboard. */
 
@@ -115,7 +116,7 @@ async function recall(
   try {
     const projects = memory.projects(url)
     const { hits } = await memory.ask({ op: 'search', text, mode: 'hybrid', projects, limit: SEARCHED_MAX })
-    return { memories: hits.map(({ score, ...one }) => ({ ...(shown(one) as Answers['memories'][number]), score })) }
+    return { memories: hits.map(({ score, ...one }) => ({ ...(shown(one) as ValueOf<typeof Memory>), score })) }
   } catch (error) {
     const { code, message } = asSwarmError(error)
     if (code === 'SWARM_MEMORY_DOWN') return { memories: [], note: `remembered answers are left out. ${message}` }

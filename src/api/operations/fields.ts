@@ -1,14 +1,11 @@
 import { z } from 'zod'
+import { line, project } from '../../answer/schemas/index.ts'
 import { DAY_MS, type ItemId, VISIBILITIES } from '../../common/index.ts'
 import { ITEM_KINDS, ITEM_STATES, ROLES } from '../../node/engine/index.ts'
 import { TOPICS } from '../live/index.ts'
 
 /** 8 MiB of terminal text, its JSON escapes, and the rest of the object. */
 export const TEXT = { bytesMax: 20 * 1024 * 1024 } as const
-
-export const line = (max: number): z.ZodString => z.string().trim().min(1).max(max)
-
-export const project = line(500).optional().describe('URL of the git remote of the project.')
 
 export const int = (least: number, most: number): z.ZodInt => z.int().min(least).max(most)
 /** A number in a query. */

@@ -1,9 +1,8 @@
 import { z } from 'zod'
 import { FolderView } from '../../agents/folders/index.ts'
-import { count } from '../../answer/schemas/index.ts'
+import { count, line } from '../../answer/schemas/index.ts'
 import { SwarmError } from '../../common/index.ts'
 import { OWNER } from '../http/index.ts'
-import { line } from './fields.ts'
 import { operation } from './operation.ts'
 
 export const foldersOperations = [

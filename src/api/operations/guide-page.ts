@@ -1,14 +1,13 @@
 import { brief, isTeamNote } from '../../answer/render/index.ts'
-import type { GuideAnswer, GuideInput } from '../../node/engine/index.ts'
+import type { Ask, GuideAnswer, GuideInput } from '../../node/engine/index.ts'
 import { editedPageOf, itemsOf, pageFor } from '../../repository/pages/index.ts'
-import type { Parts } from './parts.ts'
 
 /** Token limit of the passage of a page beside a guide. */
 const PASSAGE_TOKENS = 70
 
 /** Adds the best page about a goal, which may say how it is done here. Beside one that fits, general knowledge is left out. */
 export async function withPage(
-  parts: Pick<Parts, 'askAgain'> | undefined,
+  parts: { readonly askAgain: Ask } | undefined,
   input: GuideInput,
   answer: GuideAnswer,
 ): Promise<GuideAnswer> {
@@ -26,7 +25,7 @@ export async function withPage(
 }
 
 async function noteFor(
-  { askAgain }: Pick<Parts, 'askAgain'>,
+  { askAgain }: { readonly askAgain: Ask },
   { agent, goal, project, via }: GuideInput,
   { guide, others }: GuideAnswer,
 ): Promise<GuideAnswer['page']> {

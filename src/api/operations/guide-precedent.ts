@@ -1,15 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isWorthShowing } from '../../answer/render/index.ts'
+import type { LogLevel } from '../../common/index.ts'
 import { gitFolderOf } from '../../common/files/index.ts'
 import type { GuideAnswer, GuideInput } from '../../node/engine/index.ts'
-import type { Parts } from './parts.ts'
+import { Precedents } from '../../repository/precedents/index.ts'
 
 /** Longest wait for the indexes of other projects, which are built meanwhile. Milliseconds. */
 const ELSEWHERE_MS_MAX = 2_000
 
+export interface PrecedentParts {
+  readonly precedents: Pick<Precedents, 'elsewhere' | 'here'>
+  readonly log: (level: LogLevel, text: string) => void
+}
+
 /** Adds how the asker's repository did it. Beside a strong precedent, general knowledge would only contradict it. */
 export async function withPrecedent(
-  { log, precedents }: Pick<Parts, 'log' | 'precedents'>,
+  { log, precedents }: PrecedentParts,
   answer: GuideAnswer,
   { goal, id, step }: GuideInput,
   folder: string | undefined,

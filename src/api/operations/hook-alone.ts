@@ -4,10 +4,19 @@ import { bareCommand, endInSession, hookEvents, isLooking, isTrivial, savedOutpu
 import { joinLines } from '../../common/index.ts'
 import { projectHere, withoutOwnSecrets } from '../../common/files/index.ts'
 import type { Answer, GuideAnswer } from '../../node/engine/index.ts'
-import { AFTER, commandOf, endOf, type Failure, failureSoFar, HookBody, type HookEvent, PROMPT } from './hook-call.ts'
-import { answerWith } from './hook-delivery.ts'
+import {
+  AFTER,
+  answerWith,
+  commandOf,
+  endOf,
+  type Failure,
+  failureSoFar,
+  HookBody,
+  type HookEvent,
+  PROMPT,
+} from './hook-call.ts'
 import { unseenFixes } from './hook-fixes.ts'
-import { type RemoteCalls, fixByShape } from './hook-remote.ts'
+import { fixByShape, type RemoteCalls } from './hook-remote.ts'
 import { taskIn } from './hook-task.ts'
 
 /* Answers a hook on a machine without a node. Nothing is captured, and no outcome is reported. */

@@ -1,5 +1,6 @@
 import { z } from 'zod'
-import { senderOf, textIn } from '../../agents/clients/index.ts'
+import { isOfCursor, senderOf, textIn } from '../../agents/clients/index.ts'
+import { project } from '../../answer/schemas/index.ts'
 import {
   bareCommand,
   type BareCommand,
@@ -7,6 +8,7 @@ import {
   endByOutput,
   exitCodeIn,
   HOOK_CLIENTS,
+  hookAnswer,
   isStillRunning,
   leavesSandbox,
   looksFailed,
@@ -16,7 +18,6 @@ import {
 import { type CommandPlace, shellOf } from '../../capture/runs/index.ts'
 import { firstChars } from '../../common/index.ts'
 import { showsError } from '../../resolve/index.ts'
-import { project } from './fields.ts'
 import type { HookSession, HookText } from './hook-session.ts'
 
 /* Reads an event of a hook: its command, when that started, and how it ended. */
@@ -177,3 +178,7 @@ function outputOfFailure(event: HookEvent): string | undefined {
   const text = textIn(response)
   return exit !== undefined || looksFailed(text) ? withoutWrapping(text) : undefined
 }
+
+/** Returns a text in the agent's format. Cursor expects its own even from a hook of Claude Code. */
+export const answerWith = (event: HookEvent, client: string | undefined, text: string): object =>
+  hookAnswer(isOfCursor(event) ? 'cursor' : client, event.hook_event_name, text)

@@ -5,16 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { senderOf, textIn } from '../../agents/clients/index.ts'
-import {
-  bareCommand,
-  editedIn,
-  endInSession,
-  hookAnswer,
-  hookEvents,
-  isOfCursor,
-  isTrivial,
-  savedOutput,
-} from '../../capture/index.ts'
+import { bareCommand, editedIn, endInSession, hookEvents, isTrivial, savedOutput } from '../../capture/index.ts'
 import {
   fields,
   HOOK_MEDIA_TYPE,
@@ -30,6 +21,7 @@ import { callerVisibility, folderOf, OWNER, placeOf, readBody } from '../http/in
 import { originOf, placeIn } from './caller-project.ts'
 import {
   AFTER,
+  answerWith,
   commandOf,
   HookBody,
   type HookCall,
@@ -144,10 +136,6 @@ function answerTo(event: HookEvent, client: string | undefined, { isDelivered, s
   const answer = answerWith(event, client, joinLines(...texts.map(({ text }) => text)))
   return { ...answer, draft: texts.find(({ draft }) => draft !== undefined)?.draft }
 }
-
-/** Returns a text in the agent's format. Cursor expects its own even from a hook of Claude Code. */
-export const answerWith = (event: HookEvent, client: string | undefined, text: string): object =>
-  hookAnswer(isOfCursor(event) ? 'cursor' : client, event.hook_event_name, text)
 
 /** Resolves when a request is over; to true if its answer reached the caller. */
 function deliveryOf({ raw, request: { socket } }: FastifyReply): Promise<boolean> {

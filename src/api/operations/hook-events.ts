@@ -28,9 +28,9 @@ import {
   watchedOf,
 } from './hook-call.ts'
 import { countedText, type Found, lookUp, unseenFixes, warmUp, withoutBuiltIn } from './hook-fixes.ts'
+import type { HookParts } from './hook-parts.ts'
 import { createPromptHandler } from './hook-prompt.ts'
-import type { Parts } from './parts.ts'
-import { changedFor } from './questions.ts'
+import { changedFor } from './needed.ts'
 
 /*
  * Hooks of coding agents: the agent's program posts its events, and adds the answer to the agent's context. An agent sees a
@@ -55,13 +55,13 @@ const briefed = (item: string): string => `briefed ${item}`
 export type Handled = { readonly recorded: Promise<unknown> } | void
 
 export const errorLogger =
-  ({ log }: Parts) =>
+  ({ log }: HookParts) =>
   (error: unknown): undefined => {
     log('warn', `capture: ${String(error)}`)
   }
 
 /** Returns the handler of single events. It resolves when the answer may be sent. */
-export function createEventHandler(parts: Parts): (call: HookCall) => Promise<Handled> {
+export function createEventHandler(parts: HookParts): (call: HookCall) => Promise<Handled> {
   const { askAgain, capture, clock, comparison, ways } = parts
   const logError = errorLogger(parts)
   const prompts = createPromptHandler(parts)

@@ -5,8 +5,8 @@ import { type Answer, type Ask, type Fix, problemOf } from '../../node/engine/in
 import { HOOK_MS_MAX } from '../../node/reports/index.ts'
 import { environmentOf } from '../../repository/packages/index.ts'
 import { type Failure, type HookCall, RUN } from './hook-call.ts'
+import type { HookParts } from './hook-parts.ts'
 import type { HookSession, HookText } from './hook-session.ts'
-import type { Parts } from './parts.ts'
 
 /* Finds the known fixes for a failure that a hook reports, and chooses those that the agent has not seen. */
 
@@ -37,7 +37,7 @@ export function warmUp(askAgain: Ask): void {
 }
 
 export async function lookUp(
-  parts: Parts,
+  parts: HookParts,
   call: HookCall,
   { isSure, output }: Failure,
   ran?: CommandRun,
@@ -93,7 +93,7 @@ export function withoutBuiltIn({ all, answer, ...rest }: Found): Found {
 
 /** Counts a failure of the command `about`, and returns the part of its answer that the agent has not seen. */
 export async function countedText(
-  parts: Parts,
+  parts: HookParts,
   { all, answer, key }: Found,
   { answered, event, origin, session }: HookCall,
   about: string | undefined,

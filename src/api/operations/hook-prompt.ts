@@ -4,8 +4,8 @@ import { projectHere } from '../../common/files/index.ts'
 import type { Answer, Ask, GuideAnswer, GuideInput } from '../../node/engine/index.ts'
 import { withPage } from './guide-page.ts'
 import type { HookCall } from './hook-call.ts'
+import type { HookParts } from './hook-parts.ts'
 import { taskIn } from './hook-task.ts'
-import type { Parts } from './parts.ts'
 
 /*
  * Tells an agent how the team does the task in its user's prompt. Nobody has chosen to ask, so the prompt is neither
@@ -27,7 +27,7 @@ export interface PromptHandler {
   prepare(folder: string): void
 }
 
-export function createPromptHandler(parts: Parts): PromptHandler {
+export function createPromptHandler(parts: HookParts): PromptHandler {
   const { askAgain, log, precedents, settings } = parts
   const failed = (): undefined => void log('warn', 'guides, pages or commits for a prompt cannot be read')
   // The node sends a search for notes to its embedding endpoint.

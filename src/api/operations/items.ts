@@ -1,7 +1,18 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { sharedForAgent } from '../../answer/render/index.ts'
-import { behind, count, Erased, itemId, list, stalled, unindexed, version } from '../../answer/schemas/index.ts'
+import {
+  behind,
+  count,
+  Erased,
+  itemId,
+  line,
+  list,
+  project,
+  stalled,
+  unindexed,
+  version,
+} from '../../answer/schemas/index.ts'
 import {
   authored,
   badInput,
@@ -11,8 +22,8 @@ import {
   firstChars,
   iso,
   ITEM_DEPTH_MAX,
-  ITEM_LIMITS as MAX,
   type ItemId,
+  ITEM_LIMITS as MAX,
   momentOf,
   narrowest,
   projectName,
@@ -47,7 +58,7 @@ import {
   versionsIn,
 } from '../http/index.ts'
 import { placeIn } from './caller-project.ts'
-import { cursor, filters, flag, givenVersion, line, project, TEXT, whole } from './fields.ts'
+import { cursor, filters, flag, givenVersion, TEXT, whole } from './fields.ts'
 import { type Call, type Contract, operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { ChangedReply, ItemReply, ItemText, SharedReply, VersionReply } from './shapes.ts'

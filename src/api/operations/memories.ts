@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
-import { count, list } from '../../answer/schemas/index.ts'
+import { count, line, list, project } from '../../answer/schemas/index.ts'
 import { badInput, MEMORY_LIMITS, reach, SwarmError } from '../../common/index.ts'
 import {
   contentOf,
@@ -12,7 +12,7 @@ import {
   questionId,
 } from '../../node/memory/index.ts'
 import { nextOf, openCursor, UnknownQuestion } from '../http/index.ts'
-import { cursor, flag, line, project, whole } from './fields.ts'
+import { cursor, flag, whole } from './fields.ts'
 import { givenOf, present, responseText, seenBy, shown, StoreBody, tag, tags, UNAVAILABLE } from './memory-fields.ts'
 import { forgetTool, recallTool, rememberTool } from './memory-tools.ts'
 import { type Call, type Contract, operation } from './operation.ts'

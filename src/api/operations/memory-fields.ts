@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
+import { line, project } from '../../answer/schemas/index.ts'
 import { iso, MEMORY_LIMITS, VISIBILITIES } from '../../common/index.ts'
 import {
   type GivenMemory,
@@ -10,7 +11,7 @@ import {
 } from '../../node/memory/index.ts'
 import { inbound } from '../../privacy/safety/index.ts'
 import { defaultVisibility } from '../http/index.ts'
-import { int, line, project } from './fields.ts'
+import { int } from './fields.ts'
 import type { MemoryPort } from './parts.ts'
 
 /* A memory as callers give it, and as they see it. */

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { count, list } from '../../answer/schemas/index.ts'
+import { count, line, list, project } from '../../answer/schemas/index.ts'
 import { badInput, firstChars, iso, isObject, shortHash, SwarmError } from '../../common/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
 import {
@@ -20,7 +20,6 @@ import {
 } from '../../node/personality/index.ts'
 import { redactDeep, withoutKeys } from '../../privacy/safety/index.ts'
 import { readBody, tagged, versionsIn, WrongFields } from '../http/index.ts'
-import { line, project } from './fields.ts'
 import { type Call, operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import {

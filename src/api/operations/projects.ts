@@ -1,11 +1,10 @@
 import { z } from 'zod'
-import { count, list } from '../../answer/schemas/index.ts'
+import { count, list, project } from '../../answer/schemas/index.ts'
 import { asSwarmError, badInput, projectName } from '../../common/index.ts'
 import { projectSettingsOf } from '../../common/files/index.ts'
 import { keptByFile, ProjectView } from '../../privacy/projects/index.ts'
 import { folderOf } from '../http/index.ts'
 import { placeIn, type Request } from './caller-project.ts'
-import { project } from './fields.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 

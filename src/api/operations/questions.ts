@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { answerForAgent, brief, guideForAgent, itemForAgent, repeatForAgent } from '../../answer/render/index.ts'
+import { line, project } from '../../answer/schemas/index.ts'
 import { bareCommand } from '../../capture/index.ts'
-import type { CommandPlace } from '../../capture/runs/index.ts'
 import {
   badInput,
   CAUTION,
@@ -27,7 +27,6 @@ import {
   type GuideAnswer,
   type GuideInput,
   guideWithinBudget,
-  type ItemView,
   proseOf,
   type ResolveInput,
   withinBudget,
@@ -36,10 +35,10 @@ import { occasionOf } from '../../node/personality/index.ts'
 import { environmentOf } from '../../repository/packages/index.ts'
 import { folderOf, OWNER, placeOf, SCHEMA } from '../http/index.ts'
 import { isKept, originOf, placeIn } from './caller-project.ts'
-import { int, itemRef, line, project, TEXT } from './fields.ts'
+import { int, itemRef, TEXT } from './fields.ts'
 import { withPage } from './guide-page.ts'
 import { withPrecedent } from './guide-precedent.ts'
-import { neededAfter } from './needed.ts'
+import { changedFor } from './needed.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { AnswerReply, ExplanationReply, GuideReply } from './shapes.ts'
@@ -322,31 +321,6 @@ export async function findGuide(parts: Parts, request: Asking, input: GuideInput
     trace: request.id,
   })
   return withPrecedent(parts, await withPage(parts, { ...input, folder }, answer), input, folder)
-}
-
-/** A question about a failure on this machine. */
-interface LocalFailure extends Pick<ResolveInput, 'command' | 'project' | 'text'> {
-  readonly folder: string
-  readonly place: CommandPlace | undefined
-  readonly isHook?: boolean
-}
-
-/** Returns what has changed before a failure, and what others needed after the same upgrade. */
-export async function changedFor(
-  { askAgain, comparison, memory }: Parts,
-  { fixes, problem, verdict }: Answer,
-  { command = '', folder: cwd, isHook, place, project, text: output = '' }: LocalFailure,
-): Promise<Pick<Answer, 'differences' | 'since' | 'upgrade'>> {
-  if (problem === null) return {}
-  const mayGuess = verdict !== 'known'
-  const { upgrade, ...changed } = await comparison.changed({ command, cwd, output, problem }, place, {
-    isHook,
-    mayGuess,
-  })
-  if (!upgrade) return changed
-  const isShown = (item: ItemView): boolean => fixes.some(({ band, id }) => id === item.id && band === 'known')
-  const needed = await neededAfter(askAgain, upgrade, memory.projects(project), isShown)
-  return { ...changed, upgrade: { ...upgrade, needed } }
 }
 
 /**

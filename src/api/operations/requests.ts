@@ -1,6 +1,6 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { count, list } from '../../answer/schemas/index.ts'
+import { count, line, list } from '../../answer/schemas/index.ts'
 import { asSwarmError, type ErrorCode, iso, SwarmError } from '../../common/index.ts'
 import {
   type Answer,
@@ -22,7 +22,7 @@ import {
   readId,
   SCHEMA,
 } from '../http/index.ts'
-import { int, line, whole } from './fields.ts'
+import { int, whole } from './fields.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { budgetedGuide, budgetedView, GuideBody, guideInput, ResolveBody, resolveInput } from './questions.ts'

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
-import { count, itemId } from '../../answer/schemas/index.ts'
+import { count, itemId, project } from '../../answer/schemas/index.ts'
 import {
   asShared,
   asSwarmError,
@@ -34,7 +34,7 @@ import {
   takeLines,
   WrongFields,
 } from '../http/index.ts'
-import { filters, flag, givenVersion, itemRef, project } from './fields.ts'
+import { filters, flag, givenVersion, itemRef } from './fields.ts'
 import { checkStatus, withMoments } from './items.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'

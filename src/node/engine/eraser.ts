@@ -7,11 +7,11 @@ import {
   SwarmError,
   waitFor,
 } from '../../common/index.ts'
-import type { Collected, Revision, StoredRevision } from '../../knowledge/index.ts'
+import type { Collected, KnowledgeStore, Revision, Scrubbable, StoredRevision } from '../../knowledge/index.ts'
 import { type Erasure, lastNumbers } from '../../knowledge/trust/index.ts'
+import type { TaskStore } from '../../swarm/router/tasks/index.ts'
 import type { Indexer } from './indexer.ts'
 import { writeRecord } from './outcomes.ts'
-import type { EngineParts } from './parts.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** Items in one call of a store, which bounds the versions in memory and the size of a statement. */
@@ -21,8 +21,22 @@ const REST_TICKS = 10
 /** Pause after a failed pass, and the longest wait for the index. Ticks. */
 const RETRY_TICKS = 50
 
+export interface StoredAnswers extends Scrubbable {
+  /** Returns the ids of the tasks whose answer names one of these items. */
+  naming(items: readonly ItemId[], done: Done<readonly string[]>): void
+}
+
+/** The stores that may hold the texts of an item. */
+export interface ErasedStores {
+  readonly store: KnowledgeStore
+  readonly search: Scrubbable
+  readonly tasks: { readonly store: Pick<TaskStore, 'remove'> & StoredAnswers }
+  /** Deletes the answers that the module `memory` remembered from these items. */
+  readonly eraseMemories?: ((items: readonly ItemId[], done: Done<void>) => void) | undefined
+}
+
 interface EraserParts {
-  readonly ports: Pick<EngineParts, 'eraseMemories' | 'search' | 'store' | 'tasks'>
+  readonly ports: ErasedStores
   readonly indexer: Pick<Indexer, 'isRenewing' | 'renew' | 'trouble'>
   /** Called with each answer of the store to `erase`, also one that comes after its time-out. */
   readonly removed: Done<Collected>

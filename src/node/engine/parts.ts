@@ -2,13 +2,12 @@ import {
   type Clock,
   type Done,
   type Identity,
-  type ItemId,
   type OriginId,
   type Random,
   type Result,
   SwarmError,
 } from '../../common/index.ts'
-import type { KnowledgeStore, Scrubbable } from '../../knowledge/index.ts'
+import type { Scrubbable } from '../../knowledge/index.ts'
 import type { Embedder, SearchIndex } from '../../resolve/index.ts'
 import type { Admission, AdmissionEffect } from '../../swarm/admission/index.ts'
 import type { CoordinatorParts } from '../../swarm/leadership/index.ts'
@@ -18,19 +17,15 @@ import type { RaftFound, RaftStore, Timing } from '../../swarm/raft/index.ts'
 import type { ModuleCall } from '../../swarm/router/index.ts'
 import type { StoredTask, TaskKind, TaskStore } from '../../swarm/router/tasks/index.ts'
 import type { BuiltIn, Checkout } from './built-in-ports.ts'
+import type { ErasedStores, StoredAnswers } from './eraser.ts'
 import type { NodeEvent } from './node-status.ts'
 import type { FolderCheck } from './origin.ts'
 import type { Reporter } from './peer-reports.ts'
 import type { SharingSettings } from './scopes.ts'
 import type { TrustParts } from './trust-service.ts'
 
-interface StoredAnswers extends Scrubbable {
-  /** Returns the ids of the tasks whose answer names one of these items. */
-  naming(items: readonly ItemId[], done: Done<readonly string[]>): void
-}
-
 /** Ports, opened files and settings of an engine. */
-export interface EngineParts {
+export interface EngineParts extends ErasedStores {
   readonly identity: Identity
   /** Absent in simulations where every peer is a member. */
   readonly admission?: Admission
@@ -42,7 +37,6 @@ export interface EngineParts {
   readonly clock: Clock
   readonly random: Random
   readonly transport: Transport
-  readonly store: KnowledgeStore
   readonly search: SearchIndex & Scrubbable
   /** Computes embeddings. Without it, texts are compared by character n-grams. */
   readonly embedder?: Embedder
@@ -52,8 +46,6 @@ export interface EngineParts {
   readonly folderCheck?: FolderCheck
   /** The store of durable tasks, and what it contained. */
   readonly tasks: { readonly store: TaskStore & StoredAnswers; readonly found: readonly StoredTask[] }
-  /** Deletes the answers that the module `memory` remembered from these items. */
-  readonly eraseMemories?: ((items: readonly ItemId[], done: Done<void>) => void) | undefined
   /** Called when this node has worked on a durable task for `ms` milliseconds. */
   readonly countTask?: (kind: TaskKind, ms: number, result: Result<unknown>) => void
   readonly raft: RaftStore
