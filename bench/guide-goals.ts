@@ -6,8 +6,8 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { BUILT_IN_MIN } from '../src/answer/items/guide.ts'
 import { packOf, readGuides, starterOf } from '../src/answer/starter/index.ts'
-import { BUILT_IN_MIN } from '../src/node/engine/guide.ts'
 import { match, readGoal } from '../src/resolve/guide/index.ts'
 
 interface Goal {

@@ -7,18 +7,19 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { resolveAlone } from '../src/answer/items/index.ts'
 import { packOf, readEntries, starterOf } from '../src/answer/starter/index.ts'
 import { itemId } from '../src/common/index.ts'
 import { Item } from '../src/knowledge/index.ts'
-import { draftItem, resolveAlone } from '../src/node/engine/index.ts'
+import { draftItem } from '../src/knowledge/items/index.ts'
 import { openSearchIndex } from '../src/node/storage/index.ts'
 import { NO_REPOSITORY, shapeOfItem } from '../src/privacy/shape/index.ts'
 import {
   type Candidate,
+  type ConfirmedSample,
   fitOf,
   judged,
   KNOWN_MIN,
-  type ConfirmedSample,
   rank,
   sampleOf,
   toDocument,

@@ -51,7 +51,7 @@ const started = new Set<string>()
 const FAST: Readonly<Record<string, readonly string[]>> = {
   simulations: ['sim', 'golden'],
   storage: ['contract', 'unit/node/storage', 'unit/node/memory'],
-  requests: ['unit/api', 'unit/node/engine'],
+  requests: ['unit/api', 'unit/node/engine', 'unit/knowledge/requests', 'unit/swarm/requests'],
   errors: ['unit/resolve', 'unit/answer/starter', 'unit/privacy/safety'],
   // These start many processes, which takes twice as long from a process with a large heap.
   capture: ['unit/capture'],

@@ -2,11 +2,12 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
+import { instructionText } from '../src/answer/items/index.ts'
 import { idOf, packOf, readEntries, readGuides, starterOf } from '../src/answer/starter/index.ts'
 import type { Entry } from '../src/answer/starter/pack.ts'
 import { type ItemId, itemId } from '../src/common/index.ts'
 import { Item } from '../src/knowledge/index.ts'
-import { draftItem, instructionText } from '../src/node/engine/index.ts'
+import { draftItem } from '../src/knowledge/items/index.ts'
 import { openPreparedSearch, prepareSearch } from '../src/node/storage/index.ts'
 import { NO_REPOSITORY, shapeOfItem } from '../src/privacy/shape/index.ts'
 import {

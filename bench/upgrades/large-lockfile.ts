@@ -1,6 +1,6 @@
 /* Measures the time that a large lockfile with changed packages adds to an answer. */
 import { environmentHeader, placeHeaders } from '../../src/cli/client.ts'
-import { projectHere } from '../../src/common/files/index.ts'
+import { projectHere } from '../../src/repository/index.ts'
 import type { Scope } from '../../test/support/scope.ts'
 import { Client, socketOf } from '../nodes.ts'
 import { digits, median, printFigures, timed } from '../support.ts'

@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix'
+import type { Answer, Fix } from '../answer/schemas/index.ts'
 import type { ItemId } from '../common/index.ts'
-import type { Answer, Fix } from '../node/engine/index.ts'
 import type { Cause } from './cause.ts'
 import { lastArgumentOf, type Step } from './steps.ts'
 

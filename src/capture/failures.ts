@@ -1,5 +1,6 @@
 import { DAY_MS, RecentMap } from '../common/index.ts'
-import { isWithin, mainFolderOf, repositoryOf } from '../common/files/index.ts'
+import { isWithin } from '../common/files/index.ts'
+import { mainFolderOf, repositoryOf } from '../repository/index.ts'
 import type { Reason } from './reasons.ts'
 import { bareCommand } from './shell-line.ts'
 import {

@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix'
 import { DAY_MS } from '../common/index.ts'
-import { runGit } from '../common/files/index.ts'
+import { runGit } from '../repository/index.ts'
 import { causeOf, LOCK } from './cause.ts'
 import { errorFixedBy } from './commit-errors.ts'
 import type { PastFix } from './transcripts.ts'

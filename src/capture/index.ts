@@ -1,4 +1,4 @@
-export { endInSession, isOfCursor, textIn } from '../agents/clients/index.ts'
+export { endInSession, textIn } from '../agents/clients/index.ts'
 export { isOtherFix, narrowestIn } from './applied.ts'
 export { Capture, type CaptureMode, type Captured, type CommandRun } from './capture.ts'
 export { CAPTURE_LINES_MAX, CaptureLog } from './capture-log.ts'

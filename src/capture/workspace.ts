@@ -4,7 +4,8 @@ import { homedir } from 'node:os'
 import { join, parse, relative, resolve } from 'node:path'
 import { AGENT_FOLDERS } from '../agents/clients/index.ts'
 import { shortHash } from '../common/index.ts'
-import { isWithin, readText, relativePath, repositoryOf, runGit, upFrom } from '../common/files/index.ts'
+import { isWithin, readText, relativePath, upFrom } from '../common/files/index.ts'
+import { repositoryOf, runGit } from '../repository/index.ts'
 import { type Command, GENERATED, inAnyClone } from './steps.ts'
 
 /*

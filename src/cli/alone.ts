@@ -1,7 +1,7 @@
 import { CHECKOUT, lazyStarter } from '../answer/starter/index.ts'
 import { askWithoutNode, guideWithoutNode, resolveWithoutNode } from '../api/operations/index.ts'
 import { asSwarmError } from '../common/index.ts'
-import { currentFolder } from '../common/files/index.ts'
+import { currentFolder } from '../repository/index.ts'
 import type { Problem } from './client.ts'
 import { say } from './print.ts'
 import { configHere } from './verbs/config.ts'

@@ -5,7 +5,8 @@ import { hostname } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Readable } from 'node:stream'
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
-import type { ProblemDocument, ReplyOf, RouteName } from '../api/operations/index.ts'
+import type { ReplyOf, RouteName } from '../api/operations/index.ts'
+import type { ProblemDocument } from '../api/schemas/index.ts'
 import {
   codeOf,
   type ErrorCode,
@@ -17,28 +18,31 @@ import {
   SwarmError,
 } from '../common/index.ts'
 import {
-  currentFolder,
   hasHiddenHolder,
   type Holder,
   holderOf,
   isOfOtherContainer,
   namesIn,
   nodeFlags,
-  nodeOfProject,
   type NodePaths,
   nodePaths,
   otherMachineOf,
   PROJECT_NODES,
-  projectHere,
-  projectSettingsOf,
   readText,
   runsInOtherContainer,
   stateDirFlag,
   type StatePaths,
   statePaths,
-  withoutOwnSecrets,
 } from '../common/files/index.ts'
-import type { ItemPage, ItemView } from '../node/engine/index.ts'
+import type { ItemView } from '../knowledge/items/index.ts'
+import type { ItemPage } from '../knowledge/requests/index.ts'
+import {
+  currentFolder,
+  nodeOfProject,
+  projectHere,
+  projectSettingsOf,
+  withoutOwnSecrets,
+} from '../repository/index.ts'
 import { importAlone } from './frequent.ts'
 import { plain, say, UNSET_VARIABLE, wrongUsage } from './print.ts'
 import { systemFolder, type Unit, unitAt, unitCommand, unitFor } from './units.ts'

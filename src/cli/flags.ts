@@ -1,6 +1,6 @@
 import { type Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { DAY_MS, FIELDS_HINT, HOUR_MS, SwarmError } from '../common/index.ts'
-import type { ItemView } from '../node/engine/index.ts'
+import type { ItemView } from '../knowledge/items/index.ts'
 import { wrongUsage } from './print.ts'
 
 /* Flags of every command, how values of arguments and flags are read, and how a refused value is reported. */

@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path/posix'
+import type { GuideAnswer } from '../answer/schemas/index.ts'
 import { firstChars, ITEM_LIMITS as MAX, readJson, shellWord, SwarmError } from '../common/index.ts'
-import { runGit } from '../common/files/index.ts'
-import type { GuideAnswer } from '../node/engine/index.ts'
+import { runGit } from '../repository/index.ts'
 import { counted, say } from './print.ts'
 
 /* Makes a guide with steps by file, from a precedent or from the commits of a branch. */

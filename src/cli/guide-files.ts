@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
-import { runGit } from '../common/files/index.ts'
+import { runGit } from '../repository/index.ts'
 
 /** The location of a guide's file in this project. */
 export interface PlacedFile {

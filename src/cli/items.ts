@@ -9,8 +9,8 @@ import {
   SwarmError,
   visibilityInScope,
 } from '../common/index.ts'
-import type { ItemView } from '../node/engine/index.ts'
-import { type CallOptions, call, type Common, type Reply } from './client.ts'
+import type { ItemView } from '../knowledge/items/index.ts'
+import { call, type CallOptions, type Common, type Reply } from './client.ts'
 import type { Flags } from './commands.ts'
 import { flagText } from './flags.ts'
 import { readInput } from './input.ts'

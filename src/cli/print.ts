@@ -1,5 +1,6 @@
 import { stripVTControlCharacters, styleText } from 'node:util'
 import type { Terminal } from '../answer/render/index.ts'
+import type { Shared } from '../answer/schemas/index.ts'
 import {
   ago,
   asSwarmError,
@@ -12,7 +13,6 @@ import {
   RecentMap,
   SwarmError,
 } from '../common/index.ts'
-import type { Shared } from '../node/engine/index.ts'
 
 type Style = Parameters<typeof styleText>[0]
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { placeHere, projectFileWith } from '../agents/connect/index.ts'
-import { currentFolder } from '../common/files/index.ts'
+import { currentFolder } from '../repository/index.ts'
 import { type Common, knownNodes, stateOf } from './client.ts'
 import { plain, say, wrongUsage } from './print.ts'
 

@@ -1,5 +1,5 @@
-import { projectHere } from '../common/files/index.ts'
 import { asSwarmError, firstChars } from '../common/index.ts'
+import { projectHere } from '../repository/index.ts'
 import { answeringNode, call, environmentHeader, type LocalNode, type Reply } from './client.ts'
 import type { Flags } from './commands.ts'
 import { paint, plain, say } from './print.ts'

@@ -12,6 +12,7 @@ import {
   Ways,
   Workspace,
 } from '../capture/index.ts'
+import { Comparison } from '../capture/comparison/index.ts'
 import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../capture/runs/index.ts'
 import { type NodeId, nodeId } from '../common/index.ts'
 import { type Journal, newestLines } from '../common/files/index.ts'
@@ -21,7 +22,7 @@ import { journalOf, type StartContext } from './context.ts'
 import type { Ask } from './engine/index.ts'
 import { isAtLeast, reportPeers } from './gateway-ports.ts'
 import { openProjects } from './projects.ts'
-import { Comparison, Reports } from './reports/index.ts'
+import { Reports } from './reports/index.ts'
 import type { Core } from './start-engine.ts'
 
 /** Longest wait for an answer about shared folders. Milliseconds. */

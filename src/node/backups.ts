@@ -1,13 +1,13 @@
 import { existsSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { basename, isAbsolute, join, sep } from 'node:path'
 import {
-  type BackupFacts,
   type BackupPort,
   type BackupView,
   type RestoreOptions,
   type RestoreView,
   retryOnOverload,
 } from '../api/operations/index.ts'
+import type { BackupFacts } from '../api/schemas/index.ts'
 import {
   asSwarmError,
   firstChars,

@@ -1,6 +1,6 @@
 import { type CaptureMode, copiedSubfoldersOf, foldersOf, subfoldersOf } from '../capture/index.ts'
 import { asSwarmError } from '../common/index.ts'
-import { projectFoldersOf, repositoryOf } from '../common/files/index.ts'
+import { projectFoldersOf, repositoryOf } from '../repository/index.ts'
 import { loadConfig, readSources } from './config/index.ts'
 
 /** Ordered from the least to the most that is kept. */

@@ -1,9 +1,9 @@
 import type { Live } from '../api/gateway/index.ts'
 import { counted, type LogLevel } from '../common/index.ts'
 import { stateError } from '../common/files/index.ts'
+import type { NodeEvent } from '../swarm/requests/index.ts'
 import { openAuditLog, repeatedIn } from './audit/index.ts'
 import type { Cleanup, NodeContext } from './context.ts'
-import type { NodeEvent } from './engine/index.ts'
 import { type Log, openLog } from './telemetry/index.ts'
 
 /**

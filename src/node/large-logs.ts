@@ -1,7 +1,8 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { SwarmError } from '../common/index.ts'
-import { holdReading, heldReading, type Reading, type Request, type TextToRead } from './engine/index.ts'
+import { heldReading, holdReading, type Reading, type TextToRead } from '../resolve/index.ts'
+import type { Request } from './engine/index.ts'
 
 /** Longest text that the main thread reads, in about 100 ms. Starting a thread takes longer. UTF-16 units. */
 const MAIN_THREAD_CHARS_MAX = 1024 * 1024

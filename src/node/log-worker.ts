@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads'
-import { readText } from './engine/index.ts'
+import { readText } from '../resolve/index.ts'
 
 /* Reads one large text for `large-logs.ts`, and ends. */
 

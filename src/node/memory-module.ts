@@ -23,11 +23,12 @@ import {
   warningAgainst,
 } from '../common/index.ts'
 import { OutboxFile } from '../common/files/index.ts'
+import { type ItemView, Scopes } from '../knowledge/items/index.ts'
 import { outbound, type Redacted } from '../privacy/safety/index.ts'
 import type { Embedded, Embedder } from '../resolve/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
-import { type Ask, type Engine, type EngineParts, type ItemView, Scopes } from './engine/index.ts'
+import type { Ask, Engine, EngineParts } from './engine/index.ts'
 import { formerIds } from './membership.ts'
 import {
   type Asker,

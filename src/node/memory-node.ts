@@ -2,8 +2,10 @@ import { writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import { isNodeId, nodeId, type NodeId, readJson, SwarmError } from '../common/index.ts'
 import { fileReason, readText } from '../common/files/index.ts'
+import { reportModule } from '../swarm/requests/index.ts'
+import { MEMORY_FILE } from '../swarm/router/index.ts'
 import type { NodeContext } from './context.ts'
-import { type Engine, MEMORY_FILE, reportModule } from './engine/index.ts'
+import type { Engine } from './engine/index.ts'
 
 /** Nodes that are recorded; a node that was removed is preferred again when it returns. */
 const USED_MAX = 8

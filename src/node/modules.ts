@@ -1,9 +1,9 @@
 import { lazyStarter } from '../answer/starter/index.ts'
 import type { NodeId } from '../common/index.ts'
 import { systemTimers } from '../swarm/network/index.ts'
+import { MEMORY_FILE } from '../swarm/router/index.ts'
 import { Adviser } from './adviser/index.ts'
 import type { StartContext } from './context.ts'
-import { MEMORY_FILE } from './engine/index.ts'
 import { memoryUrl, openMemory } from './memory-module.ts'
 import { EmbeddingEndpoint, endpointOf } from './memory/embeddings/index.ts'
 

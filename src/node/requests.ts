@@ -1,19 +1,13 @@
+import type { Answer, GuideAnswer } from '../answer/schemas/index.ts'
 import type { GatewayParts } from '../api/gateway/index.ts'
 import { remembering, SwarmError } from '../common/index.ts'
+import { Scopes } from '../knowledge/items/index.ts'
 import type { Boundary, Projects } from '../privacy/projects/index.ts'
 import { withOrigins } from '../repository/origin/index.ts'
 import { itemsOf, withPageFixes } from '../repository/pages/index.ts'
 import { withDraft } from './adviser/index.ts'
 import type { NodeContext } from './context.ts'
-import {
-  type Answer,
-  type Ask,
-  type GuideAnswer,
-  isChange,
-  isDecision,
-  type Request,
-  Scopes,
-} from './engine/index.ts'
+import { type Ask, isChange, isDecision, type Request } from './engine/index.ts'
 import { LargeLogs } from './large-logs.ts'
 import { memoryFor } from './memory-module.ts'
 import { memoryNodeChooser } from './memory-node.ts'

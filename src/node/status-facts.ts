@@ -1,5 +1,5 @@
 import type { Gateway, Live } from '../api/gateway/index.ts'
-import type { StatusFacts } from '../api/operations/index.ts'
+import type { StatusFacts } from '../api/schemas/index.ts'
 import { nodeId } from '../common/index.ts'
 import { certificateEnd } from '../swarm/admission/index.ts'
 import type { TransportReport } from '../swarm/network/index.ts'

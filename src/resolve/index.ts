@@ -17,12 +17,11 @@ export {
 } from './match/fit.ts'
 export { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder, type Embedding } from './search/embedder.ts'
 export { timeFacets } from './search/facets.ts'
-export { type Level, levelOf } from './fingerprint.ts'
+export { levelOf } from './fingerprint.ts'
 export { hasManyCauses, isClosingLine, isGeneric, isStockPhrase } from './match/generic.ts'
 export { askedText, itemText } from './match/meaning-text.ts'
 export { DOCUMENT_VERSION } from './search/meta.ts'
 export { type ConfirmedSample, sampleOf } from './search/confirmed-sample.ts'
-export type { Param, Role } from './occurrence.ts'
 export { kindOf, mask, type VariablePart, variablePartsOf } from './mask.ts'
 export { hasWhole } from './mentions.ts'
 export { packageCalled, packagesNamed } from './match/named-packages.ts'
@@ -37,8 +36,7 @@ export {
 } from './match/reasons.ts'
 export { beforeRedaction, redactedInput, redactedOutput, shortenedOutput, storedExcerpt } from './stored-output.ts'
 export { isPassed } from './text/document-like.ts'
-export { translated } from './text/clean.ts'
-export { programOf, type Runtime } from './parse/all.ts'
+export { programOf } from './parse/all.ts'
 export { languagesDiffer } from './parse/place.ts'
 export { passageOf } from './passage.ts'
 export { isHowTo } from './plain.ts'
@@ -55,12 +53,14 @@ export type {
   SearchIndex,
   SearchQuery,
 } from './search/search.ts'
+export { failedTestOf, isRecognised, type Problem, type ProblemInput, showsError, understand } from './understand.ts'
+export { readError } from './read-output.ts'
 export {
-  failedTestOf,
-  type OccurrenceSummary,
-  isRecognised,
-  type Problem,
-  type ProblemInput,
-  showsError,
-  understand,
-} from './understand.ts'
+  heldReading,
+  holdReading,
+  isSameInput,
+  outputOf,
+  type Reading,
+  readText,
+  type TextToRead,
+} from './readings.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { request } from 'node:http'
 import { test } from 'node:test'
-import type { Answer } from '../../src/node/engine/index.ts'
+import type { Answer } from '../../src/answer/schemas/index.ts'
 import { Home, until } from '../support/cli.ts'
 import { effort } from '../support/effort.ts'
 

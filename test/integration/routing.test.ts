@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import type { Answer } from '../../src/node/engine/index.ts'
+import type { Answer } from '../../src/answer/schemas/index.ts'
 import { Home, type Status, until } from '../support/cli.ts'
 import { ACTION, HERE, THERE } from '../support/errors.ts'
 import { Api } from '../support/http-api.ts'

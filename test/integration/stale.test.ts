@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Reply } from '../../src/cli/client.ts'
-import type { Answer } from '../../src/node/engine/index.ts'
+import type { Answer } from '../../src/answer/schemas/index.ts'
 import { Home } from '../support/cli.ts'
 import { folderWith, shell } from '../support/clones.ts'
 import { answerJudge } from '../support/openapi.ts'

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import type { Answer } from '../../src/node/engine/index.ts'
+import type { Answer } from '../../src/answer/schemas/index.ts'
 import { Home, until } from '../support/cli.ts'
 import { ACTION, HERE, THERE, UNKNOWN } from '../support/errors.ts'
 

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/client'
 import { tokenBound } from '../../src/common/index.ts'
-import type { Answer, Explanation, Fix, GuideAnswer } from '../../src/node/engine/index.ts'
+import type { Answer, Explanation, Fix, GuideAnswer } from '../../src/answer/schemas/index.ts'
 import { Home, type Status, until } from '../support/cli.ts'
 import { ACTION, HERE, THERE, UNKNOWN } from '../support/errors.ts'
 

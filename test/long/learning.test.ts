@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import type { Answer, Explanation, Shared } from '../../src/node/engine/index.ts'
+import type { Answer, Explanation, Shared } from '../../src/answer/schemas/index.ts'
 import { Home, until } from '../support/cli.ts'
 
 const failed = (what: string, where: string): string =>

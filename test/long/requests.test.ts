@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { GuideAnswer } from '../../src/node/engine/index.ts'
+import type { GuideAnswer } from '../../src/answer/schemas/index.ts'
 import { Home, until } from '../support/cli.ts'
 import { accepted, answered, call, type Lasting, saidBy, socketOf } from '../support/lasting.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { resolveAlone } from '../../src/node/engine/index.ts'
+import { resolveAlone } from '../../src/answer/items/index.ts'
 import { lazyStarter } from '../../src/answer/starter/index.ts'
 import { answerTo } from '../support/built-in.ts'
 

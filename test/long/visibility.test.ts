@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
-import type { Answer, Shared } from '../../src/node/engine/index.ts'
+import type { Answer, Shared } from '../../src/answer/schemas/index.ts'
 import { Home, LAUNCHER, until } from '../support/cli.ts'
 import { HERE, THERE } from '../support/errors.ts'
 

@@ -4,8 +4,8 @@ import {
   type Certificate,
   issue,
   JOIN_REQUEST_VERSION,
-  type StoredAdmission,
   type Signer,
+  type StoredAdmission,
 } from '../../src/swarm/admission/index.ts'
 import {
   assert,
@@ -18,7 +18,7 @@ import {
   shortHash,
 } from '../../src/common/index.ts'
 import type { Transport } from '../../src/swarm/network/index.ts'
-import { decode, encode, streamClassOf } from '../../src/node/engine/index.ts'
+import { decode, encode, streamClassOf } from '../../src/swarm/requests/index.ts'
 import { drawFaults } from '../../src/swarm/simulation/faults.ts'
 import { SimNetwork } from '../../src/swarm/simulation/network.ts'
 import { Timeline } from '../../src/swarm/simulation/timeline.ts'

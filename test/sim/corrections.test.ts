@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ItemId } from '../../src/common/index.ts'
-import { guideWithinBudget, withinBudget } from '../../src/node/engine/index.ts'
+import { guideWithinBudget, withinBudget } from '../../src/answer/items/index.ts'
 import { answerForAgent, fixForHook, guideForAgent, guideForTerminal } from '../../src/answer/render/index.ts'
 import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 

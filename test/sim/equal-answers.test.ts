@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Answer, GuideAnswer, NewItem, ResolveInput } from '../../src/node/engine/index.ts'
+import type { Answer, GuideAnswer, NewItem, ResolveInput } from '../../src/answer/schemas/index.ts'
 import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { goals, guides } from '../support/guides.ts'
 import { fixtures } from '../support/resolve-fixtures.ts'

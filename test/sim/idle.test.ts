@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodeId } from '../../src/common/index.ts'
-import { encode } from '../../src/node/engine/index.ts'
+import { encode } from '../../src/swarm/requests/index.ts'
 import { simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 

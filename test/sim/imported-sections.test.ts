@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { ExportMetadata } from '../../src/node/engine/inputs.ts'
+import type { ExportMetadata } from '../../src/answer/schemas/inputs.ts'
 import { simulate } from '../../src/swarm/simulation/index.ts'
 
 test('a changed section conflicts with the import of a colleague, also of one whose clock is ahead', () => {

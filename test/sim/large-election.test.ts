@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { decode } from '../../src/node/engine/wire.ts'
+import { decode } from '../../src/swarm/requests/wire.ts'
 import { simulate } from '../../src/swarm/simulation/index.ts'
 import { longTest } from '../support/effort.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { seededRandom } from '../../src/common/index.ts'
-import type { Answer } from '../../src/node/engine/index.ts'
+import type { Answer } from '../../src/answer/schemas/index.ts'
 import { NO_FAULTS, simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { effort } from '../support/effort.ts'
 

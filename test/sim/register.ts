@@ -1,6 +1,6 @@
 import { assert, pick, type Result, seededRandom } from '../../src/common/index.ts'
-import type { SettingView } from '../../src/node/engine/index.ts'
-import { drawFrames, drawFaultRates } from '../../src/swarm/simulation/faults.ts'
+import type { SettingView } from '../../src/answer/schemas/index.ts'
+import { drawFaultRates, drawFrames } from '../../src/swarm/simulation/faults.ts'
 import { isOne } from '../../src/swarm/simulation/swarm.ts'
 import { FaultInjector, write } from '../../src/swarm/simulation/fault-injector.ts'
 import { simulate, type World } from '../../src/swarm/simulation/world.ts'

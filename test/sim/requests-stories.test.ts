@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import type { TaskRequestView } from '../../src/node/engine/index.ts'
+import type { TaskRequestView } from '../../src/swarm/requests/index.ts'
 import { NO_FAULTS, simulate, type World } from '../../src/swarm/simulation/index.ts'
 import { longTest } from '../support/effort.ts'
 

@@ -1,6 +1,6 @@
 import { assert, pick, type Result, seededRandom } from '../../src/common/index.ts'
-import type { TaskRequestView } from '../../src/node/engine/index.ts'
-import { NO_FAULTS, type Faults } from '../../src/swarm/simulation/faults.ts'
+import type { TaskRequestView } from '../../src/swarm/requests/index.ts'
+import { type Faults, NO_FAULTS } from '../../src/swarm/simulation/faults.ts'
 import { simulate, type World } from '../../src/swarm/simulation/world.ts'
 import type { RunOptions } from './knowledge.ts'
 

@@ -1,9 +1,15 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type ItemId, type NodeId, nodeId, originId } from '../../src/common/index.ts'
-import type { AuthorFact, ItemView, TrustParts } from '../../src/node/engine/index.ts'
-import { newRecordId, type OutcomeResult, type Revision, type SwarmRecord } from '../../src/knowledge/index.ts'
-import type { UnsignedRevision } from '../../src/knowledge/index.ts'
+import type { AuthorFact } from '../../src/knowledge/trust/index.ts'
+import type { ItemView, TrustParts } from '../../src/knowledge/items/index.ts'
+import {
+  newRecordId,
+  type OutcomeResult,
+  type Revision,
+  type SwarmRecord,
+  type UnsignedRevision,
+} from '../../src/knowledge/index.ts'
 import { signAll } from '../../src/knowledge/signatures.ts'
 import { simIdentity } from '../../src/swarm/simulation/sim-node.ts'
 import { simulate, type World } from '../../src/swarm/simulation/index.ts'

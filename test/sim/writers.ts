@@ -1,5 +1,6 @@
 import { assert, type ItemId, type NodeId, nodeOf, pick, revisionHash } from '../../src/common/index.ts'
-import type { Changed, RequestMap, Reported, Request, Shared } from '../../src/node/engine/index.ts'
+import type { Changed, Reported, Shared } from '../../src/answer/schemas/index.ts'
+import type { Request, RequestMap } from '../../src/node/engine/index.ts'
 import { type Revision, revisionId } from '../../src/knowledge/index.ts'
 import type { World } from '../../src/swarm/simulation/world.ts'
 

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
-import { type Answer, resolveAlone, type ResolveInput } from '../../src/node/engine/index.ts'
+import type { Answer, ResolveInput } from '../../src/answer/schemas/index.ts'
+import { resolveAlone } from '../../src/answer/items/index.ts'
 import { NO_FAULTS, simulate } from '../../src/swarm/simulation/index.ts'
 import { CHECKOUT, packOf, readEntries, readGuides, starterOf } from '../../src/answer/starter/index.ts'
 import { asker } from './real-gateway.ts'

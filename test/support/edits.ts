@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import type { Changed, ItemView } from '../../src/node/engine/index.ts'
+import type { Changed } from '../../src/answer/schemas/index.ts'
+import type { ItemView } from '../../src/knowledge/items/index.ts'
 import { Home, until } from './cli.ts'
 import { ACTION, HERE } from './errors.ts'
 import type { Scope } from './scope.ts'

@@ -1,9 +1,9 @@
 import { nodeId, type NodeId, seededRandom, type Steps } from '../../src/common/index.ts'
-import { AnswerCache } from '../../src/node/engine/answer-cache.ts'
-import { ItemQueue, type RequestContext } from '../../src/node/engine/request-context.ts'
-import { TrustService } from '../../src/node/engine/trust-service.ts'
+import { AnswerCache } from '../../src/node/engine/context/answer-cache.ts'
+import { ItemQueue, type RequestContext } from '../../src/node/engine/context/request-context.ts'
+import { TrustService } from '../../src/knowledge/items/trust-service.ts'
 import { emptyState } from './replica.ts'
-import { Scopes, SWARM_WIDE } from '../../src/node/engine/scopes.ts'
+import { Scopes, SWARM_WIDE } from '../../src/knowledge/items/scopes.ts'
 
 const SELF = nodeId('me')
 const clock = { now: () => 1_800_000_000_000 }

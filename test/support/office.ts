@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Result } from '../../src/common/index.ts'
-import type { LeaderView, SettingView } from '../../src/node/engine/index.ts'
+import type { LeaderView, SettingView } from '../../src/answer/schemas/index.ts'
 import { isOne, simulate, type World, type WorldOptions } from '../../src/swarm/simulation/index.ts'
 
 type Request = Parameters<World['ask']>[1]

@@ -1,5 +1,6 @@
 import { itemId, unwrap } from '../../src/common/index.ts'
-import { draftItem, type NewItem } from '../../src/node/engine/index.ts'
+import { draftItem } from '../../src/knowledge/items/index.ts'
+import type { NewItem } from '../../src/answer/schemas/index.ts'
 import { Item } from '../../src/knowledge/index.ts'
 import { type Match, rank, sampleOf, toDocument, understand } from '../../src/resolve/index.ts'
 import { openMemorySearch } from '../../src/node/storage/index.ts'

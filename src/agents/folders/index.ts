@@ -1,1 +1,1 @@
-export { type FolderPeers, Folders, FolderView, readFolders } from './folders.ts'
+export { Folders, FolderView, readFolders } from './folders.ts'

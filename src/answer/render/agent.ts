@@ -10,8 +10,9 @@ import {
   plain,
   warningAgainst,
 } from '../../common/index.ts'
-import type { Answer, Fix, GuideAnswer, ItemView, Reported, Shared } from '../../node/engine/index.ts'
+import type { ItemView } from '../../knowledge/items/index.ts'
 import { framed } from '../../privacy/shown/index.ts'
+import type { Answer, Fix, GuideAnswer, Reported, Shared } from '../schemas/index.ts'
 import { type BriefFix, briefsWithin } from './brief.ts'
 import {
   type Advice,
@@ -31,8 +32,8 @@ import {
   commitText,
   failedText,
   kindText,
-  otherDifferences,
   LABELS,
+  otherDifferences,
   overwritesText,
   projectText,
 } from './words.ts'

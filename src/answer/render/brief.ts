@@ -8,7 +8,7 @@ import {
   remedyStart,
   tokenBound,
 } from '../../common/index.ts'
-import type { Fix } from '../../node/engine/index.ts'
+import type { Fix } from '../schemas/index.ts'
 import { DOUBTS, overwritesText, projectText, versionsText } from './words.ts'
 
 /** The parts of a fix that its short form can show. */

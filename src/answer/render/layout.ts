@@ -1,5 +1,5 @@
 import { joinLines, joinParagraphs, type Part, plain } from '../../common/index.ts'
-import type { Answer, DraftedGuide, Fix, FoundGuide } from '../../node/engine/index.ts'
+import type { Answer, DraftedGuide, Fix, FoundGuide } from '../schemas/index.ts'
 import {
   avoidText,
   commandText,

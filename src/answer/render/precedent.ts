@@ -1,5 +1,5 @@
 import { counted, DAY_MS, joinLines, plain } from '../../common/index.ts'
-import type { GuideAnswer } from '../../node/engine/index.ts'
+import type { GuideAnswer } from '../schemas/index.ts'
 
 /* A precedent in the words that people and agents both get. */
 

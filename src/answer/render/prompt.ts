@@ -1,6 +1,6 @@
 import { joinLines, oneLine, tokenBound } from '../../common/index.ts'
-import type { GuideAnswer } from '../../node/engine/index.ts'
 import { framed } from '../../privacy/shown/index.ts'
+import type { GuideAnswer } from '../schemas/index.ts'
 import { precedentForAgent } from './agent.ts'
 import { clipped } from './brief.ts'
 

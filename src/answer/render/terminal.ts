@@ -1,6 +1,7 @@
 import { ago, firstChars, FIXES_MAX, joinLines, joinParagraphs, type Part, plain } from '../../common/index.ts'
-import type { Answer, Fix, GuideAnswer, ItemView } from '../../node/engine/index.ts'
+import type { ItemView } from '../../knowledge/items/index.ts'
 import { safeMarkdown } from '../../privacy/shown/index.ts'
+import type { Answer, Fix, GuideAnswer } from '../schemas/index.ts'
 import { type BriefFix, briefsWithin } from './brief.ts'
 import { type Guide, layOutAdvice, layOutAnswer, layOutDraft, layOutGuide, nextStep, type Wording } from './layout.ts'
 import { isWorthShowing, precedentHead, precedentRows } from './precedent.ts'

@@ -1,4 +1,4 @@
-import type { Answer, Fix, FoundGuide } from '../../node/engine/index.ts'
+import type { Answer, Fix, FoundGuide } from '../schemas/index.ts'
 
 /* Sentences for people, as plain text. The dashboard bundles this file, so it imports no code. */
 

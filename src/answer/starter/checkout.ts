@@ -1,11 +1,20 @@
 import { join } from 'node:path'
 import { readText } from '../../common/files/index.ts'
-import { type Caller, type Checkout, type Fix, instructionText } from '../../node/engine/index.ts'
+import type { Caller, Checkout } from '../../node/engine/context/index.ts'
 import { riskOf } from '../../privacy/safety/index.ts'
-import { ABOUT_TOOLS, checkFor, forProject, lockfileOf, otherManager } from './managers.ts'
-import { listsPackage, notInstalled } from './not-installed.ts'
+import {
+  ABOUT_TOOLS,
+  checkFor,
+  dependenciesOf,
+  forProject,
+  listsPackage,
+  lockfileOf,
+  notInstalled,
+  otherManager,
+} from '../../repository/checkout/index.ts'
+import { instructionText } from '../items/index.ts'
+import type { Fix } from '../schemas/index.ts'
 import { idOf } from './pack.ts'
-import { dependenciesOf } from './project-files.ts'
 
 /** Reads the project in the caller's folder, which only a node on the same machine can. */
 export const CHECKOUT: Checkout = {

@@ -1,5 +1,5 @@
 import type { Item } from '../../knowledge/index.ts'
-import type { Caller } from '../../node/engine/index.ts'
+import type { Caller } from '../../node/engine/context/index.ts'
 import { isFromWindows, platformsOf } from '../../resolve/index.ts'
 
 /* Chooses the commands of a built-in fix that fit an error and the system on which it occurred. */

@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { asSwarmError, type ItemId, sha256, SwarmError } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
-import type { BuiltIn, Caller } from '../../node/engine/index.ts'
+import type { BuiltIn, Caller } from '../../node/engine/context/index.ts'
 import { openPreparedSearch, type PreparedSearch } from '../../node/storage/index.ts'
+import { checkFor } from '../../repository/checkout/index.ts'
 import { withCommandsFor } from './commands.ts'
 import { readGuides } from './guides.ts'
-import { checkFor } from './managers.ts'
 import { contentOf, packOf, readEntries } from './pack.ts'
 
 /** Returns the built-in items of a pack, which is given by its path or its content. */

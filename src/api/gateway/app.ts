@@ -19,6 +19,7 @@ import {
   sha256,
   SwarmError,
 } from '../../common/index.ts'
+import { Personalities } from '../../node/personality/index.ts'
 import {
   fromFastify,
   logFault,
@@ -28,7 +29,7 @@ import {
   sendProblem,
   trackRequests,
 } from '../http/index.ts'
-import { noteWork, type Parts, Personalities, routeOf } from '../operations/index.ts'
+import { noteWork, type Parts, routeOf } from '../operations/index.ts'
 import { guard, type ListenerKind } from './auth-hooks.ts'
 import { liveSocketOptions, mountLive } from './live-routes.ts'
 import { mountOperations } from './mount.ts'

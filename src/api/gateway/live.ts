@@ -1,5 +1,6 @@
 import { type Clock, Coalescer, type Fields } from '../../common/index.ts'
-import type { Member, NodeEvent } from '../../node/engine/index.ts'
+import type { Member } from '../../swarm/membership/index.ts'
+import type { NodeEvent } from '../../swarm/requests/index.ts'
 import {
   type Entry,
   Feed,
@@ -12,7 +13,7 @@ import {
   type TableTopic,
   type Topic,
 } from '../live/index.ts'
-import { nodesView, type ProblemDocument, type StatusFacts } from '../operations/index.ts'
+import { nodesView, type ProblemDocument, type StatusFacts } from '../schemas/index.ts'
 import { metricRows } from './metrics.ts'
 
 /** A longer answer is omitted from the event and must be fetched from its request. Characters of JSON. */

@@ -25,7 +25,8 @@ import {
   projectIn,
   SESSION_HEADER,
 } from '../http/index.ts'
-import { type Parts, SpeakAs, statusView, suggestedItems, type ToolCall, tools } from '../operations/index.ts'
+import { type Parts, SpeakAs, suggestedItems, type ToolCall, tools } from '../operations/index.ts'
+import { statusView } from '../schemas/index.ts'
 import { validateArguments, withoutEmptyParams } from './mcp-arguments.ts'
 import { instructionsFor, ITEM_RESOURCE, LIST_TTL_MS, PROMPTS, RESOURCES, SERVER_NAME } from './mcp/index.ts'
 import type { GatewayParts, ListenerParts } from './parts.ts'

@@ -1,6 +1,6 @@
 import { statfsSync } from 'node:fs'
 import { BOUNDS_MS, KINDS } from '../../node/reports/index.ts'
-import { degradedBy, type StatusFacts } from '../operations/index.ts'
+import { degradedBy, type StatusFacts } from '../schemas/index.ts'
 
 /** A value with its labels, such as `{kind="guide"}`; the labels are empty in a family with a single value. */
 type Sample = readonly [labels: string, value: number]

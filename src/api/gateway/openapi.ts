@@ -4,16 +4,14 @@ import { type ErrorCode, errorTable } from '../../common/index.ts'
 import {
   type AnswerHeader,
   type Contract,
-  NAMED,
   type Operation,
   operations,
-  Problem,
-  replyShape,
   Report,
   type RequestHeader,
   TAGS,
   takesIdempotencyKey,
 } from '../operations/index.ts'
+import { NAMED, Problem, replyShape } from '../schemas/index.ts'
 
 /* Generates OpenAPI 3.1 from the operations. Shared schemas, parameters and refusals are written once. */
 

@@ -18,7 +18,7 @@ import {
   VISIBILITIES,
   type Visibility,
 } from '../../common/index.ts'
-import { projectSettingsOf } from '../../common/files/index.ts'
+import { projectSettingsOf } from '../../repository/index.ts'
 import { covers, type Principal, SCOPES } from '../access/index.ts'
 import type { Subscriber } from '../live/index.ts'
 

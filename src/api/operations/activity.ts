@@ -17,10 +17,8 @@ import {
   withinMs,
 } from '../../node/reports/index.ts'
 import { covers } from '../access/index.ts'
-import { whole } from './fields.ts'
+import { Helped, type StatusFacts, text, time, whole } from '../schemas/index.ts'
 import { operation } from './operation.ts'
-import { Helped, text, time } from './shapes.ts'
-import type { StatusFacts } from './views.ts'
 
 const RequestTally = z.object({
   asked: count,

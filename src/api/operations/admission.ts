@@ -1,9 +1,8 @@
 import { z } from 'zod'
 import { list } from '../../answer/schemas/index.ts'
 import { DAY_MS, iso } from '../../common/index.ts'
-import { int, role, TokenBody } from './fields.ts'
+import { int, MemberStanding, replyShape, role, time, TokenBody, tokenShape } from '../schemas/index.ts'
 import { operation } from './operation.ts'
-import { MemberStanding, replyShape, time, tokenShape } from './shapes.ts'
 
 const changes = list({ id: z.string(), deleted: z.boolean() })
 const PendingNode = replyShape({ node: z.string(), name: z.string() })

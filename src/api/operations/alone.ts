@@ -1,22 +1,14 @@
+import { choose, withPage, withPrecedent } from '../../answer/index.ts'
+import { guideAlone, resolveAlone } from '../../answer/items/index.ts'
+import type { Answer, GuideAnswer, ResolveInput } from '../../answer/schemas/index.ts'
 import { changedOnBranch } from '../../capture/runs/index.ts'
 import { isUserQuestion } from '../../common/index.ts'
-import {
-  type Answer,
-  type BuiltIn,
-  type Checkout,
-  guideAlone,
-  type GuideAnswer,
-  resolveAlone,
-  type ResolveInput,
-} from '../../node/engine/index.ts'
+import type { BuiltIn, Checkout } from '../../node/engine/context/index.ts'
 import { FOLDER_CHECK, withOrigins } from '../../repository/origin/index.ts'
 import { withPageFixes } from '../../repository/pages/index.ts'
 import { Precedents } from '../../repository/precedents/index.ts'
 import { readBody, SCHEMA } from '../http/index.ts'
 import { AskBody, questionsIn } from './ask.ts'
-import { choose } from './ask-choice.ts'
-import { withPage } from './guide-page.ts'
-import { withPrecedent } from './guide-precedent.ts'
 import {
   budgetedGuide,
   budgetedView,

@@ -1,20 +1,19 @@
 import { z } from 'zod'
+import { type Answers, choose, type Chosen, isQuestion, PARTS } from '../../answer/index.ts'
 import { Answer, Fix, GuideAnswer, project } from '../../answer/schemas/index.ts'
 import { ASK_AGENT, asSwarmError, badInput, FIXES_MAX, INPUT_BYTES_MAX } from '../../common/index.ts'
-import { gitFolderOf, projectHere, repositoryOf } from '../../common/files/index.ts'
 import { occasionOf } from '../../node/personality/index.ts'
+import { gitFolderOf, projectHere, repositoryOf } from '../../repository/index.ts'
 import { stackHere } from '../../repository/stack/index.ts'
 import { isComplaint } from '../../resolve/concepts/index.ts'
 import { covers } from '../access/index.ts'
 import { OWNER } from '../http/index.ts'
-import { type Answers, choose, type Chosen, isQuestion, PARTS } from './ask-choice.ts'
-import { int, TEXT } from './fields.ts'
+import { int, TEXT, type ValueOf } from '../schemas/index.ts'
 import { Memory } from './memories.ts'
 import { shown } from './memory-fields.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { type Asking, findGuide, GuideBody, guideInput, resolveError, resolveInput } from './questions.ts'
-import type { ValueOf } from './shapes.ts'
 
 /* The one question of people, for `mcp-swarm ask` and the dashboard. */
 

@@ -1,8 +1,9 @@
 import { homedir } from 'node:os'
 import type { FastifyRequest } from 'fastify'
-import { isWithin, projectSettingsOf } from '../../common/files/index.ts'
+import { isWithin } from '../../common/files/index.ts'
 import { BY_KEY } from '../../node/reports/index.ts'
 import type { Place } from '../../privacy/projects/index.ts'
+import { projectSettingsOf } from '../../repository/index.ts'
 import { folderOf, OWNER } from '../http/index.ts'
 import type { Parts } from './parts.ts'
 

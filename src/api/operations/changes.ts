@@ -1,21 +1,18 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
+import { isSuggested, neededAfter, needsNoWarning } from '../../answer/index.ts'
 import { count, itemId, line, list } from '../../answer/schemas/index.ts'
+import { comparedShape } from '../../capture/comparison/index.ts'
 import type { Changes, Forecast } from '../../capture/runs/index.ts'
 import { badInput, isItemId, SwarmError } from '../../common/index.ts'
-import {
-  type Ask,
-  BUILT_IN,
-  isForOtherLanguage,
-  type ItemPage,
-  type ItemView,
-  type ListInput,
-} from '../../node/engine/index.ts'
-import { CHANGES_MAX, comparedShape } from '../../node/reports/index.ts'
+import { isForOtherLanguage, type ItemView } from '../../knowledge/items/index.ts'
+import type { ItemPage, ListInput } from '../../knowledge/requests/index.ts'
+import type { Ask } from '../../node/engine/index.ts'
+import { CHANGES_MAX } from '../../node/reports/index.ts'
+import { BUILT_IN } from '../../resolve/index.ts'
 import { OWNER, placeOf, projectIn } from '../http/index.ts'
 import { withOffline } from './activity.ts'
 import { originOf, placeIn } from './caller-project.ts'
-import { isSuggested, neededAfter, needsNoWarning } from './needed.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 

@@ -5,6 +5,20 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { senderOf, textIn } from '../../agents/clients/index.ts'
+import {
+  AFTER,
+  answerWith,
+  commandOf,
+  createEventHandler,
+  errorLogger,
+  HookBody,
+  type HookCall,
+  type HookEvent,
+  type HookQuery,
+  type HookRequest,
+  HookSession,
+  type HookText,
+} from '../../agents/hooks/index.ts'
 import { bareCommand, editedIn, endInSession, hookEvents, isTrivial, savedOutput } from '../../capture/index.ts'
 import {
   fields,
@@ -16,21 +30,9 @@ import {
   rememberingWeakly,
   sha256,
 } from '../../common/index.ts'
-import { withoutOwnSecrets } from '../../common/files/index.ts'
+import { withoutOwnSecrets } from '../../repository/index.ts'
 import { callerVisibility, folderOf, OWNER, placeOf, readBody } from '../http/index.ts'
 import { originOf, placeIn } from './caller-project.ts'
-import {
-  AFTER,
-  answerWith,
-  commandOf,
-  HookBody,
-  type HookCall,
-  type HookEvent,
-  type HookQuery,
-  type HookRequest,
-} from './hook-call.ts'
-import { createEventHandler, errorLogger } from './hook-events.ts'
-import { HookSession, type HookText } from './hook-session.ts'
 import type { Call } from './operation.ts'
 import type { Parts } from './parts.ts'
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { TEXT } from './fields.ts'
-import { HookBody, HookQuery } from './hook-call.ts'
+import { HookBody, HookQuery } from '../../agents/hooks/index.ts'
+import { TEXT } from '../schemas/index.ts'
 import { handlerOf } from './hook-delivery.ts'
 import { operation } from './operation.ts'
 

@@ -1,9 +1,5 @@
 export { noteWork } from './caller-project.ts'
 export { suggestedItems } from './changes.ts'
-export { LiveQuery } from './fields.ts'
-export { hookWithoutNode } from './hook-alone.ts'
-export { warmUp } from './hook-fixes.ts'
-export type { RemoteCalls } from './hook-remote.ts'
 export { type AnswerHeader, type Call, type Contract, type Operation, type RequestHeader, TAGS } from './operation.ts'
 export type {
   BackupPort,
@@ -16,11 +12,9 @@ export type {
   SettingsFilePort,
   SwarmKeys,
 } from './parts.ts'
-export { Personalities } from './personalities.ts'
 export { SpeakAs } from './personality.ts'
 export { Report } from './questions.ts'
 export { LiveMessage } from './served.ts'
-export { NAMED, Problem, type ProblemDocument, replyShape } from './shapes.ts'
 export {
   checkBody,
   costOf,
@@ -33,13 +27,5 @@ export {
   tools,
 } from './table.ts'
 export { retryOnOverload } from './transfer.ts'
-export { type BackupFacts, degradedBy, nodesView, type StatusFacts, statusView } from './views.ts'
 export type { ToolCall } from './tool.ts'
-export {
-  type AloneParts,
-  askWithoutNode,
-  guideWithoutNode,
-  resolveWithoutNode,
-  withBranchChanges,
-  withPages,
-} from './alone.ts'
+export { askWithoutNode, guideWithoutNode, resolveWithoutNode, withBranchChanges, withPages } from './alone.ts'

@@ -8,10 +8,14 @@ import {
   itemId,
   line,
   list,
+  type NewItem,
   project,
+  ShareBody,
+  type Shared,
   stalled,
   unindexed,
   version,
+  type VersionHead,
 } from '../../answer/schemas/index.ts'
 import {
   authored,
@@ -29,17 +33,9 @@ import {
   projectName,
   SwarmError,
 } from '../../common/index.ts'
-import {
-  type Ask,
-  type ItemView,
-  type ListInput,
-  type NewItem,
-  ShareBody,
-  type Shared,
-  SORTED_MAX,
-  SORTS,
-  type VersionHead,
-} from '../../node/engine/index.ts'
+import type { ItemView } from '../../knowledge/items/index.ts'
+import { type ListInput, SORTED_MAX, SORTS } from '../../knowledge/requests/index.ts'
+import type { Ask } from '../../node/engine/index.ts'
 import { originOf } from '../../privacy/projects/index.ts'
 import { installedIn } from '../../repository/packages/index.ts'
 import { covers } from '../access/index.ts'
@@ -57,11 +53,22 @@ import {
   versionInTag,
   versionsIn,
 } from '../http/index.ts'
+import {
+  ChangedReply,
+  cursor,
+  filters,
+  flag,
+  givenVersion,
+  ItemReply,
+  ItemText,
+  SharedReply,
+  TEXT,
+  VersionReply,
+  whole,
+} from '../schemas/index.ts'
 import { placeIn } from './caller-project.ts'
-import { cursor, filters, flag, givenVersion, TEXT, whole } from './fields.ts'
 import { type Call, type Contract, operation } from './operation.ts'
 import type { Parts } from './parts.ts'
-import { ChangedReply, ItemReply, ItemText, SharedReply, VersionReply } from './shapes.ts'
 import { json, tool, WRITES } from './tool.ts'
 
 const ITEM = { ...TEXT, depthMax: ITEM_DEPTH_MAX } as const

@@ -3,10 +3,9 @@ import { line } from '../../answer/schemas/index.ts'
 import { DAY_MS, iso, SwarmError } from '../../common/index.ts'
 import { keyAuditEvent, type KeyView, readKeyId, SCOPES, type TicketUse } from '../access/index.ts'
 import { cookieIn, cookieName } from '../http/index.ts'
-import { int } from './fields.ts'
+import { int, Key, time } from '../schemas/index.ts'
 import { type Call, operation } from './operation.ts'
 import type { AuditPort, Parts } from './parts.ts'
-import { Key, time } from './shapes.ts'
 
 const OneKey = Key.extend({ schema: z.literal(1) })
 const NewApiKey = OneKey.extend({

@@ -12,12 +12,11 @@ import {
   questionId,
 } from '../../node/memory/index.ts'
 import { nextOf, openCursor, UnknownQuestion } from '../http/index.ts'
-import { cursor, flag, whole } from './fields.ts'
+import { cursor, flag, replyShape, time, whole } from '../schemas/index.ts'
 import { givenOf, present, responseText, seenBy, shown, StoreBody, tag, tags, UNAVAILABLE } from './memory-fields.ts'
 import { forgetTool, recallTool, rememberTool } from './memory-tools.ts'
 import { type Call, type Contract, operation } from './operation.ts'
 import type { MemoryPort, Parts } from './parts.ts'
-import { replyShape, time } from './shapes.ts'
 
 /** 200,000 characters may have four times as many bytes. */
 const MEMORY = { bytesMax: 2 * 1024 * 1024 } as const

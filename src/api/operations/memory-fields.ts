@@ -11,7 +11,7 @@ import {
 } from '../../node/memory/index.ts'
 import { inbound } from '../../privacy/safety/index.ts'
 import { defaultVisibility } from '../http/index.ts'
-import { int } from './fields.ts'
+import { int } from '../schemas/index.ts'
 import type { MemoryPort } from './parts.ts'
 
 /* A memory as callers give it, and as they see it. */

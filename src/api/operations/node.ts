@@ -4,12 +4,22 @@ import { count, line, list } from '../../answer/schemas/index.ts'
 import { AUDIT_FILTERS, iso, momentOf, SwarmError } from '../../common/index.ts'
 import { nextOf, openCursor, subscriberOf } from '../http/index.ts'
 import { type Feed, LIVE_PROTOCOL, maySee } from '../live/index.ts'
-import { cursor, moment, SettingsFileBody, whole } from './fields.ts'
+import {
+  backupShape,
+  cursor,
+  moment,
+  restoredShape,
+  SettingsFileBody,
+  settingsShape,
+  SettingsText,
+  Status,
+  statusView,
+  text,
+  time,
+  whole,
+} from '../schemas/index.ts'
 import { ticketFor } from './keys.ts'
 import { operation } from './operation.ts'
-import { backupShape, restoredShape, settingsShape, SettingsText, text, time } from './shapes.ts'
-import { Status } from './status.ts'
-import { statusView } from './views.ts'
 
 const filePath = line(4096)
 

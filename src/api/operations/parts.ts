@@ -1,19 +1,28 @@
 import type { z } from 'zod'
 import type { Folders } from '../../agents/folders/index.ts'
 import type { Capture, Ways } from '../../capture/index.ts'
+import type { Comparison } from '../../capture/comparison/index.ts'
 import type { AuditEvent, AuditFilter, AuditPage, Clock, LogLevel, Visibility } from '../../common/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
 import type { MemoryOp, MemoryReplies, MemoryStatus } from '../../node/memory/index.ts'
-import type { Comparison, Reports, Traffic } from '../../node/reports/index.ts'
+import type { Personalities } from '../../node/personality/index.ts'
+import type { Reports, Traffic } from '../../node/reports/index.ts'
 import type { Boundary, Exposed, Projects } from '../../privacy/projects/index.ts'
 import type { Precedents } from '../../repository/precedents/index.ts'
 import type { Keyring, Sessions } from '../access/index.ts'
 import type { Limits, Load } from '../http/index.ts'
 import type { Feed } from '../live/index.ts'
-import type { SettingsFileBody, TokenBody } from './fields.ts'
-import type { Personalities } from './personalities.ts'
-import type { backupShape, restoredShape, settingsShape, SettingsText, tokenShape, ValueOf } from './shapes.ts'
-import type { StatusFacts } from './views.ts'
+import type {
+  backupShape,
+  restoredShape,
+  SettingsFileBody,
+  settingsShape,
+  SettingsText,
+  StatusFacts,
+  TokenBody,
+  tokenShape,
+  ValueOf,
+} from '../schemas/index.ts'
 
 /** The audit log. */
 export interface AuditPort {

@@ -5,35 +5,33 @@ import { badInput, firstChars, iso, isObject, shortHash, SwarmError } from '../.
 import type { Ask } from '../../node/engine/index.ts'
 import {
   BOUNDARIES,
+  CHOICES_KEY,
   chosen,
+  type Existing,
+  existing,
   isCrowded,
   isShipped,
+  keyOf,
   LANGUAGE,
   localise,
   messageFor,
   Personality,
   PERSONALITY_NAME,
+  PREFIX,
+  projectTag,
+  promptShown,
   readChoices,
   SHIPPED,
   storedChoices,
+  storedIn,
+  type StoredPersonality,
   written,
 } from '../../node/personality/index.ts'
 import { redactDeep, withoutKeys } from '../../privacy/safety/index.ts'
 import { readBody, tagged, versionsIn, WrongFields } from '../http/index.ts'
+import { replyShape, time } from '../schemas/index.ts'
 import { type Call, operation } from './operation.ts'
 import type { Parts } from './parts.ts'
-import {
-  CHOICES_KEY,
-  type Existing,
-  existing,
-  keyOf,
-  PREFIX,
-  projectTag,
-  promptShown,
-  storedIn,
-  type StoredPersonality,
-} from './personalities.ts'
-import { replyShape, time } from './shapes.ts'
 
 const personalityName = z
   .string()

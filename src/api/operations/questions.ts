@@ -1,7 +1,17 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
+import { changedFor, withPage, withPrecedent } from '../../answer/index.ts'
+import { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from '../../answer/items/index.ts'
 import { answerForAgent, brief, guideForAgent, itemForAgent, repeatForAgent } from '../../answer/render/index.ts'
-import { line, project } from '../../answer/schemas/index.ts'
+import {
+  type Answer,
+  type Fix,
+  type GuideAnswer,
+  type GuideInput,
+  line,
+  project,
+  type ResolveInput,
+} from '../../answer/schemas/index.ts'
 import { bareCommand } from '../../capture/index.ts'
 import {
   badInput,
@@ -17,31 +27,16 @@ import {
   SwarmError,
   tokenBound,
 } from '../../common/index.ts'
-import {
-  type Answer,
-  ANSWER_TOKENS,
-  conditionsShown,
-  type ErrorReport,
-  type Fix,
-  GUIDE_TOKENS,
-  type GuideAnswer,
-  type GuideInput,
-  guideWithinBudget,
-  proseOf,
-  type ResolveInput,
-  withinBudget,
-} from '../../node/engine/index.ts'
+import { proseOf } from '../../knowledge/index.ts'
+import { conditionsShown } from '../../knowledge/items/index.ts'
 import { occasionOf } from '../../node/personality/index.ts'
 import { environmentOf } from '../../repository/packages/index.ts'
+import type { ErrorReport } from '../../resolve/index.ts'
 import { folderOf, OWNER, placeOf, SCHEMA } from '../http/index.ts'
+import { AnswerReply, ExplanationReply, GuideReply, int, itemRef, TEXT } from '../schemas/index.ts'
 import { isKept, originOf, placeIn } from './caller-project.ts'
-import { int, itemRef, TEXT } from './fields.ts'
-import { withPage } from './guide-page.ts'
-import { withPrecedent } from './guide-precedent.ts'
-import { changedFor } from './needed.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
-import { AnswerReply, ExplanationReply, GuideReply } from './shapes.ts'
 import { json, LOADED, READS, tool } from './tool.ts'
 
 const agent = line(100).optional().describe('Agent that asks; stored with what it was shown.')

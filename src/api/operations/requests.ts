@@ -1,16 +1,18 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { count, line, list } from '../../answer/schemas/index.ts'
-import { asSwarmError, type ErrorCode, iso, SwarmError } from '../../common/index.ts'
 import {
   type Answer,
+  count,
   type Explanation,
   type GuideAnswer,
-  type RequestMap,
-  TASK_KINDS,
+  line,
+  list,
   type TaskCaller,
-  type TaskRequestView,
-} from '../../node/engine/index.ts'
+} from '../../answer/schemas/index.ts'
+import { asSwarmError, type ErrorCode, iso, SwarmError } from '../../common/index.ts'
+import type { RequestMap } from '../../node/engine/index.ts'
+import type { TaskRequestView } from '../../swarm/requests/index.ts'
+import { TASK_KINDS } from '../../swarm/router/tasks/index.ts'
 import { covers } from '../access/index.ts'
 import {
   idempotencyKeyIn,
@@ -22,11 +24,10 @@ import {
   readId,
   SCHEMA,
 } from '../http/index.ts'
-import { int, whole } from './fields.ts'
+import { AnswerReply, ExplanationReply, GuideReply, int, replyShape, time, whole } from '../schemas/index.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { budgetedGuide, budgetedView, GuideBody, guideInput, ResolveBody, resolveInput } from './questions.ts'
-import { AnswerReply, ExplanationReply, GuideReply, replyShape, time } from './shapes.ts'
 
 const node = z.string().describe('Id of a node.')
 

@@ -1,7 +1,6 @@
 import { z } from 'zod'
-import { ids, LiveQuery, topics } from './fields.ts'
+import { ids, LiveQuery, text, topics } from '../schemas/index.ts'
 import { operation } from './operation.ts'
-import { text } from './shapes.ts'
 
 /** Format of an epoch; this node's own are shorter than the limit. */
 const EPOCH = /^[\w-]{1,40}$/

@@ -1,14 +1,25 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { count, line, list } from '../../answer/schemas/index.ts'
+import { count, line, list, type SettingView } from '../../answer/schemas/index.ts'
 import { badInput, iso } from '../../common/index.ts'
-import { type Ask, isDocumentKey, type SettingView, swarmSettingFields } from '../../node/engine/index.ts'
+import type { Ask } from '../../node/engine/index.ts'
+import { isDocumentKey, swarmSettingFields } from '../../swarm/leadership/index.ts'
 import { expectedOf, idempotencyKeyIn, tagged, versionsIn } from '../http/index.ts'
-import { flag } from './fields.ts'
+import {
+  Certificate,
+  Coordination,
+  coordinationView,
+  flag,
+  jobsView,
+  MemberStanding,
+  Named,
+  nodesView,
+  replyShape,
+  Setting,
+  SettingField,
+  time,
+} from '../schemas/index.ts'
 import { type Contract, operation } from './operation.ts'
-import { Coordination, MemberStanding, Named, replyShape, Setting, SettingField, time } from './shapes.ts'
-import { Certificate } from './status.ts'
-import { coordinationView, jobsView, nodesView } from './views.ts'
 
 /** Any JSON; validated by the setting's own schema. */
 const SettingBody = z.strictObject({ value: z.unknown() })

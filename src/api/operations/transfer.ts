@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
-import { count, itemId, project } from '../../answer/schemas/index.ts'
+import { count, type ExportMetadata, itemId, type NewItem, project, ShareBody } from '../../answer/schemas/index.ts'
 import {
   asShared,
   asSwarmError,
@@ -14,14 +14,8 @@ import {
   VISIBILITIES,
   type Visibility,
 } from '../../common/index.ts'
-import {
-  type ExportMetadata,
-  Item,
-  type ListInput,
-  type NewItem,
-  ShareBody,
-  unknownFields,
-} from '../../node/engine/index.ts'
+import { Item, unknownFields } from '../../knowledge/index.ts'
+import type { ListInput } from '../../knowledge/requests/index.ts'
 import { covers } from '../access/index.ts'
 import {
   defaultVisibility,
@@ -34,7 +28,7 @@ import {
   takeLines,
   WrongFields,
 } from '../http/index.ts'
-import { filters, flag, givenVersion, itemRef } from './fields.ts'
+import { filters, flag, givenVersion, itemRef } from '../schemas/index.ts'
 import { checkStatus, withMoments } from './items.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'

@@ -2,11 +2,11 @@ import { z } from 'zod'
 import { count, itemId, list, project, version } from '../../answer/schemas/index.ts'
 import { badInput, DAY_MS, firstChars, iso, shortHash } from '../../common/index.ts'
 import { readItemId } from '../http/index.ts'
+import { text, time } from '../schemas/index.ts'
 import { withoutWholes } from './items.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { nameOf } from './projects.ts'
-import { text, time } from './shapes.ts'
 import { allItems, mark, type Own } from './stale.ts'
 
 /* What the owner looks through: the fixes of the last week, and what a project has sent to other nodes. */

@@ -2,8 +2,9 @@ import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { firstChars, lastChars, orUndefined } from '../../common/index.ts'
-import { isWithin, relativePath, repositoryOf } from '../../common/files/index.ts'
+import { isWithin, relativePath } from '../../common/files/index.ts'
 import { redactOutput } from '../../privacy/safety/index.ts'
+import { repositoryOf } from '../../repository/index.ts'
 
 /* Reads what a failure says about its cause, so that changes can be linked to it. */
 

@@ -25,7 +25,6 @@ export {
   mostImportant,
   tagsOf,
   tagsToFind,
-  type Upgrade,
   UPGRADE_LINES_MAX,
   Upgrades,
 } from './upgrades.ts'

@@ -1,8 +1,9 @@
 import { basename } from 'node:path/posix'
 import { type Command as Simple, parse, type SyntaxNode } from 'unbash'
 import { anyOf } from '../../common/index.ts'
-import { relativePath, repositoryOf } from '../../common/files/index.ts'
+import { relativePath } from '../../common/files/index.ts'
 import { withoutKeys } from '../../privacy/safety/index.ts'
+import { repositoryOf } from '../../repository/index.ts'
 import { isTrivial } from '../shell-line.ts'
 import { type Command, inAnyClone } from '../steps.ts'
 

@@ -1,5 +1,5 @@
+import type { Fix } from '../../answer/schemas/index.ts'
 import { WAY_TAG } from '../../common/index.ts'
-import type { Fix } from '../../node/engine/index.ts'
 import type { Way } from './difference.ts'
 
 /* A way is stored as a fix. Its command is the form that works, and what it avoids is the form that fails. */

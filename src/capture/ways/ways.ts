@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
+import type { Fix } from '../../answer/schemas/index.ts'
 import {
   type Clock,
   DAY_MS,
@@ -12,8 +13,9 @@ import {
   type Visibility,
   WAY_TAG,
 } from '../../common/index.ts'
-import { mainFolderOf, projectHere, repositoryOf } from '../../common/files/index.ts'
-import type { Ask, Fix, ItemView } from '../../node/engine/index.ts'
+import type { ItemView } from '../../knowledge/items/index.ts'
+import type { Ask } from '../../node/engine/index.ts'
+import { mainFolderOf, projectHere, repositoryOf } from '../../repository/index.ts'
 import { type Problem, shortenedOutput } from '../../resolve/index.ts'
 import type { Boundary, CommandRun } from '../capture.ts'
 import { git, namesOf, realFolderOf } from '../workspace.ts'

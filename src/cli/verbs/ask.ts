@@ -8,7 +8,7 @@ import {
   SIGNS,
 } from '../../answer/render/index.ts'
 import { pastedId } from '../../common/index.ts'
-import { projectHere } from '../../common/files/index.ts'
+import { projectHere } from '../../repository/index.ts'
 import { stackHere } from '../../repository/stack/index.ts'
 import { answeringNode, call, type Reply, sayIfAlone } from '../client.ts'
 import type { Flags } from '../commands.ts'

@@ -114,7 +114,7 @@ export async function configGet(key: string, flags: Flags<'config get'>): Promis
     throw new SwarmError(code, why, `To read the value that this node last saw, add --local. ${next}`)
   })
   if (setting.version !== '0') return show(flags, setting, ({ value }) => valueText(value))
-  const { SWARM_SETTINGS } = await import('../../node/engine/index.ts')
+  const { SWARM_SETTINGS } = await import('../../swarm/leadership/index.ts')
   const known = Object.entries(SWARM_SETTINGS).find(([name]) => name === key)?.[1]
   show(flags, setting, () => `${key} is not set${known ? `; the default is ${valueText(known.fallback)}` : ''}`)
   return 4

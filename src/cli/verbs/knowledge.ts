@@ -1,7 +1,8 @@
 import { copiesText, firstLine, itemForTerminal, itemMarks } from '../../answer/render/index.ts'
 import { firstChars, SwarmError } from '../../common/index.ts'
-import { projectHere } from '../../common/files/index.ts'
-import type { ItemView, SimilarGroup } from '../../node/engine/index.ts'
+import type { ItemView } from '../../knowledge/items/index.ts'
+import { projectHere } from '../../repository/index.ts'
+import type { SimilarGroup } from '../../swarm/requests/index.ts'
 import { call, type Common, type Query, type Reply, requireProject, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readInput } from '../input.ts'
@@ -151,7 +152,7 @@ export async function knowledgeGet(id: string, flags: Common): Promise<number> {
   const item = await getItem(id, flags)
   const isForPerson = process.stdout.isTTY && !flags.json && !item.newer
   const text = isForPerson
-    ? itemForTerminal(item, (await import('../../node/engine/index.ts')).proseOf(item), terminal())
+    ? itemForTerminal(item, (await import('../../knowledge/index.ts')).proseOf(item), terminal())
     : plain(JSON.stringify(item, null, 2))
   return show(flags, item, () => text, [
     item.newer && '  written by a newer version of mcp-swarm; this version can store but not read it',
@@ -238,7 +239,7 @@ export async function knowledgeAlike(flags: Flags<'knowledge alike'>): Promise<n
   }
   if (items.length >= MANY_FIXES && process.stderr.isTTY)
     say(`comparing ${items.length} errors${tool ? '' : '; to compare fewer, add --tool NAME'} …`)
-  const { similarGroups } = await import('../../node/engine/index.ts')
+  const { similarGroups } = await import('../../swarm/requests/index.ts')
   const byId = new Map(items.map((item) => [item.id, item]))
   const groups = similarGroups(items).filter((group) => group.items.some(isWanted))
   return show(flags, { schema: 1, groups }, () =>

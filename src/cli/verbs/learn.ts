@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { firstLine } from '../../answer/render/index.ts'
+import type { Fix } from '../../answer/schemas/index.ts'
 import {
   AGREED_TAG,
   causeInWords,
@@ -19,15 +20,9 @@ import {
   wayIn,
 } from '../../capture/index.ts'
 import { asSwarmError, firstChars, FIXES_MAX, LEARN_AGENT, messageOf, oneLine, WAY_TAG } from '../../common/index.ts'
-import {
-  projectHere,
-  projectSettingsOf,
-  repositoryOf,
-  unfinished,
-  withoutOwnSecrets,
-} from '../../common/files/index.ts'
+import { unfinished } from '../../common/files/index.ts'
 import { modeOf } from '../../node/index.ts'
-import type { Fix } from '../../node/engine/index.ts'
+import { projectHere, projectSettingsOf, repositoryOf, withoutOwnSecrets } from '../../repository/index.ts'
 import { call, type LocalNode, placeHeaders, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { counted, out, plain, say, show } from '../print.ts'

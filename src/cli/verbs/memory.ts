@@ -1,6 +1,6 @@
 import { indented, warnings } from '../../answer/render/index.ts'
 import { firstChars, SwarmError } from '../../common/index.ts'
-import { projectHere } from '../../common/files/index.ts'
+import { projectHere } from '../../repository/index.ts'
 import {
   call,
   type Common,

@@ -1,6 +1,6 @@
 import { parse, stringify } from 'yaml'
-import { projectHere } from '../../common/files/index.ts'
 import { type Fields, firstChars, isObject, SwarmError } from '../../common/index.ts'
+import { projectHere } from '../../repository/index.ts'
 import { call, type Common, enableCommand, type Reply, requireProject, runningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readInput } from '../input.ts'

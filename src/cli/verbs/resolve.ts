@@ -1,6 +1,6 @@
 import { answerForTerminal } from '../../answer/render/index.ts'
-import { projectHere } from '../../common/files/index.ts'
-import type { Answer } from '../../node/engine/index.ts'
+import type { Answer } from '../../answer/schemas/index.ts'
+import { projectHere } from '../../repository/index.ts'
 import { answeringNode, call, environmentHeader, sayIfAlone } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readError } from '../input.ts'

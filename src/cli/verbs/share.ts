@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { firstLine } from '../../answer/render/index.ts'
 import { asShared, shellWord, SwarmError } from '../../common/index.ts'
-import { projectHere, withoutOwnSecrets } from '../../common/files/index.ts'
+import { projectHere, withoutOwnSecrets } from '../../repository/index.ts'
 import { answeringNode, call, type Common } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { visibilityIn } from '../flags.ts'

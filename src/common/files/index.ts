@@ -2,20 +2,19 @@ export { makeDirectory, namesIn, readText, textIfThere, tryRemove } from './basi
 export { lockFile } from './edit-lock.ts'
 export { noteStateDir, stateDirsElsewhere } from './elsewhere.ts'
 export { draftPath, fileToWrite, outputError } from './file-to-write.ts'
-export { runGit } from './git.ts'
 export { type Journal, openJournal } from './journal.ts'
 export {
   accepts,
+  hasHiddenHolder,
   type Holder,
   holderOf,
-  hasHiddenHolder,
   isOfOtherContainer,
   isRunning,
   otherMachineOf,
   refuseCommand,
   refuseHolder,
-  refuseOtherMachine,
   refuseOtherContainer,
+  refuseOtherMachine,
   runsInOtherContainer,
   takeLock,
 } from './lock.ts'
@@ -23,11 +22,11 @@ export {
   expandHome,
   isProjectNode,
   isWithin,
-  PROJECT_NODES,
   newKeyCommand,
   nodeFlags,
   type NodePaths,
   nodePaths,
+  PROJECT_NODES,
   relativePath,
   stateDirFlag,
   stateHome,
@@ -37,10 +36,6 @@ export {
   upFrom,
   userId,
 } from './paths.ts'
-export { withoutOwnSecrets } from './own-secrets.ts'
-export { nodeOfProject } from './project-node.ts'
-export { mainFolderOf, PROJECT_FILE, projectFoldersOf, projectSettingsOf, repositoryOf } from './project-settings.ts'
-export { cloneHere, currentFolder, gitFolderOf, PROJECT_SETTING, projectHere } from './project.ts'
 export { OutboxFile } from './outbox-file.ts'
 export { fileReason, readReason, stateError, unfinished } from './state-error.ts'
 export { newestLines, Tail } from './tail.ts'

@@ -1,8 +1,8 @@
 import { z } from 'zod'
+import type { DraftedGuide, GuideAnswer, GuideInput } from '../../answer/schemas/index.ts'
 import { asSwarmError, type EndpointOptions, plainDeep, readJson, SwarmError } from '../../common/index.ts'
 import { type Outbound, outbound, riskOf } from '../../privacy/safety/index.ts'
 import { Endpoint, type FailingEndpoint, Failures } from '../endpoint/index.ts'
-import type { DraftedGuide, GuideAnswer, GuideInput } from '../engine/index.ts'
 
 const STEPS_MAX = 10
 /** Ten steps need about 1,000 tokens; the rest is for the model's reasoning, which counts too. */

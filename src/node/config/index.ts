@@ -19,5 +19,5 @@ export {
   unreadFiles,
   userSettingsFile,
 } from './load.ts'
-export { Config, type ListenAddress, listenAddress } from './schema.ts'
+export { Config, listenAddress } from './schema.ts'
 export { checkSettings, SettingsFile } from './settings-file.ts'

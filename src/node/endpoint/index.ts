@@ -1,2 +1,2 @@
-export { Endpoint, type EndpointName, type Reply, TransientError } from './endpoint.ts'
+export { Endpoint, type Reply, TransientError } from './endpoint.ts'
 export { type FailingEndpoint, Failures } from './failures.ts'

@@ -1,10 +1,9 @@
 import { type Result, type Steps, waitFor } from '../../common/index.ts'
 import type { CommitReport, Draft, StoredRevision } from '../../knowledge/index.ts'
+import { reportPurges, writeCard } from '../../knowledge/requests/index.ts'
+import { reportConflicts } from '../../swarm/requests/index.ts'
+import type { Restored, RestoreInput } from './context/index.ts'
 import type { Cores } from './cores.ts'
-import { reportConflicts } from './node-status.ts'
-import { writeCard } from './outcomes.ts'
-import { reportPurges } from './purges.ts'
-import type { Restored, RestoreInput } from './request-context.ts'
 
 /* The way of revisions into the store, and what follows when they are there. */
 

@@ -1,11 +1,10 @@
 import { ok, waitFor } from '../../common/index.ts'
 import type { StoredRevision } from '../../knowledge/index.ts'
-import { AnswerCache } from './answer-cache.ts'
+import { Scopes, SWARM_WIDE } from '../../knowledge/items/index.ts'
+import { withoutGaps } from '../../knowledge/requests/index.ts'
 import { record, restore } from './commits.ts'
+import { AnswerCache, ItemQueue, type RequestContext } from './context/index.ts'
 import { type Cores, knownMembers, nameOf, rosterOf } from './cores.ts'
-import { withoutGaps } from './indexer.ts'
-import { ItemQueue, type RequestContext } from './request-context.ts'
-import { Scopes, SWARM_WIDE } from './scopes.ts'
 
 /** Returns what request handlers may use of the cores. `all` also has the services that are built on the context. */
 export function createContext(cores: Omit<Cores, 'context' | 'eraser' | 'jobs'>, all: () => Cores): RequestContext {

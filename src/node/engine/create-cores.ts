@@ -1,32 +1,36 @@
+import { guideForPeer, resolveForPeer } from '../../answer/items/index.ts'
 import type { Done, ItemId, NodeId, Steps } from '../../common/index.ts'
 import { Replica, type StoredRevision, type StoreState } from '../../knowledge/index.ts'
+import { trustParts, TrustService } from '../../knowledge/items/index.ts'
 import { Reconciler, saltFrom } from '../../knowledge/reconcile/index.ts'
+import {
+  Backlog,
+  Collisions,
+  EmbeddingIndexer,
+  Eraser,
+  Indexer,
+  mayReplicate,
+} from '../../knowledge/requests/index.ts'
 import { Coordinator } from '../../swarm/leadership/index.ts'
 import { Members, type Role } from '../../swarm/membership/index.ts'
+import {
+  LearnedReporter,
+  PeerRateLimiter,
+  reportModule,
+  serveReport,
+  Stage,
+  SwarmJobs,
+} from '../../swarm/requests/index.ts'
 import { Router } from '../../swarm/router/index.ts'
-import { Backlog } from './catch-up.ts'
-import { Collisions } from './collisions.ts'
+import { BEAT_MS, type RequestContext } from './context/index.ts'
 import { type Contents, type Cores, nameOf } from './cores.ts'
 import { createContext } from './create-context.ts'
 import { createTasks } from './create-tasks.ts'
 import { DiskHealth } from './disk-health.ts'
-import { EmbeddingIndexer } from './embedding-indexer.ts'
-import { Eraser } from './eraser.ts'
-import { guideForPeer } from './guide.ts'
 import { updateStage } from './health.ts'
-import { Indexer } from './indexer.ts'
 import type { Loop } from './loop.ts'
-import { LearnedReporter, Stage } from './node-status.ts'
 import type { EngineParts } from './parts.ts'
-import { PeerRateLimiter } from './peer-rate-limiter.ts'
-import { reportModule, serveReport } from './peer-reports.ts'
-import type { RequestContext } from './request-context.ts'
 import type { Request } from './requests.ts'
-import { resolveForPeer } from './resolve.ts'
-import { mayReplicate } from './rewrites.ts'
-import { SwarmJobs } from './swarm-jobs.ts'
-import { BEAT_MS } from './ticker.ts'
-import { trustParts, TrustService } from './trust-service.ts'
 
 /** Indexing pauses while more revisions than this are missing, so that they arrive sooner. */
 const INDEX_PAUSE_MISSING = 1_000

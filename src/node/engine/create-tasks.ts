@@ -2,10 +2,9 @@ import { type Done, failed, isObject, type NodeId, ok, readJson, SwarmError } fr
 import { outbound, outboundJson } from '../../privacy/safety/index.ts'
 import { Coordinator } from '../../swarm/leadership/index.ts'
 import { isGone, Members } from '../../swarm/membership/index.ts'
+import { membersOf, ownerOf } from '../../swarm/requests/index.ts'
 import { type TaskKind, type TaskMessage, TaskService } from '../../swarm/router/tasks/index.ts'
 import type { EngineParts } from './parts.ts'
-import { membersOf } from './swarm-requests.ts'
-import { ownerOf } from './task-requests.ts'
 
 interface TaskServiceParts {
   readonly members: Members

@@ -10,16 +10,14 @@ import {
 } from '../../common/index.ts'
 import type { Collected, GivenPage } from '../../knowledge/index.ts'
 import type { ElementPage, StoreAnswer } from '../../knowledge/reconcile/index.ts'
+import { decideGuest, rewrite, writeAgain } from '../../knowledge/requests/index.ts'
 import { plainDeep } from '../../privacy/safety/index.ts'
+import { encode, isRoutine, redeem, sendCommand, streamClassOf } from '../../swarm/requests/index.ts'
 import { committed } from './commits.ts'
+import type { Effect } from './context/index.ts'
 import type { Cores } from './cores.ts'
 import { noticeGroup } from './health.ts'
-import { decideGuest } from './outcomes.ts'
 import { receive } from './peer-inputs.ts'
-import type { Effect } from './request-context.ts'
-import { rewrite, writeAgain } from './rewrites.ts'
-import { redeem, sendCommand } from './swarm-requests.ts'
-import { encode, isRoutine, streamClassOf } from './wire.ts'
 
 /** Performs one effect of a core: calls the port, and hands its reply back through the inbox. */
 export function performEffect(cores: Cores, effect: Effect): void {

@@ -9,19 +9,19 @@ import {
   unreachable,
 } from '../../common/index.ts'
 import type { StoreState } from '../../knowledge/index.ts'
+import { purgedNote } from '../../knowledge/requests/index.ts'
 import type { PeopleHelped } from '../../knowledge/trust/index.ts'
 import { type GroupMember, patternsIn } from '../../swarm/leadership/index.ts'
+import { leaderView, syncStatus } from '../../swarm/requests/index.ts'
+import { BEAT_MS } from './context/index.ts'
 import { type Cores, isRemoved, knownMembers, rosterOf } from './cores.ts'
 import { createCores, startCores } from './create-cores.ts'
 import { performEffect } from './effects.ts'
 import { isIdle, noticeGroup, troubleOf } from './health.ts'
 import { INBOX_MAX, type Input, isTime, Loop, stopping } from './loop.ts'
-import { leaderView, syncStatus } from './node-status.ts'
 import type { EngineParts } from './parts.ts'
 import { peerDown, peerUp, readFrame } from './peer-inputs.ts'
-import { purgedNote } from './purges.ts'
 import { answer, isAboutTasks, type Request, type RequestMap, writesKnowledge } from './requests.ts'
-import { BEAT_MS } from './ticker.ts'
 import { Upkeep } from './upkeep.ts'
 
 /*

@@ -1,9 +1,7 @@
 import { BoundedQueue, type Done, type NodeId, type Steps, SwarmError } from '../../common/index.ts'
+import { type Beat, type Effect, RequestRunner } from './context/index.ts'
 import type { EngineParts } from './parts.ts'
-import type { Effect } from './request-context.ts'
-import { RequestRunner } from './request-runner.ts'
 import type { Request } from './requests.ts'
-import type { Beat } from './ticker.ts'
 
 /** Inbox size. Beyond it, packets are dropped (the cores retry) and requests are refused. */
 export const INBOX_MAX = 20_000

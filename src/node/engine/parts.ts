@@ -8,21 +8,18 @@ import {
   SwarmError,
 } from '../../common/index.ts'
 import type { Scrubbable } from '../../knowledge/index.ts'
+import type { FolderCheck, SharingSettings, TrustParts } from '../../knowledge/items/index.ts'
+import type { ErasedStores, StoredAnswers } from '../../knowledge/requests/index.ts'
 import type { Embedder, SearchIndex } from '../../resolve/index.ts'
 import type { Admission, AdmissionEffect } from '../../swarm/admission/index.ts'
 import type { CoordinatorParts } from '../../swarm/leadership/index.ts'
 import type { Role } from '../../swarm/membership/index.ts'
 import type { Transport } from '../../swarm/network/index.ts'
 import type { RaftFound, RaftStore, Timing } from '../../swarm/raft/index.ts'
+import type { NodeEvent, Reporter } from '../../swarm/requests/index.ts'
 import type { ModuleCall } from '../../swarm/router/index.ts'
 import type { StoredTask, TaskKind, TaskStore } from '../../swarm/router/tasks/index.ts'
-import type { BuiltIn, Checkout } from './built-in-ports.ts'
-import type { ErasedStores, StoredAnswers } from './eraser.ts'
-import type { NodeEvent } from './node-status.ts'
-import type { FolderCheck } from './origin.ts'
-import type { Reporter } from './peer-reports.ts'
-import type { SharingSettings } from './scopes.ts'
-import type { TrustParts } from './trust-service.ts'
+import type { BuiltIn, Checkout } from './context/index.ts'
 
 /** Ports, opened files and settings of an engine. */
 export interface EngineParts extends ErasedStores {

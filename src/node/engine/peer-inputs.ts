@@ -1,8 +1,7 @@
 import { type NodeId, unreachable } from '../../common/index.ts'
-import { guestDecision } from './admitting.ts'
+import { decideGuest } from '../../knowledge/requests/index.ts'
+import { decode, type Decoded, guestDecision, isFor, isRoutine } from '../../swarm/requests/index.ts'
 import type { Cores } from './cores.ts'
-import { decideGuest } from './outcomes.ts'
-import { decode, type Decoded, isFor, isRoutine } from './wire.ts'
 
 /* Hands the connections and messages of peers to the cores. */
 

@@ -1,41 +1,62 @@
+import { explain, guide, resolve } from '../../answer/items/index.ts'
 import type { Steps } from '../../common/index.ts'
-import type { ModuleQuestion } from '../../swarm/router/index.ts'
+import {
+  adopt,
+  blockAuthor,
+  catchUp,
+  decideReview,
+  deleteAnyItem,
+  dismissVersion,
+  editAnyItem,
+  eraseItem,
+  getAnyItem,
+  getPurge,
+  itemHistory,
+  itemVersion,
+  listAnyItems,
+  listBlocked,
+  listConflicts,
+  listPurges,
+  listReview,
+  mergeVersions,
+  ownOutcome,
+  publish,
+  purge,
+  reportOutcome,
+  restoreVersion,
+  share,
+  undoOutcome,
+  undoPurge,
+  withLagHint,
+} from '../../knowledge/requests/index.ts'
 import {
   approve,
+  askReport,
   block,
+  cancelTask,
   createTicket,
+  drainNode,
+  getTask,
   handleJoinRequest,
   ignore,
-  listPending,
-  rekey,
-  revoke,
-  setGuest,
-} from './admitting.ts'
-import { deleteAnyItem, editAnyItem, getAnyItem, listAnyItems } from './built-in.ts'
-import { catchUp, withLagHint } from './catch-up.ts'
-import { dismissVersion, mergeVersions, restoreVersion } from './edit.ts'
-import { eraseItem } from './erase.ts'
-import { guide } from './guide.ts'
-import { adopt, decideReview, listReview, ownOutcome, reportOutcome, undoOutcome } from './outcomes.ts'
-import { askReport } from './peer-reports.ts'
-import { blockAuthor, getPurge, listBlocked, listPurges, purge, undoPurge } from './purges.ts'
-import type { RequestContext, Restored, RestoreInput } from './request-context.ts'
-import { explain, resolve } from './resolve.ts'
-import { publish, share } from './share.ts'
-import {
-  drainNode,
   leave,
   listDocuments,
+  listPending,
   listSettings,
+  listTasks,
+  postTask,
   readSetting,
   recover,
+  rekey,
   removeNode,
+  revoke,
+  setGuest,
   showLeader,
   stepDown,
   writeSetting,
-} from './swarm-requests.ts'
-import { cancelTask, getTask, listTasks, postTask } from './task-requests.ts'
-import { itemHistory, itemVersion, listConflicts } from './versions.ts'
+} from '../../swarm/requests/index.ts'
+import type { ModuleQuestion } from '../../swarm/router/index.ts'
+import type { RequestContext, Restored, RestoreInput } from './context/index.ts'
 
 /** Requests that write an item or its outcome. Their replies have a note for the author. */
 const changes = {

@@ -1,12 +1,10 @@
+import { countExcludedConflicts, repairFolds } from '../../knowledge/requests/index.ts'
 import { nodeOfMember } from '../../swarm/leadership/index.ts'
 import { isGone } from '../../swarm/membership/index.ts'
+import { ban, LeaderReporter } from '../../swarm/requests/index.ts'
 import type { NodeView } from '../../swarm/router/index.ts'
 import { type Cores, rosterOf } from './cores.ts'
-import { repairFolds } from './folds.ts'
 import { isIdle, updateStage } from './health.ts'
-import { LeaderReporter } from './node-status.ts'
-import { ban } from './swarm-requests.ts'
-import { countExcludedConflicts } from './versions.ts'
 
 /** Interval at which the leader checks the roster for revoked members. Ticks. */
 const BAN_TICKS = 10

@@ -1,5 +1,5 @@
 export { type Asker, hasToken, MemoryService, type MemoryEmbedder, PROBE, type Recalled } from './service.ts'
-export { type MoveCounts, moveMemories } from './move.ts'
+export { moveMemories } from './move.ts'
 export {
   GivenMemory,
   isWrite,
@@ -22,11 +22,9 @@ export type {
   Draft,
   MemoryFilter,
   MemoryHit,
-  MemoryPage,
   MemoryQuery,
   MemoryStore,
   MemoryVector,
-  Retention,
-  StoreResult,
   StoredVersion,
+  StoreResult,
 } from './store.ts'

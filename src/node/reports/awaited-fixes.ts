@@ -1,13 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isKnownFix, shortenedQuestion } from '../../answer/items/index.ts'
+import type { Answer, ResolveInput } from '../../answer/schemas/index.ts'
 import { BoundedMap, type Clock, Coalescer, firstChars, isUserQuestion } from '../../common/index.ts'
-import {
-  type Answer,
-  type Ask,
-  isKnownFix,
-  type NodeEvent,
-  type ResolveInput,
-  shortenedQuestion,
-} from '../engine/index.ts'
+import type { NodeEvent } from '../../swarm/requests/index.ts'
+import type { Ask } from '../engine/index.ts'
 import { formOf } from './error-counts.ts'
 
 /* Asks unanswered questions again when items arrive, so that a colleague's fix is reported at once. */

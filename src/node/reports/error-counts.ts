@@ -1,5 +1,6 @@
 import { z } from 'zod'
-import { count } from '../../answer/schemas/index.ts'
+import { isKnownFix } from '../../answer/items/index.ts'
+import { type Answer, count, type ResolveInput } from '../../answer/schemas/index.ts'
 import {
   ASK_AGENT,
   BoundedMap,
@@ -13,7 +14,7 @@ import {
 import type { Journal } from '../../common/files/index.ts'
 import { redact } from '../../privacy/safety/index.ts'
 import { withoutValues } from '../../privacy/shape/index.ts'
-import { type Answer, isComplaint, isKnownFix, type ResolveInput } from '../engine/index.ts'
+import { isComplaint } from '../../resolve/concepts/index.ts'
 
 /* How often this node was asked about each error, by day. */
 

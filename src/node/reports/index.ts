@@ -1,7 +1,5 @@
 export { AwaitedFixes } from './awaited-fixes.ts'
-export { comparedShape } from './compared.ts'
-export { Comparison, HOOK_MS_MAX } from './comparison.ts'
-export { BY_KEY, dayOf, ERROR_LINES_MAX, ErrorCounts, isFailure, sharedMessage } from './error-counts.ts'
+export { BY_KEY, dayOf, ERROR_LINES_MAX, ErrorCounts, formOf, isFailure, sharedMessage } from './error-counts.ts'
 export { isOutdated, type QuestionRecorder, withMemory } from './question-recorder.ts'
 export { CHANGES_MAX, type NodeReport, type ReportPeers, Reports } from './reports.ts'
 export {
@@ -15,7 +13,7 @@ export {
   tallies,
   tally,
   Tally,
-  TRAFFIC_LINES_MAX,
   Traffic,
+  TRAFFIC_LINES_MAX,
   withinMs,
 } from './traffic.ts'

@@ -1,16 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Answer, Fix, GuideAnswer, GuideInput, ResolveInput } from '../../answer/schemas/index.ts'
 import { firstChars, isUserQuestion, joinLines, lastChars, remembering } from '../../common/index.ts'
+import { proseOf } from '../../knowledge/index.ts'
+import { conditionsShown, type ItemView } from '../../knowledge/items/index.ts'
 import { redactOutput } from '../../privacy/safety/index.ts'
-import {
-  type Answer,
-  conditionsShown,
-  type Fix,
-  type GuideAnswer,
-  type GuideInput,
-  type ItemView,
-  proseOf,
-  type ResolveInput,
-} from '../engine/index.ts'
 import type { GivenMemory, MemoryView, Recalled } from '../memory/index.ts'
 
 /** Where this node's questions are remembered. */

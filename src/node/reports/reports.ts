@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import type { Folders } from '../../agents/folders/index.ts'
-import { count } from '../../answer/schemas/index.ts'
+import { type Answer, count } from '../../answer/schemas/index.ts'
 import type { Capture } from '../../capture/index.ts'
 import { KEY_CHARS, packagesHash, type Runs, type Upgrades, withoutPackages } from '../../capture/runs/index.ts'
 import {
@@ -18,7 +18,7 @@ import {
   utf8Length,
 } from '../../common/index.ts'
 import { type Colleagues, Workers } from '../../privacy/projects/index.ts'
-import { type Answer, hasManyCauses } from '../engine/index.ts'
+import { hasManyCauses } from '../../resolve/index.ts'
 import { BY_KEY, CountedError, dayOf, type ErrorCounts, FORM_CHARS, formOf, type IsShared } from './error-counts.ts'
 import { KINDS, Tally, type Traffic } from './traffic.ts'
 

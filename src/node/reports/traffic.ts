@@ -1,9 +1,9 @@
 import { z } from 'zod'
-import { count, type DeepReadonly, list } from '../../answer/schemas/index.ts'
+import { verdictOf } from '../../answer/items/index.ts'
+import { type Answer, count, type DeepReadonly, type GuideAnswer, list } from '../../answer/schemas/index.ts'
 import { type Clock, firstChars, lazily, oneLine, readJson, SwarmError } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
 import { redactOutput } from '../../privacy/safety/index.ts'
-import { type Answer, type GuideAnswer, verdictOf } from '../engine/index.ts'
 
 /** Kinds of requests that are counted separately; all others count as `other`. */
 export const KINDS = ['resolve', 'guide', 'share', 'outcome', 'other'] as const

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import type { NewItem, Shared } from '../../answer/schemas/index.ts'
 import {
   Coalescer,
   firstChars,
@@ -11,8 +12,10 @@ import {
   shortHash,
   type Visibility,
 } from '../../common/index.ts'
-import { mainFolderOf, projectSettingsOf, repositoryOf } from '../../common/files/index.ts'
-import type { Ask, Item, NewItem, OutcomeInput, RequestMap, Shared } from '../../node/engine/index.ts'
+import type { Item } from '../../knowledge/index.ts'
+import type { OutcomeInput } from '../../knowledge/requests/index.ts'
+import type { Ask, RequestMap } from '../../node/engine/index.ts'
+import { mainFolderOf, projectSettingsOf, repositoryOf } from '../../repository/index.ts'
 import { packagesNamed } from '../../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
 import { shapeOfItem } from '../shape/index.ts'

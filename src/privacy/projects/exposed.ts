@@ -1,5 +1,7 @@
 import type { ItemId } from '../../common/index.ts'
-import type { Ask, ItemPage, ItemView } from '../../node/engine/index.ts'
+import type { ItemView } from '../../knowledge/items/index.ts'
+import type { ItemPage } from '../../knowledge/requests/index.ts'
+import type { Ask } from '../../node/engine/index.ts'
 import { shapeOfItem } from '../shape/index.ts'
 import type { Projects } from './projects.ts'
 import { withRepository } from './tracked.ts'

@@ -1,4 +1,4 @@
-export { type Amendment, Boundary, type Place, type Saved } from './boundary.ts'
+export { Boundary, type Place } from './boundary.ts'
 export { Colleagues, Workers } from './colleagues.ts'
 export { type Exposed, exposedFixes } from './exposed.ts'
 export { originOf } from './origin.ts'

@@ -1,7 +1,8 @@
 import { realpathSync } from 'node:fs'
+import { type NewItem, ShareBody } from '../../answer/schemas/index.ts'
 import { orUndefined } from '../../common/index.ts'
-import { gitFolderOf, relativePath, repositoryOf } from '../../common/files/index.ts'
-import { type NewItem, ShareBody } from '../../node/engine/index.ts'
+import { relativePath } from '../../common/files/index.ts'
+import { gitFolderOf, repositoryOf } from '../../repository/index.ts'
 import { filesIn } from '../../repository/origin/index.ts'
 import { packageCalled } from '../../resolve/index.ts'
 

@@ -3,15 +3,15 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { isProject } from '../../capture/index.ts'
 import { type Clock, projectName, readJson, RecentMap, sha256, SwarmError } from '../../common/index.ts'
+import { restore } from '../../common/files/index.ts'
 import {
   gitFolderOf,
   mainFolderOf,
   projectHere,
   projectSettingsOf,
   repositoryOf,
-  restore,
   runGit,
-} from '../../common/files/index.ts'
+} from '../../repository/index.ts'
 
 /* The repositories in which this user has worked, and which of them are team projects. */
 

@@ -1,4 +1,4 @@
-import { runGit } from '../../common/files/index.ts'
+import { runGit } from '../../repository/index.ts'
 import type { Repository } from '../shape/index.ts'
 
 /** Time limit of a search. What was not found by then counts as private. Milliseconds. */

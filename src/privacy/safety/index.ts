@@ -1,6 +1,6 @@
 export { type Outbound, outbound, outboundJson } from './outbound.ts'
 export { type RedactedOutput, redactFix, redactOutput } from './guesses.ts'
-export { inbound, type Marks } from './inbound.ts'
+export { inbound } from './inbound.ts'
 export { plain, plainDeep } from '../../common/index.ts'
 export { hasComputedArgument, riskOf } from './risk/command.ts'
 export { destructiveIn } from './risk/prose.ts'

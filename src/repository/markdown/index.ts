@@ -1,4 +1,4 @@
-export { isPrivatePage, itemsOfPage, type PageItem, type Topic, topicsOfPage } from './items.ts'
+export { isPrivatePage, itemsOfPage, type PageItem, topicsOfPage } from './items.ts'
 export {
   bodyOfItem,
   frontAndBodyOf,

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Answer, Fix, ResolveInput } from '../../answer/schemas/index.ts'
 import { DAY_MS, firstChars, projectName, RecentMap } from '../../common/index.ts'
-import { gitFolderOf, repositoryOf } from '../../common/files/index.ts'
-import type { Answer, Fix, ResolveInput } from '../../node/engine/index.ts'
 import { inbound } from '../../privacy/safety/index.ts'
+import { gitFolderOf, repositoryOf } from '../index.ts'
 import { checksumOf, commitsIn, hasWord, type Hunk, type LoggedCommit, SIDES, stateOfChange } from './changes.ts'
-import { groundOf, type Grounded } from './folder-check.ts'
+import { type Grounded, groundOf } from './folder-check.ts'
 import { removalOf } from './history.ts'
 import { missingText } from './needs.ts'
 

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs'
 import { orUndefined } from '../../common/index.ts'
-import { readText, runGit } from '../../common/files/index.ts'
+import { readText } from '../../common/files/index.ts'
+import { runGit } from '../index.ts'
 
 /* Reads a clone. Paths and commits may come from other nodes, so nothing here waits, writes or downloads. */
 

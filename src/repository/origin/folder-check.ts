@@ -2,14 +2,10 @@ import { existsSync, realpathSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import { orUndefined, shellWord } from '../../common/index.ts'
-import { gitFolderOf, isWithin, relativePath, repositoryOf } from '../../common/files/index.ts'
-import {
-  type AskerPlace,
-  type FolderCheck,
-  type Item,
-  needsClone,
-  withCommandsReplaced,
-} from '../../node/engine/index.ts'
+import { isWithin, relativePath } from '../../common/files/index.ts'
+import type { Item } from '../../knowledge/index.ts'
+import { type AskerPlace, type FolderCheck, needsClone, withCommandsReplaced } from '../../knowledge/items/index.ts'
+import { gitFolderOf, repositoryOf } from '../index.ts'
 import { stateOfChange } from './changes.ts'
 import { isFile } from './files.ts'
 import { FILE, type Missing, missingText, NEEDS } from './needs.ts'

@@ -11,7 +11,8 @@ import {
   type ItemId,
   readJson,
 } from '../../common/index.ts'
-import type { Ask, Item } from '../../node/engine/index.ts'
+import type { Item } from '../../knowledge/index.ts'
+import type { Ask } from '../../node/engine/index.ts'
 import { checksumsOf, commitsIn, type Hunk, hunksIn, linesOfPatch } from './changes.ts'
 import { git } from './files.ts'
 import { defaultAmong, remoteBranches } from './history.ts'

@@ -1,14 +1,9 @@
+import { answerFromPages, CHECKOUT_PROJECT, type PageFix } from '../../answer/items/index.ts'
+import type { Answer, ResolveInput } from '../../answer/schemas/index.ts'
 import { type ItemId, itemId, RecentMap, shortHash } from '../../common/index.ts'
 import { Item, Origin, type Solution } from '../../knowledge/index.ts'
-import {
-  type Answer,
-  answerFromPages,
-  type Ask,
-  CHECKOUT_PROJECT,
-  draftItem,
-  type PageFix,
-  type ResolveInput,
-} from '../../node/engine/index.ts'
+import { draftItem } from '../../knowledge/items/index.ts'
+import type { Ask } from '../../node/engine/index.ts'
 import { openPreparedSearch, type PreparedSearch, prepareSearch } from '../../node/storage/index.ts'
 import { type SearchDocument, toDocument } from '../../resolve/index.ts'
 import { isPageOf, type ItemContent, type ItemPage, itemsOfPage, readItemPage } from '../markdown/index.ts'

@@ -1,5 +1,5 @@
+import type { GuideAnswer, GuideInput } from '../../answer/schemas/index.ts'
 import { type Block, blocksOf, type ItemId, textOf } from '../../common/index.ts'
-import type { GuideAnswer, GuideInput } from '../../node/engine/index.ts'
 import { inbound } from '../../privacy/safety/index.ts'
 import { safeMarkdown } from '../../privacy/shown/index.ts'
 import { bestSection, type NamedSection, namedSection, readGoal } from '../../resolve/guide/index.ts'

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { firstChars } from '../../common/index.ts'
-import { runGit } from '../../common/files/index.ts'
+import { runGit } from '../index.ts'
 import { type Terms, termsOf } from './terms.ts'
 
 /* Reads commits and files from Git. Nothing is downloaded: a shallow or partial clone gives what it has. */

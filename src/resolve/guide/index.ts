@@ -1,5 +1,4 @@
-export { isComplaint } from '../concepts/index.ts'
 export { goalQuery, readGoal, type ReadGoal, sharesSubject } from './goal.ts'
 export { lacksOnlyWords, match } from './match.ts'
-export { type Plan, planOf, type PlanStep } from './plan.ts'
+export { planOf } from './plan.ts'
 export { bestSection, type NamedSection, namedSection } from './sections.ts'

@@ -10,11 +10,11 @@ export {
   recovering,
   refusal,
 } from './wal.ts'
-export type { RaftEffect, RaftMessage, RaftPeer, RaftRole, RaftStatus } from './messages.ts'
+export type { RaftEffect, RaftMessage, RaftRole } from './messages.ts'
 export { sizeOf } from './log.ts'
 export type { RaftBatch, RaftFound, RaftImage, RaftState, RaftStore } from './store.ts'
 export { MemoryRaftStore } from './memory-store.ts'
-export { Raft, type RaftInit } from './raft.ts'
+export { Raft } from './raft.ts'
 export {
   type Entry,
   type GroupConfig,

@@ -1,5 +1,6 @@
+import type { SettingView } from '../../answer/schemas/index.ts'
 import { assert, type NodeId, shortHash } from '../../common/index.ts'
-import type { Engine, SettingView } from '../../node/engine/index.ts'
+import type { Engine } from '../../node/engine/index.ts'
 
 type GroupMember = NonNullable<Engine['groupMember']>
 

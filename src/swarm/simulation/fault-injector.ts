@@ -1,6 +1,6 @@
+import type { LeaderView } from '../../answer/schemas/index.ts'
 import { type NodeId, pick } from '../../common/index.ts'
-import type { LeaderView } from '../../node/engine/index.ts'
-import { SIMULATED_ROLES, type FaultRates } from './faults.ts'
+import { type FaultRates, SIMULATED_ROLES } from './faults.ts'
 import type { World } from './world.ts'
 
 type GroupMember = NonNullable<ReturnType<World['node']>['groupMember']>

@@ -1,6 +1,6 @@
 import {
-  asSwarmError,
   assert,
+  asSwarmError,
   BrokenInvariant,
   type Clock,
   type Done,
@@ -16,20 +16,14 @@ import {
   SwarmError,
 } from '../../common/index.ts'
 import type { Revision } from '../../knowledge/index.ts'
-import {
-  Ticker,
-  Engine,
-  type EngineParts,
-  type Input,
-  type NodeEvent,
-  type Request,
-  type AnswerRecord,
-  type TrustParts,
-} from '../../node/engine/index.ts'
+import type { AnswerRecord, TrustParts } from '../../knowledge/items/index.ts'
+import { Engine, type EngineParts, type Input, type Request } from '../../node/engine/index.ts'
+import { Ticker } from '../../node/engine/context/index.ts'
 import { type Defer, MemoryDisk, openMemorySearch } from '../../node/storage/index.ts'
 import { sleepsAtTimes } from '../leadership/index.ts'
 import type { Role } from '../membership/index.ts'
 import { MemoryRaftStore, type RaftFound, type RaftStore, timings } from '../raft/index.ts'
+import type { NodeEvent } from '../requests/index.ts'
 import type { Faults } from './faults.ts'
 import type { SimNetwork } from './network.ts'
 import type { Timeline } from './timeline.ts'

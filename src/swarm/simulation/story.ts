@@ -1,5 +1,5 @@
+import type { Shared } from '../../answer/schemas/index.ts'
 import { assert, type ItemId, pick, seededRandom } from '../../common/index.ts'
-import type { Shared } from '../../node/engine/index.ts'
 import { drawFaults } from './faults.ts'
 import { simulate, type World } from './world.ts'
 

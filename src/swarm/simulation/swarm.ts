@@ -1,9 +1,9 @@
+import type { SettingView } from '../../answer/schemas/index.ts'
 import { assert, pick, seededRandom } from '../../common/index.ts'
-import type { SettingView } from '../../node/engine/index.ts'
 import type { Role } from '../membership/index.ts'
 import { CONTESTED } from './coordination-judge.ts'
-import { healthyCore, leaderOf, FaultInjector, write } from './fault-injector.ts'
-import { drawFrames, drawFaultRates, SIMULATED_ROLES, type FaultRates } from './faults.ts'
+import { FaultInjector, healthyCore, leaderOf, write } from './fault-injector.ts'
+import { drawFaultRates, drawFrames, type FaultRates, SIMULATED_ROLES } from './faults.ts'
 import { simulate, type World } from './world.ts'
 
 /** Duration of the faults, virtual seconds. Afterwards everything is repaired and the swarm must converge. */

@@ -1,18 +1,12 @@
+import type { Answer, NewItem, Shared } from '../../answer/schemas/index.ts'
 import { assert, type NodeId, nodeId, type Random, type Result, seededRandom } from '../../common/index.ts'
 import type { Revision } from '../../knowledge/index.ts'
-import type {
-  Answer,
-  RequestMap,
-  NewItem,
-  NodeEvent,
-  NodeStatus,
-  Request,
-  Shared,
-  TrustParts,
-} from '../../node/engine/index.ts'
+import type { TrustParts } from '../../knowledge/items/index.ts'
+import type { NodeStatus, Request, RequestMap } from '../../node/engine/index.ts'
 import type { Role } from '../membership/index.ts'
+import type { NodeEvent } from '../requests/index.ts'
 import { CoordinationJudge } from './coordination-judge.ts'
-import { NO_FAULTS, type Faults } from './faults.ts'
+import { type Faults, NO_FAULTS } from './faults.ts'
 import { SimNetwork } from './network.ts'
 import { type Damage, SimNode, type SimNodeParts } from './sim-node.ts'
 import { Timeline } from './timeline.ts'

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import { ShareBody } from '../../../src/node/engine/index.ts'
+import { ShareBody } from '../../../src/answer/schemas/index.ts'
 import { ResolveBody } from '../../../src/api/operations/questions.ts'
 import { tools } from '../../../src/api/operations/table.ts'
 import type { HttpCase } from './send.ts'

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Capture, CaptureLog, History, pastFixes, Workspace } from '../../../src/capture/index.ts'
-import { mainFolderOf } from '../../../src/common/files/index.ts'
+import { mainFolderOf } from '../../../src/repository/index.ts'
 import { captureParts } from '../../support/boundary.ts'
 import { scratch } from '../../support/storage.ts'
 

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { keepShown, noteOf, reportSuccess } from '../../../src/cli/ci-outcome.ts'
-import type { Fix } from '../../../src/node/engine/index.ts'
+import type { Fix } from '../../../src/answer/schemas/index.ts'
 import { scratch } from '../../support/storage.ts'
 
 const INSTALL = { action: 'Install it', commands: [{ run: 'npm install left-pad@1 -D && npm test' }] }

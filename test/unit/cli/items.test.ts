@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { versionIn } from '../../../src/cli/items.ts'
 import { groupText } from '../../../src/cli/verbs/knowledge.ts'
-import { fieldDiffs, asShared, authored, isWhole } from '../../../src/common/index.ts'
-import { ShareBody } from '../../../src/node/engine/index.ts'
+import { asShared, authored, fieldDiffs, isWhole } from '../../../src/common/index.ts'
+import { ShareBody } from '../../../src/answer/schemas/index.ts'
 
 /** Output of `knowledge get --json`. */
 const item = {

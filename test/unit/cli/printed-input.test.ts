@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { editText } from '../../../src/cli/text-editor.ts'
 import { JoinRequests } from '../../../src/swarm/admission/join-requests.ts'
 import { nodeId } from '../../../src/common/index.ts'
-import { findMember } from '../../../src/node/engine/swarm-requests.ts'
+import { findMember } from '../../../src/swarm/requests/swarm-requests.ts'
 import { authorsCalled } from '../../../src/knowledge/trust/index.ts'
 
 test('a node is found by its id as `nodes` prints it', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { FRAME_BYTES_MAX, nodeId, ok, originId } from '../../../src/common/index.ts'
-import { encode } from '../../../src/node/engine/wire.ts'
+import { encode } from '../../../src/swarm/requests/wire.ts'
 import { Heads } from '../../../src/knowledge/index.ts'
 import { longTest } from '../../support/effort.ts'
 import { draft, newReplica, of } from '../../support/replica.ts'

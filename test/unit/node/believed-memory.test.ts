@@ -8,7 +8,7 @@ import type { MemoryReplies } from '../../../src/node/memory/index.ts'
 import { memoryFor, trustedMemories } from '../../../src/node/memory-module.ts'
 import { asker, realGateway } from '../../support/real-gateway.ts'
 import { realMemory } from '../../support/real-memory.ts'
-import { SWARM_WIDE } from '../../../src/node/engine/scopes.ts'
+import { SWARM_WIDE } from '../../../src/knowledge/items/scopes.ts'
 
 const [ANNA, EVE] = [
   '12D3KooWEqBMAovgJoc7QSXMvFuXAV1yUH2qxHoTLzzw6fR8ZQvd',

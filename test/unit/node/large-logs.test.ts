@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { draftItem, heldReading, problemOf, type ResolveInput } from '../../../src/node/engine/index.ts'
+import { draftItem } from '../../../src/knowledge/items/index.ts'
+import { heldReading, understand } from '../../../src/resolve/index.ts'
+import { problemOf } from '../../../src/node/engine/context/index.ts'
+import type { ResolveInput } from '../../../src/answer/schemas/index.ts'
 import { LargeLogs } from '../../../src/node/large-logs.ts'
-import { understand } from '../../../src/resolve/index.ts'
 
 const ERROR = 'Error: listen EADDRINUSE: address already in use :::3000'
 const log = (name: string): string => `${`${name} handled a request in 3 ms\n`.repeat(40_000)}${ERROR}`

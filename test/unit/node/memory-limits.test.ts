@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { nodeId, type Result, unwrap } from '../../../src/common/index.ts'
-import { SWARM_WIDE } from '../../../src/node/engine/scopes.ts'
+import { SWARM_WIDE } from '../../../src/knowledge/items/scopes.ts'
 import { MemoryLine } from '../../../src/api/operations/memory-transfer.ts'
 import { memoryFor, serveMemory } from '../../../src/node/memory-module.ts'
 import { type RealBench, realGateway } from '../../support/real-gateway.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { draftItem } from '../../../src/node/engine/index.ts'
+import { draftItem } from '../../../src/knowledge/items/index.ts'
 import { redactedOutput, understand } from '../../../src/resolve/index.ts'
 import { longTest } from '../../support/effort.ts'
 import { PASTINGS, WRAPPINGS } from '../../support/wrappings.ts'

@@ -1,9 +1,8 @@
-export type { TaskListQuery, TaskOwner, NewTask, TaskQuery } from './service.ts'
-export { TaskService } from './service.ts'
+export { type NewTask, type TaskListQuery, type TaskOwner, type TaskQuery, TaskService } from './service.ts'
 export {
-  TASK_KINDS,
   type StoredTask,
   type StoredTasks,
+  TASK_KINDS,
   type TaskKind,
   type TaskRow,
   type TaskStore,

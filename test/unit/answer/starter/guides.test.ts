@@ -5,17 +5,12 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { type Fields, itemId, tokenBound } from '../../../../src/common/index.ts'
-import { guideForTerminal } from '../../../../src/answer/render/index.ts'
+import { guideForAgent, guideForTerminal } from '../../../../src/answer/render/index.ts'
 import { isTechnology } from '../../../../src/resolve/concepts/index.ts'
 import { riskOf } from '../../../../src/privacy/safety/index.ts'
-import {
-  GUIDE_TOKENS,
-  type GuideAnswer,
-  type GuideInput,
-  guideWithinBudget,
-} from '../../../../src/node/engine/index.ts'
-import { guideForAgent } from '../../../../src/answer/render/index.ts'
-import { guide as answerGoal } from '../../../../src/node/engine/guide.ts'
+import { GUIDE_TOKENS, guideWithinBudget } from '../../../../src/answer/items/index.ts'
+import type { GuideAnswer, GuideInput } from '../../../../src/answer/schemas/index.ts'
+import { guide as answerGoal } from '../../../../src/answer/items/guide.ts'
 import { commandOf } from '../../../../src/answer/starter/guides.ts'
 import { readGuides } from '../../../../src/answer/starter/index.ts'
 import { nodeWithBuiltIns, starter } from '../../../support/built-in.ts'

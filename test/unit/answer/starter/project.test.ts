@@ -3,11 +3,11 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
-import type { Fix } from '../../../../src/node/engine/index.ts'
+import type { Fix } from '../../../../src/answer/schemas/index.ts'
 import { WARNINGS } from '../../../../src/common/index.ts'
 import { brief, fixForHook } from '../../../../src/answer/render/index.ts'
 import { CHECKOUT } from '../../../../src/answer/starter/index.ts'
-import { forProject } from '../../../../src/answer/starter/managers.ts'
+import { forProject } from '../../../../src/repository/checkout/managers.ts'
 import { answerTo as answerFor, starter } from '../../../support/built-in.ts'
 
 /* Built-in answers that depend on the files of the caller's project. */

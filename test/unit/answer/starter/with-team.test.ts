@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { itemId } from '../../../../src/common/index.ts'
-import type { Answer } from '../../../../src/node/engine/index.ts'
+import type { Answer } from '../../../../src/answer/schemas/index.ts'
 import { answerForAgent } from '../../../../src/answer/render/index.ts'
 import { answerTo, nodeWithBuiltIns } from '../../../support/built-in.ts'
 

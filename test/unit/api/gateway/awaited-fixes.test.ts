@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LEARN_AGENT } from '../../../../src/common/index.ts'
-import { type Ask, type NodeEvent, problemOf, shortenedQuestion } from '../../../../src/node/engine/index.ts'
+import type { Ask } from '../../../../src/node/engine/index.ts'
+import type { NodeEvent } from '../../../../src/swarm/requests/index.ts'
+import { problemOf } from '../../../../src/node/engine/context/index.ts'
+import { shortenedQuestion } from '../../../../src/answer/items/index.ts'
 import { AwaitedFixes } from '../../../../src/node/reports/awaited-fixes.ts'
 
 test('a fix that arrives for an open error is reported, but no note', async () => {

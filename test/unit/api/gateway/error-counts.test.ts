@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { itemId } from '../../../../src/common/index.ts'
-import type { Answer } from '../../../../src/node/engine/index.ts'
+import type { Answer } from '../../../../src/answer/schemas/index.ts'
 import { dayOf, ErrorCounts, formOf, isFailure } from '../../../../src/node/reports/error-counts.ts'
 import { Reports } from '../../../../src/node/reports/reports.ts'
 import { Traffic } from '../../../../src/node/reports/traffic.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
-import type { StatusFacts } from '../../../../src/api/operations/index.ts'
+import type { StatusFacts } from '../../../../src/api/schemas/index.ts'
 import { type Connection, Live, tablesOf } from '../../../../src/api/gateway/live.ts'
 import { HandClock } from '../../../support/gateway.ts'
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { test, type TestContext } from 'node:test'
-import type { StatusFacts } from '../../../../src/api/operations/views.ts'
+import type { StatusFacts } from '../../../../src/api/schemas/views.ts'
 import { type Bench, type BenchOptions, gatewayBench, keyId } from '../../../support/gateway.ts'
 import { openLive, streamLive } from '../../../support/live-client.ts'
 

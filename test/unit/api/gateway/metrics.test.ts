@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { nodeId } from '../../../../src/common/index.ts'
 import { Traffic } from '../../../../src/node/reports/traffic.ts'
 import { metricsText } from '../../../../src/api/gateway/metrics.ts'
-import type { StatusFacts } from '../../../../src/api/operations/views.ts'
+import type { StatusFacts } from '../../../../src/api/schemas/views.ts'
 
 const coordination = {
   leader: { id: nodeId('a'), name: 'alpha' },

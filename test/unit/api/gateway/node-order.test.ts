@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodesOf } from '../../../../src/api/operations/activity.ts'
-import { nodesView } from '../../../../src/api/operations/views.ts'
+import { nodesView } from '../../../../src/api/schemas/views.ts'
 
 const member = (name: string, health = 'healthy') => ({ id: name, name, health, since: 0, healthSince: 0 })
 

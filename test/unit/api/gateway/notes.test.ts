@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Answer, ItemView } from '../../../../src/node/engine/index.ts'
+import type { Answer } from '../../../../src/answer/schemas/index.ts'
+import type { ItemView } from '../../../../src/knowledge/items/index.ts'
 import { realGateway } from '../../../support/real-gateway.ts'
 
 test('a note does not take the only place from a known fix', async () => {

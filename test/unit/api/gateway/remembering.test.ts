@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LEARN_AGENT } from '../../../../src/common/index.ts'
-import type { Answer } from '../../../../src/node/engine/index.ts'
+import type { Answer } from '../../../../src/answer/schemas/index.ts'
 import { type QuestionRecorder, withMemory } from '../../../../src/node/reports/question-recorder.ts'
 import type { GivenMemory } from '../../../../src/node/memory/index.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Answer } from '../../../../src/node/engine/index.ts'
+import type { Answer } from '../../../../src/answer/schemas/index.ts'
 import { idOf } from '../../../../src/api/access/index.ts'
 import { realGateway } from '../../../support/real-gateway.ts'
 

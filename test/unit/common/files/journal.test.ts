@@ -1,4 +1,4 @@
-import { shownIn } from '../../../../src/node/engine/index.ts'
+import { shownIn } from '../../../../src/knowledge/items/index.ts'
 import assert from 'node:assert/strict'
 import { mkdirSync, readFileSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import { Adviser, withDraft } from '../../../../src/node/adviser/index.ts'
-import type { GuideAnswer } from '../../../../src/node/engine/index.ts'
+import type { GuideAnswer } from '../../../../src/answer/schemas/index.ts'
 import { selfSigned } from '../../../../src/api/gateway/tls/self-signed.ts'
 
 interface Asked {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type Done, failed, ok, type Result, SwarmError, waitFor } from '../../../../src/common/index.ts'
-import { AnswerCache, type MadeAnswer, problemOf } from '../../../../src/node/engine/answer-cache.ts'
-import type { Answer, Fix, ResolveInput } from '../../../../src/node/engine/index.ts'
-import { runSteps } from '../../../../src/node/engine/request-runner.ts'
+import { AnswerCache, type MadeAnswer, problemOf } from '../../../../src/node/engine/context/answer-cache.ts'
+import type { Answer, Fix, ResolveInput } from '../../../../src/answer/schemas/index.ts'
+import { runSteps } from '../../../../src/node/engine/context/request-runner.ts'
 
 const madeWith = (band: Fix['band']): MadeAnswer => {
   const fixes = [{ band } as Fix]

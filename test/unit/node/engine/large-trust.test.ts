@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DAY_MS, HOUR_MS, type ItemId, nodeId, ok, originId } from '../../../../src/common/index.ts'
-import { Collisions } from '../../../../src/node/engine/collisions.ts'
-import { listReview } from '../../../../src/node/engine/outcomes.ts'
-import { TrustService } from '../../../../src/node/engine/trust-service.ts'
-import { readHistory } from '../../../../src/node/engine/versions.ts'
+import { Collisions } from '../../../../src/knowledge/requests/collisions.ts'
+import { listReview } from '../../../../src/knowledge/requests/outcomes.ts'
+import { TrustService } from '../../../../src/knowledge/items/trust-service.ts'
+import { readHistory } from '../../../../src/knowledge/requests/versions.ts'
 import { finish, nodeContext, steps } from '../../../support/node-context.ts'
 import { emptyState } from '../../../support/replica.ts'
 import { NOW, Office } from '../../../support/trust.ts'
-import { runSteps } from '../../../../src/node/engine/request-runner.ts'
+import { runSteps } from '../../../../src/node/engine/context/request-runner.ts'
 
 /* Trust in a swarm with a long past: the work follows the items concerned, and nothing is cut off. */
 

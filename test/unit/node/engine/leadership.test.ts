@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LeaderReporter } from '../../../../src/node/engine/node-status.ts'
+import { LeaderReporter } from '../../../../src/swarm/requests/node-status.ts'
 import type { MemberId } from '../../../../src/swarm/raft/index.ts'
 
 const led = (name: string | null): MemberId | null =>

@@ -14,12 +14,12 @@ import {
   SwarmError,
   waitFor,
 } from '../../../../src/common/index.ts'
-import { ItemQueue } from '../../../../src/node/engine/request-context.ts'
+import { ItemQueue } from '../../../../src/node/engine/context/request-context.ts'
 import { answer } from '../../../../src/node/engine/requests.ts'
-import { share } from '../../../../src/node/engine/share.ts'
+import { share } from '../../../../src/knowledge/requests/share.ts'
 import type { Candidate } from '../../../../src/resolve/index.ts'
 import { finish, nodeContext, steps } from '../../../support/node-context.ts'
-import { RequestRunner } from '../../../../src/node/engine/request-runner.ts'
+import { RequestRunner } from '../../../../src/node/engine/context/request-runner.ts'
 
 const [A, B] = [itemId('k_aaaaaaaaaaaaaaaa'), itemId('k_bbbbbbbbbbbbbbbb')]
 /** Longer than any request may take, ticks of 100 ms. */

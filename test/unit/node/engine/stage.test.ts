@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Stage } from '../../../../src/node/engine/node-status.ts'
+import { Stage } from '../../../../src/swarm/requests/node-status.ts'
 
 const HEALTHY = { trouble: null, isAlone: false, isInGroup: true, hasLeader: true }
 

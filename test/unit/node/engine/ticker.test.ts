@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Ticker } from '../../../../src/node/engine/index.ts'
+import { Ticker } from '../../../../src/node/engine/context/index.ts'
 import { timings } from '../../../../src/swarm/raft/index.ts'
 import { Timeline } from '../../../../src/swarm/simulation/timeline.ts'
 

@@ -7,7 +7,7 @@ import { test, type TestContext } from 'node:test'
 import { Boundary, Colleagues, exposedFixes, Projects } from '../../../../src/privacy/projects/index.ts'
 import { checkSetting } from '../../../../src/swarm/leadership/index.ts'
 import type { ItemId } from '../../../../src/common/index.ts'
-import type { NewItem } from '../../../../src/node/engine/index.ts'
+import type { NewItem } from '../../../../src/answer/schemas/index.ts'
 import { HandClock } from '../../../support/gateway.ts'
 import { asker, realGateway } from '../../../support/real-gateway.ts'
 

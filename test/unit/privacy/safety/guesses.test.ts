@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { seededRandom } from '../../../../src/common/index.ts'
-import { draftItem } from '../../../../src/node/engine/index.ts'
+import { draftItem } from '../../../../src/knowledge/items/index.ts'
 import { redactedInput } from '../../../../src/resolve/index.ts'
 import { redact, redactFix, redactOutput } from '../../../../src/privacy/safety/index.ts'
 import { fixtures } from '../../../support/resolve-fixtures.ts'

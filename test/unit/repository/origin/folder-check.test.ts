@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { FOLDER_CHECK } from '../../../../src/repository/origin/index.ts'
-import type { Item } from '../../../../src/node/engine/index.ts'
+import type { Item } from '../../../../src/knowledge/index.ts'
 import { folderWith } from '../../../support/clones.ts'
 
 const FILES = {

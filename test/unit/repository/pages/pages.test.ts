@@ -3,7 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
-import { type Answer, resolveAlone } from '../../../../src/node/engine/index.ts'
+import type { Answer } from '../../../../src/answer/schemas/index.ts'
+import { resolveAlone } from '../../../../src/answer/items/index.ts'
 import { pageFor, withPageFixes } from '../../../../src/repository/pages/index.ts'
 import { answerForAgent, fixForHook } from '../../../../src/answer/render/index.ts'
 

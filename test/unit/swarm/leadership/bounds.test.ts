@@ -22,7 +22,7 @@ import {
   type SwarmState,
   TICKETS_MAX,
 } from '../../../../src/swarm/leadership/state.ts'
-import { decode, encode } from '../../../../src/node/engine/index.ts'
+import { decode, encode } from '../../../../src/swarm/requests/index.ts'
 import { longTest } from '../../../support/effort.ts'
 
 /** The largest allowed state, with ids of real length and text that JSON must escape. */

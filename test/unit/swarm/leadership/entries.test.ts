@@ -10,7 +10,7 @@ import { isHistoryId, isMemberId, newHistory, newMember } from '../../../../src/
 import { Peers } from '../../../../src/swarm/leadership/peers.ts'
 import { GroupMember } from '../../../../src/swarm/leadership/group-member.ts'
 import { type Entry, timings } from '../../../../src/swarm/raft/index.ts'
-import { decode, encode } from '../../../../src/node/engine/index.ts'
+import { decode, encode } from '../../../../src/swarm/requests/index.ts'
 
 /*
  * The entries of wire version 1, with their limits. They are copied, so that changes of the product's schema do not

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { decode } from '../../../../src/node/engine/index.ts'
+import { decode } from '../../../../src/swarm/requests/index.ts'
 import { hostileKinds } from '../../../support/hostile.ts'
 import { fuzzAdmission, fuzzDecode, fuzzNode } from '../../../support/wire-fuzz.ts'
 import { effort, longTest } from '../../../support/effort.ts'

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { MEMORY_FILE } from '../../../../src/swarm/router/index.ts'
 import { finding, node, onWire, QUESTION, RouterWorld } from '../../../support/router-world.ts'
-import { runSteps } from '../../../../src/node/engine/request-runner.ts'
+import { runSteps } from '../../../../src/node/engine/context/request-runner.ts'
 
 const workers = (n: number) => Array.from({ length: n }, () => ({}))
 

@@ -1,0 +1,15 @@
+export { hookWithoutNode } from './alone.ts'
+export {
+  AFTER,
+  answerWith,
+  commandOf,
+  HookBody,
+  type HookCall,
+  type HookEvent,
+  HookQuery,
+  type HookRequest,
+} from './call.ts'
+export { createEventHandler, errorLogger } from './events.ts'
+export { warmUp } from './fixes.ts'
+export type { RemoteCalls } from './remote.ts'
+export { HookSession, type HookText } from './session.ts'

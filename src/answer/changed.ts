@@ -1,0 +1,87 @@
+import type { Comparison } from '../capture/comparison/index.ts'
+import { type CommandPlace, type PackageUpgrade, tagsToFind } from '../capture/runs/index.ts'
+import { firstChars, oneLine } from '../common/index.ts'
+import { isOffered, type ItemView } from '../knowledge/items/index.ts'
+import type { Ask } from '../node/engine/index.ts'
+import type { Answer, ResolveInput } from './schemas/index.ts'
+
+/* Finds fixes by the upgrade that they answered, whatever their error says. */
+
+const NEEDED_MAX = 3
+const LISTED_MAX = 30
+const TEXT_CHARS = 240
+
+/** Returns whether an item may be suggested, unprompted, to a caller in these projects. */
+export const isSuggested = (item: ItemView, projects: readonly string[]): boolean =>
+  !item.newer && item.trust.state === 'offered' && isOffered(item, { projects, others: false })
+
+/** Such a line has no place for a warning. */
+export const needsNoWarning = ({ suspicious, trust }: ItemView): boolean =>
+  suspicious.length === 0 && trust.confirmed && !trust.failed
+
+/** Returns the fixes after an upgrade, those with a lesson or a commit first. `projects`: keys of the asker's project. */
+export async function neededAfter(
+  ask: Ask,
+  { from, name, to }: PackageUpgrade,
+  projects: readonly string[],
+  isLeftOut: (item: ItemView) => boolean = () => false,
+): Promise<NonNullable<Answer['upgrade']>['needed']> {
+  const pages = await Promise.all(
+    // The list refuses a tag that no item has.
+    tagsToFind(name, [from, to]).map((tag) => ask('list', { tag: [tag], limit: LISTED_MAX }).catch(() => undefined)),
+  )
+  const items = pages
+    .flatMap((page) => page?.items ?? [])
+    .filter((item) => isSuggested(item, projects) && needsNoWarning(item) && item.destructive.length === 0)
+    .flatMap((item) => (item.newer || isLeftOut(item) ? [] : item))
+  const told = ({ origin, solution }: (typeof items)[number]): number =>
+    2 * Number(solution?.cause !== undefined) + Number(origin?.commit !== undefined)
+  const lines = items
+    .toSorted((a, b) => told(b) - told(a))
+    .map(({ id, origin, solution, title }) => {
+      const { id: commit, subject } = origin?.commit ?? {}
+      const words = solution?.cause ?? (subject === undefined ? solution?.action : undefined)
+      const parts = [words, commit && `${commit.slice(0, 7)} "${subject ?? ''}"`, `for "${title}"`]
+      return { key: origin?.pair ?? id, id, text: firstChars(oneLine(parts.filter(Boolean).join(' ')), TEXT_CHARS) }
+    })
+  // The author has a private item beside the shared one.
+  const distinct = Map.groupBy(lines, ({ key }) => key)
+    .values()
+    .flatMap((same) => same.slice(0, 1))
+  return distinct
+    .take(NEEDED_MAX)
+    .map(({ id, text }) => ({ id, text }))
+    .toArray()
+}
+
+export interface ChangedParts {
+  /** Asks the engine without counting the question. */
+  readonly askAgain: Ask
+  readonly comparison: Pick<Comparison, 'changed'>
+  readonly memory: { projects(url: string | undefined): string[] }
+}
+
+/** A question about a failure on this machine. */
+interface LocalFailure extends Pick<ResolveInput, 'command' | 'project' | 'text'> {
+  readonly folder: string
+  readonly place: CommandPlace | undefined
+  readonly isHook?: boolean
+}
+
+/** Returns what has changed before a failure, and what others needed after the same upgrade. */
+export async function changedFor(
+  { askAgain, comparison, memory }: ChangedParts,
+  { fixes, problem, verdict }: Answer,
+  { command = '', folder: cwd, isHook, place, project, text: output = '' }: LocalFailure,
+): Promise<Pick<Answer, 'differences' | 'since' | 'upgrade'>> {
+  if (problem === null) return {}
+  const mayGuess = verdict !== 'known'
+  const { upgrade, ...changed } = await comparison.changed({ command, cwd, output, problem }, place, {
+    isHook,
+    mayGuess,
+  })
+  if (!upgrade) return changed
+  const isShown = (item: ItemView): boolean => fixes.some(({ band, id }) => id === item.id && band === 'known')
+  const needed = await neededAfter(askAgain, upgrade, memory.projects(project), isShown)
+  return { ...changed, upgrade: { ...upgrade, needed } }
+}

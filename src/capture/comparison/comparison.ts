@@ -1,0 +1,287 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Answer } from '../../answer/schemas/index.ts'
+import { formOf, type Reports } from '../../node/reports/index.ts'
+import { repositoryOf } from '../../repository/index.ts'
+import { packagesAround } from '../../repository/packages/index.ts'
+import {
+  type Baseline,
+  type Changed,
+  changedOnBranch,
+  changedSince,
+  type Changes,
+  changesBetween,
+  cluesOf,
+  type CommandPlace,
+  type Difference,
+  differencesBetween,
+  type Facts,
+  factsOf,
+  type Failed,
+  type Forecast,
+  forecastOf,
+  isSameEnvironment,
+  mostImportant,
+  packagesHash,
+  packagesIn,
+  type PackageUpgrade,
+  plainCommand,
+  readFacts,
+  type Run,
+  type RunKey,
+  runKeyOf,
+  type Runs,
+  suspectsIn,
+  upgradeIn,
+  type Upgrades,
+  versionsIn,
+  workSince,
+} from '../runs/index.ts'
+import { type Compared, differenceOf, type MachineRun, separating } from './compared.ts'
+
+/*
+ * Compares the environments in which a command fails and passes. Each machine remembers its own runs; other nodes ask for
+ * them when they need them.
+ */
+
+/** Longest time that a comparison may delay the answer to an error. Milliseconds. */
+const ANSWER_MS_MAX = 1_000
+/** Longest wait for other nodes; for a hook, whose agent waits 300 ms in total, it is shorter. Milliseconds. */
+const PEERS_MS_MAX = 400
+export const HOOK_MS_MAX = 100
+/** Hooks reuse the versions of runtimes that were read for an earlier command. Milliseconds. */
+const VERSIONS_MS_MAX = 600_000
+/** Names of facts that only other machines have. Agents read them, so they must not be sentences. */
+const FOREIGN_FACT = /^(?:system|runtime|package|file|variable) [@\w./:+<>-]{1,200}$/
+
+interface ComparisonParts {
+  readonly runs: Pick<Runs, 'add' | 'of'>
+  readonly upgrades: Pick<Upgrades, 'add'>
+  readonly reports: Pick<Reports, 'about'>
+  readonly clock: { now(): number }
+  /** Called if a command passes that failed before. */
+  readonly solved: (error: string) => void
+  /** Returns false if the user has turned off recording for a folder that the command involves. */
+  readonly isRecorded: (ran: CommandPlace & { readonly output: string }) => Promise<boolean>
+}
+
+/** The end of a command. */
+interface CommandEnd {
+  /** Undefined if it passed. */
+  readonly failure?: { readonly problem: Answer['problem']; readonly output: string }
+  readonly isHook?: boolean
+  /** The known or saved fix. */
+  readonly item?: Promise<string | undefined> | string | undefined
+}
+
+export class Comparison {
+  readonly #parts: ComparisonParts
+  /** Runs are recorded in the order in which they ended. */
+  #recorded: Promise<void> = Promise.resolve()
+
+  constructor(parts: ComparisonParts) {
+    this.#parts = parts
+  }
+
+  /**
+   * Records how a command ended, and how package changes affected it. `read` resolves once the project's files have
+   * been read, so the next command may change them.
+   */
+  record(
+    ran: CommandPlace,
+    { failure, isHook, item }: CommandEnd = {},
+  ): { readonly read: Promise<unknown>; readonly done: Promise<void> } {
+    const { clock, isRecorded, runs, solved } = this.#parts
+    const place = plainCommand(ran)
+    if (!place) return { read: Promise.resolve(), done: Promise.resolve() }
+    const at = clock.now()
+    const { facts: reading, files } = readFacts(place, isHook ? VERSIONS_MS_MAX : undefined)
+    const all = Promise.all([runKeyOf(place), reading, isRecorded({ ...place, output: failure?.output ?? '' }), item])
+    const done = this.#recorded.then(async () => {
+      const [key, facts, isWanted, fix] = await all
+      if (!isWanted) return
+      const [last] = runs.of(key.command)
+      if (!failure && last?.error) solved(last.error)
+      const clues = failure && cluesOf({ ...place, ...failure, problem: failure.problem ?? NO_PROBLEM })
+      const run = {
+        at,
+        error: failure ? errorOf(failure.problem) : null,
+        facts,
+        commit: key.commit,
+        origin: place.origin,
+        clues,
+      }
+      const upgrade = await this.#recordUpgrade(place, key, run, fix)
+      // Later errors come after edits, which hide the link.
+      runs.add(key.command, { ...run, upgrade: failure && (last?.upgrade ?? upgrade) })
+    })
+    this.#recorded = done.catch(() => {})
+    return { read: files, done }
+  }
+
+  /** Records what the packages that changed since the last success have done. Returns the upgrade that is blamed. */
+  async #recordUpgrade(
+    { cwd, origin }: CommandPlace,
+    { command, project }: RunKey,
+    run: Run,
+    item: string | undefined,
+  ): Promise<PackageUpgrade | undefined> {
+    const { runs, upgrades } = this.#parts
+    const { at, clues, commit, facts } = run
+    const [last] = runs.of(command)
+    const passed = runs.of(command).find(({ error }) => error === null)
+    const changes = passed ? changesBetween(versionsIn(passed.facts), versionsIn(facts)) : {}
+    if (!passed || Object.keys(changes).length === 0) return undefined
+    const baseline = clues && (await baselineOf(cwd, passed, run))
+    const suspects = baseline ? await suspectsIn(cwd, baseline, clues) : []
+    const installed = await packagesAround(cwd)
+    const kept = mostImportant(changes, (name) => installed.get(name)?.isIndirect ?? false).filter(
+      ([name]) => !clues || suspects.some((one) => one.kind === 'package' && one.name === name),
+    )
+    const isUnfixed = !clues && last && last !== passed && item === undefined && isSameEnvironment(last.facts, facts)
+    const clears = (isUnfixed && (await workSince(repositoryOf(cwd), last, commit)).sources.size === 0) || undefined
+    for (const [language, some] of Map.groupBy(kept, ([name]) => installed.get(name)?.language))
+      upgrades.add({
+        project,
+        at,
+        hasPassed: !clues,
+        language,
+        packages: Object.fromEntries(some),
+        item,
+        command,
+        clears,
+        origin,
+      })
+    return upgradeIn(suspects)
+  }
+
+  /** Returns the upgrade that was blamed for the open failure of a command. */
+  async upgradeBefore(ran: CommandPlace): Promise<PackageUpgrade | undefined> {
+    const place = plainCommand(ran)
+    const [key] = await Promise.all([place && runKeyOf(place), this.#recorded])
+    return key && this.#parts.runs.of(key.command)[0]?.upgrade
+  }
+
+  /** Records that the command with this error passes again. */
+  solved(problem: Answer['problem']): void {
+    if (problem) this.#parts.solved(formOf(problem))
+  }
+
+  /** Returns how these package changes affected projects on all machines. `language`: that of the packages. */
+  async forecast(
+    changes: Changes,
+    origin: string | undefined,
+    language?: string,
+  ): Promise<{ readonly packages: readonly Forecast[]; readonly missing: readonly string[] }> {
+    const all = await this.#parts.reports.about(origin, 'upgrades', { packages: Object.keys(changes) })
+    const upgrades = all
+      .flatMap(({ reply }) => reply?.upgrades ?? [])
+      .filter((one) => !language || !one.language || one.language === language)
+    return { packages: forecastOf(changes, upgrades), missing: missingOf(all) }
+  }
+
+  /** Returns what has changed since a failed command last passed, here or else on another machine. */
+  async changed(
+    failed: Failed,
+    place: CommandPlace | undefined,
+    { isHook = false, mayGuess = false } = {},
+  ): Promise<Changed> {
+    const finding = async (): Promise<Changed> => {
+      const plain = place && plainCommand(place)
+      if (!plain) return place ? {} : changedOnBranch(failed)
+      const [{ command: key, commit }, facts] = await Promise.all([
+        runKeyOf(plain),
+        factsOf(plain, isHook ? VERSIONS_MS_MAX : undefined),
+      ])
+      const own = this.#parts.runs.of(key).find(({ error }) => error === null)
+      const peers = own ? [] : (await this.#runsOf(plain, key, facts, isHook ? HOOK_MS_MAX : PEERS_MS_MAX)).others
+      const passed =
+        own ??
+        nearest(
+          peers.flat().filter(({ error }) => error === null),
+          facts,
+        )
+      const here = { ...failed, command: plain.command, cwd: plain.cwd }
+      if (!passed) return changedOnBranch(here)
+      const baseline = await baselineOf(plain.cwd, passed, { commit, facts })
+      // Two machines differ in much that does not matter.
+      return baseline ? changedSince(baseline, here, mayGuess && own !== undefined) : {}
+    }
+    return Promise.race([finding().catch(() => ({})), sleep(ANSWER_MS_MAX, {}, { ref: false })])
+  }
+
+  /** Compares the runs of a command on all machines. */
+  async compare(asked: CommandPlace): Promise<Compared> {
+    const plain = plainCommand(asked)
+    const place = plain ?? asked
+    const [{ command: key }, here] = await Promise.all([runKeyOf(place), factsOf(place)])
+    const own = this.#parts.runs.of(key)
+    const { missing, others } = await this.#runsOf(place, key, here)
+    // In one environment the project's files made the difference, so only the newer run counts.
+    const all = [own, ...others].flatMap((runs) =>
+      runs.filter((run, at) => at === 0 || !isSameEnvironment(run.facts, runs[0]?.facts ?? {})),
+    )
+    const error =
+      own.find((run) => run.error !== null && all.includes(run))?.error ??
+      mostFrequent(all.flatMap((run) => run.error ?? []))
+    // A machine that fails in another way has another problem.
+    const [fails = [], passes = []] = [error, null].map((result) => all.filter((run) => run.error === result))
+    const [failed] = fails
+    const passed = failed && nearest(passes, failed.facts)
+    const baseline = failed?.clues && passed && (await baselineOf(place.cwd, passed, failed))
+    const linked = baseline && failed.clues ? await suspectsIn(place.cwd, baseline, failed.clues) : []
+    const ofMachines = linked.filter(({ kind }) => kind !== 'commit')
+    const found: readonly Difference[] = ofMachines.length > 0 ? ofMachines : separating(fails, passes)
+    return {
+      fails: fails.length,
+      passes: passes.length,
+      recorded: plain !== undefined,
+      differences: found.map((one) => differenceOf(one, fails, passes)),
+      missing,
+    }
+  }
+
+  /** Asks the other nodes for their runs of a command. `here`: this machine's environment. */
+  async #runsOf({ origin }: CommandPlace, key: string, here: Facts, msMax?: number) {
+    const all = await this.#parts.reports.about(origin, 'runs', { key, packages: packagesHash(here) }, msMax)
+    const isSafe = ([name]: readonly [string, string]): boolean =>
+      FOREIGN_FACT.test(name) || Object.hasOwn(here, name)
+    const others = all.slice(1).map(({ reply }): readonly MachineRun[] =>
+      (reply?.runs ?? []).map(({ facts, hasSamePackages, ...run }) => ({
+        ...run,
+        facts: {
+          ...Object.fromEntries(Object.entries(facts).filter(isSafe)),
+          ...(hasSamePackages && packagesIn(here)),
+        },
+      })),
+    )
+    return { others, missing: missingOf(all) }
+  }
+}
+
+const NO_PROBLEM = { type: null, message: '' }
+
+/** Returns undefined if neither the environment nor the commit has changed, which needs no call of Git. */
+async function baselineOf(
+  cwd: string,
+  passed: MachineRun,
+  { commit, facts }: Pick<Run, 'commit' | 'facts'>,
+): Promise<Baseline | undefined> {
+  const differences = differencesBetween(passed.facts, facts)
+  if (differences.length === 0 && passed.commit === commit) return undefined
+  const since = passed.at === undefined ? "it passed on a colleague's machine" : 'it last passed'
+  return { since, differences, work: await workSince(repositoryOf(cwd), passed, commit) }
+}
+
+/** Returns the run whose environment differs least. */
+const nearest = (runs: readonly MachineRun[], facts: Facts): MachineRun | undefined =>
+  runs
+    .map((run) => ({ run, count: differencesBetween(run.facts, facts).length }))
+    .toSorted((a, b) => a.count - b.count)[0]?.run
+
+const missingOf = (all: readonly { readonly name: string; readonly reply: unknown }[]): readonly string[] =>
+  all.flatMap(({ name, reply }) => (reply ? [] : [name]))
+
+const errorOf = (problem: Answer['problem']): string => (problem ? formOf(problem) : '')
+
+const mostFrequent = (all: readonly string[]): string | undefined =>
+  [...Map.groupBy(all, (one) => one)].toSorted(([, a], [, b]) => b.length - a.length)[0]?.[0]

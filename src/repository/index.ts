@@ -1,0 +1,5 @@
+export { runGit } from './git.ts'
+export { withoutOwnSecrets } from './own-secrets.ts'
+export { nodeOfProject } from './project-node.ts'
+export { mainFolderOf, PROJECT_FILE, projectFoldersOf, projectSettingsOf, repositoryOf } from './project-settings.ts'
+export { cloneHere, currentFolder, gitFolderOf, PROJECT_SETTING, projectHere } from './project.ts'
