@@ -105,7 +105,7 @@ test('the included alerts and charts use existing metrics', () => {
   const backups = { every_ms: 1, kept: 1, last: 1_000, next: null, trouble: null }
   const text = metricsText({ ...facts(), backups })
   for (const file of ['alerts.yaml', 'grafana.json']) {
-    const asked = readFileSync(new URL(`../../../deploy/monitoring/${file}`, import.meta.url), 'utf8')
+    const asked = readFileSync(new URL(`../../../../deploy/monitoring/${file}`, import.meta.url), 'utf8')
     const names = new Set(asked.match(/\bmcp_swarm_\w+/g))
     assert.ok(names.size > 5, file)
     for (const name of names) assert.match(text, new RegExp(`^${name}[{ ]`, 'm'), `${file}: ${name}`)
