@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import pg from 'pg'
-import type { Draft, MemoryStore } from '../src/node/memory/index.ts'
+import type { MemoryDraft, MemoryStore } from '../src/node/memory/index.ts'
 import { openMemoryStore } from '../src/node/storage/memory/index.ts'
 import { termsOf } from '../src/node/storage/memory/dialect.ts'
 import { rowOfDraft } from '../src/node/storage/memory/tables.ts'
@@ -30,7 +30,7 @@ const WORDS = 'port server build fails type error module import path token cache
 )
 const some = (at: number, count: number): string =>
   Array.from({ length: count }, (_, n) => `${WORDS[(at * 7 + n * n) % WORDS.length]}${(at + n) % 997}`).join(' ')
-const numbered = (name: string, at: number): Draft =>
+const numbered = (name: string, at: number): MemoryDraft =>
   outbound(
     'database',
     'swarm',
@@ -47,7 +47,7 @@ async function storing(scope: Scope): Promise<void> {
   await client.connect()
   scope.after(() => client.end())
   await client.query('CREATE TABLE bare (LIKE memory_versions INCLUDING ALL)')
-  const bare = (one: Draft): Promise<unknown> => {
+  const bare = (one: MemoryDraft): Promise<unknown> => {
     const row = rowOfDraft(one)
     const values = [...Object.values(row), termsOf(row)]
     const places = values.map((_, at) => (at === values.length - 1 ? `array_to_tsvector($${at + 1})` : `$${at + 1}`))
@@ -61,7 +61,7 @@ async function storing(scope: Scope): Promise<void> {
     if (round % 5 === 0) progress(`storing, round ${round + 1} of ${rounds}`)
     for (const [what, one] of [
       ['bare', bare],
-      ['put', (given: Draft) => store.put(given)],
+      ['put', (given: MemoryDraft) => store.put(given)],
     ] as const)
       for (let at = 0; at < PER_ROUND; at++) {
         const given = numbered(`${what}-${round}-`, at + round * PER_ROUND)

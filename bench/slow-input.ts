@@ -5,15 +5,15 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { runInNewContext } from 'node:vm'
-import { savedOutput, textIn, withoutWrapping } from '../src/capture/index.ts'
+import { readSavedOutput, textIn, withoutWrapping } from '../src/capture/index.ts'
 import { publicLines } from '../src/capture/public-lines.ts'
 import { isHandEdit } from '../src/capture/steps.ts'
-import type { FileChange } from '../src/capture/workspace.ts'
-import { placeOf } from '../src/cli/verbs/ci.ts'
+import { locateError } from '../src/cli/verbs/ci.ts'
 import { draftItem } from '../src/knowledge/items/index.ts'
 import { questionKey } from '../src/node/memory/record.ts'
 import { SignBits } from '../src/node/storage/sign-bits.ts'
 import { destructiveIn, redact, redactOutput, riskOf, suspicionsIn } from '../src/privacy/safety/index.ts'
+import type { FileChange } from '../src/repository/diffs.ts'
 import { itemsOfPage } from '../src/repository/markdown/index.ts'
 import { isAboutAnyPlace } from '../src/resolve/match/generic.ts'
 import { isDistinctive } from '../src/resolve/match/words.ts'
@@ -121,7 +121,7 @@ test('a page with very long lines is imported', () => {
 
 test('ci finds a file after a very long word', () => {
   const output = `${'a'.repeat(300_000)} at ./package.json:3`
-  assert.equal(inTime(() => placeOf(output))?.line, 3)
+  assert.equal(inTime(() => locateError(output))?.line, 3)
 })
 
 test('a question with a long run of dots gets a key', () => {
@@ -156,5 +156,5 @@ test('long lines of indents, advice and response bodies are read', () => {
 
 test('a long line that looks like the notice of a saved output is read', async () => {
   const line = `Large tool result (${': /chat-session-resources/'.repeat(1_000)}`
-  assert.deepEqual(await inTime(() => savedOutput({ tool_response: line })), {})
+  assert.deepEqual(await inTime(() => readSavedOutput({ tool_response: line })), {})
 })

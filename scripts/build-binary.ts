@@ -8,7 +8,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSy
 import { arch, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build } from 'esbuild'
-import { isNeeded, type Manifest } from '../src/cli/own-copy.ts'
+import { type BuildManifest, isNeeded } from '../src/cli/own-copy.ts'
 import { sha256 } from '../src/common/index.ts'
 import { bundledPackages } from './build.ts'
 import { oneOf } from './options.ts'
@@ -69,7 +69,7 @@ await build({
 
 function makeBinary(cpu: string): string {
   const name = `mcp-swarm-linux-${cpu}`
-  const { build: id, files } = JSON.parse(readFileSync('dist/build.json', 'utf8')) as Manifest
+  const { build: id, files } = JSON.parse(readFileSync('dist/build.json', 'utf8')) as BuildManifest
   const own = files.filter((one) => isNeeded(one, 'linux', cpu))
   const manifest = join(temporary, 'build.json')
   writeFileSync(manifest, JSON.stringify({ build: id, files: own }))

@@ -1,9 +1,9 @@
 /* Fits the weights of `src/resolve/match/model.ts`: a logistic regression in which the candidates of a question compete. */
-import type { Comparison, Kind } from '../src/resolve/match/compare.ts'
-import { type Input, inputsOf, type Weights } from '../src/resolve/match/model.ts'
+import type { ErrorComparison, Kind } from '../src/resolve/match/compare.ts'
+import { inputsOf, type ModelInput, type Weights } from '../src/resolve/match/model.ts'
 
 export interface Observation {
-  readonly comparisons: readonly Comparison[]
+  readonly comparisons: readonly ErrorComparison[]
   readonly right: readonly string[]
   /** How much it counts. */
   readonly share: number
@@ -19,7 +19,7 @@ const AGAINST = /^(?:veto |other|lost|new|missing|uncovered|generic|length|rarit
 const EITHER = /^(?:bias|builtIn)$/
 
 export function fit(observations: readonly Observation[]): Weights {
-  const places = new Map<`${Kind}/${Input}`, number>()
+  const places = new Map<`${Kind}/${ModelInput}`, number>()
   const questions = observations.map(({ comparisons, right, share }) => ({
     share,
     rows: comparisons.map((one) => ({
@@ -28,7 +28,7 @@ export function fit(observations: readonly Observation[]): Weights {
       values: Float64Array.from(inputsOf(one), ([, value]) => value),
     })),
   }))
-  const names = [...places.keys()].map((key) => key.split('/') as [Kind, Input])
+  const names = [...places.keys()].map((key) => key.split('/') as [Kind, ModelInput])
   const weights = new Float64Array(places.size)
   const moments = names.map(() => ({ first: 0, second: 0 }))
   for (let round = 1; round <= ROUNDS; round++) {

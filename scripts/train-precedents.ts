@@ -8,9 +8,10 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Candidate, measure, type Measures, withCompanions } from '../src/repository/precedents/features.ts'
-import { git, readCommits } from '../src/repository/precedents/git.ts'
-import { type Stored, type View, viewAt } from '../src/repository/precedents/history.ts'
+import { runGit } from '../src/repository/git.ts'
+import { readCommits } from '../src/repository/precedents/commits.ts'
+import { type CandidateFile, measure, type Measures, withCompanions } from '../src/repository/precedents/features.ts'
+import { readView, type StoredIndex, type View } from '../src/repository/precedents/history.ts'
 import { chanceOf, measuresOf, ranked, seedsOf } from '../src/repository/precedents/rank.ts'
 
 const [LEFT_OUT, TAKEN] = [150, 200]
@@ -55,7 +56,7 @@ function fit(groups: readonly Group[], names: readonly string[]): Measures {
 }
 
 async function featuresOf(root: string) {
-  const log = await git(root, ['log', '--no-merges', '--topo-order', '--format=%H %s'])
+  const log = await runGit(root, ['log', '--no-merges', '--topo-order', '--format=%H %s'])
   const ids = [...log.matchAll(/^(\w+) (.*)/gm)].flatMap(([, id = '', subject = '']) =>
     FEATURE.test(subject) ? id : [],
   )
@@ -71,7 +72,7 @@ async function featuresOf(root: string) {
 
 function observed(view: View, goal: string, wanted: readonly string[]) {
   const { candidates: alone, ...measured } = measure(view, goal)
-  const shareOf = ({ at }: Candidate): number =>
+  const shareOf = ({ at }: CandidateFile): number =>
     Number(wanted.includes(view.files[at]?.path ?? '')) / (wanted.length || 1)
   const candidates = withCompanions(view, alone, seedsOf(alone)).map((one) => ({ ...one, share: shareOf(one) }))
   return { candidates, measured, isForeign: wanted.length === 0 }
@@ -82,11 +83,11 @@ if (roots.length < 2) throw new Error('usage: npm run train:precedents -- GIT_DI
 const features = await Promise.all(roots.map(featuresOf))
 const all: ReturnType<typeof observed>[] = []
 for (const [at, root] of roots.entries()) {
-  const stored: Stored = { commits: new Map(), contents: new Map() }
+  const stored: StoredIndex = { commits: new Map(), contents: new Map() }
   const foreign = features.filter((_, other) => other !== at).flat()
   let view: View | undefined
   for (const [n, { goal, id, wanted }] of (features[at] ?? []).entries()) {
-    view = await viewAt(root, `${id}^`, stored, view)
+    view = await readView(root, `${id}^`, stored, view)
     all.push(observed(view, goal, wanted))
     if (n % FOREIGN_EVERY === 0) all.push(observed(view, foreign[(2 * n) % foreign.length]?.goal ?? '', []))
   }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { instructionText } from '../src/answer/items/index.ts'
 import { idOf, packOf, readEntries, readGuides, starterOf } from '../src/answer/starter/index.ts'
-import type { Entry } from '../src/answer/starter/pack.ts'
+import type { FixEntry } from '../src/answer/starter/pack.ts'
 import { type ItemId, itemId } from '../src/common/index.ts'
 import { Item } from '../src/knowledge/index.ts'
 import { draftItem } from '../src/knowledge/items/index.ts'
@@ -297,7 +297,7 @@ function* ofCases(): Generator<Example> {
 const OTHER_NAMES = [...PYTHON_MODULES.keys(), 'invoices', 'Ledger', 'orderTotal', 'billing-api', 'tariff']
 
 /** Returns an error with another name in the place of its example, if its fix holds for any. */
-function renamed({ fix, names, near, title }: Entry, text: string, name: string): string {
+function renamed({ fix, names, near, title }: FixEntry, text: string, name: string): string {
   const { value } = understand({ text }).primary?.params.find((one) => one.kind === 'name') ?? {}
   const isExample =
     value && /^[\w-]{3,}$/.test(value) && !`${title} ${fix}`.toLowerCase().includes(value.toLowerCase())

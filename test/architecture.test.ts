@@ -64,6 +64,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'agents/clients': { packages: ['better-sqlite3'] },
   'agents/connect': { packages: ['jsonc-parser', 'smol-toml'] },
   'agents/folders': { packages: ['zod'] },
+  'repository/snapshots': { packages: ['diff'] },
   capture: { packages: ['unbash'] },
   'capture/runs': {},
   'privacy/projects': { packages: ['zod'] },
@@ -225,6 +226,40 @@ test('text leaves the process through known ports, and only as what `outbound` r
   const casts = code.filter(({ file, text }) => / as (?:unknown as )?Outbound</.test(text) && file !== OUTBOUND)
   assert.deepEqual(
     casts.map(({ file }) => file),
+    [],
+  )
+})
+
+test('only repository/git.ts starts Git, and only repository/ calls it', () => {
+  const starts = /\b(?:exec|spawn|fork)\w*\)?\(\s*['"`]git\b/
+  assert.deepEqual(
+    sources.flatMap(({ file, text }) => (starts.test(text) ? file : [])),
+    ['src/repository/git.ts'],
+  )
+  const callers = sources.filter((source) => local(source).includes('src/repository/git.ts'))
+  assert.deepEqual(
+    callers.flatMap(({ file }) => (/^src\/repository\/(?!index)/.test(file) ? [] : file)),
+    [],
+  )
+})
+
+test("the modules that work on projects leave a project's files to repository/", () => {
+  const reads = /\b(?:readFile|readFileSync|readText|readRegularFile|createReadStream|openSync)\(/
+  const readers = sources.filter(
+    ({ module, text }) =>
+      /^(?:capture|answer|privacy|agents\/hooks|api\/operations)\b/.test(module) && reads.test(text),
+  )
+  // These read the program's own items, and what agents have saved.
+  assert.deepEqual(
+    readers.map(({ file }) => file),
+    ['src/answer/starter/guides.ts', 'src/answer/starter/pack.ts', 'src/capture/hook-forms.ts'],
+  )
+})
+
+test('no two exported types share a name', () => {
+  const names = sources.flatMap(({ text }) => [...new Set(text.match(/(?<=^export (?:type|interface|class) )\w+/gm))])
+  assert.deepEqual(
+    names.filter((name, at) => names.indexOf(name) !== at),
     [],
   )
 })

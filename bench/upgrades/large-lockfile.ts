@@ -1,6 +1,6 @@
 /* Measures the time that a large lockfile with changed packages adds to an answer. */
 import { environmentHeader, placeHeaders } from '../../src/cli/client.ts'
-import { projectHere } from '../../src/repository/index.ts'
+import { findProject } from '../../src/repository/index.ts'
 import type { Scope } from '../../test/support/scope.ts'
 import { Client, socketOf } from '../nodes.ts'
 import { digits, median, printFigures, timed } from '../support.ts'
@@ -67,7 +67,7 @@ export async function timeLargeLockfile(scope: Scope, team: Team): Promise<void>
     command: MONOLITH.command,
     exit_code: 1,
     agent: 'mcp-swarm run',
-    project: await projectHere(clone.root),
+    project: await findProject(clone.root),
   })
   const ask = (headers: Record<string, string>): Promise<number> =>
     timed(async () => {

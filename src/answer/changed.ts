@@ -69,7 +69,7 @@ interface LocalFailure extends Pick<ResolveInput, 'command' | 'project' | 'text'
 }
 
 /** Returns what has changed before a failure, and what others needed after the same upgrade. */
-export async function changedFor(
+export async function findChanged(
   { askAgain, comparison, memory }: ChangedParts,
   { fixes, problem, verdict }: Answer,
   { command = '', folder: cwd, isHook, place, project, text: output = '' }: LocalFailure,

@@ -1,5 +1,5 @@
 import type { Ask } from '../node/engine/index.ts'
-import { editedPageOf, itemsOf, pageFor } from '../repository/pages/index.ts'
+import { findEditedPage, findPage, itemsOf } from '../repository/pages/index.ts'
 import { brief, isTeamNote } from './render/index.ts'
 import type { GuideAnswer, GuideInput } from './schemas/index.ts'
 
@@ -7,7 +7,7 @@ import type { GuideAnswer, GuideInput } from './schemas/index.ts'
 const PASSAGE_TOKENS = 70
 
 /** Adds the best page about a goal, which may say how it is done here. Beside one that fits, general knowledge is left out. */
-export async function withPage(
+export async function addPage(
   parts: { readonly askAgain: Ask } | undefined,
   input: GuideInput,
   answer: GuideAnswer,
@@ -16,9 +16,9 @@ export async function withPage(
   const { guide, others } = answer
   if (goal === undefined || id !== undefined || step !== undefined) return answer
   const own = guide?.starter ? undefined : guide
-  const edited = own?.band === 'known' && parts && (await editedPageOf(own.id, input, itemsOf(parts.askAgain)))
+  const edited = own?.band === 'known' && parts && (await findEditedPage(own.id, input, itemsOf(parts.askAgain)))
   if (own?.band === 'known' && !edited) return answer
-  const page = (edited || (await pageFor(input, own?.id))) ?? (parts && (await noteFor(parts, input, answer)))
+  const page = (edited || (await findPage(input, own?.id))) ?? (parts && (await noteFor(parts, input, answer)))
   if (!page?.fits) return page ? { ...answer, page } : answer
   // The other guides may be built in too.
   if (own && !edited) return { ...answer, page, others: others.filter(({ starter }) => !starter) }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LogLevel } from '../common/index.ts'
-import { gitFolderOf } from '../repository/index.ts'
+import { findDotGit } from '../repository/index.ts'
 import { Precedents } from '../repository/precedents/index.ts'
 import { isWorthShowing } from './render/index.ts'
 import type { GuideAnswer, GuideInput } from './schemas/index.ts'
@@ -14,7 +14,7 @@ export interface PrecedentParts {
 }
 
 /** Adds how the asker's repository did it. Beside a strong precedent, general knowledge would only contradict it. */
-export async function withPrecedent(
+export async function addPrecedent(
   { log, precedents }: PrecedentParts,
   answer: GuideAnswer,
   { goal, id, step }: GuideInput,
@@ -30,7 +30,7 @@ export async function withPrecedent(
       precedents.elsewhere(folder, goal).catch(failed),
       sleep(ELSEWHERE_MS_MAX, undefined, { ref: false }),
     ])
-  const precedent = (!here?.strong && !isOfTeam && gitFolderOf(folder) ? await searched() : undefined) ?? here
+  const precedent = (!here?.strong && !isOfTeam && findDotGit(folder) ? await searched() : undefined) ?? here
   // A built-in guide to another goal says less than any commit of this repository.
   const isCloser = precedent?.strong || (answer.guide?.band === 'similar' && isWorthShowing(precedent))
   if (!isCloser || !(answer.guide?.starter ?? true)) return { ...answer, ...(precedent && { precedent }) }

@@ -1,7 +1,7 @@
 import { fields, firstChars, type ItemId, oneLine, readJson } from '../common/index.ts'
 import type { Journal } from '../common/files/index.ts'
 import { redactOutput, withoutKeys } from '../privacy/safety/index.ts'
-import { type Result, RESULTS } from './reasons.ts'
+import { type CaptureResult, RESULTS } from './reasons.ts'
 
 /** A failure, and what became of it. */
 export interface CaptureEntry {
@@ -12,7 +12,7 @@ export interface CaptureEntry {
   readonly problem: string
   /** Time of the failure, milliseconds since 1970. */
   readonly at: number
-  readonly result: Result
+  readonly result: CaptureResult
   /** The fix that was saved, or that worked. */
   readonly item?: ItemId | undefined
 }
@@ -51,7 +51,7 @@ export class CaptureLog {
       this.#entries.delete(id)
   }
 
-  update(id: string, result: Result, item?: ItemId): void {
+  update(id: string, result: CaptureResult, item?: ItemId): void {
     const entry = this.#entries.get(id)
     if (entry && entry.result !== result) this.#write({ ...entry, result, item })
   }

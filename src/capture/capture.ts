@@ -3,11 +3,30 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Answer, NewItem, Shared } from '../answer/schemas/index.ts'
 import { type Clock, HOUR_MS, type ItemId, RecentMap, type Visibility } from '../common/index.ts'
-import { isWithin, namesIn, relativePath } from '../common/files/index.ts'
+import { isWithin, listNames, relativePath } from '../common/files/index.ts'
 import type { OutcomeInput } from '../knowledge/requests/index.ts'
 import type { Ask } from '../node/engine/index.ts'
-import { mainFolderOf, withoutOwnSecrets } from '../repository/index.ts'
-import { installedIn, type Versions } from '../repository/packages/index.ts'
+import {
+  findDotGit,
+  findMainFolder,
+  findRoot,
+  hasSwitchedSince,
+  isProject,
+  type Move,
+  readMoves,
+  readTimes,
+  removeOwnSecrets,
+  resolveProjectLinks,
+} from '../repository/index.ts'
+import { readFailedPackages, type Versions } from '../repository/packages/index.ts'
+import {
+  compareSnapshots,
+  findCopiedSubfolders,
+  findSubfolders,
+  type ProjectSnapshot,
+  readLines,
+  Snapshots,
+} from '../repository/snapshots/index.ts'
 import { failedTestOf, shortenedOutput, understand } from '../resolve/index.ts'
 import {
   appliedOf,
@@ -24,6 +43,7 @@ import {
 import { briefly, type CaptureEntry, type CaptureLog } from './capture-log.ts'
 import { type Cause, causeOf, changesOf, FILES_MAX, isEdit } from './cause.ts'
 import { type Attempt, Failures, isDuring, type Failure as OpenFailure, SLACK_MS } from './failures.ts'
+import { ignoredThatMatter } from './file-kinds.ts'
 import { causeInWords, fixOf, quoted } from './fix.ts'
 import type { History } from './history.ts'
 import { followsOwnEdits } from './own-work.ts'
@@ -35,12 +55,12 @@ import {
   mayHoldSecret,
   OUTPUT_VARIABLES,
   type Period,
+  resolveCommandLinks,
   stepsIn,
   SWITCHES,
 } from './steps.ts'
-import { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
+import { findAffectedFolders } from './subfolders.ts'
 import { hasUserStep } from './transcripts.ts'
-import { isSwitch, movesOf, realFolderOf, withoutLinks, type Workspace } from './workspace.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
 export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished' | 'isUpToDate'> {
@@ -87,7 +107,7 @@ interface Place extends Pick<CommandRun, 'isKept'> {
 }
 
 /** Decides what leaves this machine: see `src/privacy/projects`. */
-export interface Boundary {
+export interface CaptureBoundary {
   save(item: NewItem, place: Place): Promise<Shared & { readonly waits?: true }>
   amend(
     id: ItemId,
@@ -98,9 +118,9 @@ export interface Boundary {
 }
 
 interface Parts {
-  readonly boundary: Boundary
+  readonly boundary: CaptureBoundary
   readonly ask: Ask
-  readonly workspace: Workspace
+  readonly snapshots: Snapshots
   readonly history: History
   readonly log: CaptureLog
   readonly clock: Clock
@@ -122,14 +142,14 @@ interface Recorded {
   /** Settles when the following are read, as they were at the failure. */
   ready?: Promise<unknown>
   /** The snapshot of the project. Without one, no new fix is saved. */
-  tree?: string | undefined
+  snapshot?: ProjectSnapshot | undefined
   installed?: Versions
   tags?: readonly string[] | undefined
   /** Paths that people delete so that a command makes them again, and whether one was deleted between commands. */
   rebuilt: readonly string[]
   isReset?: boolean
-  /** The length of Git's reflog. */
-  moves?: number
+  /** The last change of the commit that is checked out. */
+  move?: Move | undefined
 }
 type Failure = OpenFailure & Recorded
 
@@ -171,23 +191,23 @@ export class Capture {
   /** Lists the edits so far before a step or the failed command, which may write the same files. */
   async starting(given: Command): Promise<void> {
     using _snapshots = this.#holdSnapshots()
-    const [now, line] = [this.#parts.clock.now(), withoutLinks(given)]
+    const [now, line] = [this.#parts.clock.now(), resolveCommandLinks(given)]
     const isWriter = (one: Failure): boolean =>
       line.command.endsWith(one.ran.command) ||
       (one.steps.filter(({ isSpent }) => !isSpent).length < LISTED_STEPS_MAX &&
         stepsIn(one, line, { from: now, to: now }).length > 0)
-    const root = this.#parts.workspace.rootOf(line.cwd)
+    const root = findProjectRoot(line.cwd)
     const failures = this.#failures.all().filter((one) => one.root === root)
     for (const one of failures) one.isReset ||= !one.rebuilt.every(existsSync)
     if (root === undefined || !failures.some(isWriter) || isHandEdit(line.command)) return
-    for (const { at, file } of await this.#parts.workspace.written(root))
+    for (const { at, file } of await this.#parts.snapshots.listWritten(root))
       for (const { commands, edited, since } of failures)
         if (at > since && at < now && !isDuring(commands, at)) edited.add(file)
   }
 
   /** Records a file that an agent's edit tool wrote. Its time proves nothing, because a command may run meanwhile. */
   editing(cwd: string, file: string): void {
-    const path = realFolderOf(resolve(cwd, file))
+    const path = resolveProjectLinks(resolve(cwd, file))
     for (const { edited, root } of this.#failures.all())
       if (isWithin(root, path)) edited.add(relativePath(root, path))
   }
@@ -200,20 +220,20 @@ export class Capture {
     read = understand({ text: output }),
   ): Promise<void> {
     using _snapshots = this.#holdSnapshots()
-    const [line, period] = [withoutLinks(given), this.#ended(given)]
-    const root = this.#parts.workspace.rootOf(line.cwd)
+    const [line, period] = [resolveCommandLinks(given), this.#ended(given)]
+    const root = findProjectRoot(line.cwd)
     if (root === undefined || line.mode === 'off' || (await this.#parts.modeOf(line.cwd)) === 'off') return
     const [id, problem] = [`c${randomBytes(3).toString('hex')}`, answer.problem?.message ?? '']
-    const entry = { id, root: mainFolderOf(root), command: line.command, problem, at: period.to }
+    const entry = { id, root: findMainFolder(root), command: line.command, problem, at: period.to }
     if (answer.problem === null) {
-      const { mode } = await this.#placeOf({ last: line, output, root }, await copiedSubfoldersOf(root))
+      const { mode } = await this.#placeOf({ last: line, output, root }, await findCopiedSubfolders(root))
       return mode === 'off' ? undefined : this.#parts.log.add({ ...entry, result: 'no-error' })
     }
     const test = failedTestOf(read)
     // Copied, because a slice of a string keeps the whole log in memory. A string alone would not be copied.
     const error = structuredClone({ output: shortenedOutput(output, read, OUTPUT_CHARS), problem, test })
     const [known, narrowest] = [knownIn(answer), narrowestIn(answer.fixes)]
-    const observed = { ...error, root, id, last: line, known, narrowest, rebuilt: rebuiltIn([root, line.cwd]) }
+    const observed = { ...error, root, id, last: line, known, narrowest, rebuilt: findRebuilt([root, line.cwd]) }
     const { failure, tried } = this.#failures.failed(line, period, observed)
     if (!tried) return void (await (failure.ready = this.#read(failure, entry)))
 
@@ -228,7 +248,10 @@ export class Capture {
   /** Reads the state of the project at a new failure. */
   async #read(failure: Failure, entry: Omit<CaptureEntry, 'result'>): Promise<void> {
     const { last, root, since } = failure
-    const [subfolders, moves] = await Promise.all([copiedSubfoldersOf(root).catch(() => undefined), movesOf(root)])
+    const [subfolders, moves] = await Promise.all([
+      findCopiedSubfolders(root).catch(() => undefined),
+      readMoves(root),
+    ])
     if (!subfolders || (await this.#placeOf(failure, subfolders)).mode === 'off') {
       // Its error may quote a folder of which nothing is recorded.
       this.#parts.log.add({ ...entry, command: '', problem: '', result: 'open' })
@@ -239,23 +262,32 @@ export class Capture {
     const from = Math.max(last.sessionSince ?? since - WORKING_MS, this.#failures.passedAt(last))
     const work = { from, moves, to: last.startedAt ?? until, hasCommits: last.sessionSince !== undefined }
     const hidden = await this.#hiddenOf(subfolders)
-    const [tree, installed, isOwn] = await Promise.all([
-      this.#parts.workspace.snapshot(root, hidden, until),
-      installedIn(last.cwd),
-      followsOwnEdits(root, last.cwd, work),
+    const [snapshot, installed] = await Promise.all([
+      this.#parts.snapshots.take(root, { hidden, until }),
+      readFailedPackages(last.cwd, failure.output),
     ])
-    Object.assign(failure, { tree, installed, isOwn, moves: moves.length })
+    // Without a repository, all files count as uncommitted.
+    const edits = findDotGit(root) && snapshot ? [...snapshot.files.keys()] : []
+    const isOwn = await followsOwnEdits(root, last.cwd, { ...work, edits })
+    Object.assign(failure, { snapshot, installed, isOwn, move: moves.at(-1) })
+  }
+
+  /** Forgets the failures of folders that were deleted, and old ones, with their snapshots. */
+  sweep(): void {
+    using _snapshots = this.#holdSnapshots()
+    this.#failures.expire(this.#parts.clock.now())
+    this.#failures.drop(({ root }) => !existsSync(root), 'forgotten')
   }
 
   /** Returns whether the output contains this command's previous error. */
   repeats(ran: CommandRun, output: string): boolean {
-    return this.#failures.repeats(withoutLinks(ran), output)
+    return this.#failures.repeats(resolveCommandLinks(ran), output)
   }
 
   /** Records a command whose result is not known. It may be a part of the fix for other commands. */
   stepped(ran: CommandRun): void {
     using _snapshots = this.#holdSnapshots()
-    const line = withoutLinks(ran)
+    const line = resolveCommandLinks(ran)
     for (const { id } of this.#failures.all(line)) this.#parts.log.update(id, 'maybe-passed')
     this.#failures.stepped(line, this.#ended(ran))
   }
@@ -263,7 +295,7 @@ export class Capture {
   /** Closes the errors of a command that has passed in another form. */
   endedByWay(ran: CommandRun, item: ItemId): void {
     using _snapshots = this.#holdSnapshots()
-    const failures = this.#failures.all(withoutLinks(ran))
+    const failures = this.#failures.all(resolveCommandLinks(ran))
     for (const { id } of failures) this.#parts.log.update(id, 'way', item)
     this.#failures.drop((one) => failures.includes(one), 'way')
   }
@@ -271,14 +303,14 @@ export class Capture {
   /** Records a success. Returns what to say about the fix, if anything. */
   async passed(given: CommandRun): Promise<Captured | undefined> {
     using _snapshots = this.#holdSnapshots()
-    const line = withoutLinks(given)
+    const line = resolveCommandLinks(given)
     const ended = this.#failures.passed(line, this.#ended(line))
     for (const one of ended) [one.tags] = await Promise.all([given.tags, one.ready])
     const all: Captured[] = []
     for (const [at, failure] of ended.entries()) {
       const next = ended[at + 1]
       // This error went away before anything was done.
-      const isGone = next && next.tree === failure.tree && next.steps.length === failure.steps.length
+      const isGone = next && next.snapshot?.id === failure.snapshot?.id && next.steps.length === failure.steps.length
       const found = isGone ? 'unchanged' : await this.#causeOf(failure, line).catch((): Reason => 'slow')
       const mayAsk = !failure.isOwn && !ended.some(({ id }) => this.#lessons.has(id))
       const captured = found && (await this.#settle(failure, found, mayAsk))
@@ -290,20 +322,16 @@ export class Capture {
 
   /** Returns what ended a failure, or why that is no fix; undefined if it was a known fix, which gets its outcome. */
   async #causeOf(failure: Failure, success: CommandRun): Promise<Cause | Reason | undefined> {
-    const { againAt = -Infinity, known, last, moves, problem, root, since, tree: before } = failure
-    const { workspace } = this.#parts
+    const { againAt = -Infinity, known, last, move, problem, root, since, snapshot: before } = failure
     if (hasUserStep(success.transcript, since)) return 'others'
     // People run Git without `mcp-swarm run`.
     const isSeen = [last, ...failure.steps].some(({ command }) => SWITCHES.test(command))
-    if (!isSeen && (await movesOf(root)).slice(moves).some(isSwitch)) return 'switched'
+    if (!isSeen && (await hasSwitchedSince(root, move))) return 'switched'
     // The user may have turned capture off for a subfolder since the failure.
-    const hidden = await this.#hiddenOf(await copiedSubfoldersOf(root))
-    const after = before && (await workspace.snapshot(root, hidden))
-    const { edits, isOwnWork, steps } = changesOf(
-      failure,
-      before && after ? await workspace.changed(root, before, after) : [],
-    )
-    const unseen = after ? await workspace.unseen(root, hidden, problem) : []
+    const hidden = await this.#hiddenOf(await findCopiedSubfolders(root))
+    const after = before && (await this.#parts.snapshots.take(root, { hidden }))
+    const { changed, unseen } = after ? await findChanges(before, after, hidden, problem) : NO_CHANGES
+    const { edits, isOwnWork, steps } = changesOf(failure, changed)
     const isUnseen =
       failure.isReset === true ||
       hasOtherShell(last.shell, success.shell) ||
@@ -313,8 +341,7 @@ export class Capture {
     const worked = workedOf(known, steps, isUnseen || edits.length > 0)
     if (worked && (await this.#report(failure, worked, 'worked'))) return undefined
     if (!before || !after) return 'slow'
-    const changes =
-      edits.length <= FILES_MAX && (await workspace.diff(root, [before, after], edits).catch(() => false as const))
+    const changes = edits.length <= FILES_MAX && (await readLines(after, edits).catch(() => false as const))
     const cause = changes ? causeOf(changes, steps, failure.output) : 'large'
     // If the error came again after the edit, something else made the command succeed.
     const isUntried = typeof cause === 'object' && !isUnseen && edits.some(({ at }) => at > againAt)
@@ -336,7 +363,7 @@ export class Capture {
     const isAskable =
       mayAsk && failure.known.length === 0 && !failure.steps.some(({ command }) => mayHoldSecret(command))
     if (typeof found === 'string' && !(isAskable && UNTOLD.has(found))) return undefined
-    const subfolders = await subfoldersOf(root).catch(() => undefined)
+    const subfolders = await findSubfolders(root).catch(() => undefined)
     if (!subfolders) return stop('slow')
     const touched = cause ?? { steps: failure.steps.map(({ command }) => command) }
     const { mode, place } = await this.#placeOf(failure, subfolders, touched)
@@ -369,7 +396,7 @@ export class Capture {
     if (mayAsk && !duplicate && (cause.files.length > 0 || steps.length > 1)) {
       this.#wantLesson(failure, async ({ cause: why, remedy }) => {
         const solution = { cause: remedy ? `${why} Remedy: ${remedy}` : why }
-        const change = withoutOwnSecrets({ solution }, ran.cwd).value
+        const change = removeOwnSecrets({ solution }, ran.cwd).value
         return (await this.#parts.boundary.amend(item, change, place)) ? item : undefined
       })
       if (last.session) return { item, text: `mcp-swarm kept what fixed ${named(ran)}. ${askFor(failure.id)}` }
@@ -389,7 +416,7 @@ export class Capture {
     const visibility = narrowestOf([narrowest, last.visibility, this.#parts.visibility])
     const item = {
       visibility,
-      ...withoutOwnSecrets(fix, last.cwd).value,
+      ...removeOwnSecrets(fix, last.cwd).value,
       installed,
       tags: tags && [...tags],
       project: last.project,
@@ -419,7 +446,7 @@ export class Capture {
 
   #remember({ id, problem, ran: { command }, root, since }: Failure, item: ItemId, isCaptured: boolean): void {
     const { clock, history, log } = this.#parts
-    const past = { root: mainFolderOf(root), command, problem: briefly(problem, PROBLEM_CHARS), item, isCaptured }
+    const past = { root: findMainFolder(root), command, problem: briefly(problem, PROBLEM_CHARS), item, isCaptured }
     history.add({ ...past, at: clock.now(), took: clock.now() - since })
     log.update(id, isCaptured ? 'saved' : 'worked', item)
   }
@@ -440,8 +467,8 @@ export class Capture {
 
   /** Returns the last failures of the project around a folder, newest first. */
   recent(cwd: string): readonly (CaptureEntry & Pick<WantedLesson, 'offeredAt'>)[] {
-    const root = this.#parts.workspace.rootOf(realFolderOf(cwd))
-    const all = root === undefined ? [] : this.#parts.log.of(mainFolderOf(root))
+    const root = findProjectRoot(resolveProjectLinks(cwd))
+    const all = root === undefined ? [] : this.#parts.log.of(findMainFolder(root))
     return all.map((one) => ({ ...one, offeredAt: this.#lessons.get(one.id)?.offeredAt }))
   }
 
@@ -456,7 +483,7 @@ export class Capture {
     subfolders: readonly string[],
     cause?: Partial<Cause>,
   ): Promise<{ readonly mode: CaptureMode; readonly place: Place }> {
-    const folders = foldersOf({ ...last, output }, { root, subfolders }, cause)
+    const folders = findAffectedFolders({ ...last, output }, { root, subfolders }, cause)
     const modes = [last.mode, ...(await Promise.all(folders.map((folder) => this.#parts.modeOf(folder))))]
     const mode = (['off', 'ask'] as const).find((one) => modes.includes(one)) ?? 'on'
     return { mode, place: { folders, isKept: last.isKept } }
@@ -470,7 +497,7 @@ export class Capture {
 
   /** Every method that reads a snapshot or may end a failure needs this hold; its end releases the snapshots. */
   #holdSnapshots(): Disposable {
-    return this.#parts.workspace.hold(() => this.#failures.all())
+    return this.#parts.snapshots.hold(() => this.#failures.all().map(({ snapshot }) => snapshot))
   }
 
   /** Returns the period of a command that has just ended. What is missing by now, it has deleted itself. */
@@ -481,9 +508,25 @@ export class Capture {
   }
 }
 
+/** Returns the repository around `cwd`, else `cwd`; undefined for a home directory or above. */
+const findProjectRoot = (cwd: string): string | undefined => [findRoot(cwd)].find(isProject)
+
+const NO_CHANGES = { changed: [], unseen: [] } as const
+
+/** Returns the files that differ between two snapshots, and those whose edit may be the fix although no patch shows it. */
+async function findChanges(
+  before: ProjectSnapshot,
+  after: ProjectSnapshot,
+  hidden: readonly string[],
+  problem: string,
+) {
+  const { changed, withheld } = await compareSnapshots(before, after, hidden)
+  return { changed, unseen: [...withheld, ...(await readTimes(after.root, ignoredThatMatter(after, problem)))] }
+}
+
 const REBUILT = /^(?:node_modules|vendor|build|dist|target|\.venv|\.env)$|^[^.].*(?:[.-]lock$|-lock\.|\.db$|\.sqlite)/
-const rebuiltIn = (folders: readonly string[]): readonly string[] =>
-  folders.flatMap((cwd) => namesIn(cwd).flatMap((name) => (REBUILT.test(name) ? join(cwd, name) : [])))
+const findRebuilt = (folders: readonly string[]): readonly string[] =>
+  folders.flatMap((cwd) => listNames(cwd).flatMap((name) => (REBUILT.test(name) ? join(cwd, name) : [])))
 
 const named = ({ command }: Command): string => quoted(briefly(command, 40))
 const askFor = (id: string): string =>

@@ -1,10 +1,11 @@
 import { basename } from 'node:path/posix'
 import { anyOf, ITEM_LIMITS } from '../common/index.ts'
+import type { ChangedFile, FileChange } from '../repository/index.ts'
 import { type Failure, isDuring } from './failures.ts'
+import { isSource } from './file-kinds.ts'
 import { type PublicLine, publicLines } from './public-lines.ts'
 import type { Reason } from './reasons.ts'
 import { GENERATED, type Step, SWITCHES } from './steps.ts'
-import { type ChangedFile, type FileChange, isSource } from './workspace.ts'
 
 /* Decides what ended a failure, or says why that is no fix. */
 

@@ -1,6 +1,6 @@
 import { DAY_MS, RecentMap } from '../common/index.ts'
 import { isWithin } from '../common/files/index.ts'
-import { mainFolderOf, repositoryOf } from '../repository/index.ts'
+import { findMainFolder, findRoot } from '../repository/index.ts'
 import type { Reason } from './reasons.ts'
 import { bareCommand } from './shell-line.ts'
 import {
@@ -111,6 +111,13 @@ export class Failures<More = unknown> {
     for (const one of dropped) this.#onDropped(one, why)
   }
 
+  /** Gives up on the failures that are too old at a time. */
+  expire(now: number): void {
+    const isOld = ({ commands, editing, since, steps }: Failure): boolean =>
+      Math.max(commands.length + editing.length, steps.length) > COMMANDS_MAX || now - since > OPEN_MS_MAX
+    this.drop(isOld, 'forgotten')
+  }
+
   /** Records a failed command. If its error has come before, returns that failure, and the steps since as `tried`. */
   failed(line: Attempt, period: Period, observed: Observed & More) {
     const ran = this.#withoutFirstPart(line, period, observed)
@@ -185,9 +192,7 @@ export class Failures<More = unknown> {
     const all = this.#open.filter(({ root }) => isWithin(root, cwd))
     if (all.length > 0 && !isHandEdit(command)) for (const one of all) one.commands.push(period)
     else for (const one of all) one.editing.push(command)
-    const isOld = ({ commands, editing, since, steps }: Failure): boolean =>
-      Math.max(commands.length + editing.length, steps.length) > COMMANDS_MAX || period.to - since > OPEN_MS_MAX
-    this.drop(isOld, 'forgotten')
+    this.expire(period.to)
   }
 
   /**
@@ -207,11 +212,11 @@ export class Failures<More = unknown> {
   }
 }
 
-const isWorktree = (root: string): boolean => mainFolderOf(root) !== root
+const isWorktree = (root: string): boolean => findMainFolder(root) !== root
 
 /** Returns whether a folder belongs to a project. A worktree does not, although agents create theirs inside it. */
 function isInProject(folder: string, root: string): boolean {
-  const own = repositoryOf(folder)
+  const own = findRoot(folder)
   return isWithin(root, folder) && (own === root || !isWithin(root, own) || !isWorktree(own))
 }
 
@@ -220,7 +225,7 @@ function isHelping({ ran, root }: Failure, { cwd }: Command, period: Period): bo
   if (TEMPORARY.test(cwd) && !TEMPORARY.test(root)) return false
   // A subagent with a worktree has a task of its own; elsewhere it may work on this failure.
   const [one, other] = [period, ran].map(({ session }) =>
-    isWorktree(repositoryOf(cwd)) ? session : session?.split('\n')[0],
+    isWorktree(findRoot(cwd)) ? session : session?.split('\n')[0],
   )
   return one !== undefined && one === other
 }

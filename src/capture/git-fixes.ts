@@ -1,10 +1,16 @@
 import { basename } from 'node:path/posix'
 import { DAY_MS } from '../common/index.ts'
-import { runGit } from '../repository/index.ts'
+import {
+  type FileChange,
+  findDescendant,
+  findRoot,
+  readChanges,
+  readFileAt,
+  readMessages,
+} from '../repository/index.ts'
 import { causeOf, LOCK } from './cause.ts'
 import { errorFixedBy } from './commit-errors.ts'
 import type { PastFix } from './transcripts.ts'
-import { changesIn, type FileChange } from './workspace.ts'
 
 /* Fixes in the history of a project: commits that say which error they fix. */
 
@@ -13,9 +19,6 @@ const COMMITS_MAX = 5_000
 const FIXES_MAX = 200
 /** A change that is undone sooner than this has probably not helped. */
 const PROVEN_MS = 14 * DAY_MS
-const GIT_MS_MAX = 30_000
-const OUTPUT_BYTES_MAX = 64 * 1024 * 1024
-const [END, FIELD] = ['\u0001', '\u0002']
 
 /** Files in which a wrong setting or version is fixed. */
 const SETTINGS =
@@ -23,40 +26,14 @@ const SETTINGS =
 
 const PROSE = /\.(?:md|rst|adoc)$/i
 
-/** Overrides the user's settings that change the output. */
-const PLAIN_OUTPUT = ['-c', 'core.quotePath=false', '-c', 'log.showSignature=false', '-c', 'diff.relative=false']
-const PLAIN_DIFF = [
-  '--no-color',
-  '--no-ext-diff',
-  '--no-textconv',
-  '--no-renames',
-  '--src-prefix=a/',
-  '--dst-prefix=b/',
-  '-U2',
-]
-
-const git = (cwd: string, ...args: readonly string[]): Promise<string> =>
-  runGit(cwd, [...PLAIN_OUTPUT, ...args], {
-    timeout: GIT_MS_MAX,
-    maxBuffer: OUTPUT_BYTES_MAX,
-    // A partial clone would download the files of each commit, and may ask for a password.
-    env: { ...process.env, GIT_ALLOW_PROTOCOL: '' },
-  })
-
 /** Returns the fixes in the repository that contains a folder; none outside a repository. */
-export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
-  let log: string
-  try {
-    const format = `--format=%H${FIELD}%at${FIELD}%s${FIELD}%b%n%N${END}`
-    log = await git(cwd, 'log', '--no-merges', '--notes', `--max-count=${COMMITS_MAX}`, format)
-  } catch {
-    return []
-  }
-  const reverted = new Set(log.match(/(?<=This reverts commit )\w+/g))
-  const named = log.split(END).flatMap((one) => {
-    const [hash = '', at = '', subject = '', text = ''] = one.trimStart().split(FIELD)
-    const output = errorFixedBy(subject, text)
-    return output === undefined ? [] : [{ hash, at: Number(at) * 1_000, output }]
+export async function readGitFixes(cwd: string): Promise<readonly PastFix[]> {
+  const root = findRoot(cwd)
+  const messages = await readMessages(root, COMMITS_MAX)
+  const reverted = new Set(messages.flatMap(({ body }) => body.match(/(?<=This reverts commit )\w+/g) ?? []))
+  const named = messages.flatMap(({ at, body, id: hash, subject }) => {
+    const output = errorFixedBy(subject, body)
+    return output === undefined ? [] : [{ hash, at, output }]
   })
   const fixed = new Set<string>()
   const found: PastFix[] = []
@@ -65,11 +42,14 @@ export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
     const [line = ''] = output.split('\n', 1)
     if (fixed.has(line)) continue
     // Skips a commit that is too large, or whose files a partial clone lacks.
-    const changes = changesIn(await git(cwd, 'show', '--format=', ...PLAIN_DIFF, hash).catch(() => ''))
+    const changes = await readChanges(root, hash)
     const settings = changes.filter(({ file }) => SETTINGS.test(file) && !LOCK.test(basename(file)))
-    const isThere = settings.length > 0 && (await stateIn(cwd, 'HEAD', settings)) === 'there'
+    const isThere = settings.length > 0 && (await checkChanges(root, 'HEAD', settings)) === 'there'
     if (!isThere && reverted.has(hash)) continue
-    if (!isThere && (await stateIn(cwd, await commitAfter(cwd, hash, at + PROVEN_MS), settings)) === 'undone')
+    if (
+      !isThere &&
+      (await checkChanges(root, await findDescendant(root, hash, at + PROVEN_MS), settings)) === 'undone'
+    )
       continue
     fixed.add(line)
     const edits = changes.filter(({ file }) => !LOCK.test(basename(file)) && !PROSE.test(file))
@@ -79,22 +59,16 @@ export async function gitFixes(cwd: string): Promise<readonly PastFix[]> {
   return found
 }
 
-/** Returns the last commit before a time that descends from a commit, or that commit itself. */
-async function commitAfter(cwd: string, hash: string, before: number): Promise<string> {
-  const until = `--before=${new Date(before).toISOString()}`
-  return (await git(cwd, 'rev-list', '-1', '--ancestry-path', until, `${hash}..HEAD`).catch(() => '')).trim() || hash
-}
-
 /** Returns what has become of changes in a commit. `changed`: a version is another one, or a file has moved. */
-async function stateIn(
-  cwd: string,
+async function checkChanges(
+  root: string,
   commit: string,
   changes: readonly FileChange[],
 ): Promise<'changed' | 'there' | 'undone'> {
   const bare = (line: string): string => line.trim().replace(/,$/, '')
   let isChanged = false
   for (const { added, file, removed } of changes) {
-    const text = await git(cwd, 'show', `${commit}:${file}`).catch(() => undefined)
+    const text = await readFileAt(root, commit, file)
     const lines = new Set(text?.split('\n').map(bare))
     const has = (line: string): boolean => lines.has(bare(line))
     if (text !== undefined && (added.length > 0 ? added.every(has) : !removed.every(has))) continue

@@ -104,7 +104,7 @@ export function exitCodeIn(output: string): number | undefined {
 const SAVED_BYTES_MAX = 64 * 1024
 
 /** Returns the output of a command if the agent saved it in a file, and put at most its beginning into the event. */
-export async function savedOutput({ tool_response: response }: Fields): Promise<{ tool_response?: unknown }> {
+export async function readSavedOutput({ tool_response: response }: Fields): Promise<{ tool_response?: unknown }> {
   const saved = CLIENTS.map((one) => one.savedOutput?.(response)).find(Boolean)
   if (!saved) return {}
   try {

@@ -1,11 +1,10 @@
-export { endInSession, textIn } from '../agents/clients/index.ts'
+export { readEndInSession, textIn } from '../agents/clients/index.ts'
 export { isOtherFix, narrowestIn } from './applied.ts'
 export { Capture, type CaptureMode, type Captured, type CommandRun } from './capture.ts'
 export { CAPTURE_LINES_MAX, CaptureLog } from './capture-log.ts'
 export { causeInWords, fixOf } from './fix.ts'
-export { gitFixes } from './git-fixes.ts'
+export { readGitFixes } from './git-fixes.ts'
 export { History, HISTORY_MAX, redactedHistoryLine } from './history.ts'
-export { commitOf, isProject, isSource, movesOf, namesOf, readGit, withTimes, Workspace } from './workspace.ts'
 export {
   editedIn,
   exitCodeIn,
@@ -16,7 +15,7 @@ export {
   leavesSandbox,
   looksFailed,
   ranUntilTimeout,
-  savedOutput,
+  readSavedOutput,
   withoutWrapping,
 } from './hook-forms.ts'
 export { RESULTS } from './reasons.ts'
@@ -30,8 +29,9 @@ export {
   mentionsFailure,
   placeOfError,
 } from './shell-line.ts'
-export { copiedSubfoldersOf, foldersOf, subfoldersOf } from './subfolders.ts'
+export { findAffectedFolders } from './subfolders.ts'
 export { type PastFix, pastFixes, type PastWay, pastWays, transcripts } from './transcripts.ts'
 export { Sightings, WAY_LINES_MAX } from './ways/sightings.ts'
 export { AGREED_TAG, fixOfWay, wayIn } from './ways/item.ts'
-export { type Advice, Ways } from './ways/ways.ts'
+export { type WayAdvice, Ways } from './ways/ways.ts'
+export { isSource } from './file-kinds.ts'

@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix'
+import type { FileChange } from '../repository/index.ts'
 import { mayHavePassword } from './steps.ts'
-import type { FileChange } from './workspace.ts'
 
 /* Decides which edits others may see: plain settings, declarations of build tools, and imports of a standard library. */
 

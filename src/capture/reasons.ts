@@ -32,4 +32,4 @@ export const RESULTS = {
   asked: 'Capture is set to `ask`, and saving it was not confirmed.',
   ...REASONS,
 } as const
-export type Result = keyof typeof RESULTS
+export type CaptureResult = keyof typeof RESULTS

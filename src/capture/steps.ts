@@ -3,6 +3,7 @@ import { sep } from 'node:path'
 import { shellWord } from '../common/index.ts'
 import { relativePath } from '../common/files/index.ts'
 import { redact, redactOutput, riskOf } from '../privacy/safety/index.ts'
+import { findRoot, resolveProjectLinks } from '../repository/index.ts'
 
 /* Decides which commands may be a part of a fix, and which of them others may repeat. */
 
@@ -381,3 +382,9 @@ export const mayHoldSecret = (line: string): boolean =>
 
 const isPublic = (name: string, value: string): boolean =>
   !SKIPS.test(name) && (ON_OR_OFF.test(value) || (TOOL_VARIABLES.test(name) && PLAIN_VALUE.test(value)))
+
+/** Returns a command with the real path of its project, which an agent may reach both directly and through a symbolic link. */
+export function resolveCommandLinks<Line extends Command>(line: Line): Line {
+  const cwd = resolveProjectLinks(line.cwd)
+  return cwd === line.cwd ? line : { ...line, cwd, command: inAnyClone(line, findRoot(line.cwd)) }
+}

@@ -2,18 +2,18 @@ import { statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { AGENT_FOLDERS, CLIENTS, saysUserActed, type SessionEvent, timeOf, UNSEEN } from '../agents/clients/index.ts'
 import { type Fields, fields, HOUR_MS, readJson } from '../common/index.ts'
-import { isWithin, newestLines, relativePath } from '../common/files/index.ts'
-import { repositoryOf } from '../repository/index.ts'
+import { isWithin, readNewestLines, relativePath } from '../common/files/index.ts'
+import { type FileChange, findRoot } from '../repository/index.ts'
 import { failedTestOf, understand } from '../resolve/index.ts'
 import { type Cause, causeOf, changesOf } from './cause.ts'
 import { type Attempt, Failures } from './failures.ts'
+import { isSource } from './file-kinds.ts'
 import { exitCodeIn, isUnfinished, leavesSandbox, looksFailed, NOT_STARTED, withoutWrapping } from './hook-forms.ts'
 import { type BareCommand, bareCommand, endByOutput, isLooking, isUpToDate, mentionsFailure } from './shell-line.ts'
 import { type Command, isEditing } from './steps.ts'
 import { Attempts, errorIn } from './ways/attempts.ts'
 import { callIn } from './ways/call.ts'
 import type { Way } from './ways/difference.ts'
-import { type FileChange, isSource } from './workspace.ts'
 
 /* Finds fixes in the past sessions of the coding agents on this machine. */
 
@@ -37,7 +37,7 @@ export function hasUserStep(transcript: unknown, since: number): boolean {
     // Opening a named pipe would block the node.
     if (typeof transcript !== 'string' || !transcript.endsWith('.jsonl') || !statSync(transcript).isFile())
       return false
-    return newestLines(
+    return readNewestLines(
       transcript,
       Infinity,
       (line) => /<bash-input>|"user_shell"/.test(line) || (/"user"/.test(line) && !line.includes('"tool_result"')),
@@ -164,7 +164,7 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
     if (end === 'failed') {
       const read = understand({ text: given.output, exitCode: 1 })
       if (read.detail.lacksError) return []
-      const [root, since] = [repositoryOf(line.cwd), failures.passedAt(line)]
+      const [root, since] = [findRoot(line.cwd), failures.passedAt(line)]
       const isOwn = upgradedAt < since && editsSince(since, root).some(({ file }) => isSource(file))
       const error = { problem: read.primary?.message ?? '', test: failedTestOf(read), output: given.output }
       failures.failed(line, period, { ...error, root, isOwn })

@@ -2,7 +2,7 @@ import { CHECKOUT, lazyStarter } from '../answer/starter/index.ts'
 import { askWithoutNode, guideWithoutNode, resolveWithoutNode } from '../api/operations/index.ts'
 import { asSwarmError } from '../common/index.ts'
 import { currentFolder } from '../repository/index.ts'
-import type { Problem } from './client.ts'
+import type { ProblemReply } from './client.ts'
 import { say } from './print.ts'
 import { configHere } from './verbs/config.ts'
 
@@ -25,7 +25,7 @@ export async function answerAlone(
   body: unknown,
   precedents: string,
   folder = currentFolder(),
-): Promise<{ readonly reply?: object | undefined; readonly problem?: Problem }> {
+): Promise<{ readonly reply?: object | undefined; readonly problem?: ProblemReply }> {
   // Invalid settings are reported by `start`.
   const usesStarter = (await configHere().catch(() => undefined))?.config.starter ?? true
   const builtIn = usesStarter ? starter : () => undefined

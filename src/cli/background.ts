@@ -6,15 +6,15 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { asSwarmError, messageOf, type ErrorCode, errorTable, SwarmError } from '../common/index.ts'
 import {
-  holderOf,
   makeDirectory,
   nodeFlags,
+  readHolder,
   readText,
   refuseCommand,
   stateError,
   userId,
 } from '../common/files/index.ts'
-import { call, knownNodes, type LocalNode, type Reply, stateOf } from './client.ts'
+import { call, listKnownNodes, type LocalNode, type Reply, stateOf } from './client.ts'
 import { ownCommand } from './launcher.ts'
 import { agentLog, agentPid, inScope, isMac, type Unit, unitCommand, userDomain } from './units.ts'
 
@@ -81,7 +81,7 @@ function openLog(log: string, args: readonly string[]): number {
 }
 
 /** Waits until the node answers. `find` is called each time, since settings may change its name. */
-export async function ready(
+export async function waitUntilReady(
   started: LocalNode,
   ended: () => boolean,
   find = () => started,
@@ -89,7 +89,7 @@ export async function ready(
   const until = performance.now() + READY_MS_MAX
   for (;;) {
     const node = find()
-    refuseCommand(holderOf(node.paths.lock), node.name)
+    refuseCommand(readHolder(node.paths.lock), node.name)
     const leftMs = until - performance.now()
     try {
       return await call(node, 'GET /v1/status', { timeoutMs: Math.max(1, leftMs) })
@@ -98,7 +98,7 @@ export async function ready(
       if (code !== 'SWARM_NO_NODE' && code !== 'SWARM_TIMEOUT') throw error
     }
     // The process ended and logged why. But if a concurrent start won the lock, that node will answer.
-    if (ended() && !holderOf(node.paths.lock)) break
+    if (ended() && !readHolder(node.paths.lock)) break
     if (performance.now() >= until)
       throw new SwarmError(
         'SWARM_TIMEOUT',
@@ -150,7 +150,7 @@ async function startAgent(unit: Unit, isRestart: boolean): Promise<void> {
   } catch (error) {
     throw notStarted(unit, messageOf(error), 'Install it again: mcp-swarm service install')
   }
-  await agentReady(unit, logged, replaced)
+  await waitForAgent(unit, logged, replaced)
 }
 
 /** Time-out for a launch agent to get a process; launchd leaves 10 s between two starts. Milliseconds. */
@@ -160,14 +160,14 @@ const SPAWN_MS_MAX = 12_000
  * Waits until the node of a launch agent answers, which launchd does not. `logged`: length of its output before the
  * start. `replaced`: its earlier process. Throws the error that ended the node.
  */
-export async function agentReady(unit: Unit, logged: number, replaced: number | null = null): Promise<void> {
+export async function waitForAgent(unit: Unit, logged: number, replaced: number | null = null): Promise<void> {
   const log = agentLog(unit)
   const began = performance.now()
   for (;;) {
     const pid = agentPid(unit.name)
     const leftMs = began + (pid === null ? SPAWN_MS_MAX : READY_MS_MAX) - performance.now()
     if (leftMs <= 0) throw notStarted(unit, 'its node does not answer', `See ${log}.`)
-    const node = knownNodes(stateOf({ stateDir: dirname(log) })).find(({ holder }) => holder?.pid === pid)
+    const node = listKnownNodes(stateOf({ stateDir: dirname(log) })).find(({ holder }) => holder?.pid === pid)
     if (node && pid !== replaced && (await call(node, 'GET /v1/status', { timeoutMs: leftMs }).catch(() => false)))
       return
     const error = pid === null && errorIn(readText(log).slice(logged))
@@ -177,7 +177,7 @@ export async function agentReady(unit: Unit, logged: number, replaced: number | 
 }
 
 /** Returns the warnings that a start in the foreground would have printed. */
-export const warningsOf = (node: LocalNode): readonly string[] =>
+export const readWarnings = (node: LocalNode): readonly string[] =>
   readText(startLog(node))
     .split('\n')
     .filter((line) => line.startsWith('! '))

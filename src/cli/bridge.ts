@@ -6,16 +6,16 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { codeOf, messageOf, narrowingHeaders, readJson, SwarmError } from '../common/index.ts'
 import {
-  holderOf,
   isOfOtherContainer,
+  listStateDirsElsewhere,
   makeDirectory,
   nodeFlags,
+  readHolder,
   readText,
-  stateDirsElsewhere,
   statePaths,
 } from '../common/files/index.ts'
-import { projectHere, withoutOwnSecrets } from '../repository/index.ts'
-import { ready, spawnDetached, startService } from './background.ts'
+import { findProject, removeOwnSecrets } from '../repository/index.ts'
+import { spawnDetached, startService, waitUntilReady } from './background.ts'
 import {
   call,
   type Common,
@@ -23,12 +23,12 @@ import {
   httpCall,
   isSuspended,
   keepAlive,
-  knownNodes,
+  listKnownNodes,
   type LocalNode,
   nameFlag,
   pickNode,
   placeHeaders,
-  type Problem,
+  type ProblemReply,
   projectFlags,
   projectHeader,
   serviceOf,
@@ -69,13 +69,13 @@ interface Call {
 }
 
 /** The client's name and capabilities, as far as it has sent them. */
-export interface Client {
+export interface BridgeClient {
   info: unknown
   hasRoots: boolean
 }
 
 export class Bridge {
-  readonly #client: Client
+  readonly #client: BridgeClient
   readonly #folder = new OpenFolder()
   readonly #given: Common
   #flags: Common
@@ -96,7 +96,7 @@ export class Bridge {
   #watching: Promise<void> | undefined
   #exit = 0
 
-  constructor(flags: Common, client: Client) {
+  constructor(flags: Common, client: BridgeClient) {
     this.#given = flags
     this.#flags = flags
     this.#client = client
@@ -144,7 +144,7 @@ export class Bridge {
     const named = projectFlags(this.#given)
     this.#projectName = named?.name
     this.#flags = { ...this.#given, ...named }
-    this.#remote = process.env['SWARM_URL'] ? (await import('./remote.ts')).remoteNode(this.#given) : undefined
+    this.#remote = process.env['SWARM_URL'] ? (await import('./remote.ts')).findRemoteNode(this.#given) : undefined
     return this.#remote ? pickNode(this.#flags) : nodeFor(this.#flags, onStart)
   }
 
@@ -197,7 +197,8 @@ export class Bridge {
     const inTime = await Promise.race([asked, this.#starting.then(() => []), sleep(LIST_MS_MAX, [])])
     if (inTime.length > 0) return inTime.forEach(printMessage)
     printMessage(fallback)
-    if ((await asked).some((one) => namesIn(one) !== namesIn(fallback))) notifyToolsChanged()
+    if ((await asked).some((one) => pythonDependenciesIn(one) !== pythonDependenciesIn(fallback)))
+      notifyToolsChanged()
   }
 
   /** Forwards changes of the tool list until `signal`. A node that restarted may have other tools. */
@@ -223,7 +224,7 @@ export class Bridge {
   #withStack(call: string): Promise<string> {
     // An upgrade during the session removes the modules that are not loaded yet.
     return Promise.all([import('../repository/stack/index.ts'), this.#folder.enter()])
-      .then(([{ withStack }]) => withStack(call))
+      .then(([{ addStack }]) => addStack(call))
       .catch(() => call)
   }
 
@@ -293,13 +294,13 @@ const remoteFailure = (error: unknown, { url }: RemoteNode): unknown =>
 
 /** Returns a call without the secrets of the agent's variables and folder. */
 function withoutSecrets(call: string): string {
-  const { value, variables } = withoutOwnSecrets(parsed(call))
+  const { value, variables } = removeOwnSecrets(parsed(call))
   return variables.length > 0 ? JSON.stringify(value) : call
 }
 
 /** Returns whether a node that ran has left its lock behind, and its flags are known: `stop` discards them. */
 const wasKilled = ({ holder, paths: { lock, started } }: LocalNode): boolean =>
-  holder !== undefined && !holderOf(lock) && existsSync(lock) && readText(started) !== ''
+  holder !== undefined && !readHolder(lock) && existsSync(lock) && readText(started) !== ''
 
 /**
  * Starts a node with the flags and variables that it had when it was killed or the machine was shut down, and waits
@@ -319,7 +320,7 @@ async function startAgain(node: LocalNode, place: readonly string[], find: () =>
       `Start it in a terminal that has this variable. ${without}`,
     )
   try {
-    await ready(node, spawnDetached(node, ['start', ...place, ...args], Object.fromEntries(variables)), find)
+    await waitUntilReady(node, spawnDetached(node, ['start', ...place, ...args], Object.fromEntries(variables)), find)
   } catch (error) {
     if (!(error instanceof SwarmError) || args.length + variables.length === 0 || find().holder) throw error
     throw new SwarmError(error.code, error.why, `${error.next ?? ''} ${without}`.trim())
@@ -345,8 +346,8 @@ async function nodeFor(flags: Common, onStart: () => void): Promise<LocalNode> {
   if (here.holder) return here
   if (isOfOtherContainer(here.paths.lock) && (await call(here, 'GET /v1/status').catch(() => undefined))) return here
   const isDefaultStateDir = stateOf(flags).root === statePaths({}).root
-  for (const stateDir of isDefaultStateDir ? stateDirsElsewhere() : []) {
-    const running = knownNodes(stateOf({ stateDir })).find(
+  for (const stateDir of isDefaultStateDir ? listStateDirsElsewhere() : []) {
+    const running = listKnownNodes(stateOf({ stateDir })).find(
       ({ holder, name }) => holder && (flags.name === undefined || flags.name === name),
     )
     if (!running) continue
@@ -404,7 +405,7 @@ const TOOLS_CHANGED = 'notifications/tools/list_changed'
 const notifyToolsChanged = (): void => printMessage(JSON.stringify({ jsonrpc: '2.0', method: TOOLS_CHANGED }))
 
 /** Returns the names of the tools in a list, for comparison. */
-const namesIn = (json: string): string => {
+const pythonDependenciesIn = (json: string): string => {
   const { result } = parsed(json) as { result?: { tools?: readonly { readonly name: string }[] } }
   return String(result?.tools?.map(({ name }) => name))
 }
@@ -447,7 +448,7 @@ async function* messagesIn(response: IncomingMessage): AsyncGenerator<string> {
     return
   }
   // A refusal before the message was parsed (key, rate limit, size) may not be JSON-RPC.
-  const { detail, error, next } = (parsed(text) ?? {}) as Problem & { readonly error?: object }
+  const { detail, error, next } = (parsed(text) ?? {}) as ProblemReply & { readonly error?: object }
   throw Object.assign(new Error(detail ?? 'the node refused the message'), { next }, error)
 }
 
@@ -476,7 +477,7 @@ class OpenFolder {
   readonly #isUnknown = !isInWorkingFolder()
   /** A path or a URL that the editor named, until it is entered. */
   #named = this.#isUnknown ? process.env['WORKSPACE_FOLDER_PATHS']?.split(',')[0] : undefined
-  #project = projectHere()
+  #project = findProject()
   #answered: Promise<unknown> | undefined
   #answer: (() => void) | undefined
 
@@ -505,7 +506,7 @@ class OpenFolder {
     try {
       if (named) {
         process.chdir(named.startsWith('file:') ? fileURLToPath(named) : named)
-        this.#project = projectHere()
+        this.#project = findProject()
       }
     } catch {
       // The folder is on another machine, or gone.

@@ -1,9 +1,9 @@
-import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import type { Fix } from '../answer/schemas/index.ts'
 import { shortHash } from '../common/index.ts'
+import { findTrackedLines, readBranch } from '../repository/index.ts'
 import type { Post } from './ci-report.ts'
 import { say } from './print.ts'
 
@@ -30,9 +30,15 @@ export const noteOf = (command: string, folder: string = tmpdir()): string =>
 
 export const forgetShown = (note: string): void => rmSync(note, { force: true })
 
-export function keepShown(note: string, receipt: string, { id, solution }: Fix): void {
+export async function keepShown(note: string, receipt: string, { id, solution }: Fix): Promise<void> {
   const searches = solution ? searchesFor(solution) : []
-  const shown: ShownFix = { receipt, item: id, branch: branchHere(), searches, lines: searches.flatMap(linesFound) }
+  const shown: ShownFix = {
+    receipt,
+    item: id,
+    branch: await findBranch(),
+    searches,
+    lines: await findLines(searches),
+  }
   mkdirSync(dirname(note), { recursive: true })
   writeFileSync(note, JSON.stringify(shown), { mode: 0o600 })
 }
@@ -41,9 +47,9 @@ export function keepShown(note: string, receipt: string, { id, solution }: Fix):
 export async function reportSuccess(note: string, post: Post | undefined): Promise<void> {
   if (!post || !existsSync(note)) return
   const { branch, item, lines, receipt, searches = [] } = JSON.parse(readFileSync(note, 'utf8')) as ShownFix
-  if (branch !== branchHere()) return
+  if (branch !== (await findBranch())) return
   rmSync(note)
-  if (new Set(searches.flatMap(linesFound)).isSubsetOf(new Set(lines))) return
+  if (new Set(await findLines(searches)).isSubsetOf(new Set(lines))) return
   await post('/v1/outcomes', { receipt, item, result: 'worked', verified: true, agent: 'mcp-swarm ci' })
   say(`mcp-swarm ci: reported that ${item} worked`)
 }
@@ -91,33 +97,22 @@ const DOCUMENTS = ['*.md', '*.rst', '*.adoc'].map((name) => `:(top,exclude)${nam
 const COMMENT = /^\s*(?:\/[/*]|[#*;](?!\S)|-- |<!--)/
 
 /** Returns a hash of each line that a search finds, with its file. A comment counts only if the fix asks for one. */
-function linesFound({ files, texts }: Search): readonly string[] {
+async function search({ files, texts }: Search): Promise<readonly string[]> {
   if (texts.length === 0) return []
   const paths = files.length > 0 ? files.map((name) => `:(top,glob)**/${name}`) : [':/', ...DOCUMENTS]
-  const patterns = texts.flatMap((text) => (text === '' ? ['-e', text] : ['--word-regexp', '-e', text]))
-  const found = git('grep', '-I', '--no-line-number', '--no-column', '--fixed-strings', ...patterns, '--', ...paths)
+  const found = await findTrackedLines(process.cwd(), texts, paths)
   const wantsComment = texts.some((text) => COMMENT.test(text))
-  return (found.match(/.+/g) ?? [])
+  return found
     .filter((line) => wantsComment || !COMMENT.test(line.slice(line.indexOf(':') + 1)))
     .map((line) => shortHash(line, 8))
 }
 
-/** Returns the output of a Git command, or an empty text if it fails. */
-function git(...args: readonly string[]): string {
-  try {
-    return execFileSync('git', ['--no-optional-locks', ...args], {
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-      maxBuffer: Infinity,
-    })
-  } catch {
-    return ''
-  }
-}
+const findLines = async (searches: readonly Search[]): Promise<readonly string[]> =>
+  (await Promise.all(searches.map(search))).flat()
 
 /** Build servers check out a commit, and name its branch in a variable. */
 const BRANCH_VARIABLES = `GITHUB_REF CI_COMMIT_REF_NAME BRANCH_NAME GIT_BRANCH BUILD_SOURCEBRANCH CIRCLE_BRANCH
   BUILDKITE_BRANCH BITBUCKET_BRANCH`.split(/\s+/)
 
-const branchHere = (): string =>
-  BRANCH_VARIABLES.map((name) => process.env[name]).join() + git('branch', '--show-current')
+const findBranch = async (): Promise<string> =>
+  BRANCH_VARIABLES.map((name) => process.env[name]).join() + (await readBranch(process.cwd()))

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs'
-import { outputError } from '../common/files/index.ts'
 import { codeOf, connectionHint, firstChars, messageOf, readJson, shortHash, SwarmError } from '../common/index.ts'
+import { outputError } from '../common/files/index.ts'
 import {
   fromProblem,
   httpCall,
   isSuspended,
   pickNode,
   placeHeaders,
-  type Problem,
+  type ProblemReply,
   type Reply,
   textOf,
   unreachable,
@@ -86,7 +86,7 @@ export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
         `${name} does not accept ${key ? 'the key in SWARM_API_KEY' : 'requests without a key'}`,
         'Make a key there with `mcp-swarm keys new --label ci --scope contribute`, and set SWARM_API_KEY to it.',
       )
-    if ((reply.statusCode ?? 500) >= 400) throw fromProblem(answer as Problem)
+    if ((reply.statusCode ?? 500) >= 400) throw fromProblem(answer as ProblemReply)
     return answer as Reply<`POST ${Path}`>
   }
 }

@@ -18,16 +18,16 @@ import {
   SwarmError,
 } from '../common/index.ts'
 import {
+  findOtherMachine,
   hasHiddenHolder,
   type Holder,
-  holderOf,
   isOfOtherContainer,
-  namesIn,
+  listNames,
   nodeFlags,
   type NodePaths,
   nodePaths,
-  otherMachineOf,
   PROJECT_NODES,
+  readHolder,
   readText,
   runsInOtherContainer,
   stateDirFlag,
@@ -38,10 +38,10 @@ import type { ItemView } from '../knowledge/items/index.ts'
 import type { ItemPage } from '../knowledge/requests/index.ts'
 import {
   currentFolder,
-  nodeOfProject,
-  projectHere,
-  projectSettingsOf,
-  withoutOwnSecrets,
+  findProject,
+  findProjectNode,
+  readProjectSettings,
+  removeOwnSecrets,
 } from '../repository/index.ts'
 import { importAlone } from './frequent.ts'
 import { plain, say, UNSET_VARIABLE, wrongUsage } from './print.ts'
@@ -69,7 +69,7 @@ const IOREG_MS_MAX = 2_000
 let macId: string | undefined
 
 /** Returns an id that stays when this machine is renamed, and that a clone of a machine image gets anew; empty if there is none. */
-export function machineId(): string {
+export function readMachineId(): string {
   if (process.platform !== 'darwin') return readText('/etc/machine-id').trim()
   const { spawnSync } = process.getBuiltinModule('node:child_process')
   const list = (): unknown =>
@@ -81,19 +81,19 @@ export function machineId(): string {
  * Returns the name of the node that `start` runs without a name: the host's name, unless no node has it and this machine
  * ran one under an earlier name. Clones and containers may share an id, so a node that runs in one of them does not count.
  */
-export function defaultName(state: StatePaths, ownId = machineId): string {
+export function findDefaultName(state: StatePaths, ownId = readMachineId): string {
   const host = hostName()
   if (existsSync(nodePaths(state, host).identity)) return host
   const isOwn = (name: string): boolean => {
     const { lock, machine } = nodePaths(state, name)
     const id = readText(machine)
-    return id !== '' && id === ownId() && otherMachineOf(lock) === undefined && !hasHiddenHolder(lock)
+    return id !== '' && id === ownId() && findOtherMachine(lock) === undefined && !hasHiddenHolder(lock)
   }
-  return namesIn(state.nodes).find(isOwn) ?? host
+  return listNames(state.nodes).find(isOwn) ?? host
 }
 
 const isDefault = ({ name, paths }: LocalNode): boolean =>
-  name === defaultName(stateOf({ stateDir: dirname(dirname(paths.dir)) }))
+  name === findDefaultName(stateOf({ stateDir: dirname(dirname(paths.dir)) }))
 
 export interface LocalNode {
   readonly name: string
@@ -106,19 +106,19 @@ export interface LocalNode {
 export const stateOf = ({ stateDir }: Common): StatePaths => statePaths(process.env, stateDir)
 
 /** Returns every node with a folder here, running or not. */
-export const knownNodes = (state: StatePaths): readonly LocalNode[] =>
-  namesIn(state.nodes)
+export const listKnownNodes = (state: StatePaths): readonly LocalNode[] =>
+  listNames(state.nodes)
     .filter((name) => !name.startsWith('.'))
     .toSorted()
     .map((name) => find(state, name))
 
 function find(state: StatePaths, name: string): LocalNode {
   const paths = nodePaths(state, name)
-  return { name, paths, holder: holderOf(paths.lock) }
+  return { name, paths, holder: readHolder(paths.lock) }
 }
 
 /** Returns whether another machine with the same state directory runs the node. */
-export const runsElsewhere = ({ paths }: LocalNode): boolean => otherMachineOf(paths.lock) !== undefined
+export const runsElsewhere = ({ paths }: LocalNode): boolean => findOtherMachine(paths.lock) !== undefined
 
 /** Throws SWARM_USAGE for a name that no node can have. */
 export function validName(name: string): string {
@@ -131,16 +131,16 @@ export function validName(name: string): string {
 
 /** Returns the flags that select the node which a project file names for a folder; none without such a file. */
 export const projectFlags = (common: Common, folder = currentFolder()): Common | undefined =>
-  folder === undefined ? undefined : nodeOfProject(folder, stateOf(common).root)
+  folder === undefined ? undefined : findProjectNode(folder, stateOf(common).root)
 
 /** Returns the flags that a typed command lacks to reach the node of its folder, or such a node that it names elsewhere. */
-export function implicitFlags(common: Common): Common | undefined {
+export function findImplicitFlags(common: Common): Common | undefined {
   const { name, stateDir } = common
   if (name === undefined) return { ...projectFlags(common), ...(stateDir !== undefined && { stateDir }) }
   const state = stateOf(common)
   const own = join(state.root, PROJECT_NODES, validName(name))
   const isOwn =
-    existsSync(own) || (stateDir === undefined && projectSettingsOf([currentFolder() ?? '/']).name === name)
+    existsSync(own) || (stateDir === undefined && readProjectSettings([currentFolder() ?? '/']).name === name)
   return isOwn && !existsSync(nodePaths(state, name).identity) ? { stateDir: own } : undefined
 }
 
@@ -149,9 +149,9 @@ export function pickNode(common: Common): LocalNode {
   const state = stateOf(common)
   if (common.name !== undefined) return find(state, validName(common.name))
   const fromEnvironment = process.env['MCP_SWARM_NAME']
-  const named = find(state, fromEnvironment || defaultName(state))
+  const named = find(state, fromEnvironment || findDefaultName(state))
   if (fromEnvironment || named.holder) return named
-  const known = knownNodes(state)
+  const known = listKnownNodes(state)
   const running = known.filter(({ holder }) => holder)
   if (running.length > 1)
     throw wrongUsage(
@@ -208,20 +208,20 @@ export const runsHidden = async ({ paths }: LocalNode): Promise<boolean> =>
 
 /** Returns the nodes of the state directory that run in another pid namespace. */
 export async function hiddenNodes(state: StatePaths): Promise<readonly LocalNode[]> {
-  const nodes = knownNodes(state)
+  const nodes = listKnownNodes(state)
   const isHidden = await Promise.all(nodes.map(runsHidden))
   return nodes.filter((_, at) => isHidden[at])
 }
 
 /**
- * Like `runningNode`, but also returns a hidden node, whose socket the sandbox may allow. Use it only in commands
+ * Like `findRunningNode`, but also returns a hidden node, whose socket the sandbox may allow. Use it only in commands
  * that an MCP tool also offers: with others, such as `backup`, the node would write files outside the sandbox.
  * If none runs, the result is `absent`: `call` answers errors and goals from the checkout, and refuses the rest.
  */
 export async function answeringNode(common: Common): Promise<LocalNode> {
   const node = pickNode(common)
   if (hasHiddenHolder(node.paths.lock) && !runsElsewhere(node)) return node
-  return runningNode(common).catch((error: unknown) => {
+  return findRunningNode(common).catch((error: unknown) => {
     if (!(error instanceof SwarmError) || error.code !== 'SWARM_NO_NODE') throw error
     return { ...node, absent: { error, state: stateOf(common) } }
   })
@@ -236,10 +236,10 @@ export function sayIfAlone({ absent }: LocalNode): void {
 }
 
 /** Like `pickNode`, for commands that need a running node. Throws SWARM_NO_NODE. */
-export async function runningNode(common: Common): Promise<LocalNode & { readonly holder: Holder }> {
+export async function findRunningNode(common: Common): Promise<LocalNode & { readonly holder: Holder }> {
   const node = pickNode(common)
   if (node.holder) return { ...node, holder: node.holder }
-  const host = otherMachineOf(node.paths.lock)
+  const host = findOtherMachine(node.paths.lock)
   if (host !== undefined)
     throw new SwarmError(
       'SWARM_NO_NODE',
@@ -251,7 +251,7 @@ export async function runningNode(common: Common): Promise<LocalNode & { readonl
   const { root } = state
   // A node with an unreadable folder is not picked without its name.
   const isNamed = Boolean(common.name ?? process.env['MCP_SWARM_NAME'])
-  const candidates = isNamed || existsSync(node.paths.dir) ? [node] : knownNodes(state)
+  const candidates = isNamed || existsSync(node.paths.dir) ? [node] : listKnownNodes(state)
   for (const folder of [root, state.nodes, ...candidates.map(({ paths }) => paths.dir)]) refuseUnreadable(folder)
   const system = unitAt('system', common.name)
   const service = serviceOf(node)
@@ -294,7 +294,7 @@ export function refuseUnreadable(folder: string): void {
  * Returns the project of this folder. Throws SWARM_USAGE without one; `instead` is the alternative that it suggests.
  */
 export async function requireProject(instead = 'omit --project'): Promise<string> {
-  const project = await projectHere()
+  const project = await findProject()
   if (project !== undefined) return project
   throw wrongUsage(
     'this folder does not belong to a project with a git remote',
@@ -336,7 +336,7 @@ const STARTING_MS_MAX = 5_000
 const STARTING_EVERY_MS = 50
 
 /** A refusal. A proxy in front of a node may send other JSON, so no field is certain. */
-export type Problem = Partial<ProblemDocument> & {
+export type ProblemReply = Partial<ProblemDocument> & {
   /** Questions similar to an unknown one. */
   readonly similar?: readonly { readonly question_id: string; readonly question: string }[]
 }
@@ -365,10 +365,10 @@ export async function call<Route extends RouteName>(
   route: Route,
   asked: CallOptions = {},
 ): Promise<Reply<Route>> {
-  const node = 'paths' in where ? where : await runningNode(where)
+  const node = 'paths' in where ? where : await findRunningNode(where)
   if (node.absent && (route === 'POST /v1/ask' || route === 'POST /v1/resolve' || route === 'POST /v1/guide')) {
     const { answerAlone } = await importAlone()
-    const body = JSON.parse(JSON.stringify(withoutOwnSecrets(asked.body).value))
+    const body = JSON.parse(JSON.stringify(removeOwnSecrets(asked.body).value))
     const { problem, reply } = await answerAlone(route, body, node.absent.state.precedents, asked.folder)
     if (problem) throw fromProblem(problem)
     if (reply) return reply as Reply<Route>
@@ -387,7 +387,7 @@ export async function send(node: LocalNode, route: string, asked: CallOptions): 
     try {
       return await sendOnce(node, route, asked)
     } catch (error) {
-      const holder = holderOf(node.paths.lock)
+      const holder = readHolder(node.paths.lock)
       // A stream of lines cannot be sent again.
       if (!isNotListening(error) || !holder || holder.command || asked.lines || Date.now() >= until)
         throw unreachable(error, node)
@@ -400,7 +400,7 @@ const WITH_OUTPUT = /^POST \/(?:v1\/(?:ask|compare|explain|guide|hooks|items|out
 
 async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Promise<IncomingMessage> {
   const { expected, headers, lines, timeoutMs = TIMEOUT_MS } = asked
-  const body = WITH_OUTPUT.test(route) ? withoutOwnSecrets(asked.body).value : asked.body
+  const body = WITH_OUTPUT.test(route) ? removeOwnSecrets(asked.body).value : asked.body
   const [method = '', pattern = ''] = route.split(' ')
   // The node closes a silent connection, and the program before the pipe may be asking for a password.
   if (lines) await once(lines, 'readable')
@@ -419,7 +419,7 @@ async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Pro
     },
   })
   if ((response.statusCode ?? 500) < 400) return response
-  const problem = JSON.parse(await textOf(response)) as Problem
+  const problem = JSON.parse(await textOf(response)) as ProblemReply
   // With a parameter, the path may be unknown because of the user's input.
   if (asked.params || !NO_ROUTE.test(problem.detail ?? '')) throw fromProblem(problem)
   throw new SwarmError(
@@ -450,7 +450,7 @@ function pathOf(pattern: string, { params = {}, query = {} }: CallOptions): stri
 }
 
 /** Converts a node's problem document to an error. */
-export function fromProblem({ code, detail, errors = [], next, similar = [] }: Problem): SwarmError {
+export function fromProblem({ code, detail, errors = [], next, similar = [] }: ProblemReply): SwarmError {
   const known = code !== undefined && code in errorTable ? (code as ErrorCode) : 'SWARM_INTERNAL'
   const suggestions = similar.map(({ question, question_id: id }) => `${id} (${firstChars(question, SIMILAR_CHARS)})`)
   const error = new SwarmError(
@@ -466,16 +466,16 @@ export function fromProblem({ code, detail, errors = [], next, similar = [] }: P
 const isNotListening = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(codeOf(error))
 
 /** Returns how often the node's process has run, if Ctrl-Z or SIGSTOP has stopped it. Undefined outside Linux. */
-function stoppedAfter({ paths }: LocalNode): string | undefined {
-  const holder = holderOf(paths.lock)
+function readStoppedAfter({ paths }: LocalNode): string | undefined {
+  const holder = readHolder(paths.lock)
   return holder && /^State:\tT.*^voluntary_ctxt_switches:\t(\d+)/ms.exec(readText(`/proc/${holder.pid}/status`))?.[1]
 }
 
 /** Returns whether the node stays stopped. A limiter such as cpulimit stops and continues it many times a second. */
 export async function isSuspended(node: LocalNode): Promise<boolean> {
-  const runs = stoppedAfter(node)
+  const runs = readStoppedAfter(node)
   return (
-    runs !== undefined && sleep(HANGS_EVERY_MS, undefined, { ref: false }).then(() => stoppedAfter(node) === runs)
+    runs !== undefined && sleep(HANGS_EVERY_MS, undefined, { ref: false }).then(() => readStoppedAfter(node) === runs)
   )
 }
 
@@ -484,7 +484,7 @@ export function unreachable(error: unknown, node: LocalNode): unknown {
   const { name, paths } = node
   const code = codeOf(error)
   if (['ENOENT', 'EPERM'].includes(code) && hasHiddenHolder(paths.lock)) return hiddenError(node)
-  const holder = holderOf(paths.lock)
+  const holder = readHolder(paths.lock)
   if (isNotListening(error) && holder?.command)
     return new SwarmError(
       'SWARM_NO_NODE',
@@ -509,7 +509,7 @@ export function unreachable(error: unknown, node: LocalNode): unknown {
     return new SwarmError('SWARM_FORBIDDEN', `this sandbox forbids connections to ${paths.socket}`, OUTSIDE)
   // EAGAIN: the queue of connections that the node has not accepted is full.
   if (code === 'ETIMEDOUT' || code === 'EAGAIN')
-    return stoppedAfter(node)
+    return readStoppedAfter(node)
       ? new SwarmError(
           'SWARM_TIMEOUT',
           `node "${name}" is suspended, for example by Ctrl-Z`,

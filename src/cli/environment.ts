@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { closeSync, existsSync, openSync, readSync } from 'node:fs'
 import { orUndefined } from '../common/index.ts'
-import { which } from './launcher.ts'
+import { findProgram } from './launcher.ts'
 
 /*
  * Brings the caller's environment to the command of `run` and `ci`. No shell may pass it on: each one sets variables of its
@@ -38,13 +38,13 @@ export function throughShell(
   variables: NodeJS.ProcessEnv,
 ): { readonly line: string; readonly env: NodeJS.ProcessEnv } {
   const env = Object.fromEntries(Object.entries(variables).map(([name, value], at) => [`_${at}`, `${name}=${value}`]))
-  const program = which('env') ?? '/usr/bin/env'
+  const program = findProgram('env') ?? '/usr/bin/env'
   const names = Object.keys(env).map((name) => `"\${${name}}"`)
   const options = ['-i', '--', ...names].join(' ')
   // With -S, `env` reads the values itself, so `ps` never shows them as arguments. BusyBox lacks that option.
   const canSplit = spawnSync(program, ['-S', '-i'], { stdio: 'ignore' }).status === 0
   // `env` would take a path with `=` for one more variable.
-  const command = words[0]?.includes('=') ? [which('nice') ?? 'nice', '-n', '0', ...words] : words
+  const command = words[0]?.includes('=') ? [findProgram('nice') ?? 'nice', '-n', '0', ...words] : words
   return {
     line: `exec ${quote(program)} ${canSplit ? `-S ${quote(options)}` : options} ${command.map(quote).join(' ')}`,
     env,
@@ -56,7 +56,7 @@ const FIRST_LINE_BYTES = 256
 
 /** Returns whether a program is executable, and its interpreter exists if it is a script. */
 export function canStart(program: string): boolean {
-  const file = which(program)
+  const file = findProgram(program)
   if (file === undefined) return false
   const [, interpreter] = /^#![ \t]*([^ \t\n\0]+)/.exec(orUndefined(() => startOf(file)) ?? '') ?? []
   return interpreter === undefined || existsSync(interpreter)

@@ -3,10 +3,10 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { type Fields, fields, firstChars, shortHash } from '../common/index.ts'
 import { outputError } from '../common/files/index.ts'
 import type { ItemView } from '../knowledge/items/index.ts'
-import { projectHere } from '../repository/index.ts'
+import { findProject } from '../repository/index.ts'
 import { bodyOfItem, frontAndBodyOf, frontOfItem, pageText } from '../repository/markdown/index.ts'
-import { pagesAround, textOfPage } from '../repository/pages/index.ts'
-import { type Query, requireProject, runningNode, send, textOf } from './client.ts'
+import { findPages, readPage } from '../repository/pages/index.ts'
+import { findRunningNode, type Query, requireProject, send, textOf } from './client.ts'
 import type { Flags } from './commands.ts'
 import { sayLag } from './lag.ts'
 import { SILENCE_MS, writeAtomically } from './line-files.ts'
@@ -60,12 +60,12 @@ function textFor(item: Exported, format: Format, file: string): string {
 }
 
 /** Returns the files that earlier exports wrote to a folder, by the id of their item. */
-function exportedIn(folder: string, format: Format) {
+function findExported(folder: string, format: Format) {
   const files = globSync(join('**', format.fileOf('*')), { cwd: folder, exclude: ['**/node_modules'] })
   return new Map(
     files.toSorted().flatMap((name) => {
       const file = join(folder, name)
-      const text = lstatSync(file).isFile() ? textOfPage(file) : ''
+      const text = lstatSync(file).isFile() ? readPage(file) : ''
       const { front } = frontAndBodyOf(text)
       const { checksum, id } = { ...front, ...fields(front['metadata']) }
       return typeof id === 'string' && id.startsWith('k_')
@@ -76,7 +76,7 @@ function exportedIn(folder: string, format: Format) {
 }
 
 /** Returns a free path that is named after an item's title. */
-function newFileFor({ id, title }: Exported, folder: string, format: Format): string {
+function chooseNewFile({ id, title }: Exported, folder: string, format: Format): string {
   const words =
     title
       .normalize('NFKD')
@@ -92,12 +92,12 @@ function newFileFor({ id, title }: Exported, folder: string, format: Format): st
 }
 
 async function write(items: readonly Exported[], folder: string, format: Format) {
-  const before = exportedIn(folder, format)
+  const before = findExported(folder, format)
   const result = { folder, written: [] as string[], unchanged: [] as string[], edited: [] as string[] }
   for (const item of items) {
     const old = before.get(item.id)
     try {
-      const file = old?.file ?? newFileFor(item, folder, format)
+      const file = old?.file ?? chooseNewFile(item, folder, format)
       const text = textFor(item, format, file)
       const state = old?.isEdited
         ? 'edited'
@@ -125,14 +125,14 @@ const isSound = ({ origin, suspicious, trust }: Exported): boolean =>
   origin?.retired === undefined
 
 async function itemsOf(query: Query, flags: Flags<'export'>): Promise<readonly Exported[]> {
-  const reply = await send(await runningNode(flags), 'GET /v1/knowledge', { query, timeoutMs: SILENCE_MS })
+  const reply = await send(await findRunningNode(flags), 'GET /v1/knowledge', { query, timeoutMs: SILENCE_MS })
   return (await textOf(reply)).match(/.+/g)?.map((line) => JSON.parse(line) as Exported) ?? []
 }
 
 /** Writes this project's items as pages, and its guides as skills. */
 export async function exportPages(query: Query, flags: Flags<'export'>): Promise<number> {
   const project = flags.all
-    ? await projectHere()
+    ? await findProject()
     : await requireProject('add --all for the items that name no project')
   const own = project === undefined ? [] : await itemsOf({ ...query, made_in: project }, flags)
   const unnamed =
@@ -159,7 +159,7 @@ export async function exportPages(query: Query, flags: Flags<'export'>): Promise
 
 function sayUnread(files: readonly string[]): void {
   if (files.length === 0) return
-  const read = new Set(pagesAround(realpathSync(dirname(resolve(files[0] ?? '')))).files)
+  const read = new Set(findPages(realpathSync(dirname(resolve(files[0] ?? '')))).files)
   const unread = files.filter((file) => existsSync(file) && !read.has(realpathSync(file)))
   if (unread.length > 0)
     say(

@@ -5,13 +5,13 @@ import type { FoundGuide } from '../answer/schemas/index.ts'
 import { firstChars, readJson, REDACTION_MARKS } from '../common/index.ts'
 import { readText } from '../common/files/index.ts'
 import { hasComputedArgument, redactOutput, type Risk, riskOf, RISKS, worse } from '../privacy/safety/index.ts'
-import { gitFolderOf, projectHere, withoutOwnSecrets } from '../repository/index.ts'
-import { projectFolder } from '../repository/stack/index.ts'
+import { findDotGit, findProject, removeOwnSecrets } from '../repository/index.ts'
+import { findProjectFolder } from '../repository/stack/index.ts'
 import { call, type LocalNode } from './client.ts'
 import { beforeSignal } from './exit.ts'
-import { filesHere, type PlacedFile } from './guide-files.ts'
+import { mapGuideFiles, type PlacedFile } from './guide-files.ts'
 import { HeadAndTail } from './input.ts'
-import { which } from './launcher.ts'
+import { findProgram } from './launcher.ts'
 import { openPipes, outputEnded, spawnPiped } from './pipes.ts'
 import { joinLines, plain } from './print.ts'
 import { usersEnvironment } from './windows.ts'
@@ -101,15 +101,15 @@ async function check(
   if (mark) return unchecked(`not run: ${mark} stands for a value that was removed`)
   if (RISKS.indexOf(risk) > RISKS.indexOf(allowed)) return unchecked(`not run: add --allow ${risk}`)
   if (msLeft <= 0) return unchecked(NO_TIME)
-  const shell = shellHere()
+  const shell = findShell()
   if (shell === undefined) return unchecked('not run: checks need Bash, which comes with Git for Windows')
   const started = performance.now()
   const msMax = risk === 'none' ? READ_MS_MAX : RUN_MS_MAX
   // Without a repository the folder may be a home directory, so only a check that was asked for searches it.
-  const command = isAsked && !gitFolderOf(folder) ? verify.run.replaceAll(SEARCH, PLAIN_SEARCH) : verify.run
+  const command = isAsked && !findDotGit(folder) ? verify.run.replaceAll(SEARCH, PLAIN_SEARCH) : verify.run
   const { code, isLate, output } = await runIn(shell, portable(command), folder, Math.min(msMax, msLeft))
   if (isLate && msLeft < msMax) return unchecked(NO_TIME)
-  const lines = plain(redactOutput(withoutOwnSecrets(output, folder).value).text)
+  const lines = plain(redactOutput(removeOwnSecrets(output, folder).value).text)
     .split('\n')
     .filter((line) => line.trim() !== '' && !/bash: warning: setlocale:/.test(line))
   const ended = { ...about, ms: Math.round(performance.now() - started) }
@@ -146,10 +146,10 @@ interface CheckResult {
  * Returns the shell for checks. Bash is not preferred, because its braces and arithmetic can hide a command. On Windows,
  * `cmd.exe` would run a command that stands between single quotes, and the `bash` on the PATH is often that of WSL.
  */
-function shellHere(): string | undefined {
+function findShell(): string | undefined {
   if (process.platform !== 'win32') return '/bin/sh'
   // Git is in `cmd`, `bin` or `mingw64/bin` of its installation.
-  const shells = ['../..', '../../..'].map((up) => join(which('git') ?? '', up, 'bin/bash.exe'))
+  const shells = ['../..', '../../..'].map((up) => join(findProgram('git') ?? '', up, 'bin/bash.exe'))
   return shells.find((file) => isAbsolute(file) && existsSync(file))
 }
 
@@ -284,10 +284,10 @@ const FIT_MS_MAX = 2_000
  * program run automatically, and only those that just read.
  */
 export async function fitGuide({ id, starter, steps }: FoundGuide, node: LocalNode): Promise<readonly FittedStep[]> {
-  const folder = await projectFolder()
+  const folder = await findProjectFolder()
   const often = oftenFailed(node.paths.dir, id, steps)
   const [place, checked] = await Promise.all([
-    filesHere(folder),
+    mapGuideFiles(folder),
     starter ? checkSteps(steps, { allowed: 'none', folder, msMax: FIT_MS_MAX }) : [],
   ])
   return steps.map(({ files, n }) => ({
@@ -338,7 +338,7 @@ export async function withProject(answer: string, node: LocalNode): Promise<stri
   if (!guide) return answer
   // The shown guide is shortened for the agent; the files and checks of all steps are needed here.
   const step = guide.steps.length === 1 ? guide.steps[0]?.n : undefined
-  const body = { guide: guide.id, step, project: await projectHere() }
+  const body = { guide: guide.id, step, project: await findProject() }
   const whole = await call(node, 'POST /v1/guide', { body })
   const text = whole.guide ? fittedText(await fitGuide(whole.guide, node)) : ''
   if (text === '') return answer

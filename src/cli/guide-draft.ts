@@ -1,16 +1,11 @@
 import { basename, dirname } from 'node:path/posix'
 import type { GuideAnswer } from '../answer/schemas/index.ts'
 import { firstChars, ITEM_LIMITS as MAX, readJson, shellWord, SwarmError } from '../common/index.ts'
-import { runGit } from '../repository/index.ts'
+import { findRoot, readFileAt, readRange } from '../repository/index.ts'
+import { dependenciesOf } from '../repository/packages/index.ts'
 import { counted, say } from './print.ts'
 
 /* Makes a guide with steps by file, from a precedent or from the commits of a branch. */
-
-interface Commit {
-  readonly id: string
-  readonly subject: string
-  readonly files: readonly { readonly path: string; readonly state: string }[]
-}
 
 /** What a feature does to one file. */
 interface FileWork {
@@ -23,7 +18,6 @@ interface FileWork {
 
 /** A longer range contains several features. */
 const COMMITS_MAX = 200
-const OUTPUT_BYTES = 16 * 1024 * 1024
 /** Generated files. */
 const GENERATED =
   /(?:^|\/)(?:package-lock\.json|npm-shrinkwrap\.json|yarn\.lock|pnpm-lock\.yaml|bun\.lock|poetry\.lock|uv\.lock|Cargo\.lock|go\.sum|Gemfile\.lock|composer\.lock)$/
@@ -88,11 +82,8 @@ export function guideOfPrecedent(goal: string, precedent: GuideAnswer['precedent
 
 /** Drafts a guide for `share` from the files that a range such as `main..feature` changes, in the order of its commits. */
 export async function draftGuide(range: string, cwd = process.cwd()) {
-  const git = (...args: readonly string[]): Promise<string> =>
-    runGit(cwd, ['-c', 'core.quotePath=false', ...args], { maxBuffer: OUTPUT_BYTES })
-  const shape = ['--reverse', '--no-merges', '--no-renames', '--name-status', '--format=%x1e%H%x1f%s%x1f']
-  const log = git('log', ...shape, `--max-count=${COMMITS_MAX + 1}`, '--end-of-options', range, '--')
-  const commits = commitsIn(await log.catch((error: unknown) => refuseRange(range, error)))
+  const root = findRoot(cwd)
+  const commits = (await readRange(root, range, COMMITS_MAX + 1)).toReversed()
   if (commits.length === 0 || commits.length > COMMITS_MAX)
     throw new SwarmError(
       'SWARM_BAD_INPUT',
@@ -101,14 +92,16 @@ export async function draftGuide(range: string, cwd = process.cwd()) {
         : `there are more than ${COMMITS_MAX} commits in ${range}`,
       'Name two commits with fewer between them: mcp-swarm guide --from-commits main..feature',
     )
-  const changes = commits.flatMap(({ files, id, subject }) => files.map((file) => ({ ...file, id, subject })))
+  const changes = commits.flatMap(({ files, id, subject }) =>
+    files.flatMap((file) => (GENERATED.test(file.path) ? [] : { ...file, id, subject })),
+  )
   const files: FileWork[] = []
   for (const [path, all] of Map.groupBy(changes, (one) => one.path)) {
     const [first, last] = [all[0], all.at(-1)]
     if (!first || !last || last.state === 'D') continue
     const subject = all.find((one) => !TIDYING.test(one.subject))?.subject
     const packages =
-      basename(path) === 'package.json' ? await installed(git, `${first.id}^:${path}`, `${last.id}:${path}`) : []
+      basename(path) === 'package.json' ? await readAddedPackages(root, path, [`${first.id}^`, last.id]) : []
     files.push({
       path,
       verb: first.state === 'A' ? 'Add' : 'Change',
@@ -120,34 +113,11 @@ export async function draftGuide(range: string, cwd = process.cwd()) {
   return guideOf(commits[0]?.subject ?? '', files)
 }
 
-function refuseRange(range: string, error: unknown): never {
-  const stderr = String((error as { readonly stderr?: string }).stderr ?? error)
-  const why = `git cannot read ${range}: ${stderr.trim().split('\n')[0]}`
-  throw new SwarmError('SWARM_BAD_INPUT', why, 'Name two commits or branches of this repository: main..feature')
-}
-
-const commitsIn = (log: string): readonly Commit[] =>
-  log
-    .split('\u001E')
-    .slice(1)
-    .map((text) => {
-      const [id = '', subject = '', names = ''] = text.split('\u001F')
-      const files = [...names.matchAll(/^(\w)\t(.+)$/gm)].map(([, state = '', path = '']) => ({ state, path }))
-      return { id, subject: subject.trim(), files: files.filter(({ path }) => !GENERATED.test(path)) }
-    })
-
-/** Returns the dependencies that one version of package.json has more than another. */
-async function installed(
-  git: (...args: readonly string[]) => Promise<string>,
-  ...versions: readonly string[]
-): Promise<readonly string[]> {
-  const namesIn = async (version: string): Promise<readonly string[]> => {
-    const { dependencies, devDependencies } = (readJson(await git('show', version).catch(() => '')) ?? {}) as Partial<
-      Record<string, object>
-    >
-    return Object.keys({ ...dependencies, ...devDependencies })
-  }
-  const [before = [], after = []] = await Promise.all(versions.map(namesIn))
+/** Returns the dependencies that a package.json has in the second of two commits, and not in the first. */
+async function readAddedPackages(root: string, path: string, commits: readonly string[]): Promise<readonly string[]> {
+  const readNames = async (commit: string): Promise<readonly string[]> =>
+    dependenciesOf(readJson((await readFileAt(root, commit, path)) ?? '')).map(([name]) => name)
+  const [before = [], after = []] = await Promise.all(commits.map(readNames))
   return after.filter((name) => !before.includes(name))
 }
 

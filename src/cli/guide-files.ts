@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
-import { runGit } from '../repository/index.ts'
+import { listFiles } from '../repository/index.ts'
 
 /** The location of a guide's file in this project. */
 export interface PlacedFile {
@@ -11,9 +11,6 @@ export interface PlacedFile {
   readonly isNew: boolean
 }
 
-/** A larger repository is listed partly. */
-const LIST_BYTES = 16 * 1024 * 1024
-const GIT_MS_MAX = 2_000
 /** Where programs usually create their server or page. */
 const ENTRY =
   'fastify\\(|Fastify\\(|express\\(\\)|new Hono\\(|new Koa\\(|createServer\\(|FastAPI\\(|Flask\\(|createRoot\\(|createApp\\(|Router::new\\(|http\\.NewServeMux\\('
@@ -31,15 +28,10 @@ const SAME: readonly (readonly string[])[] = [
 const ASIDE = /(?:^|\/)(?:docs?|static|public|vendor|dist|examples?|fixtures|testing|_*mocks?_*)[/-]/
 
 /** Returns a function that finds the files of a guide, also under the names that they have here. */
-export async function filesHere(folder: string): Promise<(named: string) => PlacedFile> {
-  const git = async (...args: string[]): Promise<readonly string[]> => {
-    const files = await runGit(folder, args, { timeout: GIT_MS_MAX, maxBuffer: LIST_BYTES }).catch(() => '')
-    return files.split('\n').filter((file) => file !== '' && !ASIDE.test(file))
-  }
-  const [files, makers] = await Promise.all([
-    git('ls-files', '-co', '--exclude-standard'),
-    git('grep', '--no-color', '--untracked', '-lE', '-e', ENTRY),
-  ])
+export async function mapGuideFiles(folder: string): Promise<(named: string) => PlacedFile> {
+  const list = async (pattern?: string): Promise<readonly string[]> =>
+    (await listFiles(folder, pattern)).filter((file) => !ASIDE.test(file))
+  const [files, makers] = await Promise.all([list(), list(ENTRY)])
   const entries = byDepth(makers.filter((file) => !isTest(file)))
   const folders = new Set(files.flatMap((file) => above(file)))
   return (named) => {

@@ -1,11 +1,11 @@
 import { createReadStream, existsSync, rmSync, statSync } from 'node:fs'
 import { open, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { draftPath, outputError, stateError, userId } from '../common/files/index.ts'
 import { asSwarmError, SwarmError } from '../common/index.ts'
+import { draftPath, outputError, stateError, userId } from '../common/files/index.ts'
 import type { LocalNode } from './client.ts'
 import { refuseExisting, writeAtomically } from './line-files.ts'
-import { unitOf } from './units.ts'
+import { findUnit } from './units.ts'
 
 /*
  * Passes files between root and a system service. The service can open few of root's files, and has a /tmp of its own,
@@ -14,7 +14,7 @@ import { unitOf } from './units.ts'
 
 /** Any other node opens the file itself, so that a backup belongs to its user. */
 const needsCopy = ({ holder, paths }: LocalNode): boolean =>
-  userId() === 0 && holder !== undefined && unitOf(holder.pid)?.scope === 'system' && statSync(paths.dir).uid !== 0
+  userId() === 0 && holder !== undefined && findUnit(holder.pid)?.scope === 'system' && statSync(paths.dir).uid !== 0
 
 const copyOf = ({ paths }: LocalNode, file: string): string => join(paths.dir, basename(draftPath(file)))
 
@@ -35,7 +35,7 @@ async function createFor(
 }
 
 /** Lets the node write `file`. `write` gets the path that the node can use. */
-export async function writtenBy<Made extends { readonly file: string }>(
+export async function collectWritten<Made extends { readonly file: string }>(
   node: LocalNode,
   file: string,
   flags: { readonly force?: boolean },

@@ -2,14 +2,14 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { hookWithoutNode, type RemoteCalls } from '../agents/hooks/index.ts'
 import { asSwarmError, codeOf, sha256 } from '../common/index.ts'
-import { makeDirectory, namesIn } from '../common/files/index.ts'
-import { projectSettingsOf } from '../repository/index.ts'
+import { listNames, makeDirectory } from '../common/files/index.ts'
+import { readProjectSettings } from '../repository/index.ts'
 import { type Post, postTo } from './ci-report.ts'
 import { answeringNode, call, fromProblem, httpCall, stateOf, textOf } from './client.ts'
 import type { Flags } from './commands.ts'
 import { HOOK_NOTE } from './own-files.ts'
 import { say, withNext } from './print.ts'
-import { type RemoteNode, remoteNode } from './remote.ts'
+import { findRemoteNode, type RemoteNode } from './remote.ts'
 
 /** Answers a hook event on a machine without a node: from the checkout, and from the node in SWARM_URL. */
 export async function answerHook(event: unknown, { client, ...flags }: Flags<'hook'>): Promise<object | undefined> {
@@ -19,9 +19,9 @@ export async function answerHook(event: unknown, { client, ...flags }: Flags<'ho
     resolveHere: (body, folder) => call(node, 'POST /v1/resolve', { body, folder }),
     guideHere: (body, folder) => call(node, 'POST /v1/guide', { body, folder }),
     async there(folder, ask) {
-      if (process.env['MCP_SWARM_QUESTIONS'] === 'local' || projectSettingsOf([folder]).keptBy) return undefined
+      if (process.env['MCP_SWARM_QUESTIONS'] === 'local' || readProjectSettings([folder]).keptBy) return undefined
       try {
-        const remote = remoteNode(flags, folder)
+        const remote = findRemoteNode(flags, folder)
         return remote && (await ask(callsTo(remote)))
       } catch (error) {
         const { next, why } = asSwarmError(error)
@@ -54,7 +54,7 @@ function isFirst(folder: string, key: string): boolean {
   const today = new Date().toISOString().slice(0, 10)
   try {
     makeDirectory(folder)
-    for (const name of namesIn(folder))
+    for (const name of listNames(folder))
       if (HOOK_NOTE.test(name) && name < today) rmSync(join(folder, name), { force: true })
     writeFileSync(join(folder, `${today}.${sha256(key)}`), '', { flag: 'wx' })
     return true

@@ -1,10 +1,9 @@
-import { spawnSync } from 'node:child_process'
-import { existsSync, realpathSync, statSync } from 'node:fs'
+import { realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { readJson, shortHash } from '../common/index.ts'
-import { namesIn, readText, replaceSecret, upFrom } from '../common/files/index.ts'
+import { listAncestors, listNames, readText, relativePath, replaceSecret } from '../common/files/index.ts'
 import { plainDeep, redactDeep } from '../privacy/safety/index.ts'
-import { projectHere, runGit } from '../repository/index.ts'
+import { findDotGit, findProject, findRoot, listIgnored, listNotCheckedOut } from '../repository/index.ts'
 import type { PageItem } from '../repository/markdown/index.ts'
 import { MARKDOWN } from './line-files.ts'
 
@@ -28,9 +27,9 @@ interface Section {
   readonly isGone?: true
   /** The texts that it had before, the newest last. */
   readonly earlier?: readonly string[] | undefined
-  /** The `timeOf` its page when it got this text. */
+  /** The time of its page's last commit when it got this text, or of the import if that was not committed. */
   readonly since?: number | undefined
-  /** The `sourceOf` the last import that had it. */
+  /** The `identifySource` the last import that had it. */
   readonly source?: string | undefined
   /** True if Git ignored its page. Earlier releases did not store it. */
   readonly isIgnored?: boolean
@@ -54,7 +53,7 @@ const bodyOf = (scope: readonly unknown[], item: object): string =>
 /** Returns the part of a section that may go into a shared hash, against which a secret could be guessed. */
 const redacted = <Part>(part: Part): Part => redactDeep(plainDeep(part)).value
 
-function sectionsIn(file: string): readonly Section[] {
+function readSections(file: string): readonly Section[] {
   const stored = readJson(readText(file))
   return Array.isArray(stored) ? stored : []
 }
@@ -65,46 +64,35 @@ function saveSections(file: string, sections: readonly Section[]): void {
 }
 
 /** Returns a function that names the pages at `path` alike in all clones. Undefined outside a clone with a remote. */
-export async function pageAddresses(path: string): Promise<((page: string) => string) | undefined> {
+export async function readPageAddresses(path: string): Promise<((page: string) => string) | undefined> {
   const folder = statSync(path).isDirectory() ? path : dirname(path)
   // A working tree without `.git` has its repository in GIT_DIR.
-  const project = (await projectHere(folder)) ?? (process.env['GIT_DIR'] ? await projectHere() : undefined)
-  const prefix = project && (await runGit(folder, ['rev-parse', '--show-prefix'], {}).catch(() => undefined))
-  if (prefix === undefined) return undefined
-  return (page) => `${project} ${prefix.trim()}${relative(folder, page).replaceAll('\\', '/')}`
+  const project = (await findProject(folder)) ?? (process.env['GIT_DIR'] ? await findProject() : undefined)
+  if (project === undefined) return undefined
+  const real = realpathSync(folder)
+  const root = findDotGit(real) ? findRoot(real) : realpathSync(process.env['GIT_WORK_TREE'] ?? '.')
+  return (page) => `${project} ${relativePath(root, join(real, relative(folder, page)))}`
 }
 
 /** Returns a page or submodule of this folder that is in Git, but not checked out; undefined if there is none. */
-export async function notCheckedOut(folder: string): Promise<string | undefined> {
-  const index = await runGit(folder, ['ls-files', '-z', '-t', '--stage'], { maxBuffer: Infinity }).catch(() => '')
-  // A sparse checkout has the tag S on the files that it lacks, and 160000 is the mode of a submodule.
-  for (const [, submodule, name = ''] of index.matchAll(/(?:^|\0)(?:. (160000)|S) [^\t]+\t([^\0]+)/g)) {
-    const isImported = (submodule || MARKDOWN.test(name)) && !/(?:^|\/)(?:\.|node_modules\/)/.test(name)
-    if (isImported && !existsSync(join(folder, name, submodule ? '.git' : ''))) return name
-  }
-  return undefined
+export async function findNotCheckedOut(folder: string): Promise<string | undefined> {
+  const { files, submodules } = await listNotCheckedOut(folder)
+  return [...files.filter((name) => MARKDOWN.test(name)), ...submodules].find(
+    (name) => !/(?:^|\/)(?:\.|node_modules\/)/.test(name),
+  )
 }
 
 /** Returns the pages that Git ignores, each with its outermost ignored path. If it ignores all, the user means them. */
-export async function ignoredPages(folder: string, pages: readonly string[]): Promise<ReadonlyMap<string, string>> {
-  const args = ['ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--directory']
-  const names = await runGit(folder, args, { maxBuffer: Infinity }).catch(() => '')
-  const paths = new Set(names.match(/[^\0]+/g)?.map((name) => resolve(folder, name)))
+export async function findIgnoredPages(
+  folder: string,
+  pages: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
+  const paths = new Set((await listIgnored(folder)).map((name) => resolve(folder, name)))
   const ignored = pages.flatMap((page) => {
-    const path = upFrom(resolve(page)).findLast((one) => paths.has(one))
+    const path = listAncestors(resolve(page)).findLast((one) => paths.has(one))
     return path ? [[page, path] as const] : []
   })
   return new Map(ignored.length < pages.length ? ignored : [])
-}
-
-/** Returns the time of a page's last commit, or the present time if it has uncommitted changes or is not in Git. */
-function timeOf(page: string): number {
-  const git = (...args: string[]): string =>
-    spawnSync('git', [...args, 'HEAD', '--', `:(literal)${basename(page)}`], { cwd: dirname(page), encoding: 'utf8' })
-      .stdout ?? ''
-  // `git diff` would rewrite the user's index.
-  const seconds = git('diff-index', '--patch') ? 0 : parseInt(git('rev-list', '-1', '--first-parent', '--timestamp'))
-  return seconds * 1000 || Date.now()
 }
 
 /** Returns the history of a section, extended if its text has changed. */
@@ -116,13 +104,13 @@ const historyOf = (now: Section, old: Section | undefined, time: number): Pick<S
 const contentOf = (page: readonly Section[]): string => page.map(({ body, name }) => `${name} ${body}`).join()
 
 /** Returns the sections of all pages by their content, for a page that was moved, or is in another clone. */
-export function importedPages(folder: string): ReadonlyMap<string, readonly Section[]> {
-  const pages = namesIn(folder).map((name) => sectionsIn(join(folder, name)).filter(({ isGone }) => !isGone))
+export function readImportedPages(folder: string): ReadonlyMap<string, readonly Section[]> {
+  const pages = listNames(folder).map((name) => readSections(join(folder, name)).filter(({ isGone }) => !isGone))
   return new Map(pages.map((page) => [contentOf(page), page]))
 }
 
 /** Returns the key of an imported file or folder. With an `address`, it is equal in all clones. */
-export const sourceOf = (path: string, scope: readonly unknown[], address?: string): string =>
+export const identifySource = (path: string, scope: readonly unknown[], address?: string): string =>
   hashOf(address ?? realpathSync(path), scope)
 
 /**
@@ -130,7 +118,7 @@ export const sourceOf = (path: string, scope: readonly unknown[], address?: stri
  * counts as removed. With `hasLeftOut`, the items of pages that Git may ignore stay, since a clone at a new path
  * cannot tell such a page from a removed one. Call it after `save`.
  */
-export function leftItems(
+export function findLeftItems(
   folder: string,
   source: string | null,
   pages: readonly PageImport[],
@@ -139,8 +127,8 @@ export function leftItems(
   const present = new Set(pages.map(({ file }) => file))
   const left = new Set<string>()
   const used = new Set<string>()
-  for (const file of namesIn(folder).map((name) => join(folder, name)))
-    for (const { id, isGone, isIgnored = true, source: from } of sectionsIn(file)) {
+  for (const file of listNames(folder).map((name) => join(folder, name)))
+    for (const { id, isGone, isIgnored = true, source: from } of readSections(file)) {
       if (id === undefined) continue
       if (present.has(file) ? isGone : from === source && !(hasLeftOut && isIgnored)) left.add(id)
       else if (!isGone) used.add(id)
@@ -150,8 +138,8 @@ export function leftItems(
 
 /** Records that `--prune` deletes these items. */
 export function markPruned(folder: string, ids: ReadonlySet<unknown>): void {
-  for (const file of namesIn(folder).map((name) => join(folder, name))) {
-    const sections = sectionsIn(file)
+  for (const file of listNames(folder).map((name) => join(folder, name))) {
+    const sections = readSections(file)
     if (sections.some(({ id }) => ids.has(id)))
       saveSections(
         file,
@@ -182,15 +170,23 @@ export function linesOf(pages: readonly PageImport[]): readonly string[] {
 }
 
 /** Returns the name under which the imports of a page with one visibility and project are remembered. */
-const keyOf = (page: string, scope: readonly unknown[]): string => hashOf(realpathSync(page), scope)
+const identifyImport = (page: string, scope: readonly unknown[]): string => hashOf(realpathSync(page), scope)
 
 /** Returns the sections, also removed ones, that imports of a page without `--project` and `--visibility` have had. */
 export const unscopedSections = (folder: string, page: string): readonly Section[] =>
-  sectionsIn(join(folder, `${keyOf(page, [undefined, undefined])}.json`))
+  readSections(join(folder, `${identifyImport(page, [undefined, undefined])}.json`))
 
 /** Returns true if the last import of this page was one of `source`. */
 export const wasImported = (folder: string, page: string, scope: readonly unknown[], source: string): boolean =>
-  sectionsIn(join(folder, `${keyOf(page, scope)}.json`)).some((one) => (one.source ?? source) === source)
+  readSections(join(folder, `${identifyImport(page, scope)}.json`)).some((one) => (one.source ?? source) === source)
+
+interface PageSource {
+  /** Names the page alike in all clones. */
+  readonly address?: string | undefined
+  /** The time of its last commit, unless it has uncommitted changes. */
+  readonly committedAt?: number | undefined
+  readonly restore?: boolean | undefined
+}
 
 /** One import of one page. */
 export class PageImport {
@@ -211,6 +207,8 @@ export class PageImport {
   readonly gone: readonly Section[]
   /** True if the page was never imported on this node with this visibility. */
   readonly isNew: boolean
+  /** True if a section has another text than at the last import. */
+  readonly hasChanges: boolean
   readonly file: string
   readonly #unmatched: readonly Section[]
 
@@ -221,12 +219,11 @@ export class PageImport {
     items: readonly PageItem[],
     scope: readonly unknown[],
     elsewhere: ReadonlyMap<string, readonly Section[]>,
-    address?: string,
-    restore = false,
+    { address, committedAt = Date.now(), restore = false }: PageSource = {},
   ) {
-    const key = keyOf(page, scope)
+    const key = identifyImport(page, scope)
     this.file = join(folder, `${key}.json`)
-    const before = sectionsIn(this.file)
+    const before = readSections(this.file)
     const sections = items.map((item) => {
       const now = { text: hashOf(key, item), name: nameOf(item), body: bodyOf(scope, item), reader: READER }
       return { item, now, old: before.find(({ text }) => text === now.text) }
@@ -246,15 +243,14 @@ export class PageImport {
       before.some(({ isGone, reader }) => !isGone && reader !== READER) &&
       statSync(page).ctimeMs < statSync(this.file).mtimeMs
     const byName = Map.groupBy(sections, ({ now }) => now.name)
-    const time = sections.some(({ now, old }) => old && old.text !== now.text) ? timeOf(realpathSync(page)) : 0
     // An old checkout and a revert both bring back an earlier text, but the commit of a revert is newer.
     const isOutdated = (now: Section, old: Section | undefined): boolean =>
-      !restore && time < (old?.since ?? 0) && old?.earlier?.includes(now.text) === true
+      !restore && committedAt < (old?.since ?? 0) && old?.earlier?.includes(now.text) === true
     this.sections = sections.map(({ item, now, old }, at) => ({
       item,
       now,
       old,
-      saved: old && isOutdated(now, old) ? old : { ...now, ...historyOf(now, old, time) },
+      saved: old && isOutdated(now, old) ? old : { ...now, ...historyOf(now, old, committedAt) },
       id: (old ?? copy?.[at])?.id,
       isChanged: old !== undefined && old.text !== now.text && !isOnlyReread && !isOutdated(now, old),
       sharedKey: hashOf(
@@ -265,6 +261,7 @@ export class PageImport {
       isUnknown: old === undefined && !before.some(({ name }) => name === now.name),
     }))
     this.gone = left.filter(({ isGone }) => !isGone)
+    this.hasChanges = sections.some(({ now, old }) => old && old.text !== now.text)
     this.isNew = before.length === 0
     this.#unmatched = left
   }

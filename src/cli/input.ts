@@ -10,7 +10,7 @@ const TAIL_BYTES = 4 * 1024 * 1024
 /** After this silence on standard input a hint is printed. Milliseconds. */
 const HINT_MS = 2_000
 
-export interface Input {
+export interface TextInput {
   readonly text: string
   /** Bytes left out of the middle. */
   readonly droppedBytes: number
@@ -60,7 +60,7 @@ const FILE = /^(?:[\w.~-]*\/)*[\w.-]+\.(?:log|txt|out|err|json|md)$/
 const isPath = (word: string): boolean => existsSync(word) && (/[/\\]/.test(word) || !statSync(word).isDirectory())
 
 /** Reads the error to ask about: as words, from a named file, or from standard input. Says what it skipped. */
-export async function readError(words: readonly string[], file: string | undefined): Promise<Input> {
+export async function readError(words: readonly string[], file: string | undefined): Promise<TextInput> {
   if (words.length > 0 && file !== undefined)
     throw wrongUsage('the error is given both as text and as a file', 'Use one of them.')
   const [word] = words
@@ -83,7 +83,10 @@ export async function readError(words: readonly string[], file: string | undefin
  * Reads all of standard input (also `-`) or of a file as text: console output, or with `document` a file that people write.
  * Throws SWARM_EMPTY_INPUT, SWARM_BAD_INPUT for binary data.
  */
-export async function readInput(named: string | undefined, kind: 'console' | 'document' = 'console'): Promise<Input> {
+export async function readInput(
+  named: string | undefined,
+  kind: 'console' | 'document' = 'console',
+): Promise<TextInput> {
   const file = named === '-' ? undefined : named
   if (file === undefined && process.stdin.isTTY)
     throw new SwarmError(

@@ -23,16 +23,16 @@ export const ownCommand = (...nodeFlags: readonly string[]): readonly [program: 
  * Returns the absolute path of `bin/mcp-swarm` of this installation, or of the single file; undefined on Windows and in
  * a partial copy.
  */
-export function launcherHere(): string | undefined {
+export function findLauncher(): string | undefined {
   if (process.platform === 'win32') return undefined
   if (isSingleFile()) return process.execPath
   const folder = dirname(resolve(process.argv[1] ?? ''))
   const file = [join(folder, '../bin/mcp-swarm'), join(folder, '../../bin/mcp-swarm')].find((one) => existsSync(one))
-  return file && lastingPath(file)
+  return file && findLastingPath(file)
 }
 
 /** Returns a path of the launcher that stays valid after a logout and after an update. */
-export function lastingPath(launcher: string): string {
+export function findLastingPath(launcher: string): string {
   // fnm gives each terminal a temporary link. Other links, such as /opt/current, last longer than their targets.
   if (launcher.includes('/fnm_multishells/')) return realpathSync(launcher)
   // pnpm installs each version in a folder of its own, and rewrites a script that starts it.
@@ -54,7 +54,7 @@ export function settingsVariable(): Readonly<Record<string, string>> {
 }
 
 /** Returns the file of a program on the PATH, or at a path. On Windows `npm` is `npm.cmd`, and a path is completed too. */
-export function which(program: string, mode: number = constants.X_OK): string | undefined {
+export function findProgram(program: string, mode: number = constants.X_OK): string | undefined {
   const isWindows = process.platform === 'win32'
   const isPath = program.includes('/') || program.includes(sep)
   const folders = isPath ? [''] : (process.env['PATH'] ?? '').split(delimiter)

@@ -25,9 +25,9 @@ import {
   SwarmError,
   ITEM_LIMITS,
 } from '../common/index.ts'
-import { draftPath, fileToWrite, outputError } from '../common/files/index.ts'
+import { checkFileToWrite, draftPath, outputError } from '../common/files/index.ts'
 import { isPrivatePage, itemsOfPage, type PageItem } from '../repository/markdown/index.ts'
-import { type Common, type Query, runningNode, send } from './client.ts'
+import { type Common, findRunningNode, type Query, send } from './client.ts'
 import { beforeSignal } from './exit.ts'
 import { unreadable } from './input.ts'
 import { counted, plain, say, wrongUsage } from './print.ts'
@@ -46,9 +46,9 @@ export async function writeLines(
   file: string | undefined,
   flags: Common & { readonly force?: boolean },
 ): Promise<{ readonly file: string | undefined; readonly lines: number }> {
-  const target = file === undefined || file === '-' ? undefined : fileToWrite(file)
+  const target = file === undefined || file === '-' ? undefined : checkFileToWrite(file)
   if (target !== undefined) refuseExisting(target, flags)
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const stream = await send(node, route, { query, timeoutMs: SILENCE_MS })
   let lines = 0
   const shown = progress((count) => `${counted(count, 'line')} written`)
@@ -118,7 +118,7 @@ function interrupted(error: unknown, name: string, file: string): unknown {
 /**
  * Returns the JSON lines of a file or of standard input. `verbs` names the commands that write and read it, for error messages.
  */
-export function linesIn(file: string | undefined, verbs: { readonly from: string; readonly to: string }): Readable {
+export function openLines(file: string | undefined, verbs: { readonly from: string; readonly to: string }): Readable {
   if (file !== undefined && file !== '-') {
     const found = statSync(file, { throwIfNoEntry: false })
     if (found && !found.isDirectory()) return Readable.from(jsonLines(createReadStream(file)), { objectMode: false })
@@ -241,7 +241,7 @@ const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? val
 export const MARKDOWN = /\.(?:mdx?|markdown)$/i
 
 /** Returns the items of a Markdown file. A private page has none if they would be `isShared`. */
-export function pageItems(file: string, { isShared = false } = {}): readonly PageItem[] {
+export function readPageItems(file: string, { isShared = false } = {}): readonly PageItem[] {
   const page = decodeConsole(readFileSync(file))
   if (isBinary(page))
     throw new SwarmError(
@@ -285,13 +285,13 @@ function unit({ domains, insight }: Fields): object {
 
 /** Returns the lines for `import` of a JSON file or standard input. */
 export const itemsIn = (file: string | undefined): Readable =>
-  Readable.from(withForeignItems(linesIn(file, { from: 'export', to: 'import' })), { objectMode: false })
+  Readable.from(withForeignItems(openLines(file, { from: 'export', to: 'import' })), { objectMode: false })
 
 /**
  * Returns the Markdown files at a path; undefined if it is neither a folder nor a Markdown file. Unreadable subfolders
  * and broken links are skipped, or with `needsAll` are an error.
  */
-export function markdownFiles(path: string, needsAll = false): readonly string[] | undefined {
+export function listMarkdownFiles(path: string, needsAll = false): readonly string[] | undefined {
   const found = statSync(path, { throwIfNoEntry: false })
   if (!found?.isDirectory()) return found && MARKDOWN.test(path) ? [path] : undefined
   const all = globSync('**/*', { cwd: path, exclude: (inner) => basename(inner) === 'node_modules' })

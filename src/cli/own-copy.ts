@@ -12,17 +12,17 @@ import { enableCompileCache } from 'node:module'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
+import { readJson } from '../common/index.ts'
 import {
+  findOtherMachine,
   isRunning,
+  listNames,
   makeDirectory,
-  namesIn,
   nodePaths,
-  otherMachineOf,
   readText,
   statePaths,
   tryRemove,
 } from '../common/files/index.ts'
-import { readJson } from '../common/index.ts'
 import { isCopy, refuseForeignFolder } from './own-files.ts'
 
 /*
@@ -31,7 +31,7 @@ import { isCopy, refuseForeignFolder } from './own-files.ts'
  * unpacks itself into the same folder.
  */
 
-export interface Manifest {
+export interface BuildManifest {
   /** Hash of all files. */
   readonly build: string
   /** Paths below the folder of the program. */
@@ -57,17 +57,17 @@ export const isNeeded = (file: string, system: string = process.platform, cpu: s
   !file.includes('prebuilds/') || (file.includes(`prebuilds/${system}`) && file.includes(cpu))
 
 /** Returns the name of the SQLite module for this process. `maps` lists the libraries that it has loaded. */
-export const addonName = (maps: string = readText('/proc/self/maps')): string =>
+export const readAddonName = (maps: string = readText('/proc/self/maps')): string =>
   `${maps.includes('/ld-musl-') ? 'linuxmusl' : process.platform}-${process.arch}.node`
 
-export const manifestOf = (folder: string): Manifest | undefined =>
-  readJson(readText(join(folder, MANIFEST))) as Manifest | undefined
+export const readBuildManifest = (folder: string): BuildManifest | undefined =>
+  readJson(readText(join(folder, MANIFEST))) as BuildManifest | undefined
 
 /**
  * Returns the folder of a copy of this build below `parent`, and creates it if needed. Copies that no process uses are
  * removed. Throws the error of the file system, or of a native module that cannot be loaded from there.
  */
-export function makeCopy(parent: string, { build, files }: Manifest, put: FileWriter): string {
+export function makeCopy(parent: string, { build, files }: BuildManifest, put: FileWriter): string {
   const folder = join(parent, build)
   const needed = files.filter((file) => isNeeded(file))
   if (!existsSync(join(folder, MAIN))) {
@@ -87,7 +87,7 @@ export function makeCopy(parent: string, { build, files }: Manifest, put: FileWr
     if (!isShared(dirname(parent)))
       for (const other of readdirSync(parent)) if (other !== build) removeUnused(join(parent, other))
   }
-  const addon = needed.find((file) => file.endsWith(addonName()))
+  const addon = needed.find((file) => file.endsWith(readAddonName()))
   // A file system may be mounted `noexec`, which only shows when a native module is loaded.
   if (addon !== undefined) process.dlopen({ exports: {} }, join(folder, addon))
   const mark = join(folder, USERS, String(process.pid))
@@ -100,13 +100,13 @@ export function makeCopy(parent: string, { build, files }: Manifest, put: FileWr
 /** Returns whether another machine runs a node in this state directory: its process ids mean nothing here. */
 function isShared(root: string): boolean {
   const state = statePaths({}, root)
-  return namesIn(state.nodes).some((name) => otherMachineOf(nodePaths(state, name).lock) !== undefined)
+  return listNames(state.nodes).some((name) => findOtherMachine(nodePaths(state, name).lock) !== undefined)
 }
 
 function removeUnused(folder: string): void {
   if (!isCopy(folder)) return
   const isUnfinished = /\.\d+$/.test(folder)
-  const users = isUnfinished ? [folder.slice(folder.lastIndexOf('.') + 1)] : namesIn(join(folder, USERS))
+  const users = isUnfinished ? [folder.slice(folder.lastIndexOf('.') + 1)] : listNames(join(folder, USERS))
   if (!users.some((pid) => isRunning(Number(pid)))) rmSync(folder, { recursive: true, force: true })
 }
 
@@ -116,12 +116,12 @@ function removeUnused(folder: string): void {
  */
 export function copyFor(args: readonly string[]): string | undefined {
   const installed = import.meta.dirname
-  const manifest = manifestOf(installed)
+  const manifest = readBuildManifest(installed)
   const { detach, help } = valuesOf(args)
   if (manifest === undefined || detach || help) return undefined
   try {
     const copy = makeCopy(programsIn(stateDirOf(args)), manifest, (file, to) => linkOrCopy(join(installed, file), to))
-    if (manifestOf(installed)?.build === manifest.build) {
+    if (readBuildManifest(installed)?.build === manifest.build) {
       const { bavail, bsize } = statfsSync(copy)
       if (bavail * bsize > FREE_BYTES_MIN) enableCompileCache(join(copy, COMPILED))
       return pathToFileURL(join(copy, MAIN)).href

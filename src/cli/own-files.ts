@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { namesIn, nodePaths, readText, statePaths } from '../common/files/index.ts'
 import { anyOf, fields, orUndefined, readJson, shellWord, SwarmError } from '../common/index.ts'
+import { listNames, nodePaths, readText, statePaths } from '../common/files/index.ts'
 
 /*
  * Tells the files that mcp-swarm made from those of the user. Any folder can be a state directory, and `nodes`, `program` or
@@ -35,13 +35,13 @@ const ENDINGS = anyOf([
 const namesOf = (files: readonly string[]): RegExp =>
   new RegExp(`^(?:${files.map((file) => RegExp.escape(basename(file))).join('|')})(?:${ENDINGS.source})*$`)
 
-const sizeOf = (file: string): number | undefined => orUndefined(() => statSync(file))?.size
+const readSize = (file: string): number | undefined => orUndefined(() => statSync(file))?.size
 const isLink = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true
 
 /** Length and first bytes of the key of a node or a swarm; see `network/node-key.ts`. */
 const KEY = { bytes: 68, start: '08011240' }
 const isKey = (file: string): boolean =>
-  sizeOf(file) === KEY.bytes && orUndefined(() => readFileSync(file, 'hex'))?.startsWith(KEY.start) === true
+  readSize(file) === KEY.bytes && orUndefined(() => readFileSync(file, 'hex'))?.startsWith(KEY.start) === true
 
 /** Returns whether a file is a JSON object with these fields. */
 function hasFields(file: string, ...names: readonly string[]): boolean {
@@ -55,7 +55,7 @@ function isStateDirectory(root: string): boolean {
   return (
     hasFields(state.swarm, 'v', 'swarm') ||
     isKey(state.swarmKey) ||
-    namesIn(state.nodes).some((name) => isKey(nodePaths(state, name).identity))
+    listNames(state.nodes).some((name) => isKey(nodePaths(state, name).identity))
   )
 }
 
@@ -87,7 +87,7 @@ const inNodes: Rule = (node, folder) => {
     hasFields(paths.keys, 'version', 'keys') ||
     signs.some((file) => existsSync(file))
   // A user who starts afresh may keep only the backups.
-  const hasBackups = namesIn(paths.backups).some((name) => inBackups(name, join(paths.backups, name)))
+  const hasBackups = listNames(paths.backups).some((name) => inBackups(name, join(paths.backups, name)))
   if (!isNode && !hasBackups) return orUndefined(() => readdirSync(folder))?.length === 0
   const names = namesOf(Object.values(paths))
   return (name, path) => (path === paths.backups ? inBackups : names.test(name))
@@ -109,7 +109,7 @@ function inState(root: string): Rule {
     // The output of a launch agent.
     if (process.platform === 'darwin' && /^mcp-swarm.*\.log$/.test(name)) return isState || undefined
     if (!names.test(name)) return undefined
-    return isState || sizeOf(path) === 0 || name === 'connections.lock' || hasFields(path, 'v', 'written')
+    return isState || readSize(path) === 0 || name === 'connections.lock' || hasFields(path, 'v', 'written')
   }
 }
 
@@ -118,12 +118,12 @@ const contentOf = (parts: readonly Content[]): Content => ({
   foreign: parts.flatMap(({ foreign }) => foreign),
 })
 
-function entriesOf(folder: string, rule: Rule): Content {
+function listOwnEntries(folder: string, rule: Rule): Content {
   return contentOf(
-    namesIn(folder).map((name) => {
+    listNames(folder).map((name) => {
       const path = join(folder, name)
       const verdict = rule(name, path)
-      if (typeof verdict === 'function') return folderOf(path, verdict)
+      if (typeof verdict === 'function') return inspectFolder(path, verdict)
       // mcp-swarm makes no links.
       if (verdict && !isLink(path)) return { own: [path], foreign: [] }
       return { own: [], foreign: verdict === undefined ? [] : [path] }
@@ -132,10 +132,10 @@ function entriesOf(folder: string, rule: Rule): Content {
 }
 
 /** Returns a folder as a whole if all its entries are ours, and else the entries. */
-function folderOf(folder: string, rule: Rule): Content {
+function inspectFolder(folder: string, rule: Rule): Content {
   const names = orUndefined(() => readdirSync(folder))
   if (names === undefined) return { own: [], foreign: existsSync(folder) ? [folder] : [] }
-  const content = entriesOf(folder, rule)
+  const content = listOwnEntries(folder, rule)
   const isWhole = !isLink(folder) && names.every((name) => content.own.includes(join(folder, name)))
   return isWhole ? { own: [folder], foreign: [] } : content
 }
@@ -157,9 +157,9 @@ interface Places {
 /** Sorts the files of a state directory, of the folder with the user's settings, and of our temporary folder. */
 export const filesIn = ({ settings, state, temporary }: Places): Content =>
   contentOf([
-    entriesOf(state, inState(state)),
-    ...(settings === undefined ? [] : [folderOf(settings, inSettings)]),
-    ...(temporary === undefined ? [] : [folderOf(temporary, inTemporary)]),
+    listOwnEntries(state, inState(state)),
+    ...(settings === undefined ? [] : [inspectFolder(settings, inSettings)]),
+    ...(temporary === undefined ? [] : [inspectFolder(temporary, inTemporary)]),
   ])
 
 /** Entries that file systems and file managers put into any folder. */
@@ -168,7 +168,7 @@ const OF_SYSTEM = /^\.|^lost\+found$/
 /** Throws SWARM_STATE_DIR for a folder that is no state directory yet, and has other content under our names. */
 export function refuseForeignFolder(root: string): void {
   if (isStateDirectory(root)) return
-  const [first] = entriesOf(root, inState(root)).foreign.filter((path) => !OF_SYSTEM.test(basename(path)))
+  const [first] = listOwnEntries(root, inState(root)).foreign.filter((path) => !OF_SYSTEM.test(basename(path)))
   if (first !== undefined)
     throw new SwarmError(
       'SWARM_STATE_DIR',

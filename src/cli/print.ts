@@ -84,10 +84,10 @@ export const columns = (names: readonly string[], rows: readonly (readonly strin
   table([names.map(dim), ...rows])
 
 /** A name and its value; left out without a value. */
-export type Detail = readonly [name: string, text: Part]
+export type PrintedDetail = readonly [name: string, text: Part]
 
 /** An indented table of names and values. */
-export const details = (rows: readonly Detail[]): string =>
+export const details = (rows: readonly PrintedDetail[]): string =>
   table(rows.flatMap(([name, text]) => (text ? [[`  ${name}`, text]] : [])))
 
 /** Prints an answer: its text and then `hints` to stderr, or all of it with `--json`. Returns the exit code. */

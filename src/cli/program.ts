@@ -1,14 +1,14 @@
 import type { EventEmitter } from 'node:events'
 import { type Argument, Command, type CommanderError, Option } from 'commander'
+import { nearest, type SwarmError } from '../common/index.ts'
+import { findImplicitFlags } from './client.ts'
 import { COMMANDS, type CommandRow } from './commands.ts'
-import { implicitFlags } from './client.ts'
 import { dispatch, type VerbName } from './dispatch.ts'
 import { COMMON_OPTIONS, inFlagTerms } from './flags.ts'
 import { SHORT_HELP } from './help.ts'
 import { UNSET_VARIABLE, warn, wrongUsage } from './print.ts'
 import { meantCommand, meantFlag } from './synonyms.ts'
 import { VERSION } from './version.ts'
-import { nearest, type SwarmError } from '../common/index.ts'
 
 /** Commands without the flags that all others have. */
 const PLAIN: ReadonlySet<string> = new Set(['completion', 'knowledge', 'simulate', 'version'])
@@ -64,7 +64,7 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow<
         command.registeredArguments.some((one, at) => /^(?:file|path)$/.test(one.name()) && command.args[at] === '')
       )
         throw wrongUsage('the path is empty', UNSET_VARIABLE)
-      if (!FOR_ALL_FOLDERS.test(verb)) Object.assign(command.opts(), implicitFlags(command.opts()))
+      if (!FOR_ALL_FOLDERS.test(verb)) Object.assign(command.opts(), findImplicitFlags(command.opts()))
       process.exitCode = await dispatch(verb, given).catch((error: unknown) => {
         throw inFlagTerms(error, command)
       })

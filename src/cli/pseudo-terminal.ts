@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { readText } from '../common/files/index.ts'
 import { quote, throughShell } from './environment.ts'
-import { which } from './launcher.ts'
+import { findProgram } from './launcher.ts'
 import { say } from './print.ts'
 import { usersEnvironment } from './windows.ts'
 
@@ -59,7 +59,7 @@ const stty = (argument: string): string =>
  */
 export function spawnAtTerminal(script: string, words: readonly string[]): Started {
   const { env, line: command } = throughShell(words, usersEnvironment())
-  const bash = which('bash')
+  const bash = findProgram('bash')
   const line = bash ? `exec ${quote(bash)} -mc ${quote(asJob(command))} bash` : command
   const normalMode = stty('-g')
   const child = spawn(script, ['-qefc', line, '/dev/null'], {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
-import { placeHere, projectFileWith } from '../agents/connect/index.ts'
+import { findProjectFileWith, placeHere } from '../agents/connect/index.ts'
 import { currentFolder } from '../repository/index.ts'
-import { type Common, knownNodes, stateOf } from './client.ts'
+import { type Common, listKnownNodes, stateOf } from './client.ts'
 import { plain, say, wrongUsage } from './print.ts'
 
 /* The node on another machine that hooks and `mcp` use instead of a local one. */
@@ -16,12 +16,12 @@ export interface RemoteNode {
  * Returns the node that SWARM_URL and SWARM_API_KEY name. Agents take variables from a project's files, which someone else
  * may have written, so the address counts neither if it stands there, nor on a machine with a node of its own.
  */
-export function remoteNode(flags: Common, folder?: string): RemoteNode | undefined {
+export function findRemoteNode(flags: Common, folder?: string): RemoteNode | undefined {
   const { CLAUDE_PROJECT_DIR: project, SWARM_API_KEY: given = '', SWARM_URL: address } = process.env
   if (!address) return undefined
   const folders = [folder, project, currentFolder()].filter((one) => one !== undefined)
-  const file = projectFileWith(address, folders, placeHere())
-  const own = knownNodes(stateOf(flags)).find(({ paths }) => existsSync(paths.identity))
+  const file = findProjectFileWith(address, folders, placeHere())
+  const own = listKnownNodes(stateOf(flags)).find(({ paths }) => existsSync(paths.identity))
   const why = own ? `this machine has the node "${own.name}"` : file && `the project's file ${file} has that address`
   if (why) return void say(`mcp-swarm: SWARM_URL is ignored, because ${plain(why)}`)
   if (!/^https?:\/\//i.test(address) || !URL.canParse(address))

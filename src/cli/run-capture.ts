@@ -1,5 +1,5 @@
 import { asSwarmError, firstChars } from '../common/index.ts'
-import { projectHere } from '../repository/index.ts'
+import { findProject } from '../repository/index.ts'
 import { answeringNode, call, environmentHeader, type LocalNode, type Reply } from './client.ts'
 import type { Flags } from './commands.ts'
 import { paint, plain, say } from './print.ts'
@@ -48,7 +48,7 @@ export async function learn({ code, command, output, started }: CommandResult, f
       exit_code: code,
       started,
       tool_input: { command },
-      project: await projectHere(),
+      project: await findProject(),
       error: output.trim() === '' ? undefined : output,
     })
     const why = flags.verbose && (await report({ hook_event_name: 'Explain', cwd: process.cwd() })).hookSpecificOutput

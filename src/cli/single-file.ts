@@ -6,9 +6,9 @@ import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { getAsset, getRawAsset } from 'node:sea'
-import { temporaryFolder, userId } from '../common/files/index.ts'
 import { asSwarmError } from '../common/index.ts'
-import { type Manifest, makeCopy, programsIn, stateDirOf } from './own-copy.ts'
+import { temporaryFolder, userId } from '../common/files/index.ts'
+import { type BuildManifest, makeCopy, programsIn, stateDirOf } from './own-copy.ts'
 import { VERSION } from './version.ts'
 
 const args = process.argv.slice(2)
@@ -21,12 +21,12 @@ else {
 }
 
 function unpack(): string | undefined {
-  const manifest = JSON.parse(getAsset('build.json', 'utf8')) as Manifest
+  const manifest = JSON.parse(getAsset('build.json', 'utf8')) as BuildManifest
   const put = (file: string, to: string): void =>
     writeFileSync(to, new Uint8Array(getRawAsset(file)), { flush: true })
   const usual = (): string => programsIn(stateDirOf(args))
   const reasons: string[] = []
-  for (const parent of [usual, temporary]) {
+  for (const parent of [usual, findTemporary]) {
     try {
       const folder = makeCopy(parent(), manifest, put)
       for (const reason of reasons) console.error(`! ${reason}; the program runs from ${folder}`)
@@ -48,7 +48,7 @@ function refuse(why: string, next: string): undefined {
 }
 
 /** Returns a private folder inside the temporary folder, and checks it, since others can write to its parent. */
-function temporary(): string {
+function findTemporary(): string {
   const folder = temporaryFolder()
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const { mode, uid } = statSync(folder)

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { namesIn, type NodePaths, readText, userId } from '../common/files/index.ts'
 import { readJson } from '../common/index.ts'
+import { listNames, type NodePaths, readText, userId } from '../common/files/index.ts'
 
 /* Finds the services that run nodes: units of systemd, and launch agents on macOS. */
 
@@ -43,7 +43,7 @@ export const agentPid = (name: string): number | null =>
 
 /** Returns the output file of a launch agent, which is in its state directory; empty if there is no such agent. */
 export function agentLog(unit: Unit): string {
-  const [, path = ''] = /<key>StandardErrorPath<\/key>\s*<string>([^<]*)/.exec(installedText(unit)) ?? []
+  const [, path = ''] = /<key>StandardErrorPath<\/key>\s*<string>([^<]*)/.exec(readInstalledText(unit)) ?? []
   return xmlText(path)
 }
 
@@ -58,7 +58,7 @@ function fileOf({ name, scope }: Unit): string {
 }
 
 /** Returns the text of a unit that `service install` wrote; an empty one for any other unit. */
-export function installedText(unit: Unit): string {
+export function readInstalledText(unit: Unit): string {
   try {
     if (isMac()) return readText(plistFile(unit.name))
     const text = readText(fileOf(unit))
@@ -71,14 +71,14 @@ export function installedText(unit: Unit): string {
 
 /** Returns the words of the command in a unit of `service install`. */
 const commandOf = (unit: Unit): readonly string[] =>
-  Array.from(/^ExecStart=(.*)/m.exec(installedText(unit))?.[1]?.match(/"(?:\\.|[^"\\])*"|\S+/g) ?? [], (word) =>
+  Array.from(/^ExecStart=(.*)/m.exec(readInstalledText(unit))?.[1]?.match(/"(?:\\.|[^"\\])*"|\S+/g) ?? [], (word) =>
     (word.startsWith('"') ? String(readJson(word)) : word).replaceAll('%%', '%'),
   )
 
 /** Returns the program that a unit of `service install` starts. */
 export function programOf(unit: Unit): string | undefined {
   if (!isMac()) return commandOf(unit)[0]
-  const [, program] = /<key>ProgramArguments<\/key>\s*<array>\s*<string>([^<]*)/.exec(installedText(unit)) ?? []
+  const [, program] = /<key>ProgramArguments<\/key>\s*<array>\s*<string>([^<]*)/.exec(readInstalledText(unit)) ?? []
   return program && xmlText(program)
 }
 
@@ -92,7 +92,7 @@ export function unitAt(scope: ServiceScope, node?: string): UnitFile {
 export const systemFolder = ({ name }: Unit): string => `/var/lib/${name}`
 
 /** Returns the state directory of a service; undefined if it is not installed. */
-export function serviceFolder(unit: Unit): string | undefined {
+export function findServiceFolder(unit: Unit): string | undefined {
   if (unit.scope === 'system') return existsSync(fileOf(unit)) ? systemFolder(unit) : undefined
   if (isMac()) return agentLog(unit) === '' ? undefined : dirname(agentLog(unit))
   return commandOf(unit)
@@ -106,7 +106,7 @@ export const unitsNamed = (names: readonly (string | undefined)[]): readonly Uni
 
 /** Returns the installed unit that starts this node. `names`: the values of `--name` that lead to the node. */
 export const unitFor = ({ dir }: NodePaths, names: readonly (string | undefined)[]): Unit | undefined =>
-  unitsNamed(names).find((unit) => serviceFolder(unit) === dirname(dirname(dir)))
+  unitsNamed(names).find((unit) => findServiceFolder(unit) === dirname(dirname(dir)))
 
 /** Returns the flags that select a unit in the commands of `service`. */
 export const serviceFlags = ({ name, scope }: Unit): readonly string[] => [
@@ -115,9 +115,9 @@ export const serviceFlags = ({ name, scope }: Unit): readonly string[] => [
 ]
 
 /** Returns the unit that runs this process, and whether this user may control it. */
-export function unitOf(pid: number): (Unit & { readonly isOwn: boolean }) | undefined {
+export function findUnit(pid: number): (Unit & { readonly isOwn: boolean }) | undefined {
   if (isMac()) {
-    const agents = namesIn(agentsFolder()).flatMap((file) => /^(mcp-swarm.*)\.plist$/.exec(file)?.[1] ?? [])
+    const agents = listNames(agentsFolder()).flatMap((file) => /^(mcp-swarm.*)\.plist$/.exec(file)?.[1] ?? [])
     const name = agents.find((one) => agentPid(one) === pid)
     return name === undefined ? undefined : { name, scope: 'user', isOwn: true }
   }

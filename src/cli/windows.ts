@@ -1,4 +1,4 @@
-import { which } from './launcher.ts'
+import { findProgram } from './launcher.ts'
 
 /* How programs are started on Windows. */
 
@@ -20,7 +20,7 @@ export function usersEnvironment(): NodeJS.ProcessEnv {
 
 /** Returns the arguments of `cmd.exe` for a batch file such as `npm.cmd`, which no other program can run. */
 export function batchArgs([command = '', ...rest]: readonly string[]): readonly string[] | undefined {
-  const file = process.platform === 'win32' ? which(command) : undefined
+  const file = process.platform === 'win32' ? findProgram(command) : undefined
   if (file === undefined || !/\.(?:bat|cmd)$/i.test(file)) return undefined
   return ['/d', '/s', '/c', `"${[file, ...rest].map(batchWord).join(' ')}"`]
 }

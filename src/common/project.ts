@@ -37,3 +37,11 @@ export function projectName(remote: string): string | undefined {
     .replaceAll(' ', '+')
   return name === '' || place === '' || /[\s\\]/.test(place) ? undefined : `${name}/${place}`
 }
+
+/** Returns whether a host is one of the public hosts of repositories. */
+export const isWellKnownHost = (host: string): boolean =>
+  Object.entries(SAME_HOST).flat().includes(host.toLowerCase())
+
+/** Returns `owner/repo` of a project that is reached through a proxy on this machine, as a cloud agent's is. */
+export const proxiedPath = (name: string): string | undefined =>
+  /^(?:localhost|127\.[\d.]+|\[::1\])\/(?:git\/(?=.+\/))?(.+\/.+)$/.exec(name)?.[1]

@@ -128,7 +128,7 @@ export interface Draft {
 }
 
 /** The current version of an item, and the versions in conflict with it. */
-export interface Versions {
+export interface RankedVersions {
   /** The newest in the order of `isNewer`; undefined when there is no version. */
   readonly winner: Revision | undefined
   /**
@@ -142,7 +142,7 @@ export interface Versions {
  * Sorts the versions of one item. `follows` decides what is a conflict, `isNewer` alone which version wins; the order
  * of arrival does not matter.
  */
-export function versionsOf(revisions: readonly Revision[]): Versions {
+export function versionsOf(revisions: readonly Revision[]): RankedVersions {
   const newestFirst = [...revisions].sort((a, b) => (isNewer(a, b) ? -1 : 1))
   const [winner] = newestFirst
   const followed = new Set(newestFirst.flatMap(({ follows = [] }) => follows))

@@ -10,14 +10,15 @@ import {
   Sightings,
   WAY_LINES_MAX,
   Ways,
-  Workspace,
 } from '../capture/index.ts'
 import { Comparison } from '../capture/comparison/index.ts'
 import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../capture/runs/index.ts'
 import { type NodeId, nodeId } from '../common/index.ts'
-import { type Journal, newestLines } from '../common/files/index.ts'
+import { type Journal, readNewestLines } from '../common/files/index.ts'
 import { CHECK_LINES_MAX, Checks, Precedents } from '../repository/precedents/index.ts'
-import { foldersIfCaptured, isRecorded, modeOf, whyOff } from './capture.ts'
+import { Snapshots } from '../repository/snapshots/index.ts'
+import { systemTimers } from '../swarm/network/index.ts'
+import { explainCaptureOff, findFoldersIfCaptured, isRecorded, readCaptureMode } from './capture.ts'
 import { journalOf, type StartContext } from './context.ts'
 import type { Ask } from './engine/index.ts'
 import { isAtLeast, reportPeers } from './gateway-ports.ts'
@@ -27,6 +28,9 @@ import type { Core } from './start-engine.ts'
 
 /** Longest wait for an answer about shared folders. Milliseconds. */
 const FOLDER_MS_MAX = 5_000
+
+/** Interval for deleting the snapshots of a worktree that is gone. Milliseconds. */
+const SWEEP_MS = 3_000
 
 /** Far more decisions than a week has fixes. */
 const REVIEWED_MAX = 5_000
@@ -48,20 +52,21 @@ export async function openAgentServices(
     ask,
     boundary: team.boundary,
     clock,
-    workspace: new Workspace(paths.workspaces),
+    snapshots: new Snapshots(paths.workspaces),
     history,
     log: new CaptureLog(await journal(paths.captures, CAPTURE_LINES_MAX, 'the list of captures')),
     visibility: config.share.visibility,
     // Members read this log, so it does not name the folder.
-    modeOf: (folder) => modeOf(folder, () => remark('warn', INVALID_FILE)),
+    modeOf: (folder) => readCaptureMode(folder, () => remark('warn', INVALID_FILE)),
   })
+  onStop(systemTimers.every(SWEEP_MS, () => capture.sweep()))
   const ways = new Ways({
     ask,
     boundary: team.boundary,
     clock,
     sightings: new Sightings(await journal(paths.ways, WAY_LINES_MAX, 'the forms of commands that work')),
     visibility: config.share.visibility,
-    foldersOf: foldersIfCaptured,
+    foldersOf: findFoldersIfCaptured,
     ended: (ran, item) => capture.endedByWay(ran, item),
   })
   const precedents = new Precedents({
@@ -101,7 +106,7 @@ export async function openAgentServices(
     folders,
     colleagues: team.colleagues,
     isTeam: (project) => team.projects.isTeam(project),
-    log: (lines, level) => newestLines(paths.log, lines, isAtLeast(level)),
+    log: (lines, level) => readNewestLines(paths.log, lines, isAtLeast(level)),
     stage: () => (load.isEnding ? 'draining' : engine.status().stage),
     look: () => void engine.accept({ kind: 'look' }),
     isSharing: config.questions !== 'local',
@@ -115,7 +120,7 @@ export async function openAgentServices(
     solved: (error) => errors.solved(error),
     isRecorded,
   })
-  const whyCaptureOff = async (folder: string) => (await whyOff(folder))?.why
+  const whyCaptureOff = async (folder: string) => (await explainCaptureOff(folder))?.why
   team.start()
   const { boundary, exposed, otherNodeOf, projects } = team
   return {

@@ -7,7 +7,7 @@ import type { Config } from './config/index.ts'
 import { type StartContext, trying } from './context.ts'
 import { swarmKeysPort } from './gateway-ports.ts'
 import { expiryCheck, type Lan } from './lan.ts'
-import { settingsPort } from './settings-port.ts'
+import { createSettingsPort } from './settings-port.ts'
 import type { Core } from './start-engine.ts'
 
 const API_PORT = 7700
@@ -40,7 +40,7 @@ export async function openApi(
     load,
     log: remark,
     personality: { speaks: config.with.includes('personality'), voice: config.personality.voice },
-    settingsFile: settingsPort(context, keys),
+    settingsFile: createSettingsPort(context, keys),
     swarmKeys: swarmKeysPort({ engine, state, paths, addresses }),
     version,
   }

@@ -18,12 +18,19 @@ import {
   shellWord,
   SwarmError,
 } from '../common/index.ts'
-import { makeDirectory, namesIn, type NodePaths, readText, stateError, unfinished } from '../common/files/index.ts'
+import { listNames, makeDirectory, type NodePaths, readText, stateError, unfinished } from '../common/files/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import type { Engine } from './engine/index.ts'
 import { allIds, formerKeyFile } from './membership.ts'
-import { type CopySource, isDraft, type MadeBackup, makeBackup, type Manifest, readBackup } from './storage/index.ts'
+import {
+  type BackupManifest,
+  type CopySource,
+  isDraft,
+  type MadeBackup,
+  makeBackup,
+  readBackup,
+} from './storage/index.ts'
 
 /** Revisions restored per batch: a few milliseconds of signature checks, after which other work can run. */
 const BATCH = 64
@@ -68,7 +75,7 @@ export function createBackups(parts: BackupsParts): Backups {
   let restoring = false
   let retry: NodeJS.Timeout | undefined
 
-  const scheduled = (): ReturnType<typeof scheduledIn> => scheduledIn(paths.backups, clock.now())
+  const scheduled = (): ReturnType<typeof listScheduled> => listScheduled(paths.backups, clock.now())
   const nextAt = (): number => {
     const [now, [last]] = [clock.now(), scheduled()]
     return last === undefined || last.at > now ? now : last.at + everyMs
@@ -104,7 +111,7 @@ export function createBackups(parts: BackupsParts): Backups {
   /** A store does not shrink, so a much larger backup is of one that was lost or damaged. The newest of these stays. */
   const dropOld = (bytes: number): void => {
     const files = scheduled().map(({ name }) => join(paths.backups, name))
-    const larger = files.find((file) => sizeOf(file) > 2 * bytes)
+    const larger = files.find((file) => readSize(file) > 2 * bytes)
     for (const file of files.slice(config.backup.keep)) if (file !== larger) rmSync(file)
     if (larger !== undefined)
       remark(
@@ -239,7 +246,7 @@ async function restoreFile(
 }
 
 /** Records the backup of another swarm that an empty node accepts: after an interruption the node is not empty. */
-function noteFirstBackup({ digest }: Manifest, swarm: string, paths: NodePaths): void {
+function noteFirstBackup({ digest }: BackupManifest, swarm: string, paths: NodePaths): void {
   const file = paths.restoreFirst
   try {
     writeFileSync(file, `${swarm} ${digest}`, { mode: 0o600, flush: true })
@@ -249,14 +256,14 @@ function noteFirstBackup({ digest }: Manifest, swarm: string, paths: NodePaths):
 }
 
 /** Returns true if this node, in its present swarm, accepted the backup while it was empty. */
-export const wasFirstBackup = ({ digest }: Manifest, swarm: string, paths: NodePaths): boolean =>
+export const wasFirstBackup = ({ digest }: BackupManifest, swarm: string, paths: NodePaths): boolean =>
   readText(paths.restoreFirst) === `${swarm} ${digest}`
 
 /**
  * Returns true if this node made the backup. An equal name does not count: many machines are called "ubuntu". Private
  * items are not encrypted, so this only keeps a colleague's from being restored by mistake.
  */
-export function isOwnBackup({ at, node }: Manifest, paths: NodePaths): boolean {
+export function isOwnBackup({ at, node }: BackupManifest, paths: NodePaths): boolean {
   // A former identity counts only until `new-identity` replaced it: the machine that this one was copied from still uses it.
   const givenUpAt = statSync(formerKeyFile(paths, node.id), { throwIfNoEntry: false })?.mtimeMs ?? Infinity
   return allIds(paths).includes(node.id) && at <= givenUpAt
@@ -282,8 +289,8 @@ const stamp = (ms: number): string => iso(ms).replaceAll(/[-:]|\.\d+/g, '')
 const SCHEDULED = /^scheduled-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z\.backup$/
 
 /** Returns the scheduled backups, newest first. Those that a wrong clock dated in the future come last. */
-function scheduledIn(directory: string, now: number): readonly { readonly name: string; readonly at: number }[] {
-  return namesIn(directory)
+function listScheduled(directory: string, now: number): readonly { readonly name: string; readonly at: number }[] {
+  return listNames(directory)
     .filter((name) => SCHEDULED.test(name))
     .map((name) => ({ name, at: Date.parse(name.replace(SCHEDULED, '$1-$2-$3T$4:$5:$6Z')) }))
     .sort((a, b) => Number(a.at > now) - Number(b.at > now) || b.at - a.at)
@@ -291,12 +298,12 @@ function scheduledIn(directory: string, now: number): readonly { readonly name: 
 
 /** Removes unfinished backups of a killed process. */
 function dropDrafts(directory: string): void {
-  for (const name of namesIn(directory).filter((one) => isDraft(one.replace(/-(?:journal|wal|shm)$/, ''))))
+  for (const name of listNames(directory).filter((one) => isDraft(one.replace(/-(?:journal|wal|shm)$/, ''))))
     rmSync(join(directory, name), { force: true })
 }
 
-const sizeOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0
-const revisionsIn = (file: string): number => Math.ceil(sizeOf(file) / REVISION_BYTES)
+const readSize = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0
+const revisionsIn = (file: string): number => Math.ceil(readSize(file) / REVISION_BYTES)
 
 const viewOf = ({ bytes, file, manifest }: MadeBackup): BackupView => ({
   file,

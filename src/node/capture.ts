@@ -1,15 +1,16 @@
-import { type CaptureMode, copiedSubfoldersOf, foldersOf, subfoldersOf } from '../capture/index.ts'
+import { type CaptureMode, findAffectedFolders } from '../capture/index.ts'
 import { asSwarmError } from '../common/index.ts'
-import { projectFoldersOf, repositoryOf } from '../repository/index.ts'
+import { findProjectFolders, findRoot } from '../repository/index.ts'
+import { findCopiedSubfolders, findSubfolders } from '../repository/snapshots/index.ts'
 import { loadConfig, readSources } from './config/index.ts'
 
 /** Ordered from the least to the most that is kept. */
 const MODES: readonly CaptureMode[] = ['off', 'ask', 'on']
 
 /** Returns the capture mode for a folder. Unreadable settings disable capture, and `warn` is called. */
-export async function modeOf(folder: string, warn?: () => void): Promise<CaptureMode> {
+export async function readCaptureMode(folder: string, warn?: () => void): Promise<CaptureMode> {
   try {
-    const settings = await settingsOf(folder)
+    const settings = await loadSettings(folder)
     return MODES.find((mode) => settings.some(({ config }) => config.capture === mode)) ?? 'off'
   } catch {
     warn?.()
@@ -21,31 +22,35 @@ export async function modeOf(folder: string, warn?: () => void): Promise<Capture
  * Returns whether the result of a command may be recorded: not if a folder with `capture: off` applies to it. This runs
  * after every command, so ignored folders are not searched.
  */
-export async function isRecorded(ran: Parameters<typeof foldersOf>[0]): Promise<boolean> {
-  const root = repositoryOf(ran.cwd)
-  const subfolders = await copiedSubfoldersOf(root).catch(() => undefined)
+export async function isRecorded(ran: Parameters<typeof findAffectedFolders>[0]): Promise<boolean> {
+  const root = findRoot(ran.cwd)
+  const subfolders = await findCopiedSubfolders(root).catch(() => undefined)
   if (!subfolders) return false
-  const modes = await Promise.all(foldersOf(ran, { root, subfolders }).map((folder) => modeOf(folder)))
+  const modes = await Promise.all(
+    findAffectedFolders(ran, { root, subfolders }).map((folder) => readCaptureMode(folder)),
+  )
   return !modes.includes('off')
 }
 
 /** Returns the folders whose settings apply to a command; undefined unless capture is on in all of them. */
-export async function foldersIfCaptured(
-  ran: Parameters<typeof foldersOf>[0],
+export async function findFoldersIfCaptured(
+  ran: Parameters<typeof findAffectedFolders>[0],
 ): Promise<readonly string[] | undefined> {
-  const root = repositoryOf(ran.cwd)
-  const folders = foldersOf(ran, { root, subfolders: await subfoldersOf(root) })
-  const modes = await Promise.all(folders.map((folder) => modeOf(folder)))
+  const root = findRoot(ran.cwd)
+  const folders = findAffectedFolders(ran, { root, subfolders: await findSubfolders(root) })
+  const modes = await Promise.all(folders.map((folder) => readCaptureMode(folder)))
   return modes.every((mode) => mode === 'on') ? folders : undefined
 }
 
 /** Returns why the fixes of commands in a folder are not captured; undefined if they are. */
-export async function whyOff(folder: string): Promise<{ readonly why: string; readonly isFault?: true } | undefined> {
+export async function explainCaptureOff(
+  folder: string,
+): Promise<{ readonly why: string; readonly isFault?: true } | undefined> {
   try {
-    const root = repositoryOf(folder)
-    const subfolders = await subfoldersOf(root)
-    for (const one of foldersOf({ command: '', cwd: folder, output: '' }, { root, subfolders })) {
-      const by = (await settingsOf(one)).find(({ config }) => config.capture === 'off')?.origins.get('capture')
+    const root = findRoot(folder)
+    const subfolders = await findSubfolders(root)
+    for (const one of findAffectedFolders({ command: '', cwd: folder, output: '' }, { root, subfolders })) {
+      const by = (await loadSettings(one)).find(({ config }) => config.capture === 'off')?.origins.get('capture')
       if (by !== undefined)
         return {
           why: `capture is turned off by ${by}${one === folder ? '' : ', also for commands above its folder'}`,
@@ -61,9 +66,9 @@ export async function whyOff(folder: string): Promise<{ readonly why: string; re
  * Returns the user's settings, and those of each project file in a folder or above it. The strictest counts, because
  * others write these files.
  */
-async function settingsOf(folder: string): Promise<readonly ReturnType<typeof loadConfig>[]> {
+async function loadSettings(folder: string): Promise<readonly ReturnType<typeof loadConfig>[]> {
   const settings = []
-  for (const one of new Set([folder, ...projectFoldersOf(folder)])) {
+  for (const one of new Set([folder, ...findProjectFolders(folder)])) {
     const sources = await readSources({}, process.env, one)
     const own = sources.filter(({ origin }) => origin !== 'project')
     const project = sources.filter(({ origin }) => origin === 'project')

@@ -1,7 +1,7 @@
 import { appendFileSync, statSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
-import { namesIn, type NodePaths, stateError } from '../common/files/index.ts'
 import { iso, orUndefined, toPromise } from '../common/index.ts'
+import { listNames, type NodePaths, stateError } from '../common/files/index.ts'
 import type { BrowsePage, SearchIndex } from '../resolve/index.ts'
 import { readAudit } from './audit/index.ts'
 import { type NodeContext, trying } from './context.ts'
@@ -34,10 +34,10 @@ export function recordDamage(context: NodeContext, what: string, backup?: string
 }
 
 /** Returns the newest backup of this node that still exists: in its folder, or wherever `mcp-swarm backup` wrote it. */
-export async function newestBackup({ audit, backups }: NodePaths): Promise<string | null> {
+export async function findNewestBackup({ audit, backups }: NodePaths): Promise<string | null> {
   const made = await readAudit(audit, { action: 'backup-made', limit: BACKUPS_MAX }).catch(() => undefined)
   const files = [
-    ...namesIn(backups).flatMap((name) => (name.endsWith('.backup') ? join(backups, name) : [])),
+    ...listNames(backups).flatMap((name) => (name.endsWith('.backup') ? join(backups, name) : [])),
     ...(made?.entries ?? []).map(({ subject }) => subject).filter(isAbsolute),
   ]
   const found = files.flatMap((file) => orUndefined(() => ({ file, at: statSync(file).mtimeMs })) ?? [])

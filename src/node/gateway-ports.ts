@@ -7,7 +7,7 @@ import { reportModule } from '../swarm/requests/index.ts'
 import type { Engine, NodeStatus } from './engine/index.ts'
 import { dropPrepared, prepareRoot, readRoot, replaceRoot } from './membership.ts'
 import type { ReportPeers } from './reports/index.ts'
-import { placeCheck } from './state-dir.ts'
+import { createPlaceCheck } from './state-dir.ts'
 import type { SwarmEntry } from './swarm-entry.ts'
 
 /** Maximum number of addresses in a token; one reachable member is enough. */
@@ -20,7 +20,7 @@ export function swarmKeysPort(parts: {
   readonly addresses: () => Promise<readonly string[]>
 }): SwarmKeys {
   const { engine, state } = parts
-  const checkPlace = placeCheck(parts.paths)
+  const checkPlace = createPlaceCheck(parts.paths)
   /** There is one file for the prepared key, which a second request would overwrite. */
   let isRekeying = false
   return {

@@ -3,7 +3,7 @@ import { idOf, Keyring, mintId, mintKey, Sessions } from '../api/access/index.ts
 import { type Clock, SwarmError } from '../common/index.ts'
 import { createSecret, type NodePaths, readSecret, replaceSecret, restore, tryRemove } from '../common/files/index.ts'
 import type { NodeContext } from './context.ts'
-import { placeCheck } from './state-dir.ts'
+import { createPlaceCheck } from './state-dir.ts'
 
 /** 200 keys have some 80 KiB. */
 const KEYS_BYTES_MAX = 1024 * 1024
@@ -13,7 +13,7 @@ const WHAT_LOCAL = 'the API key'
 /** Opens the keys of the node in this folder; the local one is created at the first start. Throws SWARM_STATE_DIR. */
 export function openKeyring(paths: NodePaths, clock: Clock): Keyring {
   const { apiKey, keys } = paths
-  const checkPlace = placeCheck(paths)
+  const checkPlace = createPlaceCheck(paths)
   return new Keyring({
     clock,
     bytes: randomBytes,

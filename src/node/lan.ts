@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { hostname, networkInterfaces } from 'node:os'
 import type { Keyring } from '../api/access/index.ts'
 import type { Gateway, LanOptions } from '../api/gateway/index.ts'
-import { type Certificate, loadCertificate, userCertificate } from '../api/gateway/tls/index.ts'
+import { loadCertificate, type TlsCertificate, userCertificate } from '../api/gateway/tls/index.ts'
 import { apiExpiryWarnings, asSwarmError, dayText, SwarmError } from '../common/index.ts'
 import { newKeyCommand, nodeFlags, type NodePaths } from '../common/files/index.ts'
 import { type Config, listenAddress } from './config/index.ts'
@@ -37,7 +37,7 @@ export async function prepareLan(
 }
 
 /** Returns a certificate with the facts that the status shows. */
-function served({ cert, fingerprint, key }: Certificate) {
+function served({ cert, fingerprint, key }: TlsCertificate) {
   const { validFromDate: from, validToDate: to } = new X509Certificate(cert)
   return { cert, key, facts: { fingerprint, valid_from: from.toISOString(), expires: to.toISOString() } }
 }

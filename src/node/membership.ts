@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { type Clock, isNodeId, type NodeId, orUndefined, readJson, SwarmError } from '../common/index.ts'
 import {
   createSecret,
-  namesIn,
+  listNames,
   nodePaths,
   type NodePaths,
   readSecret,
@@ -105,7 +105,7 @@ export function openMembership(options: MembershipOptions): OpenMembership {
   // Drops the peer id, because a reinstalled machine answers at the same address with a new one.
   const ways = [...new Set(file.ways.map((address) => address.replace(/\/p2p\/.*$/, '')))]
   const identity = createIdentity(key)
-  const old = keptFor(paths, swarm)
+  const old = findKept(paths, swarm)
   const authority = authorityOf(swarm, options, old ?? { revocations: [], successions: [] })
   const root = rootOf(state, authority)
   const mine = old?.certificate
@@ -207,14 +207,14 @@ export function renewIdentity(
 export const formerKeyFile = ({ identity }: NodePaths, id: string): string => `${identity}.before-${id.slice(-8)}`
 
 /** Returns the earlier identities of a node, without those whose key cannot be read. */
-export const formerIds = ({ dir, identity }: NodePaths): readonly NodeId[] =>
-  namesIn(dir)
+export const listFormerIds = ({ dir, identity }: NodePaths): readonly NodeId[] =>
+  listNames(dir)
     .filter((name) => name.startsWith(`${basename(identity)}.before-`))
     .flatMap((name) => orUndefined(() => readKey(join(dir, name)))?.self ?? [])
 
 /** Returns the present and the earlier identities of a node. */
 export const allIds = (paths: NodePaths): readonly string[] =>
-  [readKey(paths.identity)?.self ?? [], formerIds(paths)].flat()
+  [readKey(paths.identity)?.self ?? [], listFormerIds(paths)].flat()
 
 /** True when this node may look for another swarm: it is in none, or alone in one. */
 export function isFree({ paths, state }: MembershipPaths): boolean {
@@ -271,7 +271,7 @@ const groupsOf = (files: readonly SwarmFile[]): string[] =>
 
 /** Returns the swarm files with an ending, such as `swarm.json.old`. */
 const setAside = ({ root, swarm }: StatePaths): readonly SwarmFile[] =>
-  namesIn(root)
+  listNames(root)
     .filter((name) => name.startsWith(`${basename(swarm)}.`))
     .flatMap((name) => SwarmFile.safeParse(readJson(readText(join(root, name)))).data ?? [])
 
@@ -300,7 +300,7 @@ export const keptOf = ({ membership }: NodePaths): StoredAdmission | undefined =
  * Returns the node's membership in a swarm. That of another swarm is set aside under its tag, so that the node returns
  * there when a lost `swarm.json` is put back.
  */
-function keptFor(paths: NodePaths, swarm: NodeId): StoredAdmission | undefined {
+function findKept(paths: NodePaths, swarm: NodeId): StoredAdmission | undefined {
   const kept = keptOf(paths)
   if (!kept || kept.certificate.swarm === swarm) return kept
   const aside = (id: NodeId): string => `${paths.membership}.${swarmTag(id)}`
@@ -337,8 +337,8 @@ function readKey(file: string, next?: string): NodeKey | undefined {
 const SIBLINGS_MAX = 256
 
 /** Other nodes of this user on this machine. One with damaged files is left out: it reports them at its own start. */
-const siblingsOf = ({ paths, state }: MembershipPaths) =>
-  namesIn(state.nodes)
+const listSiblings = ({ paths, state }: MembershipPaths) =>
+  listNames(state.nodes)
     .slice(0, SIBLINGS_MAX)
     .flatMap((name) => {
       const sibling = nodePaths(state, name)
@@ -352,7 +352,7 @@ const siblingsOf = ({ paths, state }: MembershipPaths) =>
 
 /** Another node of this user on this machine that may admit. */
 function siblingOf(places: MembershipPaths, authority: Authority): Issuer | undefined {
-  for (const { kept, key } of siblingsOf(places)) {
+  for (const { kept, key } of listSiblings(places)) {
     if (!key || kept.certificate.swarm !== authority.swarm || kept.mandates === null) continue
     authority.merge(kept)
     const issuer = issuerOf(authority, null, { identity: createIdentity(key), mandates: kept.mandates })
@@ -366,7 +366,7 @@ function siblingOf(places: MembershipPaths, authority: Authority): Issuer | unde
  * admitted node.
  */
 function ownerOf(places: MembershipPaths, root: Signer | null): NodeId {
-  const owner = root ? (currentSwarm(places.state) ?? root.self) : siblingsOf(places)[0]?.kept.certificate.owner
+  const owner = root ? (currentSwarm(places.state) ?? root.self) : listSiblings(places)[0]?.kept.certificate.owner
   if (owner === undefined) throw damaged(places.paths.membership)
   return owner
 }

@@ -29,11 +29,11 @@ import type { Embedded, Embedder } from '../resolve/index.ts'
 import type { Config } from './config/index.ts'
 import type { NodeContext } from './context.ts'
 import type { Ask, Engine, EngineParts } from './engine/index.ts'
-import { formerIds } from './membership.ts'
+import { listFormerIds } from './membership.ts'
 import {
-  type Asker,
-  type Draft,
   isWrite,
+  type MemoryAsker,
+  type MemoryDraft,
   type MemoryEmbedder,
   MemoryOp,
   MemoryReply,
@@ -64,7 +64,7 @@ export async function openMemory(
   if (config.memory.projects.some((one) => projectName(one) === undefined))
     note('warn', 'memory.projects has an entry that matches no project: use the URL of `git remote get-url origin`')
   const { openMemoryStore } = await import('./storage/memory/index.ts')
-  const outbox = await OutboxFile.open<Draft>({
+  const outbox = await OutboxFile.open<MemoryDraft>({
     file: paths.memoryOutbox,
     entriesMax: WAITING_MAX,
     bytesMax: WAITING_BYTES_MAX,
@@ -92,7 +92,7 @@ export async function openMemory(
     pause: setImmediate,
     node,
     // On a server, a former identity may still be in use: by the machine whose state directory was copied.
-    formerNodes: url === '' ? formerIds(paths) : [],
+    formerNodes: url === '' ? listFormerIds(paths) : [],
     retention: { ageMsMax: keepDays === 0 ? null : keepDays * DAY_MS, countMax },
     note,
     ...(embedder ? { embedder: promised(embedder) } : {}),
@@ -123,7 +123,7 @@ export function serveMemory(
 }
 
 /** Answers with fewer memories until they fit into one frame; a list continues on its next page. */
-async function answerWithinFrame(service: MemoryService, op: MemoryOp, asker: Asker): Promise<object> {
+async function answerWithinFrame(service: MemoryService, op: MemoryOp, asker: MemoryAsker): Promise<object> {
   const reply = await service.answer(op, asker)
   const excess = Buffer.byteLength(JSON.stringify(reply)) / REPLY_BYTES_MAX
   if (excess <= 1 || !('limit' in op) || op.limit === 1) return reply
@@ -143,7 +143,7 @@ interface Access {
   readonly service: MemoryService | undefined
   readonly engine: Engine
   readonly trust: Trust
-  readonly own: Asker
+  readonly own: MemoryAsker
   /** Returns the keys of a project, by the URL of its remote. */
   readonly projects: (url: string | undefined) => string[]
   readonly config: Readonly<Config>
@@ -274,9 +274,9 @@ function rememberingBy(
  * read or is empty.
  */
 export const memoryUrl = ({ memory }: Readonly<Config>): string =>
-  memory.urlFile === undefined ? memory.url : urlIn(memory.urlFile)
+  memory.urlFile === undefined ? memory.url : readUrl(memory.urlFile)
 
-function urlIn(file: string): string {
+function readUrl(file: string): string {
   let url: string
   try {
     url = decodeConsole(readFileSync(file)).trim()
@@ -296,10 +296,10 @@ function urlIn(file: string): string {
 }
 
 /** Reads an outbox entry; undefined if it is truncated or malformed. */
-function readDraft(value: unknown): Draft | undefined {
-  const { content, question, questionId, response } = (value ?? {}) as Partial<Record<keyof Draft, unknown>>
+function readDraft(value: unknown): MemoryDraft | undefined {
+  const { content, question, questionId, response } = (value ?? {}) as Partial<Record<keyof MemoryDraft, unknown>>
   const isDraft = [content, question, questionId, response].every((text) => typeof text === 'string')
-  return isDraft ? (value as Draft) : undefined
+  return isDraft ? (value as MemoryDraft) : undefined
 }
 
 const promised = (embedder: Embedder): MemoryEmbedder => ({

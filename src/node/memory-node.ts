@@ -19,7 +19,7 @@ const Used = z.array(
  * for as long as that is a member. The function returns undefined if the router may choose, and throws SWARM_NO_NODE
  * if only a different memory can be reached.
  */
-export function memoryNodeChooser(
+export function createMemoryNodeChooser(
   engine: Pick<Engine, 'isRemoved' | 'knowsModule' | 'status'>,
   { paths: { memoryNodes: file }, remark }: Pick<NodeContext, 'paths' | 'remark'>,
 ): () => NodeId | undefined {

@@ -1,8 +1,8 @@
 import type { History } from '../capture/index.ts'
 import { asSwarmError, type NodeId, nodeId } from '../common/index.ts'
-import { nodePaths, replaceSecret, statePaths, textIfThere } from '../common/files/index.ts'
+import { nodePaths, readTextIfThere, replaceSecret, statePaths } from '../common/files/index.ts'
 import { Boundary, Colleagues, exposedFixes, Projects } from '../privacy/projects/index.ts'
-import { nodeOfProject } from '../repository/index.ts'
+import { findProjectNode } from '../repository/index.ts'
 import { Pushes } from '../repository/origin/index.ts'
 import { systemTimers } from '../swarm/network/index.ts'
 import type { StartContext } from './context.ts'
@@ -31,7 +31,7 @@ export async function openProjects(
   const { clock, config, name, onStop, paths, remark, state } = context
   const fileOf = async (file: string) => ({
     file,
-    stored: await textIfThere(file),
+    stored: await readTextIfThere(file),
     write: (text: string) => replaceSecret(file, text, 'the list of projects'),
   })
   // Members read this log, so it names no project.
@@ -44,7 +44,6 @@ export async function openProjects(
       .catch(warn)
   const projects = new Projects({
     ...(await fileOf(paths.projects)),
-    clock,
     swarm: tag,
     patterns: () => engine.teamPatterns(),
     isGuest: (node) => isGuest(node) || isGuest(self),
@@ -54,6 +53,7 @@ export async function openProjects(
     },
     warn,
   })
+  sharing.otherNames = (project) => projects.otherNamesOf(project)
   const colleagues: Colleagues = new Colleagues({
     projects,
     clock,
@@ -86,7 +86,7 @@ export async function openProjects(
     exposed: () => exposedFixes({ ask, self, projects, folderOf: (id) => history.rootOf(id) }),
     /** Returns the socket of the node that a folder's project file names, unless that is this one. */
     otherNodeOf(folder: string): string | undefined {
-      const named = nodeOfProject(folder, state.root)
+      const named = findProjectNode(folder, state.root)
       const isOwn = named === undefined || (named.name === name && named.stateDir === state.root)
       return isOwn ? undefined : nodePaths(statePaths({}, named.stateDir), named.name).socket
     },

@@ -3,14 +3,14 @@ import type { GatewayParts } from '../api/gateway/index.ts'
 import { remembering, SwarmError } from '../common/index.ts'
 import { Scopes } from '../knowledge/items/index.ts'
 import type { Boundary, Projects } from '../privacy/projects/index.ts'
-import { withOrigins } from '../repository/origin/index.ts'
-import { itemsOf, withPageFixes } from '../repository/pages/index.ts'
+import { addOrigins } from '../repository/origin/index.ts'
+import { addPageFixes, itemsOf } from '../repository/pages/index.ts'
 import { withDraft } from './adviser/index.ts'
 import type { NodeContext } from './context.ts'
 import { type Ask, isChange, isDecision, type Request } from './engine/index.ts'
 import { LargeLogs } from './large-logs.ts'
 import { memoryFor } from './memory-module.ts'
-import { memoryNodeChooser } from './memory-node.ts'
+import { createMemoryNodeChooser } from './memory-node.ts'
 import type { Modules } from './modules.ts'
 import { type AwaitedFixes, isFailure, withMemory } from './reports/index.ts'
 import type { Core } from './start-engine.ts'
@@ -86,14 +86,14 @@ export function wayOfRequests(
       if (request.kind !== 'resolve') return answering(request)
       const clones = request.input.folder === undefined ? undefined : own()?.projects.names().flatMap(keysOf)
       const input = { ...request.input, clones }
-      const answer = await withPageFixes(answering({ ...request, input }) as Promise<Answer>, input, itemOf)
-      return withOrigins(answer, input, (key) => own()?.projects.find((name) => keysOf(name).includes(key)))
+      const answer = await addPageFixes(answering({ ...request, input }) as Promise<Answer>, input, itemOf)
+      return addOrigins(answer, input, (key) => own()?.projects.find((name) => keysOf(name).includes(key)))
     }
 
   const { memory, remembered } = memoryFor(
     key.self,
     sharing,
-    { service: parts.memory, engine, config, memoryNode: memoryNodeChooser(engine, context) },
+    { service: parts.memory, engine, config, memoryNode: createMemoryNodeChooser(engine, context) },
     (item) => starter()?.items.has(item) === true,
     asAsk(answer),
   )

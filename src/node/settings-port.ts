@@ -23,7 +23,7 @@ import { tokenOf } from './token.ts'
 type Node = Pick<StartContext, 'name' | 'paths'>
 
 /** The user's settings file, as a running node reads and writes it. It refuses changes that would break its next start. */
-export function settingsPort(node: Node, keys: Keyring): SettingsFilePort {
+export function createSettingsPort(node: Node, keys: Keyring): SettingsFilePort {
   const path = userSettingsFile(process.env)
   const load = async (text: string): Promise<LoadedConfig> =>
     loadConfig([{ origin: 'user', name: path, settings: await checkSettings(path, text) }])

@@ -42,7 +42,7 @@ export async function addressFaults({ discovery, swarm }: Readonly<Config>): Pro
 }
 
 /** Returns why a start would refuse the key files that exist. */
-export function keyFileFaults(state: StatePaths, paths: NodePaths): readonly SwarmError[] {
+export function checkKeyFiles(state: StatePaths, paths: NodePaths): readonly SwarmError[] {
   const readers = {
     [state.swarm]: () => swarmFile(state),
     [state.swarmKey]: () => readRoot(state),

@@ -17,7 +17,7 @@ import { keepMembership } from './membership.ts'
 import { answered, serveMemory } from './memory-module.ts'
 import type { Modules } from './modules.ts'
 import { BY_KEY, ERROR_LINES_MAX, ErrorCounts, type Reports, Traffic, TRAFFIC_LINES_MAX } from './reports/index.ts'
-import { loadOrigin, loadSleepTime, placeCheck, renewOrigin, saveSleepTime } from './state-dir.ts'
+import { createPlaceCheck, loadOrigin, loadSleepTime, renewOrigin, saveSleepTime } from './state-dir.ts'
 import type { NodeData, Stored } from './stores.ts'
 import type { Admitted } from './swarm-entry.ts'
 
@@ -71,7 +71,7 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
   const isGuest = (node: NodeId): boolean => engine.guestSince(node) !== undefined
   const engine: Engine = new Engine(
     {
-      ...(await storagePorts(context, data, stored, key.self)),
+      ...(await createStoragePorts(context, data, stored, key.self)),
       identity: createIdentity(key),
       admission,
       name,
@@ -137,11 +137,11 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
 }
 
 /** Returns the parts of the engine that read and write this node's files. */
-async function storagePorts(context: StartContext, data: NodeData, stored: Stored, self: NodeId) {
+async function createStoragePorts(context: StartContext, data: NodeData, stored: Stored, self: NodeId) {
   const { paths } = context
   const { found, indexed, logs, raft, search, store, tasks } = data
   const shown = await journalOf(context)(paths.shown, SHOWN_MAX, 'the list of shown items')
-  const checkPlace = placeCheck(paths)
+  const checkPlace = createPlaceCheck(paths)
   const keepOrigin = stored.row > 0 && stored.repaired === undefined
   return {
     store,

@@ -61,7 +61,7 @@ export function loadOrigin(file: string, node: NodeId, store: string, keep: bool
   if (keep) {
     try {
       const { epoch, store: known } = JSON.parse(readFileSync(file, 'utf8')) as { epoch?: unknown; store?: unknown }
-      if (typeof epoch === 'string' && /^[0-9a-f]{8}$/.test(epoch) && known === fileIdentity(store))
+      if (typeof epoch === 'string' && /^[0-9a-f]{8}$/.test(epoch) && known === readFileIdentity(store))
         return originId(node, epoch)
     } catch {}
   }
@@ -69,14 +69,14 @@ export function loadOrigin(file: string, node: NodeId, store: string, keep: bool
 }
 
 /** Changes when the file is replaced by another. */
-function fileIdentity(file: string): string {
+function readFileIdentity(file: string): string {
   const { birthtimeMs, dev, ino } = statSync(file)
   return `${dev}:${ino}:${Math.floor(birthtimeMs)}`
 }
 
 /** Returns the file's identity; undefined if it does not exist. */
-export const identityIfThere = (file: string): string | undefined =>
-  statSync(file, { throwIfNoEntry: false }) && fileIdentity(file)
+export const readIdentityIfThere = (file: string): string | undefined =>
+  statSync(file, { throwIfNoEntry: false }) && readFileIdentity(file)
 
 /**
  * Returns a new origin. On a full disk the file is removed instead, so that the next start takes another one. On a
@@ -86,7 +86,10 @@ export const identityIfThere = (file: string): string | undefined =>
 export function renewOrigin(file: string, node: NodeId, store: string): OriginId {
   const epoch = randomBytes(4).toString('hex')
   try {
-    writeFileSync(`${file}.new`, JSON.stringify({ epoch, store: fileIdentity(store) }), { mode: 0o600, flush: true })
+    writeFileSync(`${file}.new`, JSON.stringify({ epoch, store: readFileIdentity(store) }), {
+      mode: 0o600,
+      flush: true,
+    })
     renameSync(`${file}.new`, file)
   } catch (error) {
     if (!tryRemove(file) && codeOf(error) !== 'EROFS') throw stateError(file, error)
@@ -138,7 +141,7 @@ export function watchFolder({ identity, lock }: NodePaths, lost: (how: FolderLos
  * Returns a function that throws SWARM_STATE_DIR once the node's folder has moved. Open databases move with it, but a
  * file that is written to the old path would be missing at the next start, or replace that of a new node.
  */
-export function placeCheck({ dir, identity, lock }: NodePaths): () => void {
+export function createPlaceCheck({ dir, identity, lock }: NodePaths): () => void {
   const texts = new Map([identity, lock].map((file) => [file, readText(file)]))
   return () => {
     if ([...texts].some(([file, text]) => readText(file) === text)) return

@@ -18,7 +18,7 @@ import { lockNode } from './lock.ts'
 import { allIds, currentSwarm } from './membership.ts'
 import { memoryUrl } from './memory-module.ts'
 import { hasToken, type MemoryStore, moveMemories } from './memory/index.ts'
-import { type Manifest, readBackup, storedTexts } from './storage/index.ts'
+import { type BackupManifest, readBackup, storedTexts } from './storage/index.ts'
 
 interface MoveOptions {
   readonly name: string
@@ -102,7 +102,7 @@ async function moved(from: Source, to: MemoryStore, onProgress: MoveOptions['onP
 export async function restoreLater(
   { name, paths, state }: { readonly name: string; readonly paths: NodePaths; readonly state: StatePaths },
   { anySwarm, file, withPrivate }: RestoreOptions,
-): Promise<Manifest & { readonly refusesPrivate: boolean; readonly replacesOther: boolean }> {
+): Promise<BackupManifest & { readonly refusesPrivate: boolean; readonly replacesOther: boolean }> {
   const { close, manifest } = await readBackup(file)
   await close()
   const swarm = currentSwarm(state)
@@ -131,7 +131,7 @@ export async function restoreLater(
   return { ...manifest, refusesPrivate, replacesOther }
 }
 
-async function isCopyOf(file: string, { at, digest }: Manifest): Promise<boolean> {
+async function isCopyOf(file: string, { at, digest }: BackupManifest): Promise<boolean> {
   const backup = await readBackup(file).catch(() => undefined)
   await backup?.close()
   return backup?.manifest.at === at && backup.manifest.digest === digest
@@ -167,7 +167,7 @@ async function* textsOn({ node, url }: MemoryServer): AsyncGenerator<{ item: str
  * first, and stops after `msMax`; `isComplete` is false then. The node may be running. Without a limit, `likely` has the
  * other items whose error has a likely secret.
  */
-export async function itemsWithSecrets(
+export async function findItemsWithSecrets(
   paths: NodePaths,
   store: 'knowledge' | 'memory',
   msMax: number,

@@ -4,8 +4,8 @@ import { asSwarmError, SwarmError } from '../common/index.ts'
 import { readReason, tryRemove, unfinished } from '../common/files/index.ts'
 import { systemTimers } from '../swarm/network/index.ts'
 import type { NodeContext, StartContext } from './context.ts'
-import { countLost, newestBackup, recordDamage } from './damage.ts'
-import { identityIfThere } from './state-dir.ts'
+import { countLost, findNewestBackup, recordDamage } from './damage.ts'
+import { readIdentityIfThere } from './state-dir.ts'
 import { openKnowledgeStore, openRaftStore, openRequestStore, openSearchIndex } from './storage/index.ts'
 
 /** Opens the databases, and the Raft log of the swarm `tag`. */
@@ -54,7 +54,7 @@ export async function openStores(context: NodeContext, onStop: (close: () => unk
   const notStarted = (thrown: unknown): never => {
     throw unfinished(thrown, paths.dir, 'the node did not start')
   }
-  const before = identityIfThere(paths.knowledge)
+  const before = readIdentityIfThere(paths.knowledge)
   const wasDeleted = before === undefined && existsSync(paths.origin)
   const repairing = store.open()
   const early = before === undefined ? undefined : openIndex(before)
@@ -66,12 +66,12 @@ export async function openStores(context: NodeContext, onStop: (close: () => unk
     const saved = new Set(state.claims.map(({ item }) => item))
     const lost = await early?.then(({ search }) => countLost(search, saved)).catch(() => 0)
     const loss = lost ? `At least ${lost} ${lost === 1 ? 'item was' : 'items were'} lost` : 'Items may have been lost'
-    recordDamage(context, `${what} ${loss}; ${state.items} remained.`, await newestBackup(paths))
+    recordDamage(context, `${what} ${loss}; ${state.items} remained.`, await findNewestBackup(paths))
     return state
   })
   const [stored, index, found] = await Promise.all([opening, early, requests.open()]).catch(notStarted)
   const tasks = { store: requests, ...found }
-  const now = identityIfThere(paths.knowledge) ?? ''
+  const now = readIdentityIfThere(paths.knowledge) ?? ''
   if (index && now === before && !stored.repaired) return { store, stored, tasks, ...index }
   await index?.search.close()
   // A file that was emptied keeps its identity, so the index would not notice that its rows are gone.
@@ -95,7 +95,7 @@ function watchLogs({ config, paths, remark }: NodeContext) {
   const sizesNow = () => {
     const before = unreadable
     try {
-      sizes = { knowledge: logSize(paths.knowledge), search: logSize(paths.search) }
+      sizes = { knowledge: readLogSize(paths.knowledge), search: readLogSize(paths.search) }
       unreadable = undefined
     } catch (error) {
       unreadable = `${paths.dir} cannot be read: ${readReason(error)}`
@@ -130,7 +130,7 @@ function watchLogs({ config, paths, remark }: NodeContext) {
   }
 }
 
-const logSize = (file: string): number => statSync(`${file}-wal`, { throwIfNoEntry: false })?.size ?? 0
+const readLogSize = (file: string): number => statSync(`${file}-wal`, { throwIfNoEntry: false })?.size ?? 0
 
 function tooLarge(file: string, bytes: number, mibMax: number): SwarmError {
   return new SwarmError(

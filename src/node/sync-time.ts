@@ -61,7 +61,7 @@ export function keepSyncTime(
 }
 
 /** Counts the shared items that a node wrote, edited or deleted after its sync time. Throws the errors of its store. */
-export function unsentItems(paths: NodePaths): number {
+export function countUnsentItems(paths: NodePaths): number {
   const synced = SyncTime.safeParse(readJson(readText(paths.synced))).data
   return synced && existsSync(paths.knowledge) ? countSharedSince(paths.knowledge, synced.node, synced.at) : 0
 }

@@ -15,7 +15,7 @@ export const isTokenSpent = ({ token, tokenFile }: Config, state: StatePaths): b
 
 /** Reads the token from the settings, a file, or systemd's credentials. Throws SWARM_BAD_TOKEN. */
 export function tokenOf({ token, tokenFile }: Config): JoinToken | null {
-  const file = tokenFile ?? (token === undefined ? credentialFile(process.env) : undefined)
+  const file = tokenFile ?? (token === undefined ? findCredentialFile(process.env) : undefined)
   const text = token ?? (file === undefined ? undefined : readTokenFile(file))
   return text === undefined || (file !== tokenFile && text === NO_TOKEN) ? null : parseToken(text)
 }
@@ -40,7 +40,7 @@ function readTokenFile(file: string): string {
 }
 
 /** Where systemd puts the credential `mcp-swarm.token` (LoadCredential=, SetCredentialEncrypted=). */
-function credentialFile(env: NodeJS.ProcessEnv): string | undefined {
+function findCredentialFile(env: NodeJS.ProcessEnv): string | undefined {
   const dir = env['CREDENTIALS_DIRECTORY']
   const file = dir && join(dir, 'mcp-swarm.token')
   return file && existsSync(file) ? file : undefined

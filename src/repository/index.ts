@@ -1,5 +1,25 @@
-export { runGit } from './git.ts'
-export { withoutOwnSecrets } from './own-secrets.ts'
-export { nodeOfProject } from './project-node.ts'
-export { mainFolderOf, PROJECT_FILE, projectFoldersOf, projectSettingsOf, repositoryOf } from './project-settings.ts'
-export { cloneHere, currentFolder, gitFolderOf, PROJECT_SETTING, projectHere } from './project.ts'
+export { currentFolder, findDotGit, findMainFolder, findRoot, isProject, resolveProjectLinks } from './location.ts'
+export { removeOwnSecrets } from './own-secrets.ts'
+export { findProject, isOfOtherUser, PROJECT_SETTING, readClone } from './project.ts'
+export { findProjectNode } from './project-node.ts'
+export { findProjectFolders, readProjectSettings } from './project-settings.ts'
+export { readConfiguration } from './configuration.ts'
+export type { FileChange } from './diffs.ts'
+export { type ChangedFile, readProjectFile, readTimes } from './files.ts'
+export {
+  findDescendant,
+  hasSwitchedSince,
+  type Move,
+  readBranch,
+  readChanges,
+  readCommitsAfter,
+  readCommitsById,
+  readCommitTime,
+  readFileAt,
+  readHead,
+  readMessages,
+  readMoves,
+  readRange,
+} from './history.ts'
+export { findTrackedLines, findTrackedTexts, listFiles, listIgnored, listNotCheckedOut } from './tracked.ts'
+export { listEdits } from './working-tree.ts'

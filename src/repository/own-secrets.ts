@@ -1,10 +1,9 @@
-import { readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { parseEnv } from 'node:util'
-import { anyOf, decodeConsole, type Variables } from '../common/index.ts'
-import { namesIn, upFrom } from '../common/files/index.ts'
-import { currentFolder, gitFolderOf } from './project.ts'
+import { anyOf, decodeConsole, orUndefined, type Variables } from '../common/index.ts'
+import { listAncestors, listNames, readRegularFile } from '../common/files/index.ts'
+import { currentFolder, findDotGit } from './location.ts'
 import { type SecretValues, secretValues, settingsIn, type Variable } from './secret-values.ts'
 
 /*
@@ -45,52 +44,46 @@ const SHORTENED = /(?<=['"])([^\s'"]{8,200}?)(?:\.\.\.|…)[^\s'"]{0,200}(?=['"]
 const MARK_AND_REST = /<secret>[\w!#*+:^~-]{0,200}\w/g
 
 /** Returns the folders directly below one, and the packages of a monorepo. */
-const foldersBelow = (folder: string, hasPackages = true): readonly string[] =>
-  namesIn(folder)
+const listFoldersBelow = (folder: string, hasPackages = true): readonly string[] =>
+  listNames(folder)
     .filter((name) => !SKIPPED.test(name))
     .slice(0, SUBFOLDERS_MAX)
     .flatMap((name) => {
       const inner = join(folder, name)
-      return hasPackages && PACKAGES.test(name) ? [inner, ...foldersBelow(inner, false)] : inner
+      return hasPackages && PACKAGES.test(name) ? [inner, ...listFoldersBelow(inner, false)] : inner
     })
 
 /** Returns the folders up to the root of the repository, and those below; only `folder` outside a repository. */
-function foldersAround(folder: string): readonly string[] {
-  const above = gitFolderOf(folder) ? upFrom(folder, '.git') : []
+function listFoldersAround(folder: string): readonly string[] {
+  const above = findDotGit(folder) ? listAncestors(folder, '.git') : []
   if (above.length === 0 || above.at(-1) === homedir()) return [folder]
-  return [...above, ...foldersBelow(folder)]
+  return [...above, ...listFoldersBelow(folder)]
 }
 
-/** Reads a regular file only: some password managers make `.env` a pipe that waits for the user's approval. */
-function variablesIn(file: string): readonly Variable[] {
-  try {
-    const stats = statSync(file)
-    if (!stats.isFile() || stats.size > FILE_BYTES_MAX) return []
-    const text = decodeConsole(readFileSync(file))
-    if (!ENV_FILE.test(basename(file))) return settingsIn(text)
-    // In a shell script, backticks enclose a command.
-    return Object.entries(parseEnv(file.endsWith('.envrc') ? text.replaceAll('=`', '=$(') : text)) as Variable[]
-  } catch {
-    return []
-  }
+/** Follows a link out of the project, as worktrees have one to `.env`: its values are only removed from texts. */
+function readVariables(file: string): readonly Variable[] {
+  const text = decodeConsole(readRegularFile(file, FILE_BYTES_MAX) ?? Buffer.alloc(0))
+  if (!ENV_FILE.test(basename(file))) return orUndefined(() => settingsIn(text)) ?? []
+  // In a shell script, backticks enclose a command.
+  return Object.entries(parseEnv(file.endsWith('.envrc') ? text.replaceAll('=`', '=$(') : text)) as Variable[]
 }
 
 /** Returns the files of a folder that may hold secrets, and those of its tools and of a Java project. */
-const filesIn = (folder: string): readonly string[] =>
-  namesIn(folder).flatMap((name) => {
+const listSettingsFiles = (folder: string): readonly string[] =>
+  listNames(folder).flatMap((name) => {
     if (/^(?:pom\.xml|build\.gradle(?:\.kts)?)$/.test(name))
-      return ['src/main/resources', 'src/main/webapp'].flatMap((inner) => filesIn(join(folder, inner)))
-    if (TOOL_FOLDER.test(name)) return filesIn(join(folder, name))
+      return ['src/main/resources', 'src/main/webapp'].flatMap((inner) => listSettingsFiles(join(folder, inner)))
+    if (TOOL_FOLDER.test(name)) return listSettingsFiles(join(folder, name))
     return ENV_FILE.test(name) || SETTINGS_FILE.test(name) ? join(folder, name) : []
   })
 
 /** Returns the secrets of this process, of other variables, and of the files around a folder. */
-function ownSecrets(folder: string | undefined, variables: Variables): SecretValues {
-  const files = (folder === undefined ? [] : foldersAround(folder)).flatMap(filesIn)
+function readOwnSecrets(folder: string | undefined, variables: Variables): SecretValues {
+  const files = (folder === undefined ? [] : listFoldersAround(folder)).flatMap(listSettingsFiles)
   // Maven keeps the logins of all projects here.
   files.push(join(homedir(), '.m2', 'settings.xml'))
   const read = (isTemplate: boolean): readonly Variable[] =>
-    files.flatMap((file) => (TEMPLATE.test(basename(file)) === isTemplate ? variablesIn(file) : []))
+    files.flatMap((file) => (TEMPLATE.test(basename(file)) === isTemplate ? readVariables(file) : []))
   return secretValues(
     [...([process.env, variables].flatMap(Object.entries) as Variable[]), ...read(false)],
     read(true),
@@ -121,12 +114,12 @@ function unusualHome(): RegExp | undefined {
  * Returns a JSON value without the secrets of this process, a folder and a caller's variables, and the names of those
  * that it had. An unusual home folder becomes `~`.
  */
-export function withoutOwnSecrets<T>(
+export function removeOwnSecrets<T>(
   given: T,
   folder = currentFolder(),
   ofCaller: Variables = {},
 ): { readonly value: T; readonly variables: readonly string[] } {
-  const { isPublic, secrets } = ownSecrets(folder, ofCaller)
+  const { isPublic, secrets } = readOwnSecrets(folder, ofCaller)
   const home = unusualHome()
   if (secrets.length === 0 && !home) return { value: given, variables: [] }
   const found = new Set<string>()

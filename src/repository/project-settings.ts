@@ -1,9 +1,11 @@
-import { existsSync, lstatSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { join, relative, resolve } from 'node:path'
-import { decodeConsole, orUndefined, type Visibility } from '../common/index.ts'
-import { readText, upFrom, userId } from '../common/files/index.ts'
+import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { decodeConsole, type Visibility } from '../common/index.ts'
+import { listAncestors, readRegularFile, userId } from '../common/files/index.ts'
+import { findMainFolder, findRoot } from './location.ts'
 
 export const PROJECT_FILE = '.mcp-swarm.yaml'
+const FILE_BYTES_MAX = 256 * 1024
 /** Mode bit of folders that all users share, such as /tmp. */
 const STICKY = 0o1000
 
@@ -13,22 +15,13 @@ export function hasProjectFile(folder: string): boolean {
   return existsSync(file) && (!(statSync(folder).mode & STICKY) || lstatSync(file).uid === userId())
 }
 
-/** Returns the root of the repository around a folder, or else the folder. */
-export const repositoryOf = (cwd: string): string => upFrom(cwd).find((one) => existsSync(join(one, '.git'))) ?? cwd
-
-/** Returns the main working tree of a worktree, or its bare clone; any other root is returned as it is. */
-export function mainFolderOf(root: string): string {
-  const main = /^gitdir: (.+?)(?:\/\.git)?\/worktrees\/[^/]+$/m.exec(readText(join(root, '.git')))?.[1]
-  return main === undefined ? root : resolve(root, main)
-}
-
 /** Returns the folders whose project file applies to a folder, the nearest first. */
-export function projectFoldersOf(folder: string): readonly string[] {
+export function findProjectFolders(folder: string): readonly string[] {
   const real = existsSync(folder) ? realpathSync(folder) : folder
-  const root = repositoryOf(real)
+  const root = findRoot(real)
   // A worktree lacks a project file that is not committed.
-  const inMain = join(mainFolderOf(root), relative(root, real))
-  return [...new Set([folder, real, inMain].flatMap((one) => upFrom(one)))].filter(hasProjectFile)
+  const inMain = join(findMainFolder(root), relative(root, real))
+  return [...new Set([folder, real, inMain].flatMap((one) => listAncestors(one)))].filter(hasProjectFile)
 }
 
 /** What the project files of a folder say about where its knowledge goes. */
@@ -45,10 +38,11 @@ const valueIn = (text: string, key: string): string | undefined =>
   new RegExp(String.raw`^(?:[^#\n]*[\s{,.])?["']?${key}["']?\s*:\s*["']?([^\s"',}#]+)`, 'm').exec(text)?.[1]
 
 /** Returns the nearest name, and the narrowest of the other settings. */
-export function projectSettingsOf(folders: readonly string[]): ProjectSettings {
-  const files = [...new Set(folders.flatMap(projectFoldersOf))].map((folder) => {
+export function readProjectSettings(folders: readonly string[]): ProjectSettings {
+  const files = [...new Set(folders.flatMap(findProjectFolders))].map((folder) => {
     const file = join(folder, PROJECT_FILE)
-    return { file, text: orUndefined(() => (statSync(file).isFile() ? decodeConsole(readFileSync(file)) : '')) ?? '' }
+    // A link is followed out of the project, because the file can only narrow what leaves.
+    return { file, text: decodeConsole(readRegularFile(file, FILE_BYTES_MAX) ?? Buffer.alloc(0)) }
   })
   const valuesOf = (key: string): readonly string[] => files.flatMap(({ text }) => valueIn(text, key) ?? [])
   return {

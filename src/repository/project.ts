@@ -1,72 +1,87 @@
-import { existsSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
-import { orUndefined, projectName, RecentMap } from '../common/index.ts'
-import { readText } from '../common/files/index.ts'
-import { runGit } from './git.ts'
+import { resolve } from 'node:path'
+import { isWellKnownHost, projectName } from '../common/index.ts'
+import { callersRepository, type GitSetting, readGitSettings, runGit, valueOfSetting } from './git.ts'
+import { currentFolder, findDotGit, findRoot } from './location.ts'
+import { findSshHostName } from './ssh-hosts.ts'
 
-/** Git usually answers in milliseconds; the result is not worth a longer wait. */
-const GIT_MS_MAX = 1_000
+/* Names the project of a clone, however its remote is reached. */
+
 /** Git setting that names the project of a clone: a remote, or a URL. */
 export const PROJECT_SETTING = 'mcp-swarm.project'
 
 export interface Clone {
-  /** URLs of the remotes by name. */
-  readonly remotes: ReadonlyMap<string, string>
-  /** Value of `PROJECT_SETTING`; empty if it is not set. */
-  readonly chosen: string
-  /** Name of the project by that setting, else by `origin`, else by the first remote. */
+  /** Name of the project by `PROJECT_SETTING`, else by `origin`, else by the first remote. */
   readonly project: string | undefined
+  /** Other names that the same remote has here: that of its SSH alias or its mirror. */
+  readonly spellings: readonly string[]
+  /** Name of the project of the remote `upstream`, which a fork has. */
+  readonly upstream: string | undefined
+  /** True if `PROJECT_SETTING` is set. */
+  readonly isChosen: boolean
+  /** The user's Git address in lower case; empty if there is none. */
+  readonly address: string
 }
 
-/** Returns the project of this folder. Undefined without a remote or Git. */
-export async function projectHere(cwd?: string): Promise<string | undefined> {
-  const read = async (): Promise<string | undefined> => (await cloneHere(cwd))?.project
-  const folder = cwd && gitFolderOf(resolve(cwd))
-  // The settings of a worktree are in another folder.
-  const settings = folder && readText(join(folder, 'config'))
-  if (!folder || !settings) return read()
-  const last = PROJECTS.get(folder)
-  if (last?.settings === settings && performance.now() - last.at < PROJECT_MS_MAX) return last.project
-  const project = read()
-  PROJECTS.set(folder, { settings, project, at: performance.now() })
-  return project
-}
-
-/** A node asks several times for each command. Only the user's own Git settings can change the answer unseen. */
-const PROJECTS = new RecentMap<string, { settings: string; project: Promise<string | undefined>; at: number }>(100)
-const PROJECT_MS_MAX = 10_000
-
-/** Returns undefined if the current folder was deleted. */
-export const currentFolder = (): string | undefined => orUndefined(() => process.cwd())
+/** Returns the project of a folder, by default the current one. Undefined without a remote or Git. */
+export const findProject = async (cwd?: string): Promise<string | undefined> => (await readClone(cwd))?.project
 
 /** Returns the clone around a folder, by default the current one; undefined outside a repository. */
-export async function cloneHere(named?: string): Promise<Clone | undefined> {
+export async function readClone(named?: string): Promise<Clone | undefined> {
   const cwd = named ?? currentFolder()
-  if (cwd === undefined) return undefined
   // A node that was started in a Git hook inherits the variables of that repository, and is asked about others.
-  const env = { ...process.env, ...(named !== undefined && { GIT_DIR: undefined, GIT_COMMON_DIR: undefined }) }
-  // Starting Git takes a tenth of a short command's run time, so calls that cannot find anything are skipped.
-  const folder = env['GIT_DIR'] ?? gitFolderOf(resolve(cwd))
-  if (folder === undefined) return undefined
-  const settings = readText(join(folder, 'config'))
-  const mayBeChosen = settings === '' || /\[mcp-swarm\]/i.test(settings)
-  const [listed, chosen] = await Promise.all([
-    git(cwd, env, 'remote', '-v'),
-    mayBeChosen ? git(cwd, env, 'config', '--local', PROJECT_SETTING) : '',
-  ])
-  const remotes = new Map(Array.from(listed.matchAll(REMOTE), ([, name = '', url = '']) => [name, url]))
-  const usual = remotes.get('origin') ?? remotes.values().next().value ?? ''
-  return { remotes, chosen, project: projectName(remotes.get(chosen) ?? (chosen || usual)) }
+  const repository = named === undefined ? callersRepository() : undefined
+  if (cwd === undefined || !(repository ?? findDotGit(resolve(cwd)))) return undefined
+  const settings = await readGitSettings(findRoot(resolve(cwd)), repository).catch(() => [])
+  const local = settings.filter(({ isLocal }) => isLocal)
+  const remotes = local.filter(({ key }) => /^remote\..+\.url$/.test(key))
+  // A remote with several URLs fetches from the first.
+  const urlOf = (remote: string): string | undefined =>
+    remotes.find(({ key }) => key === `remote.${remote}.url`)?.value
+  const chosen = valueOfSetting(local, PROJECT_SETTING) ?? ''
+  const first = remotes.toSorted((a, b) => (a.key < b.key ? -1 : Number(a.key > b.key)))[0]
+  const url = chosen === '' ? (urlOf('origin') ?? first?.value) : (urlOf(chosen) ?? chosen)
+  const [project, ...spellings] = nameRemote(url, settings)
+  return {
+    project,
+    spellings,
+    upstream: nameRemote(urlOf('upstream'), settings)[0],
+    isChosen: chosen !== '',
+    address: valueOfSetting(settings, 'user.email')?.trim().toLowerCase() ?? '',
+  }
 }
-/** A line of `git remote -v`. */
-const REMOTE = /^(.+)\t(.+) \(fetch\)/gm
 
-/** Returns the output of Git; empty if it fails. */
-const git = async (cwd: string, env: NodeJS.ProcessEnv, ...args: readonly string[]): Promise<string> =>
-  (await runGit(cwd, args, { env, timeout: GIT_MS_MAX, maxBuffer: 65_536 }).catch(() => '')).trim()
+/** Returns whether Git refuses the clone around a folder because it belongs to another user. */
+export const isOfOtherUser = (folder: string): Promise<boolean> =>
+  runGit(findRoot(folder), ['rev-parse']).then(
+    () => false,
+    (error: unknown) => String((error as { readonly stderr?: unknown }).stderr).includes('safe.directory'),
+  )
 
-/** Returns the nearest `.git`, which is a file in worktrees and submodules. */
-export function gitFolderOf(folder: string): string | undefined {
-  if (existsSync(join(folder, '.git'))) return join(folder, '.git')
-  return dirname(folder) === folder ? undefined : gitFolderOf(dirname(folder))
+/**
+ * Returns the names of a remote, the one that colleagues have too first. That is the URL as it is written, since
+ * `insteadOf` usually leads to a mirror; but a host without a dot is an abbreviation that only this user has.
+ */
+function nameRemote(url: string | undefined, settings: readonly GitSetting[]): readonly string[] {
+  if (url === undefined) return []
+  const forms = [url, rewritten(url, settings)]
+  const [written, used] = forms.map(resolveAlias)
+  const best = /^[^/]*[.:]/.test(written ?? '') || used === undefined || forms[0] === forms[1] ? written : used
+  return [...new Set([best, written, used, ...forms.map(projectName)])].filter((name) => name !== undefined)
+}
+
+/** Applies the longest `url.BASE.insteadOf` that fits, as Git does. */
+function rewritten(url: string, settings: readonly GitSetting[]): string {
+  const [rule] = settings
+    .filter(({ key, value }) => /^url\..+\.insteadof$/.test(key) && url.startsWith(value))
+    .toSorted((a, b) => b.value.length - a.value.length)
+  return rule ? rule.key.slice('url.'.length, -'.insteadof'.length) + url.slice(rule.value.length) : url
+}
+
+/** Returns the name of a URL's project, with the real host of an SSH alias. A domain with another address is no alias. */
+function resolveAlias(url: string): string | undefined {
+  const [, start, host, rest] =
+    /^((?:(?:git\+)?ssh:\/\/)?(?:[^/@:]*@)?)([\w.-]+)((?::(?!\/\/)|(?<=\/\/.*)\/).*)$/.exec(url) ?? []
+  const real = host && findSshHostName(host)
+  const isAlias = real && (!host.includes('.') || host.includes(real) || isWellKnownHost(real))
+  return (isAlias ? projectName(`${start}${real}${rest}`) : undefined) ?? projectName(url)
 }

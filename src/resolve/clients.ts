@@ -1,5 +1,5 @@
 import { anyOf } from '../common/index.ts'
-import type { Row } from './rewrite.ts'
+import type { RewriteRow } from './rewrite.ts'
 import { AFTER, AROUND, BEFORE } from './tables/clients.ts'
 import { bodyIn } from './text/response-body.ts'
 
@@ -25,7 +25,7 @@ export function firstIssue(text: string): string | undefined {
   return message && `Invalid '${path.match(/[a-z_][\w-]*/gi)?.join('.') ?? ''}': ${withBareQuotes(message)}`
 }
 
-const anyRow = (rows: readonly Row[]): RegExp => anyOf(rows.map(({ pattern }) => pattern))
+const anyRow = (rows: readonly RewriteRow[]): RegExp => anyOf(rows.map(({ pattern }) => pattern))
 const PREFIX = new RegExp(`^(?:${anyRow(BEFORE).source}){1,4}(?=\\S)`)
 const SUFFIX = anyRow(AFTER)
 

@@ -12,7 +12,7 @@ export interface Param {
  * - `warning`: a warning, or an error that the run survived.
  * - `wrapper`: a message that something failed, without the reason.
  */
-export type Role = 'primary' | 'cause' | 'other' | 'cascade' | 'warning' | 'wrapper'
+export type ErrorRole = 'primary' | 'cause' | 'other' | 'cascade' | 'warning' | 'wrapper'
 
 /** Weights by kind of line: the heaviest is the likely cause. A reader adds or takes a few points within a kind. */
 export const WEIGHT = {
@@ -46,7 +46,7 @@ export const WEIGHT = {
 } as const
 
 /** An error as a reader finds it. */
-export interface Draft {
+export interface DraftOccurrence {
   /** The reader: `tool`, `generic` for unknown tools, `whole` for a text without an error. The others had fields. */
   readonly by: 'tool' | 'generic' | 'whole' | 'report' | 'item'
   readonly tool: string
@@ -69,14 +69,14 @@ export interface Draft {
   readonly start: number
   readonly end: number
   /** The cause, printed within the span. */
-  readonly cause?: Draft | undefined
+  readonly cause?: DraftOccurrence | undefined
 }
 
 /** An error in a text, with its template and role. Its `code` is canonical: `TS2307`, `npm:E404`, `curl:7`. */
-export interface Occurrence extends Omit<Draft, 'cause' | 'firstWins' | 'wrapper'> {
+export interface Occurrence extends Omit<DraftOccurrence, 'cause' | 'firstWins' | 'wrapper'> {
   /** True if the code identifies the problem by itself. */
   readonly strong: boolean
   readonly template: string
   readonly params: readonly Param[]
-  readonly role: Role
+  readonly role: ErrorRole
 }

@@ -4,7 +4,7 @@ import { withoutClient } from './clients.ts'
 import { normalCode, printedCode, systemCall } from './codes.ts'
 import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
-import { type Draft, type Occurrence, type Role, WEIGHT } from './occurrence.ts'
+import { type DraftOccurrence, type ErrorRole, type Occurrence, WEIGHT } from './occurrence.ts'
 import { environmentOf, type Runtime } from './parse/all.ts'
 import { isWeak, outsideDocument } from './parse/documents.ts'
 import { fallback } from './parse/fallback.ts'
@@ -13,7 +13,7 @@ import { lineReader, type LineReader, lineReaders } from './parse/lines.ts'
 import { isRoutine } from './parse/noise.ts'
 import { languageOf, placeOf } from './parse/place.ts'
 import { withReason } from './parse/reason.ts'
-import { failedSteps, type Step, stepOf, survivedParts } from './parse/steps.ts'
+import { failedSteps, type ParseStep, stepOf, survivedParts } from './parse/steps.ts'
 import { chained } from './parse/traceback.ts'
 import { choose, repeatKey } from './primary.ts'
 import { type CleanedText, clean } from './text/clean.ts'
@@ -28,7 +28,7 @@ export interface Parsed {
   /** The primary error first, then the others by their score. */
   readonly occurrences: readonly Occurrence[]
   /** The last exception of the chain, if the primary error is one of its causes. */
-  readonly outer: Draft | undefined
+  readonly outer: DraftOccurrence | undefined
   /** The primary error has a cause, which it explains or repeats. */
   readonly hasCause: boolean
   /** The first line of the first failed step, if the primary error is in it; else 0. */
@@ -58,7 +58,7 @@ export function parse(text: string, exitCode?: number): Parsed {
   const drafts = errors.concat(guess ?? [])
   const survived = drafts.length > 1 ? survivedParts(cleaned.lines) : []
   const chosen = choose(drafts, { length: cleaned.lines.length, steps, survived })
-  const named = (draft: Draft): Draft => ({
+  const named = (draft: DraftOccurrence): DraftOccurrence => ({
     ...draft,
     message: aliases.undo(draft.message),
     file: draft.file && aliases.undo(draft.file),
@@ -77,7 +77,7 @@ export function parse(text: string, exitCode?: number): Parsed {
 }
 
 /** Adds the file and line that the text names near an error, the language of that file, and a code in its line. */
-function located(draft: Draft, lines: readonly string[]): Draft {
+function located(draft: DraftOccurrence, lines: readonly string[]): DraftOccurrence {
   const found = draft.file === undefined ? { ...draft, ...placeOf(lines, draft) } : draft
   const code = draft.code ?? printedCode(`${lines[draft.start]}\n${draft.message}`)
   return { ...found, code, language: found.language ?? languageOf(found.file) }
@@ -87,8 +87,11 @@ function located(draft: Draft, lines: readonly string[]): Draft {
 const REPEATS_MAX = 4
 
 /** Reads each line. Returns the errors in their order, and their number with all repeats. */
-function scan({ lines, levels }: CleanedText, steps: readonly Step[]): { drafts: Draft[]; count: number } {
-  const kept = new Map<string, Draft>()
+function scan(
+  { lines, levels }: CleanedText,
+  steps: readonly ParseStep[],
+): { drafts: DraftOccurrence[]; count: number } {
+  const kept = new Map<string, DraftOccurrence>()
   const counts = new Map<string, number>()
   const read = draftReader(lines, levels)
   let count = 0
@@ -112,9 +115,9 @@ function scan({ lines, levels }: CleanedText, steps: readonly Step[]): { drafts:
 const SAME_READS_MAX = 300
 
 /** Returns a function that reads a line. That is slow, so a frequent line reuses its draft, unless details may follow. */
-function draftReader(lines: string[], levels: Severity[]): (at: number) => Draft | undefined {
+function draftReader(lines: string[], levels: Severity[]): (at: number) => DraftOccurrence | undefined {
   const readerAt = lineReaders(lines)
-  const repeated = new Map<LineReader | null, { times: number; draft?: Draft | undefined }>()
+  const repeated = new Map<LineReader | null, { times: number; draft?: DraftOccurrence | undefined }>()
   return (at) => {
     const [line = '', next = ''] = [lines[at], lines[at + 1]]
     if (isQuiet(line)) return undefined
@@ -128,7 +131,12 @@ function draftReader(lines: string[], levels: Severity[]): (at: number) => Draft
   }
 }
 
-function draftAt(lines: string[], levels: Severity[], at: number, first: LineReader | null): Draft | undefined {
+function draftAt(
+  lines: string[],
+  levels: Severity[],
+  at: number,
+  first: LineReader | null,
+): DraftOccurrence | undefined {
   let reader = first
   // Removes the log prefixes of a stack trace that appears in the middle of another program's output.
   for (let layer = 0; reader && layer < LAYERS_MAX && peelAt(lines, levels, at); layer++)
@@ -140,7 +148,7 @@ function draftAt(lines: string[], levels: Severity[], at: number, first: LineRea
   if (level === 'error' && (draft === undefined || isUnlabelled(draft))) return loggedError(lines, at, draft)
   return draft
 }
-const isUnlabelled = ({ by, weight, wrapper }: Draft): boolean =>
+const isUnlabelled = ({ by, weight, wrapper }: DraftOccurrence): boolean =>
   by === 'generic' && weight < WEIGHT.logged && !wrapper
 const isQuiet = (line: string | undefined): boolean => QUIET_LINE.test(line ?? '')
 
@@ -148,7 +156,7 @@ const isQuiet = (line: string | undefined): boolean => QUIET_LINE.test(line ?? '
  * Returns the draft for a line that was logged as an error. Writes the level back into the line, so that a stored
  * excerpt still reads as an error.
  */
-function loggedError(lines: string[], at: number, draft: Draft | undefined): Draft | undefined {
+function loggedError(lines: string[], at: number, draft: DraftOccurrence | undefined): DraftOccurrence | undefined {
   const message = (draft?.message ?? lines[at] ?? '').trim()
   if (message.length < 3 || /^\s/.test(lines[at] ?? '') || LOGGED_FRAME.test(message)) return draft
   // A heading: the error follows below.
@@ -162,7 +170,7 @@ function loggedError(lines: string[], at: number, draft: Draft | undefined): Dra
 const LAST_DRAFTS = 40
 
 /** Cuts a long list to its last drafts and its heaviest, in their order. Those in a failed step are kept first. */
-function shortlist(drafts: Draft[], steps: readonly Step[]): Draft[] {
+function shortlist(drafts: DraftOccurrence[], steps: readonly ParseStep[]): DraftOccurrence[] {
   if (drafts.length <= OCCURRENCES_MAX) return drafts
   const ranked = [drafts.filter((draft) => stepOf(draft, steps)), drafts].flatMap((some) => [
     ...some.slice(-LAST_DRAFTS),
@@ -173,7 +181,7 @@ function shortlist(drafts: Draft[], steps: readonly Step[]): Draft[] {
 }
 
 /** Completes a draft: redacts its message, and adds code, template and parameters. */
-export function occurrenceOf(draft: Draft, role: Role): Occurrence {
+export function occurrenceOf(draft: DraftOccurrence, role: ErrorRole): Occurrence {
   // Redacts first, so that two users get the same message and nothing derived from it can hold a secret.
   const message = redactOutput(withoutClient(firstChars(draft.message, MESSAGE_CHARS_MAX))).text
   const system = systemCall(message)

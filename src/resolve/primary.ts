@@ -1,32 +1,32 @@
-import { type Draft, type Role, WEIGHT } from './occurrence.ts'
+import { type DraftOccurrence, type ErrorRole, WEIGHT } from './occurrence.ts'
 import { isExit, isSymptom, mayBeCause } from './parse/noise.ts'
-import { type Step, stepOf } from './parse/steps.ts'
+import { type ParseStep, stepOf } from './parse/steps.ts'
 import { BARE_CAUSE, CASCADE, SPECIFIC } from './tools/noise.ts'
 
 /* Chooses the cause among the errors of a text: the one with the highest score. */
 
-export interface Chosen {
-  readonly draft: Draft
-  readonly role: Role
+export interface ChosenError {
+  readonly draft: DraftOccurrence
+  readonly role: ErrorRole
   /** The last exception of the chain, if this error is one of its causes. */
-  readonly outer?: Draft | undefined
+  readonly outer?: DraftOccurrence | undefined
 }
 
 /** The parts of the text. */
-export interface Run {
+export interface CommandContext {
   /** Number of lines. */
   readonly length: number
   /** The failed steps of a CI log. */
-  readonly steps: readonly Step[]
+  readonly steps: readonly ParseStep[]
   /** Line ranges whose errors did not fail the run. */
-  readonly survived: readonly Step[]
+  readonly survived: readonly ParseStep[]
 }
 
 /** An error, or one of its causes. */
 interface Link {
-  readonly draft: Draft
+  readonly draft: DraftOccurrence
   /** The error that was printed around it, or itself. */
-  readonly outer: Draft
+  readonly outer: DraftOccurrence
   /** Number of errors around it. */
   readonly depth: number
 }
@@ -60,7 +60,7 @@ type Features = Readonly<Record<keyof typeof POINTS, number | boolean>>
 
 const GENERAL_TYPE = /^(?:Error|(?:Runtime)?Exception)$/
 
-function featuresOf({ depth, draft, outer }: Link, run: Run, distance: number): Features {
+function featuresOf({ depth, draft, outer }: Link, run: CommandContext, distance: number): Features {
   const { by, cause, firstWins, message, start, type, weight, wrapper } = draft
   const isHeading = by === 'generic' && message.endsWith(':')
   const isConsequence = weight > WEIGHT.weak && (isExit(draft) || CASCADE.test(message))
@@ -79,9 +79,10 @@ function featuresOf({ depth, draft, outer }: Link, run: Run, distance: number): 
   }
 }
 
-const isElsewhere = (draft: Draft, { steps }: Run): boolean => steps.length > 0 && !stepOf(draft, steps)
+const isElsewhere = (draft: DraftOccurrence, { steps }: CommandContext): boolean =>
+  steps.length > 0 && !stepOf(draft, steps)
 
-const scoreOf = ({ weight }: Draft, features: Features): number =>
+const scoreOf = ({ weight }: DraftOccurrence, features: Features): number =>
   Object.entries(POINTS).reduce(
     (sum, [name, points]) => sum + points * Number(features[name as keyof Features]),
     weight,
@@ -91,17 +92,20 @@ const scoreOf = ({ weight }: Draft, features: Features): number =>
 const KEY_CHARS = 200
 
 /** Returns a key that is the same for repeats of an error, ignoring numbers in the message. */
-export const repeatKey = ({ tool, type, code, message }: Draft): string =>
+export const repeatKey = ({ tool, type, code, message }: DraftOccurrence): string =>
   `${tool}|${type ?? ''}|${code ?? ''}|${message.slice(0, KEY_CHARS).replaceAll(/\d+/g, '0')}`
 
 /** Assigns each draft a role and sorts them: the primary error first, then by score, with cascades last. */
-export function choose(drafts: readonly Draft[], run: Run = { length: 1, steps: [], survived: [] }): Chosen[] {
+export function choose(
+  drafts: readonly DraftOccurrence[],
+  run: CommandContext = { length: 1, steps: [], survived: [] },
+): ChosenError[] {
   const distances = distancesOf(drafts, run)
   const ranked = drafts
     .flatMap((draft) => chainOf(draft))
     .map((link) => ({ ...link, score: scoreOf(link.draft, featuresOf(link, run, distances.get(link.outer) ?? 0)) }))
     .toSorted((a, b) => b.score - a.score)
-  const chosen = ranked.map(({ depth, draft, outer }, at): Chosen => {
+  const chosen = ranked.map(({ depth, draft, outer }, at): ChosenError => {
     if (at === 0) return { draft, role: 'primary', outer: depth > 0 ? outer : undefined }
     // The fix for an error that did not fail the run would not help.
     if (stepOf(outer, run.survived) || isElsewhere(outer, run))
@@ -114,14 +118,14 @@ export function choose(drafts: readonly Draft[], run: Run = { length: 1, steps: 
 
 const CAUSES_MAX = 16
 
-function chainOf(outer: Draft): Link[] {
+function chainOf(outer: DraftOccurrence): Link[] {
   const chain: Link[] = []
-  for (let draft: Draft | undefined = outer; draft && chain.length < CAUSES_MAX; draft = draft.cause)
+  for (let draft: DraftOccurrence | undefined = outer; draft && chain.length < CAUSES_MAX; draft = draft.cause)
     chain.push({ draft, outer, depth: chain.length })
   return chain
 }
 
-function roleOf(draft: Draft, outer: Draft, better: readonly Link[]): Role {
+function roleOf(draft: DraftOccurrence, outer: DraftOccurrence, better: readonly Link[]): ErrorRole {
   if (draft.wrapper) return 'wrapper'
   if (better.some((link) => link.outer === outer)) return 'cause'
   if (CASCADE.test(draft.message) || better.some((link) => repeats(draft, link.draft))) return 'cascade'
@@ -134,8 +138,8 @@ function roleOf(draft: Draft, outer: Draft, better: readonly Link[]): Role {
 const QUOTED_CHARS_MIN = 12
 
 /** Returns whether two errors are the same, or one quotes the other. A summary may cut the message short. */
-function repeats(one: Draft, other: Draft): boolean {
-  const quotes = ({ message }: Draft, part: Draft): boolean =>
+function repeats(one: DraftOccurrence, other: DraftOccurrence): boolean {
+  const quotes = ({ message }: DraftOccurrence, part: DraftOccurrence): boolean =>
     part.message.length >= QUOTED_CHARS_MIN && message.includes(part.message.replace(/\.{3}$/, ''))
   return (one.type === other.type && one.message === other.message) || quotes(one, other) || quotes(other, one)
 }
@@ -152,8 +156,11 @@ const DISTANCE_MAX = (WEIGHT.wrapper - WEIGHT.weak) / POINTS.distance
  * Returns the distance of each error to the end of its step. The errors of one compiler, and those in consecutive
  * lines, share the shortest, so that their order decides.
  */
-function distancesOf(drafts: readonly Draft[], { length, steps }: Run): ReadonlyMap<Draft, number> {
-  const distanceOf = (draft: Draft): number => {
+function distancesOf(
+  drafts: readonly DraftOccurrence[],
+  { length, steps }: CommandContext,
+): ReadonlyMap<DraftOccurrence, number> {
+  const distanceOf = (draft: DraftOccurrence): number => {
     const step = stepOf(draft, steps)
     const exit = step?.exit ?? length
     // Further errors may be consequences. Only other output shows that the run went on.

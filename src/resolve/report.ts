@@ -1,4 +1,4 @@
-import { type Draft, WEIGHT } from './occurrence.ts'
+import { type DraftOccurrence, WEIGHT } from './occurrence.ts'
 import { parse } from './parse.ts'
 import { shortType } from './parse/span.ts'
 
@@ -24,7 +24,7 @@ function toolOf({ tool, language, type }: ErrorReport): string {
 }
 
 /** Returns the draft that the printed form of the error would give. */
-export function draftOf(report: ErrorReport, depth = 0): Draft {
+export function draftOf(report: ErrorReport, depth = 0): DraftOccurrence {
   const type = report.type === undefined ? undefined : shortType(report.type)
   // The format of the stack identifies the tool.
   const printed = report.stack === undefined ? [] : parse(report.stack).occurrences

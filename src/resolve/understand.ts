@@ -10,7 +10,7 @@ import {
   SUMMARIES_MAX,
   TEXT_CHARS_MAX,
 } from './limits.ts'
-import { type Cause, causeOf, causeTerms } from './match/causes.ts'
+import { causeOf, causeTerms, type ErrorCause } from './match/causes.ts'
 import { hasManyCauses } from './match/generic.ts'
 import { hashesOf, hashOf, stableWords } from './match/words.ts'
 import { type Occurrence, WEIGHT } from './occurrence.ts'
@@ -87,7 +87,7 @@ export interface Detail {
   readonly place?: number | undefined
   readonly test?: number | undefined
   /** The common cause that the primary error states. */
-  readonly cause?: Cause | undefined
+  readonly cause?: ErrorCause | undefined
   /** The message has many unrelated causes. */
   readonly isGeneric: boolean
   /** The text shows that something failed, but not why: see `cut-off.ts`. */

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { holderOf } from '../../src/common/files/index.ts'
+import { readHolder } from '../../src/common/files/index.ts'
 import { Home, type Status, until } from '../support/cli.ts'
 
 /* Two people with a node each. All names and numbers are made up. */
@@ -129,7 +129,7 @@ test('what leaves a machine', async (t) => {
 
     await ana.cli(['start', '--detach'], inner)
     const lock = join(ana.dir, 'project-nodes/client/nodes/client/lock')
-    const pid = holderOf(lock)?.pid ?? assert.fail('it did not start')
+    const pid = readHolder(lock)?.pid ?? assert.fail('it did not start')
     using _node = { [Symbol.dispose]: () => process.kill(pid, 'SIGKILL') }
     const { node, swarm } = await ana.json<Status>(['status'], inner)
     assert.deepEqual([node.name, swarm.nodes], ['client', 1])

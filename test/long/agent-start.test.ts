@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { holderOf, nodePaths, statePaths } from '../../src/common/files/index.ts'
+import { nodePaths, readHolder, statePaths } from '../../src/common/files/index.ts'
 import { finished, Home, LAUNCHER, until } from '../support/cli.ts'
 
 const FAILURE = JSON.stringify({
@@ -100,8 +100,8 @@ async function callTool(
 }
 
 async function killHolder(lock: string): Promise<void> {
-  process.kill(holderOf(lock)?.pid ?? assert.fail('no node runs'), 'SIGKILL')
-  await until('the node has ended', () => !holderOf(lock))
+  process.kill(readHolder(lock)?.pid ?? assert.fail('no node runs'), 'SIGKILL')
+  await until('the node has ended', () => !readHolder(lock))
 }
 
 test('a tool call starts a node that did not start or was killed, but not one that was stopped', async (t) => {
@@ -146,7 +146,7 @@ test('a tool call starts the same node again, with its flags', async (t) => {
   assert.equal(await callTool(bridge, 2), true)
   await killHolder(lockOf('atlas'))
   assert.equal(await callTool(bridge, 3), true)
-  assert.ok(holderOf(lockOf('atlas')))
+  assert.ok(readHolder(lockOf('atlas')))
 
   await home.cli(['restart', '--role', 'worker'])
   await killHolder(lockOf('atlas'))
@@ -163,8 +163,8 @@ test('a new session starts a node with its flags and variables after a reboot, b
   const { lock } = nodePaths(statePaths({}, home.dir), 'atlas')
   const reboot = async (env: Record<string, string>, ...flags: readonly string[]): Promise<void> => {
     await home.cli(['start', '--detach', '--name', 'atlas', '--no-mdns', ...flags], { env })
-    process.kill(holderOf(lock)?.pid ?? assert.fail('no node runs'), 'SIGTERM')
-    await until('the node has ended', () => !holderOf(lock))
+    process.kill(readHolder(lock)?.pid ?? assert.fail('no node runs'), 'SIGTERM')
+    await until('the node has ended', () => !readHolder(lock))
   }
   const session = () => home.cli(['mcp'], { input: '{"jsonrpc":"2.0","id":1,"method":"tools/list"}\n' })
   const settings = async (): Promise<readonly unknown[]> => {

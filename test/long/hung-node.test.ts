@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { test, type TestContext } from 'node:test'
-import { holderOf, makeDirectory, nodePaths, statePaths } from '../../src/common/files/index.ts'
+import { makeDirectory, nodePaths, readHolder, statePaths } from '../../src/common/files/index.ts'
 import { Home } from '../support/cli.ts'
 
 const NODE = ['--name', 'atlas']
@@ -31,7 +31,7 @@ test(
   async (t) => {
     const home = new Home(t)
     await home.cli(['start', '--detach', '--no-beacon', '--no-mdns', ...NODE])
-    const { pid } = holderOf(nodePaths(statePaths({}, home.dir), 'atlas').lock) ?? assert.fail('no node')
+    const { pid } = readHolder(nodePaths(statePaths({}, home.dir), 'atlas').lock) ?? assert.fail('no node')
     process.kill(pid, 'SIGSTOP')
     const ended = await Promise.all([
       home.cli(['mcp', ...NODE], { input: CALL }),

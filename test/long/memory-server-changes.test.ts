@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
-import { holderOf } from '../../src/common/files/index.ts'
+import { readHolder } from '../../src/common/files/index.ts'
 import type { SwarmError } from '../../src/common/index.ts'
 import type { MemoryStatus } from '../../src/node/memory/index.ts'
 import { openMemoryStore } from '../../src/node/storage/memory/index.ts'
@@ -108,7 +108,7 @@ test('start names a migration that holds the files of the node', async (t) => {
   const to = `postgres://127.0.0.1:${(silent.address() as AddressInfo).port}/d`
   const migrating = home.cli(['memory', 'migrate', '--to', to])
   await once(silent, 'connection')
-  const { pid } = holderOf(join(home.dir, 'nodes/a/lock')) ?? assert.fail('no lock')
+  const { pid } = readHolder(join(home.dir, 'nodes/a/lock')) ?? assert.fail('no lock')
   process.kill(pid, 'SIGSTOP')
   const { stderr } = await home.cli(['start', '--detach', '--name', 'a'])
   process.kill(pid, 'SIGKILL')

@@ -3,9 +3,10 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { Workspace } from '../../src/capture/index.ts'
-import { pageAddresses } from '../../src/cli/imported-pages.ts'
+import { readPageAddresses } from '../../src/cli/imported-pages.ts'
 import { Home } from '../support/cli.ts'
+import { Snapshots } from '../../src/repository/snapshots/store.ts'
+import { compareSnapshots } from '../../src/repository/snapshots/snapshot.ts'
 
 const ERROR = 'Error: the ledger of the shop is sealed'
 const BUILD = ['sh', '-c', `test -f open || { echo "${ERROR}"; exit 1; }`]
@@ -50,10 +51,10 @@ test('an edit is found beside thousands of files with a filter', async (t) => {
   // Together the names are too long for a command line.
   const folder = `${'images'.repeat(40)}/`.repeat(3)
   for (let n = 0; n < 10_000; n++) write(`${folder}${n}.png`, '')
-  const workspace = new Workspace(join(home.dir, 'snapshots'))
-  const before = (await workspace.snapshot(cwd)) ?? ''
+  const snapshots = new Snapshots(join(home.dir, 'snapshots'))
+  const before = (await snapshots.take(cwd)) ?? assert.fail()
   for (const name of ['a.txt', 'new.png']) write(name, 'two\n')
-  const changes = await workspace.changed(cwd, before, (await workspace.snapshot(cwd)) ?? '')
+  const { changed: changes } = await compareSnapshots(before, (await snapshots.take(cwd)) ?? assert.fail())
   assert.deepEqual(
     changes.map(({ file }) => file),
     ['a.txt'],
@@ -150,7 +151,7 @@ test('imported pages keep their names in a working tree whose repository is in G
   const { cwd, git } = repository(home)
   git('remote', 'add', 'origin', 'https://git.example/team/shop')
   Object.assign(process.env, { GIT_DIR: join(cwd, '.git'), GIT_WORK_TREE: home.dir })
-  const addressOf = await pageAddresses(home.dir).finally(() => {
+  const addressOf = await readPageAddresses(home.dir).finally(() => {
     for (const name of ['GIT_DIR', 'GIT_WORK_TREE']) delete process.env[name]
   })
   assert.equal(addressOf?.(join(home.dir, 'a.md')), 'git.example/team/shop a.md')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { hostName, machineId } from '../../src/cli/client.ts'
+import { hostName, readMachineId } from '../../src/cli/client.ts'
 import { Home, type Status, until } from '../support/cli.ts'
 import { ACTION, HERE } from '../support/errors.ts'
 
@@ -54,7 +54,7 @@ test('a machine that was set up again is told from its former identity', async (
   await logged(present, /the certificate of this node names laptop.*new-identity/)
 })
 
-test('a renamed node keeps its owner: alone, it joins with a token', { skip: machineId() === '' }, async (t) => {
+test('a renamed node keeps its owner: alone, it joins with a token', { skip: readMachineId() === '' }, async (t) => {
   const [server, home] = [new Home(t), new Home(t)]
   await server.start('server', ...QUIET)
   const { node } = await home.json<Status>(['start', '--detach', ...QUIET])
@@ -78,7 +78,7 @@ test('a start under a new host name points to the earlier node', async (t) => {
   assert.equal(node.output().match(/is a new node/g)?.length, 1)
 })
 
-test('a renamed machine keeps its node, and a clone gets another', { skip: machineId() === '' }, async (t) => {
+test('a renamed machine keeps its node, and a clone gets another', { skip: readMachineId() === '' }, async (t) => {
   const home = new Home(t)
   const start = async (): Promise<string> => {
     const { node } = await home.json<Status>(['start', '--detach', ...QUIET])

@@ -5,7 +5,7 @@ import { globSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { holderOf } from '../../src/common/files/index.ts'
+import { readHolder } from '../../src/common/files/index.ts'
 import { Api } from './http-api.ts'
 import type { Scope } from './scope.ts'
 
@@ -53,7 +53,7 @@ export class Home {
       for (const child of this.#children) child.kill('SIGKILL')
       // Nodes that a command started in the background.
       for (const lock of globSync(join(this.dir, 'nodes/*/lock'))) {
-        const node = holderOf(lock)
+        const node = readHolder(lock)
         if (node) process.kill(node.pid, 'SIGKILL')
       }
       rmSync(this.dir, { recursive: true, force: true, maxRetries: 5 })

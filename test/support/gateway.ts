@@ -176,7 +176,7 @@ export function gatewayBench({
     precedents: {
       elsewhere: async () => undefined,
       here: async () => undefined,
-      passed: () => {},
+      passed: async () => {},
       prepare: async () => undefined,
     },
     ways: {

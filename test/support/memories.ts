@@ -1,8 +1,8 @@
 import { seededRandom } from '../../src/common/index.ts'
 import {
-  type Audience,
   contentOf,
-  type Draft,
+  type MemoryAudience,
+  type MemoryDraft,
   type MemoryQuery,
   type MemoryStore,
   questionIdOf,
@@ -10,7 +10,7 @@ import {
 import { openMemoryStore } from '../../src/node/storage/memory/index.ts'
 
 /** A draft whose texts are plain strings. */
-export type RawDraft = Pick<Draft, keyof Draft>
+export type RawDraft = Pick<MemoryDraft, keyof MemoryDraft>
 
 /** A store that takes plain strings: tests write and search texts unchanged, secrets included. */
 export interface RawStore extends Omit<MemoryStore, 'put' | 'search'> {
@@ -41,14 +41,14 @@ export const openRawStore = (...given: Parameters<typeof openMemoryStore>): Prom
   openMemoryStore(...given)
 
 /** A caller, by default on node-a. */
-export const asks = (part: Partial<Audience> = {}): Audience => ({
+export const asks = (part: Partial<MemoryAudience> = {}): MemoryAudience => ({
   projects: [],
   seesPrivate: true,
   node: 'node-a',
   ...part,
 })
 
-export const STRANGER: Audience = { projects: [], seesPrivate: false, node: 'node-z' }
+export const STRANGER: MemoryAudience = { projects: [], seesPrivate: false, node: 'node-z' }
 
 /**
  * Returns vectors that are the same for each seed: roughly normal around a few centres, like those of a real model.

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { OutboxFile } from '../../src/common/files/index.ts'
 import type { MemoryPort } from '../../src/api/operations/index.ts'
-import { type Draft, MemoryService } from '../../src/node/memory/index.ts'
+import { type MemoryDraft, MemoryService } from '../../src/node/memory/index.ts'
 import { openMemoryHere } from './memory-here.ts'
 import type { Scope } from './scope.ts'
 
@@ -14,7 +14,7 @@ export async function realMemory(
 ): Promise<MemoryPort & { readonly service: MemoryService }> {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-memory-'))
   writeFileSync(join(folder, 'memory.db'), content)
-  const outbox = await OutboxFile.open<Draft>({
+  const outbox = await OutboxFile.open<MemoryDraft>({
     file: join(folder, 'waits.jsonl'),
     entriesMax: 100,
     bytesMax: 1_000_000,

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path'
 import { text as readText } from 'node:stream/consumers'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { CLIENTS, connecting, Connections } from '../../src/agents/connect/index.ts'
-import { itemsIn, jsonLines, pageItems } from '../../src/cli/line-files.ts'
+import { CLIENTS, Connections, planConnect } from '../../src/agents/connect/index.ts'
+import { itemsIn, jsonLines, readPageItems } from '../../src/cli/line-files.ts'
 import { SwarmError } from '../../src/common/index.ts'
 import { checkSettings, SettingsFile } from '../../src/node/config/index.ts'
 import { effort } from '../support/effort.ts'
@@ -109,7 +109,7 @@ test('connecting and disconnecting an agent restores its file, or the file is re
       writeFileSync(file, text)
       const connections = new Connections(join(home, 'state'))
       try {
-        for (const change of connecting(client, 'user', place, server)) connections.apply(change)
+        for (const change of planConnect(client, 'user', place, server)) connections.apply(change)
       } catch (error) {
         if (!isRefusal(error)) throw error
       }
@@ -128,7 +128,7 @@ test('notes of other programs can be imported, whatever they contain', async (t)
     fc.property(damaged(NOTES), fc.constantFrom('md', 'json'), async (text, ending) => {
       const file = join(folder, `notes.${ending}`)
       writeFileSync(file, text)
-      const lines = ending === 'md' ? pageItems(file) : (await readText(itemsIn(file))).split('\n')
+      const lines = ending === 'md' ? readPageItems(file) : (await readText(itemsIn(file))).split('\n')
       assert.ok(lines.length <= (ending === 'md' ? 1 : text.split('\n').length + text.split('{').length))
     }),
     RUNS,

@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { upFrom } from '../../common/files/index.ts'
 import { type Fields, fields, objects } from '../../common/index.ts'
-import type { Client, EntryTarget, HookCommand, Place, Scope } from './client.ts'
+import { listAncestors } from '../../common/files/index.ts'
+import type { Client, ClientPlace, ClientScope, EntryTarget, HookCommand } from './client.ts'
 import { textIn } from './events.ts'
 import {
   edit,
-  filesIn,
-  jsonLines,
+  listSessionFiles,
   pastCommand,
+  readJsonLines,
   saysUserActed,
   type SessionEvent,
   textOf,
@@ -41,7 +41,7 @@ export const claude: Client = {
       entry: `mcp__${SERVER_NAME}__${tool}`,
     })),
   instructions: (scope, place) => topFileOf(HOME, scope, place, 'CLAUDE.md'),
-  fallbacks,
+  fallbacks: findFallbacks,
   home: HOME,
   settingsFiles: /\/(?:\.claude|\.mcp)\.json[^/]*$/,
   moved: ({ home }) => [[join(home, '.claude.json'), '/.claude.json']],
@@ -60,12 +60,12 @@ export const claude: Client = {
     ],
   },
   *sessions(user) {
-    for (const file of filesIn(HOME.of(user), 'projects/**/*.jsonl')) yield eventsIn(jsonLines(file))
+    for (const file of listSessionFiles(HOME.of(user), 'projects/**/*.jsonl')) yield eventsIn(readJsonLines(file))
   },
   userTurn,
 }
 
-function hooks(scope: Scope, place: Place, hook: HookCommand): readonly EntryTarget[] {
+function hooks(scope: ClientScope, place: ClientPlace, hook: HookCommand): readonly EntryTarget[] {
   const file = fileOf(HOME, scope, place, 'settings.json')
   const own = commandHook(hook())
   const afterReading = { matcher: 'Read', hooks: [{ ...own, if: 'Read(//**/tasks/*.output)' }] }
@@ -87,12 +87,12 @@ function hookFields({ hook_event_name: name, tool_input: input, tool_response: r
   return { background_id: id, reads_background: true, tool_response: fields(read)['content'] }
 }
 
-const claudeSettings = ({ env, home }: Place): string => join(env['CLAUDE_CONFIG_DIR'] || home, '.claude.json')
+const claudeSettings = ({ env, home }: ClientPlace): string => join(env['CLAUDE_CONFIG_DIR'] || home, '.claude.json')
 
 /** Claude Code reads AGENTS.md only if none of the folders up to the root has instructions of its own. */
-function fallbacks(file: string, place: Place, isOfUser: boolean): readonly string[] {
+function findFallbacks(file: string, place: ClientPlace, isOfUser: boolean): readonly string[] {
   if (isOfUser || basename(file) !== 'CLAUDE.md') return []
-  const folders = upFrom(dirname(file))
+  const folders = listAncestors(dirname(file))
   const isOwn = (one: string): boolean => one !== file && dirname(one) !== HOME.of(place) && existsSync(one)
   const hasOwn = folders.some((folder) => INSTRUCTIONS.some((path) => isOwn(join(folder, path))))
   return hasOwn ? [] : folders.map((folder) => join(folder, 'AGENTS.md'))

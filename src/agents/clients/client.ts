@@ -4,7 +4,7 @@ import type { SessionEvent, UserTurn } from './session.ts'
 /* Describes a coding agent. Each agent has a file in this folder, and a row in `list.ts`. */
 
 /** Command with which a client starts this program. */
-export interface Server {
+export interface ServerEntry {
   readonly command: string
   readonly args: readonly string[]
   /** Variables that the commands need and clients do not pass on. */
@@ -19,7 +19,7 @@ export interface Server {
  */
 export type HookCommand = (form?: string) => string
 
-export type Scope = 'user' | 'project'
+export type ClientScope = 'user' | 'project'
 
 export interface User {
   readonly home: string
@@ -27,7 +27,7 @@ export interface User {
 }
 
 /** A user in a project. */
-export interface Place extends User {
+export interface ClientPlace extends User {
   readonly project: string
   readonly platform: NodeJS.Platform
 }
@@ -67,28 +67,28 @@ export interface Client extends Settings, PrivateFiles, HookForms, Sessions {
 interface Settings {
   /** Programs that show that the client is installed. */
   readonly programs: readonly string[]
-  folders(place: Place): readonly string[]
+  folders(place: ClientPlace): readonly string[]
   /** Returns the entry for the MCP server, or undefined if the client has no file for this scope. */
-  entry(scope: Scope, place: Place, server: Server): EntryTarget | undefined
+  entry(scope: ClientScope, place: ClientPlace, server: ServerEntry): EntryTarget | undefined
   /** Returns more files of the user that need the same entry. */
-  otherFiles?(place: Place): readonly string[]
+  otherFiles?(place: ClientPlace): readonly string[]
   /** Returns the hooks for commands, for the start of a session and for the user's prompt. */
-  hooks?(scope: Scope, place: Place, hook: HookCommand): readonly HookTarget[]
+  hooks?(scope: ClientScope, place: ClientPlace, hook: HookCommand): readonly HookTarget[]
   /** Returns the rules that let the agent call the read-only tools without asking. Each is a string in a list. */
-  permissions?(scope: Scope, place: Place): readonly EntryTarget[]
+  permissions?(scope: ClientScope, place: ClientPlace): readonly EntryTarget[]
   /** Message about a step that the user must take before the client runs new hooks. */
   readonly afterHooks?: string
   /** Returns true while the user has not taken that step for any hook. `written`: the files that `connect` wrote. */
-  skipsHooks?(place: Place, written: readonly string[]): boolean
+  skipsHooks?(place: ClientPlace, written: readonly string[]): boolean
   /** Returns the instructions file that the client reads at the start of a session. */
-  instructions(scope: Scope, place: Place): string | undefined
+  instructions(scope: ClientScope, place: ClientPlace): string | undefined
   /** Returns the file that the client reads instead of an instructions file, or that file itself. */
   readsInstead?(file: string): string
   /**
    * Returns the instructions that the client reads only while `file` does not exist, the nearest first. `isOfUser` is
    * true if `file` is in the user's folder of any client.
    */
-  fallbacks?(file: string, place: Place, isOfUser: boolean): readonly string[]
+  fallbacks?(file: string, place: ClientPlace, isOfUser: boolean): readonly string[]
 }
 
 /** Names what belongs to one machine, and so is neither synchronised nor captured. Patterns are for lower-case paths. */

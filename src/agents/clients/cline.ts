@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { type Fields, fields, objects } from '../../common/index.ts'
-import type { Client, Place } from './client.ts'
+import type { Client, ClientPlace } from './client.ts'
 import { defined, first, parsed, textIn } from './events.ts'
 import { dotFolder, fileOf, json, stdioEntry } from './settings.ts'
 
@@ -31,7 +31,7 @@ export const cline: Client = {
   output: { lines: [/\[stderr\]/] },
 }
 
-const clineSettings = (place: Place): string =>
+const clineSettings = (place: ClientPlace): string =>
   place.env['CLINE_MCP_SETTINGS_PATH'] ||
   join(place.env['CLINE_DATA_DIR'] || join(HOME.of(place), 'data'), 'settings', 'cline_mcp_settings.json')
 

@@ -1,17 +1,17 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { newestLines, readText } from '../../common/files/index.ts'
 import { type Fields, fields, isObject, readJson, sha256, shellWord } from '../../common/index.ts'
-import type { Client, OutputReader, Place } from './client.ts'
+import { readNewestLines, readText } from '../../common/files/index.ts'
+import type { Client, ClientPlace, OutputReader } from './client.ts'
 import { defined, folderOf, parsed } from './events.ts'
 import {
   diffed,
   edit,
-  filesIn,
-  jsonLines,
+  listSessionFiles,
   pastCommand,
   patched,
+  readJsonLines,
   saysUserActed,
   type SessionEvent,
   textOf,
@@ -57,9 +57,9 @@ export const codex: Client = {
   // `connect` may have had another CODEX_HOME.
   skipsHooks: (place, written) =>
     !isTrusted([...['config.toml', 'hooks.json'].map((name) => fileOf(HOME, 'user', place, name)), ...written]),
-  instructions: (scope, place) => readsInstead(topFileOf(HOME, scope, place, 'AGENTS.md')),
-  readsInstead,
-  fallbacks,
+  instructions: (scope, place) => findReadInstead(topFileOf(HOME, scope, place, 'AGENTS.md')),
+  readsInstead: findReadInstead,
+  fallbacks: findFallbacks,
   home: HOME,
   variables: /CODEX_.*/,
   isSender: (event) => 'turn_id' in event,
@@ -77,14 +77,14 @@ export const codex: Client = {
     notStarted: [/aborted by user|execution error: |exec[ _]command (?:failed|rejected)|write_stdin failed/],
   },
   *sessions(user, reader) {
-    for (const file of filesIn(HOME.of(user), '{archived_,}sessions/**/*.jsonl{,.zst}'))
-      yield eventsIn(jsonLines(file), reader)
+    for (const file of listSessionFiles(HOME.of(user), '{archived_,}sessions/**/*.jsonl{,.zst}'))
+      yield eventsIn(readJsonLines(file), reader)
   },
   userTurn,
 }
 
 /** Returns the file that Codex reads for an AGENTS.md: the AGENTS.override.md beside it, unless that is missing or empty. */
-function readsInstead(file: string): string {
+function findReadInstead(file: string): string {
   const override = join(dirname(file), 'AGENTS.override.md')
   return readText(override).trim() === '' ? file : override
 }
@@ -92,7 +92,7 @@ function readsInstead(file: string): string {
 const FALLBACK = /^\s*project_doc_fallback_filenames\s*=\s*\[[^\]]*CLAUDE\.md/m
 
 /** Codex chooses one file of instructions in each folder. */
-function fallbacks(file: string, place: Place, isOfUser: boolean): readonly string[] {
+function findFallbacks(file: string, place: ClientPlace, isOfUser: boolean): readonly string[] {
   const [folder, name] = [dirname(file), basename(file)]
   if (name === 'AGENTS.override.md') return [join(folder, 'AGENTS.md')]
   if (isOfUser || name !== 'AGENTS.md') return []
@@ -130,13 +130,13 @@ const objectsIn = (parent: unknown, key: string): readonly Fields[] =>
   isObject(parent) ? [parent[key]].flat().filter(isObject) : []
 
 /** Returns the exit code, folder and sandbox of a Codex command, which are in the session file but not in the event. */
-export function endInSession({ tool_use_id: id, transcript_path: file }: Fields): {
+export function readEndInSession({ tool_use_id: id, transcript_path: file }: Fields): {
   exit_code?: number
   cwd?: string
   unsandboxed?: boolean
 } {
   if (typeof file !== 'string' || !/rollout-[^/]*\.jsonl$/.test(file) || !existsSync(file)) return {}
-  const lines = newestLines(file, Infinity, (one) => one.includes(`id":"${String(id)}"`))
+  const lines = readNewestLines(file, Infinity, (one) => one.includes(`id":"${String(id)}"`))
   const line = lines.findLast((one) => one.includes('"CommandExecution","id":')) ?? ''
   const unsandboxed = lines.some((one) => leavesSandbox(fields(parsed(payloadOf(one)['arguments']))))
   const { cwd, exit_code: exit } = fields(payloadOf(line)['item'])

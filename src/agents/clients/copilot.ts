@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { fields } from '../../common/index.ts'
-import type { Client, FileTarget, HookCommand, Place, SavedOutput, Scope } from './client.ts'
+import type { Client, ClientPlace, ClientScope, FileTarget, HookCommand, SavedOutput } from './client.ts'
 import { isEditTool, parsed, patchedFiles, textIn } from './events.ts'
 import { commandHook, dotFolder, fileOf, json, plainEntry, stdioEntry, topFileOf } from './settings.ts'
 
@@ -56,7 +56,7 @@ export const copilot: Client = {
 }
 
 /** Returns the instructions that both Copilot CLI and VS Code read. */
-export function copilotInstructions(scope: Scope, place: Place): string {
+export function copilotInstructions(scope: ClientScope, place: ClientPlace): string {
   return topFileOf(
     HOME,
     scope,
@@ -66,7 +66,7 @@ export function copilotInstructions(scope: Scope, place: Place): string {
 }
 
 /** Copilot CLI and VS Code read the same hook folders. */
-export function copilotHooks(scope: Scope, place: Place, hook: HookCommand): readonly FileTarget[] {
+export function copilotHooks(scope: ClientScope, place: ClientPlace, hook: HookCommand): readonly FileTarget[] {
   const folder = scope === 'user' ? HOME.of(place) : join(place.project, '.github')
   const entry = commandHook(hook('copilot'))
   const hooks = {

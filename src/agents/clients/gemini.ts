@@ -1,13 +1,13 @@
 import { join } from 'node:path'
-import { readText } from '../../common/files/index.ts'
 import { type Fields, fields, objects, readJson } from '../../common/index.ts'
+import { readText } from '../../common/files/index.ts'
 import type { Client, Home } from './client.ts'
 import { folderOf } from './events.ts'
 import {
   edit,
-  filesIn,
-  jsonLines,
+  listSessionFiles,
   pastCommand,
+  readJsonLines,
   saysUserActed,
   type SessionEvent,
   textOf,
@@ -78,7 +78,7 @@ export const gemini: Client = {
     },
   },
   *sessions(user) {
-    for (const file of filesIn(HOME.of(user), 'tmp/*/chats/*.{json,jsonl}')) yield eventsIn(file)
+    for (const file of listSessionFiles(HOME.of(user), 'tmp/*/chats/*.{json,jsonl}')) yield readEvents(file)
   },
   userTurn,
 }
@@ -87,9 +87,9 @@ function userTurn({ content, type }: Fields): UserTurn {
   return { prompt: type === 'user' ? textOf(content) : undefined }
 }
 
-function eventsIn(file: string): readonly SessionEvent[] {
+function readEvents(file: string): readonly SessionEvent[] {
   // Older versions of Gemini CLI write one document.
-  const lines = file.endsWith('.json') ? objects(fields(readJson(readText(file)))['messages']) : jsonLines(file)
+  const lines = file.endsWith('.json') ? objects(fields(readJson(readText(file)))['messages']) : readJsonLines(file)
   const cwd = readText(join(file, '..', '..', '.project_root')).trim()
   const done = new Map<unknown, Fields>()
   for (const line of lines) {

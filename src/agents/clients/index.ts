@@ -1,5 +1,14 @@
-export type { Client, EntryTarget, HookCommand, HookTarget, OutputForms, Place, Scope, Server } from './client.ts'
-export { endInSession } from './codex.ts'
+export type {
+  Client,
+  ClientPlace,
+  ClientScope,
+  EntryTarget,
+  HookCommand,
+  HookTarget,
+  OutputForms,
+  ServerEntry,
+} from './client.ts'
+export { readEndInSession } from './codex.ts'
 export { isOfCursor } from './cursor.ts'
 export { defined, folderOf, parsed, textIn } from './events.ts'
 export { AGENT_FOLDERS, anyPattern, CLIENTS, senderOf } from './list.ts'

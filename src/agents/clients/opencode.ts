@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import Database from 'better-sqlite3'
-import { upFrom } from '../../common/files/index.ts'
 import { type Fields, fields, readJson } from '../../common/index.ts'
-import type { Client, Home, Place, User } from './client.ts'
+import { listAncestors } from '../../common/files/index.ts'
+import type { Client, ClientPlace, Home, User } from './client.ts'
 import { first, folderOf, isEditTool, parsed, patchedFiles } from './events.ts'
 import { edit, pastCommand, patched, type SessionEvent, textOf } from './session.ts'
 import { fileOf, json, SERVER_NAME, topFileOf, withEnv } from './settings.ts'
@@ -32,7 +32,7 @@ export const opencode: Client = {
     { file: fileOf(HOME, scope, place, 'plugins', 'mcp-swarm.js'), text: plugin(hook()) },
   ],
   instructions: (scope, place) => topFileOf(HOME, scope, place, 'AGENTS.md'),
-  fallbacks,
+  fallbacks: findFallbacks,
   home: HOME,
   settingsFolders: /(?:\.config|\.local\/share)\/opencode/,
   settingsFiles: /\/opencode\.json[^/]*$/,
@@ -50,10 +50,10 @@ export const opencode: Client = {
 }
 
 /** OpenCode reads the instructions of Claude Code where it has none of its own. */
-function fallbacks(file: string, place: Place, isOfUser: boolean): readonly string[] {
+function findFallbacks(file: string, place: ClientPlace, isOfUser: boolean): readonly string[] {
   if (dirname(file) === HOME.of(place)) return [join(place.home, '.claude', 'CLAUDE.md')]
   if (isOfUser || basename(file) !== 'AGENTS.md') return []
-  const folders = upFrom(dirname(file), '.git')
+  const folders = listAncestors(dirname(file), '.git')
   const hasOwn = folders.map((folder) => join(folder, 'AGENTS.md')).some((one) => one !== file && existsSync(one))
   return hasOwn ? [] : folders.map((folder) => join(folder, 'CLAUDE.md'))
 }

@@ -1,8 +1,8 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { zstdDecompressSync } from 'node:zlib'
-import { readText } from '../../common/files/index.ts'
 import { type Fields, fields, isObject, readJson } from '../../common/index.ts'
+import { readText } from '../../common/files/index.ts'
 
 /* The events of a past session, and the parts of transcripts that several clients have in common. */
 
@@ -38,14 +38,14 @@ export interface UserTurn {
 export const UNSEEN = { isUnseen: true } as const
 export type SessionEvent = SessionCommand | SessionEdit | { readonly typed: string } | typeof UNSEEN
 
-export const filesIn = (cwd: string, pattern: string): readonly string[] =>
+export const listSessionFiles = (cwd: string, pattern: string): readonly string[] =>
   globSync(pattern, { cwd }).map((name) => join(cwd, name))
 
-export const jsonLines = (file: string): readonly Fields[] =>
-  (file.endsWith('.zst') ? decompressed(file) : readText(file)).split('\n').map(readJson).filter(isObject)
+export const readJsonLines = (file: string): readonly Fields[] =>
+  (file.endsWith('.zst') ? openDecompressed(file) : readText(file)).split('\n').map(readJson).filter(isObject)
 
 /** Returns an empty text for a file that cannot be read. */
-function decompressed(file: string): string {
+function openDecompressed(file: string): string {
   try {
     return zstdDecompressSync(readFileSync(file)).toString()
   } catch {

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { EntryTarget, Home, Place, Scope, Server } from './client.ts'
+import type { ClientPlace, ClientScope, EntryTarget, Home, ServerEntry } from './client.ts'
 
 /* Parts of settings that several clients have in common. */
 
@@ -14,14 +14,14 @@ export const HOOK_S_MAX = 15
 /** Variables with the address of a node on another machine, its API key and its certificate. */
 export const REMOTE_VARIABLES = ['SWARM_URL', 'SWARM_API_KEY', 'NODE_EXTRA_CA_CERTS'] as const
 
-export const withEnv = (server: Server, key = 'env'): object =>
+export const withEnv = (server: ServerEntry, key = 'env'): object =>
   Object.keys(server.env).length > 0 ? { [key]: server.env } : {}
-export const plainEntry = (server: Server): Readonly<Record<string, unknown>> => ({
+export const plainEntry = (server: ServerEntry): Readonly<Record<string, unknown>> => ({
   command: server.command,
   args: server.args,
   ...withEnv(server),
 })
-export const stdioEntry = (server: Server): object => ({ type: 'stdio', ...plainEntry(server) })
+export const stdioEntry = (server: ServerEntry): object => ({ type: 'stdio', ...plainEntry(server) })
 export const commandHook = (command: string): object => ({ type: 'command', command, timeout: HOOK_S_MAX })
 
 export const json = (file: string, path: readonly string[], entry: EntryTarget['entry']): EntryTarget => ({
@@ -52,9 +52,9 @@ export const dotFolder = (name: string, variable?: string): Home => ({
 })
 
 /** Returns a path in the client's folder, such as `~/.claude` for the user or `.claude` in the project. */
-export const fileOf = (home: Home, scope: Scope, place: Place, ...path: readonly string[]): string =>
+export const fileOf = (home: Home, scope: ClientScope, place: ClientPlace, ...path: readonly string[]): string =>
   join(scope === 'user' ? home.of(place) : join(place.project, home.name), ...path)
 
 /** Returns a path in the client's folder for the user scope, and in the project root for the project scope. */
-export const topFileOf = (home: Home, scope: Scope, place: Place, name: string): string =>
+export const topFileOf = (home: Home, scope: ClientScope, place: ClientPlace, name: string): string =>
   join(scope === 'user' ? home.of(place) : place.project, name)

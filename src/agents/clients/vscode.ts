@@ -1,6 +1,6 @@
 import { existsSync, globSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Client, Place } from './client.ts'
+import type { Client, ClientPlace } from './client.ts'
 import { copilotHooks, copilotInstructions, savedIn } from './copilot.ts'
 import { textIn } from './events.ts'
 import { json, stdioEntry } from './settings.ts'
@@ -14,7 +14,7 @@ const NOT_RUN = /^(?:The user (?:chose to skip|cancelled) the tool call|Note: Th
  * Returns VS Code's user folders that exist, or else the default one. The desktop application, VS Code Server (on a remote
  * machine or in WSL), their Insiders builds and code-server each have their own.
  */
-function codeHomes({ env, home, platform }: Place): readonly [string, ...string[]] {
+function findCodeHomes({ env, home, platform }: ClientPlace): readonly [string, ...string[]] {
   const settings =
     platform === 'darwin'
       ? join(home, 'Library', 'Application Support')
@@ -33,21 +33,21 @@ function codeHomes({ env, home, platform }: Place): readonly [string, ...string[
 }
 
 /** Returns the `mcp.json` of a user folder of VS Code and those of its profiles, which do not inherit its servers. */
-const codeFiles = (cwd: string): readonly string[] =>
+const findCodeFiles = (cwd: string): readonly string[] =>
   ['.', ...globSync('profiles/*/', { cwd, exclude: ['profiles/builtin'] })].map((one) => join(cwd, one, 'mcp.json'))
 
 export const vscode: Client = {
   id: 'vscode',
   title: 'VS Code',
   programs: ['code', 'code-insiders'],
-  folders: codeHomes,
+  folders: findCodeHomes,
   entry: (scope, place, server) =>
     json(
-      scope === 'user' ? join(codeHomes(place)[0], 'mcp.json') : join(place.project, '.vscode', 'mcp.json'),
+      scope === 'user' ? join(findCodeHomes(place)[0], 'mcp.json') : join(place.project, '.vscode', 'mcp.json'),
       ['servers'],
       stdioEntry(server),
     ),
-  otherFiles: (place) => codeHomes(place).flatMap(codeFiles).slice(1),
+  otherFiles: (place) => findCodeHomes(place).flatMap(findCodeFiles).slice(1),
   hooks: copilotHooks,
   instructions: copilotInstructions,
   projectFolder: '.vscode',

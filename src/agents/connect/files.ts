@@ -27,7 +27,7 @@ import {
   statePaths,
   tryRemove,
 } from '../../common/files/index.ts'
-import { type Client, CLIENTS, type Place, type Scope, type Server } from '../clients/index.ts'
+import { type Client, type ClientPlace, CLIENTS, type ClientScope, type ServerEntry } from '../clients/index.ts'
 import { entryTarget, hookTargets } from './clients.ts'
 import {
   entryIn,
@@ -46,7 +46,7 @@ import { hiddenBy } from './hidden-instructions.ts'
 import { startOf, withBlock, withoutBlock } from './instructions.ts'
 
 /** A planned change to one of an agent's files. */
-export interface Change {
+export interface SettingsChange {
   readonly client: string
   readonly file: string
   /** Undefined when there is no such file. */
@@ -85,10 +85,15 @@ function recordedIn(file: string): readonly WrittenFile[] {
 }
 
 /** Returns the changes that connect a client. Throws SWARM_BAD_CONFIG for unreadable files. */
-export function connecting(client: Client, scope: Scope, place: Place, server: Server): readonly Change[] {
-  const changes = new Map<string, Change>()
-  const edit = (file: string, change: (text: string) => string, more: Pick<Change, 'next'> = {}): void => {
-    const before = changes.has(file) ? changes.get(file)?.before : textOf(file)
+export function planConnect(
+  client: Client,
+  scope: ClientScope,
+  place: ClientPlace,
+  server: ServerEntry,
+): readonly SettingsChange[] {
+  const changes = new Map<string, SettingsChange>()
+  const edit = (file: string, change: (text: string) => string, more: Pick<SettingsChange, 'next'> = {}): void => {
+    const before = changes.has(file) ? changes.get(file)?.before : readFileText(file)
     if (before === undefined && lstatSync(file, { throwIfNoEntry: false }))
       throw new SwarmError(
         'SWARM_BAD_CONFIG',
@@ -107,7 +112,7 @@ export function connecting(client: Client, scope: Scope, place: Place, server: S
       try {
         const own = { ...target, file }
         const next = `${file} keeps your entry with a URL. To use the node of this machine, remove it and connect again.`
-        if (isOverHttp(textOf(file) ?? '', own)) edit(file, (text) => text, { next })
+        if (isOverHttp(readFileText(file) ?? '', own)) edit(file, (text) => text, { next })
         else edit(file, (text) => withEntry(text, own))
       } catch (error) {
         if (others.length === 0) throw error
@@ -136,7 +141,7 @@ export function connecting(client: Client, scope: Scope, place: Place, server: S
   return [...changes.values()]
 }
 
-export const isChanged = ({ after, before }: Change): boolean => after !== before
+export const isChanged = ({ after, before }: SettingsChange): boolean => after !== before
 
 /** Longest time for which a file that another program keeps writing is tried. Milliseconds. */
 const BUSY_MS_MAX = 5_000
@@ -147,7 +152,7 @@ const WRITE_MS = 50
 /** Time for which an empty file may be one that a program has emptied to write it in place. Milliseconds. */
 const EMPTY_MS = 1_000
 
-const isJustEmptied = ({ before, file }: Change): boolean =>
+const isJustEmptied = ({ before, file }: SettingsChange): boolean =>
   before === '' && Math.abs(Date.now() - (statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0)) < EMPTY_MS
 
 /** Another program has written a file since its change was planned. */
@@ -161,9 +166,12 @@ class ChangedMeanwhile extends SwarmError {
  * Calls `write` with each change of a plan. A running agent writes these files too, so a file is planned again if it has changed
  * before our write, or if the agent undoes that write with content that it had read earlier.
  */
-export async function carryOut(plan: () => readonly Change[], write: (change: Change) => void): Promise<void> {
+export async function carryOut(
+  plan: () => readonly SettingsChange[],
+  write: (change: SettingsChange) => void,
+): Promise<void> {
   const written = new Map<string, string | undefined>()
-  const isLeft = (change: Change): boolean =>
+  const isLeft = (change: SettingsChange): boolean =>
     !written.has(change.file) ||
     (change.before !== written.get(change.file) && (isChanged(change) || isJustEmptied(change)))
   const until = performance.now() + BUSY_MS_MAX
@@ -185,7 +193,7 @@ export async function carryOut(plan: () => readonly Change[], write: (change: Ch
   }
 }
 
-async function planned(plan: () => readonly Change[]): Promise<readonly Change[]> {
+async function planned(plan: () => readonly SettingsChange[]): Promise<readonly SettingsChange[]> {
   for (let reading = 1; ; reading++) {
     try {
       return plan()
@@ -221,7 +229,7 @@ export class Connections {
   }
 
   /** Writes a change, and saves the content that the file had before our first change. */
-  apply(change: Change): void {
+  apply(change: SettingsChange): void {
     const { after = '', client, file } = change
     if (!isChanged(change)) return this.#share(change)
     const known = this.#written.find((one) => one.file === file)
@@ -240,12 +248,12 @@ export class Connections {
   }
 
   /** Returns the changes that disconnect a client. */
-  disconnecting(client: Client, place: Place): readonly Change[] {
+  disconnecting(client: Client, place: ClientPlace): readonly SettingsChange[] {
     if (this.filesOf(client).length === 0) return this.#unrecorded(client, place)
     const recorded = this.#written
       .filter(({ clients }) => clients.includes(client.id))
       .map(({ before, clients, file, sha256: written }) => {
-        const text = textOf(file)
+        const text = readFileText(file)
         const change = { client: client.id, file, before: text }
         // Another client reads it too.
         if (clients.length > 1 || text === undefined) return { ...change, after: text }
@@ -259,7 +267,7 @@ export class Connections {
   }
 
   /** Returns the changes for user settings that came from another machine, or whose state directory was removed. */
-  #unrecorded(client: Client, place: Place): readonly Change[] {
+  #unrecorded(client: Client, place: ClientPlace): readonly SettingsChange[] {
     if (hasOtherOwner(client, place)) return []
     const targets = [entryTarget(client, 'user', place), ...hookTargets(client, 'user', place)]
     const others = client.otherFiles?.(place) ?? []
@@ -268,17 +276,22 @@ export class Connections {
   }
 
   /** Returns the changes that remove mcp-swarm from those of the files that have no record. */
-  #cleaning(files: readonly (string | undefined)[], client: Client, place: Place): readonly Change[] {
+  #cleaning(files: readonly (string | undefined)[], client: Client, place: ClientPlace): readonly SettingsChange[] {
     return files.flatMap((file) => {
       const before = file && !this.#recordOf(file) && readText(file)
       if (!before || !(before.includes('mcp-swarm') || hasHook(before))) return []
-      const change = { client: client.id, file, before, after: cleaned(textOf(file) ?? '', file, client, place) }
+      const change = {
+        client: client.id,
+        file,
+        before,
+        after: cleaned(readFileText(file) ?? '', file, client, place),
+      }
       return isChanged(change) ? [change] : []
     })
   }
 
   /** Applies a change from `disconnecting`, unless `isDryRun`, and removes its record. Call `save` afterwards. */
-  release(change: Change, isDryRun = false): void {
+  release(change: SettingsChange, isDryRun = false): void {
     const { client, file } = change
     if (isChanged(change) && !isDryRun) replace(change)
     const folder = this.#written.find((one) => one.file === file)?.folder
@@ -296,7 +309,7 @@ export class Connections {
   }
 
   /** Records one more client for a file that is already written. Our entries stay until all its clients are disconnected. */
-  #share({ client, file }: Change): void {
+  #share({ client, file }: SettingsChange): void {
     const known = this.#recordOf(file)
     if (!known || known.clients.includes(client)) return
     const shared = { ...known, clients: [...known.clients, client] }
@@ -306,7 +319,9 @@ export class Connections {
   /** Returns the record of a file. Agents often share their instructions through links. */
   #recordOf(file: string): WrittenFile | undefined {
     const records = this.#written
-    return records.find((one) => one.file === file) ?? records.find((one) => realFile(one.file) === realFile(file))
+    return (
+      records.find((one) => one.file === file) ?? records.find((one) => resolveFile(one.file) === resolveFile(file))
+    )
   }
 
   #keep(written: readonly WrittenFile[]): void {
@@ -321,7 +336,7 @@ export class Connections {
  * Returns true if the entry in a client's user settings must stay although there is no record of it here: it starts no
  * program, so the user wrote it, or the state directory that it names has a record.
  */
-export function hasOtherOwner(client: Client, place: Place): boolean {
+export function hasOtherOwner(client: Client, place: ClientPlace): boolean {
   const target = entryTarget(client, 'user', place)
   try {
     const entry = target && entryIn(readText(target.file), target)
@@ -344,7 +359,7 @@ function removeEmptyFolders(file: string, top: string): void {
 }
 
 /** Returns the text without the entry, the hooks and the instructions of mcp-swarm. */
-function cleaned(text: string, file: string, client: Client, place: Place): string | undefined {
+function cleaned(text: string, file: string, client: Client, place: ClientPlace): string | undefined {
   if (file.endsWith('.md')) return basename(file).startsWith('mcp-swarm.') ? undefined : withoutBlock(text)
   const target = entryTarget(client, 'user', place)
   const listed = [...hookTargets(client, 'user', place), ...(client.permissions?.('user', place) ?? [])]
@@ -355,7 +370,7 @@ function cleaned(text: string, file: string, client: Client, place: Place): stri
 }
 
 /** Returns undefined if there is no such file. Throws SWARM_BAD_CONFIG for an unreadable one. */
-export function textOf(file: string): string | undefined {
+export function readFileText(file: string): string | undefined {
   let bytes: Buffer
   try {
     bytes = readFileSync(file)
@@ -378,22 +393,22 @@ export function textOf(file: string): string | undefined {
   return bytes.toString('utf8')
 }
 
-const realFile = (file: string): string => (existsSync(file) ? realpathSync(file) : file)
+const resolveFile = (file: string): string => (existsSync(file) ? realpathSync(file) : file)
 
 /** Returns a text that changes with each write of a file. */
-function versionOf(file: string): string {
+function readFileVersion(file: string): string {
   const found = statSync(file, { bigint: true, throwIfNoEntry: false })
   return `${found?.ino} ${found?.size} ${found?.mtimeNs}`
 }
 
 /** Throws unless a file still has the content that its change was planned for. */
-function refuseChanged({ before, file }: Change): void {
-  const version = versionOf(file)
+function refuseChanged({ before, file }: SettingsChange): void {
+  const version = readFileVersion(file)
   const isSame = existsSync(file)
     ? before !== undefined && readFileSync(file).equals(Buffer.from(before))
     : before === undefined
   // Reading a large file takes long enough for another write.
-  if (!isSame || versionOf(file) !== version) throw new ChangedMeanwhile(file)
+  if (!isSame || readFileVersion(file) !== version) throw new ChangedMeanwhile(file)
 }
 
 /** Throws for a file that the user has protected. A rename would replace it all the same, and root may write any file. */
@@ -407,7 +422,7 @@ function refuseReadOnly(file: string): void {
  * Replaces a file, atomically if possible, or deletes it if there is no text. Links and file modes are preserved. Returns
  * the topmost folder that it created.
  */
-function replace(change: Change): string | undefined {
+function replace(change: SettingsChange): string | undefined {
   const { after: text, file } = change
   try {
     refuseReadOnly(file)
@@ -417,7 +432,7 @@ function replace(change: Change): string | undefined {
       return undefined
     }
     const created = mkdirSync(dirname(file), { recursive: true })
-    const real = realFile(file)
+    const real = resolveFile(file)
     const mode = statSync(real, { throwIfNoEntry: false })?.mode
     const draft = `${real}.mcp-swarm`
     try {

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
 import { readText } from '../../common/files/index.ts'
-import { type Client, CLIENTS, type Place } from '../clients/index.ts'
+import { type Client, type ClientPlace, CLIENTS } from '../clients/index.ts'
 import { isInstalled } from './clients.ts'
 import { withoutBlock } from './instructions.ts'
 
@@ -16,7 +16,7 @@ export interface HiddenInstructions {
 }
 
 /** Returns the user's instructions that an installed agent reads only if `file` does not exist. */
-export function hiddenBy(file: string, place: Place): HiddenInstructions | undefined {
+export function hiddenBy(file: string, place: ClientPlace): HiddenInstructions | undefined {
   const isOfUser = CLIENTS.some(({ home }) => home?.of(place) === dirname(file))
   for (const reader of CLIENTS) {
     const fallback = reader.fallbacks?.(file, place, isOfUser).find(hasUserText)

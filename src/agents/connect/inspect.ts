@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
-import { readText } from '../../common/files/index.ts'
 import { asSwarmError, HOOK_MEDIA_TYPE, orUndefined, shellWord } from '../../common/index.ts'
-import type { Client, HookTarget, Place, Scope } from '../clients/index.ts'
+import { readText } from '../../common/files/index.ts'
+import type { Client, ClientPlace, ClientScope, HookTarget } from '../clients/index.ts'
 import { entryTarget, hookTargets } from './clients.ts'
 import { entryIn, hasFormatOf, hasHook, serverOf } from './entry.ts'
-import { textOf } from './files.ts'
+import { readFileText } from './files.ts'
 import { hasUserText, hiddenBy } from './hidden-instructions.ts'
 import { hasBlock } from './instructions.ts'
 
@@ -35,7 +35,12 @@ export interface Available {
 }
 
 /** Inspects a client's user-level settings, and the files in `written`, which `connect` wrote for it. */
-export function inspect(client: Client, place: Place, written: readonly string[], available: Available): Inspection {
+export function inspect(
+  client: Client,
+  place: ClientPlace,
+  written: readonly string[],
+  available: Available,
+): Inspection {
   const target = entryTarget(client, 'user', place)
   const hooks = hookTargets(client, 'user', place)
   const userFiles = [target, ...hooks].flatMap((one) => one?.file ?? [])
@@ -56,7 +61,7 @@ export function inspect(client: Client, place: Place, written: readonly string[]
       continue
     }
     try {
-      const text = textOf(file) ?? ''
+      const text = readFileText(file) ?? ''
       const entry = target && hasFormatOf(target, file) ? entryIn(text, { ...target, file }) : undefined
       const why = whyBroken(file, text, serverOf(entry).command, available) ?? whyIncomplete(file, text, hooks)
       hasServer ||= entry !== undefined
@@ -76,18 +81,23 @@ export function inspect(client: Client, place: Place, written: readonly string[]
 }
 
 /** Returns true if a client has the server in this folder. One without settings needs only the instructions. */
-export function isConnected(client: Client, place: Place): boolean {
+export function isConnected(client: Client, place: ClientPlace): boolean {
   const targets = (['user', 'project'] as const).flatMap((scope) => entryTarget(client, scope, place) ?? [])
   if (targets.length === 0) return hasBlock(readText(client.instructions('project', place) ?? ''))
   return targets.some((target) => orUndefined(() => entryIn(readText(target.file), target)) !== undefined)
 }
 
 /** Returns true if a client's settings call the hooks of mcp-swarm. */
-export const hasHooks = (client: Client, scope: Scope, place: Place): boolean =>
+export const hasHooks = (client: Client, scope: ClientScope, place: ClientPlace): boolean =>
   hookTargets(client, scope, place).some(({ file }) => hasHook(readText(file)))
 
 /** Reports a file of instructions that hides one of the user's, or that the client does not read. */
-function checkInstructions(client: Client, place: Place, file: string, fault: (why: string, next?: string) => void) {
+function checkInstructions(
+  client: Client,
+  place: ClientPlace,
+  file: string,
+  fault: (why: string, next?: string) => void,
+) {
   const hidden = existsSync(file) && !hasUserText(file) ? hiddenBy(file, place) : undefined
   const next = `delete ${file}, which has only the lines of mcp-swarm, and connect again`
   if (hidden) fault(`${hidden.reader.title} reads ${file} instead of ${hidden.file}`, next)

@@ -1,4 +1,4 @@
-import type { Scope } from '../clients/index.ts'
+import type { ClientScope } from '../clients/index.ts'
 
 /* A block of Markdown between two markers, in a file that an agent reads at the start of a session. */
 
@@ -29,7 +29,7 @@ export const startOf = (file: string): string =>
   file.endsWith('.instructions.md') ? "---\napplyTo: '**'\n---\n" : ''
 
 /** Adds the instructions. `hasTools` is true if the agent has the MCP server. */
-export function withBlock(text: string, hasTools: boolean, scope: Scope = 'user'): string {
+export function withBlock(text: string, hasTools: boolean, scope: ClientScope = 'user'): string {
   const eol = text.includes('\r\n') ? '\r\n' : '\n'
   const start = scope === 'project' ? [BEGIN, IF_INSTALLED] : [BEGIN]
   const block = [...start, hasTools ? WITH_TOOLS : WITH_COMMANDS, END, ''].join('\n').replaceAll('\n', eol)

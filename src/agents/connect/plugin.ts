@@ -1,4 +1,4 @@
-import { CLIENTS, type Place, REMOTE_VARIABLES } from '../clients/index.ts'
+import { type ClientPlace, CLIENTS, REMOTE_VARIABLES } from '../clients/index.ts'
 import { withHook } from './entry.ts'
 import { WITH_TOOLS } from './instructions.ts'
 import { PORTABLE, portableArgs } from './portable.ts'
@@ -10,7 +10,7 @@ import { PORTABLE, portableArgs } from './portable.ts'
 
 const NAME = 'mcp-swarm'
 const DESCRIPTION = "Shows your team's known fix after a failed command, and how a task was done here before."
-const NOWHERE: Place = { home: '', project: '', env: {}, platform: 'linux' }
+const NOWHERE: ClientPlace = { home: '', project: '', env: {}, platform: 'linux' }
 
 const SKILL = `---
 name: ${NAME}

@@ -1,4 +1,4 @@
-import type { Server } from '../clients/index.ts'
+import type { ServerEntry } from '../clients/index.ts'
 
 /* Commands for files that are committed: they name no path, and do nothing where mcp-swarm is not on the PATH. */
 
@@ -30,4 +30,4 @@ export const PORTABLE = {
   env: {},
   // `cat` takes the event, since an agent may report a pipe that nobody reads.
   hook: (form?: string) => `${IS_INSTALLED} && mcp-swarm hook${form ? ` --client ${form}` : ''} || cat >/dev/null`,
-} satisfies Server
+} satisfies ServerEntry

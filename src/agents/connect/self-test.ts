@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { TEST_AGENT } from '../../common/index.ts'
-import { REMOTE_VARIABLES, type Server } from '../clients/index.ts'
+import { REMOTE_VARIABLES, type ServerEntry } from '../clients/index.ts'
 
 export interface SelfTestResult {
   /** Time to the first answer of the server. Milliseconds. */
@@ -46,7 +46,7 @@ interface Reply {
 }
 
 /** Starts the server as a client does, without the user's other variables, and calls it. */
-export async function tryServer({ args, command, env, hook }: Server, project: string): Promise<SelfTestResult> {
+export async function tryServer({ args, command, env, hook }: ServerEntry, project: string): Promise<SelfTestResult> {
   const passed = ['HOME', 'PATH', 'USERPROFILE', 'APPDATA', 'SystemRoot', ...REMOTE_VARIABLES]
   const bare = Object.fromEntries(passed.map((name) => [name, process.env[name]]))
   const child = spawn(command, args, { cwd: project, env: { ...bare, ...env }, stdio: ['pipe', 'pipe', 'pipe'] })

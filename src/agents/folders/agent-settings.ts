@@ -38,7 +38,7 @@ function isSetting(path: string): boolean {
 }
 
 /** Returns the test for a user's machine, where variables and links may have moved the agents' files. */
-export function agentSettings(home: string, env: Readonly<NodeJS.ProcessEnv>): IsAgentSetting {
+export function readAgentSettings(home: string, env: Readonly<NodeJS.ProcessEnv>): IsAgentSetting {
   /** Real paths, each with a usual path for the same file or folder. */
   const moved: (readonly [real: string, usual: string])[] = []
   const add = (path: string | undefined, usual: string): void => {

@@ -13,8 +13,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { syncDirectory } from '../../common/files/index.ts'
 import { orUndefined, sha256 } from '../../common/index.ts'
+import { syncDirectory } from '../../common/files/index.ts'
 import type { IsAgentSetting } from './agent-settings.ts'
 
 /* Reads and writes the files of a shared folder. */
@@ -40,7 +40,7 @@ export const isInside = (path: string): boolean =>
 export const absolutePath = (root: string, path: string): string =>
   path === ROOT_PATH ? root : join(root, ...path.split('/'))
 
-const statOf = (file: string): Stats | undefined => orUndefined(() => lstatSync(file))
+const readStats = (file: string): Stats | undefined => orUndefined(() => lstatSync(file))
 
 export const readNames = (folder: string): readonly string[] | undefined => orUndefined(() => readdirSync(folder))
 
@@ -72,19 +72,19 @@ function isAbsent(file: string): boolean {
 const PARENT_PATH = '..'
 
 function isMountPoint(folder: string): boolean {
-  const stat = statOf(folder)
-  return stat !== undefined && stat.dev !== statOf(dirname(folder))?.dev
+  const stat = readStats(folder)
+  return stat !== undefined && stat.dev !== readStats(dirname(folder))?.dev
 }
 
 /** Returns when a folder, or that around a single file, was created; undefined if its disk does not record that. */
 export function createdAt(root: string): number | undefined {
-  const folder = statOf(root)?.isDirectory() ? root : dirname(root)
-  const stats = [folder, dirname(folder)].map(statOf)
+  const folder = readStats(root)?.isDirectory() ? root : dirname(root)
+  const stats = [folder, dirname(folder)].map(readStats)
   // On such a disk Node.js gives 0, or the time of the last change.
   return (stats.some((stat) => stat?.birthtimeMs !== stat?.ctimeMs) && stats[0]?.birthtimeMs) || undefined
 }
 
-export interface Listing {
+export interface FolderListing {
   /** Size, modification time and inode of each file, by path. Undefined if the folder does not exist. */
   readonly files: Map<string, string> | undefined
   /** Files that are not shared, with the reason. */
@@ -94,8 +94,8 @@ export interface Listing {
 }
 
 /** Lists the regular files. Links are left out, because they could lead anywhere. */
-export function listFiles(root: string, knownMounts: readonly string[], isSetting: IsAgentSetting): Listing {
-  const found = statOf(root)
+export function listFiles(root: string, knownMounts: readonly string[], isSetting: IsAgentSetting): FolderListing {
+  const found = readStats(root)
   const mounts = new Set(knownMounts)
   const files = new Map<string, string>()
   const skipped = new Map<string, string>()
@@ -124,7 +124,7 @@ export function listFiles(root: string, knownMounts: readonly string[], isSettin
         skipped.set(path, TOO_MANY)
         continue
       }
-      const stat = statOf(absolutePath(root, path))
+      const stat = readStats(absolutePath(root, path))
       if (!stat) {
         if (name.includes('\ufffd')) skipped.set(path, 'its name is not encoded in UTF-8')
         else if (!isAbsent(absolutePath(root, path))) skipped.set(path, UNREADABLE)
@@ -150,7 +150,7 @@ export function listFiles(root: string, knownMounts: readonly string[], isSettin
 }
 
 /** Returns whether a file, or a folder above it, is left out. Such a file is neither deleted nor replaced. */
-export const isSkipped = ({ skipped }: Listing, path: string): boolean =>
+export const isSkipped = ({ skipped }: FolderListing, path: string): boolean =>
   skipped.has(ROOT_PATH) || prefixesOf(path).some((one) => skipped.has(one))
 
 /** Returns `a` and `a/b` for `a/b`. */
@@ -164,7 +164,7 @@ export const folded = (name: string): string => name.normalize().toLowerCase()
 export function otherSpelling(root: string, path: string): string | undefined {
   for (const prefix of path === ROOT_PATH ? [] : prefixesOf(path)) {
     const file = absolutePath(root, prefix)
-    if (!statOf(file)) return undefined
+    if (!readStats(file)) return undefined
     const [names = [], name] = [readNames(dirname(file)), basename(file)]
     const other = names.includes(name) ? undefined : names.find((one) => folded(one) === folded(name))
     if (other !== undefined) return prefix.slice(0, -name.length) + other
@@ -176,7 +176,7 @@ export const hashOf = (content: Uint8Array): string => sha256(content).slice(0, 
 
 export const readContent = (root: string, path: string): Buffer | undefined => {
   const file = absolutePath(root, path)
-  return statOf(file)?.isFile() ? orUndefined(() => readFileSync(file)) : undefined
+  return readStats(file)?.isFile() ? orUndefined(() => readFileSync(file)) : undefined
 }
 
 /** Returns the hash of a file; null if it is missing or cannot be read. */
@@ -186,8 +186,8 @@ export function hashOfFile(root: string, path: string): string | null {
 }
 
 /** Leaves out a file that could not be read, until the next listing. Returns false if the file is gone. */
-export function skipUnreadable({ files, skipped }: Listing, root: string, path: string): boolean {
-  if (!statOf(absolutePath(root, path))?.isFile()) return false
+export function skipUnreadable({ files, skipped }: FolderListing, root: string, path: string): boolean {
+  if (!readStats(absolutePath(root, path))?.isFile()) return false
   files?.delete(path)
   skipped.set(path, UNREADABLE)
   return true
@@ -197,11 +197,11 @@ export function skipUnreadable({ files, skipped }: Listing, root: string, path: 
 export function writeContent(root: string, path: string, content: Uint8Array): void {
   const file = absolutePath(root, path)
   for (const folder of prefixesOf(path).slice(0, -1))
-    if (statOf(absolutePath(root, folder))?.isSymbolicLink()) throw new Error(`${folder} is a link`)
+    if (readStats(absolutePath(root, folder))?.isSymbolicLink()) throw new Error(`${folder} is a link`)
   const other = otherSpelling(root, path)
   if (other !== undefined && !removeEmptied(root, other))
     throw new Error(`this disk cannot tell its name from "${other}"; rename one of them`)
-  const before = statOf(file)
+  const before = readStats(file)
   if (before && !before.isFile()) throw new Error(`${file} is not a regular file`)
   mkdirSync(dirname(file), { recursive: true })
   const draft = join(dirname(file), `.${randomBytes(4).toString('hex')}.mcp-swarm-new`)
@@ -230,7 +230,7 @@ export const removeFile = (root: string, path: string): void => rmSync(absoluteP
 /** Removes a subfolder if it has only empty folders and the files of macOS's Finder. Returns whether it did. */
 export function removeEmptied(root: string, path: string): boolean {
   const folder = absolutePath(root, path)
-  if (!statOf(folder)?.isDirectory()) return false
+  if (!readStats(folder)?.isDirectory()) return false
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
   if (entries.some((entry) => !entry.isDirectory() && entry.name !== '.DS_Store')) return false
   rmSync(folder, { recursive: true })

@@ -18,30 +18,30 @@ import {
 } from '../../common/index.ts'
 import { isWithin, readSecret, replaceSecret, restore } from '../../common/files/index.ts'
 import { holdsSecret, redact } from '../../privacy/safety/index.ts'
-import { agentSettings, type IsAgentSetting } from './agent-settings.ts'
+import { type IsAgentSetting, readAgentSettings } from './agent-settings.ts'
 import {
+  absolutePath,
   AGENT_SETTING,
   createdAt,
   FILE_BYTES_MAX,
   folded,
+  type FolderListing,
   hashOf,
   hashOfFile,
   isInside,
   isSkipped,
-  ROOT_PATH,
-  type Listing,
   listFiles,
-  absolutePath,
   otherSpelling,
   readContent,
   readNames,
   removeEmptied,
   removeFile,
+  ROOT_PATH,
   skipUnreadable,
   syncNames,
   writeContent,
 } from './disk.ts'
-import { Answer, ENTRIES_MAX, Question } from './messages.ts'
+import { ENTRIES_MAX, FolderAnswer, FolderQuestion } from './messages.ts'
 import { Replaced } from './replaced.ts'
 import { isKey, newKey, seal, unseal } from './seal.ts'
 import {
@@ -91,7 +91,7 @@ const sharedFolder = (
   files,
   /** `createdAt` of the folder that `files` describes. */
   created,
-  listing: { files: undefined, skipped: new Map(), mounts } as Listing,
+  listing: { files: undefined, skipped: new Map(), mounts } as FolderListing,
   secrets: new Set<string>(),
   /** Paths whose files a new folder lacked. Until they are fetched, a file there is a template or old, and loses. */
   awaited: new Set<string>(),
@@ -259,7 +259,7 @@ export class Folders {
         'the folders of this machine have another key',
         'Remove them first (mcp-swarm folders remove PATH), or use the key of this machine on the other one.',
       )
-    const path = checkedPath(given.path)
+    const path = checkPath(given.path)
     const known = this.#folders.get(name)
     if (known?.path === path && known.held.size > 0)
       return this.#settle(known, (file) => this.#fetchAgain(known, file))
@@ -350,7 +350,7 @@ export class Folders {
   /** Answers another machine; null if it has another key. */
   answer(from: string, box: string): string | null {
     const key = this.#key
-    const question = key === undefined ? undefined : Question.safeParse(unseal(key, box)).data
+    const question = key === undefined ? undefined : FolderQuestion.safeParse(unseal(key, box)).data
     if (key === undefined || !question) return null
     // The peer has got the key since our last request, so the next scan pulls from it.
     if (!this.#peers.get(from)?.hasKey) this.#peers.delete(from)
@@ -635,12 +635,12 @@ export class Folders {
   }
 
   /** Returns null if the other machine has another key, undefined if it does not answer. */
-  async #ask(id: string, question: Omit<Question, 'id'>): Promise<Answer | null | undefined> {
+  async #ask(id: string, question: Omit<FolderQuestion, 'id'>): Promise<FolderAnswer | null | undefined> {
     const { key } = this
     const asked = { id: randomUUID(), ...question }
     const box = await this.#parts.peers.ask(id, seal(key, asked)).catch(() => undefined)
     if (box === null) return null
-    const answer = typeof box === 'string' ? Answer.safeParse(unseal(key, box)).data : undefined
+    const answer = typeof box === 'string' ? FolderAnswer.safeParse(unseal(key, box)).data : undefined
     // The id guards against an old reply that another member replays.
     return answer?.re === asked.id ? answer : undefined
   }
@@ -665,7 +665,7 @@ export class Folders {
   }
 }
 
-const settingsHere = (): IsAgentSetting => agentSettings(homedir(), process.env)
+const settingsHere = (): IsAgentSetting => readAgentSettings(homedir(), process.env)
 
 /** Drops paths that lead out of the folder, and settings of agents, whoever lists them. */
 function sharedOf(root: string, files: Entries): Entries {
@@ -738,7 +738,7 @@ const copiesBeside = (file: string): readonly string[] =>
   conflictsIn((readNames(dirname(file)) ?? []).filter((name) => originOfCopy(name)?.path === basename(file)))
 
 /** Describes the files that are not shared. */
-const skippedIn = (root: string, { skipped }: Listing): readonly string[] =>
+const skippedIn = (root: string, { skipped }: FolderListing): readonly string[] =>
   [...Map.groupBy(skipped, ([, why]) => why)].flatMap(([why, files]) => {
     const max = why === AGENT_SETTING ? NAMED_SETTINGS_MAX : NAMED_MAX
     // Files at the top come first: they are the ones that a user knows.
@@ -753,7 +753,7 @@ const skippedIn = (root: string, { skipped }: Listing): readonly string[] =>
 const overlap = (a: string, b: string): boolean => isWithin(a, b) || isWithin(b, a)
 
 /** Returns the path with links resolved. Throws SWARM_BAD_INPUT for the home directory or one of its ancestors. */
-function checkedPath(given: string): string {
+function checkPath(given: string): string {
   if (!isAbsolute(given)) throw badInput(`${given} is not an absolute path`)
   const real = (path: string): string | undefined => orUndefined(() => realpathSync(path))
   const parent = real(dirname(given))

@@ -10,16 +10,16 @@ const name = z.string().min(1).max(300)
 /** Deleted files are listed too. */
 export const ENTRIES_MAX = 4 * FILES_MAX
 
-export const Question = z.object({
+export const FolderQuestion = z.object({
   id,
   name,
   ask: z.enum(['changed', 'get', 'list']),
   digest: id.optional(),
   files: z.array(path).max(ENTRIES_MAX).default([]),
 })
-export type Question = z.input<typeof Question>
+export type FolderQuestion = z.input<typeof FolderQuestion>
 
-export const Answer = z.object({
+export const FolderAnswer = z.object({
   /** Id of the question. */
   re: id,
   /** The machine does not share this folder. */
@@ -33,4 +33,4 @@ export const Answer = z.object({
   waiting: z.int().min(0).optional(),
   contents: z.array(z.tuple([path, z.string()])).optional(),
 })
-export type Answer = z.output<typeof Answer>
+export type FolderAnswer = z.output<typeof FolderAnswer>

@@ -58,13 +58,13 @@ export class Replaced {
       if (!entry.isDirectory()) continue
       if (now - Date.parse(`${hour}:${minute}:${second}`) > KEPT_MS)
         await rm(place, { recursive: true, force: true }).catch(() => {})
-      else bytes += await sizeOf(place).catch(() => 0)
+      else bytes += await readSize(place).catch(() => 0)
     }
     this.#bytes = bytes
   }
 }
 
-async function sizeOf(place: string): Promise<number> {
+async function readSize(place: string): Promise<number> {
   let bytes = 0
   for (const entry of await readdir(place, { recursive: true, withFileTypes: true }))
     if (entry.isFile()) bytes += Math.max((await lstat(join(entry.parentPath, entry.name))).size, COPY_BYTES_MIN)

@@ -1,18 +1,25 @@
 import { hintForPrompt } from '../../answer/render/index.ts'
 import type { Answer, GuideAnswer } from '../../answer/schemas/index.ts'
-import { bareCommand, endInSession, hookEvents, isLooking, isTrivial, savedOutput } from '../../capture/index.ts'
+import {
+  bareCommand,
+  hookEvents,
+  isLooking,
+  isTrivial,
+  readEndInSession,
+  readSavedOutput,
+} from '../../capture/index.ts'
 import { joinLines } from '../../common/index.ts'
-import { projectHere, withoutOwnSecrets } from '../../repository/index.ts'
+import { findProject, removeOwnSecrets } from '../../repository/index.ts'
 import { senderOf } from '../clients/index.ts'
 import {
   AFTER,
   answerWith,
   commandOf,
   endOf,
-  type Failure,
   failureSoFar,
   HookBody,
   type HookEvent,
+  type HookFailure,
   PROMPT,
 } from './call.ts'
 import { unseenFixes } from './fixes.ts'
@@ -61,8 +68,8 @@ async function textForPrompt({ cwd = process.cwd(), prompt = '' }: HookEvent, so
 async function textForCommand(given: HookEvent, sources: HookSources): Promise<string | undefined> {
   const typed = commandOf(given)
   if (typed === undefined || isLooking(typed)) return undefined
-  const whole = { ...given, ...endInSession(given), ...(!isTrivial(typed) && (await savedOutput(given))) }
-  const event = withoutOwnSecrets(whole, whole.cwd).value
+  const whole = { ...given, ...readEndInSession(given), ...(!isTrivial(typed) && (await readSavedOutput(given))) }
+  const event = removeOwnSecrets(whole, whole.cwd).value
   const bare = bareCommand({ command: commandOf(event) ?? '', cwd: whole.cwd ?? process.cwd() })
   const end = endOf(event, bare)
   const failure = end === 'unfinished' ? failureSoFar(event) : end
@@ -75,7 +82,7 @@ async function textForCommand(given: HookEvent, sources: HookSources): Promise<s
 
 /** A page of the checkout comes first, then the team's fix, then a built-in one. */
 async function bestAnswer(
-  { isSure, output: error }: Failure,
+  { isSure, output: error }: HookFailure,
   command: string,
   folder: string,
   exit: number | undefined,
@@ -87,7 +94,7 @@ async function bestAnswer(
     max_fixes: 1,
     strict: true,
     agent: 'hook',
-    project: await projectHere(folder),
+    project: await findProject(folder),
   }
   const here = await sources.resolveHere({ ...question, error, command }, folder)
   if (here.fixes[0]?.file) return here

@@ -100,13 +100,13 @@ export interface Start {
 }
 
 /** `isSure`: an exit code or the agent says that the command failed, not only its output. */
-export interface Failure {
+export interface HookFailure {
   readonly output: string
   readonly isSure: boolean
 }
 
 /** `unfinished`: it runs on, or was ended from outside. `unclear`: the rest of its line hides its exit code. */
-export type End = 'interrupted' | 'passed' | 'unclear' | 'unfinished' | Failure
+export type End = 'interrupted' | 'passed' | 'unclear' | 'unfinished' | HookFailure
 
 export const commandOf = ({ tool_input: input }: HookEvent): string | undefined =>
   firstChars(input?.command?.trim() ?? '', COMMAND_CHARS) || undefined
@@ -160,7 +160,7 @@ export function endOf(event: HookEvent, bare: BareCommand | undefined): End {
 }
 
 /** Returns the failure in the output so far of a command that may still run. */
-export function failureSoFar({ error, tool_response: response }: HookEvent): Failure | undefined {
+export function failureSoFar({ error, tool_response: response }: HookEvent): HookFailure | undefined {
   const printed = error ?? textIn(response)
   const [output, exit] = [withoutWrapping(printed), exitCodeIn(printed)]
   const hasFailed = exit === undefined ? showsError(output) : exit !== 0

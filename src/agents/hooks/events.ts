@@ -1,27 +1,26 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { changedFor } from '../../answer/index.ts'
+import { findChanged } from '../../answer/index.ts'
 import { changedForAgent } from '../../answer/render/index.ts'
 import {
-  type Advice,
   type CommandRun,
-  commitOf,
   isLooking,
   isTrivial,
   isUpToDate,
   mentionsFailure,
+  type WayAdvice,
 } from '../../capture/index.ts'
 import { tagsOf } from '../../capture/runs/index.ts'
 import { RecentMap } from '../../common/index.ts'
-import { projectHere, repositoryOf } from '../../repository/index.ts'
-import { environmentOf } from '../../repository/packages/index.ts'
-import { endInSession, senderOf, textIn } from '../clients/index.ts'
+import { findProject } from '../../repository/index.ts'
+import { readEnvironment } from '../../repository/packages/index.ts'
+import { readEndInSession, senderOf, textIn } from '../clients/index.ts'
 import {
   bareOf,
   BEFORE,
   endOf,
-  type Failure,
   failureSoFar,
   type HookCall,
+  type HookFailure,
   PROMPT,
   RUN,
   type Start,
@@ -113,7 +112,7 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     await isDelivered
     warmUp(askAgain)
     if (folder === undefined) return
-    void environmentOf(folder, '').catch(logError)
+    void readEnvironment(folder, '').catch(logError)
     prompts.prepare(folder)
   }
 
@@ -128,7 +127,7 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
   }
 
   /** A session hears of a way once. After a briefing, only its own error is worth a reminder. */
-  const sayWay = ({ say, session }: HookCall, way: Advice | undefined, ran: CommandRun): void => {
+  const sayWay = ({ say, session }: HookCall, way: WayAdvice | undefined, ran: CommandRun): void => {
     if (!way || session.hasSeen(way.item) || (session.hasSeen(briefed(way.item)) && !way.isSameError)) return
     say({ text: way.text, shows: [way.item], about: ran.command })
   }
@@ -165,7 +164,7 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
   /** `about`: the command without the shell's syntax around it. */
   const afterFailure = async (
     call: HookCall,
-    failure: Failure,
+    failure: HookFailure,
     ran: CommandRun | false,
     about: string | undefined,
   ): Promise<Handled> => {
@@ -175,7 +174,7 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     if (!ran) return say(await countedText(parts, await lookUp(parts, call, failure), call, about))
     const endedAt = clock.now()
     // Only `run` names the project; agents send their folder.
-    const project = event.project ?? (await projectHere(ran.cwd))
+    const project = event.project ?? (await findProject(ran.cwd))
     const found = await lookUp(parts, call, failure, { ...ran, project })
     // A command that began before an error is not a step of its fix.
     if (found.answer.problem && !session.failures.get(found.key)) session.unended.clear()
@@ -203,11 +202,11 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     call: HookCall,
     { answer }: Found,
     ran: CommandRun,
-    { output }: Failure,
+    { output }: HookFailure,
   ): Promise<void> => {
     const place = call.place && { ...call.place, origin: await call.origin }
     const failure = { command: ran.command, folder: ran.cwd, project: ran.project, text: output, place, isHook: true }
-    const text = changedForAgent(await changedFor(parts, answer, failure))
+    const text = changedForAgent(await findChanged(parts, answer, failure))
     if (text && !call.session.hasSeen(text)) call.say({ text, shows: [text], about: ran.command })
   }
 
@@ -218,7 +217,7 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
       // An agent has just found it itself.
       for (const { text } of isOfRun ? all : []) call.say({ text })
     }, logError)
-    if (ran.mode !== 'off') parts.precedents.passed(ran, commitOf(repositoryOf(ran.cwd)))
+    if (ran.mode !== 'off') void parts.precedents.passed(ran).catch(logError)
     const upgrade = call.place && comparison.upgradeBefore(call.place).catch(logError)
     const tags = upgrade?.then((one) => one && tagsOf(one.name, [one.from, one.to]))
     const captured = capture.passed({ ...ran, tags }).catch(logError)
@@ -241,7 +240,7 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
   const answerSoFar = async (call: HookCall, about: string | undefined): Promise<void> => {
     const failure = failureSoFar(call.event)
     if (!failure) return
-    const project = call.folder === undefined ? undefined : await projectHere(call.folder)
+    const project = call.folder === undefined ? undefined : await findProject(call.folder)
     const found = await lookUp(parts, { ...call, event: { project, ...call.event } }, failure)
     call.say({ ...unseenFixes(found, call.session), about })
   }
@@ -251,7 +250,7 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     const { unended } = call.session
     unended.delete(call.event['tool_use_id'])
     for (const [id, command] of unended) {
-      const end = endInSession({ ...call.event, tool_use_id: id })
+      const end = readEndInSession({ ...call.event, tool_use_id: id })
       if (end.exit_code !== undefined) unended.delete(id)
       const ended = { ...call, command, event: { ...call.event, ...end } }
       const ran = end.exit_code === 0 && watchedOf(ended, bareOf(ended))

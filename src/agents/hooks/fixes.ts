@@ -5,8 +5,8 @@ import { HOOK_MS_MAX } from '../../capture/comparison/index.ts'
 import { joinLines, sha256, TEST_AGENT } from '../../common/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
 import { problemOf } from '../../node/engine/context/index.ts'
-import { environmentOf } from '../../repository/packages/index.ts'
-import { type Failure, type HookCall, RUN } from './call.ts'
+import { readEnvironment } from '../../repository/packages/index.ts'
+import { type HookCall, type HookFailure, RUN } from './call.ts'
 import type { HookParts } from './parts.ts'
 import type { HookSession, HookText } from './session.ts'
 
@@ -41,7 +41,7 @@ export function warmUp(askAgain: Ask): void {
 export async function lookUp(
   parts: HookParts,
   call: HookCall,
-  { isSure, output }: Failure,
+  { isSure, output }: HookFailure,
   ran?: CommandRun,
 ): Promise<Found> {
   const { ask, askAgain } = parts
@@ -52,7 +52,7 @@ export async function lookUp(
   const hasFailed = isSure && !isTrivial(command ?? '')
   const exitCode = hasFailed ? event.exit_code || 1 : undefined
   const question = { text: output, command, exitCode, limit: 1, strict: true, via: 'api', agent: 'hook' } as const
-  const env = folder === undefined ? undefined : await environmentOf(folder, output)
+  const env = folder === undefined ? undefined : await readEnvironment(folder, output)
   // `run` has asked about its failure already, for its user.
   const isAgain = event.hook_event_name === RUN || event['agent'] === TEST_AGENT
   const asked = {

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { withPage } from '../../answer/index.ts'
+import { addPage } from '../../answer/index.ts'
 import { hintForPrompt } from '../../answer/render/index.ts'
 import type { Answer, GuideAnswer, GuideInput } from '../../answer/schemas/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
-import { projectHere } from '../../repository/index.ts'
+import { findProject } from '../../repository/index.ts'
 import type { HookCall } from './call.ts'
 import type { HookParts } from './parts.ts'
 import { taskIn } from './task.ts'
@@ -40,7 +40,7 @@ export function createPromptHandler(parts: HookParts): PromptHandler {
     (await askAgain('list', { kind: 'guide', limit: 1 })).items.length > 0
 
   const inputOf = async (goal: string, folder: string): Promise<GuideInput> => {
-    const project = await projectHere(folder)
+    const project = await findProject(folder)
     return { goal, folder, project, env: { os: process.platform }, isLocal: true, via: 'api', agent: 'hook' }
   }
 
@@ -56,7 +56,7 @@ export function createPromptHandler(parts: HookParts): PromptHandler {
     const input = await inputOf(goal, folder)
     const ofTeam = await askForGuide(input)
     const hint =
-      hintForPrompt({ ...ofTeam, precedent: await inTime }) ?? hintForPrompt(await withPage(forPages, input, ofTeam))
+      hintForPrompt({ ...ofTeam, precedent: await inTime }) ?? hintForPrompt(await addPage(forPages, input, ofTeam))
     if (hint) tell(hint)
     else searched.then((late) => tell(hintForPrompt({ precedent: late }))).catch(failed)
   }

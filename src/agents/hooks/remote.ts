@@ -1,12 +1,12 @@
 import type { Answer } from '../../answer/schemas/index.ts'
 import type { ItemView } from '../../knowledge/items/index.ts'
 import { problemOf } from '../../node/engine/context/index.ts'
-import { withRepository } from '../../privacy/projects/index.ts'
+import { searchRepository } from '../../privacy/projects/index.ts'
 import { redactDeep } from '../../privacy/safety/index.ts'
 import { shapeOfItem } from '../../privacy/shape/index.ts'
-import { repositoryOf } from '../../repository/index.ts'
+import { findRoot } from '../../repository/index.ts'
 import { FOLDER_CHECK } from '../../repository/origin/index.ts'
-import { environmentOf } from '../../repository/packages/index.ts'
+import { readEnvironment } from '../../repository/packages/index.ts'
 import { type Problem, rank, toDocument } from '../../resolve/index.ts'
 
 /*
@@ -29,9 +29,9 @@ export async function fixByShape(
   folder: string,
 ): Promise<Answer | undefined> {
   const texts = { error: failure.text }
-  const shape = await withRepository(repositoryOf(folder), (repository) => shapeOfItem(texts, repository))
+  const shape = await searchRepository(findRoot(folder), (repository) => shapeOfItem(texts, repository))
   if (!shape.error) return undefined
-  const asked = { ...question, env: await environmentOf(folder, failure.text) }
+  const asked = { ...question, env: await readEnvironment(folder, failure.text) }
   const error = redactDeep(shape.error.sample).value
   const found = await node.resolve({ ...asked, error, strict: false, max_fixes: CANDIDATES_MAX })
   const items = await Promise.all(found.fixes.filter(({ starter }) => !starter).map(({ id }) => node.item(id)))

@@ -22,9 +22,9 @@ import {
   layOutChanged,
   layOutDraft,
   layOutGuide,
+  type LayoutWording,
   nextStep,
   notesFromPeers,
-  type Wording,
 } from './layout.ts'
 import { isWorthShowing, precedentHead, precedentRows } from './precedent.ts'
 import {
@@ -47,7 +47,7 @@ const stepLine = ({ do: what, why }: Pick<Guide['steps'][number], 'do' | 'why'>,
 
 const capitalised = (label: string): string => label.charAt(0).toUpperCase() + label.slice(1)
 
-const WORDING: Wording = {
+const WORDING: LayoutWording = {
   labels: {
     ...(Object.fromEntries(
       Object.entries(LABELS).map(([name, label]) => [name, capitalised(label)]),

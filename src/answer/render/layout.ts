@@ -17,11 +17,11 @@ import {
 export type Advice = Pick<Fix, 'origin' | 'overwrites' | 'solution' | 'text'>
 
 /** `mayBeDone`: what the check of the step found in the reader's project. */
-export type Step = FoundGuide['steps'][number] & { readonly mayBeDone?: string | undefined }
-export type Guide = Omit<FoundGuide, 'steps'> & { readonly steps: readonly Step[] }
+export type ShownStep = FoundGuide['steps'][number] & { readonly mayBeDone?: string | undefined }
+export type Guide = Omit<FoundGuide, 'steps'> & { readonly steps: readonly ShownStep[] }
 
 /** The words for one kind of reader. */
-export interface Wording {
+export interface LayoutWording {
   readonly labels: typeof LABELS
   /** Prepares prose that another machine wrote. */
   readonly prose: (text: string) => string
@@ -30,7 +30,7 @@ export interface Wording {
   /** Returns the mark after a command of a step. */
   readonly stepMark: (risk: string | undefined) => string
   /** Renders the first line of a step; `of` is the number of steps. */
-  readonly step: (step: Step, of: number) => string
+  readonly step: (step: ShownStep, of: number) => string
   readonly stepIndent: string
   readonly draftStep: (step: DraftedGuide['steps'][number], n: number) => string
   readonly lease: (text: string) => string
@@ -54,7 +54,7 @@ interface AnswerParts {
 }
 
 /** Lays out an answer: fixes of the same problem in full, then possible matches, then what else is known. */
-export function layOutAnswer(answer: Answer, wording: Wording, parts: AnswerParts): string {
+export function layOutAnswer(answer: Answer, wording: LayoutWording, parts: AnswerParts): string {
   const fixes = answer.fixes.filter(({ id }) => !answer.upgrade?.needed.some((one) => one.id === id))
   const notes = notesFromPeers(answer, wording)
   const avoid = (answer.avoid ?? []).map(wording.avoid)
@@ -80,13 +80,13 @@ export function layOutAnswer(answer: Answer, wording: Wording, parts: AnswerPart
 }
 
 /** Says who else works on the error. */
-export const notesFromPeers = ({ lease }: Answer, wording: Wording): readonly string[] =>
+export const notesFromPeers = ({ lease }: Answer, wording: LayoutWording): readonly string[] =>
   lease ? [wording.lease(lease.text)] : []
 
 /** Lays out what has changed, what the suspected package says, and what others needed after it. */
 export function layOutChanged(
   { differences = [], since, upgrade }: Pick<Answer, 'differences' | 'since' | 'upgrade'>,
-  { foreign }: Wording,
+  { foreign }: LayoutWording,
 ): string {
   if (since === undefined) return joinLines(...differences.map(plain))
   const { name = '', needed = [], notes = [], to = '' } = upgrade ?? {}
@@ -108,7 +108,7 @@ const GIT_HEADER = /^(?:diff --git |index [\da-f]+\.\.).*\n/gm
 /** Lays out an item's advice. Each command gets its own line, so that it can be copied. */
 export function layOutAdvice(
   { origin, overwrites, solution, text }: Advice,
-  { fixMark, labels, prose }: Wording,
+  { fixMark, labels, prose }: LayoutWording,
 ): string {
   if (!solution) return prose(text ?? '')
   const { action, cause, commands = [], patch, verify } = solution
@@ -129,7 +129,7 @@ export function layOutAdvice(
 }
 
 /** Lays out what stands below the title of a guide. */
-export function layOutGuide(guide: Guide, wording: Wording): string {
+export function layOutGuide(guide: Guide, wording: LayoutWording): string {
   const { goal, of, solution, steps, text, title } = guide
   const { labels, prose } = wording
   return joinLines(
@@ -142,7 +142,7 @@ export function layOutGuide(guide: Guide, wording: Wording): string {
   )
 }
 
-function layOutStep(step: Step, of: number, wording: Wording): string {
+function layOutStep(step: ShownStep, of: number, wording: LayoutWording): string {
   const { files, mayBeDone, pitfalls = [], verify } = step
   const details = [
     mayBeDone !== undefined && `may be done: ${mayBeDone}`,
@@ -154,7 +154,7 @@ function layOutStep(step: Step, of: number, wording: Wording): string {
 }
 
 /** Lays out the steps that a language model wrote. */
-export const layOutDraft = ({ steps }: DraftedGuide, { draftStep, stepMark }: Wording): string =>
+export const layOutDraft = ({ steps }: DraftedGuide, { draftStep, stepMark }: LayoutWording): string =>
   joinLines(
     ...steps.flatMap((step, at) => [
       draftStep(step, at + 1),

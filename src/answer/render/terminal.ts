@@ -3,7 +3,15 @@ import type { ItemView } from '../../knowledge/items/index.ts'
 import { safeMarkdown } from '../../privacy/shown/index.ts'
 import type { Answer, Fix, GuideAnswer } from '../schemas/index.ts'
 import { type BriefFix, briefsWithin } from './brief.ts'
-import { type Guide, layOutAdvice, layOutAnswer, layOutDraft, layOutGuide, nextStep, type Wording } from './layout.ts'
+import {
+  type Guide,
+  layOutAdvice,
+  layOutAnswer,
+  layOutDraft,
+  layOutGuide,
+  type LayoutWording,
+  nextStep,
+} from './layout.ts'
 import { isWorthShowing, precedentHead, precedentRows } from './precedent.ts'
 import * as say from './words.ts'
 
@@ -23,7 +31,7 @@ function riskMark(risk: string | undefined): string {
   return risk && risk !== 'none' ? `   (${risk})` : ''
 }
 
-const WORDING: Wording = {
+const WORDING: LayoutWording = {
   labels: say.LABELS,
   prose: safeMarkdown,
   fixMark: riskMark,

@@ -1,15 +1,11 @@
-import { join } from 'node:path'
-import { readText } from '../../common/files/index.ts'
 import type { Caller, Checkout } from '../../node/engine/context/index.ts'
 import { riskOf } from '../../privacy/safety/index.ts'
 import {
   ABOUT_TOOLS,
   checkFor,
-  dependenciesOf,
+  declaresPackage,
+  explainNotInstalled,
   forProject,
-  listsPackage,
-  lockfileOf,
-  notInstalled,
   otherManager,
 } from '../../repository/checkout/index.ts'
 import { instructionText } from '../items/index.ts'
@@ -18,15 +14,9 @@ import { idOf } from './pack.ts'
 
 /** Reads the project in the caller's folder, which only a node on the same machine can. */
 export const CHECKOUT: Checkout = {
-  declares(name, caller) {
-    const { folder } = caller
-    if (folder === undefined) return false
-    const lockfile = lockfileOf('pip', caller)
-    const isLocked = lockfile !== undefined && listsPackage(readText(join(folder, lockfile)), name)
-    return isLocked || Object.hasOwn(dependenciesOf(folder), name)
-  },
+  declares: declaresPackage,
   causeOf({ primary }, caller) {
-    const { action, entry, run } = notInstalled(primary?.message ?? '', caller) ?? {}
+    const { action, entry, run } = explainNotInstalled(primary?.message ?? '', caller) ?? {}
     if (action === undefined) return undefined
     return { ...(entry && { fix: idOf(entry) }), solution: { action, commands: run ? [{ run }] : [] } }
   },

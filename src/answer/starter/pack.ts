@@ -12,7 +12,7 @@ import { type GuideEntry, packedGuide } from './guides.ts'
 const command = z.string().max(300)
 
 /** One fix as written in `knowledge/*.jsonl`, one file for each family of tools. */
-export const Entry = z.strictObject({
+export const FixEntry = z.strictObject({
   id: z.string().regex(/^[a-z0-9]+(?:-[a-z0-9]+)*$/),
   title: z.string().min(8).max(120),
   tool: z.string().min(1).max(40).optional(),
@@ -50,7 +50,7 @@ export const Entry = z.strictObject({
   /** Its message has many unrelated causes: it is general advice, and never known. */
   general: z.literal(true).optional(),
 })
-export type Entry = z.infer<typeof Entry> & {
+export type FixEntry = z.infer<typeof FixEntry> & {
   /** Place in its file, from 0 to 1. A file lists common errors first. */
   readonly rarity?: number
 }
@@ -58,7 +58,7 @@ export type Entry = z.infer<typeof Entry> & {
 const COMMON = { v: 1, kind: 'fix', provenance: { node: BUILT_IN, source: 'import', at: 0 } } as const
 
 /** Returns the item of an entry. `place`: index of the error that becomes its sample. */
-function itemOf({ avoid, cause, errors, fix, run = [], title, tool, verify }: Entry, place: number): Item {
+function itemOf({ avoid, cause, errors, fix, run = [], title, tool, verify }: FixEntry, place: number): Item {
   return Item.parse({
     ...COMMON,
     title,
@@ -74,7 +74,7 @@ function itemOf({ avoid, cause, errors, fix, run = [], title, tool, verify }: En
 }
 
 /** Reads the entries of a folder. Throws with the file and the invalid line. */
-export function readEntries(folder: string): readonly Entry[] {
+export function readEntries(folder: string): readonly FixEntry[] {
   return globSync(join(folder, '*.jsonl'))
     .sort()
     .flatMap((file) =>
@@ -82,7 +82,7 @@ export function readEntries(folder: string): readonly Entry[] {
         .split('\n')
         .flatMap((line, at, lines) => {
           if (line.trim() === '') return []
-          const entry = Entry.safeParse(readJson(line))
+          const entry = FixEntry.safeParse(readJson(line))
           if (entry.success) return [{ ...entry.data, rarity: Math.round((100 * at) / lines.length) / 100 }]
           const [issue] = entry.error.issues
           throw new Error(`${basename(file)}:${at + 1}: ${issue?.path.join('.')}: ${issue?.message}`)
@@ -99,7 +99,7 @@ const templateOf = (text: string): string => understand({ text }).primary?.templ
  * Returns one document for each error of an entry. Their ids are that of the item, with a dot and a number. `common`: the
  * messages of general advice.
  */
-function documentsOf(entry: Entry, row: number, common: ReadonlySet<string>): readonly SearchDocument[] {
+function documentsOf(entry: FixEntry, row: number, common: ReadonlySet<string>): readonly SearchDocument[] {
   const { anyName, general, names, near, phrase, rarity, signs } = entry
   const builtIn = { anyName, general, names, near, phrase, rarity, signs }
   const isSpecial = (text: string): true | undefined => common.has(templateOf(text)) || undefined
@@ -119,7 +119,7 @@ interface Content {
 
 /** Returns the search index of the entries with all items in it, and the hash of these. */
 export function packOf(
-  entries: readonly Entry[],
+  entries: readonly FixEntry[],
   guides: readonly GuideEntry[] = [],
 ): { readonly file: Buffer; readonly hash: string } {
   const fixes = entries.map((entry) => {

@@ -4,9 +4,9 @@ import { HOOK_MEDIA_TYPE, sha256, SwarmError } from '../../common/index.ts'
 import { covers } from '../access/index.ts'
 import {
   BODY_MS,
-  type Caller,
   cookieIn,
   headerIn,
+  type HttpCaller,
   MERGE_PATCH,
   NDJSON,
   OWNER,
@@ -19,7 +19,7 @@ import type { ListenerParts } from './parts.ts'
 export type ListenerKind = 'socket' | 'loopback' | 'lan'
 
 /** The caller before authentication, and on routes that need no key. */
-const ANONYMOUS: Caller = { actor: 'anonymous', scopes: [], keyId: null, allowance: null }
+const ANONYMOUS: HttpCaller = { actor: 'anonymous', scopes: [], keyId: null, allowance: null }
 
 /** A check returns the refusal of a request, if there is one. */
 type Refusal = SwarmError | undefined
@@ -169,7 +169,7 @@ function keyIn(headers: IncomingHttpHeaders): string | undefined {
   return match?.[1] ?? (typeof key === 'string' && key !== '' ? key.slice(0, 200) : undefined)
 }
 
-function callerOf(request: FastifyRequest, kind: ListenerKind, parts: ListenerParts): Caller | Refusal {
+function callerOf(request: FastifyRequest, kind: ListenerKind, parts: ListenerParts): HttpCaller | Refusal {
   const key = keyIn(request.headers)
   if (key === undefined) {
     const caller = sessionOf(request, parts) ?? ticketOf(request, parts)
@@ -186,7 +186,7 @@ function callerOf(request: FastifyRequest, kind: ListenerKind, parts: ListenerPa
 }
 
 /** Authenticates a browser session. A cookie alone is never enough, and a write must come from a same-origin page. */
-function sessionOf({ headers, method, protocol }: FastifyRequest, { sessions }: ListenerParts): Caller | Refusal {
+function sessionOf({ headers, method, protocol }: FastifyRequest, { sessions }: ListenerParts): HttpCaller | Refusal {
   const [cookie, token] = [cookieIn(headers), headerIn(headers, SESSION_HEADER, /^[\w-]{43}$/)]
   const principal = cookie !== undefined && token !== undefined && sessions.check(cookie, token)
   if (!principal) return undefined
@@ -198,7 +198,7 @@ function sessionOf({ headers, method, protocol }: FastifyRequest, { sessions }: 
 }
 
 /** Authenticates a page that opens a WebSocket. It sends its ticket as a protocol name, because it can set no other header. */
-function ticketOf(request: FastifyRequest, { sessions }: ListenerParts): Caller | Refusal {
+function ticketOf(request: FastifyRequest, { sessions }: ListenerParts): HttpCaller | Refusal {
   const { headers, protocol } = request
   const offered = urlOf(request) === LIVE ? headers['sec-websocket-protocol'] : undefined
   const ticket = /(?:^|,)\s*ticket\.([\w-]{43})\s*(?:,|$)/.exec(offered ?? '')?.[1]
@@ -254,10 +254,10 @@ const isLongLived = (request: FastifyRequest): boolean =>
 const KEY_CHECK_MS = 20_000
 
 /** Returns false once the caller's session has ended, or its key is revoked, has expired or has lost this secret. */
-export const hasAccess = ({ keyHash, keyId, session }: Caller, { keys, sessions }: ListenerParts): boolean =>
+export const hasAccess = ({ keyHash, keyId, session }: HttpCaller, { keys, sessions }: ListenerParts): boolean =>
   (keyId === null || keys.isValid(keyId, keyHash)) && (session === undefined || sessions.isOpen(session))
 
-function closeWhenUnauthorized(caller: Caller, { raw }: FastifyReply, parts: ListenerParts): void {
+function closeWhenUnauthorized(caller: HttpCaller, { raw }: FastifyReply, parts: ListenerParts): void {
   if (raw.destroyed) return
   const timer = setInterval(() => hasAccess(caller, parts) || raw.destroy(), KEY_CHECK_MS).unref()
   raw.once('close', () => clearInterval(timer))

@@ -2,8 +2,9 @@ import { type Clock, Coalescer, type Fields } from '../../common/index.ts'
 import type { Member } from '../../swarm/membership/index.ts'
 import type { NodeEvent } from '../../swarm/requests/index.ts'
 import {
-  type Entry,
   Feed,
+  type FeedEntry,
+  type FeedTopic,
   isForAdmin,
   isTable,
   maySee,
@@ -11,7 +12,6 @@ import {
   type Subscriber,
   TABLE_TOPICS,
   type TableTopic,
-  type Topic,
 } from '../live/index.ts'
 import { nodesView, type ProblemDocument, type StatusFacts } from '../schemas/index.ts'
 import { metricRows } from './metrics.ts'
@@ -20,7 +20,7 @@ import { metricRows } from './metrics.ts'
 const ANSWER_CHARS_MAX = 256 * 1024
 
 interface LiveEvent extends NewEntry {
-  readonly topic: Topic
+  readonly topic: FeedTopic
 }
 
 /** Converts an event of the engine for clients; undefined for events that only go to the log. */
@@ -110,7 +110,7 @@ const CLIENTS_MAX = 2_000
 /** A client's connection, independent of its protocol. */
 export interface Connection {
   /** `out` is called when the frame has left this process, or never if the connection ends before. */
-  send(frame: Frame, out: () => void): void
+  send(frame: LiveFrame, out: () => void): void
   /** Bytes that have not left this process yet. */
   waiting(): number
   /** `1008`: invalid message, or no longer authorised. `1013`: too slow. */
@@ -126,7 +126,7 @@ export interface Connection {
 type FrameType = 'snapshot' | 'delta' | 'ready' | 'gap' | 'error'
 
 /** A message, encoded once for all receivers. */
-export class Frame {
+export class LiveFrame {
   /** JSON. */
   readonly text: string
   readonly #type: FrameType
@@ -156,11 +156,11 @@ export class Frame {
 /** The last sequence number sent, or the reason why a snapshot is needed. */
 type Position = number | 'new' | 'restarted' | 'too-old' | 'unknown'
 
-export interface Client {
+export interface LiveClient {
   readonly connection: Connection
   readonly who: Subscriber
   /** The client's position in each of its topics. */
-  readonly topics: Map<Topic, Position>
+  readonly topics: Map<FeedTopic, Position>
   readonly out: () => void
   /** If set, the topic `requests` is limited to these ids, and includes their answers. */
   requests: ReadonlySet<string> | null
@@ -172,7 +172,7 @@ export interface Client {
 }
 
 export interface Subscription {
-  readonly topics: readonly Topic[]
+  readonly topics: readonly FeedTopic[]
   /** Position at which an earlier connection ended. */
   readonly since?: { readonly epoch: string; readonly seq: number } | undefined
   readonly requests?: readonly string[] | undefined
@@ -190,11 +190,11 @@ export class Live {
   readonly #clock: Clock
   readonly #tables: LiveParts['tables']
   readonly feed: Feed
-  readonly #clients = new Set<Client>()
+  readonly #clients = new Set<LiveClient>()
   #refreshTimer: NodeJS.Timeout | undefined
   #pingTimer: NodeJS.Timeout | undefined
   readonly #reads = new Coalescer(() => this.#readTables())
-  readonly #requestedTopics = new Set<Topic>()
+  readonly #requestedTopics = new Set<FeedTopic>()
   #isStopped = false
   #frames = 0
   #gaps = 0
@@ -228,12 +228,12 @@ export class Live {
     this.publish('logs', { data: { level, text } })
   }
 
-  publish(topic: Topic, liveEvent: NewEntry): void {
+  publish(topic: FeedTopic, liveEvent: NewEntry): void {
     this.#broadcast(topic, this.feed.add(topic, liveEvent, this.#clock.now()))
   }
 
-  connect(connection: Connection, who: Subscriber): Client {
-    const client: Client = {
+  connect(connection: Connection, who: Subscriber): LiveClient {
+    const client: LiveClient = {
       connection,
       who,
       topics: new Map(),
@@ -248,7 +248,7 @@ export class Live {
     return client
   }
 
-  forget(client: Client): void {
+  forget(client: LiveClient): void {
     this.#clients.delete(client)
     if (this.#clients.size === 0) {
       clearInterval(this.#pingTimer)
@@ -257,7 +257,7 @@ export class Live {
     this.#updateRefreshTimer()
   }
 
-  async subscribe(client: Client, { requests, since, topics }: Subscription): Promise<void> {
+  async subscribe(client: LiveClient, { requests, since, topics }: Subscription): Promise<void> {
     // Snapshots are made of the tables.
     if (topics.some(isTable)) await this.#refresh(topics)
     const forbidden = topics.filter((topic) => isForAdmin(topic) && !client.who.isAdmin)
@@ -273,16 +273,16 @@ export class Live {
     this.#updateRefreshTimer()
   }
 
-  unsubscribe(client: Client, topics: Subscription['topics']): void {
+  unsubscribe(client: LiveClient, topics: Subscription['topics']): void {
     for (const topic of topics) client.topics.delete(topic)
     if (!client.isBehind) this.#send(client, this.#ready(client))
     this.#updateRefreshTimer()
   }
 
   /** Sends an error to the client, and disconnects it after too many. */
-  sendError(client: Client, error: Pick<ProblemDocument, 'code' | 'detail' | 'next'>): void {
+  sendError(client: LiveClient, error: Pick<ProblemDocument, 'code' | 'detail' | 'next'>): void {
     client.bad += 1
-    this.#send(client, new Frame('error', error))
+    this.#send(client, new LiveFrame('error', error))
     if (client.bad > BAD_MAX) client.connection.close(1008, 'too many invalid messages')
   }
 
@@ -294,8 +294,8 @@ export class Live {
     for (const { connection } of this.#clients) connection.close(1001, 'the node is stopping')
   }
 
-  #broadcast(topic: Topic, entry: Entry): void {
-    const frames = new Map<string, Frame>()
+  #broadcast(topic: FeedTopic, entry: FeedEntry): void {
+    const frames = new Map<string, LiveFrame>()
     for (const client of this.#clients) {
       if (client.isBehind || !client.topics.has(topic)) continue
       client.topics.set(topic, entry.seq)
@@ -307,7 +307,7 @@ export class Live {
   }
 
   /** `isPart`: more follows when the client has received it. */
-  #send(client: Client, frame: Frame, isPart = false): void {
+  #send(client: LiveClient, frame: LiveFrame, isPart = false): void {
     const { connection } = client
     if (!this.#clients.has(client)) return
     if (isPart) client.isBehind = true
@@ -318,14 +318,14 @@ export class Live {
     client.since = this.#clock.now()
   }
 
-  #onSent(client: Client): void {
+  #onSent(client: LiveClient): void {
     if (!client.isBehind || !this.#clients.has(client) || client.connection.waiting() > WAITING_BYTES_MAX / 2) return
     client.isBehind = false
     this.#catchUp(client)
   }
 
   /** Sends the next batch to a client that is catching up; the last batch ends with `ready`. */
-  #catchUp(client: Client): void {
+  #catchUp(client: LiveClient): void {
     const { topics } = client
     client.since = this.#clock.now()
     const frames = [...topics].flatMap(([topic, place]) => this.#snapshotIfNeeded(client, topic, place))
@@ -350,32 +350,32 @@ export class Live {
   }
 
   /** Returns a snapshot when entries after the client's position were dropped, or it has no position. */
-  #snapshotIfNeeded(client: Client, topic: Topic, place: Position): readonly Frame[] {
+  #snapshotIfNeeded(client: LiveClient, topic: FeedTopic, place: Position): readonly LiveFrame[] {
     const { seq } = this.feed
     const to = this.feed.floor(topic)
     if (typeof place === 'number' && place >= to) return []
     client.topics.set(topic, seq)
     const whole = this.feed.whole(topic, (entry) => visibleData(client, entry))
-    if (typeof place !== 'number') return [new Frame('snapshot', { topic, seq, why: place }, whole)]
+    if (typeof place !== 'number') return [new LiveFrame('snapshot', { topic, seq, why: place }, whole)]
     this.#gaps += 1
     const why = 'the connection was too slow to receive all events; a snapshot follows'
     return [
-      new Frame('gap', { topic, from: place, to, why }),
-      new Frame('snapshot', { topic, seq, why: 'behind' }, whole),
+      new LiveFrame('gap', { topic, from: place, to, why }),
+      new LiveFrame('snapshot', { topic, seq, why: 'behind' }, whole),
     ]
   }
 
-  #delta(topic: Topic, { at, seq }: Entry, data: string): Frame {
-    return new Frame('delta', { topic, seq, at }, data, `${this.feed.epoch}.${seq}`)
+  #delta(topic: FeedTopic, { at, seq }: FeedEntry, data: string): LiveFrame {
+    return new LiveFrame('delta', { topic, seq, at }, data, `${this.feed.epoch}.${seq}`)
   }
 
-  #ready({ topics }: Client): Frame {
+  #ready({ topics }: LiveClient): LiveFrame {
     const { epoch, seq } = this.feed
-    return new Frame('ready', { epoch, seq, topics: [...topics.keys()] }, undefined, `${epoch}.${seq}`)
+    return new LiveFrame('ready', { epoch, seq, topics: [...topics.keys()] }, undefined, `${epoch}.${seq}`)
   }
 
   /** Returns where a client that had everything up to `since` continues. */
-  #resumePosition(topic: Topic, since: Subscription['since']): Position {
+  #resumePosition(topic: FeedTopic, since: Subscription['since']): Position {
     if (since === undefined) return 'new'
     if (since.epoch !== this.feed.epoch) return 'restarted'
     if (since.seq > this.feed.seq) return 'unknown'
@@ -391,7 +391,7 @@ export class Live {
       else if (isBehind && now - since > STALLED_MS_MAX) connection.close(1013, why)
   }
 
-  #isWatched(topic: Topic): boolean {
+  #isWatched(topic: FeedTopic): boolean {
     return [...this.#clients].some(({ topics }) => topics.has(topic))
   }
 
@@ -405,7 +405,7 @@ export class Live {
   }
 
   /** One read at a time: clients that arrive during one wait for the next. */
-  #refresh(topics: readonly Topic[] = []): Promise<void> {
+  #refresh(topics: readonly FeedTopic[] = []): Promise<void> {
     for (const topic of topics) this.#requestedTopics.add(topic)
     return this.#reads.run()
   }
@@ -430,7 +430,7 @@ export class Live {
 }
 
 /** Returns the part of an entry that this client may see; undefined for nothing. */
-function visibleData({ requests, who }: Client, entry: Entry): string | undefined {
+function visibleData({ requests, who }: LiveClient, entry: FeedEntry): string | undefined {
   if (!maySee(who, entry)) return undefined
   if (entry.subject === undefined) return entry.data
   if (requests === null) return entry.brief ?? entry.data

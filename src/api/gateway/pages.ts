@@ -85,10 +85,10 @@ interface File {
 
 /** The pages' data comes from the API and needs a session or a key. */
 export function mountPages(app: FastifyInstance, { version }: { readonly version: string }): void {
-  app.get('/', (_request, reply) => sendFile(reply, webFile('index.html'), SAFE, 'no-store'))
+  app.get('/', (_request, reply) => sendFile(reply, readWebFile('index.html'), SAFE, 'no-store'))
   app.get<File>('/dashboard/:file', ({ params: { file } }, reply) =>
     // File names contain a content hash.
-    sendFile(reply, webFile(file), SAFE, 'public, max-age=31536000, immutable'),
+    sendFile(reply, readWebFile(file), SAFE, 'public, max-age=31536000, immutable'),
   )
 
   app.get('/openapi.json', async (request, reply) => {
@@ -99,12 +99,12 @@ export function mountPages(app: FastifyInstance, { version }: { readonly version
   app.get<File>('/docs/:file', ({ params: { file } }, reply) => {
     if (file === 'start.js') return reply.headers(DOCS).type('text/javascript; charset=utf-8').send(START)
     if (file === 'swagger-ui.css' || file === 'swagger-ui-bundle.js')
-      return sendFile(reply, swaggerFile(file), DOCS, 'public, max-age=86400')
+      return sendFile(reply, findSwaggerFile(file), DOCS, 'public, max-age=86400')
     throw new SwarmError('SWARM_NOT_FOUND', 'the page has no such file', 'Open /docs in a browser.')
   })
 }
 
-function webFile(file: string): string {
+function readWebFile(file: string): string {
   const path = WEB && /^[\w.-]+$/.test(file) && extname(file) in TYPES ? join(WEB, file) : ''
   if (path && statSync(path, { throwIfNoEntry: false })) return path
   throw new SwarmError('SWARM_NOT_FOUND', 'the dashboard has no such file', 'Run npm run build, and reload the page.')
@@ -129,7 +129,7 @@ async function documentOf(version: string): Promise<NonNullable<typeof made>> {
 }
 
 /** Beside the bundle; when running from source, in the package. */
-function swaggerFile(file: string): string {
+function findSwaggerFile(file: string): string {
   const built = join(import.meta.dirname, 'docs', file)
   if (statSync(built, { throwIfNoEntry: false })) return built
   try {

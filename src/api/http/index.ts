@@ -22,7 +22,6 @@ export {
 } from './problem.ts'
 export {
   BODY_MS,
-  type Caller,
   callerVisibility,
   cookieIn,
   cookieName,
@@ -30,6 +29,7 @@ export {
   expectedOf,
   folderOf,
   headerIn,
+  type HttpCaller,
   idempotencyKeyIn,
   MERGE_PATCH,
   NDJSON,

@@ -18,7 +18,7 @@ import {
   VISIBILITIES,
   type Visibility,
 } from '../../common/index.ts'
-import { projectSettingsOf } from '../../repository/index.ts'
+import { readProjectSettings } from '../../repository/index.ts'
 import { covers, type Principal, SCOPES } from '../access/index.ts'
 import type { Subscriber } from '../live/index.ts'
 
@@ -196,21 +196,21 @@ export function openStream(reply: FastifyReply, type = 'text/event-stream'): Fas
 }
 
 /** The caller of a request, as the auth hooks determined it. */
-export interface Caller extends Principal {
+export interface HttpCaller extends Principal {
   /** The name whose rate limit a call counts against; null for the owner. */
   readonly allowance: string | null
 }
 
 declare module 'fastify' {
   interface FastifyRequest {
-    caller: Caller
+    caller: HttpCaller
     /** The variables of the agent whose hook sent the request. */
     environment?: Variables
   }
 }
 
 /** A user who can open the socket can read every file beside it. */
-export const OWNER: Caller = { actor: 'owner', scopes: SCOPES, keyId: null, allowance: null }
+export const OWNER: HttpCaller = { actor: 'owner', scopes: SCOPES, keyId: null, allowance: null }
 /** Returns the viewer of live events, identified in the same way as for durable requests. */
 export const subscriberOf = ({ keyId, scopes }: Principal): Subscriber => ({
   key: keyId ?? 'owner',
@@ -290,7 +290,7 @@ export function defaultVisibility(
   return narrowest([
     callerVisibility(request),
     ofNode,
-    projectSettingsOf(folder === undefined ? [] : [folder]).visibility,
+    readProjectSettings(folder === undefined ? [] : [folder]).visibility,
   ])
 }
 

@@ -5,7 +5,7 @@ export const TOPICS = [...LOG_TOPICS, ...TABLE_TOPICS] as const
 
 type LogTopic = (typeof LOG_TOPICS)[number]
 export type TableTopic = (typeof TABLE_TOPICS)[number]
-export type Topic = (typeof TOPICS)[number]
+export type FeedTopic = (typeof TOPICS)[number]
 
 interface Bounds {
   readonly entriesMax: number
@@ -14,7 +14,7 @@ interface Bounds {
 }
 
 /** Ring buffer sizes, for clients that reconnect or are slow: minutes of a busy node, at most 7 MiB in total. */
-const RING: Readonly<Record<Topic, Bounds>> = {
+const RING: Readonly<Record<FeedTopic, Bounds>> = {
   events: { entriesMax: 1_000, charsMax: 1024 * 1024 },
   requests: { entriesMax: 2_000, charsMax: 4 * 1024 * 1024 },
   logs: { entriesMax: 1_000, charsMax: 512 * 1024 },
@@ -27,9 +27,10 @@ const RING: Readonly<Record<Topic, Bounds>> = {
 const SHOWN_MAX: Readonly<Record<LogTopic, number>> = { events: 50, requests: 50, logs: 100 }
 
 /** The node's log is for administrators only. */
-export const isForAdmin = (topic: Topic): boolean => topic === 'logs'
+export const isForAdmin = (topic: FeedTopic): boolean => topic === 'logs'
 
-export const isTable = (topic: Topic): topic is TableTopic => (TABLE_TOPICS as readonly Topic[]).includes(topic)
+export const isTable = (topic: FeedTopic): topic is TableTopic =>
+  (TABLE_TOPICS as readonly FeedTopic[]).includes(topic)
 
 export interface NewEntry<Data = unknown> {
   readonly data: Data
@@ -43,18 +44,18 @@ export interface NewEntry<Data = unknown> {
 }
 
 /** An event as sent to clients. The texts are JSON, encoded once for all receivers. */
-export interface Entry extends NewEntry<string> {
+export interface FeedEntry extends NewEntry<string> {
   readonly seq: number
   /** Milliseconds since 1970. */
   readonly at: number
 }
 
-const charsOf = ({ brief = '', data }: Entry): number => data.length + brief.length
+const charsOf = ({ brief = '', data }: FeedEntry): number => data.length + brief.length
 
 /** The newest entries of one topic. */
 class Ring {
   readonly #bounds: Bounds
-  readonly #entries: Entry[] = []
+  readonly #entries: FeedEntry[] = []
   #chars = 0
   /** Number of the newest dropped entry; 0 when there is none. */
   floor = 0
@@ -63,18 +64,18 @@ class Ring {
     this.#bounds = bounds
   }
 
-  push(entry: Entry): void {
+  push(entry: FeedEntry): void {
     this.#entries.push(entry)
     this.#chars += charsOf(entry)
     while (this.#entries.length > this.#bounds.entriesMax || this.#chars > this.#bounds.charsMax) {
-      const oldest = this.#entries.shift() as Entry
+      const oldest = this.#entries.shift() as FeedEntry
       this.#chars -= charsOf(oldest)
       this.floor = oldest.seq
     }
   }
 
   /** Returns the entries after a number, oldest first. */
-  after(seq: number): readonly Entry[] {
+  after(seq: number): readonly FeedEntry[] {
     const at = this.#entries.findLastIndex((entry) => entry.seq <= seq)
     return this.#entries.slice(at + 1)
   }
@@ -114,7 +115,10 @@ export interface Subscriber {
 export class Feed {
   /** Unique to this process. */
   readonly epoch: string
-  readonly #rings = Object.fromEntries(TOPICS.map((topic) => [topic, new Ring(RING[topic])])) as Record<Topic, Ring>
+  readonly #rings = Object.fromEntries(TOPICS.map((topic) => [topic, new Ring(RING[topic])])) as Record<
+    FeedTopic,
+    Ring
+  >
   readonly #tables = { nodes: new Table(), knowledge: new Table(), metrics: new Table() }
   #seq = 0
 
@@ -128,33 +132,33 @@ export class Feed {
   }
 
   /** Number of the newest entry that was dropped from a topic. */
-  floor(topic: Topic): number {
+  floor(topic: FeedTopic): number {
     return this.#rings[topic].floor
   }
 
   /** Returns the entries after a number, oldest first. */
-  after(topic: Topic, seq: number): readonly Entry[] {
+  after(topic: FeedTopic, seq: number): readonly FeedEntry[] {
     return this.#rings[topic].after(seq)
   }
 
-  add(topic: Topic, entry: NewEntry, now: number): Entry {
+  add(topic: FeedTopic, entry: NewEntry, now: number): FeedEntry {
     return this.#push(topic, now, { ...entry, data: JSON.stringify(entry.data), brief: JSON.stringify(entry.brief) })
   }
 
   /** Stores the present values of a table. Returns undefined when nothing has changed. */
-  update(topic: TableTopic, values: Readonly<Record<string, unknown>>, now: number): Entry | undefined {
+  update(topic: TableTopic, values: Readonly<Record<string, unknown>>, now: number): FeedEntry | undefined {
     const data = this.#tables[topic].update(values)
     return data === undefined ? undefined : this.#push(topic, now, { data })
   }
 
   /** Returns a topic's snapshot as JSON: all values of a table, or the newest entries that the client may see. */
-  whole(topic: Topic, visible: (entry: Entry) => string | undefined): string {
+  whole(topic: FeedTopic, visible: (entry: FeedEntry) => string | undefined): string {
     if (isTable(topic)) return this.#tables[topic].text
     const shown = this.after(topic, 0).filter(visible).slice(-SHOWN_MAX[topic])
     return `[${shown.map((entry) => `{"seq":${entry.seq},"at":${entry.at},"data":${visible(entry)}}`).join(',')}]`
   }
 
-  #push(topic: Topic, at: number, content: NewEntry<string>): Entry {
+  #push(topic: FeedTopic, at: number, content: NewEntry<string>): FeedEntry {
     this.#seq += 1
     const entry = { seq: this.#seq, at, ...content }
     this.#rings[topic].push(entry)
@@ -162,7 +166,7 @@ export class Feed {
   }
 }
 
-export const maySee = ({ isAdmin, key }: Subscriber, { by, isForAdmin: hidden }: Entry): boolean =>
+export const maySee = ({ isAdmin, key }: Subscriber, { by, isForAdmin: hidden }: FeedEntry): boolean =>
   isAdmin || (!hidden && (by === undefined || by === key))
 
 /** Name of the WebSocket subprotocol; a page sends its ticket as a second one. */

@@ -10,10 +10,10 @@ import {
   type RecentRequest,
   recentShape,
   sharedMessage,
-  type Step,
   tallies,
   tally,
-  type Tally,
+  type TrafficStep,
+  type TrafficTally,
   withinMs,
 } from '../../node/reports/index.ts'
 import { covers } from '../access/index.ts'
@@ -158,7 +158,7 @@ const recentView = ({ asker, nodes, ...request }: RecentRequest, isAdmin: boolea
   nodes: nodes.map(({ id, ms, name }) => ({ id, name, ms: Math.round(ms) })),
 })
 
-const tallyView = (one: Tally): object => ({
+const tallyView = (one: TrafficTally): object => ({
   asked: one.asked,
   known: one.known,
   failed: one.failed,
@@ -168,7 +168,7 @@ const tallyView = (one: Tally): object => ({
 
 type Steps = NonNullable<NodeReport<'activity'>['reply']>['steps']
 
-function sumOf(steps: Readonly<Steps>, kinds: readonly (keyof Step['kinds'])[]): Tally {
+function sumOf(steps: Readonly<Steps>, kinds: readonly (keyof TrafficStep['kinds'])[]): TrafficTally {
   const sum = tally()
   for (const step of steps) for (const kind of kinds) add(sum, step.kinds[kind] ?? tally())
   return sum
@@ -186,7 +186,7 @@ const kindsView = (steps: Readonly<Steps>): object =>
   )
 
 /** Sums the steps of all nodes. A node whose clock is off has its requests counted in a neighbouring step. */
-function summed(own: readonly Step[], all: readonly NodeReport<'activity'>[]): readonly Step[] {
+function summed(own: readonly TrafficStep[], all: readonly NodeReport<'activity'>[]): readonly TrafficStep[] {
   const steps = new Map(own.map(({ at }) => [at, tallies()]))
   for (const { reply } of all)
     for (const { at, kinds } of reply?.steps ?? [])

@@ -3,8 +3,8 @@ import { type Answers, choose, type Chosen, isQuestion, PARTS } from '../../answ
 import { Answer, Fix, GuideAnswer, project } from '../../answer/schemas/index.ts'
 import { ASK_AGENT, asSwarmError, badInput, FIXES_MAX, INPUT_BYTES_MAX } from '../../common/index.ts'
 import { occasionOf } from '../../node/personality/index.ts'
-import { gitFolderOf, projectHere, repositoryOf } from '../../repository/index.ts'
-import { stackHere } from '../../repository/stack/index.ts'
+import { findDotGit, findProject, findRoot } from '../../repository/index.ts'
+import { readStack } from '../../repository/stack/index.ts'
 import { isComplaint } from '../../resolve/concepts/index.ts'
 import { covers } from '../access/index.ts'
 import { OWNER } from '../http/index.ts'
@@ -70,13 +70,13 @@ async function inClone(
   const isAdmin = session !== undefined && covers(scopes, 'admin')
   const clone = isAdmin ? projects.list().find(({ name }) => name === body.project) : undefined
   if (!clone) return { request, body }
-  if (!clone.folder || gitFolderOf(clone.folder) === undefined)
+  if (!clone.folder || findDotGit(clone.folder) === undefined)
     throw badInput(
       'this machine has no clone of the project',
       'Ask without a project, or run `mcp-swarm project` in a clone.',
     )
-  const folder = repositoryOf(clone.folder)
-  const [project, stack] = await Promise.all([projectHere(folder), stackHere(folder)])
+  const folder = findRoot(clone.folder)
+  const [project, stack] = await Promise.all([findProject(folder), readStack(folder)])
   return {
     request: { id: request.id, caller: OWNER, headers: { 'mcp-swarm-folder': encodeURIComponent(folder) } },
     body: { ...body, project, stack: stack.length > 0 ? [...stack] : undefined },

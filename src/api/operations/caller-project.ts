@@ -3,18 +3,18 @@ import type { FastifyRequest } from 'fastify'
 import { isWithin } from '../../common/files/index.ts'
 import { BY_KEY } from '../../node/reports/index.ts'
 import type { Place } from '../../privacy/projects/index.ts'
-import { projectSettingsOf } from '../../repository/index.ts'
+import { readProjectSettings } from '../../repository/index.ts'
 import { folderOf, OWNER } from '../http/index.ts'
 import type { Parts } from './parts.ts'
 
 /* Team projects: which repositories' errors and fixes may reach the swarm (`src/privacy/projects`). */
 
-export type Request = Pick<FastifyRequest, 'caller' | 'headers'>
+export type CallerRequest = Pick<FastifyRequest, 'caller' | 'headers'>
 
-const keepsQuestions = ({ headers }: Request): boolean => headers['mcp-swarm-questions'] === 'local'
+const keepsQuestions = ({ headers }: CallerRequest): boolean => headers['mcp-swarm-questions'] === 'local'
 
 /** Returns where the owner's request comes from. */
-export const placeIn = (request: Request, folder = folderOf(request)): Place => ({
+export const placeIn = (request: CallerRequest, folder = folderOf(request)): Place => ({
   folders: folder === undefined ? [] : [folder],
   isKept: keepsQuestions(request),
 })
@@ -22,21 +22,21 @@ export const placeIn = (request: Request, folder = folderOf(request)): Place => 
 /** Returns the project whose standing decides whether peers learn of a question. One with an API key has left its machine. */
 export const originOf = async (
   { boundary }: Pick<Parts, 'boundary'>,
-  request: Request,
+  request: CallerRequest,
   place: Place = { ...placeIn(request), isTyped: true },
 ): Promise<string | undefined> => (request.caller === OWNER ? boundary.projectOf(place) : BY_KEY)
 
 /** Returns whether the user has asked that even typed questions of this folder stay on the machine. */
-export async function isKept({ projects }: Pick<Parts, 'projects'>, request: Request): Promise<boolean> {
+export async function isKept({ projects }: Pick<Parts, 'projects'>, request: CallerRequest): Promise<boolean> {
   const folder = folderOf(request)
   if (folder === undefined) return keepsQuestions(request)
   const name = await projects.nameOf(folder)
   const isKeptProject = name !== undefined && projects.view(name).reason === 'kept'
-  return isKeptProject || keepsQuestions(request) || projectSettingsOf([folder]).keptBy !== undefined
+  return isKeptProject || keepsQuestions(request) || readProjectSettings([folder]).keptBy !== undefined
 }
 
 /** Counts any command as work in a repository below the home folder. Elsewhere it may be another user's clone. */
-export async function noteWork({ boundary }: Pick<Parts, 'boundary'>, request: Request): Promise<void> {
+export async function noteWork({ boundary }: Pick<Parts, 'boundary'>, request: CallerRequest): Promise<void> {
   const folder = folderOf(request)
   if (folder !== undefined && isWithin(homedir(), folder)) await boundary.projectOf(placeIn(request)).catch(() => {})
 }

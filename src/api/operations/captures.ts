@@ -4,7 +4,7 @@ import { RESULTS } from '../../capture/index.ts'
 import { badInput, SwarmError } from '../../common/index.ts'
 import { folderOf, OWNER } from '../http/index.ts'
 import { whole } from '../schemas/index.ts'
-import type { Request } from './caller-project.ts'
+import type { CallerRequest } from './caller-project.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { json, LOADED, tool, WRITES } from './tool.ts'
@@ -22,7 +22,7 @@ const LessonBody = z.strictObject({
 
 async function addLesson(
   { capture }: Parts,
-  request: Request,
+  request: CallerRequest,
   { capture: id, ...lesson }: z.output<typeof LessonBody>,
 ) {
   // No key may change the owner's captures.

@@ -19,7 +19,14 @@ import {
   HookSession,
   type HookText,
 } from '../../agents/hooks/index.ts'
-import { bareCommand, editedIn, endInSession, hookEvents, isTrivial, savedOutput } from '../../capture/index.ts'
+import {
+  bareCommand,
+  editedIn,
+  hookEvents,
+  isTrivial,
+  readEndInSession,
+  readSavedOutput,
+} from '../../capture/index.ts'
 import {
   fields,
   HOOK_MEDIA_TYPE,
@@ -30,7 +37,7 @@ import {
   rememberingWeakly,
   sha256,
 } from '../../common/index.ts'
-import { withoutOwnSecrets } from '../../repository/index.ts'
+import { removeOwnSecrets } from '../../repository/index.ts'
 import { callerVisibility, folderOf, OWNER, placeOf, readBody } from '../http/index.ts'
 import { originOf, placeIn } from './caller-project.ts'
 import type { Call } from './operation.ts'
@@ -89,9 +96,9 @@ function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQue
     // A long output of `git log` or `curl` is content, in which an error message means nothing.
     const mayShowFailure = typed === undefined ? given.tool_name === undefined : !isTrivial(typed)
     if (isOwner && AFTER.test(given.hook_event_name))
-      Object.assign(given, endInSession(given), mayShowFailure && (await savedOutput(given)))
+      Object.assign(given, readEndInSession(given), mayShowFailure && (await readSavedOutput(given)))
     // Most hooks post with curl, which removes nothing.
-    const event = isOwner ? withoutOwnSecrets(given, folder, request.environment).value : given
+    const event = isOwner ? removeOwnSecrets(given, folder, request.environment).value : given
     const command = commandOf(event)
     const place = placeOf(request, command, event.cwd)
     const where = placeIn(request, folder && bareCommand({ command: command ?? '', cwd: folder }).cwd)

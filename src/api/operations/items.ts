@@ -36,8 +36,8 @@ import {
 import type { ItemView } from '../../knowledge/items/index.ts'
 import { type ListInput, SORTED_MAX, SORTS } from '../../knowledge/requests/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
-import { originOf } from '../../privacy/projects/index.ts'
-import { installedIn } from '../../repository/packages/index.ts'
+import { locateOrigin } from '../../privacy/projects/index.ts'
+import { readVersions } from '../../repository/packages/index.ts'
 import { covers } from '../access/index.ts'
 import {
   callerVisibility,
@@ -431,13 +431,13 @@ export async function shareItem(
   const {
     visibility = narrowest([defaultVisibility(request, memory.visibility), isOfProject(item) ? 'project' : 'swarm']),
   } = item
-  const whole = { ...item, visibility, installed: folder === undefined ? undefined : await installedIn(folder) }
+  const whole = { ...item, visibility, installed: folder === undefined ? undefined : readVersions(folder) }
   const isTyped = item.source !== 'agent' && request.headers['mcp-swarm-automatic'] === undefined
   if (request.caller !== OWNER) return ask('share', whole)
   if (isTyped) {
     // Even the hash of another repository stays here. A typed patch is shared as it is, and needs no commit.
     const isNamed = item.source !== 'import' && (await boundary.isTeam({ ...placeIn(request), isTyped }))
-    return ask('share', isNamed ? { ...whole, origin: originOf({ ...item, patch: undefined }, folder) } : whole)
+    return ask('share', isNamed ? { ...whole, origin: locateOrigin({ ...item, patch: undefined }, folder) } : whole)
   }
   const narrowed = { ...whole, visibility: narrowest([visibility, callerVisibility(request)]) }
   const { waits, ...saved } = await boundary.save(narrowed, placeIn(request))

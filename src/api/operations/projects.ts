@@ -2,9 +2,9 @@ import { z } from 'zod'
 import { count, list, project } from '../../answer/schemas/index.ts'
 import { asSwarmError, badInput, projectName } from '../../common/index.ts'
 import { keptByFile, ProjectView } from '../../privacy/projects/index.ts'
-import { projectSettingsOf } from '../../repository/index.ts'
+import { readProjectSettings } from '../../repository/index.ts'
 import { folderOf } from '../http/index.ts'
-import { placeIn, type Request } from './caller-project.ts'
+import { type CallerRequest, placeIn } from './caller-project.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 
@@ -94,7 +94,11 @@ const withWaiting = ({ boundary, memory }: Parts, view: ProjectView) => ({
 })
 
 /** Returns the project with this URL, or else that of the caller's folder. */
-export const nameOf = async ({ projects }: Parts, request: Request, url: string | undefined): Promise<string> => {
+export const nameOf = async (
+  { projects }: Parts,
+  request: CallerRequest,
+  url: string | undefined,
+): Promise<string> => {
   const folder = folderOf(request)
   // A repository without a remote is named by its folder.
   if (url !== undefined && projects.list().some(({ name }) => name === url)) return url
@@ -108,9 +112,9 @@ export const nameOf = async ({ projects }: Parts, request: Request, url: string 
   throw badInput('no project is given', 'Send the URL of its Git remote as `project`.')
 }
 /** The files and variables of the caller may narrow what applies to the project. */
-const viewFor = (parts: Parts, request: Request, name: string) => {
+const viewFor = (parts: Parts, request: CallerRequest, name: string) => {
   const { folders, isKept: isByVariable } = placeIn(request)
-  const file = projectSettingsOf(folders).keptBy
+  const file = readProjectSettings(folders).keptBy
   return withWaiting(parts, {
     ...parts.projects.view(name),
     ...(isByVariable && BY_VARIABLE),

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { changedFor, withPage, withPrecedent } from '../../answer/index.ts'
+import { addPage, addPrecedent, findChanged } from '../../answer/index.ts'
 import { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from '../../answer/items/index.ts'
 import { answerForAgent, brief, guideForAgent, itemForAgent, repeatForAgent } from '../../answer/render/index.ts'
 import {
@@ -30,7 +30,7 @@ import {
 import { proseOf } from '../../knowledge/index.ts'
 import { conditionsShown } from '../../knowledge/items/index.ts'
 import { occasionOf } from '../../node/personality/index.ts'
-import { environmentOf } from '../../repository/packages/index.ts'
+import { readEnvironment } from '../../repository/packages/index.ts'
 import type { ErrorReport } from '../../resolve/index.ts'
 import { folderOf, OWNER, placeOf, SCHEMA } from '../http/index.ts'
 import { AnswerReply, ExplanationReply, GuideReply, int, itemRef, TEXT } from '../schemas/index.ts'
@@ -239,7 +239,7 @@ export const questionsOperations = [
     ...TEXT,
     answer: ExplanationReply,
     handle: async ({ body, request }, { ask }) =>
-      ask('explain', await withEnvironment(resolveInput(body, 'api'), folderOf(request))),
+      ask('explain', await addEnvironment(resolveInput(body, 'api'), folderOf(request))),
   }),
   operation('POST /v1/guide', {
     summary: 'Find a guide for a goal.',
@@ -281,7 +281,7 @@ const countedGuide = (parts: Parts, request: Asking, input: GuideInput, client?:
 
 /** Answers a question about an error, for REST and MCP. */
 export async function resolveError(parts: Parts, request: Asking, input: ResolveInput): Promise<Answer> {
-  const asked = await withEnvironment({ ...input, trace: request.id }, folderOf(request))
+  const asked = await addEnvironment({ ...input, trace: request.id }, folderOf(request))
   const where = { ...placeIn(request, asked.folder), isTyped: isTyped(input) }
   const [origin, isLocal] = await Promise.all([originOf(parts, request, where), staysHere(parts, request, input)])
   if (asked.folder !== undefined && input.via === 'mcp')
@@ -292,7 +292,7 @@ export async function resolveError(parts: Parts, request: Asking, input: Resolve
     asked.folder !== undefined && { ...input, folder: asked.folder, place: place && { ...place, origin } }
   const [told, changed] = await Promise.all([
     parts.reports.withElsewhere(answer, origin),
-    failure && changedFor(parts, answer, failure),
+    failure && findChanged(parts, answer, failure),
   ])
   return { ...told, ...changed }
 }
@@ -315,7 +315,7 @@ export async function findGuide(parts: Parts, request: Asking, input: GuideInput
     isLocal,
     trace: request.id,
   })
-  return withPrecedent(parts, await withPage(parts, { ...input, folder }, answer), input, folder)
+  return addPrecedent(parts, await addPage(parts, { ...input, folder }, answer), input, folder)
 }
 
 /**
@@ -336,12 +336,12 @@ export const resolveInput = (body: z.output<typeof ResolveBody>, via: 'api' | 'm
 })
 
 /** Adds the caller's folder, and the packages installed there unless the question lists them. */
-export async function withEnvironment(input: ResolveInput, cwd: string | undefined): Promise<ResolveInput> {
+export async function addEnvironment(input: ResolveInput, cwd: string | undefined): Promise<ResolveInput> {
   if (cwd === undefined) return input
   // The command may begin with `cd`.
   const folder = bareCommand({ command: input.command ?? '', cwd }).cwd
   if (input.env?.packages !== undefined) return { ...input, folder }
-  return { ...input, folder, env: { ...(await environmentOf(cwd, input.text ?? '')), ...input.env } }
+  return { ...input, folder, env: { ...(await readEnvironment(cwd, input.text ?? '')), ...input.env } }
 }
 
 function textIn(text: string, hasReport: boolean): string {

@@ -4,12 +4,12 @@ import { count, itemId, list, project } from '../../answer/schemas/index.ts'
 import { asSwarmError, badInput, type ItemId, SwarmError } from '../../common/index.ts'
 import type { ItemView } from '../../knowledge/items/index.ts'
 import type { ItemPage, ListInput } from '../../knowledge/requests/index.ts'
-import { gitFolderOf, repositoryOf } from '../../repository/index.ts'
-import { differenceFromDefault, type Staleness, stalenessIn } from '../../repository/origin/index.ts'
-import { installedIn } from '../../repository/packages/index.ts'
+import { findDotGit, findRoot } from '../../repository/index.ts'
+import { describeDistanceFromDefault, findStaleness, type Staleness } from '../../repository/origin/index.ts'
+import { readVersions } from '../../repository/packages/index.ts'
 import { fitOf, isAfterRange } from '../../resolve/index.ts'
 import { folderOf } from '../http/index.ts'
-import type { Request } from './caller-project.ts'
+import type { CallerRequest } from './caller-project.ts'
 import { withoutWholes } from './items.ts'
 import { type Call, operation } from './operation.ts'
 import type { Parts } from './parts.ts'
@@ -54,7 +54,7 @@ export const staleOperations = [
     handle: async ({ query, request }, parts) => {
       const { name, root } = await cloneOf(parts, request, query.project)
       const all = withoutWholes(await itemsOf(parts, name))
-      const [differs = null, items] = await Promise.all([differenceFromDefault(root), staleAmong(all, root)])
+      const [differs = null, items] = await Promise.all([describeDistanceFromDefault(root), staleAmong(all, root)])
       return { project: name, folder: root, differs, items, retired: all.filter(isRetired).length }
     },
   }),
@@ -73,7 +73,7 @@ export const staleOperations = [
     handle: async (call, parts) => {
       const { any_branch: isAnyBranch, items: named, project: url } = call.body
       const { name, root } = await cloneOf(parts, call.request, url)
-      const differs = isAnyBranch ? undefined : await differenceFromDefault(root)
+      const differs = isAnyBranch ? undefined : await describeDistanceFromDefault(root)
       if (differs)
         throw new SwarmError(
           'SWARM_CONFLICT',
@@ -109,14 +109,14 @@ export const staleOperations = [
 ]
 
 /** Returns a project and the root of its clone: the caller's, or for the dashboard the one that was used last. */
-async function cloneOf(parts: Parts, request: Request, url: string | undefined) {
+async function cloneOf(parts: Parts, request: CallerRequest, url: string | undefined) {
   const name = await nameOf(parts, request, url)
   const own = folderOf(request)
   const isOwn = own !== undefined && (await parts.projects.nameOf(own)) === name
   const folder = isOwn ? own : parts.projects.view(name).folder
-  if (!folder || gitFolderOf(folder) === undefined)
+  if (!folder || findDotGit(folder) === undefined)
     throw badInput('this machine has no clone of the project', 'Run `mcp-swarm knowledge list --stale` in a clone.')
-  return { name, root: repositoryOf(folder) }
+  return { name, root: findRoot(folder) }
 }
 
 const itemsOf = (parts: Parts, name: string): Promise<readonly Own[]> =>
@@ -144,7 +144,7 @@ async function staleAmong(items: readonly Own[], root: string) {
   for (const item of items.filter((one) => !isRetired(one))) {
     const { id, kind, origin: { folder = '.' } = {}, solution, title, trust } = item
     const reasons = [
-      ...(kind === 'fix' ? await stalenessIn(root, item) : []),
+      ...(kind === 'fix' ? await findStaleness(root, item) : []),
       ...(await otherVersions(item, join(root, folder))),
     ]
     if (reasons.length === 0) continue
@@ -166,7 +166,7 @@ async function staleAmong(items: readonly Own[], root: string) {
 
 async function otherVersions({ applies }: Own, folder: string): Promise<readonly Staleness[]> {
   if (!applies?.packages) return []
-  const packages = await installedIn(folder)
+  const packages = readVersions(folder)
   return Object.entries(applies.packages).flatMap(([name, range]) =>
     fitOf({ applies: { packages: { [name]: range } } }, { packages }).misfits.map((text) => ({
       text,

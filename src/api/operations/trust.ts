@@ -5,7 +5,7 @@ import { count, itemId, ItemTrust, line, list, OwnOutcome, Reported } from '../.
 import { isAutomatic, iso, isRecordId, type RecordId } from '../../common/index.ts'
 import type { OutcomeInput, PurgeView } from '../../knowledge/requests/index.ts'
 import { withoutKeys } from '../../privacy/safety/index.ts'
-import { type Caller, folderOf, OWNER, readId, readItemId } from '../http/index.ts'
+import { folderOf, type HttpCaller, OWNER, readId, readItemId } from '../http/index.ts'
 import { Author, itemRef, ItemReply, replyShape, time } from '../schemas/index.ts'
 import { placeIn } from './caller-project.ts'
 import { checkSeen } from './items.ts'
@@ -245,7 +245,7 @@ export async function reportOutcome(
 /** A caller with the scope `admin` speaks for the node's owner; others are anonymous. */
 export const outcomeInput = (
   { item, receipt, ...fields }: z.output<typeof OutcomeBody>,
-  { scopes }: Caller,
+  { scopes }: HttpCaller,
 ): OutcomeInput => ({
   ...fields,
   of: receipt ?? item ?? '',

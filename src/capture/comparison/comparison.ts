@@ -1,22 +1,24 @@
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Answer } from '../../answer/schemas/index.ts'
 import { formOf, type Reports } from '../../node/reports/index.ts'
-import { repositoryOf } from '../../repository/index.ts'
-import { packagesAround } from '../../repository/packages/index.ts'
+import { findRoot } from '../../repository/index.ts'
+import { readPackages } from '../../repository/packages/index.ts'
 import {
   type Baseline,
-  type Changed,
-  changedOnBranch,
-  changedSince,
+  type ChangedSince,
   type Changes,
   changesBetween,
-  cluesOf,
   type CommandPlace,
+  comparableFacts,
+  describeBranchChanges,
+  describeChanges,
   type Difference,
   differencesBetween,
   type Facts,
-  factsOf,
+  factsOfMember,
   type Failed,
+  findSuspects,
   type Forecast,
   forecastOf,
   isSameEnvironment,
@@ -25,16 +27,17 @@ import {
   packagesIn,
   type PackageUpgrade,
   plainCommand,
+  readAllFacts,
+  readClues,
   readFacts,
+  readRunKey,
+  readWorkSince,
   type Run,
   type RunKey,
-  runKeyOf,
   type Runs,
-  suspectsIn,
   upgradeIn,
   type Upgrades,
   versionsIn,
-  workSince,
 } from '../runs/index.ts'
 import { type Compared, differenceOf, type MachineRun, separating } from './compared.ts'
 
@@ -95,13 +98,18 @@ export class Comparison {
     if (!place) return { read: Promise.resolve(), done: Promise.resolve() }
     const at = clock.now()
     const { facts: reading, files } = readFacts(place, isHook ? VERSIONS_MS_MAX : undefined)
-    const all = Promise.all([runKeyOf(place), reading, isRecorded({ ...place, output: failure?.output ?? '' }), item])
+    const all = Promise.all([
+      readRunKey(place),
+      reading,
+      isRecorded({ ...place, output: failure?.output ?? '' }),
+      item,
+    ])
     const done = this.#recorded.then(async () => {
       const [key, facts, isWanted, fix] = await all
       if (!isWanted) return
       const [last] = runs.of(key.command)
       if (!failure && last?.error) solved(last.error)
-      const clues = failure && cluesOf({ ...place, ...failure, problem: failure.problem ?? NO_PROBLEM })
+      const clues = failure && (await readClues({ ...place, ...failure, problem: failure.problem ?? NO_PROBLEM }))
       const run = {
         at,
         error: failure ? errorOf(failure.problem) : null,
@@ -129,16 +137,17 @@ export class Comparison {
     const { at, clues, commit, facts } = run
     const [last] = runs.of(command)
     const passed = runs.of(command).find(({ error }) => error === null)
-    const changes = passed ? changesBetween(versionsIn(passed.facts), versionsIn(facts)) : {}
+    const [before, after] = comparableFacts(passed?.facts ?? facts, facts, clues?.member)
+    const changes = changesBetween(versionsIn(before), versionsIn(after))
     if (!passed || Object.keys(changes).length === 0) return undefined
-    const baseline = clues && (await baselineOf(cwd, passed, run))
-    const suspects = baseline ? await suspectsIn(cwd, baseline, clues) : []
-    const installed = await packagesAround(cwd)
+    const baseline = clues && (await readBaseline(cwd, passed, run))
+    const suspects = baseline ? findSuspects(cwd, baseline, clues) : []
+    const installed = readPackages(clues?.member ? join(findRoot(cwd), clues.member) : cwd)
     const kept = mostImportant(changes, (name) => installed.get(name)?.isIndirect ?? false).filter(
       ([name]) => !clues || suspects.some((one) => one.kind === 'package' && one.name === name),
     )
     const isUnfixed = !clues && last && last !== passed && item === undefined && isSameEnvironment(last.facts, facts)
-    const clears = (isUnfixed && (await workSince(repositoryOf(cwd), last, commit)).sources.size === 0) || undefined
+    const clears = (isUnfixed && (await readWorkSince(findRoot(cwd), last, commit)).sources.size === 0) || undefined
     for (const [language, some] of Map.groupBy(kept, ([name]) => installed.get(name)?.language))
       upgrades.add({
         project,
@@ -157,7 +166,7 @@ export class Comparison {
   /** Returns the upgrade that was blamed for the open failure of a command. */
   async upgradeBefore(ran: CommandPlace): Promise<PackageUpgrade | undefined> {
     const place = plainCommand(ran)
-    const [key] = await Promise.all([place && runKeyOf(place), this.#recorded])
+    const [key] = await Promise.all([place && readRunKey(place), this.#recorded])
     return key && this.#parts.runs.of(key.command)[0]?.upgrade
   }
 
@@ -184,13 +193,13 @@ export class Comparison {
     failed: Failed,
     place: CommandPlace | undefined,
     { isHook = false, mayGuess = false } = {},
-  ): Promise<Changed> {
-    const finding = async (): Promise<Changed> => {
+  ): Promise<ChangedSince> {
+    const finding = async (): Promise<ChangedSince> => {
       const plain = place && plainCommand(place)
-      if (!plain) return place ? {} : changedOnBranch(failed)
+      if (!plain) return place ? {} : describeBranchChanges(failed)
       const [{ command: key, commit }, facts] = await Promise.all([
-        runKeyOf(plain),
-        factsOf(plain, isHook ? VERSIONS_MS_MAX : undefined),
+        readRunKey(plain),
+        readAllFacts(plain, isHook ? VERSIONS_MS_MAX : undefined),
       ])
       const own = this.#parts.runs.of(key).find(({ error }) => error === null)
       const peers = own ? [] : (await this.#runsOf(plain, key, facts, isHook ? HOOK_MS_MAX : PEERS_MS_MAX)).others
@@ -201,10 +210,11 @@ export class Comparison {
           facts,
         )
       const here = { ...failed, command: plain.command, cwd: plain.cwd }
-      if (!passed) return changedOnBranch(here)
-      const baseline = await baselineOf(plain.cwd, passed, { commit, facts })
+      if (!passed) return describeBranchChanges(here)
+      const clues = await readClues(here)
+      const baseline = await readBaseline(plain.cwd, passed, { clues, commit, facts })
       // Two machines differ in much that does not matter.
-      return baseline ? changedSince(baseline, here, mayGuess && own !== undefined) : {}
+      return baseline ? describeChanges(baseline, here, clues, mayGuess && own !== undefined) : {}
     }
     return Promise.race([finding().catch(() => ({})), sleep(ANSWER_MS_MAX, {}, { ref: false })])
   }
@@ -213,7 +223,7 @@ export class Comparison {
   async compare(asked: CommandPlace): Promise<Compared> {
     const plain = plainCommand(asked)
     const place = plain ?? asked
-    const [{ command: key }, here] = await Promise.all([runKeyOf(place), factsOf(place)])
+    const [{ command: key }, here] = await Promise.all([readRunKey(place), readAllFacts(place)])
     const own = this.#parts.runs.of(key)
     const { missing, others } = await this.#runsOf(place, key, here)
     // In one environment the project's files made the difference, so only the newer run counts.
@@ -224,11 +234,14 @@ export class Comparison {
       own.find((run) => run.error !== null && all.includes(run))?.error ??
       mostFrequent(all.flatMap((run) => run.error ?? []))
     // A machine that fails in another way has another problem.
-    const [fails = [], passes = []] = [error, null].map((result) => all.filter((run) => run.error === result))
+    const member = all.find((run) => run.error === error)?.clues?.member
+    const [fails = [], passes = []] = [error, null].map((result) =>
+      all.flatMap((run) => (run.error === result ? { ...run, facts: factsOfMember(run.facts, member) } : [])),
+    )
     const [failed] = fails
     const passed = failed && nearest(passes, failed.facts)
-    const baseline = failed?.clues && passed && (await baselineOf(place.cwd, passed, failed))
-    const linked = baseline && failed.clues ? await suspectsIn(place.cwd, baseline, failed.clues) : []
+    const baseline = failed?.clues && passed && (await readBaseline(place.cwd, passed, failed))
+    const linked = baseline && failed.clues ? findSuspects(place.cwd, baseline, failed.clues) : []
     const ofMachines = linked.filter(({ kind }) => kind !== 'commit')
     const found: readonly Difference[] = ofMachines.length > 0 ? ofMachines : separating(fails, passes)
     return {
@@ -261,15 +274,15 @@ export class Comparison {
 const NO_PROBLEM = { type: null, message: '' }
 
 /** Returns undefined if neither the environment nor the commit has changed, which needs no call of Git. */
-async function baselineOf(
+async function readBaseline(
   cwd: string,
   passed: MachineRun,
-  { commit, facts }: Pick<Run, 'commit' | 'facts'>,
+  { clues, commit, facts }: Pick<Run, 'clues' | 'commit' | 'facts'>,
 ): Promise<Baseline | undefined> {
-  const differences = differencesBetween(passed.facts, facts)
+  const differences = differencesBetween(...comparableFacts(passed.facts, facts, clues?.member))
   if (differences.length === 0 && passed.commit === commit) return undefined
   const since = passed.at === undefined ? "it passed on a colleague's machine" : 'it last passed'
-  return { since, differences, work: await workSince(repositoryOf(cwd), passed, commit) }
+  return { since, differences, work: await readWorkSince(findRoot(cwd), passed, commit) }
 }
 
 /** Returns the run whose environment differs least. */

@@ -1,10 +1,9 @@
-import { statSync } from 'node:fs'
-import { resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import { firstChars, lastChars, orUndefined } from '../../common/index.ts'
-import { isWithin, relativePath } from '../../common/files/index.ts'
+import { firstChars, lastChars } from '../../common/index.ts'
+import { relativePath } from '../../common/files/index.ts'
 import { redactOutput } from '../../privacy/safety/index.ts'
-import { repositoryOf } from '../../repository/index.ts'
+import { findRoot } from '../../repository/index.ts'
+import { locatePaths, packageOfPath } from '../../repository/packages/index.ts'
 
 /* Reads what a failure says about its cause, so that changes can be linked to it. */
 
@@ -17,6 +16,8 @@ export interface Clues {
   readonly tools: readonly string[]
   /** The project's files that the output names, from its root. */
   readonly files: readonly string[]
+  /** The member of a workspace in which it arose, from the root. */
+  readonly member?: string | undefined
 }
 
 export interface Failed {
@@ -33,29 +34,19 @@ const BEFORE_CHARS = 8 * 1024
 const MESSAGE_CHARS = 600
 const NAMES_MAX = 20
 const FILES_MAX = 5
-const PATHS_MAX = 100
 
-const PATH = /(?<![\w@.+/\\-])(?:[\w@.+-]*[/\\])*[\w@.+-]+\.[a-z]{1,6}\b/g
-/** The innermost package of a path. */
-const VENDORED = /.*(?:node_modules|site-packages|dist-packages)[/\\]((?:@[\w.-]+[/\\])?\w[\w.-]*?)(?:[/\\]|\.py$)/
 /** A script as npm, pnpm and Yarn print it. */
 const SCRIPT = /^[>$] (?!\S+@\d)(.+)$/gm
 /** Python prints the innermost frame last. */
 const INNERMOST_LAST = /^Traceback \(most recent call last\)|^E {2,}\w/m
 
-export function cluesOf({ command, cwd, output, problem: { message, type } }: Failed): Clues {
-  const root = repositoryOf(cwd)
+export async function readClues({ command, cwd, output, problem: { message, type } }: Failed): Promise<Clues> {
   const at = output.indexOf(message.split('\n', 1)[0] ?? '')
   const part =
     at === -1 ? lastChars(output, READ_CHARS) : firstChars(output.slice(Math.max(0, at - BEFORE_CHARS)), READ_CHARS)
   const text = stripVTControlCharacters(part)
-  const paths = text.match(PATH) ?? []
-  const frames = [...new Set(INNERMOST_LAST.test(text) ? paths.toReversed() : paths)]
-    .slice(0, PATHS_MAX)
-    .map((path) => {
-      const name = VENDORED.exec(path)?.[1]?.replace('\\', '/')
-      return name === undefined ? { file: fileIn(root, resolve(cwd, path)) } : { name }
-    })
+  const { frames: located, member } = await locatePaths(cwd, text)
+  const frames = INNERMOST_LAST.test(text) ? located.toReversed() : located
   const own = frames.findIndex(({ file }) => file !== undefined)
   const namesIn = (some: typeof frames): readonly string[] => some.flatMap(({ name }) => name ?? [])
   const scripts = [
@@ -73,13 +64,11 @@ export function cluesOf({ command, cwd, output, problem: { message, type } }: Fa
       frames.flatMap(({ file }) => file ?? []),
       FILES_MAX,
     ),
+    member: member && relativePath(findRoot(cwd), member),
   }
 }
 
 const first = (all: readonly string[], max: number): readonly string[] => [...new Set(all)].slice(0, max)
-
-const fileIn = (root: string, path: string): string | undefined =>
-  isWithin(root, path) && orUndefined(() => statSync(path).isFile()) ? relativePath(root, path) : undefined
 
 /** Errors about the world around a program: a service, a port, a file, a permission or a variable. */
 const OUTSIDE =
@@ -89,7 +78,8 @@ const IS_UNSET = /missing|not set|unset|required|must be set|KeyError|environmen
 
 /** Returns whether no version of a package is a likely cause. A missing file of a package may be one. */
 export const isOutside = ({ message }: Clues): boolean =>
-  (OUTSIDE.test(message) && !VENDORED.test(message)) || (ABOUT_VARIABLE.test(message) && IS_UNSET.test(message))
+  (OUTSIDE.test(message) && !message.split(/[\s'"]/).some(packageOfPath)) ||
+  (ABOUT_VARIABLE.test(message) && IS_UNSET.test(message))
 
 /** Returns whether a test has found a wrong result, which any edit may cause. */
 export const isAssertion = ({ message }: Clues): boolean => /\bassert|^expect/i.test(message)

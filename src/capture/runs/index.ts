@@ -1,16 +1,25 @@
-export { type Baseline, type Changed, changedOnBranch, changedSince, suspectsIn, upgradeIn } from './changed.ts'
-export { cluesOf, type Failed } from './clues.ts'
+export {
+  type Baseline,
+  type ChangedSince,
+  describeBranchChanges,
+  describeChanges,
+  findSuspects,
+  upgradeIn,
+} from './changed.ts'
+export { type Failed, readClues } from './clues.ts'
 export {
   type CommandPlace,
+  comparableFacts,
   type Facts,
-  factsOf,
+  factsOfMember,
   KEY_CHARS,
   packagesHash,
   packagesIn,
   plainCommand,
+  readAllFacts,
   readFacts,
+  readRunKey,
   type RunKey,
-  runKeyOf,
   shellOf,
   versionsIn,
   withoutPackages,
@@ -28,4 +37,4 @@ export {
   UPGRADE_LINES_MAX,
   Upgrades,
 } from './upgrades.ts'
-export { workSince } from './work.ts'
+export { readWorkSince } from './work.ts'

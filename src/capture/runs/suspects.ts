@@ -1,4 +1,5 @@
 import { basename } from 'node:path/posix'
+import { type PackageLinks, withoutMajor } from '../../repository/packages/index.ts'
 import { type Clues, isAssertion, isOutside } from './clues.ts'
 import type { Facts } from './facts.ts'
 import { changesBetween, levelOf } from './upgrades.ts'
@@ -36,21 +37,6 @@ export interface Work {
   readonly hasOtherEdits?: boolean
 }
 
-/** What the installed packages say about each other. */
-export interface Packages {
-  readonly isDirect: (name: string) => boolean
-  /** Returns the packages that one needs, and the programs that it brings. */
-  readonly needsOf: (name: string) => readonly string[]
-  readonly programsOf: (name: string) => readonly string[]
-  /** Returns the first of some files that names a variable. */
-  readonly readerOf: (name: string, files: readonly string[]) => string | undefined
-  /** Returns the first of some files that imports a package, and the names that it takes from it. */
-  readonly importerOf: (
-    name: string,
-    files: readonly string[],
-  ) => { readonly file: string; readonly names: readonly string[] } | undefined
-}
-
 const SHOWN_MAX = 3
 /** Changes that are examined, the largest first. Each may cost a read of its manifest. */
 const EXAMINED_MAX = 60
@@ -73,18 +59,24 @@ export function differencesBetween(passed: Facts, failed: Facts): readonly Diffe
   const versions = (side: 'from' | 'to') =>
     Object.fromEntries(packages.flatMap((one) => (one[side] ? [[one.name, one[side]]] : [])))
   const upgrades = Object.entries(changesBetween(versions('from'), versions('to')))
+  const upgraded = new Set(upgrades.map(([name]) => withoutMajor(name)))
   return [
     ...upgrades.map(([name, [from, to]]) => ({ kind: 'package' as const, name, from, to })),
     // A package that is gone may be missed; a new one breaks nothing that passed without it.
-    ...all.filter(({ kind, to }) => kind !== 'package' || to === undefined),
+    ...all.filter(
+      ({ kind, name, to }) => kind !== 'package' || (to === undefined && !upgraded.has(withoutMajor(name))),
+    ),
   ]
 }
 
 const isMajor = ({ from, to }: Difference): boolean =>
   from !== undefined && to !== undefined && levelOf([from, to]) === 0
 
-/** Python imports `Flask-Login` as `flask_login`, and a Maven package is known by its second half. */
-const plainName = (name: string): string => (name.split(':').at(-1) ?? name).toLowerCase().replaceAll('_', '-')
+/** Python imports `Flask-Login` as `flask_login`, a Maven package is known by its second half, and a Go module without its version. */
+const plainName = (name: string): string =>
+  withoutMajor(name.split(':').at(-1) ?? name)
+    .toLowerCase()
+    .replaceAll('_', '-')
 
 function names(message: string, name: string, isWord = true): boolean {
   const quoted = RegExp.escape(plainName(name))
@@ -95,31 +87,31 @@ function names(message: string, name: string, isWord = true): boolean {
 
 type Link = readonly [rank: number, why: string]
 
-function linkOfPackage(change: Difference, clues: Clues, packages: Packages): Link | undefined {
+function linkOfPackage(change: Difference, clues: Clues, packages: PackageLinks): Link | undefined {
   const { name } = change
   const { files, message, stack, tools } = clues
   const isIn = (all: readonly string[]): boolean => all.some((one) => plainName(one) === plainName(name))
   if (names(message, name, packages.isDirect(name))) return [NAMED, 'named in the message']
   if (change.to === undefined) return undefined
   if (isIn(stack)) return [NEAR, 'named in the stack']
-  const brought = packages.needsOf(name).flatMap((one) => [one, ...packages.needsOf(one)])
+  const brought = packages.readNeeds(name).flatMap((one) => [one, ...packages.readNeeds(one)])
   const part = isMajor(change) && stack.slice(0, 1).find((one) => brought.includes(one))
   if (part) return [NEAR + 1, `it brings ${part}, which is in the stack`]
-  const user = isMajor(change) && stack.find((one) => packages.needsOf(one).includes(name))
+  const user = isMajor(change) && stack.find((one) => packages.readNeeds(one).includes(name))
   if (user) return [NEAR + 2, `${user} in the stack uses it`]
-  const importer = packages.importerOf(name, files)
-  const isRun = isIn(tools) || packages.programsOf(name).some((one) => tools.includes(one) || names(message, one))
+  const importer = packages.findImporter(name, files)
+  const isRun = isIn(tools) || packages.readPrograms(name).some((one) => tools.includes(one) || names(message, one))
   const isUsed = importer?.names.some((one) => message.split(/[^\w$]+/).includes(one))
   if (importer) return [isUsed ? NEAR : isRun ? NEAR + 2 : NEAR + 3, `${importer.file} imports it`]
   return isRun ? [NEAR + 4, 'the command runs it'] : undefined
 }
 
-function linkOf(change: Difference, clues: Clues, packages: Packages): Link | undefined {
+function linkOf(change: Difference, clues: Clues, packages: PackageLinks): Link | undefined {
   const { kind, name } = change
   if (kind === 'package') return linkOfPackage(change, clues, packages)
   if (kind === 'variable') {
     if (clues.message.split(/\W+/).includes(name)) return [NAMED, 'named in the message']
-    const reader = packages.readerOf(name, clues.files)
+    const reader = packages.findReader(name, clues.files)
     return reader ? [NEAR - 1, `${reader} reads it`] : undefined
   }
   if (kind === 'system')
@@ -134,7 +126,7 @@ export function suspectsOf(
   all: readonly Difference[],
   clues: Clues,
   work: Work,
-  packages: Packages,
+  packages: PackageLinks,
 ): readonly Suspect[] {
   const isVersion = ({ kind }: Difference): boolean => kind === 'package' || kind === 'runtime'
   const isDirect = ({ kind, name }: Difference): boolean => kind !== 'package' || packages.isDirect(name)

@@ -1,10 +1,10 @@
 import { type Clock, DAY_MS, firstChars, ITEM_LIMITS, lastChars, readJson } from '../../common/index.ts'
 import type { Journal } from '../../common/files/index.ts'
-import { byVersion, type Versions } from '../../repository/packages/index.ts'
+import { byVersion, pythonName, type Versions, withoutMajor } from '../../repository/packages/index.ts'
 
 /** The versions of a package before and after a change. */
-export type Change = readonly [from: string, to: string]
-export type Changes = Readonly<Record<string, Change>>
+export type VersionStep = readonly [from: string, to: string]
+export type Changes = Readonly<Record<string, VersionStep>>
 
 /** The first result of a command after a project's packages changed. */
 export interface Upgrade {
@@ -38,9 +38,6 @@ const PACKAGES_MAX = 100
 const SKIPPED_MAX = 2
 const VERSION_CHARS = 10
 const AGE_MS_MAX = 365 * DAY_MS
-
-/** Normalizes a name as PEP 503 does: `pip freeze` writes `Flask_Cors` where uv and Poetry write `flask-cors`. */
-const pythonName = (name: string): string => name.toLowerCase().replaceAll(/[-_.]+/g, '-')
 
 /** Remembers how package upgrades affected commands in this machine's projects. */
 export class Upgrades {
@@ -100,9 +97,6 @@ export class Upgrades {
   }
 }
 
-/** The major version is a part of a Go module's name: `github.com/golang-jwt/jwt/v5`, `gopkg.in/yaml.v3`. */
-const withoutMajor = (name: string): string => name.replace(/^(?:([\w-]+\..+)\/|(gopkg\.in\/.+)\.)v\d+$/, '$1$2')
-
 /** Returns the packages whose version changed, the largest changes first. */
 export function changesBetween(before: Versions, after: Versions): Changes {
   const gone = new Map(
@@ -118,7 +112,10 @@ export function changesBetween(before: Versions, after: Versions): Changes {
 type IsIndirect = (name: string) => boolean
 
 /** Returns the changes that are remembered: those of indirect dependencies are dropped first. */
-export const mostImportant = (changes: Changes, isIndirect: IsIndirect): readonly (readonly [string, Change])[] =>
+export const mostImportant = (
+  changes: Changes,
+  isIndirect: IsIndirect,
+): readonly (readonly [string, VersionStep])[] =>
   Object.entries(changes)
     .toSorted(([a], [b]) => Number(isIndirect(a)) - Number(isIndirect(b)))
     .slice(0, PACKAGES_MAX)
@@ -127,14 +124,14 @@ export const mostImportant = (changes: Changes, isIndirect: IsIndirect): readonl
  * Returns 0 for a major change, 1 for a minor one and 2 for a patch. Below version 1.0, each counts as the next
  * larger kind.
  */
-export function levelOf([from, to]: Change): number {
+export function levelOf([from, to]: VersionStep): number {
   const [a, b] = [from, to].map((version) => version.split('.')) as [string[], string[]]
   const at = [0, 1].find((part) => a[part] !== b[part]) ?? 2
   return at > 0 && a[0] === '0' ? at - 1 : at
 }
 
 /** Returns as much of a version as tells the sides of a change apart: `4` for 3.2.0 → 4.0.1, `5.4` for 5.3.1 → 5.4.0. */
-function seriesOf(version: string, [from, to]: Change): string {
+function seriesOf(version: string, [from, to]: VersionStep): string {
   const [a, b] = [from.split('.'), to.split('.')]
   return version.split('.', 1 + ([0, 1].find((part) => a[part] !== b[part]) ?? 2)).join('.')
 }
@@ -143,13 +140,13 @@ const tagged = (start: string, name: string, end: string): string =>
   `${start}${lastChars(name, ITEM_LIMITS.tagMax - start.length - end.length)}${end}`
 
 /** Returns the tags of a fix that answers an upgrade: the one by which it is found, and `zod 3 → 4`. */
-export function tagsOf(name: string, change: Change): readonly string[] {
+export function tagsOf(name: string, change: VersionStep): readonly string[] {
   const [from, to] = change.map((version) => firstChars(seriesOf(version, change), VERSION_CHARS))
   return [tagged('after ', name, ` ${to}`), tagged('', name, ` ${from} → ${to}`)]
 }
 
 /** Returns the tags of the fixes for an upgrade, and for the major versions that it skips. */
-export function tagsToFind(name: string, change: Change): readonly string[] {
+export function tagsToFind(name: string, change: VersionStep): readonly string[] {
   const [from = 0, to = 0] = change.map((version) => Number.parseInt(version, 10))
   const skipped = Array.from({ length: Math.min(SKIPPED_MAX, to - from - 1) }, (_, at) => to - at - 1)
   return [...tagsOf(name, change).slice(0, 1), ...skipped.map((major) => tagged('after ', name, ` ${major}`))]
@@ -186,7 +183,7 @@ export function forecastOf(changes: Changes, upgrades: readonly Upgrade[]): read
  * Returns whether a past upgrade is evidence about a planned one. Their version ranges must overlap. A successful one must also
  * have reached the planned version or, for a major upgrade, the same major version.
  */
-function isLike(past: Change | undefined, [from, to]: Change, hasPassed: boolean): boolean {
+function isLike(past: VersionStep | undefined, [from, to]: VersionStep, hasPassed: boolean): boolean {
   if (!past || byVersion(past[0], to) >= 0 || byVersion(from, past[1]) >= 0) return false
   // A major upgrade that failed says nothing about a patch on its way.
   if (!hasPassed) return levelOf([from, to]) <= levelOf(past) || byVersion(to, past[1]) >= 0

@@ -1,7 +1,7 @@
 import { shortHash } from '../../common/index.ts'
 import { riskOf } from '../../privacy/safety/index.ts'
 import type { Problem } from '../../resolve/index.ts'
-import type { Call } from './call.ts'
+import type { ProgramCall } from './call.ts'
 import { keyOf, type Way, wayBetween } from './difference.ts'
 
 /*
@@ -9,8 +9,8 @@ import { keyOf, type Way, wayBetween } from './difference.ts'
  * run between the failure and its first try, which passed or got further.
  */
 
-export interface Attempt<Failure> {
-  readonly call: Call
+export interface WayAttempt<Failure> {
+  readonly call: ProgramCall
   /** The message of the error, and what its occurrences share. */
   readonly message: string
   readonly error: string
@@ -19,7 +19,7 @@ export interface Attempt<Failure> {
   readonly failure: Failure
 }
 
-interface Open<Failure> extends Attempt<Failure> {
+interface Open<Failure> extends WayAttempt<Failure> {
   /** Something has changed since. */
   isStale: boolean
   /** Keys of the ways that ended this error before that. */
@@ -38,7 +38,7 @@ const BEFORE_START = /^\S* ?(?:line \d+: |\d+: )?cd:/m
 export function errorIn(
   output: string,
   { primary }: Problem,
-): Pick<Attempt<unknown>, 'error' | 'message'> | undefined {
+): Pick<WayAttempt<unknown>, 'error' | 'message'> | undefined {
   if (!primary || BEFORE_START.test(output)) return undefined
   return { message: primary.message, error: shortHash(primary.fingerprints[0] ?? primary.message, 12) }
 }
@@ -49,14 +49,14 @@ type IsEditedSince = (at: number) => Promise<boolean>
 export class Attempts<Failure> {
   #open: Open<Failure>[] = []
 
-  async failed(attempt: Attempt<Failure>, isEditedSince: IsEditedSince): Promise<void> {
+  async failed(attempt: WayAttempt<Failure>, isEditedSince: IsEditedSince): Promise<void> {
     const others = this.#open.filter(({ error }) => error !== attempt.error)
     this.#open = [...this.#open, { ...attempt, isStale: false, tried: new Set<string>() }].slice(-OPEN_MAX)
     await this.#tried(others, attempt.call, isEditedSince)
   }
 
   /** Returns the ways that this call has proved, each with its latest failure. */
-  async passed(call: Call, isEditedSince: IsEditedSince): Promise<readonly (Way & Attempt<Failure>)[]> {
+  async passed(call: ProgramCall, isEditedSince: IsEditedSince): Promise<readonly (Way & WayAttempt<Failure>)[]> {
     const found = await this.#tried(this.#open, call, isEditedSince)
     this.#open = this.#open.filter((one) => !found.some(({ open }) => open === one))
     return [...new Map(found.map(({ open, way }) => [keyOf(way), { ...open, ...way }])).values()]
@@ -67,7 +67,7 @@ export class Attempts<Failure> {
     if (riskOf(line) !== 'none' && !PROBES.test(line)) for (const one of this.#open) one.isStale = true
   }
 
-  async #tried(failures: readonly Open<Failure>[], call: Call, isEditedSince: IsEditedSince) {
+  async #tried(failures: readonly Open<Failure>[], call: ProgramCall, isEditedSince: IsEditedSince) {
     const ways = failures.flatMap((open) => {
       const way = wayBetween(open.call, call, open.message)
       return way ? [{ open, way, isStale: open.isStale }] : []

@@ -3,13 +3,13 @@ import { type Command as Simple, parse, type SyntaxNode } from 'unbash'
 import { anyOf } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
 import { withoutKeys } from '../../privacy/safety/index.ts'
-import { repositoryOf } from '../../repository/index.ts'
+import { findRoot } from '../../repository/index.ts'
 import { isTrivial } from '../shell-line.ts'
 import { type Command, inAnyClone } from '../steps.ts'
 
 /* Reads a shell line as one call of a tool: where and how it is started, and what it works on. */
 
-export interface Call {
+export interface ProgramCall {
   /** Relative to the project's root. Undefined for a form that does not depend on it. */
   readonly folder: string | undefined
   readonly variables: ReadonlyMap<string, string>
@@ -55,7 +55,7 @@ function commandsIn(node: SyntaxNode): readonly (Simple | undefined)[] {
 }
 
 /** Returns undefined unless the line runs exactly one tool, because its result would not say which one failed. */
-export function callOf(line: string, from?: string): Call | undefined {
+export function callOf(line: string, from?: string): ProgramCall | undefined {
   const variables = new Map<string, string>()
   const prelude: string[] = []
   const calls: (readonly string[])[] = []
@@ -86,8 +86,8 @@ export function callOf(line: string, from?: string): Call | undefined {
 }
 
 /** Returns the call of a command, without secrets and with paths that hold in any clone. */
-export function callIn(ran: Command): Call | undefined {
-  const root = repositoryOf(ran.cwd)
+export function callIn(ran: Command): ProgramCall | undefined {
+  const root = findRoot(ran.cwd)
   return callOf(withoutKeys(inAnyClone(ran, root)), relativePath(root, ran.cwd))
 }
 
@@ -102,7 +102,7 @@ export const isOption = (word: string): boolean => word.startsWith('-')
 export const nameOfOption = (word: string): string => word.replace(/[= ].*/s, '')
 
 /** Returns the package or folder in which a call works; empty for the whole project. */
-export const placeOf = ({ folder = '', launcher }: Call): string =>
+export const placeOf = ({ folder = '', launcher }: ProgramCall): string =>
   basename(PACKAGE.exec(launcher.join(' '))?.[1]?.replaceAll(/["']/g, '') ?? folder)
 
 /** Returns the name that all installations of a program share: `python` for `/usr/bin/python3.12`. */

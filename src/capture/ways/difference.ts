@@ -1,7 +1,7 @@
 import { basename } from 'node:path/posix'
 import { shellWord } from '../../common/index.ts'
 import { isSafeToRepeat } from '../steps.ts'
-import { type Call, callOf, familyOf, isOption, nameOfOption, placeOf } from './call.ts'
+import { callOf, familyOf, isOption, nameOfOption, placeOf, type ProgramCall } from './call.ts'
 
 /* Decides whether two calls do the same job, and finds the shortest forms that carry their difference. */
 
@@ -31,19 +31,19 @@ const NO_TARGET = /^(?:tests?|spec|src|run|\w{1,2}|\d+)$/
 
 const isPath = (word: string): boolean => /[./]/.test(word)
 const nameOf = (word: string): string => familyOf(basename(word.replaceAll(/["']/g, '')))
-const wordsOf = ({ launcher, tool }: Call): readonly string[] => [...launcher, tool]
+const wordsOf = ({ launcher, tool }: ProgramCall): readonly string[] => [...launcher, tool]
 /** `./gradlew` and `gradle` are one tool. */
-const toolOf = ({ tool }: Call): string => nameOf(tool).replace(/(?<=^(?:gradle|mvn))w$/, '')
-const runsTests = (call: Call): boolean => TEST_RUNNER.test(toolOf(call)) || call.args[0] === 'test'
+const toolOf = ({ tool }: ProgramCall): string => nameOf(tool).replace(/(?<=^(?:gradle|mvn))w$/, '')
+const runsTests = (call: ProgramCall): boolean => TEST_RUNNER.test(toolOf(call)) || call.args[0] === 'test'
 
 /** `docker-compose` is another installation of `docker compose`. */
-const joined = (call: Call, other: Call): Call =>
+const joined = (call: ProgramCall, other: ProgramCall): ProgramCall =>
   other.tool === `${call.tool}-${call.args[0]}`
     ? { ...call, tool: `${call.tool} ${call.args[0]}`, args: call.args.slice(1) }
     : call
 
 /** Returns the options that only `call` has, each with its value, and the other arguments. */
-function argumentsOf({ args }: Call, other: Call): Record<'options' | 'targets', readonly string[]> {
+function argumentsOf({ args }: ProgramCall, other: ProgramCall): Record<'options' | 'targets', readonly string[]> {
   const [options, targets] = [[] as string[], [] as string[]]
   for (const [at, word] of args.entries()) {
     const before = args[at - 1] ?? ''
@@ -59,7 +59,7 @@ function argumentsOf({ args }: Call, other: Call): Record<'options' | 'targets',
 const stemsOf = (targets: readonly string[]): ReadonlySet<string> =>
   new Set(targets.flatMap((word) => word.split(/[^\p{L}\p{N}]+/u)).filter((stem) => stem && !NO_TARGET.test(stem)))
 
-function isSameJob(failed: Call, passed: Call, error: string): boolean {
+function isSameJob(failed: ProgramCall, passed: ProgramCall, error: string): boolean {
   const [before, after] = [argumentsOf(failed, passed).targets, argumentsOf(passed, failed).targets]
   const [old, now] = [toolOf(failed).replace(' ', '-'), toolOf(passed).replace(' ', '-')]
   if (old === now || (isRefused(failed.tool, error) && isRenamed(old, now)))
@@ -85,7 +85,7 @@ const variableText = ([name, value]: readonly [string, string]): string =>
   `${name}=${isSafeToRepeat(`${name}=${value} true`) ? value : '…'}`
 
 /** Returns the start of a call: its launcher, its tool and the subcommand that both calls have. */
-function headOf(call: Call, other: Call): readonly string[] {
+function headOf(call: ProgramCall, other: ProgramCall): readonly string[] {
   const [subcommand = ''] = call.args
   const isKept = /^[a-z]+$/.test(subcommand) && (subcommand === other.args[0] || subcommand === 'test')
   // Another machine has the same program in another place and version.
@@ -94,7 +94,7 @@ function headOf(call: Call, other: Call): readonly string[] {
 }
 
 /** Returns the way from a call that failed with `error` to another one; undefined unless they do the same job. */
-export function wayBetween(one: Call, other: Call, error: string): Way | undefined {
+export function wayBetween(one: ProgramCall, other: ProgramCall, error: string): Way | undefined {
   const [failed, passed] = [joined(one, other), joined(other, one)]
   if (!isSameJob(failed, passed, error)) return undefined
   const files = [failed.tool, ...failed.args].filter((word) => isPath(word) && !isOption(word))
@@ -131,10 +131,10 @@ export function wayBetween(one: Call, other: Call, error: string): Way | undefin
 }
 
 /** Returns whether a call begins as a form does, and has its folder, variables and options. */
-function fits(form: Call, call: Call): boolean {
-  const names = (one: Call): string =>
+function fits(form: ProgramCall, call: ProgramCall): boolean {
+  const names = (one: ProgramCall): string =>
     `${[...wordsOf(one), ...one.args.filter((word) => !isOption(word))].map(nameOf).join(' ')} `
-  const options = (one: Call): ReadonlySet<string> => new Set(one.args.filter(isOption).map(nameOfOption))
+  const options = (one: ProgramCall): ReadonlySet<string> => new Set(one.args.filter(isOption).map(nameOfOption))
   const subcommand = { ...form, args: form.args.slice(0, 1) }
   return (
     names(call).startsWith(names(subcommand)) &&
@@ -147,7 +147,7 @@ function fits(form: Call, call: Call): boolean {
 }
 
 /** Returns whether a call has the form that failed, and not the one that works. */
-export function hasFailingForm({ fails, isOfMachine, works }: Way, call: Call): boolean {
+export function hasFailingForm({ fails, isOfMachine, works }: Way, call: ProgramCall): boolean {
   if (isOfMachine) return `${[...wordsOf(call), ...call.args].join(' ')} `.startsWith(`${fails} `)
   const [failing, working] = [callOf(fails), callOf(works)]
   if (!failing || !working || !fits(failing, call)) return false
@@ -156,7 +156,7 @@ export function hasFailingForm({ fails, isOfMachine, works }: Way, call: Call): 
 }
 
 /** Returns whether the error of a call says that the working form of a way is gone. */
-export function isGone({ works }: Way, call: Call, error: string): boolean {
+export function isGone({ works }: Way, call: ProgramCall, error: string): boolean {
   const working = callOf(works)
   const isNamed = (word: string): boolean => error.split(/[\s'"`:]+/).includes(word)
   return working !== undefined && fits(working, call) && MISSING.test(error) && wordsOf(working).some(isNamed)
@@ -167,7 +167,7 @@ export function keyOf({ fails, isOfMachine, works }: Way): string {
   const [failing, working] = [callOf(fails), callOf(works)]
   if (isOfMachine || !failing || !working) return `${fails}\n${works}`
   const [old, now] = [failing, working].map((call) => wordsOf(call).map(nameOf).join(' '))
-  const settings = (call: Call): string =>
+  const settings = (call: ProgramCall): string =>
     [call.folder, ...call.variables.keys(), ...call.args.filter(isOption).map(nameOfOption)].join(' ')
   return old === now ? `${old} ${settings(failing)}\n${settings(working)}` : `${old}\n${now}`
 }

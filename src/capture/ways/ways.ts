@@ -15,12 +15,18 @@ import {
 } from '../../common/index.ts'
 import type { ItemView } from '../../knowledge/items/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
-import { mainFolderOf, projectHere, repositoryOf } from '../../repository/index.ts'
+import {
+  findMainFolder,
+  findProject,
+  findRoot,
+  listEdits,
+  readTimes,
+  resolveProjectLinks,
+} from '../../repository/index.ts'
 import { type Problem, shortenedOutput } from '../../resolve/index.ts'
-import type { Boundary, CommandRun } from '../capture.ts'
-import { git, namesOf, realFolderOf } from '../workspace.ts'
-import { type Attempt, Attempts, errorIn } from './attempts.ts'
-import { type Call, callIn } from './call.ts'
+import type { CaptureBoundary, CommandRun } from '../capture.ts'
+import { Attempts, errorIn, type WayAttempt } from './attempts.ts'
+import { callIn, type ProgramCall } from './call.ts'
 import { FORM_CHARS_MAX, hasFailingForm, isGone, keyOf, type Way } from './difference.ts'
 import { AGREED_TAG, fixOfWay, wayIn } from './item.ts'
 import type { Sightings } from './sightings.ts'
@@ -39,7 +45,7 @@ const OUTPUT_CHARS = 16 * 1024
 
 interface Parts {
   readonly ask: Ask
-  readonly boundary: Boundary
+  readonly boundary: CaptureBoundary
   readonly sightings: Sightings
   readonly clock: Clock
   /** Called when a way has ended the failure of a command. */
@@ -64,7 +70,7 @@ interface Known extends Way {
 }
 
 /** One line for an agent or a person. */
-export interface Advice {
+export interface WayAdvice {
   readonly item: ItemId
   readonly text: string
   /** The way has ended this very error before. */
@@ -93,7 +99,7 @@ export class Ways {
   }
 
   /** Returns the agreed way for a command whose form has not passed here lately. */
-  async before(ran: CommandRun): Promise<Advice | undefined> {
+  async before(ran: CommandRun): Promise<WayAdvice | undefined> {
     const root = rootOf(ran.cwd)
     return adviceOf((await this.#waysFor(root, callIn(ran))).filter((way) => this.#isUsual(root, way, 0)))
   }
@@ -104,7 +110,7 @@ export class Ways {
     printed: string,
     problem: Problem,
     known: readonly Fix[],
-  ): Promise<Advice | undefined> {
+  ): Promise<WayAdvice | undefined> {
     const { clock, sightings } = this.#parts
     const [root, call] = [rootOf(ran.cwd), callIn(ran)]
     const read = errorIn(printed, problem)
@@ -136,13 +142,13 @@ export class Ways {
   }
 
   /** Records a success, and returns the ways that it has shown for the first time. */
-  async passed(ran: CommandRun): Promise<readonly Advice[]> {
+  async passed(ran: CommandRun): Promise<readonly WayAdvice[]> {
     const [root, call] = [rootOf(ran.cwd), callIn(ran)]
     const proved = call && this.#attemptsOf(ran).passed(call, isEditedBefore(ran))
     this.stepped(ran)
     if (ran.mode !== undefined) return []
     for (const way of await this.#waysFor(root, call)) this.#parts.sightings.ended(root, way, true)
-    const saved: Advice[] = []
+    const saved: WayAdvice[] = []
     for (const found of (await proved) ?? []) if (isProof(found, ran)) saved.push(...(await this.#keep(root, found)))
     return saved
   }
@@ -150,8 +156,8 @@ export class Ways {
   /** Counts a session for a known way, or saves a new one. */
   async #keep(
     root: string,
-    { error, fails, failure, isOfMachine, works }: Way & Attempt<Failure>,
-  ): Promise<readonly Advice[]> {
+    { error, fails, failure, isOfMachine, works }: Way & WayAttempt<Failure>,
+  ): Promise<readonly WayAdvice[]> {
     const { boundary, foldersOf, sightings } = this.#parts
     const { output, ran } = failure
     const way = { fails, works, isOfMachine }
@@ -190,7 +196,7 @@ export class Ways {
     return way.isAgreed && results.filter(Boolean).length <= passesMax * Math.max(0, results.length - 1)
   }
 
-  async #waysFor(root: string, call: Call | undefined): Promise<readonly Known[]> {
+  async #waysFor(root: string, call: ProgramCall | undefined): Promise<readonly Known[]> {
     return call ? (await this.#waysOf(root)).filter((way) => hasFailingForm(way, call)) : []
   }
 
@@ -217,7 +223,7 @@ export class Ways {
       const ways = page?.items.flatMap((view) => knownIn(view)) ?? []
       return ways.filter(({ isOfMachine }) => isOfMachine === 'visibility' in filter)
     }
-    const team = projectHere(root).then((project) => (project === undefined ? [] : listed({ project })))
+    const team = findProject(root).then((project) => (project === undefined ? [] : listed({ project })))
     const all = (await Promise.all([team, listed({ visibility: 'private' }), ...own])).flat()
     const ways = Map.groupBy(all, keyOf)
       .values()
@@ -237,33 +243,29 @@ export class Ways {
   }
 
   #attemptsOf(ran: CommandRun): Attempts<Failure> {
-    const key = `${repositoryOf(ran.cwd)}\n${this.#sessionOf(ran)}`
+    const key = `${findRoot(ran.cwd)}\n${this.#sessionOf(ran)}`
     const attempts = this.#attempts.get(key) ?? new Attempts()
     this.#attempts.set(key, attempts)
     return attempts
   }
 }
 
-const rootOf = (cwd: string): string => mainFolderOf(repositoryOf(realFolderOf(cwd)))
+const rootOf = (cwd: string): string => findMainFolder(findRoot(resolveProjectLinks(cwd)))
 
 /** Returns a function that tells whether a file was edited between a time and the start of a command. */
 const isEditedBefore =
   ({ cwd, startedAt = Infinity }: CommandRun) =>
   async (since: number): Promise<boolean> => {
-    const root = repositoryOf(cwd)
-    const args = ['-c', 'core.fsmonitor=false', 'ls-files', '-zmo', '--exclude-standard']
-    return namesOf(await git(root, args).catch(() => '')).some((name) => {
-      const at = statSync(resolve(root, name), { throwIfNoEntry: false })?.mtimeMs ?? 0
-      return at > since && at < startedAt
-    })
+    const root = findRoot(cwd)
+    return (await readTimes(root, await listEdits(root))).some(({ at }) => at > since && at < startedAt)
   }
 
 /** An agent's sandbox may have made the difference, and only a way of the machine outlasts a scratch script. */
-const isProof = ({ failure, isOfMachine }: Way & Attempt<Failure>, passed: CommandRun): boolean =>
+const isProof = ({ failure, isOfMachine }: Way & WayAttempt<Failure>, passed: CommandRun): boolean =>
   passed.isUnsandboxed === failure.ran.isUnsandboxed && (isOfMachine || !failure.isScratch)
 
 /** Returns whether a call runs a script that its session has written. No later session has it. */
-function isScratch({ cwd, sessionSince = Infinity }: CommandRun, { launcher, tool }: Call): boolean {
+function isScratch({ cwd, sessionSince = Infinity }: CommandRun, { launcher, tool }: ProgramCall): boolean {
   const file = launcher.length > 0 || tool.includes('/') ? orUndefined(() => statSync(resolve(cwd, tool))) : undefined
   return file?.isFile() === true && file.birthtimeMs > sessionSince
 }
@@ -286,7 +288,7 @@ const isWhole = ({ fails, works }: Way): boolean =>
 const textOf = ({ fails, works }: Way): string => `\`${works}\` worked here where \`${fails}\` failed.`
 
 /** A way of the project says more than one of the machine. */
-function adviceOf(ways: readonly (Way & Pick<Known, 'item'>)[]): Advice | undefined {
+function adviceOf(ways: readonly (Way & Pick<Known, 'item'>)[]): WayAdvice | undefined {
   const way = ways.find(({ isOfMachine }) => !isOfMachine) ?? ways[0]
   return way && { item: way.item, text: `mcp-swarm: ${textOf(way)}` }
 }

@@ -8,8 +8,8 @@ import {
   SIGNS,
 } from '../../answer/render/index.ts'
 import { pastedId } from '../../common/index.ts'
-import { projectHere } from '../../repository/index.ts'
-import { stackHere } from '../../repository/stack/index.ts'
+import { findProject } from '../../repository/index.ts'
+import { readStack } from '../../repository/stack/index.ts'
 import { answeringNode, call, type Reply, sayIfAlone } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { fitGuide, fittedGuide } from '../guide-check.ts'
@@ -25,7 +25,7 @@ const MEMORY_CHARS = 300
 export async function ask(words: readonly string[], flags: Flags<'ask'>): Promise<number> {
   const { text } = await readError(words, flags.file)
   const node = await answeringNode(flags)
-  const [project, stack] = await Promise.all([projectHere(), stackHere()])
+  const [project, stack] = await Promise.all([findProject(), readStack()])
   const body = { text, max_fixes: flags.limit, project, stack: stack.length > 0 ? stack : undefined }
   const answer = await whileWaiting(READING_HISTORY, call(node, 'POST /v1/ask', { body, timeoutMs: HISTORY_MS_MAX }))
   const { guide, memories, note, order, resolve, verdict } = answer

@@ -1,5 +1,5 @@
 import { asSwarmError, TEST_AGENT } from '../../common/index.ts'
-import { call, runningNode } from '../client.ts'
+import { call, findRunningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { plain, say, show } from '../print.ts'
 
@@ -12,7 +12,7 @@ const params = { key: 'x.bench' }
 const WRITES = 20
 
 export async function bench({ seconds = 20, ...flags }: Flags<'bench'>): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const { items } = await call(node, 'GET /v1/items', { query: { kind: 'fix', limit: FIXES_MAX } })
   // A busy node forwards questions to others, so the errors of private items must not be used.
   const known = items.flatMap((item) => ('error' in item && !item.scope ? (item.error?.sample ?? []) : []))

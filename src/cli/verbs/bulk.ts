@@ -1,43 +1,51 @@
-import { existsSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { asSwarmError, firstChars, iso, SwarmError } from '../../common/index.ts'
-import { fileToWrite } from '../../common/files/index.ts'
-import { projectHere } from '../../repository/index.ts'
+import { checkFileToWrite } from '../../common/files/index.ts'
+import { findProject, readCommitTime } from '../../repository/index.ts'
 import { readItemPage } from '../../repository/markdown/index.ts'
-import { textOfPage } from '../../repository/pages/index.ts'
+import { readPage } from '../../repository/pages/index.ts'
 import {
   call,
   type Common,
+  findRunningNode,
   type LineError,
   NoLineTaken,
   pickNode,
   type Query,
   type Reply,
   requireProject,
-  runningNode,
   startCommand,
   stateOf,
 } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { exportPages } from '../exported-pages.ts'
-import { readBy, writtenBy } from '../handover.ts'
+import { collectWritten, readBy } from '../handover.ts'
 import {
-  ignoredPages,
-  importedPages,
-  leftItems,
+  findIgnoredPages,
+  findLeftItems,
+  findNotCheckedOut,
+  identifySource,
   linesOf,
   markPruned,
-  notCheckedOut,
-  pageAddresses,
   PageImport,
-  sourceOf,
+  readImportedPages,
+  readPageAddresses,
   unscopedSections,
   wasImported,
 } from '../imported-pages.ts'
 import { change, getItem } from '../items.ts'
 import { sayLag } from '../lag.ts'
-import { countLines, itemsIn, linesIn, markdownFiles, pageItems, SILENCE_MS, writeLines } from '../line-files.ts'
+import {
+  countLines,
+  itemsIn,
+  listMarkdownFiles,
+  openLines,
+  readPageItems,
+  SILENCE_MS,
+  writeLines,
+} from '../line-files.ts'
 import { cannotCombine, counted, joinLines, PartialFailure, plain, say, show, wrongUsage } from '../print.ts'
 import { progress, whileWaiting } from '../progress.ts'
 import { memoryOf } from './memory.ts'
@@ -86,9 +94,9 @@ export async function exportItems(named: string | undefined, flags: Flags<'expor
 export async function importItems(file: string | undefined, flags: Flags<'import'>): Promise<number> {
   if (flags.project && flags.visibility === 'swarm') throw cannotCombine('--project', '--visibility swarm')
   const { visibility = flags.project ? 'project' : undefined } = flags
-  const project = flags.project ? await requireProject() : visibility === 'project' ? await projectHere() : undefined
+  const project = flags.project ? await requireProject() : visibility === 'project' ? await findProject() : undefined
   const query = { visibility, project, restore: flags.restore }
-  const files = file !== undefined && markdownFiles(file, flags.prune)
+  const files = file !== undefined && listMarkdownFiles(file, flags.prune)
   if (files) return importPages(file, files, query, flags)
   if (flags.prune) throw wrongUsage('--prune needs Markdown pages', 'Name a page, or a folder of pages, that exists.')
   const { sections: _sections, ...taken } = await sendLines('POST /v1/knowledge', query, itemsIn(file), flags)
@@ -101,6 +109,12 @@ const newItems = (count: number): string => counted(count, 'new item')
 /** Returns `import` with the flags that decide who sees the items. A command without them would share private ones. */
 const importVerb = ({ project, visibility }: Flags<'import'>): string =>
   `import${visibility ? ` --visibility ${visibility}` : ''}${project ? ' --project' : ''}`
+
+/** Asks Git for the time of a page only if it has changed since its last import. */
+async function comparePage(page: string, compare: (committedAt?: number) => PageImport): Promise<PageImport> {
+  const first = compare()
+  return first.hasChanges ? compare(await readCommitTime(realpathSync(page))) : first
+}
 
 /** Imports the Markdown pages that were `found` at `file`, and remembers the item of each section. */
 async function importPages(
@@ -117,11 +131,11 @@ async function importPages(
     )
   const { imports } = pickNode(flags).paths
   const scope = [query['visibility'], query['project']]
-  const elsewhere = importedPages(imports)
-  const addressOf = await pageAddresses(file)
+  const elsewhere = readImportedPages(imports)
+  const addressOf = await readPageAddresses(file)
   const isShared = query['visibility'] !== 'private'
-  const source = sourceOf(file, scope, addressOf?.(file))
-  const ignored = await ignoredPages(file, isShared ? found : [])
+  const source = identifySource(file, scope, addressOf?.(file))
+  const ignored = await findIgnoredPages(file, isShared ? found : [])
   const leftOut = new Map([...ignored].filter(([page]) => !wasImported(imports, page, scope, source)))
   for (const [path, { length }] of Map.groupBy(leftOut.values(), plain))
     say(`  left out ${counted(length, 'page')}: Git ignores ${path}; to import it anyway, name it`)
@@ -130,17 +144,11 @@ async function importPages(
     flags,
   )
   if (files.length === 0) return 0
-  const pages = files.map(
-    (page) =>
-      new PageImport(
-        imports,
-        page,
-        pageItems(page, { isShared }),
-        scope,
-        elsewhere,
-        addressOf?.(page),
-        flags.restore,
-      ),
+  const pages = await Array.fromAsync(files, (page) =>
+    comparePage(page, (committedAt) => {
+      const from = { address: addressOf?.(page), committedAt, restore: flags.restore }
+      return new PageImport(imports, page, readPageItems(page, { isShared }), scope, elsewhere, from)
+    }),
   )
   const unshared = files.filter((_, at) => !isShared || pages[at]?.sections.length === 0)
   if (pages.every(({ sections }) => sections.length === 0)) {
@@ -156,12 +164,12 @@ async function importPages(
     if (flags.prune) throw error
     say(`  a section that changes will become a second item: ${asSwarmError(error).why}`)
   }
-  const lacking = flags.prune && (await notCheckedOut(file))
+  const lacking = flags.prune && (await findNotCheckedOut(file))
   if (lacking)
     say(
       `  this checkout lacks ${plain(lacking)}, so the items of all missing pages stay; prune them in a full checkout`,
     )
-  const left = flags.prune && leftItems(imports, lacking ? null : source, pages, leftOut.size > 0)
+  const left = flags.prune && findLeftItems(imports, lacking ? null : source, pages, leftOut.size > 0)
   const pruned = left && { pruned: await prune(imports, left, flags) }
   const code = showImported(
     { ...taken, ...pruned },
@@ -196,7 +204,7 @@ async function importPages(
 async function withoutOwnPages(files: readonly string[], flags: Common): Promise<readonly string[]> {
   const others: string[] = []
   for (const file of files) {
-    const { id } = readItemPage(textOfPage(file)) ?? {}
+    const { id } = readItemPage(readPage(file)) ?? {}
     if (id === undefined || !(await findItem(id, flags))) others.push(file)
   }
   if (others.length < files.length)
@@ -260,9 +268,9 @@ async function prune(folder: string, left: ReadonlySet<string>, flags: Common): 
 const memories = (count: number): string => counted(count, 'memory', 'memories')
 
 export async function memoryExport(named: string | undefined, flags: Flags<'memory export'>): Promise<number> {
-  const project = await projectHere()
+  const project = await findProject()
   const { file, lines } = await writeLines('GET /v1/memory/export', { project, all: true }, named, flags)
-  const { memory } = await runningNode(flags)
+  const { memory } = await findRunningNode(flags)
     .then(memoryOf)
     .catch(() => ({ memory: undefined }))
   if (memory === null)
@@ -277,11 +285,11 @@ export async function memoryExport(named: string | undefined, flags: Flags<'memo
 
 /** Imports what `memory export` wrote. Exit code 2 when some lines could not be imported; the others were. */
 export async function memoryImport(file: string | undefined, flags: Flags<'memory import'>): Promise<number> {
-  const query = { project: await projectHere(), restore: flags.restore }
-  const lines = linesIn(file, { from: 'memory export', to: 'memory import' })
+  const query = { project: await findProject(), restore: flags.restore }
+  const lines = openLines(file, { from: 'memory export', to: 'memory import' })
   const taken = await sendLines('POST /v1/memory/import', query, lines, flags)
   const code = showImported(taken, flags, memories, 'memory import')
-  const status = await runningNode(flags)
+  const status = await findRunningNode(flags)
     .then(memoryOf)
     .catch(() => undefined)
   if (status?.memory?.queued)
@@ -345,16 +353,16 @@ const BACKUP_MS_MAX = 6 * 3_600_000
 
 export async function backup(file: string | undefined, flags: Flags<'backup'>): Promise<number> {
   if (file === '-') throw wrongUsage('a backup cannot be written to standard output', 'Name a file, or leave it out.')
-  const target = file === undefined ? undefined : fileToWrite(file)
+  const target = file === undefined ? undefined : checkFileToWrite(file)
   // Asked first, because the copy is of the state at its beginning.
   await sayLag(flags)
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const { paths } = node
   const { root, swarm, swarmKey } = stateOf(flags)
   const keys = [swarm, swarmKey, paths.identity, paths.membership, paths.keys].filter((one) => existsSync(one))
   const make = (at?: string): Promise<Reply<'POST /v1/backups'>> =>
     call(node, 'POST /v1/backups', { body: { file: at, force: flags.force }, timeoutMs: BACKUP_MS_MAX })
-  const copying = target === undefined ? make() : writtenBy(node, target, flags, make)
+  const copying = target === undefined ? make() : collectWritten(node, target, flags, make)
   return show(
     flags,
     await whileWaiting('copying and checking', copying),
@@ -375,8 +383,8 @@ const AUTHORS_ARE_GUESTS =
   "its authors are guests here: their fixes are unconfirmed, and their purges, edits and deletions of others' items do not apply"
 
 export async function restore(file: string, flags: Flags<'restore'>): Promise<number> {
-  const { nodeToStart } = await import('./config.ts')
-  const node = await nodeToStart(flags)
+  const { findNodeToStart } = await import('./config.ts')
+  const node = await findNodeToStart(flags)
   const anySwarm = flags.fromAnotherSwarm ?? false
   if (!node.holder) {
     const { restoreLater } = await import('../../node/index.ts')

@@ -6,8 +6,8 @@ import type { Answer, Fix } from '../../answer/schemas/index.ts'
 import { withBranchChanges, withPages } from '../../api/operations/index.ts'
 import { asSwarmError, firstChars, joinLines, projectName } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
-import { projectHere, repositoryOf, withoutOwnSecrets } from '../../repository/index.ts'
-import { environmentOf } from '../../repository/packages/index.ts'
+import { findProject, findRoot, removeOwnSecrets } from '../../repository/index.ts'
+import { readEnvironment } from '../../repository/packages/index.ts'
 import { answerAlone } from '../alone.ts'
 import { forgetShown, keepShown, noteOf, reportSuccess } from '../ci-outcome.ts'
 import { annotate, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
@@ -20,7 +20,7 @@ import { runBare } from './run.ts'
 export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<number> {
   const { code, isStopped, printed } = await runBare(words, { pty: false })
   // A build server masks its secrets in its log, but not in the output that this process reads.
-  const [command, output] = withoutOwnSecrets([words.join(' '), code === 0 ? '' : printed()] as const).value
+  const [command, output] = removeOwnSecrets([words.join(' '), code === 0 ? '' : printed()] as const).value
   const issues: Issue[] = []
   try {
     if (isStopped) return code
@@ -37,10 +37,10 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
     )
     const [fix, ...others] = answer.fixes
     if (fix?.band !== 'known') return code
-    issues.push(annotateFix(fix, placeOf(output, answer.problem?.message)))
+    issues.push(annotateFix(fix, locateError(output, answer.problem?.message)))
     // A later success does not say which of several known fixes was applied.
     if (others.some(({ band, starter }) => band === 'known' && !starter)) forgetShown(note)
-    else if (answer.receipt !== null) keepShown(note, answer.receipt, fix)
+    else if (answer.receipt !== null) await keepShown(note, answer.receipt, fix)
   } catch (error) {
     warn(error)
   } finally {
@@ -103,7 +103,7 @@ async function resolved(
 ): Promise<Answer | undefined> {
   const [post, folder] = [postOrRefuse(flags), process.cwd()]
   // The node may be on another machine.
-  const [env, project = projectOfBuild()] = await Promise.all([environmentOf(folder, text), projectHere()])
+  const [env, project = projectOfBuild()] = await Promise.all([readEnvironment(folder, text), findProject()])
   const body = {
     error: text,
     command: firstChars(command, 4_000),
@@ -147,8 +147,8 @@ async function withNeeded(answer: Answer, post: Post, project: string | undefine
 type Place = Pick<Issue, 'file' | 'line'>
 
 /** Returns the first file of the repository in the lines of the error, or else in the output. */
-export function placeOf(output: string, message = ''): Place | undefined {
-  const root = process.env['CI_PROJECT_DIR'] || repositoryOf(process.cwd())
+export function locateError(output: string, message = ''): Place | undefined {
+  const root = process.env['CI_PROJECT_DIR'] || findRoot(process.cwd())
   const printed = stripVTControlCharacters(output)
   return [...`${linesOf(message, printed)}\n${printed}`.matchAll(PLACE)]
     .map(([, file = '', line = '1']) => ({ file: relativePath(root, resolve(file)), line: Number(line) }))

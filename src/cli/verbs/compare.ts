@@ -22,7 +22,8 @@ export async function compare(words: readonly string[], flags: Common): Promise<
   const reply = await call(flags, 'POST /v1/compare', { body: { command }, headers: environmentHeader() })
   const { differences, fails, missing, passes, recorded } = reply
   const isLocal = (await call(flags, 'GET /v1/status')).questions === 'local'
-  const off = recorded && fails + passes === 0 && (await (await import('../../node/index.ts')).whyOff(process.cwd()))
+  const off =
+    recorded && fails + passes === 0 && (await (await import('../../node/index.ts')).explainCaptureOff(process.cwd()))
   const title = paint('bold', plain(command))
   const hint = (how: string): string => `${how}: ${plain(runText(command))}`
   const where = isLocal || reply.local ? 'this machine' : `any machine${missing.length > 0 ? ' that answered' : ''}`

@@ -8,6 +8,7 @@ import {
   COMMAND_LINE,
   type Config,
   FILE_SETTING,
+  findUnreadFiles,
   leafKeys,
   loadConfig,
   type LoadedConfig,
@@ -18,7 +19,6 @@ import {
   type ShownSetting,
   shownSettings,
   SYSTEM_SETTINGS,
-  unreadFiles,
   userSettingsFile,
 } from '../../node/config/index.ts'
 import { call, type Common, type LocalNode, pickNode, type Reply, serviceOf, stateOf } from '../client.ts'
@@ -33,7 +33,7 @@ export async function configHere(given: Settings = {}, flags?: Common): Promise<
 }
 
 /** Like `pickNode`, but for a node that does not exist yet it uses the name in the settings, as `start` does. */
-export async function nodeToStart(flags: Common): Promise<LocalNode> {
+export async function findNodeToStart(flags: Common): Promise<LocalNode> {
   const node = pickNode(flags)
   if (node.holder || flags.name !== undefined || existsSync(node.paths.identity)) return node
   const name = (await configHere().catch(() => undefined))?.config.name
@@ -95,7 +95,7 @@ export interface SavedSettings {
 }
 
 /** Returns the flags and variables of a running node without asking it. Undefined if it could not save them. */
-export function savedSettings({ holder, paths }: LocalNode): SavedSettings | undefined {
+export function readSavedSettings({ holder, paths }: LocalNode): SavedSettings | undefined {
   const saved = readJson(readText(paths.started)) as SavedSettings | undefined
   return saved?.pid === holder?.pid ? saved : undefined
 }
@@ -195,7 +195,7 @@ function remindOfRestart(flags: Common, changed: Changed): number {
     )
     return 0
   }
-  const kept = (savedSettings(node)?.settings ?? []).filter(
+  const kept = (readSavedSettings(node)?.settings ?? []).filter(
     ({ from, key, value }) =>
       (from === COMMAND_LINE || from.startsWith('MCP_SWARM_')) &&
       changed.some((one) => one.key === key && valueText(one.value) !== valueText(value)),
@@ -214,14 +214,14 @@ export async function configValidate(file: string | undefined, flags: Common): P
   const sources =
     file === undefined
       ? await readSources({}, process.env, process.cwd())
-      : [{ origin: 'user', name: file, settings: await checkSettings(file, settingsText(file)) } as const]
+      : [{ origin: 'user', name: file, settings: await checkSettings(file, readSettingsText(file)) } as const]
   const { config } = loadConfig(sources)
   if (config.token !== undefined) await checkToken(config)
   // A named file may be meant for another machine, which has the token file and the keys.
   const lacking = file === undefined ? await startObstacle(config, flags) : undefined
   const needsKey = file !== undefined && config.api.listen.length > 0
   return show(flags, { schema: 1, valid: true }, () => `${file ?? 'the configuration'} is valid`, [
-    ...(file === undefined ? unreadFiles(process.env) : []),
+    ...(file === undefined ? findUnreadFiles(process.env) : []),
     lacking && withNext(`A start would fail: ${lacking.why}`, lacking.next),
     needsKey && 'With api.listen a node starts only after an API key was created: mcp-swarm keys new --label NAME',
   ])
@@ -260,7 +260,7 @@ async function checkToken(config: Config): Promise<void> {
   }
 }
 
-function settingsText(file: string): string {
+function readSettingsText(file: string): string {
   try {
     return decodeConsole(readFileSync(file))
   } catch (error) {

@@ -1,14 +1,11 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { lockFile, stateHome } from '../../common/files/index.ts'
-import { asSwarmError, HOOK_MEDIA_TYPE, shellWord, SwarmError } from '../../common/index.ts'
 import {
   carryOut,
-  type Change,
   type Client,
+  type ClientPlace,
   CLIENTS,
   clientsNamed,
-  connecting,
   Connections,
   hasHooks,
   hasOtherOwner,
@@ -16,16 +13,19 @@ import {
   isChanged,
   isConnected,
   isInstalled,
-  type Place,
   placeHere,
+  planConnect,
   PORTABLE,
-  type Server,
   type SelfTestResult,
+  type ServerEntry,
+  type SettingsChange,
   tryServer,
 } from '../../agents/connect/index.ts'
-import { type Common, knownNodes, nameArgs, pickNode, runsElsewhere, stateOf } from '../client.ts'
+import { asSwarmError, HOOK_MEDIA_TYPE, shellWord, SwarmError } from '../../common/index.ts'
+import { findStateHome, lockFile } from '../../common/files/index.ts'
+import { type Common, listKnownNodes, nameArgs, pickNode, runsElsewhere, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { cacheWarning, launcherHere, settingsVariable, which } from '../launcher.ts'
+import { cacheWarning, findLauncher, findProgram, settingsVariable } from '../launcher.ts'
 import { diffLines } from '../line-diff.ts'
 import { details, joinLines, out, outJson, paint, plain, printError, say, show, table, warn } from '../print.ts'
 
@@ -36,9 +36,9 @@ import { details, joinLines, out, outJson, paint, plain, printError, say, show, 
 function hookHere(launcher: string, flags: Common): HookCommand {
   const { name, paths } = pickNode(flags)
   // Ubuntu's snap of curl may not open hidden folders, such as the one with the socket.
-  const hasCurl = which('curl')?.endsWith('/snap/bin/curl') === false
+  const hasCurl = findProgram('curl')?.endsWith('/snap/bin/curl') === false
   // The socket belongs to one machine, and the settings in a shared home directory to all.
-  const usesCurl = hasCurl && !knownNodes(stateOf(flags)).some(runsElsewhere)
+  const usesCurl = hasCurl && !listKnownNodes(stateOf(flags)).some(runsElsewhere)
   // -q: without the user's .curlrc, which may add to the output.
   const socket = shellWord(paths.socket)
   // The node removes the secrets among the agent's variables from the event. As arguments, other users could read them.
@@ -60,14 +60,14 @@ function hookHere(launcher: string, flags: Common): HookCommand {
 }
 
 /** Returns the absolute command of the server. Clients may have another PATH, and do not pass on the user's variables. */
-function serverHere(flags: Flags<'connect'>): Server {
+function serverHere(flags: Flags<'connect'>): ServerEntry {
   const main = resolve(process.argv[1] ?? '')
-  const launcher = launcherHere()
+  const launcher = findLauncher()
   const isDefaultStateDir = stateOf(flags).root === stateOf({}).root && !process.env['MCP_SWARM_STATE_DIR']
   const name = process.env['MCP_SWARM_NAME']
   const env = {
     ...(isDefaultStateDir ? {} : { MCP_SWARM_STATE_DIR: stateOf(flags).root }),
-    ...(process.env['XDG_STATE_HOME'] && isDefaultStateDir ? { XDG_STATE_HOME: stateHome(process.env) } : {}),
+    ...(process.env['XDG_STATE_HOME'] && isDefaultStateDir ? { XDG_STATE_HOME: findStateHome(process.env) } : {}),
     ...settingsVariable(),
     ...(name ? { MCP_SWARM_NAME: name } : {}),
   }
@@ -82,7 +82,7 @@ const lockRecord = (flags: Common): Promise<Disposable | undefined> =>
   lockFile(join(stateOf(flags).root, 'connections'))
 
 /** Lists a change, unless it repeats one that an agent has undone. */
-function addOnce(done: Change[], change: Change): void {
+function addOnce(done: SettingsChange[], change: SettingsChange): void {
   if (!done.some(({ client, file }) => client === change.client && file === change.file)) done.push(change)
 }
 
@@ -98,9 +98,9 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
   using lock = new DisposableStack()
   if (!flags.dryRun) lock.use(await lockRecord(flags))
   const connections = new Connections(stateOf(flags).root)
-  const done: Change[] = []
+  const done: SettingsChange[] = []
   let exit = 0
-  const write = (change: Change): void => {
+  const write = (change: SettingsChange): void => {
     if (change.error) return void (exit = printError(change.error, flags.verbose))
     if (!flags.dryRun) connections.apply(change)
     addOnce(done, change)
@@ -108,7 +108,7 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
   for (const client of clients) {
     try {
       // A file that several clients read is changed once.
-      const plan = (): readonly Change[] => connecting(client, flags.scope, place, server)
+      const plan = (): readonly SettingsChange[] => planConnect(client, flags.scope, place, server)
       if (flags.dryRun) plan().forEach(write)
       else await carryOut(plan, write)
     } catch (error) {
@@ -130,7 +130,7 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
   else report(done, tried, connections, { ...flags, hooks: server.hook !== undefined })
   const cached = cacheWarning(server.command)
   if (cached) warn(cached)
-  if (flags.scope === 'project' && which('mcp-swarm') === undefined)
+  if (flags.scope === 'project' && findProgram('mcp-swarm') === undefined)
     warn('these files do nothing until `mcp-swarm` is on the PATH; for this machine alone, omit --scope project')
   const hooked = flags.hooks ? [] : clients.filter((client) => hasHooks(client, flags.scope, place))
   if (hooked.length > 0)
@@ -140,7 +140,7 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
   return exit
 }
 
-function listFound(found: readonly Client[], place: Place, flags: Flags<'connect'>): number {
+function listFound(found: readonly Client[], place: ClientPlace, flags: Flags<'connect'>): number {
   const connected = found.filter((client) => isConnected(client, place))
   const ids = (clients: readonly Client[]): readonly string[] => clients.map(({ id }) => id)
   const names = (clients: readonly Client[]): string => clients.map(({ id, title }) => `${title} (${id})`).join(', ')
@@ -166,14 +166,14 @@ function listFound(found: readonly Client[], place: Place, flags: Flags<'connect
 
 const titleOf = (id: string): string => CLIENTS.find((client) => client.id === id)?.title ?? id
 
-const changeView = (change: Change): object => ({
+const changeView = (change: SettingsChange): object => ({
   client: change.client,
   file: change.file,
   changed: isChanged(change),
 })
 
 function report(
-  changes: readonly Change[],
+  changes: readonly SettingsChange[],
   tried: SelfTestResult | Error | undefined,
   connections: Connections,
   { dryRun, hooks, scope }: Flags<'connect'>,
@@ -206,7 +206,7 @@ function report(
 }
 
 /** Returns how to disconnect the agents that were changed. `disconnect` cleans all files of an agent, in any project. */
-function undoText(changes: readonly Change[], connections: Connections): string {
+function undoText(changes: readonly SettingsChange[], connections: Connections): string {
   const clients = clientsNamed([...new Set(changes.filter(isChanged).map(({ client }) => client))])
   const isEarlier = (file: string): boolean => !changes.some((one) => one.file === file)
   const more = clients.some((client) => connections.filesOf(client).some(isEarlier))
@@ -214,7 +214,7 @@ function undoText(changes: readonly Change[], connections: Connections): string 
   return `To undo${more ? ' this and earlier connections' : ''}: mcp-swarm disconnect ${ids}`
 }
 
-const diffText = ({ after = '', before = '', file }: Change): string =>
+const diffText = ({ after = '', before = '', file }: SettingsChange): string =>
   joinLines(
     paint('bold', file),
     ...diffLines(before, after).map(({ is, text }) =>
@@ -227,16 +227,16 @@ export async function disconnect(names: readonly string[], flags: Flags<'disconn
   const place = placeHere()
   const connections = new Connections(stateOf(flags).root)
   const clients = clientsNamed(names.length > 0 ? names : connections.clients)
-  const done: Change[] = []
+  const done: SettingsChange[] = []
   let exit = 0
-  const write = (change: Change): void => {
+  const write = (change: SettingsChange): void => {
     connections.release(change, flags.dryRun === true)
     addOnce(done, change)
   }
   for (const client of clients) {
     try {
       const recorded = connections.snapshot()
-      const plan = (): readonly Change[] => recorded.disconnecting(client, place)
+      const plan = (): readonly SettingsChange[] => recorded.disconnecting(client, place)
       if (flags.dryRun) plan().forEach(write)
       else await carryOut(plan, write)
     } catch (error) {
@@ -260,7 +260,7 @@ export async function disconnect(names: readonly string[], flags: Flags<'disconn
 }
 
 /** Names the agents that have an entry of which no state directory has a record. */
-function unrecordedText(place: Place): string {
+function unrecordedText(place: ClientPlace): string {
   const ids = CLIENTS.filter(
     (client) =>
       client.programs.length > 0 &&

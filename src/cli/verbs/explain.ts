@@ -1,7 +1,7 @@
 import { DOUBTS } from '../../answer/render/index.ts'
 import type { Explanation } from '../../answer/schemas/index.ts'
 import { firstChars, oneLine } from '../../common/index.ts'
-import { projectHere } from '../../repository/index.ts'
+import { findProject } from '../../repository/index.ts'
 import { call } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readError } from '../input.ts'
@@ -14,7 +14,7 @@ const EXIT_NO_ERROR = 4
 
 export async function explain(words: readonly string[], flags: Flags<'explain'>): Promise<number> {
   const { text } = await readError(words, flags.file)
-  const body = { error: text, command: flags.command || undefined, project: await projectHere() }
+  const body = { error: text, command: flags.command || undefined, project: await findProject() }
   const explanation = await call(flags, 'POST /v1/explain', { body })
   show(flags, explanation, explanationText)
   return explanation.recognised ? 0 : EXIT_NO_ERROR

@@ -2,9 +2,9 @@ import { existsSync, realpathSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { expandHome, isWithin, relativePath } from '../../common/files/index.ts'
 import { shellWord, SwarmError } from '../../common/index.ts'
-import { call, type Common, type LocalNode, type Reply, runningNode } from '../client.ts'
+import { expandHome, isWithin, relativePath } from '../../common/files/index.ts'
+import { call, type Common, findRunningNode, type LocalNode, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readInput } from '../input.ts'
 import { counted, dim, paint, plain, show, wrongUsage } from '../print.ts'
@@ -24,11 +24,11 @@ export async function foldersKey(flags: Common): Promise<number> {
 }
 
 export async function foldersAdd(given: string, { as, key, ...flags }: Flags<'folders add'>): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const path = resolve(expandHome(given))
   const inHome = isWithin(homedir(), path) ? relativePath(homedir(), path) : ''
   const name = as ?? (inHome || basename(path))
-  const body = { name, path, key: key === undefined ? undefined : await keyIn(key) }
+  const body = { name, path, key: key === undefined ? undefined : await readKey(key) }
   const folder = await call(node, 'POST /v1/folders', { body })
   const named = as === undefined && inHome ? '' : ` --as ${shellWord(name)}`
   const isAlone = folder.machines.length === 0
@@ -41,7 +41,7 @@ export async function foldersAdd(given: string, { as, key, ...flags }: Flags<'fo
   ])
 }
 
-async function keyIn(file: string): Promise<string> {
+async function readKey(file: string): Promise<string> {
   if (file === '-') return (await text(process.stdin)).trim()
   if (existsSync(file)) return (await readInput(file)).text.trim()
   throw wrongUsage(
@@ -53,7 +53,7 @@ async function keyIn(file: string): Promise<string> {
 type Folder = Reply<'POST /v1/folders'>
 
 /** Returns the shared folder with this name or path. Throws SWARM_NOT_FOUND. */
-async function folderOf(node: LocalNode, given: string): Promise<Folder> {
+async function resolveFolder(node: LocalNode, given: string): Promise<Folder> {
   const { folders: all } = await call(node, 'GET /v1/folders')
   const path = resolve(expandHome(given))
   // The node has the path with its links resolved.
@@ -64,7 +64,7 @@ async function folderOf(node: LocalNode, given: string): Promise<Folder> {
 }
 
 export async function foldersConfirm(given: string, flags: Common): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const { name } = await withDeletion(node, given)
   const reply = await call(node, 'POST /v1/folders/:name/confirm', { params: { name } })
   return show(
@@ -76,7 +76,7 @@ export async function foldersConfirm(given: string, flags: Common): Promise<numb
 }
 
 export async function foldersRestore(given: string, flags: Common): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const { files, name, path, waiting = 0 } = await withDeletion(node, given)
   const folder = await call(node, 'POST /v1/folders', { body: { name, path } })
   const missing = files + waiting - folder.files
@@ -87,7 +87,7 @@ export async function foldersRestore(given: string, flags: Common): Promise<numb
 
 /** Returns a folder in which a deletion waits. Throws SWARM_CONFLICT for another one. */
 async function withDeletion(node: LocalNode, given: string): Promise<Folder> {
-  const folder = await folderOf(node, given)
+  const folder = await resolveFolder(node, given)
   if (folder.waiting) return folder
   throw new SwarmError(
     'SWARM_CONFLICT',
@@ -113,8 +113,8 @@ export function waitingDeletions({ name, path, waiting = 0, waiting_on: others =
 }
 
 export async function foldersRemove(given: string, flags: Common): Promise<number> {
-  const node = await runningNode(flags)
-  const { name } = await folderOf(node, given)
+  const node = await findRunningNode(flags)
+  const { name } = await resolveFolder(node, given)
   const reply = await call(node, 'DELETE /v1/folders/:name', { params: { name } })
   return show(flags, reply, () => `${plain(name)} is not shared any more; its files stay on all machines`)
 }

@@ -1,11 +1,17 @@
-import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
-import { basename, dirname, isAbsolute, join, posix } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { type Changes, changesBetween } from '../../capture/runs/index.ts'
-import { codeOf, decodeConsole, orUndefined, SwarmError } from '../../common/index.ts'
-import { readText } from '../../common/files/index.ts'
-import { projectHere, repositoryOf } from '../../repository/index.ts'
-import { byVersion, type Locked, lockedPackages, lockfileNames } from '../../repository/packages/index.ts'
+import { decodeConsole, SwarmError } from '../../common/index.ts'
+import { findProject, readProjectFile } from '../../repository/index.ts'
+import {
+  byVersion,
+  COMMITTED_LOCKFILES,
+  formatOf,
+  type Locked,
+  type LockfileChange,
+  parseLockfile,
+  readLockfileChanges,
+} from '../../repository/packages/index.ts'
 import { annotate, postTo, reportIssues } from '../ci-report.ts'
 import { projectHeader, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
@@ -17,28 +23,19 @@ import { NOT_ASKED } from './project.ts'
 type Forecast = Pick<Reply<'POST /v1/forecast'>, 'local' | 'missing' | 'packages'>
 type Upgrade = Forecast['packages'][number]
 
-/** A lockfile before and after the change; line numbers refer to `after`. */
-interface LockfileChange {
-  readonly file: string
-  /** The old lockfile has another name if the project changed its package manager. */
-  readonly oldFile: string
-  readonly before: string
-  readonly after: string
-  /** Returns the `package.json` beside the old or the new lockfile. */
-  readonly manifest: (side: 'after' | 'before') => string
-}
+/** Line numbers refer to `after`. The old lockfile has another name if the project changed its package manager. */
+type ComparedFile = LockfileChange & { readonly oldFile: string }
 
 /** Packages in one request: the node accepts no more. */
 const CHANGES_MAX = 300
 const NOTHING: Forecast = { packages: [], missing: [] }
-const GIT_BYTES_MAX = 64 * 1024 * 1024
 
 export async function forecast(
   from: string | undefined,
   to: string | undefined,
   flags: Flags<'forecast'>,
 ): Promise<number> {
-  const files = from !== undefined && to !== undefined ? [betweenFiles(from, to)] : changedInGit(from)
+  const files = from !== undefined && to !== undefined ? [readBoth(from, to)] : await readChanged(from)
   const changed = files.map((one) => ({ ...one, ...changesOf(one) }))
   const byLanguage = [...Map.groupBy(changed, ({ language }) => language)].map(([language, own]) => ({
     language,
@@ -92,7 +89,7 @@ async function askAbout(changes: Changes, language: string, flags: Flags<'foreca
       'no node is running on this machine',
       'Start one with `mcp-swarm start`, or name another with --node URL.',
     )
-  const headers = projectHeader(await projectHere())
+  const headers = projectHeader(await findProject())
   const all = Object.entries(changes).map(([name, [from, to]]) => [name, { from, to }] as const)
   let reply = NOTHING
   for (let at = 0; at < all.length; at += CHANGES_MAX) {
@@ -122,7 +119,7 @@ const fixText = ({ id, label, text }: ReturnType<typeof fixesOf>[number]): strin
   `${label.charAt(0).toUpperCase()}${label.slice(1)}: ${text} (${id})`
 
 function placeOf(
-  files: readonly (LockfileChange & { readonly changes: Changes })[],
+  files: readonly (ComparedFile & { readonly changes: Changes })[],
   { name, to }: Upgrade,
 ): { readonly file: string; readonly line: number } {
   // The name of a Maven package is split over two lines.
@@ -133,9 +130,9 @@ function placeOf(
 }
 
 /** Returns the changes of a lockfile: for each package that of the project's own version, or else that of a copy. */
-function changesOf({ after, before, file, manifest, oldFile }: LockfileChange) {
-  const old = packagesOf(oldFile, before, () => manifest('before'), `the earlier version of ${oldFile}`)
-  const fresh = packagesOf(file, after, () => manifest('after'))
+function changesOf({ after, before, file, manifests, oldFile }: ComparedFile) {
+  const old = packagesOf(oldFile, before, () => manifests.before, `the earlier version of ${oldFile}`)
+  const fresh = packagesOf(file, after, () => manifests.after)
   const differing = (one: Locked, other: Locked) =>
     Object.fromEntries(
       [...one.versions].flatMap(([name, all]) => {
@@ -154,7 +151,7 @@ function changesOf({ after, before, file, manifest, oldFile }: LockfileChange) {
 
 function packagesOf(file: string, text: string, manifest: () => string, name = file): Locked {
   try {
-    return lockedPackages(file, text, manifest)
+    return parseLockfile(resolve(file), text, manifest)
   } catch {
     throw new SwarmError(
       'SWARM_BAD_INPUT',
@@ -164,86 +161,38 @@ function packagesOf(file: string, text: string, manifest: () => string, name = f
   }
 }
 
-function betweenFiles(before: string, after: string): LockfileChange {
+function readBoth(before: string, after: string): ComparedFile {
   const [old, fresh] = [before, after].map((file) => {
     if (existsSync(file) && !statSync(file).isDirectory()) return decodeConsole(readFileSync(file))
     throw wrongUsage(`there is no file ${file}`, 'Name two lockfiles, or a Git range such as main...HEAD.')
   }) as [string, string]
   // The name of a copy, such as package-lock.json.old, says nothing about its format.
-  const named = [after, before].find((file) => isLockfile(file))
+  const named = [after, before].find((file) => formatOf(resolve(file)))
   if (named === undefined)
     throw wrongUsage(
       `neither ${before} nor ${after} has the name of a lockfile`,
-      `Supported are ${lockfileNames().join(', ')}.`,
+      `Supported are ${COMMITTED_LOCKFILES.map(({ pattern }) => pattern).join(', ')}.`,
     )
   // A package.json in a shared folder describes only one of the two.
-  const manifest: LockfileChange['manifest'] = (side) =>
-    dirname(before) === dirname(after) ? '' : readText(manifestOf({ after, before }[side]))
-  return { file: named, oldFile: isLockfile(before) ? before : named, before: old, after: fresh, manifest }
+  const read = (file: string): string =>
+    dirname(before) === dirname(after) ? '' : readProjectFile(resolve(file, '../package.json'))
+  const manifests = { before: read(before), after: read(after) }
+  return { file: named, oldFile: formatOf(resolve(before)) ? before : named, before: old, after: fresh, manifests }
 }
 
-const manifestOf = (file: string): string => posix.join(dirname(file), 'package.json')
-
-const languageOf = (file: string): string => lockedPackages(file, '').language
-const isLockfile = (file: string): boolean => lockfileNames().includes(basename(file))
-
 /** Returns the lockfiles that differ from a revision, or between the two of a range. */
-function changedInGit(range = 'HEAD'): readonly LockfileChange[] {
-  const run = (...args: readonly string[]): string =>
-    decodeConsole(execFileSync('git', args, { stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: GIT_BYTES_MAX }))
-  const git = (...args: readonly string[]): string => {
-    try {
-      return run(...args)
-    } catch (error) {
-      if (codeOf(error) === 'ENOENT')
-        throw wrongUsage('Git is not installed', 'Install it, or name two lockfiles: mcp-swarm forecast OLD NEW')
-      const stderr = String((error as { readonly stderr?: unknown }).stderr ?? error)
-      throw wrongUsage(
-        `git: ${stderr.trim().split('\n')[0]}`,
-        existsSync(join(repositoryOf(process.cwd()), '.git', 'shallow'))
-          ? 'This clone is shallow. Fetch both revisions with their history (git fetch --unshallow), or name two lockfiles.'
-          : range !== 'HEAD' && args.some((one) => one === 'diff' || one === 'merge-base')
-            ? 'Name revisions that this clone has, in CI for example origin/main...HEAD, or two lockfiles.'
-            : 'Run it in a Git repository with a commit, or name two lockfiles.',
-      )
-    }
-  }
-  // In a hook of a worktree, Git takes the current folder for the top. Variables that a user sets may be relative.
-  const { GIT_DIR = '', GIT_WORK_TREE } = process.env
-  const folder = isAbsolute(GIT_DIR) && !GIT_WORK_TREE ? repositoryOf(process.cwd()) : '.'
-  const root = git('-C', folder, 'rev-parse', '--show-toplevel').trim()
-  const [, from = range, dots, to = ''] = /^(.*?)(\.{2,3})(.*)$/.exec(range) ?? []
-  const base = dots === '...' ? git('merge-base', from || 'HEAD', to || 'HEAD').trim() : from || 'HEAD'
-  const target = dots === undefined ? undefined : to || 'HEAD'
-  const between = ['--name-only', '-z', '--no-renames', '--end-of-options', base, ...(target ? [target] : []), '--']
-  // Git would rewrite the user's index to leave out the files that were only touched.
-  const names = git('-C', root, '-c', 'diff.autoRefreshIndex=false', 'diff', ...between)
-  const at = (revision: string, file: string): string =>
-    orUndefined(() => run('-C', root, 'show', `${revision}:${file}`)) ?? ''
-  const read = (side: 'after' | 'before', file: string): string => {
-    const revision = side === 'before' ? base : target
-    if (revision !== undefined) return at(revision, file)
-    return existsSync(join(root, file)) ? decodeConsole(readFileSync(join(root, file))) : ''
-  }
-  const files = names
-    .split('\0')
-    .filter((file) => isLockfile(file))
-    .map((file) => ({
-      file,
-      oldFile: file,
-      before: read('before', file),
-      after: read('after', file),
-      manifest: (side: 'after' | 'before') => read(side, manifestOf(file)),
-    }))
-    .filter(({ after, before }) => after !== before)
-  const patterns = lockfileNames().map((name) => `:(glob)**/${name}`)
-  if (files.length === 0 && git('-C', root, 'ls-files', '--', ...patterns) === '')
-    say('Git tracks no supported lockfile here. To compare two files: mcp-swarm forecast OLD NEW')
-  return files.map((one) => {
-    const replaced = files.find(
+async function readChanged(range = 'HEAD'): Promise<readonly ComparedFile[]> {
+  const files = await readLockfileChanges(range)
+  if (!files) say('Git tracks no supported lockfile here. To compare two files: mcp-swarm forecast OLD NEW')
+  return (files ?? []).map((one) => {
+    const replaced = files?.find(
       ({ after, file }) =>
-        after === '' && dirname(file) === dirname(one.file) && languageOf(file) === languageOf(one.file),
+        after === '' &&
+        dirname(file) === dirname(one.file) &&
+        formatOf(file)?.language === formatOf(one.file)?.language,
     )
-    return one.before === '' && replaced ? { ...one, oldFile: replaced.file, before: replaced.before } : one
+    return one.before === '' && replaced
+      ? { ...one, oldFile: replaced.file, before: replaced.before }
+      : { ...one, oldFile: one.file }
   })
 }

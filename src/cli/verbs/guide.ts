@@ -2,8 +2,8 @@ import { guideForTerminal } from '../../answer/render/index.ts'
 import type { FoundGuide, GuideAnswer } from '../../answer/schemas/index.ts'
 import { pastedId, SwarmError } from '../../common/index.ts'
 import { safeMarkdown } from '../../privacy/shown/index.ts'
-import { projectHere } from '../../repository/index.ts'
-import { projectFolder, stackHere } from '../../repository/stack/index.ts'
+import { findProject } from '../../repository/index.ts'
+import { findProjectFolder, readStack } from '../../repository/stack/index.ts'
 import { answeringNode, call, type LocalNode, sayIfAlone } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { type CheckedStep, checkSteps, fitGuide, fittedGuide, keepFailures } from '../guide-check.ts'
@@ -30,7 +30,7 @@ export async function guide(words: readonly string[], flags: Flags<'guide'>): Pr
       'Describe what you want to build: mcp-swarm guide "add dark mode to the settings page"',
     )
   const id = pastedId(goal)
-  const stack = flags.stack ?? (await stackHere())
+  const stack = flags.stack ?? (await readStack())
   const node = await answeringNode(flags)
   const asking = call(node, 'POST /v1/guide', {
     timeoutMs: HISTORY_MS_MAX,
@@ -40,7 +40,7 @@ export async function guide(words: readonly string[], flags: Flags<'guide'>): Pr
       step: flags.step,
       // Steps that were left out would not be checked.
       max_tokens: flags.check || flags.save ? undefined : flags.maxTokens,
-      project: await projectHere(),
+      project: await findProject(),
       agent: 'mcp-swarm guide',
     },
   })
@@ -72,7 +72,7 @@ async function save(
       'Draft a guide from one branch instead: mcp-swarm guide --from-commits main..feature',
     )
   const { configHere } = await import('./config.ts')
-  const [project, { config }] = await Promise.all([projectHere(), configHere()])
+  const [project, { config }] = await Promise.all([findProject(), configHere()])
   // Its paths mean nothing in another project, and without a remote no colleague has this one.
   const visibility = project === undefined || config.share.visibility === 'private' ? 'private' : 'project'
   const saved = await call(node, 'POST /v1/items', { body: { ...item, source: 'cli', project, visibility } })
@@ -102,7 +102,7 @@ async function checkGuide(
     )
   const steps = await checkSteps(guide.steps, {
     allowed: allow ?? 'none',
-    folder: await projectFolder(),
+    folder: await findProjectFolder(),
     isAsked: true,
   })
   keepFailures(node.paths.dir, guide.id, steps)

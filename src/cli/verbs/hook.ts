@@ -1,9 +1,9 @@
 import { existsSync, rmSync, statSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { NodePaths } from '../../common/files/index.ts'
 import { fields, HOOK_MEDIA_TYPE, hookBody, readJson } from '../../common/index.ts'
-import { environmentHeader, httpCall, pickNode, type Problem, projectFlags, textOf } from '../client.ts'
+import type { NodePaths } from '../../common/files/index.ts'
+import { environmentHeader, httpCall, pickNode, type ProblemReply, projectFlags, textOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { importAlone } from '../frequent.ts'
 import { out, plain, say } from '../print.ts'
@@ -49,7 +49,7 @@ export async function hook(flags: Flags<'hook'>): Promise<number> {
     })
     const answer = await textOf(reply)
     if (reply.statusCode === 200 && answer !== '{}') out(answer)
-    if (reply.statusCode === 400) warnOfClient(JSON.parse(answer) as Problem)
+    if (reply.statusCode === 400) warnOfClient(JSON.parse(answer) as ProblemReply)
   } catch {}
   return 0
 }
@@ -83,7 +83,7 @@ async function waitForStart({ socket: socketPath, starting }: NodePaths): Promis
 }
 
 /** A wrong --client gets only a warning, because agents block the command when a hook exits with 2. */
-function warnOfClient({ errors }: Problem): void {
+function warnOfClient({ errors }: ProblemReply): void {
   const wrong = errors?.find(({ parameter }) => parameter === 'client')
   if (wrong) say(`wrong --client: ${plain(wrong.detail)}; omit it for other agents`)
 }

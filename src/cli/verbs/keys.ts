@@ -12,7 +12,7 @@ import type { RouteName } from '../../api/operations/index.ts'
 import { type AuditAction, DAY_MS, SwarmError } from '../../common/index.ts'
 import { lockFile, makeDirectory, stateError } from '../../common/files/index.ts'
 import { openAuditLog } from '../../node/audit/index.ts'
-import { call, type CallOptions, type Common, knownNodes, pickNode, START_OR_NAME, stateOf } from '../client.ts'
+import { call, type CallOptions, type Common, listKnownNodes, pickNode, START_OR_NAME, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readInput } from '../input.ts'
 import { ageText, ago, columns, paint, plain, say, show, wrongUsage } from '../print.ts'
@@ -68,7 +68,7 @@ export async function keysNew({ label, same, scope = ['read'], ttl = TTL_MS, ...
  * key first. Returns the flags that select it. Beside other nodes an unknown name is more likely a typo.
  */
 async function withFirstNode(flags: Common): Promise<Common> {
-  if (knownNodes(stateOf(flags)).some(({ holder, paths }) => holder ?? existsSync(paths.identity))) return flags
+  if (listKnownNodes(stateOf(flags)).some(({ holder, paths }) => holder ?? existsSync(paths.identity))) return flags
   const { configHere } = await import('./config.ts')
   const configured = flags.name ?? (await configHere()).config.name
   const { name, paths } = pickNode(configured === undefined ? flags : { ...flags, name: configured })

@@ -1,9 +1,9 @@
 import { copiesText, firstLine, itemForTerminal, itemMarks } from '../../answer/render/index.ts'
 import { firstChars, SwarmError } from '../../common/index.ts'
 import type { ItemView } from '../../knowledge/items/index.ts'
-import { projectHere } from '../../repository/index.ts'
+import { findProject } from '../../repository/index.ts'
 import type { SimilarGroup } from '../../swarm/requests/index.ts'
-import { call, type Common, type Query, type Reply, requireProject, runningNode } from '../client.ts'
+import { call, type Common, findRunningNode, type Query, type Reply, requireProject } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readInput } from '../input.ts'
 import { change, getItem, weaknessOf } from '../items.ts'
@@ -84,7 +84,7 @@ async function whyEmpty(flags: Common, isFiltered: boolean): Promise<string> {
 
 /** Yields pages until there are `most` items. A page may be short if the node had to scan many items. */
 async function* pagesOf(flags: Common, query: Query, most = Infinity, from?: string): AsyncGenerator<Page> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   let left = most
   let cursor = from
   do {
@@ -132,7 +132,7 @@ const titleOf = (item: ItemView): string =>
   `${item.origin?.retired ? dim('[retired] ') : ''}${itemMarks(item, terminal())}${firstChars(plain(item.title), 100)}`
 
 export async function knowledgePublish(id: string, flags: Flags<'knowledge publish'>): Promise<number> {
-  const project = flags.project ? await projectHere() : undefined
+  const project = flags.project ? await findProject() : undefined
   const shared = await call(flags, 'POST /v1/items/:id/publish', {
     params: { id },
     body: { visibility: flags.project ? 'project' : 'swarm', project },
@@ -356,7 +356,7 @@ export async function knowledgeSplit(id: string, flags: Flags<'knowledge split'>
   const { text: error } = await readInput(errorFile)
   const [kind, visibility] = [item.kind === 'pitfall' ? item.kind : undefined, visibilityOf(item)]
   const shared = await call(flags, 'POST /v1/items', {
-    body: { source: 'cli', kind, error, action, title, derived_from: [id], visibility, project: await projectHere() },
+    body: { source: 'cli', kind, error, action, title, derived_from: [id], visibility, project: await findProject() },
   })
   await call(flags, 'POST /v1/outcomes', { body: { item: id, result: 'inapplicable', error } })
   const messageOf = (one: typeof item): string | undefined => ('error' in one ? one.error?.message : undefined)

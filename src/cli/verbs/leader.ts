@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { naturalOrder, shortId, SwarmError } from '../../common/index.ts'
-import { call, type Common, flagsFor, type Reply, runningNode } from '../client.ts'
+import { call, type Common, findRunningNode, flagsFor, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { counted, type Detail, details, joinLines, paint, plain, show } from '../print.ts'
+import { counted, details, joinLines, paint, plain, type PrintedDetail, show } from '../print.ts'
 
 type Leader = Reply<'GET /v1/status'>['coordination']
 type LeaderNode = NonNullable<Leader['leader']>
@@ -17,7 +17,7 @@ const HAND_OVER_MS_MAX = 3_000
 const POLL_MS = 50
 
 export async function stepDown(flags: Flags<'leader step-down'>): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const before = await call(node, 'GET /v1/leader')
   let reply = await call(node, 'POST /v1/leader/step-down', { body: { to: flags.to } })
   const until = performance.now() + HAND_OVER_MS_MAX
@@ -54,7 +54,7 @@ function leaderText(reply: Leader): string {
       .map((member) => (member.connected ? called(member) : paint('red', `${called(member)} (away)`)))
       .join(', ') || 'none'
   const away = reply.draining.length > 0 ? `, draining: ${reply.draining.map(called).join(', ')}` : ''
-  const rows: readonly Detail[] = [
+  const rows: readonly PrintedDetail[] = [
     ['this node', groupText(reply)],
     ['term', `${reply.term}${reply.voted_for ? `, this node voted for ${called(reply.voted_for)}` : ''}`],
     ['voters', group(reply.voters)],
@@ -65,9 +65,12 @@ function leaderText(reply: Leader): string {
       `entry ${reply.commit} committed, ${reply.applied} applied, generation ${reply.generation}${reply.frozen ? ', frozen' : ''}`,
     ],
     ['elections', electionsText(reply)],
-    ...Object.entries(reply.topics).map(([topic, nodes]): Detail => [plain(topic), nodes.map(called).join(', ')]),
+    ...Object.entries(reply.topics).map(([topic, nodes]): PrintedDetail => [
+      plain(topic),
+      nodes.map(called).join(', '),
+    ]),
     ['job horizon', reply.jobs['horizon'] && called(reply.jobs['horizon'])],
-    ...reply.conflicts.map(({ key, kept, lost }): Detail => [
+    ...reply.conflicts.map(({ key, kept, lost }): PrintedDetail => [
       plain(key),
       `set differently by two parts of the swarm: kept ${plain(kept ?? 'nothing')}, not ${plain(lost ?? 'nothing')}`,
     ]),
@@ -81,7 +84,7 @@ function leaderText(reply: Leader): string {
 
 /** Continues without the lost voters. Without --yes it only shows what may be lost. */
 export async function recover(flags: Flags<'recover'>): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const now = await call(node, 'GET /v1/leader')
   if (now.leader)
     throw new SwarmError(

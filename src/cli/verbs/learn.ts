@@ -5,25 +5,25 @@ import type { Fix } from '../../answer/schemas/index.ts'
 import {
   AGREED_TAG,
   causeInWords,
+  findAffectedFolders,
   fixOf,
   fixOfWay,
-  foldersOf,
-  gitFixes,
   isOtherFix,
   narrowestIn,
   type PastFix,
   pastFixes,
   type PastWay,
   pastWays,
-  subfoldersOf,
+  readGitFixes,
   transcripts,
   wayIn,
 } from '../../capture/index.ts'
 import { asSwarmError, firstChars, FIXES_MAX, LEARN_AGENT, messageOf, oneLine, WAY_TAG } from '../../common/index.ts'
 import { unfinished } from '../../common/files/index.ts'
-import { modeOf } from '../../node/index.ts'
-import { projectHere, projectSettingsOf, repositoryOf, withoutOwnSecrets } from '../../repository/index.ts'
-import { call, type LocalNode, placeHeaders, runningNode } from '../client.ts'
+import { readCaptureMode } from '../../node/index.ts'
+import { findProject, findRoot, readProjectSettings, removeOwnSecrets } from '../../repository/index.ts'
+import { findSubfolders } from '../../repository/snapshots/index.ts'
+import { call, findRunningNode, type LocalNode, placeHeaders } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { counted, out, plain, say, show } from '../print.ts'
 import { answerTo, isAtTerminal } from '../text-editor.ts'
@@ -58,7 +58,7 @@ async function* allPast(): AsyncGenerator<(PastFix | PastWay) & Pick<LearnedFix,
     session += 1
     for (const one of [...pastFixes(events), ...(await pastWays(events))]) yield { ...one, agent, session }
   }
-  for (const one of await gitFixes(process.cwd())) yield { ...one, agent: 'git history', session: 0 }
+  for (const one of await readGitFixes(process.cwd())) yield { ...one, agent: 'git history', session: 0 }
 }
 
 /** Returns a function that reads each folder once. */
@@ -88,20 +88,20 @@ function described(past: PastFix | PastWay, project: string | undefined) {
 }
 
 export async function learn(flags: Flags<'learn'>): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const seen = new Set<string>()
   const unknown = new Map<string, LearnedFix>()
-  const [projectOf, modeIn, subfoldersIn] = [cached(projectHere), cached(modeOf), cached(subfoldersOf)]
+  const [projectOf, modeIn, subfoldersIn] = [cached(findProject), cached(readCaptureMode), cached(findSubfolders)]
   const skipped = new Set<string>()
   for await (const past of allPast()) {
     const { agent, failure, session } = past
     const { command, cwd, output } = failure
-    const root = repositoryOf(cwd)
+    const root = findRoot(cwd)
     const subfolders = await subfoldersIn(root).catch(
       (error: unknown) => void skipped.add(`${cwd}: ${messageOf(error)}`),
     )
     if (!subfolders) continue
-    const folders = foldersOf(failure, { root, subfolders }, 'way' in past ? {} : past.cause)
+    const folders = findAffectedFolders(failure, { root, subfolders }, 'way' in past ? {} : past.cause)
     const off = folders[(await Promise.all(folders.map(modeIn))).indexOf('off')]
     if (off !== undefined) {
       skipped.add(`${off}: capture is off there, or its settings are not valid`)
@@ -111,7 +111,7 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
     const asked = { strict: true, max_fixes: FIXES_MAX, agent: LEARN_AGENT, project }
     const body = { error: output, command: firstChars(command, 4_000) || undefined, ...asked }
     const { fixes: shown, problem } = await call(node, 'POST /v1/resolve', {
-      body: withoutOwnSecrets(body, cwd).value,
+      body: removeOwnSecrets(body, cwd).value,
       headers: placeHeaders(cwd),
     })
     const { fix, whyOwn, words } = described(past, project)
@@ -121,7 +121,7 @@ export async function learn(flags: Flags<'learn'>): Promise<number> {
     seen.add(key)
     // A fix for everyone would reveal an error that a user has kept private.
     if (('cause' in past && narrowestIn(shown)) || shown.some((fix) => covers(fix, past))) continue
-    const isKept = projectSettingsOf(folders).keptBy !== undefined
+    const isKept = readProjectSettings(folders).keptBy !== undefined
     const whyPrivate = whyOwn ?? (isKept ? KEPT : existsSync(cwd) ? '' : DELETED)
     const earlier = unknown.get(key)
     if (earlier && whyPrivate === DELETED) continue
@@ -157,7 +157,7 @@ async function save(
   for (const { agent, fix, folders, whyPrivate } of wanted)
     for (const [project, cwd] of folders) {
       const item = whyPrivate ? { ...fix, visibility: 'private' } : fix
-      const body = { ...withoutOwnSecrets(item, cwd).value, source: 'import', agent, project }
+      const body = { ...removeOwnSecrets(item, cwd).value, source: 'import', agent, project }
       try {
         const headers = { ...placeHeaders(cwd), 'mcp-swarm-automatic': '1' }
         const {

@@ -1,5 +1,5 @@
 import { resultWithoutNode } from '../../api/gateway/mcp/index.ts'
-import type { Bridge, Client } from '../bridge.ts'
+import type { Bridge, BridgeClient } from '../bridge.ts'
 import type { Flags } from '../commands.ts'
 import { linesOf, parsed, printFailure, printMessage } from '../rpc-lines.ts'
 import { VERSION } from '../version.ts'
@@ -37,7 +37,7 @@ export async function mcp({ unlessConnected, ...flags }: Flags<'mcp'>): Promise<
   endWithParent()
   if (unlessConnected !== undefined && (await serveNoTools(unlessConnected))) return 0
   let bridge: Promise<Bridge> | undefined
-  const client: Client = { info: undefined, hasRoots: false }
+  const client: BridgeClient = { info: undefined, hasRoots: false }
   const load = (): Promise<Bridge> =>
     (bridge ??= import('../bridge.ts').then((module) => new module.Bridge(flags, client)))
   for await (const raw of linesOf(process.stdin)) {

@@ -50,7 +50,7 @@ function addressIn({ to, toFile }: Flags<'memory migrate'>): string {
       to === undefined ? 'no destination is given' : '--to and --to-file cannot be combined',
       'Try: mcp-swarm memory migrate --to postgres://user@host/database, or --to-file FILE with such an address.',
     )
-  const url = toFile === undefined ? (to ?? '') : textOf(toFile)
+  const url = toFile === undefined ? (to ?? '') : readUrlFile(toFile)
   if (url === FILE) return ''
   if (/^postgres(?:ql)?:\/\//i.test(url) && URL.canParse(withUrlHost(url))) return url
   throw wrongUsage(
@@ -61,7 +61,7 @@ function addressIn({ to, toFile }: Flags<'memory migrate'>): string {
   )
 }
 
-function textOf(file: string): string {
+function readUrlFile(file: string): string {
   try {
     return decodeConsole(readFileSync(file)).trim()
   } catch (error) {

@@ -1,14 +1,14 @@
 import { indented, warnings } from '../../answer/render/index.ts'
 import { firstChars, SwarmError } from '../../common/index.ts'
-import { projectHere } from '../../repository/index.ts'
+import { findProject } from '../../repository/index.ts'
 import {
   call,
   type Common,
   enableCommand,
+  findRunningNode,
   type LocalNode,
   type Reply,
   requireProject,
-  runningNode,
 } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { visibilityIn } from '../flags.ts'
@@ -29,14 +29,14 @@ import {
   wrongUsage,
 } from '../print.ts'
 
-export type Memory = Reply<'GET /v1/memories'>['memories'][number]
+export type ShownMemory = Reply<'GET /v1/memories'>['memories'][number]
 
 const LIMIT = 10
 const SHOWN_CHARS = 400
 
 export async function memorySearch(words: readonly string[], flags: Flags<'memory search'>): Promise<number> {
   const { limit = LIMIT, mode, tag } = flags
-  const project = flags.project ? await requireProject() : await projectHere()
+  const project = flags.project ? await requireProject() : await findProject()
   const query = { project, here: flags.project, q: words.join(' '), limit, mode, tag }
   return show(flags, await call(flags, 'GET /v1/memories', { query }), ({ memories }) =>
     memories.length === 0
@@ -46,7 +46,7 @@ export async function memorySearch(words: readonly string[], flags: Flags<'memor
 }
 
 export async function memoryShow(id: string, flags: Flags<'memory show'>): Promise<number> {
-  const query = { project: await projectHere(), rev: flags.rev, history: flags.history }
+  const query = { project: await findProject(), rev: flags.rev, history: flags.history }
   const asked = { params: { question_id: id }, query }
   return show(flags, await call(flags, 'GET /get_knowledge/:question_id', asked), (memory) =>
     (memory.history ?? [memory]).map((one) => renderMemory(one)).join('\n\n'),
@@ -54,7 +54,7 @@ export async function memoryShow(id: string, flags: Flags<'memory show'>): Promi
 }
 
 /** Renders a memory. The response is cut after `charsMax`, because agents' responses are long. */
-export function renderMemory(memory: Memory, charsMax = Infinity): string {
+export function renderMemory(memory: ShownMemory, charsMax = Infinity): string {
   const { agent, context, model, pinned, question, response, score } = memory
   const facts = [
     `${memory.question_id}, version ${memory.rev}, ${ageText(memory.updated)}`,
@@ -87,7 +87,7 @@ export async function memoryStore(flags: Flags<'memory store'>): Promise<number>
       'Try: mcp-swarm memory store --question "…" --response "…", or pipe the answer in.',
     )
   const visibility = visibilityIn(flags)
-  const project = visibility === 'project' ? await requireProject() : await projectHere()
+  const project = visibility === 'project' ? await requireProject() : await findProject()
   const response = flags.response ?? (await piped())
   const body = { question, response, question_id: id, context, model, tokens, agent, tags: tag, project, visibility }
   const stored = await call(flags, 'POST /store_response', { body })
@@ -116,8 +116,8 @@ async function piped(): Promise<string> {
 
 /** Deletes memories in order. Stops at the first error, and reports those deleted before it. */
 export async function memoryForget(ids: readonly string[], flags: Common): Promise<number> {
-  const node = await runningNode(flags)
-  const query = { project: await projectHere() }
+  const node = await findRunningNode(flags)
+  const query = { project: await findProject() }
   const forgotten: string[] = []
   try {
     for (const id of ids) {
@@ -134,13 +134,13 @@ export async function memoryForget(ids: readonly string[], flags: Common): Promi
 }
 
 export async function memoryPin(id: string, flags: Flags<'memory pin'>): Promise<number> {
-  const asked = { params: { question_id: id }, query: { project: await projectHere() }, body: { pinned: !flags.off } }
+  const asked = { params: { question_id: id }, query: { project: await findProject() }, body: { pinned: !flags.off } }
   return show(flags, await call(flags, 'PUT /v1/memories/:question_id/pin', asked), ({ pinned }) =>
     pinned ? `${plain(id)} does not expire` : `${plain(id)} expires like others`,
   )
 }
 
-export type MemoryStatus = NonNullable<Reply<'GET /v1/memory'>['memory']>
+export type ShownMemoryStatus = NonNullable<Reply<'GET /v1/memory'>['memory']>
 
 /** Timeout of the status request; the node needs several seconds to report an unreachable store. Milliseconds. */
 const STATUS_MS_MAX = 10_000
@@ -150,7 +150,7 @@ export const memoryOf = (node: LocalNode): Promise<Reply<'GET /v1/memory'>> =>
 
 /** Prints the state of this node's memory. Exit code 10 when it cannot be reached. */
 export async function memoryStatus(flags: Common): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const reply = await memoryOf(node)
   const text =
     reply.memory === null
@@ -163,7 +163,7 @@ export async function memoryStatus(flags: Common): Promise<number> {
 const EXIT_DOWN = 10
 const COLOURS = { up: 'green', opening: 'yellow', down: 'red' } as const
 
-function statusText(status: MemoryStatus): string {
+function statusText(status: ShownMemoryStatus): string {
   const { embeddings, facts, latency_ms: latency, lost, next, queued, reason, state } = status
   // The counts of a store that is down are from the last time that they were asked for.
   const counts = state === 'up' ? facts : null
@@ -181,8 +181,8 @@ function statusText(status: MemoryStatus): string {
 }
 
 export const vectorsOf = (
-  { spaces, vectors }: NonNullable<MemoryStatus['facts']>,
-  embeddings: MemoryStatus['embeddings'],
+  { spaces, vectors }: NonNullable<ShownMemoryStatus['facts']>,
+  embeddings: ShownMemoryStatus['embeddings'],
 ): string =>
   [
     vectors === 'pgvector' ? 'compared by pgvector' : 'compared in this process',
@@ -190,7 +190,7 @@ export const vectorsOf = (
     ...spaces.map(({ space, vectors: count }) => `${count} in ${space}`),
   ].join(', ')
 
-export const latencyOf = ({ read, write }: MemoryStatus['latency_ms']): string =>
+export const latencyOf = ({ read, write }: ShownMemoryStatus['latency_ms']): string =>
   `${write === null ? 'nothing written yet' : `last write ${write} ms`}, ${read === null ? 'nothing read yet' : `last read ${read} ms`}`
 
 export const mebibytes = (bytes: number): string => `${(bytes / 2 ** 20).toFixed(1)} MiB`

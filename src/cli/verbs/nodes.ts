@@ -4,12 +4,12 @@ import { nodeFlags, readText, refuseCommand } from '../../common/files/index.ts'
 import {
   call,
   type Common,
+  findRunningNode,
   flagsFor,
   type LocalNode,
-  machineId,
   pickNode,
+  readMachineId,
   type Reply,
-  runningNode,
   startCommand,
   stateOf,
 } from '../client.ts'
@@ -37,7 +37,7 @@ type Nodes = Reply<'GET /v1/nodes'>
 const COLOURS = { healthy: 'green', suspect: 'yellow', dead: 'red', left: 'dim' } as const
 
 export async function nodes(flags: Common): Promise<number> {
-  const asked = await runningNode(flags)
+  const asked = await findRunningNode(flags)
   const reply = await call(asked, 'GET /v1/nodes')
   if (flags.json) return show(flags, reply, () => '')
   const status = await call(asked, 'GET /v1/status')
@@ -308,7 +308,7 @@ export async function newIdentity(flags: Common): Promise<number> {
   const { lockNode, renewIdentity } = await import('../../node/index.ts')
   const release = await lockNode(paths, name, 'nodes new-identity')
   try {
-    const hasRunHere = machineId() !== '' && readText(paths.machine) === machineId()
+    const hasRunHere = readMachineId() !== '' && readText(paths.machine) === readMachineId()
     const { id, isMember } = renewIdentity({ paths, state: stateOf(flags) }, { now: Date.now }, hasRunHere)
     return show(flags, { schema: 1, name, id, member: isMember }, () => `${name} has a new identity: ${id}`, [
       `Start it: ${startCommand({ name, paths, holder: undefined })}`,

@@ -1,7 +1,7 @@
 import { parse, stringify } from 'yaml'
 import { type Fields, firstChars, isObject, SwarmError } from '../../common/index.ts'
-import { projectHere } from '../../repository/index.ts'
-import { call, type Common, enableCommand, type Reply, requireProject, runningNode } from '../client.ts'
+import { findProject } from '../../repository/index.ts'
+import { call, type Common, enableCommand, findRunningNode, type Reply, requireProject } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readInput } from '../input.ts'
 import { ageText, cannotCombine, columns, paint, plain, show, wrongUsage } from '../print.ts'
@@ -10,7 +10,7 @@ import { editText, requireTerminal } from '../text-editor.ts'
 type PersonalityReply = Reply<'GET /v1/personalities/:name'>
 
 const moduleOffText = async (flags: Common): Promise<string> =>
-  `  this node adds no sentence to its answers; enable it: ${await enableCommand(await runningNode(flags), 'personality')}`
+  `  this node adds no sentence to its answers; enable it: ${await enableCommand(await findRunningNode(flags), 'personality')}`
 
 const WHY: Readonly<Record<string, string>> = {
   name: 'requested by name',
@@ -27,8 +27,8 @@ const editable = (shown: object): Fields =>
 const COMPUTED: ReadonlySet<string> = new Set(['boundaries', 'chosen_by', 'prompt', 'schema', 'version'])
 
 export async function personalityList(flags: Common): Promise<number> {
-  const node = await runningNode(flags)
-  const project = await projectHere()
+  const node = await findRunningNode(flags)
+  const project = await findProject()
   const [{ personalities }, voices] = await Promise.all([
     call(node, 'GET /v1/personalities'),
     call(node, 'GET /v1/voices', { query: { project } }),
@@ -58,8 +58,8 @@ export async function personalityList(flags: Common): Promise<number> {
 }
 
 export async function personalityShow(name: string | undefined, flags: Flags<'personality show'>): Promise<number> {
-  const node = await runningNode(flags)
-  const query = { name, lang: flags.lang, project: await projectHere() }
+  const node = await findRunningNode(flags)
+  const query = { name, lang: flags.lang, project: await findProject() }
   const chosen = await call(node, 'GET /get_personality', { query })
   if (flags.versions) {
     const history = await call(node, 'GET /v1/personalities/:name/versions', { params: { name: chosen.name } })
@@ -93,7 +93,7 @@ export async function personalityUse(name: string | undefined, flags: Flags<'per
   if (flags.project && agent !== undefined)
     throw cannotCombine('--project', '--agent', 'Run the command once for each.')
   const project = flags.project ? await requireProject('choose one for the swarm') : undefined
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const reply = await call(node, 'PUT /v1/voices', { body: { name: name ?? null, project, agent } })
   const { speaks } = await call(node, 'GET /v1/voices')
   const whose = plain(agent === undefined ? (project ?? 'the swarm') : `agent ${agent}`)
@@ -113,7 +113,7 @@ export async function personalityUse(name: string | undefined, flags: Flags<'per
 }
 
 export async function personalityEdit(name: string, flags: Flags<'personality edit'>): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const params = { name }
   const { etag, personality } = await call(node, 'GET /v1/personalities/:name', { params })
   // The edited text is based on the version that was shown.
@@ -144,7 +144,7 @@ function edited({ language, translations }: Fields, given: Fields): Fields {
 
 /** Creates a personality, starting from a copy of `neutral`. */
 export async function personalityNew(name: string, flags: Flags<'personality new'>): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const { personality } = await call(node, 'GET /v1/personalities/:name', { params: { name: 'neutral' } })
   const { translations: _translations, ...template } = personality
   return write('new', name, flags, { ...template, name }, (text) => {

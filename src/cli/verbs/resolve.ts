@@ -1,6 +1,6 @@
 import { answerForTerminal } from '../../answer/render/index.ts'
 import type { Answer } from '../../answer/schemas/index.ts'
-import { projectHere } from '../../repository/index.ts'
+import { findProject } from '../../repository/index.ts'
 import { answeringNode, call, environmentHeader, sayIfAlone } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { readError } from '../input.ts'
@@ -10,7 +10,7 @@ import { counted, sayMessage, show, terminal } from '../print.ts'
 export const EXIT_NOTHING_KNOWN = 4
 
 export async function resolve(words: readonly string[], flags: Flags<'resolve'>): Promise<number> {
-  const [{ text }, project] = await Promise.all([readError(words, flags.file), projectHere()])
+  const [{ text }, project] = await Promise.all([readError(words, flags.file), findProject()])
   const node = await answeringNode(flags)
   const answer = await call(node, 'POST /v1/resolve', {
     headers: environmentHeader(),

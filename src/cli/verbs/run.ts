@@ -4,12 +4,12 @@ import { constants as os } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { answerForTerminal } from '../../answer/render/index.ts'
 import { asSwarmError, decodeConsole, firstChars, shellWord } from '../../common/index.ts'
-import { projectHere } from '../../repository/index.ts'
+import { findProject } from '../../repository/index.ts'
 import { answeringNode, call, environmentHeader, type LocalNode, sayIfAlone } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { canStart, restoreEnvironment, throughShell } from '../environment.ts'
 import { HeadAndTail } from '../input.ts'
-import { ignoresHangup, which } from '../launcher.ts'
+import { findProgram, ignoresHangup } from '../launcher.ts'
 import { isOutputMerged, openPipes, outputEnded, type Pipe, spawnPiped } from '../pipes.ts'
 import { paint, say, terminal, withNext } from '../print.ts'
 import { isInBackground, spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
@@ -88,7 +88,7 @@ export async function runBare(
   const isAtTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY && !isInBackground()
   const wantsTerminal = isAtTerminal && flags.pty !== false && process.platform === 'linux'
   // A command that cannot start is started directly, so that the reason is reported in one wording.
-  const script = wantsTerminal && canStart(command) ? which('script') : undefined
+  const script = wantsTerminal && canStart(command) ? findProgram('script') : undefined
   const pipes = script ? [] : await openPipes(isOutputMerged())
   const signals = forwardSignals((signal) => started.kill(signal))
   const notStarted = (error: Error): number => {
@@ -187,7 +187,7 @@ function reportNotStarted(command: string, { code, message }: NodeJS.ErrnoExcept
  * output on: without a reader, the process would get SIGPIPE on its next write.
  */
 function leaveOutputToCat({ stderr, stdout }: ChildProcess): void {
-  const cat = which('cat')
+  const cat = findProgram('cat')
   for (const [at, pipe] of [stdout, stderr].entries()) {
     // Output that waits for a slow reader comes first.
     if (cat === undefined || !pipe?.readable || pipe.isPaused()) continue
@@ -213,7 +213,7 @@ async function askNode({ command, ...question }: Question, node: LocalNode): Pro
   return call(node, 'POST /v1/resolve', {
     timeoutMs: FIX_MS_MAX,
     headers: environmentHeader(),
-    body: { ...question, command: firstChars(command, 4000), agent: 'mcp-swarm run', project: await projectHere() },
+    body: { ...question, command: firstChars(command, 4000), agent: 'mcp-swarm run', project: await findProject() },
   })
 }
 
@@ -259,7 +259,8 @@ async function printFix(
 }
 
 const exists = (command: string): boolean =>
-  command.includes('/') ? existsSync(command) : which(command) !== undefined
+  command.includes('/') ? existsSync(command) : findProgram(command) !== undefined
 
 /** Returns true for a missing command. Node.js reports EACCES if a folder of PATH is not accessible. */
-const isNowhere = (command: string): boolean => !command.includes('/') && which(command, constants.F_OK) === undefined
+const isNowhere = (command: string): boolean =>
+  !command.includes('/') && findProgram(command, constants.F_OK) === undefined

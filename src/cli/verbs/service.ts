@@ -2,40 +2,13 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, realpathSync, rmSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { agentReady, startService } from '../background.ts'
-import { type Common, defaultName, nameArgs, pickNode, stateOf, validName } from '../client.ts'
-import type { Flags } from '../commands.ts'
-import { FINAL_EXITS, LAUNCHD_VARIABLE } from '../exit.ts'
-import { cacheWarning, launcherHere, settingsVariable } from '../launcher.ts'
-import { writeAtomically } from '../line-files.ts'
-import { refuseForeignFolder } from '../own-files.ts'
-import { type Detail, details, paint, show, warn, wrongUsage } from '../print.ts'
-import {
-  inScope,
-  installedText,
-  isMac,
-  loadedAgent,
-  plistFile,
-  serviceFolder,
-  type ServiceScope,
-  systemFolder,
-  type Unit,
-  unitAt,
-  unitCommand,
-  type UnitFile,
-  unitOf,
-  unitWord,
-  userDomain,
-  WRITTEN,
-} from '../units.ts'
-import { givenSettings, startArgs, warnOfOtherNames } from './start.ts'
 import { SwarmError } from '../../common/index.ts'
 import {
+  checkFileToWrite,
   expandHome,
   fileReason,
-  fileToWrite,
+  listNames,
   makeDirectory,
-  namesIn,
   nodeFlags,
   nodePaths,
   readText,
@@ -45,14 +18,41 @@ import {
   loadConfig,
   NO_TOKEN,
   readSources,
-  type Source,
+  type SettingsSource,
   SYSTEM_SETTINGS,
   userSettingsFile,
 } from '../../node/config/index.ts'
+import { startService, waitForAgent } from '../background.ts'
+import { type Common, findDefaultName, nameArgs, pickNode, stateOf, validName } from '../client.ts'
+import type { Flags } from '../commands.ts'
+import { FINAL_EXITS, LAUNCHD_VARIABLE } from '../exit.ts'
+import { cacheWarning, findLauncher, settingsVariable } from '../launcher.ts'
+import { writeAtomically } from '../line-files.ts'
+import { refuseForeignFolder } from '../own-files.ts'
+import { details, paint, type PrintedDetail, show, warn, wrongUsage } from '../print.ts'
+import {
+  findServiceFolder,
+  findUnit,
+  inScope,
+  isMac,
+  loadedAgent,
+  plistFile,
+  readInstalledText,
+  type ServiceScope,
+  systemFolder,
+  type Unit,
+  unitAt,
+  unitCommand,
+  type UnitFile,
+  unitWord,
+  userDomain,
+  WRITTEN,
+} from '../units.ts'
+import { givenSettings, startArgs, warnOfOtherNames } from './start.ts'
 
 /* Text of a systemd unit. */
 
-export interface Service extends Unit {
+export interface InstalledService extends Unit {
   /** Absolute path of the program. */
   readonly program: string
   readonly args: readonly string[]
@@ -97,10 +97,10 @@ const hardening = (name: string): readonly string[] => [
   'SystemCallErrorNumber=EPERM',
 ]
 
-const variablesOf = ({ env, nodeFolder }: Service): readonly (readonly [name: string, value: string])[] =>
+const variablesOf = ({ env, nodeFolder }: InstalledService): readonly (readonly [name: string, value: string])[] =>
   Object.entries({ PATH: `${nodeFolder}:/usr/local/bin:/usr/bin:/bin`, ...env })
 
-export function unitText(service: Service): string {
+export function unitText(service: InstalledService): string {
   const { args, name, nodeFolder, program, scope, tokenFile } = service
   const isSystem = scope === 'system'
   const command = [unitWord(program), ...args.map((arg) => unitWord(arg).replaceAll('$', '$$$$'))].join(' ')
@@ -154,7 +154,7 @@ const isInHome = (path: string): boolean => /^\/(?:home|root|run\/user)\//.test(
 const xmlEscaped = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
 
-export function plistText(service: Service, log: string): string {
+export function plistText(service: InstalledService, log: string): string {
   const { args, name, program, tokenFile } = service
   // launchd has no credentials as systemd does, so the node reads the file itself.
   const token = tokenFile === undefined ? [] : ['--token-file', tokenFile]
@@ -209,7 +209,7 @@ const unload = (name: string): void => void spawnSync('launchctl', ['bootout', `
 async function writeService(file: string, text: string): Promise<void> {
   try {
     mkdirSync(dirname(file), { recursive: true })
-    await writeAtomically(fileToWrite(file), [text], statSync(file, { throwIfNoEntry: false })?.mode ?? 0o644)
+    await writeAtomically(checkFileToWrite(file), [text], statSync(file, { throwIfNoEntry: false })?.mode ?? 0o644)
   } catch (error) {
     throw new SwarmError(
       'SWARM_OUTPUT_FILE',
@@ -220,7 +220,7 @@ async function writeService(file: string, text: string): Promise<void> {
 }
 
 /** Writes the property list, replaces a running service, and returns the file. */
-export async function installAgent(service: Service, log: string): Promise<string> {
+export async function installAgent(service: InstalledService, log: string): Promise<string> {
   const file = plistFile(service.name)
   const isInstalled = existsSync(file)
   await writeService(file, plistText(service, log))
@@ -255,12 +255,12 @@ export function agentState(name: string): {
 function requireAgent(name: string): string {
   const file = plistFile(name)
   if (existsSync(file)) return file
-  throw notInstalled(file)
+  throw explainNotInstalled(file)
 }
 
-function notInstalled(...files: readonly string[]): SwarmError {
+function explainNotInstalled(...files: readonly string[]): SwarmError {
   const names = files
-    .flatMap((file) => namesIn(dirname(file)))
+    .flatMap((file) => listNames(dirname(file)))
     .flatMap((file) => /^mcp-swarm-(.+)\.(?:service|plist)$/.exec(file)?.[1] ?? [])
   return new SwarmError(
     'SWARM_NOT_FOUND',
@@ -275,11 +275,11 @@ const unitNamed = (scope: ServiceScope, { name }: Common): UnitFile =>
   unitAt(scope, name === undefined ? undefined : validName(name))
 
 /** Returns the service that `status` and `uninstall` refer to. Throws SWARM_NOT_FOUND. */
-function installed(flags: Flags<'service'>): UnitFile {
+function findInstalledService(flags: Flags<'service'>): UnitFile {
   const scopes = (['user', 'system'] as const).filter((scope) => flags[scope] || (!flags.user && !flags.system))
   const unit = scopes.map((scope) => unitNamed(scope, flags)).find(({ file }) => existsSync(file))
   if (unit) return unit
-  throw notInstalled(...scopes.map((scope) => unitNamed(scope, flags).file))
+  throw explainNotInstalled(...scopes.map((scope) => unitNamed(scope, flags).file))
 }
 
 const systemctl = (unit: Unit, ...args: readonly string[]): string => control('systemctl', ...inScope(unit, ...args))
@@ -304,7 +304,7 @@ function requireRoot({ scope }: Unit, verb: string): void {
   throw new SwarmError(
     'SWARM_FORBIDDEN',
     'only root can change system services',
-    `Run: sudo ${launcherHere() ?? 'mcp-swarm'} service ${verb} --system`,
+    `Run: sudo ${findLauncher() ?? 'mcp-swarm'} service ${verb} --system`,
   )
 }
 
@@ -314,24 +314,24 @@ export async function serviceInstall(flags: Flags<'service install'>): Promise<n
     throw new SwarmError('SWARM_NOT_FOUND', 'there is no service for Windows', 'Use `mcp-swarm start --detach`.')
   if (unit.scope === 'user' && !flags.print) refuseForeignFolder(stateOf(flags).root)
   const sources = await serviceSources(unit)
-  if (cacheWarning(launcherHere() ?? ''))
+  if (cacheWarning(findLauncher() ?? ''))
     throw wrongUsage(
       'this program is in a cache that may be emptied, so a service cannot rely on it',
       'Install mcp-swarm as docs/install.md shows, and run the command again.',
     )
   if (isMac()) return installOnMac(unit, flags, sources)
-  const text = unitText(planned(unit, flags))
+  const text = unitText(planService(unit, flags))
   if (flags.print) return showUnit(text, flags)
   requireSystemd(unit)
   requireRoot(unit, 'install')
   refuseForeign(unit)
   const named = nodeName(flags, sources)
   if (unit.scope === 'user') refuseRunning(unit, flags, named)
-  else for (const program of [launcherHere(), process.execPath]) refuseUnreadable(program ?? '/')
+  else for (const program of [findLauncher(), process.execPath]) refuseUnreadable(program ?? '/')
   // The service prints this warning too, but only to the journal.
   if (unit.scope === 'user' && named === undefined)
-    warnOfOtherNames(stateOf(flags), defaultName(stateOf(flags)), unit)
-  const earlier = installedText(unit)
+    warnOfOtherNames(stateOf(flags), findDefaultName(stateOf(flags)), unit)
+  const earlier = readInstalledText(unit)
   await writeService(unit.file, text)
   systemctl(unit, 'daemon-reload')
   // The manager may lack this shell's XDG_CONFIG_HOME, or reach the same file through a link.
@@ -349,7 +349,7 @@ export async function serviceInstall(flags: Flags<'service install'>): Promise<n
   const isUser = unit.scope === 'user'
   const name = flags.name === undefined ? '' : ` --name ${flags.name}`
   // sudo's PATH rarely includes mcp-swarm.
-  const program = isUser ? 'mcp-swarm' : `sudo ${launcherHere()}`
+  const program = isUser ? 'mcp-swarm' : `sudo ${findLauncher()}`
   return show(flags, { schema: 1, unit: unit.name, scope: unit.scope, file: unit.file }, ({ file }) =>
     [
       `${paint('green', '✓')} wrote ${file}`,
@@ -379,13 +379,13 @@ async function putBack(unit: UnitFile, text: string): Promise<void> {
 }
 
 /** Returns the name that the flags or settings give to the node of a service. Throws for invalid settings. */
-const nodeName = ({ name }: Common, sources: readonly Source[]): string | undefined => {
+const nodeName = ({ name }: Common, sources: readonly SettingsSource[]): string | undefined => {
   const { config } = loadConfig(sources)
   return name ?? config.name
 }
 
 /** Returns the settings that the service reads. Warns of others that a node started here would have. */
-async function serviceSources({ scope }: Unit): Promise<readonly Source[]> {
+async function serviceSources({ scope }: Unit): Promise<readonly SettingsSource[]> {
   const sources = await readSources({}, process.env, process.cwd())
   const [seen, file] =
     scope === 'user' ? [['user', 'system'], userSettingsFile(process.env)] : [['system'], SYSTEM_SETTINGS]
@@ -398,17 +398,17 @@ async function serviceSources({ scope }: Unit): Promise<readonly Source[]> {
 async function installOnMac(
   unit: UnitFile,
   flags: Flags<'service install'>,
-  sources: readonly Source[],
+  sources: readonly SettingsSource[],
 ): Promise<number> {
   requireUserOnMac(unit)
-  const service = planned(unit, flags)
+  const service = planService(unit, flags)
   const log = join(stateOf(flags).root, `${unit.name}.log`)
   if (flags.print) return showUnit(plistText(service, log), flags)
   refuseRunning(unit, flags, nodeName(flags, sources))
   makeDirectory(dirname(log))
   const logged = readText(log).length
   const file = await installAgent(service, log)
-  await agentReady(unit, logged)
+  await waitForAgent(unit, logged)
   const undo = `mcp-swarm service uninstall${flags.name === undefined ? '' : ` --name ${flags.name}`}`
   return show(
     flags,
@@ -423,9 +423,9 @@ function requireUserOnMac({ scope }: Unit): void {
   throw wrongUsage('on macOS a service belongs to a user', 'Leave out --system.')
 }
 
-function planned(unit: Unit, flags: Flags<'start'>): Service {
+function planService(unit: Unit, flags: Flags<'start'>): InstalledService {
   const { name, scope } = unit
-  const program = launcherHere()
+  const program = findLauncher()
   if (program === undefined)
     throw new SwarmError('SWARM_NOT_FOUND', 'this installation has no bin/mcp-swarm', 'Install mcp-swarm again.')
   if (scope === 'system' && flags.stateDir !== undefined)
@@ -452,7 +452,7 @@ function planned(unit: Unit, flags: Flags<'start'>): Service {
 
 function refuseForeign(unit: UnitFile): void {
   const { file } = unit
-  if (!existsSync(file) || installedText(unit) !== '') return
+  if (!existsSync(file) || readInstalledText(unit) !== '') return
   throw new SwarmError(
     'SWARM_CONFLICT',
     `${file} exists, and this command did not write it`,
@@ -462,8 +462,8 @@ function refuseForeign(unit: UnitFile): void {
 
 /** Throws if a node of the same name runs outside the service, which could then not start. */
 function refuseRunning(unit: Unit, flags: Common, named: string | undefined): void {
-  const { holder, name, paths } = pickNode({ ...flags, name: named ?? defaultName(stateOf(flags)) })
-  if (!holder || unitOf(holder.pid)?.name === unit.name) return
+  const { holder, name, paths } = pickNode({ ...flags, name: named ?? findDefaultName(stateOf(flags)) })
+  if (!holder || findUnit(holder.pid)?.name === unit.name) return
   throw new SwarmError(
     'SWARM_ALREADY_RUNNING',
     `"${name}" runs outside the service, as process ${holder.pid}`,
@@ -486,18 +486,18 @@ function refuseUnreadable(program: string): void {
 export function serviceUninstall(flags: Flags<'service uninstall'>): number {
   if (isMac()) {
     const { name } = unitNamed('user', flags)
-    const stay = `the node's files stay in ${serviceFolder({ name, scope: 'user' })}`
+    const stay = `the node's files stay in ${findServiceFolder({ name, scope: 'user' })}`
     return show(
       flags,
       { schema: 1, unit: name, scope: 'user', removed: removeAgent(name) },
       ({ removed }) => `${paint('green', '✓')} stopped it and removed ${removed}; ${stay}`,
     )
   }
-  const unit = installed(flags)
+  const unit = findInstalledService(flags)
   requireSystemd(unit)
   requireRoot(unit, 'uninstall')
   refuseForeign(unit)
-  const place = serviceFolder(unit)
+  const place = findServiceFolder(unit)
   // Not `disable --now`: systemd cannot stop a linked unit once it is disabled.
   systemctl(unit, 'stop', unit.name)
   systemctl(unit, 'disable', unit.name)
@@ -521,7 +521,7 @@ export function serviceStatus(flags: Flags<'service status'>): number {
     show(flags, state, ({ active, file, pid }) => `${active}, process ${pid ?? 'none'}, ${file}`)
     return state.active === 'active' ? 0 : STOPPED
   }
-  const unit = installed(flags)
+  const unit = findInstalledService(flags)
   requireSystemd(unit)
   const shown = systemctl(unit, 'show', unit.name, '--property=ActiveState,SubState,UnitFileState,MainPID')
   const value = (key: string): string => new RegExp(`^${key}=(.*)$`, 'm').exec(shown)?.[1] ?? ''
@@ -536,7 +536,7 @@ export function serviceStatus(flags: Flags<'service status'>): number {
     pid: Number(value('MainPID')) || null,
   }
   const head = `${paint(isActive ? 'green' : 'red', '●')} ${paint('bold', unit.name)}`
-  const rows: readonly Detail[] = [
+  const rows: readonly PrintedDetail[] = [
     ['unit', unit.file],
     ['enabled', state.enabled ? `yes, starts ${unit.scope === 'user' ? 'at login' : 'at boot'}` : 'no'],
     ['process', state.pid === null ? 'none' : String(state.pid)],

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { firstLine } from '../../answer/render/index.ts'
 import { asShared, shellWord, SwarmError } from '../../common/index.ts'
-import { projectHere, withoutOwnSecrets } from '../../repository/index.ts'
+import { findProject, removeOwnSecrets } from '../../repository/index.ts'
 import { answeringNode, call, type Common } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { visibilityIn } from '../flags.ts'
@@ -30,11 +30,11 @@ export async function share(named: string | undefined, flags: Flags<'share'>): P
       'Add --action "what helped", or put everything into a JSON file.',
     )
   const visibility = visibilityIn(flags)
-  const { value: body, variables } = withoutOwnSecrets(
-    hasContent ? await fromFlags(flags) : await fromJson(file, visibility),
+  const { value: body, variables } = removeOwnSecrets(
+    hasContent ? await fromFlags(flags) : await readJsonItem(file, visibility),
   )
   const shared = await call(await answeringNode(flags), 'POST /v1/items', {
-    body: { source: 'cli', project: await projectHere(), ...body, ...(visibility ? { visibility } : {}) },
+    body: { source: 'cli', project: await findProject(), ...body, ...(visibility ? { visibility } : {}) },
   })
   const { duplicate, id, near = [], note, shortened = [], unsaved, updated } = shared
   const done = duplicate ? 'known already:' : updated ? 'updated' : 'kept'
@@ -115,7 +115,7 @@ async function pipedError(file: string | undefined): Promise<string | undefined>
   }
 }
 
-async function fromJson(file: string | undefined, visibility: string | undefined): Promise<object> {
+async function readJsonItem(file: string | undefined, visibility: string | undefined): Promise<object> {
   if (file === undefined && process.stdin.isTTY)
     throw new SwarmError(
       'SWARM_EMPTY_INPUT',

@@ -3,16 +3,48 @@ import { existsSync, statSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import { isAbsolute, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ready, spawnDetached, startService, warningsOf, withoutProjectModules } from '../background.ts'
+import { shellWord, shortId, SwarmError } from '../../common/index.ts'
+import {
+  accepts,
+  draftPath,
+  expandHome,
+  nodeFlags,
+  type NodePaths,
+  nodePaths,
+  readHolder,
+  readText,
+  refuseCommand,
+  refuseOtherContainer,
+  runsInOtherContainer,
+  stateDirFlag,
+  stateError,
+  type StatePaths,
+  takeLock,
+  tryRemove,
+  userId,
+} from '../../common/files/index.ts'
+import type { NodeOptions, RunningNode } from '../../node/index.ts'
+import {
+  COMMAND_LINE,
+  FILE_SETTING,
+  findUnreadFiles,
+  loadConfig,
+  misspelt,
+  type Settings,
+  type ShownSetting,
+  shownSettings,
+  userSettingsFile,
+} from '../../node/config/index.ts'
+import { readWarnings, spawnDetached, startService, waitUntilReady, withoutProjectModules } from '../background.ts'
 import {
   call,
   type Common,
-  defaultName,
-  knownNodes,
-  runsElsewhere,
+  findDefaultName,
+  findRunningNode,
+  listKnownNodes,
   type LocalNode,
-  machineId,
-  runningNode,
+  readMachineId,
+  runsElsewhere,
   serviceOf,
   startCommand,
   stateOf,
@@ -24,52 +56,20 @@ import { ignoresHangup } from '../launcher.ts'
 import { refuseForeignFolder } from '../own-files.ts'
 import { counted, dim, out, paint, plain, printError, say, show, warn, warned, wrongUsage } from '../print.ts'
 import {
+  findUnit,
   installAgain,
-  installedText,
   isMac,
   programOf,
+  readInstalledText,
   serviceFlags,
   type Unit,
   unitCommand,
-  unitOf,
 } from '../units.ts'
 import { updates } from '../updates.ts'
-import { configHere, runningSettings, type SavedSettings, savedSettings } from './config.ts'
+import { VERSION } from '../version.ts'
+import { configHere, readSavedSettings, runningSettings, type SavedSettings } from './config.ts'
 import type { Status } from './status.ts'
 import { forgetStart, stopOrKill } from './stop.ts'
-import { VERSION } from '../version.ts'
-import {
-  accepts,
-  draftPath,
-  expandHome,
-  holderOf,
-  nodeFlags,
-  refuseCommand,
-  type NodePaths,
-  nodePaths,
-  readText,
-  stateDirFlag,
-  stateError,
-  type StatePaths,
-  refuseOtherContainer,
-  runsInOtherContainer,
-  takeLock,
-  tryRemove,
-  userId,
-} from '../../common/files/index.ts'
-import { shellWord, shortId, SwarmError } from '../../common/index.ts'
-import {
-  COMMAND_LINE,
-  FILE_SETTING,
-  loadConfig,
-  misspelt,
-  type Settings,
-  type ShownSetting,
-  shownSettings,
-  unreadFiles,
-  userSettingsFile,
-} from '../../node/config/index.ts'
-import type { NodeOptions, RunningNode } from '../../node/index.ts'
 
 /** Settings that decide which files and addresses a start uses. */
 const DECIDING = ['with', 'api.listen', 'swarm.hosts', 'discovery.bootstrap']
@@ -79,18 +79,18 @@ const SEARCH_MS_MAX = 3_000
 export async function start(flags: Flags<'start'>): Promise<number> {
   const loaded = await configHere(settingsOf(flags), flags)
   const { config } = loaded
-  for (const text of [...misspelt(process.env), ...unreadFiles(process.env)]) warn(text)
+  for (const text of [...misspelt(process.env), ...findUnreadFiles(process.env)]) warn(text)
   const state = stateOf(flags)
   refuseForeignFolder(state.root)
-  const name = config.name ?? defaultName(state)
+  const name = config.name ?? findDefaultName(state)
   const local = { name, paths: nodePaths(state, name), holder: undefined }
-  if (!holderOf(local.paths.lock)) refuseSudo(local)
+  if (!readHolder(local.paths.lock)) refuseSudo(local)
   if (flags.detach) return detach(local, flags)
   // Checked before the state directory, whose error in a sandbox would advise a second node.
   await refuseOtherContainer(local.paths, name)
   if (config.name === undefined) warnOfOtherNames(state, name)
   else if (flags.name === undefined && !process.env['MCP_SWARM_NAME']) warnOfOtherNames(state, name, undefined, true)
-  for (const { next, why } of waitingRestores(state, local)) warn(`${why}; ${next}`)
+  for (const { next, why } of listWaitingRestores(state, local)) warn(`${why}; ${next}`)
   const settings = shownSettings(loaded)
   leaveFolder(settings)
   keepHeapSmall()
@@ -129,7 +129,7 @@ export async function start(flags: Flags<'start'>): Promise<number> {
   const stopped = untilStopped(node, run, catchSignals(), flags)
   // Node.js would keep the compiled code in memory until the exit, and lose it if the node is killed.
   flushCompileCache()
-  saveSettings(local.paths, settings, name === defaultName(state))
+  saveSettings(local.paths, settings, name === findDefaultName(state))
   process.once('SIGINT', () => forgetStart(local))
   out(
     `${paint('green', '●')} ${paint('bold', name)} started in ${((performance.now() - began) / 1000).toFixed(1)} s  role ${node.role} · ${node.url} · ${shortId(node.id)}`,
@@ -156,7 +156,7 @@ function refuseSudo({ name, paths }: LocalNode): void {
 
 /** Warns if a start without `--name` creates a node beside stopped ones, for example on another machine. */
 export function warnOfOtherNames(state: StatePaths, name: string, service?: Unit, isSetting = false): void {
-  const known = knownNodes(state).filter(({ paths }) => existsSync(paths.identity))
+  const known = listKnownNodes(state).filter(({ paths }) => existsSync(paths.identity))
   const [first, ...more] = known.filter((one) => !one.holder && !runsElsewhere(one))
   if (!first || known.some((one) => one.name === name)) return
   const stop = `mcp-swarm stop ${nodeFlags({ name, paths: nodePaths(state, name) })}`
@@ -169,8 +169,8 @@ export function warnOfOtherNames(state: StatePaths, name: string, service?: Unit
 }
 
 /** Describes the backups that wait for the start of other nodes than this one. */
-export const waitingRestores = (state: StatePaths, node: LocalNode) =>
-  knownNodes(state)
+export const listWaitingRestores = (state: StatePaths, node: LocalNode) =>
+  listKnownNodes(state)
     .filter(({ holder, name, paths }) => name !== node.name && !holder && existsSync(paths.restore))
     .map(({ name, paths }) => ({
       why: `a backup waits for the start of "${name}", and is not restored into "${node.name}"`,
@@ -207,7 +207,7 @@ function saveSettings(paths: NodePaths, all: readonly ShownSetting[], isDefault:
   const saved: SavedSettings = { pid: process.pid, settings, config, start: startOf(settings, config) }
   try {
     writeFileSync(paths.started, JSON.stringify(saved), { mode: 0o600, flush: true })
-    const id = isDefault ? machineId() : ''
+    const id = isDefault ? readMachineId() : ''
     if (id !== '' && readText(paths.machine) !== id) writeFileSync(paths.machine, id, { mode: 0o600, flush: true })
   } catch {
     // A node also runs on a full disk.
@@ -306,8 +306,8 @@ const printEvent: NodeOptions['onEvent'] = (event) => {
 async function detach(node: LocalNode, flags: Flags<'start'>): Promise<number> {
   const args = process.argv.slice(2).filter((arg) => arg !== '--detach' && arg !== '-d' && arg !== '--json')
   const isHidden = await runsInOtherContainer(node.paths)
-  if (!isHidden && !holderOf(node.paths.lock)) return startBackground(node, args, flags)
-  const status = await (isHidden ? call(node, 'GET /v1/status') : ready(node, () => true))
+  if (!isHidden && !readHolder(node.paths.lock)) return startBackground(node, args, flags)
+  const status = await (isHidden ? call(node, 'GET /v1/status') : waitUntilReady(node, () => true))
   await refuseOtherSettings(node, flags, args)
   await warnOfUnusedVariables(node, flags)
   return showRunning(node, status, true, flags)
@@ -350,23 +350,23 @@ async function showRunning(node: LocalNode, status: Status, ranAlready: boolean,
  */
 async function startBackground(node: LocalNode, args: readonly string[], flags: Flags<'start'>): Promise<number> {
   const ended = spawnDetached(node, args)
-  let status = await ready(node, ended)
+  let status = await waitUntilReady(node, ended)
   const until = performance.now() + SEARCH_MS_MAX
   while (status.swarm.searching && performance.now() < until) {
     await sleep(50)
-    status = await ready(node, ended)
+    status = await waitUntilReady(node, ended)
   }
   // A concurrent start, such as an agent's, may have won the lock with other flags.
   await refuseOtherSettings(node, flags, args)
   // Warnings that a start in the foreground would print.
-  for (const line of warningsOf(node)) if (!warned.get(line.slice('! '.length))) say(plain(line))
+  for (const line of readWarnings(node)) if (!warned.get(line.slice('! '.length))) say(plain(line))
   await showRunning(node, status, false, flags)
   if (flags.json) return 0
   const service = serviceOf(node)
   // Only their names, because values may be secrets.
-  const variables = Object.keys(savedSettings({ ...node, holder: holderOf(node.paths.lock) })?.start?.env ?? {}).join(
-    ', ',
-  )
+  const variables = Object.keys(
+    readSavedSettings({ ...node, holder: readHolder(node.paths.lock) })?.start?.env ?? {},
+  ).join(', ')
   const again = `start it again${variables && ` with the same ${variables}`}`
   if (service) warn(`it runs outside the service ${service.name}${node.holder ? '' : ', and without its flags'}`)
   else out(dim(`  after a reboot, ${again}: ${commandLine(withAbsolutePaths(args))} --detach`))
@@ -427,13 +427,13 @@ const textOf = (value: unknown): string => (Array.isArray(value) ? value.join(',
 export async function restart(flags: Flags<'restart'>): Promise<number> {
   // Validated before the stop, so that a wrong flag changes nothing.
   const given = givenSettings(flags)
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   refuseCommand(node.holder, node.name, 'SWARM_NO_NODE')
   refuseMainProcess(node, node.holder.pid)
   refuseUnwritable(node)
-  const unit = unitOf(node.holder.pid)
+  const unit = findUnit(node.holder.pid)
   // With new flags, the node of a launch agent continues in the background, and a warning says so.
-  if (unit?.isOwn && installedText(unit) !== '' && !(isMac() && given.length > 0))
+  if (unit?.isOwn && readInstalledText(unit) !== '' && !(isMac() && given.length > 0))
     return restartService(node, unit, flags)
   // Any other unit may run more than the node, as a CI runner does.
   if (unit && !isMac())
@@ -441,7 +441,7 @@ export async function restart(flags: Flags<'restart'>): Promise<number> {
   refuseSudo(node)
   // Without a start time, as on macOS, the process id in a stale lock may belong to another program.
   const isNode = node.holder.started !== '' || (await accepts(node.paths.socket))
-  const saved = isNode ? savedSettings(node) : undefined
+  const saved = isNode ? readSavedSettings(node) : undefined
   const running = saved?.settings ?? (await runningSettings(node))
   const earlier = running.filter(({ from }) => from === COMMAND_LINE)
   const kept = earlier.filter(({ key }) => !given.some((one) => one.key === key))
@@ -450,11 +450,11 @@ export async function restart(flags: Flags<'restart'>): Promise<number> {
   const deciding = kept.flatMap(({ key, value }) => (DECIDING.includes(key) ? [[key, value]] : []))
   // A typo in a settings file or a token, or a damaged key, must not leave the machine without a node either.
   const { config } = await configHere({ ...settingsOf(flags), ...Object.fromEntries(deciding) })
-  const { addressFaults, isTokenSpent, keyFileFaults, settingFileFaults, tokenOf } =
+  const { addressFaults, isTokenSpent, checkKeyFiles, settingFileFaults, tokenOf } =
     await import('../../node/index.ts')
   const [fault] = [
     ...settingFileFaults(config),
-    ...keyFileFaults(stateOf(flags), node.paths),
+    ...checkKeyFiles(stateOf(flags), node.paths),
     ...(await addressFaults(config)),
   ]
   if (fault) throw fault
@@ -467,7 +467,7 @@ export async function restart(flags: Flags<'restart'>): Promise<number> {
   try {
     return await startBackground(node, line, flags)
   } catch (error) {
-    if (!(error instanceof SwarmError) || holderOf(node.paths.lock)) throw error
+    if (!(error instanceof SwarmError) || readHolder(node.paths.lock)) throw error
     const isBack = given.length > 0 && (await tryStart(node, [...base, ...startArgs(earlier)]))
     // Only the stopped node knew its flags.
     const state = isBack
@@ -504,11 +504,11 @@ function finishDespiteSignals(): void {
 /** Runs `args` in the background without output. Returns whether the node runs. */
 async function tryStart(node: LocalNode, args: readonly string[]): Promise<boolean> {
   try {
-    await ready(node, spawnDetached(node, args))
+    await waitUntilReady(node, spawnDetached(node, args))
     return true
   } catch {
     // A slow node is still starting.
-    return holderOf(node.paths.lock) !== undefined
+    return readHolder(node.paths.lock) !== undefined
   }
 }
 
@@ -552,7 +552,7 @@ async function restartService(node: LocalNode, unit: Unit, flags: Flags<'start'>
     throw new SwarmError('SWARM_NOT_FOUND', `the service starts ${program}, which does not exist`, installAgain(unit))
   await configHere()
   await startService(unit, 'restart')
-  if (!holderOf(node.paths.lock))
+  if (!readHolder(node.paths.lock))
     throw new SwarmError(
       'SWARM_NO_NODE',
       `the service has started another node than "${node.name}", probably because this machine was renamed`,
@@ -615,8 +615,8 @@ async function untilStopped(
     const failed = node.failed.then((error) => ({ error }))
     const end = await Promise.race([signal, node.entered, node.lost, failed])
     // The folder was removed and another node started in it: a graceful stop would remove that one's socket.
-    if (holderOf(node.paths.lock)) {
-      say(`process ${holderOf(node.paths.lock)?.pid} uses ${node.paths.dir} now; this node ends`)
+    if (readHolder(node.paths.lock)) {
+      say(`process ${readHolder(node.paths.lock)?.pid} uses ${node.paths.dir} now; this node ends`)
       process.exit(1)
     }
     // A graceful stop would write into the folder, which may be a restored copy by now.

@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { newKeyCommand, nodeFlags } from '../../common/files/index.ts'
 import {
   apiExpiryWarnings,
   asSwarmError,
@@ -10,19 +9,20 @@ import {
   membershipWarning,
   type Warning,
 } from '../../common/index.ts'
-import { call, type Common, flagsFor, type LocalNode, type Reply, runningNode } from '../client.ts'
+import { newKeyCommand, nodeFlags } from '../../common/files/index.ts'
+import { call, type Common, findRunningNode, flagsFor, type LocalNode, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import {
   ageText,
   ago,
   columns,
   counted,
-  type Detail,
   details,
   missingText,
   out,
   paint,
   plain,
+  type PrintedDetail,
   say,
   show,
   since,
@@ -66,7 +66,7 @@ export function knowledgeText(
 const CONFLICTS_MAX = 100
 
 /** Returns rows about replication, only for values that need attention. */
-function syncRows({ contradictions, lag, parked }: Status['knowledge'], conflicts: number): readonly Detail[] {
+function syncRows({ contradictions, lag, parked }: Status['knowledge'], conflicts: number): readonly PrintedDetail[] {
   const late = lag.filter(({ ahead }) => ahead > 0)
   const [next] = parked.next
   const inConflict = conflicts > CONFLICTS_MAX ? `more than ${CONFLICTS_MAX} items` : counted(conflicts, 'item')
@@ -162,7 +162,7 @@ export async function apiWarnings(node: LocalNode, { api: { lan } }: Status): Pr
 }
 
 export async function status(flags: Common): Promise<number> {
-  const asked = await runningNode(flags)
+  const asked = await findRunningNode(flags)
   const reply = await call(asked, 'GET /v1/status')
   if (flags.json) return show(flags, reply, () => '')
   const { clock_offset_ms: offset, coordination, knowledge, node, questions, stage, swarm, vectors } = reply
@@ -178,7 +178,7 @@ export async function status(flags: Common): Promise<number> {
   const aboutApi = await apiWarnings(asked, reply)
   const aboutVectors = vectorsText(vectors)
   const expiry = membershipWarning(swarm.certificate, Date.now(), flagsFor(asked))
-  const rows: readonly Detail[] = [
+  const rows: readonly PrintedDetail[] = [
     ['role', node.role],
     ['drained', coordination.draining.some(({ id }) => id === node.id) && drainedText(node.name)],
     ['up', `${since(node.since)}, version ${node.version}, process ${node.pid}`],
@@ -273,7 +273,7 @@ const RECENT = 10
 
 /** Shows the nodes and the newest requests until Ctrl-C; only once if the output is not a terminal. */
 export async function top(flags: Common): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const first = await topFrame(node)
   if (flags.json || !process.stdout.isTTY) return show(flags, first.json, () => first.text)
   let { text } = first
@@ -310,7 +310,7 @@ const WEEK_DAYS = 7
 
 export async function report({ days = WEEK_DAYS, ...flags }: Flags<'report'>): Promise<number> {
   if (flags.week && days !== WEEK_DAYS) warn('--week is ignored, because --days is given')
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const reply = await call(node, 'GET /v1/report', { query: { days } })
   if (flags.json) return show(flags, reply, () => '')
   const { errors, missing, repairs, saved_s: saved } = reply
@@ -355,7 +355,7 @@ const OPENERS: Readonly<Record<string, readonly [command: string, ...args: strin
 
 /** Opens the dashboard of the local node. The URL contains a one-time ticket, valid for a minute. */
 export async function dashboard({ print = false, ...flags }: Flags<'dashboard'>): Promise<number> {
-  const node = await runningNode(flags)
+  const node = await findRunningNode(flags)
   const [{ api }, { ticket }] = await Promise.all([
     call(node, 'GET /v1/status'),
     call(node, 'POST /v1/session/tickets'),

@@ -1,22 +1,22 @@
 import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asSwarmError, SwarmError } from '../../common/index.ts'
-import { holderOf, nodeFlags, refuseCommand } from '../../common/files/index.ts'
+import { nodeFlags, readHolder, refuseCommand } from '../../common/files/index.ts'
 import {
   call,
+  findRunningNode,
   hiddenError,
   hiddenNodes,
+  listKnownNodes,
   type LocalNode,
-  knownNodes,
   pickNode,
-  runningNode,
   runsElsewhere,
   runsHidden,
   stateOf,
 } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { plain, say, show, warn } from '../print.ts'
-import { installedText, unitOf } from '../units.ts'
+import { findUnit, readInstalledText } from '../units.ts'
 
 /** Time for a node to close its stores. Milliseconds. */
 const STOP_MS_MAX = 15_000
@@ -31,12 +31,12 @@ const isRunning = ({ holder }: LocalNode): boolean => holder !== undefined && !h
 export async function stop(flags: Flags<'stop'>): Promise<number> {
   if (flags.all && flags.name !== undefined) warn('--name is ignored: --all stops every node on this machine')
   // An open agent session would start a killed node again.
-  for (const node of flags.all ? knownNodes(stateOf(flags)) : [pickNode(flags)])
+  for (const node of flags.all ? listKnownNodes(stateOf(flags)) : [pickNode(flags)])
     if (!isRunning(node) && !runsElsewhere(node) && !(await runsHidden(node)) && forgetStart(node))
       say(`${node.name} had ended already; a new agent session starts it without its earlier flags and variables`)
   const targets: readonly LocalNode[] = flags.all
-    ? knownNodes(stateOf(flags)).filter(isRunning)
-    : [await runningNode(flags)]
+    ? listKnownNodes(stateOf(flags)).filter(isRunning)
+    : [await findRunningNode(flags)]
   for (const { holder, name } of targets) refuseCommand(holder, name, 'SWARM_NO_NODE')
   const [hidden] = targets.length === 0 ? await hiddenNodes(stateOf(flags)) : []
   if (hidden) throw hiddenError(hidden)
@@ -80,7 +80,7 @@ export async function stopOrKill(node: LocalNode): Promise<void> {
   const notice = setTimeout(() => say(`waiting for ${node.name} to stop, ${STOP_MS_MAX / 1000} s at most`), NOTICE_MS)
   await untilStopped(node).catch(() => {})
   clearTimeout(notice)
-  const holder = holderOf(node.paths.lock)
+  const holder = readHolder(node.paths.lock)
   if (!holder || holder.pid !== node.holder?.pid) return
   process.kill(holder.pid, 'SIGKILL')
   warn(`${node.name} did not stop, and was killed; confirmed writes are on disk`)
@@ -96,14 +96,14 @@ function signal({ holder }: LocalNode): void {
 
 /** Returns whether a process of a service exists. It outlives its lock, and until it ends `systemctl start` does nothing. */
 function isServiceActive(pid: number): boolean {
-  const unit = unitOf(pid)
-  return unit !== undefined && installedText(unit) !== ''
+  const unit = findUnit(pid)
+  return unit !== undefined && readInstalledText(unit) !== ''
 }
 
 async function untilStopped({ holder, name, paths }: LocalNode): Promise<void> {
   const until = performance.now() + STOP_MS_MAX
   while (performance.now() < until) {
-    if (!holderOf(paths.lock) && !(holder && isServiceActive(holder.pid))) return
+    if (!readHolder(paths.lock) && !(holder && isServiceActive(holder.pid))) return
     await sleep(20)
   }
   throw new SwarmError(

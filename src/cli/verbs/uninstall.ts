@@ -7,32 +7,32 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf, shellWord, SwarmError } from '../../common/index.ts'
 import {
   fileReason,
-  namesIn,
+  findStateHome,
+  listNames,
   PROJECT_NODES,
   refuseOtherMachine,
-  stateHome,
   type StatePaths,
   temporaryFolder,
 } from '../../common/files/index.ts'
-import { call, flagsFor, hiddenNodes, knownNodes, type LocalNode, startCommand, stateOf } from '../client.ts'
+import { call, flagsFor, hiddenNodes, listKnownNodes, type LocalNode, startCommand, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { launcherHere, ownCommand } from '../launcher.ts'
+import { findLauncher, ownCommand } from '../launcher.ts'
 import { type Content, filesIn, refuseForeignFolder } from '../own-files.ts'
 import { counted, joinLines, paint, type Part, say, show, warn, wrongUsage } from '../print.ts'
-import { serviceFlags, serviceFolder, type Unit, unitsNamed } from '../units.ts'
+import { findServiceFolder, serviceFlags, type Unit, unitsNamed } from '../units.ts'
 import { forgetStart } from './stop.ts'
 
-const realPath = (path: string): string => (existsSync(path) ? realpathSync(path) : path)
+const resolvePath = (path: string): string => (existsSync(path) ? realpathSync(path) : path)
 
-const isOther = (root: string, folder: string): boolean => realPath(folder) !== realPath(root)
+const isOther = (root: string, folder: string): boolean => resolvePath(folder) !== resolvePath(root)
 
 /** Returns another state directory of this user that has nodes, such as the one above that of `mcp-swarm dev`. */
-function otherState(root: string, units: readonly Unit[]): string | undefined {
-  const ofServices = units.flatMap((unit) => (unit.scope === 'user' && serviceFolder(unit)) || [])
-  const ofProjects = namesIn(join(root, PROJECT_NODES)).map((name) => join(root, PROJECT_NODES, name))
+function findOtherState(root: string, units: readonly Unit[]): string | undefined {
+  const ofServices = units.flatMap((unit) => (unit.scope === 'user' && findServiceFolder(unit)) || [])
+  const ofProjects = listNames(join(root, PROJECT_NODES)).map((name) => join(root, PROJECT_NODES, name))
   const folders = [
     stateOf({}).root,
-    join(stateHome(process.env), 'mcp-swarm'),
+    join(findStateHome(process.env), 'mcp-swarm'),
     dirname(root),
     ...ofServices,
     ...ofProjects,
@@ -41,11 +41,11 @@ function otherState(root: string, units: readonly Unit[]): string | undefined {
 }
 
 /** `other`: another state directory, whose nodes still need the settings. */
-function filesHere(root: string, other: string | undefined): Content {
+function listOwnFiles(root: string, other: string | undefined): Content {
   const settings = other ? undefined : join(process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'mcp-swarm')
   const temporary = temporaryFolder()
   // Nodes with other state directories may have their sockets there.
-  const isShared = namesIn(temporary).some((name) => name.endsWith('.sock'))
+  const isShared = listNames(temporary).some((name) => name.endsWith('.sock'))
   return filesIn({ state: root, settings, temporary: isShared ? undefined : temporary })
 }
 
@@ -78,13 +78,13 @@ async function unsent(node: LocalNode, local: readonly string[]): Promise<string
 
 /** Counts the items that a node without a connection has changed since another machine last had all its changes. */
 async function unsentOnDisk(node: LocalNode): Promise<string | undefined> {
-  const { unsentItems } = await import('../../node/index.ts')
+  const { countUnsentItems } = await import('../../node/index.ts')
   const [state, step] = node.holder
     ? ['reaches no other machine', `keep its items with \`mcp-swarm export FILE${flagsFor(node)}\`, or connect it`]
     : ['is stopped', `run \`${startCommand(node)}\``]
   const next = `${step} until \`mcp-swarm status${flagsFor(node)}\` says "in sync"`
   try {
-    const items = unsentItems(node.paths)
+    const items = countUnsentItems(node.paths)
     return items === 0
       ? undefined
       : `${node.name} ${state}, and its swarm may lack changes to ${counted(items, 'item')}: ${next}`
@@ -105,7 +105,7 @@ export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
     )
   refuseForeignFolder(state.root)
   const { foreign: unknown } = filesIn({ state: state.root })
-  const known = knownNodes(state).filter(({ paths }) => !unknown.includes(paths.dir))
+  const known = listKnownNodes(state).filter(({ paths }) => !unknown.includes(paths.dir))
   for (const { name, paths } of known) refuseOtherMachine(paths.lock, name)
   const nodes = known.map(({ name }) => name)
   for (const node of flags.force ? [] : known) {
@@ -117,7 +117,7 @@ export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
     return 1
   }
   const units = unitsNamed([undefined, ...nodes])
-  const other = otherState(state.root, units)
+  const other = findOtherState(state.root, units)
   const kept = other !== undefined && `The nodes in ${other} stay, with their service and your settings`
   // Only a running node can leave, and only one that has met another machine has a sync time.
   const stopped = known.filter(({ holder, paths }) => !holder && existsSync(paths.synced))
@@ -126,7 +126,7 @@ export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
       `Unless ${name} was stopped with --leave, it stays a member; on another machine run: mcp-swarm nodes remove ${name}`,
   )
   if (!flags.yes) {
-    const { foreign, own: files } = filesHere(state.root, other)
+    const { foreign, own: files } = listOwnFiles(state.root, other)
     show(flags, { schema: 1, done: false, nodes, files, foreign }, () =>
       joinLines(
         `This would disconnect your agents, remove your service, stop and remove ${nodes.join(', ') || 'no node'}, and delete for good:`,
@@ -150,7 +150,7 @@ export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
     say(obstacle)
     return 1
   }
-  const { foreign, own: files } = filesHere(state.root, other)
+  const { foreign, own: files } = listOwnFiles(state.root, other)
   for (const file of files)
     await rm(file, { recursive: true, force: true }).catch((error: NodeJS.ErrnoException) => {
       const why = `${error.path ?? file} cannot be removed: ${fileReason(error)}`
@@ -161,7 +161,7 @@ export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
   } catch {
     // The folder has files of the user, or is a link or a mount point.
   }
-  const left = units.filter((unit) => ![undefined, other].includes(serviceFolder(unit)))
+  const left = units.filter((unit) => ![undefined, other].includes(findServiceFolder(unit)))
   for (const unit of left) {
     const command = `${unit.scope === 'system' ? 'sudo ' : ''}mcp-swarm service uninstall ${serviceFlags(unit).join(' ')}`
     warn(`a service is left, and may start a new node: ${command}`)
@@ -170,7 +170,7 @@ export async function uninstall(flags: Flags<'uninstall'>): Promise<number> {
   return show(flags, { schema: 1, done: true, nodes, files, foreign }, () =>
     joinLines(
       `${paint('green', '✓')} removed ${kept ? `the nodes in ${state.root}` : all}`,
-      kept || `  the program is left: npm uninstall -g mcp-swarm, or remove ${launcherHere() ?? 'its folder'}`,
+      kept || `  the program is left: npm uninstall -g mcp-swarm, or remove ${findLauncher() ?? 'its folder'}`,
       foreignText(foreign),
       ...stillMembers,
     ),
@@ -185,14 +185,14 @@ async function shutDown(state: StatePaths, units: readonly Unit[]): Promise<stri
   // The state directory has the only record of which files to clean.
   if (run('disconnect').status !== 0) return 'an agent is still connected, so no node was removed'
   // Otherwise `stop` would say how a killed node starts next time.
-  knownNodes(state).forEach(forgetStart)
+  listKnownNodes(state).forEach(forgetStart)
   // Before its service stops, because only a running node can leave. A warning names one that stays a member.
   run('stop', '--all', '--leave')
   for (const unit of units) {
-    const folder = unit.scope === 'user' && serviceFolder(unit)
+    const folder = unit.scope === 'user' && findServiceFolder(unit)
     if (folder && !isOther(state.root, folder))
       spawnSync(program, [...before, 'service', 'uninstall', ...serviceFlags(unit)])
   }
-  const running = [...knownNodes(state).filter(({ holder }) => holder), ...(await hiddenNodes(state))]
+  const running = [...listKnownNodes(state).filter(({ holder }) => holder), ...(await hiddenNodes(state))]
   return running.length > 0 && `${running.map(({ name }) => name).join(', ')} did not stop, so nothing was removed`
 }

@@ -9,10 +9,10 @@ import { stateError } from './state-error.ts'
 export const readText = (file: string): string => orUndefined(() => readFileSync(file, 'utf8')) ?? ''
 
 /** Returns the names in a folder; none if it cannot be read. */
-export const namesIn = (folder: string): readonly string[] => orUndefined(() => readdirSync(folder)) ?? []
+export const listNames = (folder: string): readonly string[] => orUndefined(() => readdirSync(folder)) ?? []
 
 /** Returns the text of a file in the state directory; an empty one if it is missing. Throws if it cannot be read. */
-export const textIfThere = (file: string): Promise<string> =>
+export const readTextIfThere = (file: string): Promise<string> =>
   promises.readFile(file, 'utf8').catch((error: unknown) => {
     if (codeOf(error) === 'ENOENT') return ''
     throw stateError(file, error)
@@ -44,3 +44,10 @@ export function tryRemove(file: string): boolean {
     return false
   }
 }
+
+/** Returns the bytes of a regular file up to a size; else undefined. A pipe would block, and a device may never end. */
+export const readRegularFile = (file: string, bytesMax: number): Buffer | undefined =>
+  orUndefined(() => {
+    const found = statSync(file, { throwIfNoEntry: false })
+    return found?.isFile() && found.size <= bytesMax ? readFileSync(file) : undefined
+  })

@@ -30,7 +30,7 @@ export function noteStateDir(root: string): () => void {
 }
 
 /** State directories in which this user's nodes run, or ran until they were killed. */
-export function stateDirsElsewhere(): readonly string[] {
+export function listStateDirsElsewhere(): readonly string[] {
   try {
     return [...new Set(readdirSync(folder()).map((name) => readFileSync(join(folder(), name), 'utf8')))]
   } catch {

@@ -1,21 +1,20 @@
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { firstChars } from '../index.ts'
-import { codeOf, SwarmError } from '../index.ts'
-import { nodePaths, statePaths, upFrom } from './paths.ts'
+import { codeOf, firstChars, SwarmError } from '../index.ts'
+import { listAncestors, nodePaths, statePaths } from './paths.ts'
 import { fileReason } from './state-error.ts'
 
 /**
  * Returns the absolute path of an output file, with symlinks resolved. Throws SWARM_BAD_INPUT for a pipe, a device or
  * a dangling link, and SWARM_CONFLICT for an open database or a file of a node, because the final rename would replace it.
  */
-export function fileToWrite(file: string): string {
+export function checkFileToWrite(file: string): string {
   // `resolve` drops the final slash, so the folder's name would become that of the file.
   if (/\/\.?$/.test(file) && !existsSync(file))
     throw new SwarmError('SWARM_OUTPUT_FILE', `there is no folder ${file}`, 'Create it, and name a file in it.')
   if (!isTaken(file)) return unlessOfNode(resolve(file))
   const found = existsSync(file) ? statSync(file) : undefined
-  if (found?.isFile()) return unlessOfNode(unlessOpenDatabase(realpathSync(file)), resolve(file))
+  if (found?.isFile()) return unlessOfNode(refuseOpenDatabase(realpathSync(file)), resolve(file))
   if (found?.isDirectory()) throw new SwarmError('SWARM_OUTPUT_FILE', `${file} is a directory`, 'Name a file in it.')
   throw new SwarmError('SWARM_BAD_INPUT', `${file} is not a regular file`, 'Name a file, or leave it out.')
 }
@@ -31,7 +30,7 @@ export const draftPath = (file: string): string =>
   )
 
 /** SQLite keeps a write-ahead log beside each database that a node has open. A backup has none. */
-function unlessOpenDatabase(file: string): string {
+function refuseOpenDatabase(file: string): string {
   const database = file.replace(/-(?:wal|shm)$/, '')
   if (!existsSync(database) || !existsSync(`${database}-wal`)) return file
   throw new SwarmError('SWARM_CONFLICT', `${file} belongs to a database that is in use`, 'Choose another name.')
@@ -41,7 +40,7 @@ function unlessOpenDatabase(file: string): string {
 const COMPANION = /^(?:[/\\].*|-wal|-shm|\.(?:\d|db|old|next|[\da-f]{12}|(?:before|damaged)-.*))?$/
 
 /** Returns the paths that mcp-swarm uses in a folder. Backups, and files of the user, may lie beside them. */
-function ownPaths(folder: string): readonly string[] {
+function listOwnPaths(folder: string): readonly string[] {
   const state = statePaths({}, folder)
   const { backups: _backups, dir: _dir, ...node } = nodePaths({ ...state, nodes: folder }, '')
   if (existsSync(node.identity)) return Object.values(node)
@@ -51,8 +50,8 @@ function ownPaths(folder: string): readonly string[] {
 /** Refuses the files of any node, running or not. `named` is a link to `file`: a node's file may itself be one. */
 function unlessOfNode(file: string, named = file): string {
   const isOwn = (path: string): boolean =>
-    upFrom(dirname(path))
-      .flatMap(ownPaths)
+    listAncestors(dirname(path))
+      .flatMap(listOwnPaths)
       .some((own) => path.startsWith(own) && COMPANION.test(path.slice(own.length)))
   if (!isOwn(file) && !isOwn(named)) return file
   throw new SwarmError('SWARM_CONFLICT', `${file} is one of a node's own files`, 'Choose another name.')

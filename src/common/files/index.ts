@@ -1,16 +1,16 @@
-export { makeDirectory, namesIn, readText, textIfThere, tryRemove } from './basics.ts'
+export { listNames, makeDirectory, readRegularFile, readText, readTextIfThere, tryRemove } from './basics.ts'
 export { lockFile } from './edit-lock.ts'
-export { noteStateDir, stateDirsElsewhere } from './elsewhere.ts'
-export { draftPath, fileToWrite, outputError } from './file-to-write.ts'
+export { listStateDirsElsewhere, noteStateDir } from './elsewhere.ts'
+export { checkFileToWrite, draftPath, outputError } from './file-to-write.ts'
 export { type Journal, openJournal } from './journal.ts'
 export {
   accepts,
+  findOtherMachine,
   hasHiddenHolder,
   type Holder,
-  holderOf,
   isOfOtherContainer,
   isRunning,
-  otherMachineOf,
+  readHolder,
   refuseCommand,
   refuseHolder,
   refuseOtherContainer,
@@ -20,8 +20,10 @@ export {
 } from './lock.ts'
 export {
   expandHome,
+  findStateHome,
   isProjectNode,
   isWithin,
+  listAncestors,
   newKeyCommand,
   nodeFlags,
   type NodePaths,
@@ -29,14 +31,12 @@ export {
   PROJECT_NODES,
   relativePath,
   stateDirFlag,
-  stateHome,
   type StatePaths,
   statePaths,
   temporaryFolder,
-  upFrom,
   userId,
 } from './paths.ts'
 export { OutboxFile } from './outbox-file.ts'
 export { fileReason, readReason, stateError, unfinished } from './state-error.ts'
-export { newestLines, Tail } from './tail.ts'
+export { readNewestLines, Tail } from './tail.ts'
 export { createSecret, readSecret, replaceSecret, restore, syncDirectory } from './secret-file.ts'

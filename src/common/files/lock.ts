@@ -89,7 +89,7 @@ function isCopy(file: string, text: string, original = file): boolean {
 }
 
 /** Returns the running process that holds the lock; undefined when there is none. */
-export function holderOf(file: string): Holder | undefined {
+export function readHolder(file: string): Holder | undefined {
   try {
     const text = readFileSync(file, 'utf8')
     const holder = JSON.parse(text) as Partial<Holder> & { readonly path?: string }
@@ -127,7 +127,7 @@ export function takeLock(file: string, name: string, command?: string): () => vo
 /** Throws SWARM_ALREADY_RUNNING if another machine, or a process that is visible here, holds the lock. */
 export function refuseHolder(file: string, name: string): void {
   refuseOtherMachine(file, name)
-  const holder = holderOf(file)
+  const holder = readHolder(file)
   refuseCommand(holder, name)
   if (holder)
     throw new SwarmError(
@@ -167,15 +167,15 @@ export function isOfOtherContainer(file: string): boolean {
  * Returns the host name of the other machine whose process holds the lock, as in a home directory on NFS. The boot id
  * alone also differs after a reboot, and the host name alone in a container or after a rename.
  */
-export function otherMachineOf(file: string): string | undefined {
+export function findOtherMachine(file: string): string | undefined {
   const { boot, host } = fields(readJson(readText(file)))
-  if (typeof host !== 'string' || host === hostname() || boot === bootId()) return undefined
+  if (typeof host !== 'string' || host === hostname() || boot === readBootId()) return undefined
   return isFresh(file) ? host : undefined
 }
 
 /** Throws SWARM_ALREADY_RUNNING if another machine holds the lock. Two processes would damage the node's databases. */
 export function refuseOtherMachine(file: string, name: string): void {
-  const host = otherMachineOf(file)
+  const host = findOtherMachine(file)
   if (host !== undefined)
     throw new SwarmError(
       'SWARM_ALREADY_RUNNING',
@@ -185,7 +185,7 @@ export function refuseOtherMachine(file: string, name: string): void {
 }
 
 /** Returns the kernel's id of this boot; empty outside Linux. */
-const bootId = (): string => readText('/proc/sys/kernel/random/boot_id').trim()
+const readBootId = (): string => readText('/proc/sys/kernel/random/boot_id').trim()
 
 /** Returns the id of this process's pid namespace; undefined outside Linux. */
 export const pidNamespace = (): string | undefined => orUndefined(() => readlinkSync('/proc/self/ns/pid'))
@@ -209,14 +209,14 @@ function removeStale(file: string): void {
   const aside = `${file}.${process.pid}.stale`
   try {
     renameSync(file, aside)
-    if (holderOf(aside)) linkSync(aside, file)
+    if (readHolder(aside)) linkSync(aside, file)
     unlinkSync(aside)
   } catch {}
 }
 
 /** Creates the lock atomically with its content, because an empty file would look stale. */
 function create(file: string, command: string | undefined): boolean {
-  const place = { namespace: pidNamespace(), host: hostname(), boot: bootId(), path: file }
+  const place = { namespace: pidNamespace(), host: hostname(), boot: readBootId(), path: file }
   const holder = { pid: process.pid, started: startOf(process.pid), ...place, command }
   return createSecret(file, JSON.stringify({ ...holder, since: startOnMac(process.pid) }), 'the lock')
 }
@@ -239,7 +239,7 @@ function hold(file: string): () => void {
   return () => {
     clearInterval(timer)
     // Another process may have deleted and recreated the folder in the meantime, or taken over the lock.
-    if (holderOf(file) || isOfOtherContainer(file) || otherMachineOf(file) !== undefined) return
+    if (readHolder(file) || isOfOtherContainer(file) || findOtherMachine(file) !== undefined) return
     tryRemove(file)
   }
 }

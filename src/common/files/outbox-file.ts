@@ -1,7 +1,7 @@
 import { open, rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { readJson, SwarmError } from '../index.ts'
-import { textIfThere, tryRemove } from './basics.ts'
+import { readTextIfThere, tryRemove } from './basics.ts'
 import { stateError } from './state-error.ts'
 
 export interface OutboxOptions<Entry> {
@@ -30,7 +30,7 @@ export class OutboxFile<Entry> {
   }
 
   static async open<Entry>(options: OutboxOptions<Entry>): Promise<OutboxFile<Entry>> {
-    return new OutboxFile(options, await textIfThere(options.file))
+    return new OutboxFile(options, await readTextIfThere(options.file))
   }
 
   get size(): number {

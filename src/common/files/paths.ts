@@ -23,7 +23,7 @@ export type StatePaths = Readonly<ReturnType<typeof statePaths>>
 export type NodePaths = Readonly<ReturnType<typeof nodePaths>>
 
 /** Returns XDG_STATE_HOME or its default. A relative one is ignored, as XDG says, unless it leads to existing nodes. */
-export function stateHome({ XDG_STATE_HOME: given = '' }: NodeJS.ProcessEnv): string {
+export function findStateHome({ XDG_STATE_HOME: given = '' }: NodeJS.ProcessEnv): string {
   const isUsed = isAbsolute(given) || (given !== '' && existsSync(join(given, 'mcp-swarm', 'nodes')))
   return isUsed ? resolve(given) : join(homedir(), '.local', 'state')
 }
@@ -48,7 +48,7 @@ export function isWithin(folder: string, path: string): boolean {
 export function statePaths(env: NodeJS.ProcessEnv, flag?: string) {
   const given =
     flag ??
-    (env['MCP_SWARM_STATE_DIR'] || firstDirectory(env['STATE_DIRECTORY']) || join(stateHome(env), 'mcp-swarm'))
+    (env['MCP_SWARM_STATE_DIR'] || firstDirectory(env['STATE_DIRECTORY']) || join(findStateHome(env), 'mcp-swarm'))
   const root = resolve(expandHome(given))
   return {
     root,
@@ -193,7 +193,7 @@ export const newKeyCommand = (node: Parameters<typeof nodeFlags>[0]): string =>
   `mcp-swarm keys new ${nodeFlags(node)} --label "who uses it"`
 
 /** Returns a folder and those above it, up to the first that contains `last`. */
-export const upFrom = (folder: string, last?: string): readonly string[] =>
+export const listAncestors = (folder: string, last?: string): readonly string[] =>
   dirname(folder) === folder || (last && existsSync(join(folder, last)))
     ? [folder]
-    : [folder, ...upFrom(dirname(folder), last)]
+    : [folder, ...listAncestors(dirname(folder), last)]

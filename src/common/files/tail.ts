@@ -42,7 +42,11 @@ export class Tail {
 }
 
 /** Returns the newest lines that are wanted, also from before a rotation to `.1`; the first may be cut off. */
-export function newestLines(file: string, linesMax: number, isWanted: (line: string) => boolean): readonly string[] {
+export function readNewestLines(
+  file: string,
+  linesMax: number,
+  isWanted: (line: string) => boolean,
+): readonly string[] {
   const left = TAIL_BYTES_MAX - statSync(file).size
   const rotated = left > 0 && existsSync(`${file}.1`) ? endOf(`${file}.1`, left) : []
   return [...rotated, ...endOf(file, TAIL_BYTES_MAX)].filter(isWanted).slice(-linesMax)

@@ -8,6 +8,8 @@ export interface SharingSettings {
   readonly projectSalt: string
   /** Salts of this node's earlier swarms, so that project items written there still match their project. */
   readonly formerSalts?: readonly string[]
+  /** Returns the other names whose items are offered in a project. The node sets it once it has read its projects. */
+  otherNames?: (project: string) => readonly string[]
 }
 
 export const SWARM_WIDE: SharingSettings = { visibility: 'swarm', projectSalt: '' }
@@ -63,7 +65,8 @@ export class Scopes {
    */
   keys(project: string | undefined): readonly string[] {
     const name = project === undefined ? undefined : projectName(project)
-    return name === undefined ? [] : this.#salted('mcp-swarm project 1', name).map((hash) => `p_${hash}`)
+    const names = name === undefined ? [] : [name, ...(this.#sharing.otherNames?.(name) ?? [])]
+    return names.flatMap((one) => this.#salted('mcp-swarm project 1', one)).map((hash) => `p_${hash}`)
   }
 
   /** Returns the stored keys of an imported section, the current one first. The salt hides its repository and path. */

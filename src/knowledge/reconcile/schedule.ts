@@ -38,7 +38,7 @@ class Peer {
   bucket = 0
 }
 
-export interface Plan {
+export interface ReconcilePlan {
   readonly peer: NodeId
   readonly by: ReconcileMethod
   /** 0, unless an earlier session got further. */
@@ -97,7 +97,7 @@ export class Schedule {
   }
 
   /** Returns the session to start now with one of the `free` peers. */
-  next(free: (peer: NodeId) => boolean): Plan | undefined {
+  next(free: (peer: NodeId) => boolean): ReconcilePlan | undefined {
     let first: readonly [NodeId, Peer] | undefined
     this.#peers.forEach((peer, id) => {
       if (this.#isDue(id, peer) && peer.ended < (first?.[1].ended ?? Infinity) && free(id)) first = [id, peer]

@@ -26,17 +26,17 @@ export function* catchUp({ behind, isCaughtUp, pause }: RequestContext): Steps<{
 }
 
 /** The fields of an answer that say how far this node is behind. */
-export type Lag = Pick<Answer, 'behind' | 'stalled' | 'unindexed'>
+export type AnswerLag = Pick<Answer, 'behind' | 'stalled' | 'unindexed'>
 
 /** withLag adds the numbers of revisions that are not fetched or not indexed yet: they may include a better answer. */
-export function withLag<Shown extends object>(answer: Shown, node: RequestContext, missing = 0): Shown & Lag {
+export function withLag<Shown extends object>(answer: Shown, node: RequestContext, missing = 0): Shown & AnswerLag {
   const behind = Math.max(node.behind(), missing)
   const lag = node.rows().isUnwritable ? { behind, stalled: true } : { behind }
   return { ...answer, ...(behind > 0 ? lag : {}), ...indexLagOf(node) }
 }
 
 /** indexLagOf returns the `unindexed` field of an answer, as after an upgrade, or on a full disk. */
-export function indexLagOf({ rows }: Pick<RequestContext, 'rows'>): Pick<Lag, 'unindexed'> {
+export function indexLagOf({ rows }: Pick<RequestContext, 'rows'>): Pick<AnswerLag, 'unindexed'> {
   const { indexed, isStuck, stored } = rows()
   return stored - indexed >= (isStuck ? 1 : LAG_MIN) ? { unindexed: stored - indexed } : {}
 }

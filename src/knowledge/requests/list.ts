@@ -35,7 +35,7 @@ import {
 import { type Item, millisOf, type Revision } from '../index.ts'
 import { byItem, isHomeOf, type ItemView, judgedView, readItem, type TrustService } from '../items/index.ts'
 import { authorsCalled, isReportedToFail, type ItemState, type Verdict } from '../trust/index.ts'
-import { catchUp, type Lag, LAG_TICKS_MAX, withLag } from './catch-up.ts'
+import { type AnswerLag, catchUp, LAG_TICKS_MAX, withLag } from './catch-up.ts'
 import { lastText } from './versions.ts'
 
 /** Filters of a list; an item must match all of them. */
@@ -86,7 +86,7 @@ export interface ListInput {
  * A page of items: newest first, or best first for a search. Pass `next` as `cursor` to continue; it is null at the
  * end. A page may be short or empty without being the last.
  */
-export interface ItemPage extends Lag {
+export interface ItemPage extends AnswerLag {
   readonly items: readonly ItemView[]
   readonly next: string | null
   /** With `sort`: the number of matches, unless their content or time had to be checked. */

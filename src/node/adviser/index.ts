@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { DraftedGuide, GuideAnswer, GuideInput } from '../../answer/schemas/index.ts'
 import { asSwarmError, type EndpointOptions, plainDeep, readJson, SwarmError } from '../../common/index.ts'
 import { type Outbound, outbound, riskOf } from '../../privacy/safety/index.ts'
-import { Endpoint, type FailingEndpoint, Failures } from '../endpoint/index.ts'
+import { Endpoint, EndpointFailures, type FailingEndpoint } from '../endpoint/index.ts'
 
 const STEPS_MAX = 10
 /** Ten steps need about 1,000 tokens; the rest is for the model's reasoning, which counts too. */
@@ -34,7 +34,7 @@ const Steps = z.object({
 export class Adviser {
   readonly #options: EndpointOptions
   readonly #endpoint: Endpoint
-  readonly #failures = new Failures('adviser')
+  readonly #failures = new EndpointFailures('adviser')
 
   constructor(options: EndpointOptions) {
     this.#options = options

@@ -14,7 +14,7 @@ import {
   readJson,
   sha256,
 } from '../../common/index.ts'
-import { fileReason, stateError, textIfThere } from '../../common/files/index.ts'
+import { fileReason, readTextIfThere, stateError } from '../../common/files/index.ts'
 
 /*
  * The hash chain of the audit log. Each line contains its number, the hash of the line before, and its own hash over
@@ -114,7 +114,7 @@ export async function readAudit(
   const files = filesOf(file)
   for (const one of files) {
     // Text after the last line feed is being written, or was cut by a power failure.
-    for (const [at, line] of (await textIfThere(one)).split('\n').slice(0, -1).entries()) {
+    for (const [at, line] of (await readTextIfThere(one)).split('\n').slice(0, -1).entries()) {
       const place = `${basename(one)} line ${at + 1}`
       const linked = parseLine(line)
       if (!linked) {
@@ -163,7 +163,7 @@ export async function openAuditLog(options: AuditOptions): Promise<AuditLog> {
     await appendFile(options.file, '', { mode: 0o600 })
     const handle = await open(options.file, 'r+')
     await handle.chmod(0o600)
-    const { head, size } = await endOf(options.file)
+    const { head, size } = await readEnd(options.file)
     return new AuditLog(options, handle, head, size)
   } catch (error) {
     throw stateError(options.file, error)
@@ -171,7 +171,7 @@ export async function openAuditLog(options: AuditOptions): Promise<AuditLog> {
 }
 
 /** Returns the end of the last complete line. A partial line comes from a power failure and was never acknowledged. */
-async function endOf(file: string): Promise<{ readonly head: Head; readonly size: number }> {
+async function readEnd(file: string): Promise<{ readonly head: Head; readonly size: number }> {
   let size: number | undefined
   for (const one of [...filesOf(file)].reverse()) {
     const bytes = await readFile(one).catch(() => undefined)

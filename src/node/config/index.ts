@@ -3,6 +3,7 @@ export {
   COMMAND_LINE,
   DEV_VARIABLE,
   FILE_SETTING,
+  findUnreadFiles,
   HIDDEN_PATH,
   leafKeys,
   loadConfig,
@@ -12,11 +13,10 @@ export {
   PROJECT_NODE_SOURCE,
   readSources,
   type Settings,
+  type SettingsSource,
   type ShownSetting,
   shownSettings,
-  type Source,
   SYSTEM_SETTINGS,
-  unreadFiles,
   userSettingsFile,
 } from './load.ts'
 export { Config, listenAddress } from './schema.ts'

@@ -1,18 +1,18 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { homedir } from 'node:os'
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { devNull, homedir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
-import { expandHome, namesIn } from '../../common/files/index.ts'
 import { decodeText, isObject, issueText, nearest, SwarmError, withUrlHost } from '../../common/index.ts'
+import { expandHome, listNames } from '../../common/files/index.ts'
 import { Config } from './schema.ts'
 
 /** Sources of a value; the first one that sets it wins. */
-export type Origin = 'flag' | 'environment' | 'project' | 'user' | 'system' | 'default'
+export type SettingOrigin = 'flag' | 'environment' | 'project' | 'user' | 'system' | 'default'
 
 /** Settings as nested plain objects, not validated yet. */
 export type Settings = { readonly [key: string]: unknown }
 
-export interface Source {
-  readonly origin: Origin
+export interface SettingsSource {
+  readonly origin: SettingOrigin
   /** Name for error messages: the file, `the command line`, the variable. */
   readonly name: string
   readonly settings: Settings
@@ -40,7 +40,7 @@ export const FILE_SETTING = /(?:File|tlsCert|tlsKey)$/
 export const HIDDEN_PATH = '(hidden: it looks like a secret, not a path)'
 /** An address, a password, a token, a PEM block or a long word with a digit, in a text that does not begin like a path. */
 const SECRET_LIKE = /^(?![.~]*[/\\]|[a-z]:[/\\]).*(?::\/\/|password=|mcpst?_|-----BEGIN|(?=[\w+-]*\d)[\w+-]{20})/i
-const pathIn = (text: string): string =>
+const findPath = (text: string): string =>
   SECRET_LIKE.test(text) && !existsSync(text) ? HIDDEN_PATH : expandHome(text)
 const SECRETS: ReadonlySet<string> = new Set(['token', 'embeddings.key', 'adviser.key'])
 
@@ -75,24 +75,24 @@ export const TYPED = 'the new value'
 /** Variable that marks a node of `mcp-swarm dev`, with any value. A restart keeps it, like all that set something. */
 export const DEV_VARIABLE = 'MCP_SWARM_DEV_NODE'
 /** Settings of such nodes. They find each other through the state directory, and send no join requests. */
-const DEV_SOURCE: Source = {
+const DEV_SOURCE: SettingsSource = {
   origin: 'environment',
   name: DEV_VARIABLE,
   settings: { discovery: { beacon: false, mdns: false }, swarm: { hosts: ['127.0.0.1'] } },
 }
 
 /** Returns whether such nodes ignore a setting: they cannot share a port, nor use the user's swarm or database. */
-function isIgnoredInDev(key: string, source: Source): boolean {
+function isIgnoredInDev(key: string, source: SettingsSource): boolean {
   if (source.origin === 'flag' || source === DEV_SOURCE) return false
   if (key.startsWith('memory.url')) return source.origin !== 'environment'
   return /^(?:token|admission|api\.(?:port|listen)|swarm\.|discovery\.)/.test(key)
 }
 
 /** Marks the sources of a node that a project file names. */
-export const PROJECT_NODE_SOURCE: Source = { origin: 'default', name: 'default', settings: {} }
+export const PROJECT_NODE_SOURCE: SettingsSource = { origin: 'default', name: 'default', settings: {} }
 
 /** Returns whether a setting in a file is meant for the user's own node: its ports, its swarm, or that swarm's database. */
-const isOfOwnSwarm = (key: string, { origin }: Source): boolean =>
+const isOfOwnSwarm = (key: string, { origin }: SettingsSource): boolean =>
   (origin === 'user' || origin === 'system') &&
   /^(?:token|admission|api\.(?:port|listen)|swarm\.(?:port|wsPort)|discovery\.bootstrap|memory\.url)/.test(key)
 
@@ -100,7 +100,7 @@ const isOfOwnSwarm = (key: string, { origin }: Source): boolean =>
  * Merges the sources, strongest first, validates the result, and freezes it. Throws SWARM_BAD_CONFIG, or SWARM_USAGE
  * for a flag.
  */
-export function loadConfig(sources: readonly Source[]): LoadedConfig {
+export function loadConfig(sources: readonly SettingsSource[]): LoadedConfig {
   const merged: Record<string, unknown> = {}
   const origins = new Map<string, string>()
   for (const source of sources)
@@ -111,7 +111,7 @@ export function loadConfig(sources: readonly Source[]): LoadedConfig {
       }
       if (sources.includes(PROJECT_NODE_SOURCE) && isOfOwnSwarm(key, source)) continue
       if (origins.has(key) || (sources.includes(DEV_SOURCE) && isIgnoredInDev(key, source))) continue
-      const value = FILE_SETTING.test(key) && typeof given === 'string' ? pathIn(given) : given
+      const value = FILE_SETTING.test(key) && typeof given === 'string' ? findPath(given) : given
       origins.set(key, source.name)
       const [group = '', leaf] = key.split('.')
       merged[group] = leaf === undefined ? value : { ...(merged[group] as Settings), [leaf]: value }
@@ -142,10 +142,14 @@ export const userSettingsFile = (env: NodeJS.ProcessEnv): string =>
   join(env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'mcp-swarm', 'config.yaml')
 
 /** Returns the settings files, strongest first, with the environment's variables above them. */
-export async function readSources(flags: Settings, env: NodeJS.ProcessEnv, cwd: string): Promise<readonly Source[]> {
+export async function readSources(
+  flags: Settings,
+  env: NodeJS.ProcessEnv,
+  cwd: string,
+): Promise<readonly SettingsSource[]> {
   const named = env['MCP_SWARM_CONFIG']
   const folder = env['CONFIGURATION_DIRECTORY']
-  const files: [Origin, string][] = [
+  const files: [SettingOrigin, string][] = [
     ['project', join(cwd, '.mcp-swarm.yaml')],
     ['user', userSettingsFile(env)],
     ['system', folder ? join(folder, 'config.yaml') : SYSTEM_SETTINGS],
@@ -156,7 +160,7 @@ export async function readSources(flags: Settings, env: NodeJS.ProcessEnv, cwd: 
       `MCP_SWARM_CONFIG names ${named}, which does not exist`,
       'Create the file, or unset the variable.',
     )
-  const sources: Source[] = [{ origin: 'flag', name: COMMAND_LINE, settings: flags }, ...fromEnvironment(env)]
+  const sources: SettingsSource[] = [{ origin: 'flag', name: COMMAND_LINE, settings: flags }, ...fromEnvironment(env)]
   if (env[DEV_VARIABLE]) sources.push(DEV_SOURCE)
   for (const [origin, file] of files)
     if (existsSync(file)) sources.push({ origin, name: file, settings: await parseYaml(file, readSettings(file)) })
@@ -167,6 +171,9 @@ export async function readSources(flags: Settings, env: NodeJS.ProcessEnv, cwd: 
 export function readSettings(file: string): string {
   let bytes: Buffer
   try {
+    // A committed project file may be a link to a device that never ends. A pipe is the user's choice: `<(…)`.
+    if (statSync(file).isCharacterDevice() && realpathSync(file) !== devNull)
+      throw Object.assign(new Error(), { code: 'a device' })
     bytes = readFileSync(file)
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
@@ -200,7 +207,7 @@ export async function parseYaml(file: string, text: string): Promise<Settings> {
 }
 
 /** `MCP_SWARM_DISCOVERY_MDNS=false` sets discovery.mdns. */
-const fromEnvironment = (env: NodeJS.ProcessEnv): readonly Source[] =>
+const fromEnvironment = (env: NodeJS.ProcessEnv): readonly SettingsSource[] =>
   leafKeys().flatMap((key) => {
     const name = variableOf(key)
     const text = env[name]
@@ -232,12 +239,12 @@ export function misspelt(env: NodeJS.ProcessEnv): readonly string[] {
 }
 
 /** Returns warnings for a settings file that is meant to be read, but is not. The node would share by its defaults. */
-export const unreadFiles = (env: NodeJS.ProcessEnv): readonly string[] =>
+export const findUnreadFiles = (env: NodeJS.ProcessEnv): readonly string[] =>
   [userSettingsFile(env), SYSTEM_SETTINGS].flatMap((file) => {
     if (existsSync(file)) return []
     const near = file.replace(/\.yaml$/, '.yml')
     if (existsSync(near)) return `${near} is not read; rename it to ${basename(file)}`
-    const isLink = namesIn(dirname(file)).includes(basename(file))
+    const isLink = listNames(dirname(file)).includes(basename(file))
     return isLink ? `${file} is not read: it is a link to a missing file` : []
   })
 
@@ -288,7 +295,7 @@ const PROJECT_KEYS = /^(?:name|role|capture|log\..*|questions|share\.visibility)
 const NARROWING_KEYS = /^(?:questions|share\.visibility)$/
 
 /** Returns a source's settings by their dotted names. Throws SWARM_BAD_CONFIG for an unknown key. */
-function leavesIn({ name, origin, settings }: Source): readonly (readonly [key: string, value: unknown])[] {
+function leavesIn({ name, origin, settings }: SettingsSource): readonly (readonly [key: string, value: unknown])[] {
   const wrong = (why: string, next: string): SwarmError => new SwarmError('SWARM_BAD_CONFIG', `${name}: ${why}`, next)
   const leaves = Object.entries(settings).flatMap(([key, value]) =>
     GROUPS.has(key) && isObject(value)

@@ -12,7 +12,7 @@ const KINDS = {
 } as const
 export type EndpointName = keyof typeof KINDS
 
-export interface Reply {
+export interface EndpointReply {
   readonly ok: boolean
   readonly status: number
   readonly headers: Headers
@@ -50,7 +50,7 @@ export class Endpoint {
   }
 
   /** Returns the reply, whatever its status. Throws a SwarmError if there is none within `waitMs`. */
-  async post(fields: object, waitMs: number): Promise<Reply> {
+  async post(fields: object, waitMs: number): Promise<EndpointReply> {
     const { key, model, url } = this.#options
     const { code, path } = KINDS[this.#name]
     try {
@@ -79,7 +79,7 @@ export class Endpoint {
   }
 
   /** Returns the error for a reply that is not `ok`, with the endpoint's own message. */
-  refusal({ body, status }: Pick<Reply, 'body' | 'status'>): SwarmError {
+  refusal({ body, status }: Pick<EndpointReply, 'body' | 'status'>): SwarmError {
     const name = this.#name
     const { code, path, title } = KINDS[name]
     const checkKey = `Check ${name}.keyFile or MCP_SWARM_${name.toUpperCase()}_KEY.`

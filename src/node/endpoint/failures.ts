@@ -14,7 +14,7 @@ export interface FailingEndpoint {
 }
 
 /** Counts the consecutive failures of requests to an endpoint. */
-export class Failures {
+export class EndpointFailures {
   readonly #name: EndpointName
   #last: FailingEndpoint | undefined
 

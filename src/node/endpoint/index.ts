@@ -1,2 +1,2 @@
-export { Endpoint, type Reply, TransientError } from './endpoint.ts'
-export { type FailingEndpoint, Failures } from './failures.ts'
+export { Endpoint, type EndpointReply, TransientError } from './endpoint.ts'
+export { EndpointFailures, type FailingEndpoint } from './failures.ts'

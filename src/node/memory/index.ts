@@ -1,4 +1,4 @@
-export { type Asker, hasToken, MemoryService, type MemoryEmbedder, PROBE, type Recalled } from './service.ts'
+export { hasToken, type MemoryAsker, type MemoryEmbedder, MemoryService, PROBE, type Recalled } from './service.ts'
 export { moveMemories } from './move.ts'
 export {
   GivenMemory,
@@ -18,8 +18,8 @@ export {
 } from './operations.ts'
 export { contentOf, inTurns, isStoredByCaller, type Memory, questionIdOf, questionKey } from './record.ts'
 export type {
-  Audience,
-  Draft,
+  MemoryAudience,
+  MemoryDraft,
   MemoryFilter,
   MemoryHit,
   MemoryQuery,

@@ -37,8 +37,8 @@ import {
 } from './record.ts'
 import { lettersOf, ranked, type Scored } from './similarity.ts'
 import type {
-  Audience,
-  Draft,
+  MemoryAudience,
+  MemoryDraft,
   MemoryFilter,
   MemoryStore,
   MemoryVector,
@@ -81,7 +81,7 @@ const NODE_CHARS = 8
 const PROJECTS_MAX = 1_000
 
 /** A queue on disk. */
-export interface Outbox<Entry> {
+export interface MemoryOutbox<Entry> {
   readonly size: number
   /** Resolves when it is on disk. SWARM_OVERLOADED when the queue is full. */
   add(entry: Entry): Promise<void>
@@ -100,9 +100,9 @@ export interface MemoryParts {
   /** Returns whether `open` would use another address than last time, such as one with a new password. */
   readonly hasNewAddress?: () => boolean
   /** Memories that wait while the store cannot be reached. */
-  readonly outbox: Outbox<Draft>
+  readonly outbox: MemoryOutbox<MemoryDraft>
   /** Names of the projects that callers of this node named. */
-  readonly projects?: Outbox<string>
+  readonly projects?: MemoryOutbox<string>
   readonly clock: Clock
   /** Resolves once other work has had its turn. */
   readonly pause?: () => Promise<void>
@@ -116,7 +116,7 @@ export interface MemoryParts {
 }
 
 /** The caller: this node itself, or another node. */
-export interface Asker {
+export interface MemoryAsker {
   readonly node: string
   readonly isOwn: boolean
   /** A guest may change only its own memories; its changes to others' are stored under a separate id. */
@@ -239,7 +239,7 @@ export class MemoryService {
 
   async answer<Op extends MemoryOp['op']>(
     op: Extract<MemoryOp, { op: Op }>,
-    asker: Asker,
+    asker: MemoryAsker,
   ): Promise<MemoryReplies[Op]> {
     // The sender may have given up, and stored newer answers through another node on the same server.
     if (!asker.isOwn && isWrite(op) && this.#facts?.backend === 'postgresql' && this.#sinceFrozen() < WAKING_MS)
@@ -249,7 +249,7 @@ export class MemoryService {
   }
 
   /** Returns similar past questions, best first, as `withoutAnswer` leaves them. Rejects with the store's errors. */
-  async recall(question: string, projects: readonly string[], asker: Asker): Promise<readonly Recalled[]> {
+  async recall(question: string, projects: readonly string[], asker: MemoryAsker): Promise<readonly Recalled[]> {
     const hits = await this.#search(question, 'hybrid', RANKED_MIN, audienceOf(projects, asker, this.#parts), {})
     return hits
       .filter(({ score }) => score >= RECALL_MIN)
@@ -257,7 +257,7 @@ export class MemoryService {
   }
 
   /** Stores a question and its answer for a caller that does not wait. A failure is counted and logged, not thrown. */
-  async keep(memory: GivenMemory, asker: Asker): Promise<void> {
+  async keep(memory: GivenMemory, asker: MemoryAsker): Promise<void> {
     try {
       await this.#put(memory, asker)
     } catch (error) {
@@ -272,7 +272,7 @@ export class MemoryService {
     await this.#useStore((store) => store.erase(items, this.#parts.clock.now()))
   }
 
-  async #answer(op: MemoryOp, asker: Asker): Promise<MemoryReplies[MemoryOp['op']]> {
+  async #answer(op: MemoryOp, asker: MemoryAsker): Promise<MemoryReplies[MemoryOp['op']]> {
     const audience = audienceOf('projects' in op ? op.projects : [], asker, this.#parts)
     const { pause } = this.#parts
     switch (op.op) {
@@ -322,20 +322,24 @@ export class MemoryService {
   }
 
   /** True when another node wrote the newest version of a memory that a guest wants to change. */
-  async #isForeignToGuest(questionId: string, audience: Audience, { isGuest, node }: Asker): Promise<boolean> {
+  async #isForeignToGuest(
+    questionId: string,
+    audience: MemoryAudience,
+    { isGuest, node }: MemoryAsker,
+  ): Promise<boolean> {
     if (!isGuest) return false
     const known = await this.#newest(questionId, audience)
     return known !== undefined && known.node !== node
   }
 
   /** Returns the newest version of a memory, unless it is forgotten. */
-  async #newest(questionId: string, audience: Audience): Promise<Memory | undefined> {
+  async #newest(questionId: string, audience: MemoryAudience): Promise<Memory | undefined> {
     const [known] = await this.#useStore((store) => store.history(questionId, audience, 1))
     return known?.forgotten ? undefined : known
   }
 
   /** Returns the id of a question. `ls -r` and `ls -R` have the same one, so the later of them gets a second id. */
-  async #defaultId(question: string, audience: Audience): Promise<string> {
+  async #defaultId(question: string, audience: MemoryAudience): Promise<string> {
     const [usual, second] = [questionIdOf(question), secondIdOf(question)]
     if (second === undefined) return usual
     const queued = this.#parts.outbox.oldest(this.#parts.outbox.size)
@@ -347,7 +351,7 @@ export class MemoryService {
     return questionIdOf(known) === usual && questionKey(known) !== questionKey(question) ? second : usual
   }
 
-  async #refuseGuest(questionId: string, audience: Audience, asker: Asker): Promise<void> {
+  async #refuseGuest(questionId: string, audience: MemoryAudience, asker: MemoryAsker): Promise<void> {
     if (await this.#isForeignToGuest(questionId, audience, asker))
       throw new SwarmError(
         'SWARM_FORBIDDEN',
@@ -356,7 +360,7 @@ export class MemoryService {
       )
   }
 
-  async #put(given: GivenMemory, asker: Asker): Promise<MemoryReplies['store']> {
+  async #put(given: GivenMemory, asker: MemoryAsker): Promise<MemoryReplies['store']> {
     const { isOwn, node } = asker
     if (!isOwn && given.visibility === 'private')
       throw new SwarmError(
@@ -383,7 +387,7 @@ export class MemoryService {
     // An id is a lookup key, so it cannot be redacted. Existing ones, also those of an export, keep working.
     if (given.source !== 'import' && hasToken(id) && !(await this.#newest(id, replaced)))
       throw new SwarmError('SWARM_BAD_INPUT', 'the id looks like a secret', 'Choose another one, or leave it out.')
-    let draft: Draft = Object.assign(value, {
+    let draft: MemoryDraft = Object.assign(value, {
       questionId: id,
       project,
       content: contentOf(value),
@@ -422,7 +426,7 @@ export class MemoryService {
   }
 
   /** Stores a caller's answer, also if a version from a clock that is ahead makes it look like a late repetition. */
-  async #putNow(store: MemoryStore, draft: Draft, audience: Audience): Promise<StoreResult> {
+  async #putNow(store: MemoryStore, draft: MemoryDraft, audience: MemoryAudience): Promise<StoreResult> {
     const result = await store.put(draft)
     if (result.is !== 'same' || draft.answered !== undefined || draft.source === 'request') return result
     const [head] = await store.history(draft.questionId, audience, 1)
@@ -434,7 +438,7 @@ export class MemoryService {
     asked: string,
     mode: 'exact' | 'semantic' | 'hybrid',
     limit: number,
-    audience: Audience,
+    audience: MemoryAudience,
     filter: Filter,
   ): Promise<readonly Scored[]> {
     const text = outbound('database', 'private', asked).value
@@ -619,7 +623,11 @@ export class MemoryService {
 }
 
 /** Another node sees the memories for the whole swarm, and those that it stored for these projects. */
-const audienceOf = (projects: readonly string[], { isOwn, node }: Asker, { formerNodes }: MemoryParts): Audience => ({
+const audienceOf = (
+  projects: readonly string[],
+  { isOwn, node }: MemoryAsker,
+  { formerNodes }: MemoryParts,
+): MemoryAudience => ({
   projects,
   formerNodes,
   seesPrivate: isOwn,
@@ -656,7 +664,7 @@ async function embedded(embedder: MemoryEmbedder, texts: EmbeddedTexts): Promise
 }
 
 /** Gives an answer the visibility of the earlier one, if that is narrower. */
-async function inherited(store: MemoryStore, draft: Draft, parts: MemoryParts): Promise<Draft> {
+async function inherited(store: MemoryStore, draft: MemoryDraft, parts: MemoryParts): Promise<MemoryDraft> {
   const { inherits, node, project, questionId, visibility } = draft
   const audience = audienceOf(project === null ? [] : [project], { isOwn: true, node }, parts)
   const known = inherits ? await store.get(questionId, audience) : undefined

@@ -13,7 +13,7 @@ export interface MemoryVector {
 export type GivenTexts = Outbound<'database', Omit<GivenMemory, 'questionId' | 'projects'>>
 
 /** One stored version, with the fields that the service adds. */
-export type Draft = GivenTexts & {
+export type MemoryDraft = GivenTexts & {
   readonly questionId: string
   /** Key of the project, not its name; null for none. */
   readonly project: string | null
@@ -40,7 +40,7 @@ export interface StoreResult {
 }
 
 /** The caller of a read, which determines the memories that it may see. */
-export interface Audience {
+export interface MemoryAudience {
   /** Keys of projects; project memories of others are not visible. */
   readonly projects: readonly string[]
   /** False for callers other than this node's owner. */
@@ -53,7 +53,7 @@ export interface Audience {
   readonly formerNodes?: readonly string[] | undefined
 }
 
-export interface MemoryFilter extends Audience {
+export interface MemoryFilter extends MemoryAudience {
   /** Only memories that were stored under one of these keys of a project. */
   readonly only?: readonly string[] | undefined
   readonly tag?: string | undefined
@@ -61,7 +61,7 @@ export interface MemoryFilter extends Audience {
   readonly limit: number
 }
 
-export interface Listing {
+export interface MemoryListing {
   /** `next` of the previous page. */
   readonly after?: string | undefined
   /** Oldest first, the newest version of each audience, and what the asking node wrote for any project. */
@@ -120,19 +120,19 @@ export interface Retention {
  */
 export interface MemoryStore {
   /** Idempotent by content, and safe when several nodes store the same at once. */
-  put(draft: Draft): Promise<StoreResult>
+  put(draft: MemoryDraft): Promise<StoreResult>
   /** Returns the present version, or `rev`, also of a deleted memory; undefined when the audience sees none. */
-  get(questionId: string, audience: Audience, rev?: number): Promise<Memory | undefined>
+  get(questionId: string, audience: MemoryAudience, rev?: number): Promise<Memory | undefined>
   /** Newest first. */
-  history(questionId: string, audience: Audience, limit: number): Promise<readonly Memory[]>
+  history(questionId: string, audience: MemoryAudience, limit: number): Promise<readonly Memory[]>
   /** Returns the best by text, and the best by each vector, at most `limit` of either, without duplicates. */
   search(query: MemoryQuery): Promise<readonly MemoryHit[]>
   /** Newest change first. */
-  list(filter: MemoryFilter & Listing): Promise<MemoryPage>
+  list(filter: MemoryFilter & MemoryListing): Promise<MemoryPage>
   /** Returns false when there is none. */
-  pin(questionId: string, audience: Audience, pinned: boolean): Promise<boolean>
+  pin(questionId: string, audience: MemoryAudience, pinned: boolean): Promise<boolean>
   /** Replaces the memory by a tombstone, without texts and vectors of any version. Returns false when there is none. */
-  forget(questionId: string, audience: Audience, at: number): Promise<boolean>
+  forget(questionId: string, audience: MemoryAudience, at: number): Promise<boolean>
   /** Deletes the answers that nodes remembered from these items, as `forget` does, and clears the files of their texts. */
   erase(items: readonly string[], at: number): Promise<void>
   /**

@@ -33,7 +33,7 @@ export function readChoices(value: unknown): Choices {
 
 export const storedChoices = (choices: Choices): object => ({ v: 1, ...choices })
 
-export interface Asker {
+export interface PersonalityAsker {
   readonly client?: string | undefined
   /** Tag of the project. */
   readonly project?: string | undefined
@@ -42,7 +42,7 @@ export interface Asker {
 export const clientKey = (client: string): string => firstChars(client.trim().toLowerCase(), CLIENT_CHARS_MAX)
 
 /** Returns the choices with one changed: for a client, else for a project, else for the swarm. Null removes it. */
-export function chosen(choices: Choices, { client, project }: Asker, voice: string | null): Choices {
+export function chosen(choices: Choices, { client, project }: PersonalityAsker, voice: string | null): Choices {
   const put = (all: Readonly<Record<string, string>>, key: string): Readonly<Record<string, string>> => {
     const others = Object.entries(all).filter(([one]) => one !== key)
     return Object.fromEntries(voice === null ? others : [...others, [key, voice]])
@@ -60,7 +60,7 @@ export type ChosenFor = 'client' | 'project' | 'swarm' | 'node' | 'default'
 /** Returns the personalities that apply to a caller, by precedence: client, project, swarm, this node, neutral. */
 export function candidates(
   choices: Choices,
-  { client, project }: Asker,
+  { client, project }: PersonalityAsker,
   node: string,
 ): readonly { readonly name: string; readonly by: ChosenFor }[] {
   const own = (all: Readonly<Record<string, string>>, key: string | undefined): string | undefined =>

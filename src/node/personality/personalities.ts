@@ -3,7 +3,7 @@ import { projectName, shortHash, SwarmError } from '../../common/index.ts'
 import { inbound } from '../../privacy/safety/index.ts'
 import { framed } from '../../privacy/shown/index.ts'
 import type { Ask } from '../engine/index.ts'
-import { type Asker, candidates, type Choices, type ChosenFor, readChoices } from './choice.ts'
+import { candidates, type Choices, type ChosenFor, type PersonalityAsker, readChoices } from './choice.ts'
 import { budgetBeside, messageFor, type Occasion } from './message.ts'
 import { promptOf } from './prompt.ts'
 import { type PersonalityRecord, readRecord, shippedRecord } from './record.ts'
@@ -28,7 +28,10 @@ interface CallerIdentity {
   readonly project?: string | undefined
 }
 
-const askerOf = ({ agent, project }: CallerIdentity): Asker => ({ client: agent, project: projectTag(project) })
+const askerOf = ({ agent, project }: CallerIdentity): PersonalityAsker => ({
+  client: agent,
+  project: projectTag(project),
+})
 
 export interface StoredPersonality {
   /** Undefined if no personality has this name. */

@@ -9,11 +9,11 @@ export {
   QUESTION_KINDS,
   type RecentRequest,
   recentShape,
-  type Step,
   tallies,
   tally,
-  Tally,
   Traffic,
   TRAFFIC_LINES_MAX,
+  type TrafficStep,
+  TrafficTally,
   withinMs,
 } from './traffic.ts'

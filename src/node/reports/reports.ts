@@ -20,7 +20,7 @@ import {
 import { type Colleagues, Workers } from '../../privacy/projects/index.ts'
 import { hasManyCauses } from '../../resolve/index.ts'
 import { BY_KEY, CountedError, dayOf, type ErrorCounts, FORM_CHARS, formOf, type IsShared } from './error-counts.ts'
-import { KINDS, Tally, type Traffic } from './traffic.ts'
+import { KINDS, type Traffic, TrafficTally } from './traffic.ts'
 
 /*
  * Reports on what only a node itself knows: its traffic, recurring errors and log. Every node answers its peers, so any
@@ -57,7 +57,7 @@ const PAYLOAD_BYTES_MAX = 900_000
 const version = z.string().regex(/^[\w.+-]{1,60}$/)
 /** Facts by name. `Comparison` checks the names, because it knows those of this machine. */
 const facts = z.record(z.string(), z.string().regex(/^[\w.+<> -]{0,60}$/))
-const Kinds = z.partialRecord(z.enum(KINDS), Tally)
+const Kinds = z.partialRecord(z.enum(KINDS), TrafficTally)
 
 /** Input and reply of each report, by name. */
 const REPORTS = {
@@ -131,7 +131,7 @@ const REPORTS = {
 } as const
 export type ReportName = keyof typeof REPORTS
 /** Reports that a node with `questions: local` does not ask for, and its empty answers to them. */
-const UNSHARED: { readonly [Name in ReportName]?: Report<Name> } = {
+const UNSHARED: { readonly [Name in ReportName]?: ReportReply<Name> } = {
   asked: { agoMs: null, metMs: null, solvedMs: null },
   folders: { box: null },
   runs: { runs: [] },
@@ -139,7 +139,7 @@ const UNSHARED: { readonly [Name in ReportName]?: Report<Name> } = {
   workers: { workers: [] },
 }
 export type ReportInput<Name extends ReportName> = z.output<(typeof REPORTS)[Name]['input']>
-export type Report<Name extends ReportName> = z.output<(typeof REPORTS)[Name]['reply']>
+export type ReportReply<Name extends ReportName> = z.output<(typeof REPORTS)[Name]['reply']>
 
 /** Other nodes of the swarm that answer reports. */
 export interface ReportPeers {
@@ -173,7 +173,7 @@ export interface NodeReport<Name extends ReportName> {
   readonly node: string
   readonly name: string
   /** Undefined if the node did not answer. */
-  readonly reply: Report<Name> | undefined
+  readonly reply: ReportReply<Name> | undefined
 }
 
 type AskedReports = readonly NodeReport<'asked'>[]
@@ -193,9 +193,9 @@ export class Reports {
   }
 
   /** Returns this node's report. */
-  own<Name extends ReportName>(name: Name, input: ReportInput<Name>, asker = this.#parts.self.id): Report<Name> {
+  own<Name extends ReportName>(name: Name, input: ReportInput<Name>, asker = this.#parts.self.id): ReportReply<Name> {
     const isShared = asker === this.#parts.self.id ? undefined : this.#sharedOrigins()
-    const made: { readonly [Each in ReportName]: (input: ReportInput<Each>) => Report<Each> } = {
+    const made: { readonly [Each in ReportName]: (input: ReportInput<Each>) => ReportReply<Each> } = {
       activity: ({ minutes, step }) => ({ steps: this.#steps(minutes, step) }),
       week: ({ days }) => this.#week(days, isShared),
       log: ({ level, lines }) => {
@@ -285,12 +285,12 @@ export class Reports {
     name: Name,
     input: ReportInput<Name>,
     msMax: number,
-  ): Promise<Report<Name> | undefined> {
+  ): Promise<ReportReply<Name> | undefined> {
     const { isSharing, peers } = this.#parts
     if (!isSharing && UNSHARED[name]) return undefined
     const answered = peers.ask(id, { report: name, input }).catch(() => undefined)
     const late = sleep(msMax, undefined, { ref: false })
-    return REPORTS[name].reply.safeParse(await Promise.race([answered, late])).data as Report<Name> | undefined
+    return REPORTS[name].reply.safeParse(await Promise.race([answered, late])).data as ReportReply<Name> | undefined
   }
 
   /**
@@ -344,14 +344,14 @@ export class Reports {
   }
 
   /** Omits steps and kinds that had no requests. */
-  #steps(minutes: number, step: number): Report<'activity'>['steps'] {
+  #steps(minutes: number, step: number): ReportReply<'activity'>['steps'] {
     return this.#parts.traffic.steps(minutes, step).flatMap(({ at, kinds }) => {
       const asked = KINDS.filter((kind) => kinds[kind].asked > 0)
       return asked.length > 0 ? [{ at, kinds: Object.fromEntries(asked.map((kind) => [kind, kinds[kind]])) }] : []
     })
   }
 
-  #week(days: number, isShared: IsShared | undefined): Report<'week'> {
+  #week(days: number, isShared: IsShared | undefined): ReportReply<'week'> {
     const { capture, clock, errors } = this.#parts
     const today = dayOf(clock.now())
     // Includes the previous period, which shows whether an error is rising.

@@ -23,7 +23,7 @@ const RECENT_MAX = 100
 export const BOUNDS_MS = [1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000] as const
 
 /** Counters of one kind of request. */
-export const Tally = z.object({
+export const TrafficTally = z.object({
   asked: count,
   /** Requests answered with a known fix or a guide. */
   known: count,
@@ -32,11 +32,11 @@ export const Tally = z.object({
   times: z.array(count).length(BOUNDS_MS.length + 1),
   sumMs: z.number(),
 })
-export type Tally = z.output<typeof Tally>
+export type TrafficTally = z.output<typeof TrafficTally>
 
-type Tallies = Record<TrafficKind, Tally>
+type Tallies = Record<TrafficKind, TrafficTally>
 
-export const tally = (): Tally => ({
+export const tally = (): TrafficTally => ({
   asked: 0,
   known: 0,
   failed: 0,
@@ -45,7 +45,7 @@ export const tally = (): Tally => ({
 })
 export const tallies = (): Tallies => Object.fromEntries(KINDS.map((kind) => [kind, tally()])) as Tallies
 
-export interface Step {
+export interface TrafficStep {
   /** Start, milliseconds since 1970. */
   readonly at: number
   readonly kinds: Readonly<Tallies>
@@ -68,7 +68,7 @@ export const recentShape = {
 }
 
 /** Who asked what. It stays in this node's memory, and only an admin may see it. */
-export interface Asker {
+export interface CountedAsker {
   /** The caller, as the audit log names it. */
   readonly by: string
   readonly agent?: string | undefined
@@ -80,7 +80,7 @@ export interface Asker {
 export type RecentRequest = DeepReadonly<z.output<z.ZodObject<typeof recentShape>>> & {
   readonly at: number
   /** Redacts the question when it is first read. */
-  readonly asker?: () => Asker
+  readonly asker?: () => CountedAsker
 }
 
 /** Counts requests of all interfaces, since the start and per minute of the last day. */
@@ -90,7 +90,7 @@ export class Traffic {
   recent: readonly RecentRequest[] = []
   readonly #clock: Clock
   readonly #journal: Pick<Journal, 'append'> | undefined
-  #minutes: Step[] = []
+  #minutes: TrafficStep[] = []
 
   constructor(clock: Clock, journal?: Pick<Journal, 'append' | 'lines'>) {
     this.#clock = clock
@@ -102,7 +102,11 @@ export class Traffic {
   }
 
   /** Counts a request of this kind when it ends. */
-  async counted<Reply extends object>(kind: string, answering: () => Promise<Reply>, asker?: Asker): Promise<Reply> {
+  async counted<Reply extends object>(
+    kind: string,
+    answering: () => Promise<Reply>,
+    asker?: CountedAsker,
+  ): Promise<Reply> {
     const begun = performance.now()
     const end = (reply: object | undefined, error?: unknown): void =>
       this.count(isKind(kind) ? kind : 'other', performance.now() - begun, reply, error, asker)
@@ -117,7 +121,7 @@ export class Traffic {
   }
 
   /** Adds one request. `reply`: undefined when it failed. The kind `other`, as of pages that poll, is only in `total`. */
-  count(kind: TrafficKind, ms: number, reply: object | undefined, error?: unknown, asker?: Asker): void {
+  count(kind: TrafficKind, ms: number, reply: object | undefined, error?: unknown, asker?: CountedAsker): void {
     const [at, result] = [this.#clock.now(), resultOf(reply)]
     const counted: Counted = [at, kind, Math.ceil(ms * 10) / 10, result]
     addOne(this.total, counted)
@@ -132,7 +136,7 @@ export class Traffic {
   }
 
   /** Returns the last `minutes` in steps of `stepMinutes`, oldest first, including empty ones. */
-  steps(minutes: number, stepMinutes: number): readonly Step[] {
+  steps(minutes: number, stepMinutes: number): readonly TrafficStep[] {
     const stepMs = stepMinutes * MINUTE_MS
     const end = Math.floor(this.#clock.now() / stepMs) * stepMs
     const count = Math.ceil(minutes / stepMinutes)
@@ -144,7 +148,7 @@ export class Traffic {
     return steps
   }
 
-  #minuteOf(time: number): Step {
+  #minuteOf(time: number): TrafficStep {
     const at = Math.floor(time / MINUTE_MS) * MINUTE_MS
     const last = this.#minutes.at(-1)
     // After the clock was set back, requests count in the latest minute.
@@ -164,7 +168,7 @@ function addOne(all: Readonly<Tallies>, [, kind, ms, result]: Counted): void {
   one.times[BOUNDS_MS.filter((bound) => ms > bound).length]! += 1
 }
 
-function redactedLater({ agent, by, text }: Asker, message = text): () => Asker {
+function redactedLater({ agent, by, text }: CountedAsker, message = text): () => CountedAsker {
   // A slice would keep a whole log in memory. A string alone would not be copied.
   const { start } = structuredClone({ start: message?.trimStart().slice(0, QUESTION_CHARS.read) })
   return lazily(() => ({
@@ -174,7 +178,7 @@ function redactedLater({ agent, by, text }: Asker, message = text): () => Asker 
   }))
 }
 
-export function add(sum: Tally, one: Tally): void {
+export function add(sum: TrafficTally, one: TrafficTally): void {
   sum.asked += one.asked
   sum.known += one.known
   sum.failed += one.failed
@@ -197,7 +201,7 @@ function resultOf(reply: object | undefined): RecentRequest['result'] {
 /**
  * Returns a percentile as the upper bound of its bucket, or an estimate above the last bound; null without requests.
  */
-export function withinMs({ asked, sumMs, times }: Tally, share: number): number | null {
+export function withinMs({ asked, sumMs, times }: TrafficTally, share: number): number | null {
   if (asked === 0) return null
   let left = asked * share
   for (const [at, count] of times.entries()) {

@@ -1,13 +1,13 @@
-import Database from 'better-sqlite3'
 import { createHash } from 'node:crypto'
 import { closeSync, fsyncSync, openSync } from 'node:fs'
+import Database from 'better-sqlite3'
 import { readJson, SwarmError } from '../../common/index.ts'
 import type { Revision } from '../../knowledge/index.ts'
-import type { About, BackupMethods, BackupOptions, Manifest } from './backup.ts'
+import type { About, BackupManifest, BackupMethods, BackupOptions } from './backup.ts'
 import { checkHeader, faultIn, readHeader } from './connection.ts'
 import { explain, isDamage } from './database-file.ts'
 import { knowledgeLayout, type RevisionRow, storedRevision } from './knowledge-schema.ts'
-import { type Call, hostWorker, wireError, type WireResult } from './worker.ts'
+import { hostWorker, wireError, type WireResult, type WorkerCall } from './worker.ts'
 
 /** The oldest format of a backup. */
 const FORMAT_MIN = 3
@@ -21,12 +21,12 @@ const noBackup = (file: string, why: string): SwarmError =>
   new SwarmError('SWARM_BAD_INPUT', `${file} is not a backup: ${why}`, 'Use a file written by `mcp-swarm backup`.')
 
 /** Verifies a finished copy, and makes it a single file: without a WAL, and with its manifest inside. */
-function seal(file: string, about: About): Manifest {
+function seal(file: string, about: About): BackupManifest {
   const db = new Database(file, { fileMustExist: true })
   try {
     db.pragma('journal_mode = DELETE')
     check(db, file)
-    const manifest: Manifest = { v: 1, ...about, ...summaryOf(db) }
+    const manifest: BackupManifest = { v: 1, ...about, ...summaryOf(db) }
     db.exec('DROP TABLE IF EXISTS backup; CREATE TABLE backup (manifest TEXT NOT NULL) STRICT')
     db.prepare('INSERT INTO backup VALUES (?)').run(JSON.stringify(manifest))
     return manifest
@@ -37,7 +37,7 @@ function seal(file: string, about: About): Manifest {
 }
 
 /** Throws SWARM_BAD_INPUT for a file that is no backup, SWARM_STORE_CORRUPT for a changed one. */
-function openBackup(file: string): { readonly db: Database.Database; readonly manifest: Manifest } {
+function openBackup(file: string): { readonly db: Database.Database; readonly manifest: BackupManifest } {
   const header = readHeader(file)
   if (!header) throw noBackup(file, 'it is not a database')
   if (header.applicationId !== knowledgeLayout.applicationId) throw noBackup(file, 'it is another kind of database')
@@ -81,11 +81,11 @@ function pagesOf(db: Database.Database): BackupMethods['page'] {
   }
 }
 
-function manifestIn(db: Database.Database, file: string): Manifest {
+function manifestIn(db: Database.Database, file: string): BackupManifest {
   if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'backup'").get() === undefined)
     throw noBackup(file, 'it is the database of a node; to restore it, copy it back to its place')
   const text = db.prepare<[], string>('SELECT manifest FROM backup').pluck().get() ?? ''
-  const manifest = readJson(text) as Manifest | null | undefined
+  const manifest = readJson(text) as BackupManifest | null | undefined
   if (manifest?.v === 1 && typeof manifest.digest === 'string') return manifest
   throw damaged(file, 'its manifest is invalid')
 }
@@ -97,7 +97,7 @@ function check(db: Database.Database, file: string): void {
 }
 
 /** Summarises a copy for its manifest. Revisions are counted from the rows themselves. */
-function summaryOf(db: Database.Database): Pick<Manifest, 'revisions' | 'items' | 'heads' | 'digest'> {
+function summaryOf(db: Database.Database): Pick<BackupManifest, 'revisions' | 'items' | 'heads' | 'digest'> {
   const hash = createHash('sha256')
   const rows = db.prepare<[], Pick<RevisionRow, 'row' | 'item' | 'origin' | 'seq' | 'crc'>>(
     'SELECT row, item, origin, seq, crc FROM revisions ORDER BY row',
@@ -107,7 +107,7 @@ function summaryOf(db: Database.Database): Pick<Manifest, 'revisions' | 'items' 
     hash.update(`${row} ${item} ${origin} ${seq} ${crc}\n`)
     revisions += 1
   }
-  const heads = db.prepare<[], Manifest['heads'][number]>(
+  const heads = db.prepare<[], BackupManifest['heads'][number]>(
     'SELECT origin, min(seq), max(seq), count(*) FROM revisions GROUP BY origin ORDER BY origin',
   )
   const items = db.prepare<[], number>("SELECT value FROM counters WHERE name = 'items'").pluck().get() ?? 0
@@ -123,11 +123,11 @@ function sync(file: string): void {
   }
 }
 
-hostWorker<Call<BackupMethods>>(({ file, seal: about }: BackupOptions) => {
+hostWorker<WorkerCall<BackupMethods>>(({ file, seal: about }: BackupOptions) => {
   if (about) return { service: { answer: () => [], close: () => {} }, state: seal(file, about) }
   const { db, manifest } = openBackup(file)
   const page = pagesOf(db)
-  const answer = ({ args }: Call<BackupMethods>): WireResult => {
+  const answer = ({ args }: WorkerCall<BackupMethods>): WireResult => {
     try {
       return { ok: true, value: page(...args) }
     } catch (thrown) {

@@ -1,16 +1,16 @@
-import type { Revision } from '../../knowledge/index.ts'
 import { accessSync, closeSync, constants, existsSync, linkSync, openSync, renameSync, statSync } from 'node:fs'
 import { access, open, stat } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { codeOf, type Done, SwarmError, toPromise } from '../../common/index.ts'
-import { draftPath, fileToWrite, readReason, syncDirectory, unfinished } from '../../common/files/index.ts'
+import { checkFileToWrite, draftPath, readReason, syncDirectory, unfinished } from '../../common/files/index.ts'
+import type { Revision } from '../../knowledge/index.ts'
 import { explain, removeDatabase } from './database-file.ts'
 import type { CopyState } from './knowledge-service.ts'
-import { type Call, methodCaller, WorkerClient, workerEntry } from './worker.ts'
+import { methodCaller, type WorkerCall, WorkerClient, workerEntry } from './worker.ts'
 
 /** Metadata stored in a backup. */
-export interface Manifest {
+export interface BackupManifest {
   readonly v: 1
   /** Milliseconds since 1970. */
   readonly at: number
@@ -31,7 +31,7 @@ export interface Manifest {
   readonly digest: string
 }
 
-export type About = Pick<Manifest, 'at' | 'version' | 'node' | 'swarm' | 'authors'>
+export type About = Pick<BackupManifest, 'at' | 'version' | 'node' | 'swarm' | 'authors'>
 
 /** With `seal` a copy becomes a backup; without it a backup is verified and opened for reading. */
 export interface BackupOptions {
@@ -81,13 +81,13 @@ export async function copied(file: string, start: ReadState, state: ReadState): 
 export interface MadeBackup {
   readonly file: string
   readonly bytes: number
-  readonly manifest: Manifest
+  readonly manifest: BackupManifest
 }
 
 /** Returns whether a file is an unfinished backup. */
 export const isDraft = (name: string): boolean => name.endsWith('.part')
 
-const workerFor = (): WorkerClient<BackupOptions, Call<BackupMethods>> =>
+const workerFor = (): WorkerClient<BackupOptions, WorkerCall<BackupMethods>> =>
   new WorkerClient({ entry: workerEntry('backup-worker'), name: 'the backup' })
 
 /**
@@ -101,7 +101,7 @@ export async function makeBackup(
   about: About,
   force: boolean,
 ): Promise<MadeBackup> {
-  const file = fileToWrite(path)
+  const file = checkFileToWrite(path)
   checkTarget(file, force)
   const draft = draftPath(file)
   try {
@@ -119,7 +119,7 @@ export async function makeBackup(
 }
 
 interface OpenBackup {
-  readonly manifest: Manifest
+  readonly manifest: BackupManifest
   page(after: number, limit: number): Promise<BackupPage>
   close(): Promise<void>
 }
@@ -134,7 +134,7 @@ export async function readBackup(file: string): Promise<OpenBackup> {
     )
   if (fault) throw new SwarmError('SWARM_NOT_FOUND', `the file ${file} ${fault}`, 'Use the path of a backup.')
   const worker = workerFor()
-  const manifest = (await worker.open({ file })) as Manifest
+  const manifest = (await worker.open({ file })) as BackupManifest
   const call = methodCaller<BackupOptions, BackupMethods>(worker)
   return {
     manifest,
@@ -143,10 +143,10 @@ export async function readBackup(file: string): Promise<OpenBackup> {
   }
 }
 
-async function sealed(file: string, seal: About): Promise<Manifest> {
+async function sealed(file: string, seal: About): Promise<BackupManifest> {
   const worker = workerFor()
   try {
-    return (await worker.open({ file, seal })) as Manifest
+    return (await worker.open({ file, seal })) as BackupManifest
   } finally {
     await worker.close()
   }

@@ -4,23 +4,23 @@ import { asSwarmError, codeOf, messageOf, SwarmError } from '../../common/index.
 import { makeDirectory } from '../../common/files/index.ts'
 
 /** File size in bytes; undefined when the file is missing. */
-export const sizeOf = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.size
+export const readSize = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.size
 
 /** Returns the inode number, which changes when a file is replaced; undefined when the file is missing. */
-export const inodeOf = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.ino
+export const readInode = (file: string): number | undefined => statSync(file, { throwIfNoEntry: false })?.ino
 
 /**
  * Returns a check that throws once the open file was removed or replaced: SQLite would continue to write to the old
  * one, which vanishes when it is closed. `save` and `load` are the commands that rescue its content.
  */
 export function replacementCheck(file: string, save: string, load: string): () => void {
-  const inode = inodeOf(file)
-  const folder = inodeOf(dirname(file))
+  const inode = readInode(file)
+  const folder = readInode(dirname(file))
   return () => {
-    const now = inodeOf(file)
+    const now = readInode(file)
     if (now === inode) return
     // If the whole folder was moved or unmounted, the file is still in it and keeps the writes.
-    if (now === undefined && inodeOf(dirname(file)) !== folder && !isUnlinked(inode)) return
+    if (now === undefined && readInode(dirname(file)) !== folder && !isUnlinked(inode)) return
     throw new SwarmError(
       'SWARM_STORE_IO',
       `another program removed or replaced ${file} while the node was running`,

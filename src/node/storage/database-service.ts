@@ -1,7 +1,7 @@
-import { type Call, type Methods, type Service, wireError, type WireResult } from './worker.ts'
 import type { Database } from 'better-sqlite3'
 import { disconnect, execAtOnce } from './connection.ts'
-import { explain, isDamage, isLocked, markSuspect, sizeOf } from './database-file.ts'
+import { explain, isDamage, isLocked, markSuspect, readSize } from './database-file.ts'
+import { type Methods, wireError, type WireResult, type WorkerCall, type WorkerService } from './worker.ts'
 
 interface DatabaseHandler<Of extends Methods> {
   readonly methods: Of
@@ -13,7 +13,7 @@ interface DatabaseHandler<Of extends Methods> {
   /** Called after a failed transaction: discards what is in memory. */
   readonly abandon?: () => void
   /** A full-text table, and the calls after which its deleted words are erased. */
-  readonly words?: { readonly table: string; readonly areDeletedBy: (call: Call<Of>) => boolean }
+  readonly words?: { readonly table: string; readonly areDeletedBy: (call: WorkerCall<Of>) => boolean }
 }
 
 /** Calls a method by its name. */
@@ -30,12 +30,12 @@ export function databaseService<Of extends Methods>(
   db: Database,
   file: string,
   { abandon, begin, end, methods, words, writes }: DatabaseHandler<Of>,
-): Service<Call<Of>> {
+): WorkerService<WorkerCall<Of>> {
   const checkpoint = db.memory ? undefined : new IdleCheckpoint(db, file)
   const eraser = checkpoint && words && wordEraser(db, words.table, checkpoint)
   const beginReading = db.prepare('BEGIN')
   const commit = db.prepare('COMMIT')
-  const isWrite = ({ method }: Call<Of>): boolean => writes.includes(method)
+  const isWrite = ({ method }: WorkerCall<Of>): boolean => writes.includes(method)
   /** True from a time-out for the write lock until it is free. Writes do not wait then, since reads queue behind them. */
   let isLockedOut = false
 
@@ -44,7 +44,7 @@ export function databaseService<Of extends Methods>(
    * Answers are sent after the commit. If it fails, nothing is kept and each call is tried alone, so that one bad
    * call does not affect others.
    */
-  function answer(calls: readonly Call<Of>[]): readonly WireResult[] {
+  function answer(calls: readonly WorkerCall<Of>[]): readonly WireResult[] {
     if (words && calls.some(words.areDeletedBy)) eraser?.schedule()
     const run = (): readonly WireResult[] => calls.map((call) => ({ ok: true, value: callMethod(methods, call) }))
     try {
@@ -124,7 +124,7 @@ export class IdleCheckpoint {
   empty(): void {
     try {
       if (!this.#db.inTransaction) execAtOnce(this.#db, 'PRAGMA wal_checkpoint(TRUNCATE)')
-      if (!sizeOf(this.#log)) return
+      if (!readSize(this.#log)) return
     } catch {
       // The next write reports the error.
     }

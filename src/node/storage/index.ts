@@ -1,4 +1,4 @@
-export { type CopySource, isDraft, type MadeBackup, makeBackup, type Manifest, readBackup } from './backup.ts'
+export { type BackupManifest, type CopySource, isDraft, type MadeBackup, makeBackup, readBackup } from './backup.ts'
 export { lockInKernel } from './kernel-lock.ts'
 export { openKnowledgeStore } from './knowledge-db.ts'
 export { openMemorySearch, openSearchIndex } from './search-db.ts'

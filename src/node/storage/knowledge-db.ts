@@ -23,11 +23,11 @@ import { copied, type CopySource } from './backup.ts'
 import type { ClaimRow, CommitIndex, OpenedState } from './knowledge-schema.ts'
 import type { KnowledgeMethods } from './knowledge-service.ts'
 import {
-  type Call,
   type FileOptions,
   type MethodCaller,
   methodCaller,
   portOf,
+  type WorkerCall,
   WorkerClient,
   workerEntry,
 } from './worker.ts'
@@ -50,7 +50,7 @@ const PAGE_ROWS = 20_000
  * under another name, and its readable part is recovered.
  */
 export function openKnowledgeStore({ file, clock }: KnowledgeDbOptions): KnowledgeStore & CopySource {
-  const worker = new WorkerClient<FileOptions, Call<KnowledgeMethods>>({
+  const worker = new WorkerClient<FileOptions, WorkerCall<KnowledgeMethods>>({
     entry: workerEntry('knowledge-worker'),
     name: 'the knowledge store',
   })

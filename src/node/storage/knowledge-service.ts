@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { checkHeader, connected, faultIn } from './connection.ts'
-import { explain, isDamage, makeParentDirectory, replacementCheck, sizeOf, suspectMark } from './database-file.ts'
+import { explain, isDamage, makeParentDirectory, readSize, replacementCheck, suspectMark } from './database-file.ts'
 import { knowledgeReads, openedState } from './knowledge-read.ts'
 import { knowledgeLayout, type OpenedState } from './knowledge-schema.ts'
 import { finishRepair, hasBrokenLog, repair } from './repair.ts'
@@ -9,7 +9,7 @@ import { finishRepair, hasBrokenLog, repair } from './repair.ts'
 import { SwarmError } from '../../common/index.ts'
 import { databaseService, scrub } from './database-service.ts'
 import { knowledgeWrites } from './knowledge-write.ts'
-import { type Call, type FileOptions, type Service, type WireError, wireError } from './worker.ts'
+import { type FileOptions, type WireError, wireError, type WorkerCall, type WorkerService } from './worker.ts'
 
 /**
  * Files up to this size are checked completely at every opening (about 2 ms per MiB from a cold disk). A larger one
@@ -20,7 +20,7 @@ const CHECKED_BYTES_MAX = 256 * 1024 * 1024
 
 /** Opens, creates, migrates or repairs the file. Throws errors that `explain` can describe. */
 export function openKnowledgeFile({ file, now }: FileOptions): {
-  readonly service: Service<Call<KnowledgeMethods>>
+  readonly service: WorkerService<WorkerCall<KnowledgeMethods>>
   readonly state: OpenedState
 } {
   makeParentDirectory(file)
@@ -34,8 +34,8 @@ export function openKnowledgeFile({ file, now }: FileOptions): {
 function repairIfNeeded(file: string, now: number): string | undefined {
   const finished = finishRepair(file, now)
   if (finished !== undefined) return finished
-  const size = sizeOf(file)
-  const logSize = sizeOf(`${file}-wal`) ?? 0
+  const size = readSize(file)
+  const logSize = readSize(`${file}-wal`) ?? 0
   if (size === undefined && logSize === 0) return undefined
   if ((size ?? 0) === 0) {
     // Opening an empty database would delete its WAL.
@@ -43,11 +43,11 @@ function repairIfNeeded(file: string, now: number): string | undefined {
     return `${file} was an empty file: nothing could be saved from it, and a new one was created.`
   }
   checkHeader(file, knowledgeLayout)
-  const why = damageOf(file, size ?? 0)
+  const why = findDamage(file, size ?? 0)
   return why === undefined ? undefined : repair(file, why, now)
 }
 
-function damageOf(file: string, size: number): string | undefined {
+function findDamage(file: string, size: number): string | undefined {
   if (existsSync(suspectMark(file))) return 'damage was found while it was in use'
   if (hasBrokenLog(file)) return 'the header of its write-ahead log is invalid'
   // Left by an interrupted creation; SQLite rolls it back, which needs a writing connection.
@@ -86,7 +86,7 @@ function knowledgeHandler(db: Database.Database) {
 export type KnowledgeMethods = ReturnType<typeof knowledgeHandler>['methods']
 
 /** The knowledge store inside its thread, over an open database. */
-export function knowledgeService(db: Database.Database, file: string): Service<Call<KnowledgeMethods>> {
+export function knowledgeService(db: Database.Database, file: string): WorkerService<WorkerCall<KnowledgeMethods>> {
   // Overwrites removed revisions, which would otherwise stay in free pages of the file and of every backup.
   db.pragma('secure_delete = ON')
   const handler = knowledgeHandler(db)

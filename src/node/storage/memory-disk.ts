@@ -8,7 +8,7 @@ import { knowledgeLayout } from './knowledge-schema.ts'
 import { type KnowledgeMethods, knowledgeService } from './knowledge-service.ts'
 import { type RequestStore, taskCalls } from './requests-db.ts'
 import { requestsLayout, requestsService, storedTasks, type TaskMethods } from './requests-service.ts'
-import { type Call, type MethodCaller, type Methods, resultOf, type Service } from './worker.ts'
+import { type MethodCaller, type Methods, resultOf, type WorkerCall, type WorkerService } from './worker.ts'
 
 /**
  * Called once for each call of a store; `run` answers the oldest waiting call, or fails it with an error. To simulate a
@@ -50,7 +50,7 @@ const MEMORY = ':memory:'
 const close = (): Promise<void> => Promise.resolve()
 
 /** Calls are answered in the order in which they were made, whatever order `defer` picks. */
-function callerOf<Of extends Methods>(service: Service<Call<Of>>, defer: Defer): MethodCaller<Of> {
+function callerOf<Of extends Methods>(service: WorkerService<WorkerCall<Of>>, defer: Defer): MethodCaller<Of> {
   const waiting: Parameters<Defer>[0][] = []
   return (method, args, done) => {
     waiting.push((error) => {

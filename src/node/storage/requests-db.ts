@@ -4,11 +4,11 @@ import type { Scrubbable } from '../../knowledge/index.ts'
 import type { StoredTasks, TaskStore } from '../../swarm/router/tasks/index.ts'
 import type { TaskMethods } from './requests-service.ts'
 import {
-  type Call,
   type FileOptions,
   type MethodCaller,
   methodCaller,
   portOf,
+  type WorkerCall,
   WorkerClient,
   workerEntry,
 } from './worker.ts'
@@ -29,7 +29,7 @@ export interface RequestsDbOptions {
  * with SWARM_STATE_DIR, SWARM_DISK_FULL, SWARM_STORE_IO.
  */
 export function openRequestStore({ clock, file }: RequestsDbOptions): RequestStore {
-  const start = (): WorkerClient<FileOptions, Call<TaskMethods>> =>
+  const start = (): WorkerClient<FileOptions, WorkerCall<TaskMethods>> =>
     new WorkerClient({ entry: workerEntry('requests-worker'), name: 'the store of requests' })
   let worker = start()
   let opening: Promise<StoredTasks> | undefined

@@ -1,8 +1,8 @@
-import type { Layout } from './connection.ts'
 import type { Database } from 'better-sqlite3'
 import type { StoredTask, TaskRow, TaskTexts } from '../../swarm/router/tasks/index.ts'
+import type { Layout } from './connection.ts'
 import { databaseService, scrub } from './database-service.ts'
-import type { Call, Service } from './worker.ts'
+import type { WorkerCall, WorkerService } from './worker.ts'
 
 /** `input`: the question, until it is answered; `answer`: the result. All three columns are JSON text. */
 const V1 = `
@@ -63,7 +63,7 @@ function taskMethods(db: Database) {
 export type TaskMethods = ReturnType<typeof taskMethods>
 
 /** The task store inside its thread, over an open database. */
-export const requestsService = (db: Database, file: string): Service<Call<TaskMethods>> =>
+export const requestsService = (db: Database, file: string): WorkerService<WorkerCall<TaskMethods>> =>
   databaseService(db, file, { methods: taskMethods(db), writes: ['put', 'remove'] })
 
 /** Returns all tasks, the open ones with their questions. */

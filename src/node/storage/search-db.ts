@@ -5,7 +5,7 @@ import { connectMemory } from './connection.ts'
 import { callMethod } from './database-service.ts'
 import type { Defer } from './memory-disk.ts'
 import { searchHandler, searchLayout, type SearchMethods, type SearchOptions } from './search-service.ts'
-import { type Call, methodCaller, type MethodCaller, portOf, WorkerClient, workerEntry } from './worker.ts'
+import { methodCaller, type MethodCaller, portOf, type WorkerCall, WorkerClient, workerEntry } from './worker.ts'
 
 export interface SearchDbOptions {
   /** Its directory is created when missing. A damaged file is replaced, because the index is derived. */
@@ -20,7 +20,7 @@ export interface SearchDbOptions {
  * SWARM_STATE_DIR (also for a database of another program, which is left unchanged), SWARM_DISK_FULL, SWARM_STORE_IO.
  */
 export function openSearchIndex({ file, of = '' }: SearchDbOptions): SearchIndex & Scrubbable {
-  const worker = new WorkerClient<SearchOptions, Call<SearchMethods>>({
+  const worker = new WorkerClient<SearchOptions, WorkerCall<SearchMethods>>({
     entry: workerEntry('search-worker'),
     name: 'the search index',
   })

@@ -1,13 +1,13 @@
 import { basename } from 'node:path'
 import type { Database } from 'better-sqlite3'
 import { connected, faultIn, type Layout, readHeader } from './connection.ts'
-import { openOrReplace, sizeOf, Unusable } from './database-file.ts'
+import { openOrReplace, readSize, Unusable } from './database-file.ts'
 import { databaseService, mergeWords } from './database-service.ts'
 import { searchBrowser } from './search-browse.ts'
 import { searchFinder } from './search-find.ts'
 import { numberOf, searchVectors } from './search-vectors.ts'
 import { searchWriter } from './search-write.ts'
-import type { Call, Service } from './worker.ts'
+import type { WorkerCall, WorkerService } from './worker.ts'
 
 /** Files of older versions are rebuilt, not migrated. */
 const NO_OP = 'SELECT 1'
@@ -65,14 +65,14 @@ const CHECKED_BYTES_MAX = 64 * 1024 * 1024
 
 /** Opens the index, and returns the last indexed row; rebuilds it when it is damaged or of another version. */
 export function openSearchFile({ file, of }: SearchOptions): {
-  readonly service: Service<Call<SearchMethods>>
+  readonly service: WorkerService<WorkerCall<SearchMethods>>
   readonly state: { readonly row: number; readonly rebuilt?: string }
 } {
   const open = (): { readonly db: Database; readonly row: number } => {
     const header = readHeader(file)
     if (header?.applicationId === searchLayout.applicationId && header.version !== searchLayout.migrations.length)
       throw new Unusable('it was made by another version of mcp-swarm')
-    const size = sizeOf(file) ?? 0
+    const size = readSize(file) ?? 0
     return connected(file, searchLayout, (db) => {
       const fault = size > CHECKED_BYTES_MAX ? undefined : faultIn(db)
       if (fault !== undefined) throw new Unusable(fault)

@@ -1,17 +1,17 @@
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { explain, inodeOf } from './database-file.ts'
+import { explain, readInode } from './database-file.ts'
 import { openSearchFile, type SearchMethods, type SearchOptions } from './search-service.ts'
-import { type Call, hostWorker, type WireError, wireError } from './worker.ts'
+import { hostWorker, type WireError, wireError, type WorkerCall } from './worker.ts'
 
-hostWorker<Call<SearchMethods>>((options: SearchOptions) => {
+hostWorker<WorkerCall<SearchMethods>>((options: SearchOptions) => {
   let { service, state } = openSearchFile(options)
-  let inode = inodeOf(options.file)
+  let inode = readInode(options.file)
   /** Why no index is open; the next check of the indexer tries again. */
   let failure: WireError | undefined
   const isReplaced = (): boolean => {
     try {
-      return inodeOf(options.file) !== inode
+      return readInode(options.file) !== inode
     } catch {
       // The folder cannot be read at the moment; the open file may still work.
       return false
@@ -23,7 +23,7 @@ hostWorker<Call<SearchMethods>>((options: SearchOptions) => {
     try {
       if (!failure) service.close()
       service = openSearchFile(options).service
-      inode = inodeOf(options.file)
+      inode = readInode(options.file)
       failure = undefined
     } catch (thrown) {
       failure = wireError(explain(thrown, options.file))

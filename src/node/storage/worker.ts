@@ -1,3 +1,4 @@
+import { parentPort, receiveMessageOnPort, type ResourceLimits, Worker } from 'node:worker_threads'
 import {
   assert,
   BoundedQueue,
@@ -12,13 +13,12 @@ import {
   toPromise,
 } from '../../common/index.ts'
 import { explain } from './database-file.ts'
-import { parentPort, receiveMessageOnPort, type ResourceLimits, Worker } from 'node:worker_threads'
 
 /** The methods that a storage thread serves. */
 export type Methods = Readonly<Record<string, (...args: never[]) => unknown>>
 
 /** One call of a method, as it travels between threads. */
-export type Call<Of extends Methods> = {
+export type WorkerCall<Of extends Methods> = {
   readonly [Name in keyof Of]: { readonly method: Name; readonly args: Readonly<Parameters<Of[Name]>> }
 }[keyof Of]
 
@@ -211,7 +211,7 @@ export class WorkerClient<Options, Request> {
 
 /** Returns a caller of the methods that a worker serves. */
 export const methodCaller =
-  <Options, Of extends Methods>(worker: WorkerClient<Options, Call<Of>>): MethodCaller<Of> =>
+  <Options, Of extends Methods>(worker: WorkerClient<Options, WorkerCall<Of>>): MethodCaller<Of> =>
   (method, args, done) =>
     worker.ask({ method, args }, bytesOf(args), done)
 
@@ -232,7 +232,7 @@ export function workerEntry(name: WorkerName, from: string = import.meta.url): U
 }
 
 /** The service that a worker provides once it is open. */
-export interface Service<Request, Answers = readonly WireResult[]> {
+export interface WorkerService<Request, Answers = readonly WireResult[]> {
   /** Returns one answer per request, in order. An exception ends the worker. */
   answer(requests: readonly Request[]): Answers
   close(): void
@@ -241,7 +241,7 @@ export interface Service<Request, Answers = readonly WireResult[]> {
 type Awaitable<Value> = Value | Promise<Value>
 
 interface Opened<Request> {
-  readonly service: Service<Request, Awaitable<readonly WireResult[]>>
+  readonly service: WorkerService<Request, Awaitable<readonly WireResult[]>>
   /** The answer to `open`. */
   readonly state: unknown
 }

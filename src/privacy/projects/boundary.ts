@@ -15,13 +15,13 @@ import {
 import type { Item } from '../../knowledge/index.ts'
 import type { OutcomeInput } from '../../knowledge/requests/index.ts'
 import type { Ask, RequestMap } from '../../node/engine/index.ts'
-import { mainFolderOf, projectSettingsOf, repositoryOf } from '../../repository/index.ts'
+import { findMainFolder, findRoot, readProjectSettings } from '../../repository/index.ts'
 import { packagesNamed } from '../../resolve/index.ts'
 import { redactDeep } from '../safety/index.ts'
 import { shapeOfItem } from '../shape/index.ts'
-import { withGround } from './origin.ts'
+import { addGround } from './origin.ts'
 import type { Projects } from './projects.ts'
-import { withRepository } from './tracked.ts'
+import { searchRepository } from './tracked.ts'
 
 /* Decides what leaves this machine of what no person typed: only from a team project, and only its shape. */
 
@@ -105,20 +105,20 @@ export class Boundary {
   /** Returns the project whose standing decides about a place; undefined if nothing of it may ever leave. */
   async projectOf({ folders, isKept, isTyped }: Place): Promise<string | undefined> {
     const [folder] = folders
-    if (folder === undefined || isKept || projectSettingsOf(folders).keptBy !== undefined) return undefined
+    if (folder === undefined || isKept || readProjectSettings(folders).keptBy !== undefined) return undefined
     return this.#parts.projects[isTyped ? 'nameOf' : 'visit'](folder)
   }
 
   /** Remembers a failed command with its output, in memory only. */
   failed(folder: string, output: string): void {
-    const root = repositoryOf(folder)
+    const root = findRoot(folder)
     const all = new Set([...(this.#failures.get(root) ?? []), endsOf(output)])
     this.#failures.set(root, [...all].slice(-FAILURES.max))
   }
 
   /** Saves a captured fix, or what an agent wrote. */
   async save(item: NewItem, place: Place): Promise<Saved> {
-    const saved = await this.#save(withGround(item, place.folders[0]), place)
+    const saved = await this.#save(addGround(item, place.folders[0]), place)
     const { commands, error, patch, verify } = item
     this.#saved.set(saved.id, { commands, error: error && endsOf(error), patch, verify })
     return saved
@@ -129,14 +129,14 @@ export class Boundary {
     const project = await this.projectOf(place)
     const visibility = narrowest([
       item.visibility ?? this.#parts.visibility,
-      projectSettingsOf(place.folders).visibility,
+      readProjectSettings(place.folders).visibility,
     ])
     const made =
       project !== undefined && visibility !== 'private' && (await this.#shapeOf({ ...item, visibility }, place))
     const keep = async (): Promise<Shared> => {
       const origin = item.origin && { ...item.origin, ...(made && { pair: made.shape.origin?.pair }) }
       const kept = await ask('share', { ...item, origin, visibility: 'private' })
-      if (origin?.files && !kept.kept) patched?.(kept.id, mainFolderOf(repositoryOf(place.folders[0] ?? '')))
+      if (origin?.files && !kept.kept) patched?.(kept.id, findMainFolder(findRoot(place.folders[0] ?? '')))
       return kept
     }
     if (!made) return keep()
@@ -234,9 +234,9 @@ export class Boundary {
     place: Place,
     isByAgent = true,
   ) {
-    const root = repositoryOf(place.folders[0] ?? '')
+    const root = findRoot(place.folders[0] ?? '')
     const failures = isByAgent ? [texts.error ?? '', ...(this.#failures.get(root) ?? [])] : []
-    return withRepository(root, (repository) => shapeOfItem(texts, repository, failures))
+    return searchRepository(root, (repository) => shapeOfItem(texts, repository, failures))
   }
 
   /** Records an outcome that was observed, or that an agent reports. Outside a team project it counts only here. */

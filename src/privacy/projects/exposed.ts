@@ -4,7 +4,7 @@ import type { ItemPage } from '../../knowledge/requests/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
 import { shapeOfItem } from '../shape/index.ts'
 import type { Projects } from './projects.ts'
-import { withRepository } from './tracked.ts'
+import { searchRepository } from './tracked.ts'
 
 /* Finds the captured fixes of this node that other nodes have, and would not get by the present rules. */
 
@@ -48,7 +48,7 @@ async function whyExposed({ folderOf, projects }: ExposedParts, item: ItemView):
   if (isShape) return undefined
   const { error: { sample = '' } = {}, solution: { commands, verify } = {} } = item
   const texts = { error: sample, commands, verify }
-  const { error, fields } = await withRepository(folder, (repository) => shapeOfItem(texts, repository))
+  const { error, fields } = await searchRepository(folder, (repository) => shapeOfItem(texts, repository))
   const isSame = error?.sample === sample.trim() && JSON.stringify(fields) === JSON.stringify({ commands, verify })
   return isSame ? undefined : 'it has output or values of the command'
 }

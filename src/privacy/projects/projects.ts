@@ -1,29 +1,21 @@
-import { statSync } from 'node:fs'
-import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { isProject } from '../../capture/index.ts'
-import { type Clock, projectName, readJson, RecentMap, sha256, SwarmError } from '../../common/index.ts'
+import { projectName, proxiedPath, readJson, sha256, SwarmError } from '../../common/index.ts'
 import { restore } from '../../common/files/index.ts'
-import {
-  gitFolderOf,
-  mainFolderOf,
-  projectHere,
-  projectSettingsOf,
-  repositoryOf,
-  runGit,
-} from '../../repository/index.ts'
+import { findMainFolder, findRoot, isProject, readClone, readProjectSettings } from '../../repository/index.ts'
 
 /* The repositories in which this user has worked, and which of them are team projects. */
 
 /** Projects that are remembered without a decision of the user; the oldest is forgotten first. */
 export const PROJECTS_MAX = 1_000
-/** Lifetime of a clone's cached name and user. A change of its own Git settings counts at once. Milliseconds. */
-const CLONE_MS_MAX = 30_000
-const GIT_MS_MAX = 1_000
+/** Other names of one project. Each adds a key to every question. */
+const SPELLINGS_MAX = 3
 
 const Known = z.object({
   /** The name that all clones share, or the folder of a repository without a remote. */
   name: z.string(),
+  /** Other names under which its items may have been saved: those of an SSH alias or a mirror. */
+  spellings: z.array(z.string()).optional(),
   /** The clone that was used last. */
   folder: z.string().optional(),
   /** A hash of the user's Git address there. */
@@ -33,7 +25,6 @@ const Known = z.object({
   colleague: z.object({ id: z.string(), name: z.string(), swarm: z.string() }).optional(),
 })
 export type KnownProject = z.output<typeof Known>
-type Clone = Pick<KnownProject, 'folder' | 'name' | 'person'>
 const Stored = z.object({ v: z.literal(1), projects: z.array(Known) })
 
 export const ProjectView = z.object({
@@ -52,7 +43,6 @@ export interface ProjectParts {
   readonly stored: string
   /** Writes the file, or throws. */
   readonly write: (text: string) => void
-  readonly clock: Clock
   readonly swarm: string
   /** Returns the swarm setting `projects`. */
   readonly patterns: () => readonly string[]
@@ -65,7 +55,6 @@ export interface ProjectParts {
 export class Projects {
   readonly #parts: ProjectParts
   readonly #known: Map<string, KnownProject>
-  readonly #clones = new RecentMap<string, { readonly stamp: string; readonly clone: Promise<Clone> }>(100)
 
   /** Throws SWARM_STATE_DIR for a damaged file: without it, a project that the user keeps could be shared. */
   constructor(parts: ProjectParts) {
@@ -77,35 +66,54 @@ export class Projects {
 
   /** Returns the name of a folder's project; undefined outside a repository. */
   async nameOf(folder: string): Promise<string | undefined> {
-    return (await this.#cloneOf(folder))?.name
+    const clone = await identifyClone(folder)
+    // A decision may still stand under another name.
+    return clone?.spellings.some((name) => this.#known.has(name)) ? this.visit(folder) : clone?.name
   }
 
   /** Like `nameOf`, and records that the user has worked there. */
   async visit(folder: string): Promise<string | undefined> {
-    const clone = await this.#cloneOf(folder)
+    const clone = await identifyClone(folder)
     if (!clone) return undefined
     const before = this.#known.get(clone.name)
-    const isSamePerson = before?.person === clone.person
+    // What the user has decided under another name of the project holds, and keeping it goes first.
+    const same = [before, ...clone.spellings.map((name) => this.#known.get(name))].filter((one) => one !== undefined)
+    const decision = (['keep', 'share'] as const).find((wanted) => same.some((one) => one.decision === wanted))
+    const spellings = [...new Set([...(before?.spellings ?? []), ...clone.spellings])].slice(-SPELLINGS_MAX)
     // A colleague was compared with the earlier address, and may be this user after all.
-    const colleague = isSamePerson ? before?.colleague : undefined
-    if (before?.folder !== clone.folder || !isSamePerson) this.#try({ ...before, ...clone, colleague })
+    const colleague = same.find((one) => one.person === clone.person && one.colleague)?.colleague
+    const project = { ...clone, spellings, decision, colleague }
+    if (same.length > 1 || !isDeepStrictEqual({ decision, colleague, person: undefined, ...before }, project))
+      this.#try(project)
     return clone.name
   }
 
-  async #cloneOf(folder: string): Promise<Clone | undefined> {
-    const root = repositoryOf(folder)
-    if (gitFolderOf(root) === undefined || !isProject(root)) return undefined
-    const settings = statSync(join(mainFolderOf(root), '.git', 'config'), { throwIfNoEntry: false })
-    const stamp = `${settings?.mtimeMs} ${Math.floor(this.#parts.clock.now() / CLONE_MS_MAX)}`
-    const cached = this.#clones.get(root)
-    const clone = cached?.stamp === stamp ? cached.clone : readClone(root)
-    this.#clones.set(root, { stamp, clone })
-    return clone
+  /**
+   * Returns the other names whose items are offered in a project: its spellings, or for a clone behind a proxy the
+   * project that it stands for. A guess never makes a team project.
+   */
+  otherNamesOf(name: string): readonly string[] {
+    const path = proxiedPath(name)
+    if (path === undefined) return this.#known.get(name)?.spellings ?? []
+    const hasPath = (one: string): boolean => one.slice(one.indexOf('/') + 1) === path && !proxiedPath(one)
+    const patterns = this.#parts.patterns()
+    const ofPatterns = patterns
+      .map((pattern) => `${projectName(pattern)?.split('/', 1)[0]}/${path}`)
+      .filter((one) => !one.includes('*') && patterns.some((pattern) => matches(pattern, one)))
+    const [guess = `github.com/${path}`, other] = new Set([...this.names().filter(hasPath), ...ofPatterns])
+    return other === undefined ? [guess, ...this.otherNamesOf(guess)] : []
+  }
+
+  /** Returns the project with this name or spelling, or whose last clone is in this folder. */
+  #find(project: string): KnownProject | undefined {
+    const isMeant = ({ folder, spellings }: KnownProject): boolean =>
+      folder === project || !!spellings?.includes(project)
+    return this.#known.get(project) ?? this.#known.values().find(isMeant)
   }
 
   /** Returns whether the errors and fixes of a project may reach the swarm. It is given by its name, or by its folder. */
   isTeam(project: string): boolean {
-    const known = this.#known.get(project) ?? this.#known.values().find(({ folder }) => folder === project)
+    const known = this.#find(project)
     return known !== undefined && this.#verdictOn(known).team
   }
 
@@ -134,7 +142,7 @@ export class Projects {
 
   #verdictOn({ colleague, decision, folder, name, person }: KnownProject): Verdict {
     const { isGuest, patterns, swarm } = this.#parts
-    const file = folder === undefined ? undefined : projectSettingsOf([folder]).keptBy
+    const file = folder === undefined ? undefined : readProjectSettings([folder]).keptBy
     if (file !== undefined) return keptByFile(file)
     if (decision === 'keep') return { team: false, reason: 'kept', why: 'you chose to keep it here' }
     if (decision === 'share') return { team: true, reason: 'shared', why: 'you chose to share it' }
@@ -143,7 +151,7 @@ export class Projects {
       return { team: true, reason: 'setting', why: `it matches ${pattern} in the swarm setting \`projects\`` }
     if (colleague?.swarm === swarm && !isGuest(colleague.id))
       return { team: true, reason: 'colleague', why: `another person has worked in it, on ${colleague.name}` }
-    return { team: false, reason: 'alone', why: whyAlone(name === folder, person) }
+    return { team: false, reason: 'alone', why: whyAlone(name === folder || !!proxiedPath(name), person) }
   }
 
   /** Saves the user's decision. Throws if it cannot be written. */
@@ -155,7 +163,7 @@ export class Projects {
   comparable(): readonly (KnownProject & { readonly person: string })[] {
     return [...this.#known.values()].flatMap(({ person, ...known }) => {
       const isKept = ['kept', 'file'].includes(this.#verdictOn(known).reason)
-      return person && known.name !== known.folder && !isKept ? { ...known, person } : []
+      return person && known.name !== known.folder && !proxiedPath(known.name) && !isKept ? { ...known, person } : []
     })
   }
 
@@ -175,7 +183,10 @@ export class Projects {
   }
 
   #put(project: KnownProject): void {
-    const all = [...[...this.#known.values()].filter(({ name }) => name !== project.name), project]
+    const all = [
+      ...[...this.#known.values()].filter(({ name }) => name !== project.name && !project.spellings?.includes(name)),
+      project,
+    ]
     const forgotten = all.filter(({ decision }) => decision === undefined).slice(0, -PROJECTS_MAX)
     const projects = all.filter((one) => !forgotten.includes(one))
     this.#parts.write(JSON.stringify({ v: 1, projects }))
@@ -198,14 +209,14 @@ function whyAlone(lacksRemote: boolean, person: string | undefined): string {
     : 'Git has no `user.email` here, so colleagues cannot be told from you'
 }
 
-async function readClone(root: string): Promise<Clone> {
-  const env = { ...process.env, GIT_DIR: undefined, GIT_COMMON_DIR: undefined }
-  const [remote, printed] = await Promise.all([
-    projectHere(root),
-    runGit(root, ['config', 'user.email'], { env, timeout: GIT_MS_MAX }).catch(() => ''),
-  ])
-  const [folder, address] = [mainFolderOf(root), printed.trim().toLowerCase()]
-  return { name: remote ?? folder, folder, person: address === '' ? undefined : sha256(address) }
+/** Returns undefined outside a repository. */
+async function identifyClone(folder: string) {
+  const root = findRoot(folder)
+  const clone = isProject(root) ? await readClone(root) : undefined
+  if (!clone) return undefined
+  const { address, project, spellings } = clone
+  const main = findMainFolder(root)
+  return { name: project ?? main, spellings, folder: main, person: address === '' ? undefined : sha256(address) }
 }
 
 /** Returns whether a project has this name or URL, in which `*` stands for any text. */

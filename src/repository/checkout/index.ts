@@ -1,3 +1,2 @@
-export { ABOUT_TOOLS, checkFor, forProject, lockfileOf, otherManager } from './managers.ts'
-export { listsPackage, notInstalled } from './not-installed.ts'
-export { dependenciesOf } from './project-files.ts'
+export { ABOUT_TOOLS, checkFor, forProject, otherManager } from './managers.ts'
+export { declaresPackage, explainNotInstalled } from './not-installed.ts'

@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, join } from 'node:path'
-import { upFrom } from '../../common/files/index.ts'
+import { listAncestors } from '../../common/files/index.ts'
 import type { Caller } from '../../node/engine/context/index.ts'
+import { findRoot } from '../location.ts'
 
 /*
  * Rewrites the built-in commands of npm and pip for the package manager of a project. In its place, npm fails or writes a
@@ -86,9 +87,9 @@ const MANAGERS: readonly Manager[] = [
 ]
 
 /** Returns the nearest lockfiles of npm or pip and their replacements, relative to a folder and within its repository. */
-function lockfilesAround(usual: Usual, folder: string): readonly string[] {
+function findLockfiles(usual: Usual, folder: string): readonly string[] {
   const others = MANAGERS.flatMap(({ lockfiles, replaces }) => (replaces === usual ? lockfiles : []))
-  for (const [up, one] of upFrom(folder, '.git').entries()) {
+  for (const [up, one] of listAncestors(folder, '.git').entries()) {
     // A lockfile in the home directory is left over from a command in the wrong folder.
     if (one === homedir()) break
     const has = (file: string): boolean => existsSync(join(one, file))
@@ -104,14 +105,14 @@ const ownerOf = (lockfile: string): Manager | undefined =>
   MANAGERS.find(({ lockfiles }) => lockfiles.includes(basename(lockfile)))
 
 /** Returns the path of the caller's lockfile from its folder; undefined if there are those of several managers. */
-export function lockfileOf(usual: Usual, { folder }: Caller): string | undefined {
-  const found = folder === undefined ? [] : lockfilesAround(usual, folder)
+export function findLockfile(usual: Usual, { folder }: Caller): string | undefined {
+  const found = folder === undefined ? [] : findLockfiles(usual, folder)
   return new Set(found.map(ownerOf)).size === 1 ? found[0] : undefined
 }
 
 /** Returns the manager of the lockfile, else the one that the failure shows. Undefined means npm or pip. */
 function managerOf(usual: Usual, caller: Caller): Manager | undefined {
-  const lockfile = lockfileOf(usual, caller)
+  const lockfile = findLockfile(usual, caller)
   if (lockfile) return ownerOf(lockfile)
   const shown = `${caller.command ?? ''}\n${caller.text ?? ''}`
   return MANAGERS.find(({ replaces, signs }) => replaces === usual && signs.test(shown))
@@ -122,9 +123,9 @@ const TRACED = /(?<=File "|Require stack:\r?\n- |imported from )[^"<\n]+/g
 const comparable = (path: string): string => path.replaceAll('\\', '/').toLowerCase()
 
 /** Returns the files of a stack trace if all are outside the caller's repository, else none. */
-export function filesOutside({ folder, text = '' }: Caller): readonly string[] {
+export function findFilesOutside({ folder, text = '' }: Caller): readonly string[] {
   if (folder === undefined) return []
-  const root = comparable(upFrom(folder).find((one) => existsSync(join(one, '.git'))) ?? folder)
+  const root = comparable(findRoot(folder))
   const files = (text.match(TRACED) ?? []).map(comparable)
   return files.every((file) => /^(?:\w:)?\//.test(file) && !file.includes(root)) ? files : []
 }
@@ -137,7 +138,7 @@ const GLOBAL_TOOL = /^\/(?:usr|opt\/homebrew)\/bin\/|\/(?:\.local\/bin|pipx|uv\/
 
 /** Returns whether the packages of the caller's project have no effect on the program that failed. */
 export const isOtherProgram = (caller: Caller): boolean =>
-  OWN_ENVIRONMENT.test(caller.command ?? '') || filesOutside(caller).some((file) => GLOBAL_TOOL.test(file))
+  OWN_ENVIRONMENT.test(caller.command ?? '') || findFilesOutside(caller).some((file) => GLOBAL_TOOL.test(file))
 
 /** Commands that show a fix to be about npm, pip or a build tool; none of its commands is rewritten. */
 export const ABOUT_TOOLS = /^git add package-lock|-m venv |--no-build-isolation| cmake$/
@@ -205,7 +206,7 @@ export function otherManager(fixText: string, caller: Caller): string | undefine
   const theirs = CHANGES_PACKAGES.exec(fixText)?.[1]
   if (!theirs || CHANGES_PACKAGES.exec(caller.command ?? '')?.[1] === theirs) return undefined
   const usual = MANAGERS.find(({ name }) => name === theirs)?.replaces ?? (theirs as Usual)
-  const lockfile = lockfileOf(usual, caller)
+  const lockfile = findLockfile(usual, caller)
   const ours = lockfile && (ownerOf(lockfile)?.name ?? usual)
   return ours &&
     !fixText

@@ -1,17 +1,18 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'
-import { namesIn, readText } from '../../common/files/index.ts'
+import { listNames } from '../../common/files/index.ts'
 import type { Caller } from '../../node/engine/context/index.ts'
 import { PYTHON_MODULES } from '../../resolve/index.ts'
-import { filesOutside, isOtherProgram, lockfileOf } from './managers.ts'
+import { readProjectFile } from '../files.ts'
+import { LOCKFILE_BYTES_MAX } from '../packages/index.ts'
+import { findFilesOutside, findLockfile, isOtherProgram } from './managers.ts'
 import {
-  dependenciesOf,
-  emptySubmodule,
+  checkNodeVersion,
+  findEmptySubmodule,
+  findNearest,
+  findStalePackage,
   isUnbuilt,
-  nearest,
-  oldNode,
-  readSmall,
-  stalePackage,
+  readDependencies,
 } from './project-files.ts'
 
 /* Recognises errors of an incomplete or outdated installation, for which the general fix would change correct code. */
@@ -44,14 +45,15 @@ const PACKAGE =
 const OF_CMAKE = /(?<=The source directory)\s+\S+(?=\s+does not contain)/
 
 /** Returns what the project shows about an error. */
-export function notInstalled(message: string, caller: Caller): Finding | undefined {
+export function explainNotInstalled(message: string, caller: Caller): Finding | undefined {
   const { command = '', folder, text = '' } = caller
-  if (!folder || ELSEWHERE.test(command) || isOtherProgram(caller) || filesOutside(caller).length > 0)
+  if (!folder || ELSEWHERE.test(command) || isOtherProgram(caller) || findFilesOutside(caller).length > 0)
     return undefined
   const module = OF_PYTHON.exec(message)?.[1]
   const workspace = join(WORKSPACE.exec(text)?.[0] ?? '')
   try {
-    if (module) return IN_BUILD.test(text) ? undefined : withVenv(module, folder, ofPython(module, folder, text))
+    if (module)
+      return IN_BUILD.test(text) ? undefined : addVenvHint(module, folder, explainPython(module, folder, text))
     return (
       ofSubmodule(message, folder, text) ??
       ofNode(message, workspace.startsWith(folder + sep) ? workspace : folder, text)
@@ -63,7 +65,7 @@ export function notInstalled(message: string, caller: Caller): Finding | undefin
 }
 
 function ofSubmodule(message: string, folder: string, text: string): Finding | undefined {
-  const empty = NO_FILE.test(message) && emptySubmodule(folder, OF_CMAKE.exec(text)?.[0] ?? message)
+  const empty = NO_FILE.test(message) && findEmptySubmodule(folder, OF_CMAKE.exec(text)?.[0] ?? message)
   if (!empty) return undefined
   const action = `The submodule ${empty} is empty. Check it out, and run the command again.`
   // Without the path, git would also move the other submodules away from the commits that were made in them.
@@ -73,13 +75,13 @@ function ofSubmodule(message: string, folder: string, text: string): Finding | u
 function ofNode(message: string, folder: string, text: string): Finding | undefined {
   const [name, lacksName] = [OF_NODE.exec(message)?.[1], NO_NAME.test(message)]
   if (!name && !lacksName && !/(?:find|resolve entry for) (?:module|package)/.test(message)) return undefined
-  const listed = dependenciesOf(folder)
+  const listed = readDependencies(folder)
   // Yarn's Plug'n'Play installs without node_modules.
   if (
     name &&
     Object.hasOwn(listed, name) &&
-    !nearest(folder, `node_modules/${name}`) &&
-    !nearest(folder, '.pnp.cjs')
+    !findNearest(folder, `node_modules/${name}`) &&
+    !findNearest(folder, '.pnp.cjs')
   ) {
     const action = `package.json lists ${name}, but it is not in node_modules. Install the dependencies.`
     return { entry: 'node-cannot-find-module', action, run: 'npm install --include=dev' }
@@ -93,41 +95,41 @@ function ofNode(message: string, folder: string, text: string): Finding | undefi
     return { entry: 'node-cannot-find-own-file', action, run: `npm run build -w ${named}` }
   }
   const suspect = named ?? name
-  const stale = suspect && stalePackage(folder, suspect, String(listed[suspect]))
+  const stale = suspect && findStalePackage(folder, suspect, String(listed[suspect]))
   if (stale) return { action: `${stale} Install the dependencies first. If the error remains:` }
-  const old = lacksName && oldNode(folder, text)
+  const old = lacksName && checkNodeVersion(folder, text)
   return old ? { action: `${old} Try that version first. If the error remains:` } : undefined
 }
 
 const ENDINGS = ['.py', '/__init__.py']
-const venvConfig = (folder: string): string =>
-  nearest(folder, '.venv/pyvenv.cfg', '.git') || nearest(folder, 'venv/pyvenv.cfg', '.git')
+const findVenvConfig = (folder: string): string =>
+  findNearest(folder, '.venv/pyvenv.cfg', '.git') || findNearest(folder, 'venv/pyvenv.cfg', '.git')
 
 /** Adds that the project's environment has a module. That proves no cause: tox or a container has its own. */
-function withVenv(module: string, folder: string, finding: Finding | undefined): Finding | undefined {
-  const config = venvConfig(folder)
+function addVenvHint(module: string, folder: string, finding: Finding | undefined): Finding | undefined {
+  const config = findVenvConfig(folder)
   const [venv, lib] = [relative(folder, dirname(config)), join(config, '../lib')]
   const has = (python: string): boolean =>
     ENDINGS.some((end) => existsSync(join(lib, python, 'site-packages', module + end)))
-  if (!config || !['', ...namesIn(lib)].some(has)) return finding
+  if (!config || !['', ...listNames(lib)].some(has)) return finding
   const hint = `${venv} has ${module}: if the program should run there, activate it. Otherwise:`
   return { ...finding, action: finding ? `${hint} ${finding.action}` : hint }
 }
 
-function ofPython(module: string, folder: string, text: string): Finding | undefined {
-  const config = venvConfig(folder)
+function explainPython(module: string, folder: string, text: string): Finding | undefined {
+  const config = findVenvConfig(folder)
   const wanted = PYTHON_MODULES.get(module) ?? module
-  const lockfile = lockfileOf('pip', { folder })
+  const lockfile = findLockfile('pip', { folder })
   // An environment that uv made has no pip.
-  const pip = lockfile?.endsWith('.txt') && /^uv = /m.test(readSmall(config)) ? 'uv pip' : 'python -m pip'
+  const pip = lockfile?.endsWith('.txt') && /^uv = /m.test(readProjectFile(config)) ? 'uv pip' : 'python -m pip'
   const listedIn = (file: string, install: string): Finding => ({
     entry: 'py-module-not-found',
     action: `${file} lists ${wanted}, but this Python does not have it. Run the program in the project's environment, and install the dependencies there. If the package is optional, include its extra or group.`,
     run: `${install} ${file}`,
   })
-  if (lockfile && listsPackage(readText(join(folder, lockfile)), wanted))
+  if (lockfile && listsPackage(readProjectFile(join(folder, lockfile), LOCKFILE_BYTES_MAX), wanted))
     return listedIn(lockfile, `${pip} install -r`)
-  if (!lockfile && !config && listsPackage(readSmall(join(folder, 'environment.yml')), wanted))
+  if (!lockfile && !config && listsPackage(readProjectFile(join(folder, 'environment.yml')), wanted))
     return listedIn('environment.yml', 'conda env update -f')
   const isRoot = ['.git', 'pyproject.toml'].some((file) => existsSync(join(folder, file)))
   // A file such as `src/stripe.py` may import the package of its own name, which PYTHONPATH would then hide.
@@ -141,9 +143,18 @@ function ofPython(module: string, folder: string, text: string): Finding | undef
 }
 
 /** Returns whether a lockfile of Python, `requirements.txt` or `environment.yml` has a package other than the project. */
-export function listsPackage(text: string, name: string): boolean {
+function listsPackage(text: string, name: string): boolean {
   const spelt = name.replaceAll(/[-_]/g, '[-_.]')
   const inToml = String.raw`name = "${spelt}"\s+version = "[^"]*"(?!\s+source = \{ (?:virtual|editable))`
   const inRequirements = String.raw`(?: *- )?${spelt}(?:\[[^\]]*\])? *(?:[~!]=[^;\n]*|[=<>#][^;\n]*|\r)?$`
   return new RegExp(String.raw`^(?:${inToml}| {8}"${spelt}": \{|${inRequirements})`, 'im').test(text)
+}
+
+/** Returns whether the caller's project names a package in its `package.json` or its Python lockfile. */
+export function declaresPackage(name: string, caller: Caller): boolean {
+  const { folder } = caller
+  if (folder === undefined) return false
+  const lockfile = findLockfile('pip', caller)
+  const isLocked = lockfile && listsPackage(readProjectFile(join(folder, lockfile), LOCKFILE_BYTES_MAX), name)
+  return isLocked || Object.hasOwn(readDependencies(folder), name)
 }

@@ -1,11 +1,11 @@
 export { isPrivatePage, itemsOfPage, type PageItem, topicsOfPage } from './items.ts'
 export {
   bodyOfItem,
+  type ExportedPage,
   frontAndBodyOf,
   frontOfItem,
   isPageOf,
   type ItemContent,
-  type ItemPage,
   pageText,
   readItemPage,
 } from './item-page.ts'

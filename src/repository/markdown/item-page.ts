@@ -126,7 +126,7 @@ const wordsOf = (blocks: readonly Block[] = []): string | undefined => textOf(bl
 const codeOf = (blocks: readonly Block[] = []): string | undefined =>
   blocks.find(({ code }) => code)?.code?.text ?? wordsOf(blocks)?.replace(/^`([^`]+)`$/, '$1')
 
-export type ItemPage = NonNullable<ReturnType<typeof readItemPage>>
+export type ExportedPage = NonNullable<ReturnType<typeof readItemPage>>
 
 /** Reads the page of an item into the fields that `share` takes, unchecked. Returns undefined for any other page. */
 export function readItemPage(page: string) {
@@ -174,7 +174,7 @@ export function readItemPage(page: string) {
 }
 
 /** Returns whether a page says the same as an item. Its evidence and its layout do not count. */
-export function isPageOf({ id, item }: ItemPage, content: ItemContent): boolean {
+export function isPageOf({ id, item }: ExportedPage, content: ItemContent): boolean {
   const words = (one: unknown): string => JSON.stringify(one).replaceAll(/(?:\\n|\s)+/g, ' ')
   return words(item) === words(readItemPage(pageText(frontOfItem(id, content), bodyOfItem(content)))?.item)
 }

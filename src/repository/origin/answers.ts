@@ -2,10 +2,18 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Answer, Fix, ResolveInput } from '../../answer/schemas/index.ts'
 import { DAY_MS, firstChars, projectName, RecentMap } from '../../common/index.ts'
 import { inbound } from '../../privacy/safety/index.ts'
-import { gitFolderOf, repositoryOf } from '../index.ts'
-import { checksumOf, commitsIn, hasWord, type Hunk, type LoggedCommit, SIDES, stateOfChange } from './changes.ts'
-import { type Grounded, groundOf } from './folder-check.ts'
-import { removalOf } from './history.ts'
+import { findDotGit, findRoot } from '../index.ts'
+import {
+  checkChange,
+  checksumOf,
+  hasWord,
+  type Hunk,
+  type LoggedCommit,
+  readChangingCommits,
+  SIDES,
+} from './changes.ts'
+import { checkGround, type Grounded } from './folder-check.ts'
+import { findRemoval } from './history.ts'
 import { missingText } from './needs.ts'
 
 /* Adds to an answer what only the asker's machine knows: the names of projects, and what its clones say of commits. */
@@ -33,12 +41,12 @@ interface Search {
 const SEARCHES = new RecentMap<string, Search>(100)
 
 /** Completes the origins of an answer's fixes. Only a caller on this machine has a folder, and gets names and lines. */
-export async function withOrigins(answer: Answer, input: ResolveInput, cloneOf: CloneOf): Promise<Answer> {
+export async function addOrigins(answer: Answer, input: ResolveInput, cloneOf: CloneOf): Promise<Answer> {
   const completed = (fixes: readonly Fix[]): Promise<readonly Fix[]> =>
     Promise.all(
       fixes.map(async (fix) => {
         if (!fix.origin) return fix
-        const [origin, differs] = await Promise.all([originFor(fix, input, cloneOf), withRemovals(fix, input)])
+        const [origin, differs] = await Promise.all([completeOrigin(fix, input, cloneOf), addRemovals(fix, input)])
         return { ...fix, origin, differs }
       }),
     )
@@ -50,31 +58,35 @@ export async function withOrigins(answer: Answer, input: ResolveInput, cloneOf: 
 const waitOf = (agent: string | undefined): number => WAIT_MS_MAX[agent === 'hook' ? 'hook' : 'other']
 
 /** Returns the differences of a fix, in which the commit that removed a script or path replaces its absence. */
-async function withRemovals(fix: Fix, { agent, folder }: ResolveInput): Promise<Fix['differs']> {
+async function addRemovals(fix: Fix, { agent, folder }: ResolveInput): Promise<Fix['differs']> {
   const { band, differs, origin } = fix
   if (band !== 'similar' || folder === undefined || origin?.project !== undefined) return differs
-  const { missing } = groundOf(fix as Grounded, { folder, isHome: origin?.here })
+  const { missing } = checkGround(fix as Grounded, { folder, isHome: origin?.here })
   const explained = differs.map(async (text) => {
     const one = missing.find((each) => missingText(each) === text)
-    return (one && (await removalOf(repositoryOf(folder), one))) ?? text
+    return (one && (await findRemoval(findRoot(folder), one))) ?? text
   })
   return Promise.race([Promise.all(explained), sleep(waitOf(agent), differs, { ref: false })])
 }
 
-async function originFor(fix: Fix, { agent, folder, project: url }: ResolveInput, cloneOf: CloneOf): Promise<Origin> {
+async function completeOrigin(
+  fix: Fix,
+  { agent, folder, project: url }: ResolveInput,
+  cloneOf: CloneOf,
+): Promise<Origin> {
   const { commit, files, here, project } = fix.origin ?? {}
   const clone = folder !== undefined && project !== undefined ? cloneOf(project) : undefined
   const name = here && url !== undefined ? projectName(url) : clone?.name
   const named = { ...(here && { here }), ...(name && { name }) }
   if (!commit) return { ...named, ...(files && { files }) }
   // A repository without a remote has no name, so any clone may be one of it.
-  const own = folder !== undefined && project === undefined && gitFolderOf(folder) ? repositoryOf(folder) : undefined
+  const own = folder !== undefined && project === undefined && findDotGit(folder) ? findRoot(folder) : undefined
   const root = own ?? clone?.folder
-  const search = root !== undefined && files && !fix.solution?.patch && searchIn(root, commit, files, fix.from.at)
+  const search = root !== undefined && files && !fix.solution?.patch && searchCommit(root, commit, files, fix.from.at)
   const found = search ? await resultOf(search, waitOf(agent)) : undefined
   const changes = found && changesText(found.hunks)
   const { branch, id, subject } = commit
-  const state = own !== undefined && files && stateOfChange(own, files, commit)
+  const state = own !== undefined && files && checkChange(own, files, commit)
   const isRewritten = found !== undefined && found.id !== id
   return {
     ...named,
@@ -91,12 +103,12 @@ const resultOf = ({ found, startedAt }: Search, msMax: number): Search['found'] 
   Promise.race([found, sleep(Math.max(0, startedAt + msMax - performance.now()), undefined, { ref: false })])
 
 /** Looks for a fix's commit, or for the one that has taken its place in a clone, with only the lines of the fix. */
-function searchIn(root: string, commit: Commit, files: readonly string[], at: number): Search {
+function searchCommit(root: string, commit: Commit, files: readonly string[], at: number): Search {
   const key = JSON.stringify([root, commit, files])
   const known = SEARCHES.get(key)
   if (known) return known
   const among = async (...which: readonly string[]): Search['found'] =>
-    (await commitsIn(root, which, files).catch(() => []))
+    (await readChangingCommits(root, which, files).catch(() => []))
       .map((one) => ({ ...one, hunks: linesOfFix(one.hunks, commit) }))
       .find(({ hunks }) => hunks.length > 0)
   const find = async (): Search['found'] => {

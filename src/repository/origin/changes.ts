@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { shortHash } from '../../common/index.ts'
-import { git, readSmall } from './files.ts'
+import { readProjectFile } from '../files.ts'
+import { runGit } from '../git.ts'
 
 /* The changed lines of patches and commits, and how a fix is recognised among them. */
 
@@ -38,26 +39,15 @@ export const filesIn = (patch: string): readonly string[] => [...new Set(hunksIn
 
 /** Commits that one search reads. */
 const COMMITS_MAX = 50
-const DIFF = [
-  '-p',
-  '-U0',
-  '--no-color',
-  '--no-ext-diff',
-  '--no-textconv',
-  '--no-renames',
-  '--no-relative',
-  '--src-prefix=a/',
-  '--dst-prefix=b/',
-]
 
 /** Returns the newest commits that change some files, with these changes. `which`: arguments of `git log`. */
-export async function commitsIn(
+export async function readChangingCommits(
   root: string,
   which: readonly string[],
   files: readonly string[],
 ): Promise<readonly LoggedCommit[]> {
-  const options = ['--no-merges', `--max-count=${COMMITS_MAX}`, '--format=%x00%H %s', ...DIFF]
-  const [, ...commits] = (await git(root, 'log', ...options, ...which, '--', ...files)).split('\0')
+  const options = ['--no-merges', `--max-count=${COMMITS_MAX}`, '--format=%x00%H %s', '-p', '-U0', '--no-renames']
+  const [, ...commits] = (await runGit(root, ['log', ...options, ...which, '--', ...files])).split('\0')
   return commits.map((text) => {
     const [, id = '', subject = ''] = /^(\w+) (.*)/.exec(text) ?? []
     return { id, subject, hunks: hunksIn(text) }
@@ -87,7 +77,7 @@ export function checksumsOf(hunks: readonly Hunk[], max = Infinity): Record<keyo
  * Compares a working tree with a patch or a commit. `needed`: it has the lines from before the change. `other`: it has
  * neither those nor the new ones. Undefined for a change that only moves or formats lines, which checksums do not show.
  */
-export function stateOfChange(
+export function checkChange(
   root: string,
   files: readonly string[],
   change: Lines | string | undefined,
@@ -96,7 +86,7 @@ export function stateOfChange(
   const [after, before] = [new Set(lines?.added), new Set(lines?.removed)]
   const [added, removed] = [after.difference(before), before.difference(after)]
   if (added.size + removed.size === 0) return undefined
-  const linesOf = (file: string): readonly string[] => readSmall(join(root, file)).split('\n')
+  const linesOf = (file: string): readonly string[] => readProjectFile(join(root, file)).split('\n')
   const present = new Set(files.flatMap((file) => linesOf(file).map((line) => checksumOf(file, line))))
   if (removed.size > 0 && removed.isSubsetOf(present)) return 'needed'
   return added.isSubsetOf(present) ? 'applied' : removed.size === 0 ? 'needed' : 'other'

@@ -5,9 +5,9 @@ import { orUndefined, shellWord } from '../../common/index.ts'
 import { isWithin, relativePath } from '../../common/files/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { type AskerPlace, type FolderCheck, needsClone, withCommandsReplaced } from '../../knowledge/items/index.ts'
-import { gitFolderOf, repositoryOf } from '../index.ts'
-import { stateOfChange } from './changes.ts'
-import { isFile } from './files.ts'
+import { findDotGit, findRoot } from '../index.ts'
+import { isFile } from '../files.ts'
+import { checkChange } from './changes.ts'
 import { FILE, type Missing, missingText, NEEDS } from './needs.ts'
 import { isAbsolute, type Use, usesOf, within } from './uses.ts'
 
@@ -15,7 +15,7 @@ import { isAbsolute, type Use, usesOf, within } from './uses.ts'
 
 type Solution = NonNullable<Item['solution']>
 
-export const FOLDER_CHECK: FolderCheck = { fit, overwritten }
+export const FOLDER_CHECK: FolderCheck = { fit, overwritten: findOverwritten }
 
 const isRelative = ({ folder, name }: Use): boolean => !isAbsolute(within(folder, name))
 
@@ -31,9 +31,9 @@ function fit(item: Item, place: AskerPlace): ReturnType<FolderCheck['fit']> {
   const { solution } = item
   const isUnnamed = place.isHome === undefined
   // Outside a repository, the asker may mean any project, and has none of its commits.
-  if (!solution || (isUnnamed && gitFolderOf(place.folder) === undefined))
+  if (!solution || (isUnnamed && findDotGit(place.folder) === undefined))
     return { solution, lacks: needsClone(item) ? ['another project'] : [] }
-  const { change, missing, path } = groundOf(item, place)
+  const { change, missing, path } = checkGround(item, place)
   const isOther = isUnnamed && change === 'other' && needsClone(item)
   return {
     solution: path === '' ? solution : startingIn(path, solution),
@@ -45,17 +45,17 @@ function fit(item: Item, place: AskerPlace): ReturnType<FolderCheck['fit']> {
 }
 
 /** Returns what a fix relies on and a folder lacks, whether its change is needed there, and the path to where its commands start. */
-export function groundOf({ origin, solution }: Grounded, { folder: given, isHome }: AskerPlace) {
+export function checkGround({ origin, solution }: Grounded, { folder: given, isHome }: AskerPlace) {
   const runs = solution?.commands?.map(({ run }) => run) ?? []
   const { commit, creates, files = [] } = origin ?? {}
   if (files.length === 0 && !runs.some((run) => usesOf(run).some(isRelative))) return { missing: [], path: '' }
   const folder = orUndefined(() => realpathSync(given)) ?? given
-  const root = repositoryOf(folder)
+  const root = findRoot(folder)
   const hasFiles = (isHome && creates) || files.some((file) => FILE.isIn(root, file))
   const unedited = hasFiles ? [] : files.slice(0, 1).map((name) => ({ need: FILE, folder: root, name }))
-  const tried = startsOf(folder, root, origin?.folder).map((start) => ({
+  const tried = findStarts(folder, root, origin?.folder).map((start) => ({
     start,
-    missing: missingIn(start, runs, isHome),
+    missing: findMissing(start, runs, isHome),
   }))
   const { missing, start } = tried.find((one) => one.missing.length === 0) ?? {
     start: folder,
@@ -64,20 +64,20 @@ export function groundOf({ origin, solution }: Grounded, { folder: given, isHome
   return {
     missing: [...unedited, ...missing],
     // Whoever has pulled the change of a fix still needs to run its commands.
-    change: hasFiles && runs.length === 0 ? stateOfChange(root, files, solution?.patch ?? commit) : undefined,
+    change: hasFiles && runs.length === 0 ? checkChange(root, files, solution?.patch ?? commit) : undefined,
     path: start === folder ? '' : relativePath(folder, start),
   }
 }
 
 /** Returns whether the scripts and paths that an item uses exist in a folder of its project. It starts no program. */
 export const hasGround = (item: Grounded, folder: string): boolean =>
-  groundOf(item, { folder, isHome: true }).missing.length === 0
+  checkGround(item, { folder, isHome: true }).missing.length === 0
 
 /**
  * Returns the folders in which a fix's commands may start, the likeliest first. That is the author's, unless the asker is
  * in another part of the project, which may have the same scripts.
  */
-function startsOf(folder: string, root: string, ofAuthor: string | undefined): readonly string[] {
+function findStarts(folder: string, root: string, ofAuthor: string | undefined): readonly string[] {
   const author = ofAuthor === undefined ? undefined : join(root, ofAuthor)
   if (author === undefined || !existsSync(author)) return [...new Set([folder, root])]
   const isBeside = !isWithin(folder, author) && !isWithin(author, folder)
@@ -85,7 +85,7 @@ function startsOf(folder: string, root: string, ofAuthor: string | undefined): r
 }
 
 /** Returns what commands need and a folder lacks. What its files do not say counts only in the fix's own project. */
-function missingIn(start: string, runs: readonly string[], isHome: boolean | undefined): readonly Missing[] {
+function findMissing(start: string, runs: readonly string[], isHome: boolean | undefined): readonly Missing[] {
   return runs.flatMap((run, at) =>
     usesOf(run).flatMap((use) => {
       const [need, folder] = [isRelative(use) && NEEDS[use.kind], join(start, use.folder)]
@@ -126,7 +126,7 @@ function movedTo(path: string, run: string): string {
   return folder === '.' ? command : `(cd ${shellWord(folder.replace(/^-/, './-'))} && ${command})`
 }
 
-function overwritten(commands: readonly { readonly run: string }[], start: string): readonly string[] {
+function findOverwritten(commands: readonly { readonly run: string }[], start: string): readonly string[] {
   const targets = commands.flatMap(({ run }) =>
     usesOf(run).flatMap((use, at, all) => {
       if (use.kind !== 'write') return []

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { fields, readJson } from '../../common/index.ts'
-import { upFrom } from '../../common/files/index.ts'
-import { isFile, readSmall } from './files.ts'
+import { fields } from '../../common/index.ts'
+import { listAncestors } from '../../common/files/index.ts'
+import { isFile, readNearestManifest, readProjectFile } from '../files.ts'
 import type { UseKind } from './uses.ts'
 
 /* Where a project defines the scripts and paths that a command uses. */
@@ -18,14 +18,14 @@ export interface Need {
 }
 
 /** Returns the places of some files in a folder and above it in its repository, the nearest first. */
-const around = (folder: string, ...names: readonly string[]): readonly string[] =>
-  upFrom(folder, '.git').flatMap((one) => names.map((name) => join(one, name)))
+const listAround = (folder: string, ...names: readonly string[]): readonly string[] =>
+  listAncestors(folder, '.git').flatMap((one) => names.map((name) => join(one, name)))
 
-const nearest = (folder: string, ...names: readonly string[]): string | undefined =>
-  around(folder, ...names).find((file) => existsSync(file))
+const findAround = (folder: string, ...names: readonly string[]): string | undefined =>
+  listAround(folder, ...names).find((file) => existsSync(file))
 
-const manifestHas = (folder: string, name: string, ...sections: readonly string[]): boolean => {
-  const manifest = fields(readJson(readSmall(nearest(folder, 'package.json'))))
+const isInManifest = (folder: string, name: string, ...sections: readonly string[]): boolean => {
+  const manifest = readNearestManifest(folder)
   return sections.some((section) => Object.hasOwn(fields(manifest[section]), name))
 }
 
@@ -37,7 +37,7 @@ const namesRule = (text: string, name: string): boolean =>
 
 function hasRule(file: string | undefined, name: string): boolean | undefined {
   if (file === undefined || name === '') return file !== undefined
-  const text = readSmall(file)
+  const text = readProjectFile(file)
   if (namesRule(text, name)) return true
   return text === '' || HAS_HIDDEN_RULES.test(text) ? undefined : false
 }
@@ -55,8 +55,8 @@ export const FILE: Need = {
 
 const SCRIPT: Need = {
   label: 'script',
-  isIn: (folder, name) => manifestHas(folder, name, 'scripts'),
-  files: (folder) => around(folder, 'package.json'),
+  isIn: (folder, name) => isInManifest(folder, name, 'scripts'),
+  files: (folder) => listAround(folder, 'package.json'),
   defines: (text, name) => new RegExp(`"${RegExp.escape(name)}"\\s*:`).test(text),
 }
 
@@ -66,8 +66,8 @@ export const NEEDS: Partial<Record<UseKind, Need>> = {
   bin: {
     ...SCRIPT,
     isIn: (folder, name) =>
-      manifestHas(folder, name, 'scripts', 'dependencies', 'devDependencies') ||
-      nearest(folder, name.includes('.') ? name : `node_modules/.bin/${name}`) !== undefined,
+      isInManifest(folder, name, 'scripts', 'dependencies', 'devDependencies') ||
+      findAround(folder, name.includes('.') ? name : `node_modules/.bin/${name}`) !== undefined,
   },
   workspace: { label: 'workspace script', isIn: () => undefined, files: () => [] },
   target: {
@@ -78,14 +78,14 @@ export const NEEDS: Partial<Record<UseKind, Need>> = {
   },
   recipe: {
     label: 'recipe',
-    isIn: (folder, name) => hasRule(nearest(folder, ...JUSTFILES), name),
-    files: (folder) => around(folder, ...JUSTFILES),
+    isIn: (folder, name) => hasRule(findAround(folder, ...JUSTFILES), name),
+    files: (folder) => listAround(folder, ...JUSTFILES),
     defines: namesRule,
   },
   compose: {
     label: 'Compose file',
-    isIn: (folder) => nearest(folder, ...COMPOSE_FILES) !== undefined,
-    files: (folder) => around(folder, ...COMPOSE_FILES),
+    isIn: (folder) => findAround(folder, ...COMPOSE_FILES) !== undefined,
+    files: (folder) => listAround(folder, ...COMPOSE_FILES),
   },
 }
 

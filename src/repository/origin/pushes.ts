@@ -1,5 +1,5 @@
-import { readdir, stat } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
 import { z } from 'zod'
 import {
   type Clock,
@@ -13,9 +13,10 @@ import {
 } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
-import { checksumsOf, commitsIn, type Hunk, hunksIn, linesOfPatch } from './changes.ts'
-import { git } from './files.ts'
-import { defaultAmong, remoteBranches } from './history.ts'
+import { readStamp } from '../files.ts'
+import { findGitFolders } from '../location.ts'
+import { checksumsOf, type Hunk, hunksIn, linesOfPatch, readChangingCommits } from './changes.ts'
+import { defaultAmong, listRemoteBranches } from './history.ts'
 
 /* Notices when a code fix of this machine is pushed, and gives its item the commit. */
 
@@ -77,9 +78,9 @@ export class Pushes {
     const current = this.#watched.filter(({ at }) => this.#parts.clock.now() - at < WATCHED.msMax)
     if (current.length < this.#watched.length) this.#keep(current)
     for (const [root, fixes] of Map.groupBy(current, (one) => one.root)) {
-      const clone = this.#clones.get(root) ?? { folder: await gitFolderOf(root) }
+      const clone = this.#clones.get(root) ?? { folder: findGitFolders(root).common }
       this.#clones.set(root, clone)
-      const stamp = await stampOf(clone.folder)
+      const stamp = await readRemoteStamp(clone.folder)
       if (stamp === clone.stamp) continue
       for (const fix of fixes) if (await this.#attach(fix)) this.#keep(this.#watched.filter((one) => one !== fix))
       clone.stamp = stamp
@@ -93,7 +94,7 @@ export class Pushes {
     })
     if (!item?.solution?.patch) return true
     // The clone may be gone, or too large for the time limit; its next change starts another search.
-    const found = await pushedCommit(root, hunksIn(item.solution.patch), at - EARLIER_MS).catch(() => undefined)
+    const found = await findPushedCommit(root, hunksIn(item.solution.patch), at - EARLIER_MS).catch(() => undefined)
     if (!found) return false
     const { commit } = item.origin ?? {}
     const isKnown = commit?.id === found.origin.commit.id && commit.branch === found.origin.commit.branch
@@ -107,37 +108,24 @@ export class Pushes {
   }
 }
 
-const gitFolderOf = async (root: string): Promise<string> =>
-  resolve(root, (await git(root, 'rev-parse', '--git-common-dir').catch(() => '.git')).trim())
-
 /** Returns a text that changes with any remote branch: Git replaces the file of a branch, which changes its folder. */
-async function stampOf(gitFolder: string): Promise<string> {
+async function readRemoteStamp(gitFolder: string): Promise<string> {
   const folders = [join(gitFolder, 'refs', 'remotes')]
   for (const folder of folders)
     for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => []))
       if (entry.isDirectory() && folders.length < FOLDERS_MAX) folders.push(join(folder, entry.name))
-  const paths = [...folders, join(gitFolder, 'packed-refs'), join(gitFolder, 'reftable')]
-  return (
-    await Promise.all(
-      paths.map((path) =>
-        stat(path).then(
-          ({ mtimeMs }) => mtimeMs,
-          () => 0,
-        ),
-      ),
-    )
-  ).join()
+  return [...folders, join(gitFolder, 'packed-refs'), join(gitFolder, 'reftable')].map(readStamp).join()
 }
 
 /** Returns the pushed commit that has a patch: one on a default branch, which is final, or else the newest. */
-async function pushedCommit(root: string, patch: readonly Hunk[], since: number) {
+async function findPushedCommit(root: string, patch: readonly Hunk[], since: number) {
   const files = [...new Set(patch.map(({ file }) => file))]
-  const commits = await commitsIn(root, ['--remotes', `--since=${new Date(since).toISOString()}`], files)
+  const commits = await readChangingCommits(root, ['--remotes', `--since=${new Date(since).toISOString()}`], files)
   const copies = commits
     .map((commit) => ({ ...commit, hunks: linesOfPatch(commit.hunks, patch) }))
     .filter(({ hunks }) => hunks.length > 0)
   const placed = await Promise.all(
-    copies.slice(0, COPIES_MAX).map(async (one) => ({ ...one, ...(await branchOf(root, one.id)) })),
+    copies.slice(0, COPIES_MAX).map(async (one) => ({ ...one, ...(await findBranch(root, one.id)) })),
   )
   const best = placed.find(({ isFinal }) => isFinal) ?? placed[0]
   if (!best) return undefined
@@ -155,8 +143,8 @@ async function pushedCommit(root: string, patch: readonly Hunk[], since: number)
 const TEXT_CHARS_MAX = 120
 
 /** Returns the remote branch of a commit, without its remote: a default branch, or else the one with the oldest tip. */
-async function branchOf(root: string, id: string): Promise<{ readonly branch: string; readonly isFinal: boolean }> {
-  const branches = await remoteBranches(root, `--contains=${id}`)
+async function findBranch(root: string, id: string): Promise<{ readonly branch: string; readonly isFinal: boolean }> {
+  const branches = await listRemoteBranches(root, `--contains=${id}`)
   const usual = defaultAmong(branches)
   return { branch: (usual ?? branches[0])?.name ?? '', isFinal: usual !== undefined }
 }

@@ -1,191 +1,251 @@
-import { existsSync, statSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { decodeConsole, fields, orUndefined, readJson, RecentMap } from '../../common/index.ts'
-import { upFrom } from '../../common/files/index.ts'
-import { repositoryOf } from '../index.ts'
-import { dependenciesOf, type Entry, LOCKFILES, type Reader, versionOf, versionsByName } from './lockfiles.ts'
-import { distributionsIn, pythonName, sitePackagesIn } from './python.ts'
+import { setImmediate } from 'node:timers/promises'
+import { lastChars, orUndefined, RecentMap } from '../../common/index.ts'
+import { isWithin, listAncestors, listNames, relativePath } from '../../common/files/index.ts'
+import { FileCache, isFile, type Manifest, readManifest, readProjectFile } from '../files.ts'
+import { findRoot } from '../location.ts'
+import {
+  dependenciesOf,
+  entriesFor,
+  type LockEntry,
+  LOCKFILES,
+  type LockFormat,
+  versionOf,
+  versionsByName,
+} from './lockfiles.ts'
+import { findSitePackages, listDistributions, pythonName, sitePackagesNamed } from './python.ts'
+import { listMembers, locatePaths, readMemberName } from './workspaces.ts'
 
 /* Versions of the packages that a project has installed, as its lockfiles and package managers record them. */
 
 export type Versions = Readonly<Record<string, string>>
 
 /** A larger lockfile would hold up the node while it is parsed. */
-const FILE_BYTES_MAX = 8 * 1024 * 1024
-/** Files kept in memory: more than any one project has, so that a request parses none twice. */
-const FILES_MAX = 1_000
-/** Folders whose merged packages are kept in memory. */
+export const LOCKFILE_BYTES_MAX = 8 * 1024 * 1024
+/** Lockfiles kept in memory: more than any one project has, so that a request parses none twice. */
+const FILES_MAX = 300
+/** Folders whose merged packages are kept in memory. Those of members are small. */
 const FOLDERS_MAX = 32
+const MEMBERS_MAX = 500
 /** Folders above the current one that are searched for lockfiles. */
 const DEPTH_MAX = 12
 /** Direct dependencies whose installed version is read one by one. */
 const DIRECT_MAX = 200
 /** `POST /v1/resolve` takes 300 names. */
 const RELEVANT_MAX = 250
-/** Characters at the end of the output, where failures are, that are searched for package names. */
+/** Characters at the end of the output, where failures are, that are searched for package names and paths. */
 const TEXT_CHARS = 20_000
 
-/** The version of each package: the project's `own`, or else the one that all its `copies` have. */
-type Collected = Readonly<Record<'own' | 'copies', Versions>>
-
-function collected(entries: readonly Entry[]): Collected {
-  const names = new Set(entries.flatMap(([name, value, isCopy]) => (isCopy || !versionOf(value) ? [] : [name])))
-  const [own, copies]: [Record<string, string>, Record<string, string>] = [{}, {}]
-  for (const [name, [version = '', other]] of versionsByName(entries))
-    if (names.has(name)) own[name] = version
-    else if (other === undefined) copies[name] = version
-  return { own, copies }
+/** The Python that a command uses, as far as it is known. */
+export interface Python {
+  readonly version?: string | undefined
+  /** Its `site-packages`, if that is not the project's own virtual environment. */
+  readonly site?: string | undefined
 }
 
-const parsedFiles = new RecentMap<string, { readonly changed: string; readonly parsed: Promise<unknown> }>(FILES_MAX)
-
-/**
- * Returns what `parse` makes of a file or folder, cached until it changes. Nothing if it is missing, too large or
- * malformed: versions are a hint. One path has one `parse`.
- */
-function cached<T>(path: string, parse: () => Promise<T>): Promise<T | undefined> | undefined {
-  // Most of these paths are missing, and the asynchronous call would make an exception for each.
-  const found = orUndefined(() => statSync(path, { throwIfNoEntry: false }))
-  if (!found || found.size > FILE_BYTES_MAX) return undefined
-  // A file that was read while it was being written may still have the same time.
-  const changed = `${found.ino} ${found.mtimeMs} ${found.size}`
-  const known = parsedFiles.get(path)
-  if (known?.changed === changed) return known.parsed as Promise<T | undefined>
-  const parsed = parse().catch((error: unknown) => {
-    // Unlike a malformed file, an unreadable one may be mended without a change.
-    if (fields(error)['syscall']) parsedFiles.delete(path)
-    return undefined
-  })
-  parsedFiles.set(path, { changed, parsed })
-  return parsed
-}
-
-/** The packages that one file or folder lists. */
-interface Listing extends Collected {
-  readonly language: string
-}
-
-const lockfile = (file: string, language: string, reader: Reader) =>
-  cached(file, async (): Promise<Listing> => ({
-    language,
-    ...collected(reader(decodeConsole(await readFile(file)))),
-  }))
-
-const manifestIn = (folder: string) => {
-  const file = join(folder, 'package.json')
-  return cached(file, async () => {
-    const manifest = readJson(await readFile(file, 'utf8'))
-    const direct = new Set(dependenciesOf(manifest).map(([name]) => name))
-    return {
-      version: versionOf(fields(manifest)['version']),
-      direct,
-      hasWorkspaces: 'workspaces' in fields(manifest),
-    }
-  })
-}
-
-/** Returns the packages of the repository's nearest virtual environment. pip marks those that were asked for. */
-function virtualEnvironment(folder: string) {
-  const site = upFrom(folder, '.git').values().map(sitePackagesIn).find(Boolean)
-  if (site === undefined) return undefined
-  const entries = (): readonly Entry[] =>
-    distributionsIn(site).map((one) => [one.name, one.version, !existsSync(join(site, one.folder, 'REQUESTED'))])
-  return cached(site, () => Promise.try(() => collected(entries())))
-}
-
-/** Returns all that is read for a folder. Each part is the same object for as long as its file is unchanged. */
-async function sourcesAround(folder: string) {
-  const manifest = await manifestIn(folder)
-  const direct = [...(manifest?.direct ?? [])].slice(0, DIRECT_MAX)
-  const around = upFrom(folder).slice(0, DEPTH_MAX)
-  const [environment, modules, lockfiles] = await Promise.all([
-    virtualEnvironment(folder),
-    Promise.all(direct.map(async (name) => manifestIn(join(folder, 'node_modules', name)))),
-    Promise.all(
-      around.flatMap((one) =>
-        LOCKFILES.flatMap(([file, language, reader]) => lockfile(join(one, file), language, reader) ?? []),
-      ),
-    ),
-  ])
-  return { manifest, top: await manifestIn(repositoryOf(folder)), environment, modules, lockfiles }
-}
-
-/** A package of a project. `isIndirect`: only its dependencies have it. */
+/** A package of a project. */
 interface Installed {
   readonly version: string
   readonly language: string
+  /** Only dependencies or other members of the workspace have it. */
   readonly isIndirect: boolean
+  /** Members of the workspace have different versions, and this is one of them. */
+  readonly isAmbiguous: boolean
 }
 
-function merged({ environment, lockfiles, manifest, modules, top }: Awaited<ReturnType<typeof sourcesAround>>) {
-  const direct = manifest?.direct ?? new Set<string>()
-  // npm lists indirect packages beside direct ones. At the top of a workspace they may be those of a member.
-  const isUndeclared = (name: string): boolean =>
-    direct.size > 0 && !manifest?.hasWorkspaces && !top?.direct.has(name)
-  const inPython = new Map(Object.entries({ ...environment?.copies, ...environment?.own }))
-  const found = new Map<string, Installed>()
-  const pythonNames = new Set<string>()
-  const add = (versions: Versions, language: string, isIndirect = false): void => {
-    for (const [name, locked] of Object.entries(versions)) {
-      // A Python package keeps the spelling of its lockfile.
-      const python = language === 'python' ? pythonName(name) : ''
-      if (found.has(name) || pythonNames.has(python)) continue
-      if (python) pythonNames.add(python)
-      found.set(name, {
-        version: inPython.get(python) ?? locked,
+const parsed = new FileCache<readonly LockEntry[]>(FILES_MAX)
+
+/** Returns the lockfiles of a folder, in the order of the table. */
+export function listLockfiles(folder: string): readonly { readonly file: string; readonly format: LockFormat }[] {
+  const names = new Map<string, readonly string[]>()
+  const found = LOCKFILES.flatMap((format) => {
+    const inner = join(folder, format.folder)
+    const files = format.pattern.includes('*')
+      ? names.getOrInsertComputed(inner, listNames).filter((name) => format.ending.test(`${format.folder}/${name}`))
+      : [format.pattern.replace(/.*\//, '')]
+    return files.flatMap((name) => (isFile(join(inner, name)) ? { file: join(inner, name), format } : []))
+  })
+  return found.filter(({ file }, at) => found.findIndex((one) => one.file === file) === at)
+}
+
+/** Reads what several members of a workspace share only once. Each part is the same object while its file is unchanged. */
+class SourceReader {
+  readonly #lockfiles = new Map<string, readonly Lockfile[]>()
+  readonly #manifests = new Map<string, Manifest>()
+
+  /** A malformed file has no entries: versions are a hint. */
+  #readLockfiles(folder: string): readonly Lockfile[] {
+    return this.#lockfiles.getOrInsertComputed(folder, () =>
+      listLockfiles(folder).map(({ file, format: { language, reader } }) => ({
+        folder,
         language,
-        isIndirect: (isIndirect || (language === 'javascript' && isUndeclared(name))) && !direct.has(name),
-      })
-    }
+        entries: parsed.get([file], () => orUndefined(() => reader(readProjectFile(file, LOCKFILE_BYTES_MAX))) ?? []),
+      })),
+    )
   }
-  for (const [at, name] of [...direct].entries()) {
-    const version = modules[at]?.version
-    if (version) add({ [name]: version }, 'javascript')
-  }
-  const listings = [...lockfiles, environment && { ...environment, language: 'python' }].filter(
-    (one) => one !== undefined,
-  )
-  for (const { language, own } of listings) add(own, language)
-  for (const { copies, language } of listings) add(copies, language, true)
-  const packages = [...found].toSorted(([a], [b]) => Number(direct.has(b)) - Number(direct.has(a)))
-  return {
-    packages: new Map(packages),
-    versions: Object.fromEntries(packages.map(([name, { version }]) => [name, version])),
+
+  read(cwd: string, python: Python) {
+    const [around, inRepository] = [listAncestors(cwd).slice(0, DEPTH_MAX), listAncestors(cwd, '.git')]
+    const home =
+      inRepository.find((one) => ['package.json', 'Cargo.toml'].some((name) => isFile(join(one, name)))) ?? cwd
+    const manifest = readManifest(home)
+    // Node.js looks in every `node_modules` above a file, also outside the repository.
+    const stores = around.map((one) => join(one, 'node_modules')).filter((one) => existsSync(one))
+    const modules = dependenciesOf(manifest)
+      .slice(0, DIRECT_MAX)
+      .map(([name]) =>
+        stores
+          .values()
+          .map((store) => this.#manifests.getOrInsertComputed(join(store, name), readManifest))
+          .find((one) => 'version' in one),
+      )
+    const lockfiles = around.flatMap((one) => this.#readLockfiles(one))
+    const isPython = lockfiles.some(({ language }) => language === 'python') || isFile(join(cwd, 'pyproject.toml'))
+    const site = (isPython && python.site) || inRepository.values().map(findSitePackages).find(Boolean)
+    const environment = site && parsed.get([site], () => readSitePackages(site))
+    const version =
+      /python(\d\.\d+)/.exec(site ?? '')?.[1] ?? python.version ?? readPinnedPython(inRepository, lockfiles)
+    const top = readManifest(findRoot(cwd))
+    return { home, name: readMemberName(home), manifest, top, modules, lockfiles, environment, python: version }
   }
 }
+type Sources = ReturnType<SourceReader['read']>
 
-const mergedFolders = new RecentMap<string, { readonly parts: readonly unknown[] } & ReturnType<typeof merged>>(
-  FOLDERS_MAX,
-)
+interface Lockfile {
+  readonly folder: string
+  readonly language: string
+  readonly entries: readonly LockEntry[]
+}
 
-async function mergedAround(folder: string) {
-  const sources = await sourcesAround(folder)
-  const parts = Object.values(sources).flat()
-  const known = mergedFolders.get(folder)
+/** pip marks the packages that were asked for. */
+const readSitePackages = (site: string): readonly LockEntry[] =>
+  listDistributions(site).map((one) => [one.name, one.version, !existsSync(join(site, one.folder, 'REQUESTED'))])
+
+function readPinnedPython(folders: readonly string[], lockfiles: readonly Lockfile[]): string | undefined {
+  const tools = lockfiles.flatMap(({ entries, language }) => (language === 'tool' ? entries : []))
+  const files = folders.map((one) => readProjectFile(join(one, '.python-version')))
+  return versionOf(tools.find(([name]) => name === 'python')?.[1] ?? files.find(Boolean))
+}
+
+/** Returns the version of each package of some entries: the project's own, or else the one that all its copies have. */
+function collect(entries: readonly LockEntry[], member: readonly string[]) {
+  const direct = Map.groupBy(
+    entries.filter(([, version, isCopy]) => !isCopy && versionOf(version)),
+    ([name]) => name,
+  )
+  const isOfOthers = ([, , , { member: owner } = {}]: LockEntry): boolean => !!owner && !member.includes(owner)
+  return [...versionsByName(entries)].flatMap(([name, [version = '', other]]) => {
+    const own = direct.get(name)
+    const isAmbiguous = own?.every(isOfOthers) === true && own.some(([, one]) => versionOf(one) !== version)
+    return own || other === undefined ? { name, version, isCopy: !own, isAmbiguous } : []
+  })
+}
+
+/** `isOwnOnly`: of the lockfiles above the member, only the entries that name it count. */
+function merge(sources: Sources, isOwnOnly: boolean): ReadonlyMap<string, Installed> {
+  const { environment, home, lockfiles, manifest, modules, name: memberName, python, top } = sources
+  const [declared, atTop] = [manifest, top].map((one) => new Set(dependenciesOf(one).map(([name]) => name)))
+  // npm lists indirect packages beside direct ones. At the top of a workspace they may be those of a member.
+  const isUndeclared = (name: string): boolean => !!declared?.size && !('workspaces' in manifest) && !atTop?.has(name)
+  const listings = [
+    ...lockfiles,
+    ...(environment ? [{ folder: home, language: 'python', entries: environment }] : []),
+  ]
+  const all = listings.flatMap(({ entries, folder, language }) => {
+    const member = [relativePath(folder, home), memberName ?? '']
+    const isAbove = isOwnOnly && !isWithin(home, folder)
+    const some = isAbove
+      ? entries.filter(([, , , { member: owner } = {}]) => owner && member.includes(owner))
+      : entries
+    return collect(entriesFor(some, { member, python }), member).map((one) => ({ ...one, language }))
+  })
+  const loaded = dependenciesOf(manifest).flatMap(([name], at) => {
+    const version = versionOf(modules[at]?.['version'])
+    return version ? { name, version, language: 'javascript', isCopy: false, isAmbiguous: false } : []
+  })
+  const inPython = new Map(environment ? environment.map(([name, version]) => [name, String(version)]) : [])
+  const [found, pythonNames] = [new Map<string, Installed>(), new Set<string>()]
+  for (const { isAmbiguous, isCopy, language, name, version } of [...loaded, ...all].sort(
+    (a, b) => +a.isCopy - +b.isCopy,
+  )) {
+    // A Python package keeps the spelling of its lockfile.
+    const normal = language === 'python' ? pythonName(name) : ''
+    if (found.has(name) || pythonNames.has(normal)) continue
+    if (normal) pythonNames.add(normal)
+    const isIndirect = (isCopy || (language === 'javascript' && isUndeclared(name))) && !declared?.has(name)
+    found.set(name, { version: inPython.get(normal) ?? version, language, isIndirect, isAmbiguous })
+  }
+  return new Map([...found].sort(([a], [b]) => Number(declared?.has(b)) - Number(declared?.has(a))))
+}
+
+interface Merged {
+  readonly parts: readonly unknown[]
+  readonly packages: ReadonlyMap<string, Installed>
+  readonly versions: Versions
+}
+const [ofFolders, ofMembers] = [
+  new RecentMap<string, Merged>(FOLDERS_MAX),
+  new RecentMap<string, Merged>(MEMBERS_MAX),
+]
+
+/** Merges the sources of a folder again only if one has changed. */
+function readMerged(folder: string, python: Python, asMember?: SourceReader): Merged {
+  const sources = { ...(asMember ?? new SourceReader()).read(folder, python), ...(asMember && { home: folder }) }
+  const { lockfiles, modules, ...rest } = sources
+  const parts = [...Object.values(rest), ...modules, ...lockfiles.map(({ entries }) => entries)]
+  const cache = asMember ? ofMembers : ofFolders
+  const known = cache.get(folder)
   if (known?.parts.length === parts.length && known.parts.every((part, at) => part === parts[at])) return known
-  const made = { parts, ...merged(sources) }
-  mergedFolders.set(folder, made)
+  const packages = merge(sources, asMember !== undefined)
+  const made = {
+    parts,
+    packages,
+    versions: Object.fromEntries(packages.entries().map(([name, { version }]) => [name, version])),
+  }
+  cache.set(folder, made)
   return made
 }
 
 /**
- * Returns the packages of `folder`. What is installed wins over a lockfile, and the nearest lockfile over those above
- * it. Those of `package.json` come first and indirect ones last, so that a limit drops the least important.
+ * Returns the packages that code in `folder` uses. What is installed wins over a lockfile, and the nearest lockfile over
+ * those above it. Those of `package.json` come first and indirect ones last, so that a limit drops the least important.
  */
-export const packagesAround = async (folder: string): Promise<ReadonlyMap<string, Installed>> =>
-  (await mergedAround(folder)).packages
+export const readPackages = (folder: string, python: Python = {}): ReadonlyMap<string, Installed> =>
+  readMerged(folder, python).packages
 
-/** Returns the versions of `packagesAround` by name, in the same order. */
-export const installedIn = async (folder: string): Promise<Versions> => (await mergedAround(folder)).versions
+/** Returns the versions of `readPackages` by name, in the same order. */
+export const readVersions = (folder: string, python: Python = {}): Versions => readMerged(folder, python).versions
 
-/**
- * Returns this machine's system and the versions installed in `folder`, up to the limit of a
- * request. Packages that `text` names come first.
- */
-export async function environmentOf(folder: string, text: string) {
-  const installed = Object.entries(await installedIn(folder))
-  const end = text.slice(-TEXT_CHARS)
+/** Returns the versions in which the members below a folder differ from it, by the member's path from the root. */
+export async function readMemberVersions(folder: string, python: Python): Promise<ReadonlyMap<string, Versions>> {
+  const [root, usual, reader] = [findRoot(folder), readVersions(folder, python), new SourceReader()]
+  const found = new Map<string, Versions>()
+  for (const member of await listMembers(folder)) {
+    await setImmediate()
+    const own = Object.entries(readMerged(member, python, reader).versions)
+    found.set(
+      relativePath(root, member),
+      Object.fromEntries(own.filter(([name, version]) => usual[name] !== version)),
+    )
+  }
+  return found
+}
+
+/** Returns the packages of the member of a workspace in which a command has failed, or else those of its folder. */
+export async function readFailedPackages(folder: string, output: string): Promise<Versions> {
+  const end = lastChars(output, TEXT_CHARS)
+  const { member = folder } = await locatePaths(folder, end)
+  const packages = readPackages(member, { site: sitePackagesNamed(end) })
+  return Object.fromEntries(
+    packages.entries().flatMap(([name, one]) => (one.isAmbiguous ? [] : [[name, one.version]])),
+  )
+}
+
+/** Returns this machine's system and the versions for an output, up to the limit of a request. Those that it names come first. */
+export async function readEnvironment(folder: string, text: string) {
+  const installed = Object.entries(await readFailedPackages(folder, text))
+  const end = lastChars(text, TEXT_CHARS)
   const named = new Set(
     installed.length > RELEVANT_MAX ? installed.map(([name]) => name).filter((name) => end.includes(name)) : [],
   )
@@ -198,3 +258,6 @@ export async function environmentOf(folder: string, text: string) {
     ...(relevant.length > 0 ? { packages: Object.fromEntries(relevant) } : {}),
   }
 }
+
+/** Returns the version of Python that a folder's virtual environment has, or that its files ask for. */
+export const readPython = (folder: string): string | undefined => new SourceReader().read(folder, {}).python

@@ -6,14 +6,14 @@ import { draftItem } from '../../knowledge/items/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
 import { openPreparedSearch, type PreparedSearch, prepareSearch } from '../../node/storage/index.ts'
 import { type SearchDocument, toDocument } from '../../resolve/index.ts'
-import { isPageOf, type ItemContent, type ItemPage, itemsOfPage, readItemPage } from '../markdown/index.ts'
+import { type ExportedPage, isPageOf, type ItemContent, itemsOfPage, readItemPage } from '../markdown/index.ts'
 import { FOLDER_CHECK } from '../origin/index.ts'
 import { CHECKOUTS_MAX, type Page, PageReader } from './read.ts'
 
 /** Fixes of one checkout; they are indexed at once. */
 const FIXES_MAX = 500
 
-type IndexedFix = PageFix & { readonly document: SearchDocument; readonly page: ItemPage | undefined }
+type IndexedFix = PageFix & { readonly document: SearchDocument; readonly page: ExportedPage | undefined }
 
 function* fixesOf({ file, folder, name, text }: Page): Iterable<IndexedFix> {
   const page = readItemPage(text)
@@ -50,7 +50,7 @@ export const itemsOf =
   }
 
 /** Completes an answer with the fixes on the pages of the asker's checkout. */
-export async function withPageFixes(
+export async function addPageFixes(
   answering: Answer | Promise<Answer>,
   input: ResolveInput,
   itemOf?: ItemOf,

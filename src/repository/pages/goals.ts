@@ -3,7 +3,7 @@ import { type Block, blocksOf, type ItemId, textOf } from '../../common/index.ts
 import { inbound } from '../../privacy/safety/index.ts'
 import { safeMarkdown } from '../../privacy/shown/index.ts'
 import { bestSection, type NamedSection, namedSection, readGoal } from '../../resolve/guide/index.ts'
-import { isPageOf, type ItemPage, readItemPage, topicsOfPage } from '../markdown/index.ts'
+import { type ExportedPage, isPageOf, readItemPage, topicsOfPage } from '../markdown/index.ts'
 import type { ItemOf } from './errors.ts'
 import { type Page, PageReader } from './read.ts'
 
@@ -17,7 +17,7 @@ const FOR_TEAM =
 
 interface Section extends NamedSection {
   readonly file: string
-  readonly page: ItemPage | undefined
+  readonly page: ExportedPage | undefined
 }
 
 function* sectionsOf({ file, folder, name, text }: Page): Iterable<Section> {
@@ -32,14 +32,14 @@ function* sectionsOf({ file, folder, name, text }: Page): Iterable<Section> {
 const reader = new PageReader(sectionsOf)
 
 /** Returns the passage of the asker's checkout that is about a goal. The page of the item `shown` would repeat it. */
-export async function pageFor(input: GuideInput, shown?: ItemId): Promise<GuideAnswer['page']> {
+export async function findPage(input: GuideInput, shown?: ItemId): Promise<GuideAnswer['page']> {
   const sections = (await reader.read(input)).filter(({ page }) => !page || page.id !== shown)
   const best = bestSection(readGoal({ goal: input.goal ?? '', stack: input.stack ?? [] }), sections)
   return best && shownPage(best.section, best.at, best.isSure)
 }
 
 /** Returns the page of a guide in the asker's checkout, if it says something else than the guide. */
-export async function editedPageOf(id: ItemId, input: GuideInput, itemOf: ItemOf): Promise<GuideAnswer['page']> {
+export async function findEditedPage(id: ItemId, input: GuideInput, itemOf: ItemOf): Promise<GuideAnswer['page']> {
   const section = (await reader.read(input)).find(({ page }) => page?.id === id)
   const item = section && (await itemOf(id))
   return section?.page && item && !isPageOf(section.page, item) ? shownPage(section, 0, true) : undefined

@@ -1,4 +1,4 @@
-export { itemsOf, withPageFixes } from './errors.ts'
-export { pagesAround } from './files.ts'
-export { editedPageOf, pageFor } from './goals.ts'
-export { textOfPage } from './read.ts'
+export { addPageFixes, itemsOf } from './errors.ts'
+export { findPages } from './files.ts'
+export { findEditedPage, findPage } from './goals.ts'
+export { readPage } from './read.ts'

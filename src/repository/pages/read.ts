@@ -3,7 +3,7 @@ import { basename, dirname, parse } from 'node:path'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { decodeConsole, orUndefined, RecentMap, TEST_AGENT } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
-import { pagesAround } from './files.ts'
+import { findPages } from './files.ts'
 
 /** Largest page, and all pages of a checkout. The node waits while one is parsed. Bytes. */
 const PAGE_BYTES_MAX = 128 * 1024
@@ -17,7 +17,7 @@ const READ_MS_MAX = 3_000
 const PAUSE_MS = 300
 
 /** Reads a page as an editor may have saved it, such as with a byte-order mark. */
-export const textOfPage = (path: string): string => decodeConsole(readFileSync(path))
+export const readPage = (path: string): string => decodeConsole(readFileSync(path))
 
 export interface Page {
   /** The path from the root of the checkout. */
@@ -29,7 +29,7 @@ export interface Page {
 }
 
 /** Who asks, and where. */
-export interface Asker {
+export interface PageAsker {
   readonly agent?: string | undefined
   readonly folder?: string | undefined
 }
@@ -48,9 +48,9 @@ export class PageReader<Part> {
   }
 
   /** Returns the parts of the pages around the asker's folder. Those that are not read in time serve the next question. */
-  async read({ agent, folder }: Asker): Promise<readonly Part[]> {
+  async read({ agent, folder }: PageAsker): Promise<readonly Part[]> {
     if (folder === undefined) return []
-    const { files, root } = pagesAround(folder)
+    const { files, root } = findPages(folder)
     this.#pause = undefined
     const before = this.#checkouts.get(root)
     const pages = new Map<string, Parsed<Part>>()
@@ -88,7 +88,7 @@ export class PageReader<Part> {
   async #fill(parts: Part[], root: string, path: string): Promise<void> {
     await this.#turn()
     const names = { file: relativePath(root, path), name: parse(path).name, folder: basename(dirname(path)) }
-    for (const part of this.#parse({ ...names, text: textOfPage(path) })) {
+    for (const part of this.#parse({ ...names, text: readPage(path) })) {
       parts.push(part)
       await this.#turn()
     }

@@ -7,7 +7,7 @@ import { hashOf, nameOf, namesIn, score, wordsIn } from './terms.ts'
 
 export type Measures = Record<string, number>
 
-export interface Candidate {
+export interface CandidateFile {
   /** Its place in `View.files`. */
   readonly at: number
   readonly measures: Measures
@@ -21,7 +21,7 @@ export interface Similar {
 }
 
 export interface Measured {
-  readonly candidates: readonly Candidate[]
+  readonly candidates: readonly CandidateFile[]
   /** The commits whose message is most like the goal, the best first. */
   readonly similar: readonly Similar[]
   /** The shares of the goal's words that no message has, and that no file has either. */
@@ -144,9 +144,9 @@ const stemOf = (path: string): string => basename(path).replace(/^test_|[._-](?:
  */
 export function withCompanions(
   { files, history }: View,
-  candidates: readonly Candidate[],
+  candidates: readonly CandidateFile[],
   seeds: readonly (readonly [at: number, probability: number])[],
-): readonly Candidate[] {
+): readonly CandidateFile[] {
   const together = new Float64Array(files.length)
   for (const [seed, probability] of seeds) {
     const own = files[seed]?.commits.map((at) => history[at] as Past) ?? []

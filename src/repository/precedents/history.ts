@@ -1,6 +1,7 @@
 import { basename } from 'node:path/posix'
 import { setImmediate } from 'node:timers/promises'
-import { type Commit, git, readable, readCommits, readTexts, readTree } from './git.ts'
+import { runGit } from '../git.ts'
+import { findReadable, type IndexedCommit, readCommits, readTexts, readTree } from './commits.ts'
 import { type Terms, termsOf } from './terms.ts'
 
 /* The commits and files of one repository, and what of them a given commit can see. */
@@ -16,13 +17,13 @@ const HALF_LIFE = 500
 const TURN_MS = 10
 
 /** What is kept on disk. Commits and contents never change, so worktrees and branches share them. */
-export interface Stored {
-  readonly commits: Map<string, Commit>
+export interface StoredIndex {
+  readonly commits: Map<string, IndexedCommit>
   readonly contents: Map<string, Terms>
 }
 
 export interface Past {
-  readonly commit: Commit
+  readonly commit: IndexedCommit
   /** Its files that still exist, as places in `View.files`. */
   readonly files: readonly number[]
   /** 1 for the newest commit, and less for older ones. */
@@ -51,9 +52,9 @@ export interface View {
 const EMPTY: Terms = new Uint32Array()
 
 /** Reads what `stored` lacks, and drops from it what is long out of sight. `last`: an earlier view, to save work. */
-export async function viewAt(root: string, head: string, stored: Stored, last?: View): Promise<View> {
+export async function readView(root: string, head: string, stored: StoredIndex, last?: View): Promise<View> {
   const [list, tree] = await Promise.all([
-    git(root, ['rev-list', '--no-merges', `--max-count=${COMMITS_MAX}`, head, '--']),
+    runGit(root, ['rev-list', '--no-merges', `--max-count=${COMMITS_MAX}`, head, '--']),
     readTree(root, head),
   ])
   const ids: readonly string[] = list.match(/\w+/g) ?? []
@@ -81,10 +82,14 @@ export async function viewAt(root: string, head: string, stored: Stored, last?: 
   }
 }
 
-async function extend(root: string, stored: Stored, wanted: Record<keyof Stored, readonly string[]>): Promise<void> {
+async function extend(
+  root: string,
+  stored: StoredIndex,
+  wanted: Record<keyof StoredIndex, readonly string[]>,
+): Promise<void> {
   const commits = wanted.commits.filter((id) => !stored.commits.has(id))
   const unread = wanted.contents.filter((id) => !stored.contents.has(id))
-  const contents = unread.length > 0 ? await readable(root, unread) : []
+  const contents = unread.length > 0 ? await findReadable(root, unread) : []
   const inBatches = async (
     ids: readonly string[],
     read: (some: readonly string[]) => Promise<void>,
@@ -111,7 +116,7 @@ function prune(all: Map<string, unknown>, seen: readonly string[]): void {
 
 /** Follows renames, and leaves out mass changes, reverted commits and their reverts. */
 async function historyOf(
-  commits: readonly Commit[],
+  commits: readonly IndexedCommit[],
   files: readonly File[],
 ): Promise<Pick<View, 'history' | 'renamed'>> {
   const places = new Map(files.map(({ path }, at) => [path, at]))

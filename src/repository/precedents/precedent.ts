@@ -2,9 +2,9 @@ import { join } from 'node:path'
 import { dirname, extname } from 'node:path/posix'
 import type { GuideAnswer } from '../../answer/schemas/index.ts'
 import { firstChars, oneLine } from '../../common/index.ts'
-import { readText } from '../../common/files/index.ts'
 import { inbound } from '../../privacy/safety/index.ts'
-import { git } from './git.ts'
+import { readProjectFile } from '../files.ts'
+import { tryGit } from '../git.ts'
 import type { Past, View } from './history.ts'
 import { patternOf } from './pattern.ts'
 import { rank } from './rank.ts'
@@ -87,28 +87,17 @@ function summaryOf({ commit: { at, id, subject } }: Past): Precedent['commits'][
 }
 
 /** Adds to each shown file the line at which it has what the closest commit added. */
-export async function withLines(root: string, precedent: Precedent): Promise<Precedent> {
+export async function addLines(root: string, precedent: Precedent): Promise<Precedent> {
   const [closest] = precedent.commits
   const paths = precedent.files.flatMap(({ like, likely, path, times }) =>
     likely && times > 0 && like === undefined ? path : [],
   )
   if (!closest || paths.length === 0) return precedent
-  const show = [
-    '-c',
-    'core.quotePath=false',
-    'show',
-    '--format=',
-    '-U0',
-    '--no-color',
-    '--no-ext-diff',
-    '--no-textconv',
-    '--no-prefix',
-  ]
-  const diff = await git(root, [...show, closest.id, '--', ...paths]).catch(() => '')
+  const diff = await tryGit(root, ['show', '--format=', '-U0', '--no-prefix', closest.id, '--', ...paths])
   const hunks = new Map(diff.split(/^\+\+\+ /m).map((part) => [part.slice(0, part.indexOf('\n')).trimEnd(), part]))
   const lineIn = (path: string): number | undefined => {
     const added = hunks.get(path)?.match(/(?<=^\+).*/gm) ?? []
-    const lines = added.length > 0 ? readText(join(root, path)).split('\n') : []
+    const lines = added.length > 0 ? readProjectFile(join(root, path)).split('\n') : []
     const isOnce = (line: string): boolean =>
       line.trim().length >= LINE_CHARS_MIN && lines.includes(line) && lines.indexOf(line) === lines.lastIndexOf(line)
     const found = added.find(isOnce)

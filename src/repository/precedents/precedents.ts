@@ -3,11 +3,12 @@ import { join } from 'node:path'
 import { deserialize, serialize } from 'node:v8'
 import { DAY_MS, RecentMap, shortHash } from '../../common/index.ts'
 import { draftPath, relativePath } from '../../common/files/index.ts'
-import { gitFolderOf, mainFolderOf, repositoryOf } from '../index.ts'
+import { findMainFolder, findRoot } from '../index.ts'
+import { runGit } from '../git.ts'
+import { readHead } from '../history.ts'
 import type { Checks } from './checks.ts'
-import { git } from './git.ts'
-import { type Stored, type View, viewAt } from './history.ts'
-import { type Precedent, precedentIn, withLines } from './precedent.ts'
+import { readView, type StoredIndex, type View } from './history.ts'
+import { addLines, type Precedent, precedentIn } from './precedent.ts'
 
 /* Keeps the index of each repository, and answers goals from it. */
 
@@ -30,7 +31,7 @@ interface Parts {
 }
 
 interface Index {
-  readonly stored: Promise<Stored>
+  readonly stored: Promise<StoredIndex>
   /** The last view. It settles after all earlier work on the index. */
   view: Promise<View | undefined>
   unsaved: number
@@ -47,21 +48,21 @@ export class Precedents {
 
   /** Returns how a goal was reached in the repository around a folder. It waits for the index. */
   async here(folder: string, goal: string): Promise<Precedent | undefined> {
-    const root = repositoryOf(folder)
+    const root = findRoot(folder)
     const view = await this.prepare(root)
     const found = view && precedentIn(view, goal)
     if (!found?.files.some(({ likely }) => likely)) return found
     const [closest] = found.commits
     const [precedent, parents] = await Promise.all([
-      withLines(root, found),
-      closest ? git(root, ['rev-parse', `${closest.id}^@`]) : '',
+      addLines(root, found),
+      closest ? runGit(root, ['rev-parse', `${closest.id}^@`]) : '',
     ])
-    return { ...precedent, checks: this.#parts.checks?.of(mainFolderOf(root), parents.match(/\w+/g) ?? []) ?? [] }
+    return { ...precedent, checks: this.#parts.checks?.of(findMainFolder(root), parents.match(/\w+/g) ?? []) ?? [] }
   }
 
   /** Returns a strong precedent of another team project on this machine. */
   async elsewhere(folder: string, goal: string): Promise<Precedent | undefined> {
-    const own = mainFolderOf(repositoryOf(folder))
+    const own = findMainFolder(findRoot(folder))
     for (const clone of this.#parts
       .clones()
       .filter((one) => one.folder !== own)
@@ -76,11 +77,10 @@ export class Precedents {
 
   /** Extends the index to the commit that is checked out. Returns undefined outside a repository with a commit. */
   async prepare(folder: string): Promise<View | undefined> {
-    const root = repositoryOf(folder)
-    const head =
-      gitFolderOf(root) && (await git(root, ['rev-parse', '--verify', '--quiet', 'HEAD']).catch(() => '')).trim()
+    const root = findRoot(folder)
+    const head = await readHead(root)
     if (!head) return undefined
-    const key = mainFolderOf(root)
+    const key = findMainFolder(root)
     const index = this.#open.get(key) ?? { stored: this.#read(key), view: Promise.resolve(undefined), unsaved: 0 }
     this.#open.set(key, index)
     const view = index.view.then((last) =>
@@ -96,10 +96,11 @@ export class Precedents {
   }
 
   /** Records a command that has passed, which may be a check of later guides. */
-  passed(ran: { readonly command: string; readonly cwd: string }, commit: string | undefined): void {
-    const root = repositoryOf(ran.cwd)
+  async passed(ran: { readonly command: string; readonly cwd: string }): Promise<void> {
+    const root = findRoot(ran.cwd)
+    const commit = await readHead(root)
     this.#parts.checks?.add({
-      root: mainFolderOf(root),
+      root: findMainFolder(root),
       folder: relativePath(root, ran.cwd),
       command: ran.command,
       commit,
@@ -113,7 +114,7 @@ export class Precedents {
   ): Promise<View> {
     const stored = await index.stored
     const before = stored.commits.size + stored.contents.size
-    const view = await viewAt(root, head, stored, last)
+    const view = await readView(root, head, stored, last)
     index.unsaved += Math.abs(stored.commits.size + stored.contents.size - before)
     if (index.unsaved >= UNSAVED_MAX) {
       index.unsaved = 0
@@ -125,7 +126,7 @@ export class Precedents {
 
   readonly #fileOf = (key: string): string => join(this.#parts.folder, `${shortHash(key, 16)}.${VERSION}`)
 
-  async #read(key: string): Promise<Stored> {
+  async #read(key: string): Promise<StoredIndex> {
     const stored = await readFile(this.#fileOf(key))
       .then(deserialize)
       .catch(() => undefined)
@@ -134,7 +135,7 @@ export class Precedents {
       : { commits: new Map(), contents: new Map() }
   }
 
-  async #write(key: string, stored: Stored): Promise<void> {
+  async #write(key: string, stored: StoredIndex): Promise<void> {
     const { folder } = this.#parts
     const file = this.#fileOf(key)
     await mkdir(folder, { recursive: true, mode: 0o700 })

@@ -1,10 +1,17 @@
-import { type Candidate, measure, type Measured, type Measures, type Similar, withCompanions } from './features.ts'
+import {
+  type CandidateFile,
+  measure,
+  type Measured,
+  type Measures,
+  type Similar,
+  withCompanions,
+} from './features.ts'
 import type { View } from './history.ts'
 import { WEIGHTS } from './weights.ts'
 
 /* Ranks the files for a goal in two rounds: each alone, and then beside the likeliest others. */
 
-export interface RankedFile extends Candidate {
+export interface RankedFile extends CandidateFile {
   readonly probability: number
 }
 
@@ -25,7 +32,7 @@ function weighed(measures: Measures, weights: Readonly<Measures>): number {
   return sum
 }
 
-export function ranked<One extends Candidate>(
+export function ranked<One extends CandidateFile>(
   candidates: readonly One[],
   weights: Readonly<Measures>,
 ): readonly (One & RankedFile)[] {
@@ -60,7 +67,9 @@ export function measuresOf(
 }
 
 /** Returns the likeliest files of the first round, with their probabilities. */
-export const seedsOf = (candidates: readonly Candidate[]): readonly (readonly [at: number, probability: number])[] =>
+export const seedsOf = (
+  candidates: readonly CandidateFile[],
+): readonly (readonly [at: number, probability: number])[] =>
   ranked(candidates, WEIGHTS.alone)
     .slice(0, SEEDS)
     .map(({ at, probability }) => [at, probability])

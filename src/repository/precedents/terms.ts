@@ -67,7 +67,7 @@ function countIn(terms: Terms, hash: number): number {
   return 0
 }
 
-export interface Scored {
+export interface ScoredTerms {
   /** BM25 of each text. */
   readonly scores: Float64Array
   /** The share of the question's weight that each text has; rare words weigh more. */
@@ -76,7 +76,7 @@ export interface Scored {
   readonly places: readonly (readonly number[])[]
 }
 
-export function score(hashes: readonly number[], texts: readonly Terms[]): Scored {
+export function score(hashes: readonly number[], texts: readonly Terms[]): ScoredTerms {
   const [scores, shares] = [new Float64Array(texts.length), new Float64Array(texts.length)]
   const average = texts.reduce((sum, { length }) => sum + length, 0) / texts.length || 1
   let total = 0

@@ -1,10 +1,9 @@
-import { readFile, readdir } from 'node:fs/promises'
 import { basename, dirname, extname, join, resolve } from 'node:path'
-import { namesIn as entriesIn } from '../../common/files/index.ts'
+import { orUndefined } from '../../common/index.ts'
+import { listNames } from '../../common/files/index.ts'
 import { isTechnology } from '../../resolve/concepts/index.ts'
+import { readProjectFile } from '../files.ts'
 
-/** A larger manifest is generated. Bytes. */
-const FILE_BYTES_MAX = 512 * 1024
 /** Parent folders that are searched for a manifest. */
 const UP_MAX = 4
 /** Folders below a project's own that are a part of it, and those that hold several, as in a monorepo. */
@@ -53,7 +52,7 @@ const READERS: Readonly<Record<string, Reader>> = {
     ]
   },
   'tsconfig.json': () => ['typescript'],
-  'pyproject.toml': (text) => ['python', ...namesIn(text)],
+  'pyproject.toml': (text) => ['python', ...pythonDependenciesIn(text)],
   'requirements.txt': (text) => ['python', ...text.split('\n').flatMap(requirement)],
   'setup.py': () => ['python'],
   Pipfile: (text) => ['python', ...tableKeys(text, /^\[(?:dev-)?packages\]$/)],
@@ -100,27 +99,27 @@ interface Manifest {
  * Returns the languages and dependencies of the project in this folder, from the manifests here or in the nearest
  * parent folder with one, and from those of its parts. Empty when there is none; unreadable files are skipped.
  */
-export async function stackHere(cwd = process.cwd()): Promise<readonly string[]> {
-  const { folder, manifests } = await manifestsHere(cwd)
+export async function readStack(cwd = process.cwd()): Promise<readonly string[]> {
+  const { folder, manifests } = findManifests(cwd)
   const below = (path: string): readonly string[] =>
-    entriesIn(join(folder, path)).flatMap((name) => (name.startsWith('.') ? [] : join(path, name)))
+    listNames(join(folder, path)).flatMap((name) => (name.startsWith('.') ? [] : join(path, name)))
   const parts = below('')
     .flatMap((name) => (PARTS.test(name) ? below(name) : PART.test(name) ? name : []))
     .flatMap(below)
     .filter((path) => readerOf(basename(path)))
-  return read(folder, [...manifests, ...parts.toSorted().slice(0, PART_MANIFESTS_MAX)])
+  return readManifests(folder, [...manifests, ...parts.toSorted().slice(0, PART_MANIFESTS_MAX)])
 }
 
 /**
  * Adds the stack of this folder to a call of the tool `guide_feature` that names none. One that names a stack gets the
  * versions of the packages that it mentions.
  */
-export async function withStack(call: string): Promise<string> {
+export async function addStack(call: string): Promise<string> {
   const message = JSON.parse(call) as {
     readonly params: { readonly arguments: { goal?: unknown; stack?: string | readonly string[] } }
   }
   const { arguments: given } = message.params
-  const here = await stackHere()
+  const here = await readStack()
   if (!given.stack?.length) given.stack = here
   else if (typeof given.stack !== 'string') {
     const words =
@@ -136,14 +135,12 @@ export async function withStack(call: string): Promise<string> {
 }
 
 /** Returns the folder of the project: the one with its manifests, else its repository, else `cwd`. */
-export const projectFolder = async (cwd = process.cwd()): Promise<string> => (await manifestsHere(cwd)).folder
+export const findProjectFolder = async (cwd = process.cwd()): Promise<string> => findManifests(cwd).folder
 
-async function manifestsHere(
-  cwd: string,
-): Promise<{ readonly folder: string; readonly manifests: readonly string[] }> {
+function findManifests(cwd: string): { readonly folder: string; readonly manifests: readonly string[] } {
   let folder = resolve(cwd)
   for (let up = 0; up <= UP_MAX; up++) {
-    const names: readonly string[] = await readdir(folder).catch(() => [])
+    const names: readonly string[] = listNames(folder)
     const manifests = names.filter((name) => readerOf(name)).sort()
     // CMake has a file in every folder of a project.
     if (manifests.some((name) => name !== 'CMakeLists.txt') || names.includes('.git')) return { folder, manifests }
@@ -154,16 +151,9 @@ async function manifestsHere(
   return { folder: resolve(cwd), manifests: [] }
 }
 
-async function read(folder: string, names: readonly string[]): Promise<readonly string[]> {
-  const lists = await Promise.all(
-    names.map(async (name) => {
-      try {
-        const text = await readFile(join(folder, name), 'utf8')
-        return text.length > FILE_BYTES_MAX ? [] : (readerOf(basename(name))?.(text) ?? [])
-      } catch {
-        return []
-      }
-    }),
+function readManifests(folder: string, names: readonly string[]): readonly string[] {
+  const lists = names.map(
+    (name) => orUndefined(() => readerOf(basename(name))?.(readProjectFile(join(folder, name)))) ?? [],
   )
   // Languages, tools and frameworks first, since there may be hundreds of dependencies.
   const first = lists.flatMap((list) => list.slice(0, 1))
@@ -175,7 +165,7 @@ async function read(folder: string, names: readonly string[]): Promise<readonly 
 }
 
 /** `dependencies = ["fastapi>=0.110"]` and the tables of Poetry. */
-const namesIn = (text: string): readonly string[] => [
+const pythonDependenciesIn = (text: string): readonly string[] => [
   ...(text.match(/^[ \t]*(?:dependencies *= *\[ *)?["'][^#\n]*/gm) ?? [])
     .flatMap((line) => line.match(/"[^"]*"|'[^']*'/g) ?? [])
     .filter((quoted) => /^.[A-Za-z][\w.-]*\s*(?:\[[^\]]*\])?\s*[<>=~!;,"']/.test(quoted))

@@ -1,7 +1,7 @@
 import { facet, formsOf, interleaved, terms } from '../../common/index.ts'
-import { isComplaint, isTechnology } from '../concepts/index.ts'
 import type { SearchQuery } from '../index.ts'
-import { type Versions, versionsIn } from './stack.ts'
+import { isComplaint, isTechnology } from '../concepts/index.ts'
+import { type StackVersions, versionsIn } from './stack.ts'
 import { isSubject, isUnlisted, keysOf, spellings, stemsIn, tokensIn, type Word, wordsIn } from './words.ts'
 
 /** A goal and the technologies of the project. */
@@ -23,7 +23,7 @@ export interface ReadGoal extends Goal {
   /** The keys of the words in the stack. */
   readonly project: ReadonlySet<string>
   /** The versions of the project, unless the goal names others. */
-  readonly versions: Versions
+  readonly versions: StackVersions
   readonly isComplaint: boolean
   /** True if the goal asks about something that the project has, and not how to add it. */
   readonly isAboutExisting: boolean

@@ -4,7 +4,7 @@ import { rivals } from '../concepts/index.ts'
 import { tokensIn } from './words.ts'
 
 /** Versions or ranges by the canonical name of their package. A monorepo may have several of one. */
-export type Versions = ReadonlyMap<string, readonly string[]>
+export type StackVersions = ReadonlyMap<string, readonly string[]>
 
 /** A name with a version: `react@18`, `Tailwind CSS v3`; not the one that an upgrade starts from. */
 const VERSIONED =
@@ -13,7 +13,7 @@ const VERSIONED =
 const nameOf = (written: string): string => tokensIn(written).join(' ')
 
 /** Returns the versions that a text names. */
-export function versionsIn(text: string): Versions {
+export function versionsIn(text: string): StackVersions {
   const byName = Map.groupBy(text.matchAll(VERSIONED), ([, name = '']) => nameOf(name))
   return new Map(byName.entries().map(([name, all]) => [name, all.flatMap(([, , version]) => version ?? [])]))
 }
@@ -33,7 +33,7 @@ export function needsOf(
 }
 
 /** Says for which packages a guide needs another version than ours. */
-export const otherVersions = (ours: Versions, needs: ReadonlyMap<string, string>): readonly string[] =>
+export const otherVersions = (ours: StackVersions, needs: ReadonlyMap<string, string>): readonly string[] =>
   [...needs].flatMap(([name, range]) => {
     const versions = ours.get(name)?.filter((version) => validRange(version) !== null) ?? []
     const isOther = validRange(range) !== null && !versions.some((version) => intersects(version, range))

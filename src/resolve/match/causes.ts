@@ -10,7 +10,7 @@ import { differ } from './words.ts'
  */
 
 /** A common cause of an error, and what it is about. */
-export interface Cause {
+export interface ErrorCause {
   readonly id: CauseId
   /** The program, file, library, variable, host or port, if the message has it. */
   readonly subject?: string | undefined
@@ -214,7 +214,7 @@ const READS_ENVIRONMENT = /\benviron\[|<frozen os>|[/\\]os\.py", |\bENV[.[]/
 const MESSAGE_CHARS_MAX = 600
 
 /** Returns the common cause that an error states, if any. `ownLines`: the error as it was printed. */
-export function causeOf(error: Occurrence | null, ownLines: string): Cause | undefined {
+export function causeOf(error: Occurrence | null, ownLines: string): ErrorCause | undefined {
   if (error === null) return undefined
   const source = STARTS_PROGRAM.test(ownLines)
     ? 'subprocess'
@@ -233,11 +233,11 @@ export function causeOf(error: Occurrence | null, ownLines: string): Cause | und
 }
 
 /** Returns the search term that all errors with this cause share; none without a cause. */
-export const causeTerms = (cause: Cause | undefined): readonly string[] => (cause ? [`${cause.id}cause`] : [])
+export const causeTerms = (cause: ErrorCause | undefined): readonly string[] => (cause ? [`${cause.id}cause`] : [])
 
 /** Returns the reason why a fix for this cause matches. */
-export const sameCause = ({ id }: Cause): string => `same cause: ${wordingsOf(id).is}`
+export const sameCause = ({ id }: ErrorCause): string => `same cause: ${wordingsOf(id).is}`
 
 /** Returns whether two errors have one cause, and not another subject. */
-export const haveSameCause = (ours: Cause | undefined, theirs: Cause | undefined): boolean =>
+export const haveSameCause = (ours: ErrorCause | undefined, theirs: ErrorCause | undefined): boolean =>
   ours !== undefined && ours.id === theirs?.id && !differ(ours.subject, theirs.subject)

@@ -3,9 +3,9 @@ import type { Level } from '../fingerprint.ts'
 import type { Meta, Sample, Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail } from '../understand.ts'
-import { type Features, featuresOf, type Standing } from './features.ts'
+import { type Features, featuresOf, type MatchStanding } from './features.ts'
 import { sectionFinder } from './sections.ts'
-import { type Question, questionOf, type Stored, unpacked, withValues } from './sides.ts'
+import { type AskedSide, questionOf, type StoredSide, unpacked, withValues } from './sides.ts'
 import { type Veto, vetoOf } from './vetoes.ts'
 import { differ, idf, isDistinctive, similarity, templateWords, weightOf } from './words.ts'
 
@@ -14,7 +14,7 @@ import { differ, idf, isDistinctive, similarity, templateWords, weightOf } from 
 /** Each kind of comparison has its own weights: a printed error with a printed one, with a page, and typed words with any item. */
 export type Kind = 'sample' | 'page' | 'typed'
 
-export interface Comparison {
+export interface ErrorComparison {
   readonly candidate: Candidate
   readonly kind: Kind
   readonly meta: Meta
@@ -41,7 +41,7 @@ export function compared(
   detail: Detail,
   candidates: readonly Candidate[],
   isTrusted: boolean,
-): readonly Comparison[] {
+): readonly ErrorComparison[] {
   const question = questionOf(detail)
   const items = candidates.map(({ meta }) => unpacked(meta))
   const best = Math.max(...candidates.map(({ score }) => score), Number.EPSILON)
@@ -74,7 +74,7 @@ export function compared(
 }
 
 /** Returns how much of a message each item has, as a share of the most that any has. Words that many have weigh less. */
-function coverages(message: readonly number[], items: readonly Stored[]): readonly number[] {
+function coverages(message: readonly number[], items: readonly StoredSide[]): readonly number[] {
   const weights = message.map(
     (word) => weightOf([word]) * idf(items.filter(({ words }) => words.has(word)).length, items.length),
   )
@@ -89,7 +89,7 @@ function coverages(message: readonly number[], items: readonly Stored[]): readon
 const REPEAT_LOSS_MAX = 0.1
 
 /** Returns whether an error has the message and the surroundings of a sample. Other values count only in a telling message. */
-function repeats({ deciding, detail, template }: Question, { builtIn, place }: Sample, features: Features): boolean {
+function repeats({ deciding, detail, template }: AskedSide, { builtIn, place }: Sample, features: Features): boolean {
   const { exact, lostAround, newAround, otherType } = features
   const isSame = exact === 1 || (features.template === 1 && deciding.length === 0 && isDistinctive(template))
   if (builtIn)
@@ -97,7 +97,7 @@ function repeats({ deciding, detail, template }: Question, { builtIn, place }: S
   return isSame && !otherType && Math.max(lostAround, newAround) <= REPEAT_LOSS_MAX && !differ(place, detail.place)
 }
 
-function comparison(question: Question, candidate: Candidate, standing: Standing): Comparison {
+function comparison(question: AskedSide, candidate: Candidate, standing: MatchStanding): ErrorComparison {
   const { detail } = question
   const item = withValues(question, unpacked(candidate.meta))
   const { meta } = item

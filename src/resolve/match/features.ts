@@ -7,25 +7,25 @@ import type { Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import { haveSameCause } from './causes.ts'
 import { namesChecksum } from './names.ts'
-import type { Section } from './sections.ts'
-import type { Question, Stored } from './sides.ts'
+import type { NoteSection } from './sections.ts'
+import type { AskedSide, StoredSide } from './sides.ts'
 import { areSameTemplate, differ, hashOf, shareIn, similarity, templateWords, weightOf } from './words.ts'
 
 /* What the model weighs: how a question and an item agree and differ. */
 
 /** How an item compares with the other candidates. */
-export interface Standing {
+export interface MatchStanding {
   /** Its BM25, and how much of the asked words it has, as shares of the best. */
   readonly rank: number
   readonly coverage: number
   /** Its BM25 above or below that of the best item for another message. */
   readonly lead: number
   /** For a typed question, its best section, if it has several. */
-  readonly section: Section | undefined
+  readonly section: NoteSection | undefined
 }
 
-interface Pair extends Standing {
-  readonly item: Stored
+interface Pair extends MatchStanding {
+  readonly item: StoredSide
   readonly variant: Variant
   readonly candidate: Candidate
   /** The item has a fingerprint of another error of the text. */
@@ -36,7 +36,7 @@ export type Features = ReturnType<typeof featuresOf>
 /** Names of the features. They appear in the output of `explain`. */
 export type Feature = keyof Features
 
-export function featuresOf(question: Question, pair: Pair) {
+export function featuresOf(question: AskedSide, pair: Pair) {
   const wording = ofWording(question, pair)
   return {
     bias: 1,
@@ -70,7 +70,7 @@ const shareOfOthers = (ours: readonly Param[], theirs: readonly Param[]): number
 const hashesOfTyped = (words: readonly TypedWord[]): readonly number[] => words.map(({ word }) => hashOf(word))
 
 /** Compares the item's message with the text. An embedding model may find the same meaning in other words. */
-function ofWording(question: Question, { candidate, item, variant }: Pair) {
+function ofWording(question: AskedSide, { candidate, item, variant }: Pair) {
   const { detail, subjects, template } = question
   const { primary, vocabulary } = detail
   const theirs = templateWords(variant.template)
@@ -95,7 +95,7 @@ function ofWording(question: Question, { candidate, item, variant }: Pair) {
 }
 
 /** Looks for the asked message, or the typed words, in the item. */
-function ofAskedWords(question: Question, { candidate, item, section, variant }: Pair) {
+function ofAskedWords(question: AskedSide, { candidate, item, section, variant }: Pair) {
   const { message, typed, vocabulary } = question.detail
   const { meaning = 0, spellings } = candidate
   const isTyped = typed.length > 0
@@ -118,7 +118,7 @@ function ofAskedWords(question: Question, { candidate, item, section, variant }:
 }
 
 /** Compares the lines around the errors. Their differences count as far as the messages agree. */
-function ofSurroundings({ detail, libraries }: Question, { item }: Pair, worded: number) {
+function ofSurroundings({ detail, libraries }: AskedSide, { item }: Pair, worded: number) {
   const { place, test } = item.meta.sample ?? {}
   const { vocabulary } = detail
   return {
@@ -136,7 +136,7 @@ function ofSurroundings({ detail, libraries }: Question, { item }: Pair, worded:
 }
 
 /** Compares cause, code, type and tool. */
-function ofOrigin({ detail }: Question, { item, variant }: Pair) {
+function ofOrigin({ detail }: AskedSide, { item, variant }: Pair) {
   const { cause, language } = item.meta.sample ?? {}
   const { primary } = detail
   const code = primary ? codeKeyOf(primary) : undefined
@@ -153,7 +153,7 @@ function ofOrigin({ detail }: Question, { item, variant }: Pair) {
   }
 }
 
-function ofBuiltIn({ detail, text }: Question, { item }: Pair, { template, worded }: ReturnType<typeof ofWording>) {
+function ofBuiltIn({ detail, text }: AskedSide, { item }: Pair, { template, worded }: ReturnType<typeof ofWording>) {
   const builtIn = item.meta.sample?.builtIn
   const { names, near, phrase, rarity = 0 } = builtIn ?? {}
   return {

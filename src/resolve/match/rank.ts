@@ -2,7 +2,7 @@ import { type ItemId, roundedScore } from '../../common/index.ts'
 import { type Level, levelOf } from '../fingerprint.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Problem } from '../understand.ts'
-import { compared, type Comparison } from './compare.ts'
+import { compared, type ErrorComparison } from './compare.ts'
 import { confidencesOf, inputsOf, type Weights } from './model.ts'
 import { type Reasons, reasonsFor } from './reasons.ts'
 import { WEIGHTS } from './weights.ts'
@@ -27,12 +27,12 @@ export interface Match extends Reasons {
   readonly band: 'known' | 'similar'
 }
 
-export interface Judged extends Comparison {
+export interface Judged extends ErrorComparison {
   readonly confidence: number
 }
 
 /** Returns the confidence of each item among some comparisons, the best first. */
-export function judge(all: readonly Comparison[], weights: Weights): readonly Judged[] {
+export function judge(all: readonly ErrorComparison[], weights: Weights): readonly Judged[] {
   const confidences = confidencesOf(all, weights)
   return all
     .map((one, at) => ({ ...one, confidence: bounded(one, confidences[at] ?? 0) }))
@@ -44,7 +44,10 @@ export function judge(all: readonly Comparison[], weights: Weights): readonly Ju
  * An item is known for the error that it was saved or confirmed for, and never with a veto. With the same telling
  * message it is a possible match at least. These bounds keep the order of the model.
  */
-function bounded({ features, hasHelped, isRepeat, mayHaveHelped, veto }: Comparison, confidence: number): number {
+function bounded(
+  { features, hasHelped, isRepeat, mayHaveHelped, veto }: ErrorComparison,
+  confidence: number,
+): number {
   if (!veto && (isRepeat || hasHelped)) return KNOWN_MIN + (1 - KNOWN_MIN) * confidence
   const isAlike = features.template && !features.builtIn && (features.exact || !features.generic)
   const isFailed = veto?.is === 'failed'

@@ -2,7 +2,7 @@ import type { Param } from '../occurrence.ts'
 import { wordDifferences } from '../plain.ts'
 import type { Problem } from '../understand.ts'
 import { sameCause } from './causes.ts'
-import type { Comparison } from './compare.ts'
+import type { ErrorComparison } from './compare.ts'
 import { fileName } from './names.ts'
 import type { Veto } from './vetoes.ts'
 import { replacedWords, unpackWords } from './words.ts'
@@ -41,7 +41,7 @@ const MEANING_MIN = 0.5
 const DIFFERENCES_MAX = 6
 
 /** Returns why an item matches, strongest reason first, and where it differs. */
-export function reasonsFor(one: Comparison, { detail }: Problem, isKnown: boolean): Reasons {
+export function reasonsFor(one: ErrorComparison, { detail }: Problem, isKnown: boolean): Reasons {
   const { candidate, features, hasHelped, meta, variant, veto } = one
   const { code, params = [], template, tool, type } = detail.primary ?? {}
   const isSame = features.template === 1

@@ -29,7 +29,7 @@ export function packSections(title: string, text: string): Meta['sections'] {
 }
 
 /** The part of a page that a typed question is compared with. */
-export interface Section {
+export interface NoteSection {
   /** The words of the question that it has, and those in its heading. */
   readonly found: readonly TypedWord[]
   readonly inHeading: readonly TypedWord[]
@@ -42,7 +42,7 @@ export interface Section {
 /** Returns a function that finds the section of a page with most words of a question. The page's title counts for each. */
 export function sectionFinder(
   typed: readonly TypedWord[],
-): (sections: NonNullable<Meta['sections']>) => Section | undefined {
+): (sections: NonNullable<Meta['sections']>) => NoteSection | undefined {
   const forms = typed.map((one) => ({
     one,
     phrases: [[one.word], ...one.others].map((phrase) => hashesOf(rootsOf(phrase.join(' ')))),
@@ -52,7 +52,7 @@ export function sectionFinder(
     forms.flatMap(({ one, phrases }) =>
       phrases.some((phrase) => phrase.length > 0 && phrase.every((root) => roots.includes(root))) ? one : [],
     )
-  const weight = ({ found, inHeading }: Section): number =>
+  const weight = ({ found, inHeading }: NoteSection): number =>
     weightOf(hashesOf([...found, ...inHeading].map(({ word }) => word)))
   return (sections) => {
     const title = unpackWords(sections[0]?.[0] ?? '')

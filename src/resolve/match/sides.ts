@@ -27,7 +27,7 @@ export const unpacked = remembering(
   },
   { charsMax: 16_000, totalMax: 600_000 },
 )
-export type Stored = ReturnType<typeof unpacked>
+export type StoredSide = ReturnType<typeof unpacked>
 
 /** Prepares the facts of an error that are the same for all candidates. */
 export function questionOf(detail: Detail) {
@@ -48,13 +48,16 @@ export function questionOf(detail: Detail) {
     text: `${detail.program.name}\n${detail.primary?.message}\n${detail.excerpt}`.toLowerCase(),
   }
 }
-export type Question = ReturnType<typeof questionOf>
+export type AskedSide = ReturnType<typeof questionOf>
 
 /**
  * Returns an item with the asked values in its message, if it stands for that error: a built-in fix holds for any
  * values, and a shape has a checksum of its own.
  */
-export function withValues({ checksum, deciding, detail, subjects, template }: Question, item: Stored): Stored {
+export function withValues(
+  { checksum, deciding, detail, subjects, template }: AskedSide,
+  item: StoredSide,
+): StoredSide {
   const { sample, variants } = item.meta
   if (!sample || !detail.primary) return item
   const fits = sample.checksum

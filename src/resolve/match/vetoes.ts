@@ -1,7 +1,7 @@
 import { isOneLine } from '../plain.ts'
 import type { Conditions, Meta, Sample } from '../search/meta.ts'
 import type { Features } from './features.ts'
-import type { Question } from './sides.ts'
+import type { AskedSide } from './sides.ts'
 import { differ, hasWord } from './words.ts'
 
 /** A reason why an item is not known, however well it scores. Another system is judged later, by `fit.ts`. */
@@ -17,7 +17,7 @@ const RARE_WORD = 0.6
 const SAME_OUTPUT_MAX = 0.1
 const OTHER_DETAILS_MIN = 0.5
 
-export function vetoOf(question: Question, meta: Meta, features: Features, hasHelped: boolean): Veto | undefined {
+export function vetoOf(question: AskedSide, meta: Meta, features: Features, hasHelped: boolean): Veto | undefined {
   const { detail, hash, text } = question
   const { bound = [], builtIn } = meta.sample ?? {}
   if (meta.failed?.includes(hash)) return { is: 'failed' }
@@ -30,7 +30,7 @@ export function vetoOf(question: Question, meta: Meta, features: Features, hasHe
 }
 
 /** Returns what shows that an item is for another problem. A report that it helped overrules this. */
-function otherProblem(question: Question, sample: Sample | undefined, features: Features): Veto | undefined {
+function otherProblem(question: AskedSide, sample: Sample | undefined, features: Features): Veto | undefined {
   const saved = sample?.builtIn ? undefined : sample
   if (saved && hasOtherName(saved, question)) return { is: 'name' }
   if (features.otherDetails >= OTHER_DETAILS_MIN) return { is: 'details' }
@@ -50,13 +50,13 @@ function isIdentified(sample: Sample | undefined, features: Features): boolean {
   return worded >= WORDED_MIN && Math.min(missing, uncovered) < RARE_WORD
 }
 
-const mayHaveOtherCause = (question: Question, sample: Sample, features: Features): boolean =>
+const mayHaveOtherCause = (question: AskedSide, sample: Sample, features: Features): boolean =>
   question.detail.isGeneric
     ? !hasSameOrigin(question, sample, features)
     : sample.isVague === true && features.around < 1
 
 /** Returns whether an error meets the conditions of a built-in fix. The first value of a message is its subject. */
-function holds({ names, near, signs }: Conditions, { detail, text }: Question, { template }: Features): boolean {
+function holds({ names, near, signs }: Conditions, { detail, text }: AskedSide, { template }: Features): boolean {
   const subject = template === 1 ? detail.primary?.params[0]?.value : undefined
   const hasOne = (words: string | undefined): boolean => words?.split('|').some((word) => text.includes(word)) ?? true
   const isBare = detail.program.name === '' && isOneLine(detail.excerpt)
@@ -69,11 +69,11 @@ function holds({ names, near, signs }: Conditions, { detail, text }: Question, {
 }
 
 /** Returns whether the text lacks a name of the item's problem, and has one of its own in that place. */
-const hasOtherName = ({ names }: Sample, { deciding, text }: Question): boolean =>
+const hasOtherName = ({ names }: Sample, { deciding, text }: AskedSide): boolean =>
   names.some((name) => !hasWord(text, name)) && deciding.some((name) => !names.includes(name))
 
 /** Returns whether two errors arose in the same library, or in the same project: in one place, or with the same output. */
-function hasSameOrigin({ detail }: Question, sample: Sample, features: Features): boolean {
+function hasSameOrigin({ detail }: AskedSide, sample: Sample, features: Features): boolean {
   if (differ(detail.place, sample.place) || differ(detail.library, sample.library)) return false
   const isSameOutput =
     features.sharedAround > 0 && Math.max(features.lostAround, features.newAround) <= SAME_OUTPUT_MAX

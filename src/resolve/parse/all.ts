@@ -25,11 +25,11 @@ import { shells } from '../tools/shells.ts'
 import { systems } from '../tools/systems.ts'
 import { tests } from '../tools/tests.ts'
 import { vite } from '../tools/vite.ts'
-import type { Tool, Wording } from './tool.ts'
 import { basename } from './place.ts'
+import type { ToolRules, Wording } from './tool.ts'
 
 /** All tools. The first rule that matches a line wins, so specific tools come first. */
-export const TOOLS: readonly Tool[] = [
+export const TOOLS: readonly ToolRules[] = [
   ...vite,
   ...javascript,
   ...tests,

@@ -1,9 +1,9 @@
-import { type Draft, WEIGHT } from '../occurrence.ts'
+import { type DraftOccurrence, WEIGHT } from '../occurrence.ts'
 import type { CleanedText } from '../text/clean.ts'
 import { documentKind, isCode } from '../text/document-like.ts'
 
 /** Returns whether only a word such as "failed" shows an error. */
-export const isWeak = ({ by, weight }: Draft): boolean => by === 'generic' && weight <= WEIGHT.vague
+export const isWeak = ({ by, weight }: DraftOccurrence): boolean => by === 'generic' && weight <= WEIGHT.vague
 
 /** Lines at either end of a document that may be the error of the command that printed it. */
 const EDGE_LINES = 2
@@ -14,9 +14,9 @@ const EDGE_LINES = 2
  */
 export function outsideDocument(
   { levels, lines }: CleanedText,
-  drafts: readonly Draft[],
+  drafts: readonly DraftOccurrence[],
   hasFailed: boolean,
-): readonly Draft[] {
+): readonly DraftOccurrence[] {
   const isOutput = levels.includes('error') || drafts.some(({ by }) => by !== 'generic')
   const kind = isOutput || drafts.length === 0 ? undefined : documentKind(lines)
   if (kind === undefined || (kind === 'prose' && !drafts.every(isWeak))) return drafts

@@ -1,6 +1,6 @@
 import { firstIssue } from '../clients.ts'
 import { SPAN_LINES_MAX } from '../limits.ts'
-import { type Draft, WEIGHT } from '../occurrence.ts'
+import { type DraftOccurrence, WEIGHT } from '../occurrence.ts'
 import { BUNDLER_MESSAGE, CAUSE, HEAD, LOOSE_HEAD, MESSAGE_END, SELF_EXPLANATORY } from '../tools/exceptions.ts'
 import { PRISMA_REASON, STEP } from '../tools/shared.ts'
 import { frameOf, STACK } from './frames.ts'
@@ -22,7 +22,7 @@ const MESSAGE_LINES_MAX = 40
 const CAUSES_MAX = 8
 
 /** Reads an error with a stack or a cause, as JavaScript, the JVM and .NET print it. */
-export function exception(lines: readonly string[], at: number, depth = 0): Draft | undefined {
+export function exception(lines: readonly string[], at: number, depth = 0): DraftOccurrence | undefined {
   const head = headAt(lines, at)
   if (!head) return undefined
   const inner = depth < CAUSES_MAX && innermostIn(lines, head)
@@ -55,7 +55,7 @@ export function exception(lines: readonly string[], at: number, depth = 0): Draf
 }
 
 /** Interprets the label in brackets: a code in `Error [ERR_X]`, the actual type in `DOMException [TimeoutError]`. */
-function typeAndCode(type: string, label = ''): Pick<Draft, 'code' | 'type'> {
+function typeAndCode(type: string, label = ''): Pick<DraftOccurrence, 'code' | 'type'> {
   const isCode = /^[A-Z][A-Z0-9_]+$/.test(label)
   // The test runner of Node.js prints `TypeError [Error]` for an error with a code.
   return {
@@ -84,21 +84,21 @@ function headAt(lines: readonly string[], at: number) {
 type Head = NonNullable<ReturnType<typeof headAt>>
 
 /** Reads the last of the exceptions that .NET prints on one line: `A: x ---> B: y`. */
-function innermostIn(lines: readonly string[], { at, message }: Head): Draft | undefined {
+function innermostIn(lines: readonly string[], { at, message }: Head): DraftOccurrence | undefined {
   const arrow = message.lastIndexOf(' ---> ')
   if (arrow < 0) return undefined
   const inner = exception([message.slice(arrow + 1), ...lines.slice(at + 1, at + MESSAGE_LINES_MAX)], 0, CAUSES_MAX)
   return inner && { ...inner, start: at, end: at + inner.end }
 }
 
-function causeAt(lines: readonly string[], at: number, depth: number): Draft | undefined {
+function causeAt(lines: readonly string[], at: number, depth: number): DraftOccurrence | undefined {
   const line = lines[at] ?? ''
   if (depth >= CAUSES_MAX || !CAUSE.test(line)) return undefined
   return exception(lines, CAUSE_ALONE.test(line) ? at + 1 : at, depth + 1)
 }
 
 /** The part between an exception's first line and its stack: more rows of the message, and perhaps a cause. */
-type Message = Pick<Draft, 'cause' | 'end'> & { readonly rows: readonly string[] }
+type Message = Pick<DraftOccurrence, 'cause' | 'end'> & { readonly rows: readonly string[] }
 
 /** Reads a message up to its stack, its cause, or the next exception. */
 function restOfMessage(lines: readonly string[], { at, isWarning, line, type }: Head, depth: number): Message {
@@ -126,13 +126,13 @@ function joinedMessage(first: string, rows: readonly string[], language: string 
 }
 
 /** Guesses the runtime of an exception without a stack. */
-function runtimeOf(type: string, cause: Draft | undefined): readonly [tool: string, language: string] {
+function runtimeOf(type: string, cause: DraftOccurrence | undefined): readonly [tool: string, language: string] {
   if (/^(?:java|jakarta|org\.|com\.|io\.)/.test(type)) return ['java', 'java']
   if (/^(?:System|Microsoft)\./.test(type)) return ['dotnet', 'csharp']
   return [cause?.tool ?? 'node', cause?.language ?? 'javascript']
 }
 
-type Properties = Pick<Draft, 'cause' | 'code' | 'end'>
+type Properties = Pick<DraftOccurrence, 'cause' | 'code' | 'end'>
 
 /** A property that holds another error. Vite's `runnerError` has only a stack. */
 const INNER_PROPERTY = /^\s*(?!runnerError)(?:\w*Error|cause|parent): /
@@ -141,12 +141,12 @@ const INNER_PROPERTY = /^\s*(?!runnerError)(?:\w*Error|cause|parent): /
 function propertiesFrom(lines: readonly string[], from: number, errorIndent: number, depth: number): Properties {
   if (!lines[from - 1]?.endsWith('{')) return { end: from }
   let code: string | undefined
-  let cause: Draft | undefined
+  let cause: DraftOccurrence | undefined
   for (let at = from; at < Math.min(lines.length, from + 400); at++) {
     const line = lines[at] ?? ''
     // A line indented no further than the error ends the block. Unless it is `}`, the block was truncated.
     if (line !== '' && indent(line) <= errorIndent) return { code, cause, end: line.trim() === '}' ? at + 1 : from }
-    const inner: Draft | undefined = cause
+    const inner: DraftOccurrence | undefined = cause
       ? undefined
       : (causeAt(lines, at, depth) ?? (INNER_PROPERTY.test(line) ? exception(lines, at, CAUSES_MAX) : undefined))
     if (inner) at = (cause = inner).end - 1

@@ -1,6 +1,6 @@
 import { anyOf } from '../../common/index.ts'
 import { redactOutput } from '../../privacy/safety/index.ts'
-import type { Draft } from '../occurrence.ts'
+import type { DraftOccurrence } from '../occurrence.ts'
 import { SUREFIRE_ROW } from '../tools/surefire.ts'
 
 /* Reads what the reports of all test runners have in common: the heading of a failed test, and the words of an assertion. */
@@ -81,7 +81,7 @@ const HEADING_LINES = 300
 export const namesFailedTest = (line: string): boolean => HEADING.test(line)
 
 /** Returns the lines from the heading of the test in which an error happened, up to that error. */
-export function fromHeading(lines: readonly string[], { end, message, start }: Draft): readonly string[] {
+export function fromHeading(lines: readonly string[], { end, message, start }: DraftOccurrence): readonly string[] {
   const above = lines.slice(Math.max(0, start - HEADING_LINES), Math.min(end, start + 2))
   const at = above.findLastIndex((line) => HEADING.test(line))
   const heading = above[at]
@@ -92,7 +92,7 @@ export function fromHeading(lines: readonly string[], { end, message, start }: D
 }
 
 /** Returns the name of the test that has an error. */
-export function testName(lines: readonly string[], error: Draft): string | undefined {
+export function testName(lines: readonly string[], error: DraftOccurrence): string | undefined {
   const rows = fromHeading(lines, error).slice(0, NESTED_LINES_MAX)
   const nested = NESTED_HEADING.exec(rows.join('\n'))?.[0].replaceAll(/\n */g, ' ')
   return nameIn(nested ?? rows[0] ?? '')

@@ -1,5 +1,5 @@
 import { firstChars } from '../../common/index.ts'
-import { type Draft, WEIGHT } from '../occurrence.ts'
+import { type DraftOccurrence, WEIGHT } from '../occurrence.ts'
 import type { CleanedText } from '../text/clean.ts'
 import { documentKind, isCode } from '../text/document-like.ts'
 import { ADVICE, COMPLAINT, NO_COMPLAINT, SOURCE } from '../tools/noise.ts'
@@ -11,9 +11,9 @@ import { isNoise, isSymptom, mayBeCause } from './noise.ts'
 /** Returns the best guess, if the errors that were found do not say why the run failed. */
 export function fallback(
   { levels, lines }: CleanedText,
-  found: readonly Draft[],
+  found: readonly DraftOccurrence[],
   hasFailed: boolean,
-): Draft | undefined {
+): DraftOccurrence | undefined {
   if (found.some(mayBeCause)) return undefined
   const rows = unreadRows(lines, found)
   const hasNoError = !levels.includes('quiet') && found.every(({ wrapper }) => wrapper)
@@ -32,7 +32,7 @@ const GUESS_CHARS_MAX = 600
 const EMPTY = /^\s*(?:\[[A-Z]{3,8}\]\s*)?$/
 
 /** Returns the numbers of the last lines that are neither blank, noise, nor a part of an error that was found. */
-const unreadRows = (lines: readonly string[], found: readonly Draft[]): number[] =>
+const unreadRows = (lines: readonly string[], found: readonly DraftOccurrence[]): number[] =>
   [...lines.keys()].slice(-ENDING_LINES).filter((at) => {
     const line = lines[at] ?? ''
     const isRead = found.some(({ end, start }) => at >= start && at < end)
@@ -44,7 +44,7 @@ const QUOTED_LINES_MAX = 12
 /** An error quoted in a sentence. */
 const QUOTED = /(?:^|[\s"'`(])(?:[\w$]+\.){0,6}([A-Z]\w{1,60}(?:Error|Exception)): ([^"\n]{4,})/
 
-function quoted(lines: readonly string[]): Draft | undefined {
+function quoted(lines: readonly string[]): DraftOccurrence | undefined {
   if (lines.length > QUOTED_LINES_MAX) return undefined
   const [, type, message] = lines.map((line) => QUOTED.exec(line)).find(Boolean) ?? []
   if (message === undefined) return undefined
@@ -55,7 +55,7 @@ function quoted(lines: readonly string[]): Draft | undefined {
 const CANDIDATE_LINES = 8
 
 /** Returns the last line with a word such as "no" or "bad": "flag provided but not defined: -x". */
-function lastComplaint(lines: readonly string[], rows: readonly number[]): Draft | undefined {
+function lastComplaint(lines: readonly string[], rows: readonly number[]): DraftOccurrence | undefined {
   const textAt = (at: number): string => firstChars(lines[at] ?? '', GUESS_CHARS_MAX)
   const start = rows.slice(-CANDIDATE_LINES).findLast((at) => isComplaint(textAt(at)))
   if (start === undefined || (documentKind(lines) && isCode(textAt(start)))) return undefined
@@ -79,7 +79,7 @@ const WHOLE_LINES_MAX = 6
 const SENTENCE = /^(?!.*\bdiffer\b)\p{L}\S* \S+ \S+ \S/u
 
 /** Uses a short text as the message. It counts as an error if the command failed and the text is a sentence. */
-function whole(lines: readonly string[], rows: readonly number[], hasFailed: boolean): Draft | undefined {
+function whole(lines: readonly string[], rows: readonly number[], hasFailed: boolean): DraftOccurrence | undefined {
   if (rows.length === 0 || rows.length > WHOLE_LINES_MAX || lines.length > ENDING_LINES) return undefined
   const message = firstChars(rows.map((at) => lines[at]).join('\n'), GUESS_CHARS_MAX)
   const by = hasFailed && SENTENCE.test(message) ? 'generic' : 'whole'

@@ -1,6 +1,6 @@
 import { firstChars, prefilter } from '../../common/index.ts'
 import { withoutBody } from '../clients.ts'
-import { type Draft, WEIGHT } from '../occurrence.ts'
+import { type DraftOccurrence, WEIGHT } from '../occurrence.ts'
 import { PERSONAL } from '../tables/personal.ts'
 import { bodyIn } from '../text/response-body.ts'
 import { ADVICE, DECORATION, EXCERPT, PREAMBLE, SOURCE, TRAILER } from '../tools/noise.ts'
@@ -13,7 +13,7 @@ import { type Reader, readersOf, type Row } from './tool.ts'
 
 /* Reads the errors of unknown programs. */
 
-type Reading = Pick<Draft, 'message' | 'weight'> & Partial<Draft>
+type Reading = Pick<DraftOccurrence, 'message' | 'weight'> & Partial<DraftOccurrence>
 
 function readerOf(rows: readonly Row[]): Reader['read'] {
   const likely = prefilter(
@@ -21,7 +21,10 @@ function readerOf(rows: readonly Row[]): Reader['read'] {
     ({ pattern }) => pattern,
   )
   return (lines, at) =>
-    likely(lines[at] ?? '').reduce<Draft | undefined>((found, { read }) => found ?? read(lines, at), undefined)
+    likely(lines[at] ?? '').reduce<DraftOccurrence | undefined>(
+      (found, { read }) => found ?? read(lines, at),
+      undefined,
+    )
 }
 const readTyped = readerOf(TYPED_FORMS)
 const readLabelled = readerOf(LABELLED_FORMS)
@@ -32,7 +35,7 @@ const LINE_CHARS = 2000
 const AROUND_LINES = 12
 const EXCERPT_LINES_MAX = 20
 
-export function generic(lines: readonly string[], at: number): Draft | undefined {
+export function generic(lines: readonly string[], at: number): DraftOccurrence | undefined {
   const line = firstChars(lines[at] ?? '', LINE_CHARS)
   if (isNoise(line) || SOURCE.test(line) || LOGGED_FRAME.test(line)) return undefined
   const from = Math.max(0, at - AROUND_LINES)
@@ -89,7 +92,7 @@ function withoutBoilerplate(message: string): string {
 const PLAIN = /^\s*(?<who>[\w./@-]{1,60}): (?<message>.{3,400})$/
 
 /** Reads `program: message`. The tool is empty if the prefix does not look like the name of a program. */
-export function ofProgram(text: string): Pick<Draft, 'message' | 'tool'> | undefined {
+export function ofProgram(text: string): Pick<DraftOccurrence, 'message' | 'tool'> | undefined {
   const { message, who = '' } = PLAIN.exec(text)?.groups ?? {}
   const isProgram =
     /^[a-z][\w-]{1,20}$/.test(who) &&

@@ -1,4 +1,4 @@
-import { type Draft, WEIGHT } from '../occurrence.ts'
+import { type DraftOccurrence, WEIGHT } from '../occurrence.ts'
 import { INTRODUCTION } from '../tables/personal.ts'
 import {
   CHECK_ROW,
@@ -32,7 +32,7 @@ const ANY_ROUTINE = new RegExp(ROUTINE.join('|'))
 export const isRoutine = (line: string): boolean => ANY_ROUTINE.test(line)
 
 /** Returns whether a draft only reports that something failed, without saying why. */
-export function isSymptom({ code, message }: Pick<Draft, 'code' | 'message'>): boolean {
+export function isSymptom({ code, message }: Pick<DraftOccurrence, 'code' | 'message'>): boolean {
   if (code !== undefined || message.startsWith('Assertion with ')) return false
   const hit = SYMPTOM.exec(message)
   // A message that goes on to give a reason is not a symptom: "Build failed: no such file or directory".
@@ -42,9 +42,9 @@ export function isSymptom({ code, message }: Pick<Draft, 'code' | 'message'>): b
 }
 
 /** Returns whether a draft reports the end of a process, which ranks below whatever that process complained of. */
-export const isExit = ({ message, type }: Pick<Draft, 'message' | 'type'>): boolean =>
+export const isExit = ({ message, type }: Pick<DraftOccurrence, 'message' | 'type'>): boolean =>
   /CalledProcessError$|^ProcessFailedException$|^ErrorReturnCode_/.test(type ?? '') ||
   EXITED.test(type === 'exit' || type === 'SystemExit' ? `exit ${message}` : message)
 
-export const mayBeCause = (draft: Draft): boolean =>
+export const mayBeCause = (draft: DraftOccurrence): boolean =>
   draft.weight >= WEIGHT.aside && !draft.wrapper && !isExit(draft) && !isSymptom(draft)

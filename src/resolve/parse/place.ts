@@ -1,5 +1,5 @@
 import { anyOf } from '../../common/index.ts'
-import type { Draft } from '../occurrence.ts'
+import type { DraftOccurrence } from '../occurrence.ts'
 import { STACK } from './frames.ts'
 import { endOf } from './span.ts'
 
@@ -79,7 +79,7 @@ const placesIn = (lines: readonly string[]): readonly Place[] =>
     return [{ file, line: Number(row), routine: frame?.groups?.['name'] }]
   })
 /** Returns the source locations in the lines of an error, such as its stack. */
-const placesWithin = (lines: readonly string[], { end, start }: Draft): readonly Place[] =>
+const placesWithin = (lines: readonly string[], { end, start }: DraftOccurrence): readonly Place[] =>
   placesIn(lines.slice(start, Math.min(end, start + LINES_MAX)))
 export const basename = (file: string): string => file.split(/[/\\]/).at(-1) ?? file
 
@@ -93,7 +93,7 @@ export interface Thrower {
 }
 
 /** Returns the place that threw an error; undefined if the text names none. */
-export function throwerOf(lines: readonly string[], error: Draft): Thrower | undefined {
+export function throwerOf(lines: readonly string[], error: DraftOccurrence): Thrower | undefined {
   const innermost = placesWithin(lines, error).at(error.language === 'python' ? -1 : 0)
   const { file, line, routine } = innermost ?? error
   if (!file) return undefined
@@ -125,7 +125,7 @@ export function packagesIn(stack: string, language: string | undefined): readonl
 const NEXT_TEST = /^(?!_{1,80} .{1,300} _{1,80}$)/
 
 /** Returns the innermost location of an error in the user's own code: within its lines, else below or above them. */
-function ownPlace(lines: readonly string[], { end, language, start }: Draft): Place | undefined {
+function ownPlace(lines: readonly string[], { end, language, start }: DraftOccurrence): Place | undefined {
   const userPlaces = (from: number, to: number): readonly Place[] =>
     placesIn(lines.slice(from, to)).filter(({ file }) => !INSTALLED.test(file))
   return (
@@ -136,7 +136,7 @@ function ownPlace(lines: readonly string[], { end, language, start }: Draft): Pl
 }
 
 /** Returns that location. An absolute path is cut to the file name, to keep the project's location private. */
-export function placeOf(lines: readonly string[], error: Draft): Partial<Place> {
+export function placeOf(lines: readonly string[], error: DraftOccurrence): Partial<Place> {
   const { file, line, routine = error.routine } = ownPlace(lines, error) ?? {}
   if (file === undefined || line === undefined) return {}
   return { file: /^(?:[A-Za-z]:)?[/\\]/.test(file) ? basename(file) : file, line, routine }

@@ -1,8 +1,8 @@
-import type { Draft } from '../occurrence.ts'
+import type { DraftOccurrence } from '../occurrence.ts'
 import { HEADINGS } from '../tools/headings.ts'
 
 /** Replaces a message that is the same for many faults by the reason below it. */
-export function withReason(draft: Draft, lines: readonly string[]): Draft {
+export function withReason(draft: DraftOccurrence, lines: readonly string[]): DraftOccurrence {
   const { end, message, start, type } = draft
   const text = type === undefined ? message : `${type}: ${message}`
   const known = HEADINGS.find(({ heading }) => heading.test(text))

@@ -1,4 +1,4 @@
-import { type Draft, WEIGHT } from '../occurrence.ts'
+import { type DraftOccurrence, WEIGHT } from '../occurrence.ts'
 import { unescaped } from '../text/escaped.ts'
 import { languageOf } from './place.ts'
 import { endOf, shortType } from './span.ts'
@@ -48,7 +48,7 @@ export interface Row extends Partial<Readonly<Record<(typeof FIELDS)[number], st
   readonly compilers?: Readonly<Record<string, string>>
 }
 
-export interface Tool {
+export interface ToolRules {
   /** Space-separated: the tool's name, then aliases and programs that print the same errors. */
   readonly names: string
   /** Tools of one family print each other's errors. */
@@ -79,7 +79,7 @@ export interface Reader {
   readonly pattern: RegExp
   readonly example: string
   readonly isWrapper: boolean
-  readonly read: (lines: readonly string[], at: number) => Draft | undefined
+  readonly read: (lines: readonly string[], at: number) => DraftOccurrence | undefined
 }
 
 /** The lists of a tool in the order in which they are tried, with their weights. */
@@ -90,9 +90,9 @@ const LISTS = [
   ['warnings', WEIGHT.warning],
 ] as const
 
-const nameOf = ({ names }: Tool): string => names.split(' ', 1)[0] ?? ''
+const nameOf = ({ names }: ToolRules): string => names.split(' ', 1)[0] ?? ''
 
-export const readersOf = (tool: Tool): readonly Reader[] =>
+export const readersOf = (tool: ToolRules): readonly Reader[] =>
   LISTS.flatMap(([list, weight]) =>
     (tool[list] ?? []).map((row): Reader => {
       const pattern = anchored(row.pattern)
@@ -189,7 +189,7 @@ function continueMessage({ join, unfinished }: Row, lines: readonly string[], fr
   return end
 }
 
-function fieldsOf(tool: Tool, row: Row, groups: Groups) {
+function fieldsOf(tool: ToolRules, row: Row, groups: Groups) {
   const [text = '', name, type, code, operation, language] = FIELDS.map(
     (field) => row[field]?.replaceAll(/\$<(\w+)>/g, (_, group: string) => groups[group] ?? '') ?? groups[field],
   )

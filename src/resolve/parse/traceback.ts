@@ -1,6 +1,6 @@
-import { AWS_CALL } from '../tables/clients.ts'
 import { SPAN_LINES_MAX } from '../limits.ts'
-import { type Draft, WEIGHT } from '../occurrence.ts'
+import { type DraftOccurrence, WEIGHT } from '../occurrence.ts'
+import { AWS_CALL } from '../tables/clients.ts'
 import { endOf, indent, shortType } from './span.ts'
 
 const HEAD = /Traceback \(most recent call last\)/
@@ -17,7 +17,7 @@ const GROUPS_MAX = 8
 const STRAY_LINES_MAX = 3
 
 /** Reads a Python traceback. The cause of an `ExceptionGroup` is its first member. */
-export function traceback(lines: readonly string[], start: number, depth = 0): Draft | undefined {
+export function traceback(lines: readonly string[], start: number, depth = 0): DraftOccurrence | undefined {
   const raised = exceptionBelow(lines, start)
   if (!raised) return undefined
   const { at, end, firstLine, type } = raised
@@ -49,7 +49,7 @@ const EXCEPTION_NAME = /(?:^e|E)rror$|^timeout$|Exception$|^[A-Z]\w*[a-z][A-Z]/
 export const isHeadless = (line: string, at: number): boolean => at < HEADLESS_LINES && FRAME.test(line)
 
 /** Reads a traceback from its first remaining frame. */
-export function headless(lines: readonly string[], at: number): Draft | undefined {
+export function headless(lines: readonly string[], at: number): DraftOccurrence | undefined {
   const found = traceback(lines, at)
   return EXCEPTION_NAME.test(found?.type ?? '') ? found : undefined
 }
@@ -89,9 +89,9 @@ function endOfMessage(lines: readonly string[], at: number, isIPython: boolean):
 const LINK_LINES = 4
 
 /** Makes each exception of Python the cause of the next one, if a sentence between them says so. */
-export function chained(drafts: readonly Draft[], lines: readonly string[]): Draft[] {
-  const result: Draft[] = []
-  let cause: Draft | undefined
+export function chained(drafts: readonly DraftOccurrence[], lines: readonly string[]): DraftOccurrence[] {
+  const result: DraftOccurrence[] = []
+  let cause: DraftOccurrence | undefined
   for (const draft of drafts) {
     if (draft.language !== 'python') {
       result.push(draft)

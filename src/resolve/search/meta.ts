@@ -1,6 +1,6 @@
 import { FINGERPRINT_VERSION } from '../fingerprint.ts'
 import { META_BYTES_MAX } from '../limits.ts'
-import type { Cause } from '../match/causes.ts'
+import type { ErrorCause } from '../match/causes.ts'
 import type { Param } from '../occurrence.ts'
 
 /** One form of the error that an item is found by: its own, one that its text quotes, or one that it helped against. */
@@ -62,7 +62,7 @@ export interface Sample {
   readonly place?: number | undefined
   readonly test?: number | undefined
   readonly language?: string | undefined
-  readonly cause?: Cause | undefined
+  readonly cause?: ErrorCause | undefined
   /** The sample says only that something failed, or has a few words that many errors have. */
   readonly isVague?: true | undefined
   /** The item is offered only in one project. */

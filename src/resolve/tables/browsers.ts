@@ -1,4 +1,4 @@
-import type { Rewrite } from '../rewrite.ts'
+import type { TextRewrite } from '../rewrite.ts'
 
 const ORIGIN = "'Access-Control-Allow-Origin' header"
 const WITH_CREDENTIALS = "when the request's credentials mode is 'include'"
@@ -9,7 +9,7 @@ const BLOCKED = 'Request blocked by CORS policy: '
 const BLOCKED_ELSEWHERE = String.raw`^(?:Cross-Origin Request Blocked: .{1,900} \(Reason: )?`
 
 /** Messages of Firefox, Safari, Bun and React Native, each with the wording of Chrome. The same fix must hold for both. */
-export const OTHER_BROWSERS: readonly Rewrite[] = [
+export const OTHER_BROWSERS: readonly TextRewrite[] = [
   // Missing values and names. Firefox has one message for reading and for setting a property.
   {
     pattern: /^can't access property Symbol\.iterator, (?<name>\S{1,200}) is (?:undefined|null)$/,

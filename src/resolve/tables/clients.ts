@@ -1,4 +1,4 @@
-import type { Row } from '../rewrite.ts'
+import type { RewriteRow } from '../rewrite.ts'
 
 /* The text that client libraries put around the message of a database or a service. */
 
@@ -21,7 +21,7 @@ const SQL_REST = /(?:[^"'\n]|"[^"\n]{0,200}"|'[^'\n]{0,400}'){0,1500} - (?=[A-Za
 const STATEMENT = `(?:${SQL_START.source})${SQL_REST.source}`
 
 /** Text before the message. */
-export const BEFORE: readonly Row[] = [
+export const BEFORE: readonly RewriteRow[] = [
   // SQLAlchemy, Rails and LiteLLM name the error type of the library below them.
   {
     pattern: /\([a-z]\w{1,40}(?:\.\w{1,60}){1,5}\) (?:<class '[\w.]{1,100}'>: )?/,
@@ -194,7 +194,7 @@ export const BEFORE: readonly Row[] = [
 ]
 
 /** Text after the message: codes, the statement, and ids of the request. */
-export const AFTER: readonly Row[] = [
+export const AFTER: readonly RewriteRow[] = [
   // Laravel. If a driver is missing, only this text shows which one.
   {
     pattern: /(?<!find driver) \((?:Connection: \w{1,40}, .{0,300}?)?SQL: .*/,
@@ -272,7 +272,7 @@ export const AFTER: readonly Row[] = [
 ]
 
 /** Text on both sides of the message, which is the first group. */
-export const AROUND: readonly Row[] = [
+export const AROUND: readonly RewriteRow[] = [
   // Python's drivers for MySQL, ODBC and RabbitMQ print a tuple.
   { pattern: /^\((?:\d{3,4}|'\w{5}'), ["'](.+)["']\)$/, example: "(1146, \"Table 'shop.carts' doesn't exist\")" },
   // pg8000 prints the fields of PostgreSQL's response, and psycopg the value of its exception with the statement.

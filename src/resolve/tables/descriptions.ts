@@ -1,7 +1,7 @@
-import type { Row } from '../rewrite.ts'
+import type { RewriteRow } from '../rewrite.ts'
 
 /** Sentences in which a person quotes an error, which is the group `error`. Programs say "failed with" instead. */
-export const DESCRIPTIONS: readonly Row[] = [
+export const DESCRIPTIONS: readonly RewriteRow[] = [
   {
     pattern:
       /^[^:"“`]{0,200}\b(?:(?:fails|crashes|dies|ends|failing) with|getting|(?:I|[Ww]e) (?:get|see)|gives(?: me)?|says|throws|fix)(?: (?:the|this|an) error)?:? ["“`](?<error>\S+ \S.*)["”`][^:"”`]*$/,

@@ -1,7 +1,7 @@
-import type { Rewrite } from '../rewrite.ts'
+import type { TextRewrite } from '../rewrite.ts'
 
 /** Errors as editors, browsers and debug pages show them, each with its printed form. A row keeps the number of lines. */
-export const DISPLAYS: readonly Rewrite[] = [
+export const DISPLAYS: readonly TextRewrite[] = [
   // The Error List of Visual Studio
   {
     pattern: /^Error(?: \(active\))?\t([A-Z]{1,8}\d{3,5})\t([^\t\n]+)\t[^\t\n]*\t([^\t\n]+)\t(\d+).*/gm,

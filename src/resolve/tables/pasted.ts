@@ -1,10 +1,10 @@
-import type { Rewrite, Row } from '../rewrite.ts'
+import type { RewriteRow, TextRewrite } from '../rewrite.ts'
 
 /**
  * Marks that a chat, an editor or a coding agent adds to output. They are removed before redaction. A row keeps the
  * number of lines; U+2028 starts a line that has the number of the one before it.
  */
-export const PASTED: readonly Rewrite[] = [
+export const PASTED: readonly TextRewrite[] = [
   // The name of a stream, as agents and wrappers print it
   { pattern: /^(?:[Ss]td(?:out|err)|STD(?:OUT|ERR)): (?= *\S)/gm, to: '', example: 'Stderr: no such file' },
   // Claude Code's transcript and screen
@@ -54,7 +54,7 @@ export const PASTED: readonly Rewrite[] = [
 ]
 
 /** Marks that are removed only if every line has them. */
-export const MARGINS: readonly Rewrite[] = [
+export const MARGINS: readonly TextRewrite[] = [
   // The JVM and V8 print their crashes as comments too, but with lines that have only the mark.
   { pattern: /^(?:#|\/\/) /, to: '', example: '# Error: no such file' },
   { pattern: /^`(.*)`$/, to: '$1', example: '`Error: no such file`' },
@@ -67,7 +67,7 @@ export const MARGINS: readonly Rewrite[] = [
 ]
 
 /** Line numbers before each line. The number is the first group. */
-export const LINE_NUMBERS: readonly Row[] = [
+export const LINE_NUMBERS: readonly RewriteRow[] = [
   // `cat -n`, and the file tools of coding agents
   { pattern: /^ {0,8}(\d{1,7})(?:[\t→]|$)/, example: '    12\tError: no such file' },
   // Cursor, bat, and the excerpts of Codex

@@ -1,5 +1,5 @@
 import { anyOf } from '../../common/index.ts'
-import type { Rewrite } from '../rewrite.ts'
+import type { TextRewrite } from '../rewrite.ts'
 
 /** A count after a label: zero, or a number that ends the line or comes before another count. */
 const COUNT = / {0,9}(?:0(?![\w.:])|(?:\d{1,9}[,，、]?|keine)$|\d{1,9}[,，、; ][^:\n]{1,30}: {1,9}\d)/
@@ -11,7 +11,7 @@ const BEFORE_LABEL = String.raw`(^|[:|\]] ?)(?<!Error: |Exception: )`
 const AFTER_LABEL = ` ?(?=:(?: |$)(?!${COUNT.source}))`
 
 /** Labels and common messages in other languages, each with its English original. A row keeps the number of lines. */
-export const TRANSLATIONS: readonly Rewrite[] = [
+export const TRANSLATIONS: readonly TextRewrite[] = [
   // A full-width colon. In quotes it is a part of a name, or the character that a compiler rejects.
   { pattern: /：(?<! ['"`‘][^\s'"`’：]{0,200}：) ?/g, to: ': ', example: '错误：找不到符号' },
   // French has a space before a colon.

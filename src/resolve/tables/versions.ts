@@ -1,10 +1,10 @@
-import type { Rewrite } from '../rewrite.ts'
+import type { TextRewrite } from '../rewrite.ts'
 
 /**
  * Messages that another version or implementation of a tool words differently, each with the usual wording. A message
  * belongs here only if the same fix holds for both.
  */
-export const OTHER_VERSIONS: readonly Rewrite[] = [
+export const OTHER_VERSIONS: readonly TextRewrite[] = [
   // Python
   {
     pattern:

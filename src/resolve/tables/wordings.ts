@@ -1,4 +1,4 @@
-import type { Rewrite } from '../rewrite.ts'
+import type { TextRewrite } from '../rewrite.ts'
 
 const NAME = String.raw`[A-Za-z_$][\w$-]{0,80}`
 /** Words after "class" or "file" that are not names. */
@@ -11,7 +11,7 @@ const KIND =
  * Rewordings for all tools. Most put quotes around a bare name, which they recognise by the words around it. U+0001
  * marks both ends of a host.
  */
-export const WORDINGS: readonly Rewrite[] = [
+export const WORDINGS: readonly TextRewrite[] = [
   // Of OpenSSL's fields, only the library and the reason are the same everywhere. "unsupported" says too little alone.
   {
     pattern:
@@ -245,7 +245,7 @@ export const WORDINGS: readonly Rewrite[] = [
 ]
 
 /** Quotes and apostrophes of other languages and of editors. */
-export const QUOTES: readonly Rewrite[] = [
+export const QUOTES: readonly TextRewrite[] = [
   {
     pattern: /» ?([^«»]{1,400}?) ?«|« ?([^«»]{1,400}?) ?»|„([^„“”]{1,400})[“”]|「([^「」]{1,400})」/g,
     to: '‘$1$2$3$4’',

@@ -1,9 +1,9 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 import { INDENTED, ONE_LINE } from './shared.ts'
 
 /** Elixir and Erlang. */
-export const beam: readonly Tool[] = [
+export const beam: readonly ToolRules[] = [
   {
     names: 'elixir mix exunit erlang',
     family: 'beam',

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Near, Tool } from '../parse/tool.ts'
+import type { Near, ToolRules } from '../parse/tool.ts'
 import { NO_COMMAND } from './shared.ts'
 
 const NPM = String.raw`^\s*npm (?:error|ERR!)`
@@ -46,7 +46,7 @@ const TERRAFORM = {
 }
 
 /** Tools that print errors as blocks: npm, Terraform, and pnpm, uv, swc and oxlint. */
-export const boxes: readonly Tool[] = [
+export const boxes: readonly ToolRules[] = [
   {
     names: 'npm npx',
     standalone: 'npm',

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 
 /** Chrome shows the place of a message before it. */
 const PLACE = String.raw`^\s{0,20}(?:\S{1,200}:\d{1,7} {1,20})?`
@@ -11,7 +11,7 @@ const LOGGED = {
 } as const
 
 /** The reports of Chrome, Firefox and Safari about requests. Their exceptions are read like those of Node.js. */
-export const browsers: readonly Tool[] = [
+export const browsers: readonly ToolRules[] = [
   {
     names: 'chrome',
     weak: [

@@ -1,6 +1,6 @@
-import { AWS_CALL } from '../tables/clients.ts'
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
+import { AWS_CALL } from '../tables/clients.ts'
 
 /** Text before the reason, which differs between versions of Ansible. */
 const STAGES =
@@ -11,7 +11,7 @@ const TASK_FAILED =
 const JSON_LINE = String.raw`"(?:\\[nr])*(?!non-zero return code|MODULE FAILURE|All items completed|Shared connection to )(?<message>(?:[^"\\]|\\[^nr]){3,1000})`
 
 /** Cloud provider CLIs and Ansible. */
-export const clouds: readonly Tool[] = [
+export const clouds: readonly ToolRules[] = [
   {
     names: 'aws',
     errors: [

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Near, Tool, Wording } from '../parse/tool.ts'
+import type { Near, ToolRules, Wording } from '../parse/tool.ts'
 import { JAVAC_REASON, NEXT_LINE, NEXT_TYPED, ONE_LINE } from './shared.ts'
 
 /** The compilers that print `file:line: error: message`, by language. Other languages have rules of their own. */
@@ -59,7 +59,7 @@ const DART_MESSAGE: Near = {
 const DART_STACK = { rank: WEIGHT.stack, firstWins: false, block: /^\s*(?:#\d+ |<asynchronous suspension>)/ }
 
 /** Compilers of C, C++, .NET and other languages, sanitizers, and errors of the C runtime. */
-export const compilers: readonly Tool[] = [
+export const compilers: readonly ToolRules[] = [
   {
     names: 'dotnet msbuild nuget csc',
     versions: { dotnet: /\.NET SDK <V>|\.NET(?: Core)? <V>\b/ },

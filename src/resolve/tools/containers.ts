@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 import { NEXT_LINE } from './shared.ts'
 
 /** States of a failed container. */
@@ -8,7 +8,7 @@ const STATES =
 const EVENT = String.raw`^(?:[\s*]{0,40}|.{1,300}?(?: {2}|\t))Warning[ \t]{1,20}(?<type>[A-Z]\w{2,40})[ \t]{1,20}(?:\S[^\t]{0,60}?(?: {2,}|\t+)){0,2}(?:Error syncing pod, skipping: )?`
 
 /** Docker, runc, Kubernetes and Helm. */
-export const containers: readonly Tool[] = [
+export const containers: readonly ToolRules[] = [
   {
     names: 'docker-compose compose',
     family: 'docker',

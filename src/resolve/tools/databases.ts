@@ -1,9 +1,9 @@
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 import { PRISMA_REASON } from './shared.ts'
 
 const PSQL = String.raw`^(?:(?<tool>psql):(?<file>[^:\n]{1,200}):(?<line>\d{1,7}): |.{0,160}\] (?:\S{1,80} )?|\S{1,80}@\S{1,80} |.{0,60}: )?`
 
-export const databases: readonly Tool[] = [
+export const databases: readonly ToolRules[] = [
   {
     names: 'mysql mariadb mysqldump mysqladmin mysqld',
     standalone: 'mysql',

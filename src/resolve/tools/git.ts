@@ -1,12 +1,12 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 
 /** Messages that identify git after `error: `, a label that other programs use too. */
 const GIT_MESSAGES =
   'pathspec |did you mean `|src refspec |could not (?:lock config|delete reference)|cannot (?:rebase|pull|lock ref|cherry-pick|revert|stash|spawn|overwrite|update|delete|run|apply|open)|Cannot delete branch|Your local changes to|The following untracked working|Entry .*(?:overwritten|uptodate)|(?:Merging|Committing|Pulling|Cherry-picking|Reverting|Rebasing) is not possible|You have (?:not concluded|unstaged|unmerged)|commit .* is a merge|(?:corrupt )?patch |.*: (?:patch does not apply|already exists in|does not match index)|(?:remote|branch|tag) .*(?:not found|already exists)|No such remote|[Tt]he branch .* is not fully merged|unable to (?:create|write|unlink|read|resolve|delete|push|access)|object file|loose object|bad (?:index|config|ref|tree|object)|RPC failed|server certificate|unknown (?:option|switch) `|gpg failed to sign|you need to resolve|invalid key|dst ref|insufficient permission|submodule |the following files? ha|failed to (?:execute prompt|delete)'
 
 /** git and its servers. */
-export const git: readonly Tool[] = [
+export const git: readonly ToolRules[] = [
   {
     names: 'git',
     standalone: 'git',

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 import { NEXT_LINE } from './shared.ts'
 
 const STACK_BLOCK =
@@ -11,7 +11,7 @@ const PASSED = { above: 1, below: 1, pattern: /^\s*--- (?:PASS|SKIP)/ }
 const GO_RANK = WEIGHT.tool + 2
 
 /** Go's compiler, runtime, tests and modules. */
-export const go: readonly Tool[] = [
+export const go: readonly ToolRules[] = [
   {
     names: 'go',
     versions: { go: /\bgo version go<V>\b|\/go-?<V>\/src\// },

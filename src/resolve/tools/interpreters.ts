@@ -1,8 +1,8 @@
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 import { NEXT_LINE } from './shared.ts'
 
 /** Julia, Lua, GDScript, Clojure, and R's testthat. */
-export const interpreters: readonly Tool[] = [
+export const interpreters: readonly ToolRules[] = [
   {
     names: 'julia',
     language: 'julia',

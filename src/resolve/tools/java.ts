@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Near, Tool, Wording } from '../parse/tool.ts'
+import type { Near, ToolRules, Wording } from '../parse/tool.ts'
 import { JAVAC_REASON, NEXT_LINE, ONE_LINE, STEP } from './shared.ts'
 import { surefire } from './surefire.ts'
 
@@ -64,7 +64,7 @@ const MAVEN_ERROR = {
 } as const
 
 /** The JVM and its build tools; `exception.ts` reads exceptions. */
-export const jvm: readonly Tool[] = [
+export const jvm: readonly ToolRules[] = [
   {
     ...java,
     names: 'java javac kotlinc scalac spring junit',

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Near, Tool } from '../parse/tool.ts'
+import type { Near, ToolRules } from '../parse/tool.ts'
 import { NEXT_LINE, NEXT_TEXT, ONE_LINE } from './shared.ts'
 
 const js = { family: 'javascript', language: 'javascript' } as const
@@ -28,7 +28,7 @@ const WEBPACK_LABEL = String.raw`^\s{0,40}(?:\[\w[\w-]{0,20}\] |Error: |× (?=Mo
 const WEBPACK_BLOCK = /^(?!ERROR(?:\[\w{1,80}\])? in |webpack \d)./
 
 /** TypeScript, linters, test runners, bundlers, Node.js and its package managers. */
-export const javascript: readonly Tool[] = [
+export const javascript: readonly ToolRules[] = [
   {
     ...compiler,
     names: 'tsc typescript ts-node tsx',

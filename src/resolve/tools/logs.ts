@@ -10,14 +10,14 @@ export const EXIT =
   /^(?:##\[error\]|(?:Error: )?Process completed with exit code [1-9]|ERROR: Job failed|Build step '.{1,80}' marked build as failure|The command .{1,600} exited with [1-9]|Exited with code |The command '\/bin\/(?:ba)?sh |Error: building at STEP )/
 
 /** A kind of part in a run, by the lines that begin one, and those that end one that passed or that did not. */
-export interface Part {
+export interface LogPart {
   readonly start: RegExp
   readonly passed: RegExp
   readonly failed?: RegExp
 }
 
 /** Parts of a run whose errors do not fail it. */
-export const PARTS: readonly Part[] = [
+export const PARTS: readonly LogPart[] = [
   // Python goes on after an exception in a `.pth` file, during cleanup, and in its logging.
   { start: /^Error processing line \d+ of .{1,600}\.pth:/, passed: /^Remainder of file ignored/ },
   { start: /^Exception ignored /, passed: /^[\w.]{1,200}(?:Error|Exception|Warning|Interrupt)\b/ },

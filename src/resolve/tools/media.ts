@@ -1,11 +1,11 @@
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 import { FFMPEG_TAG } from '../tables/prefixes.ts'
 import { KEYWORD } from './shared.ts'
 
 /** The parts of FFmpeg that a line is from. */
 const FFMPEG_PART = String.raw`(?:\[${FFMPEG_TAG}\] ){1,2}`
 
-export const media: readonly Tool[] = [
+export const media: readonly ToolRules[] = [
   {
     // FFmpeg prints the cause first, and then a failure for each of its parts.
     names: 'ffmpeg ffprobe',

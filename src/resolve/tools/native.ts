@@ -1,12 +1,12 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 import { NO_COMMAND } from './shared.ts'
 
 /** A location in a Bazel file. `ERROR: ` is optional: after a timestamp, it is removed as a log level. */
 const BAZEL_PLACE = String.raw`^(?:ERROR: )?(?<file>\S{0,300}(?:\bBUILD|\bWORKSPACE|\.bazel|\.bzl)):(?<line>\d{1,7}):\d{1,7}: `
 
 /** Build tools, linkers and loaders. */
-export const native: readonly Tool[] = [
+export const native: readonly ToolRules[] = [
   {
     names: 'ld.so dyld',
     family: 'c',

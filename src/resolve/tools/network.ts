@@ -1,7 +1,7 @@
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 
 /** HTTP clients, ssh, OpenSSL and web servers. */
-export const network: readonly Tool[] = [
+export const network: readonly ToolRules[] = [
   {
     names: 'curl',
     standalone: 'curl',

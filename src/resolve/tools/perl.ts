@@ -1,7 +1,7 @@
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 
 /** Perl and Test::More. */
-export const perl: readonly Tool[] = [
+export const perl: readonly ToolRules[] = [
   {
     names: 'perl',
     versions: { perl: /This is perl \d, version \d+, subversion \d+ \(<V>\)/ },

@@ -1,12 +1,12 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 import { NEXT_LINE, NEXT_TEXT, NEXT_TYPED } from './shared.ts'
 
 const language = { family: 'php', language: 'php' } as const
 const PHP_LOCATION = String.raw`(?: in (?<file>(?:\/|[A-Za-z]:|phar:)\S{0,300}?|\S{1,200}\.(?:php|phtml|inc))(?: on line |:)(?<line>\d{1,7}))`
 
 /** PHP, its test runners and Composer. */
-export const php: readonly Tool[] = [
+export const php: readonly ToolRules[] = [
   {
     ...language,
     names: 'php phpunit',

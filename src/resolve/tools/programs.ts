@@ -1,8 +1,8 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 
 /** Usage errors from argparse, click, cobra, clap and getopt. */
-export const programs: readonly Tool[] = [
+export const programs: readonly ToolRules[] = [
   {
     names: '',
     errors: [

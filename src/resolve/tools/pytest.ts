@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 
 const TYPE = String.raw`(?:\w+\.){0,8}\w*(?:Error|Exception|Exit|Interrupt|Warning|Failure|Failed)|(?:[a-z_]\w*\.){1,8}(?:[A-Z]\w*|[a-z]*error)|socket\.timeout`
 const E_LINES = /^E(?: {2,}|$)/
@@ -7,7 +7,7 @@ const E_LINES = /^E(?: {2,}|$)/
 const ASSERTED = { type: 'AssertionError' }
 const SUMMARY = String.raw`^(?:(?:FAILED|ERROR) (?=\S)|(?=[^\s:]{1,300}\.py::))(?<file>[^\s:]{1,300}\.py)(?:::\S{1,300})? - `
 
-export const pytest: Tool = {
+export const pytest: ToolRules = {
   names: 'pytest',
   family: 'python',
   language: 'python',

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Near, Tool } from '../parse/tool.ts'
+import type { Near, ToolRules } from '../parse/tool.ts'
 import { pytest } from './pytest.ts'
 import { NEXT_TEXT } from './shared.ts'
 
@@ -13,7 +13,7 @@ const WRAPPED_CODE: Near = {
 }
 
 /** Python's linters and package managers; `traceback.ts` reads tracebacks. */
-export const python: readonly Tool[] = [
+export const python: readonly ToolRules[] = [
   {
     ...py,
     names: 'pip pip3',

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Near, Tool } from '../parse/tool.ts'
+import type { Near, ToolRules } from '../parse/tool.ts'
 import { INDENTED, NEXT_LINE, NEXT_TYPED, TYPED_TEXT } from './shared.ts'
 
 const TYPED =
@@ -20,7 +20,7 @@ const RSPEC = {
 }
 
 /** Ruby, its test runners, Rake and Bundler. */
-export const ruby: readonly Tool[] = [
+export const ruby: readonly ToolRules[] = [
   {
     ...language,
     names: 'rspec',

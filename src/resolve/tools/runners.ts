@@ -1,8 +1,8 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 
 /** Task runners and CI services. They print a line of their own after the error of the command that they ran. */
-export const runners: readonly Tool[] = [
+export const runners: readonly ToolRules[] = [
   {
     names: 'just',
     wrappers: [

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Near, Tool } from '../parse/tool.ts'
+import type { Near, ToolRules } from '../parse/tool.ts'
 import { NEXT_LINE, NEXT_TEXT, NO_COMMAND, OS_ERROR } from './shared.ts'
 
 const language = { family: 'rust', language: 'rust', isCompiler: true } as const
@@ -30,7 +30,7 @@ const BUILD_SCRIPT = {
 }
 
 /** Rust, Cargo and rustup. */
-export const rust: readonly Tool[] = [
+export const rust: readonly ToolRules[] = [
   {
     ...language,
     names: 'rustc clippy rust cargo',

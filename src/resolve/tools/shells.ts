@@ -1,6 +1,6 @@
 import { anyOf } from '../../common/index.ts'
 import { WEIGHT } from '../occurrence.ts'
-import type { Near, Tool } from '../parse/tool.ts'
+import type { Near, ToolRules } from '../parse/tool.ts'
 import { FOREIGN_FAILURE } from '../tables/translations.ts'
 import { KEYWORD, NO_COMMAND, ONE_LINE } from './shared.ts'
 
@@ -30,7 +30,7 @@ const EXIT_CODE = String.raw`(?:[Ee]xit(?:ed)?(?: with)?(?: exit)? (?:code|statu
 const EXITED = { rank: WEIGHT.fallback + 2 }
 
 /** Unix programs, shells, systemd and the kernel. */
-export const shells: readonly Tool[] = [
+export const shells: readonly ToolRules[] = [
   {
     names: 'unix',
     standalone:

@@ -1,5 +1,5 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 import { ONE_LINE } from './shared.ts'
 
 /* Reads the summary of failed tests in Maven's output. After `tail`, it is all that is left of their errors. */
@@ -17,7 +17,7 @@ const OLD_TEST = String.raw`(?<name>\w{1,200})(?:[^\w()][^()]{0,200})?\((?:\w{1,
 /** A row of the summary, up to its message. */
 export const SUREFIRE_ROW = new RegExp(`${START}(?:${TEST}|${OLD_TEST})`)
 
-export const surefire: Tool = {
+export const surefire: ToolRules = {
   names: 'surefire failsafe',
   family: 'java',
   language: 'java',

@@ -1,8 +1,8 @@
 import { WEIGHT } from '../occurrence.ts'
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 
 /** System package managers. */
-export const systems: readonly Tool[] = [
+export const systems: readonly ToolRules[] = [
   {
     names: 'apt apt-get aptitude',
     standalone: 'apt apt-get',

@@ -1,4 +1,4 @@
-import type { Tool } from '../parse/tool.ts'
+import type { ToolRules } from '../parse/tool.ts'
 import { NEXT_LINE, ONE_LINE } from './shared.ts'
 
 const runner = { isCompiler: true } as const
@@ -9,7 +9,7 @@ const GOOGLE_TEST_BLOCK = /^(?!\[ {2}FAILED {2}\]|.*: Failure$|.*\): error: )./
 const GOMEGA_BLOCK = /^\s+(?!In \[|\S+_test\.go:\d|--- )\S/
 
 /** Test runners whose reports no rule of their language reads. The first failure is the one to fix. */
-export const tests: readonly Tool[] = [
+export const tests: readonly ToolRules[] = [
   {
     ...cpp,
     names: 'googletest gtest',

@@ -1,4 +1,4 @@
-import type { Near, Tool } from '../parse/tool.ts'
+import type { Near, ToolRules } from '../parse/tool.ts'
 import { NEXT_LINE } from './shared.ts'
 
 const compiler = { family: 'javascript', language: 'javascript', isCompiler: true } as const
@@ -9,7 +9,7 @@ const TAG = String.raw`\s{0,40}(?:\S{1,3} )?\[(?:plugin[: ]?|builtin:)?(?:vite|c
 const BELOW_HEADING: Near = { below: 1, pattern: /^\s*(?![\w ]{0,40}[Ee]rror: )(?<message>\S.*)/ }
 
 /** Vite with its bundlers, and the frameworks that it compiles. */
-export const vite: readonly Tool[] = [
+export const vite: readonly ToolRules[] = [
   {
     ...compiler,
     names: 'vite rollup rolldown',

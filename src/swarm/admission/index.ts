@@ -31,4 +31,4 @@ export {
   words,
 } from './join-requests.ts'
 export { CERTIFICATE_MS, certificateEnd, issue, type Issuer, issuerOf } from './renewal.ts'
-export { SwarmSearch, targetsOfRound, type Situation, type UnknownSwarm } from './swarm-search.ts'
+export { type SearchSituation, SwarmSearch, targetsOfRound, type UnknownSwarm } from './swarm-search.ts'

@@ -32,7 +32,7 @@ export function targetsOfRound(nodes: readonly (readonly string[])[], round: num
   return interleaved([...nodes.slice(first), ...nodes.slice(0, first)]).slice(0, TARGETS_MAX)
 }
 
-export interface Situation {
+export interface SearchSituation {
   readonly tag: string
   readonly founded: number
   /** True for a swarm of one user on one machine. */
@@ -51,7 +51,7 @@ export interface Situation {
   readonly restart: string
 }
 
-export interface Plan {
+export interface SearchPlan {
   /** Multiaddrs to send the join request to. */
   readonly targets: readonly string[]
   /** Other nodes of the swarms at the user's addresses, in case the given node is a worker and cannot admit. */
@@ -84,7 +84,7 @@ export class SwarmSearch {
   }
 
   /** `round` counts the calls: see `targetsOfRound`. */
-  plan(situation: Situation, now: number, round = 0): Plan {
+  plan(situation: SearchSituation, now: number, round = 0): SearchPlan {
     for (const [tag, at] of this.#pending) if (now - at > HEARD_MS) this.#pending.delete(tag)
     for (const [tag, nodes] of this.#heard) {
       for (const [id, { at }] of nodes) if (now - at > HEARD_MS) nodes.delete(id)
@@ -115,7 +115,7 @@ export class SwarmSearch {
     return this.#planFromBeacons(situation, round)
   }
 
-  #planFromBeacons(situation: Situation, round: number): Plan {
+  #planFromBeacons(situation: SearchSituation, round: number): SearchPlan {
     const { fresh, open, restart } = situation
     const others = this.#candidates(situation)
     const [one, ...more] = others
@@ -141,7 +141,7 @@ export class SwarmSearch {
    * Prefers the swarm that was asked before, then shared swarms, then the lone machine that started first. All lone
    * machines choose the same one, so machines started together become one swarm.
    */
-  #candidates({ asked, founded, tag }: Situation): readonly string[] {
+  #candidates({ asked, founded, tag }: SearchSituation): readonly string[] {
     const heard = [...this.#heard].map(([of, nodes]) => {
       const all = [...nodes.values()]
       return { tag: of, alone: all.every(({ alone }) => alone), founded: Math.min(...all.map((one) => one.founded)) }
@@ -161,7 +161,7 @@ export class SwarmSearch {
   }
 }
 
-type Age = Pick<Situation, 'founded' | 'tag'>
+type Age = Pick<SearchSituation, 'founded' | 'tag'>
 const isBefore = (a: Age, b: Age): boolean => a.founded < b.founded || (a.founded === b.founded && a.tag < b.tag)
 
 /** Returns the first address that other machines can reach, such as `10.0.0.7:7801`. */
@@ -173,4 +173,4 @@ function hostPort(addresses: readonly string[]): string {
   return found.find((one) => !one.startsWith('127.')) ?? found[0] ?? 'HOST:PORT'
 }
 
-const NOTHING: Plan = { targets: [], waits: null }
+const NOTHING: SearchPlan = { targets: [], waits: null }

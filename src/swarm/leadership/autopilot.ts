@@ -28,7 +28,7 @@ const STABLE = 1_000
 const DROP_STANDBY_AFTER = 3_000
 const PREFER_AFTER = 6_000
 
-export interface Candidate {
+export interface VoterCandidate {
   readonly member: MemberId
   /** 0: never votes. */
   readonly priority: number
@@ -44,9 +44,9 @@ export interface Candidate {
   readonly caughtUp: boolean
 }
 
-export interface Situation {
+export interface VoterSituation {
   readonly config: GroupConfig
-  readonly candidates: readonly Candidate[]
+  readonly candidates: readonly VoterCandidate[]
   readonly votersMax: number
   readonly votersMin: number
   /** True while the swarm is forming: members are promoted without a stabilization period. */
@@ -56,13 +56,13 @@ export interface Situation {
 const odd = (count: number): number => (count % 2 === 1 ? count : count - 1)
 
 /** Returns whether a member can become a voter or a standby. */
-export const isFit = ({ healthy, leaving, priority }: Candidate): boolean => healthy && !leaving && priority > 0
+export const isFit = ({ healthy, leaving, priority }: VoterCandidate): boolean => healthy && !leaving && priority > 0
 
 /** Returns the set of voters and standbys to change to, or null when no change is needed or possible. */
-export function plan({ candidates, config, votersMax, votersMin, young }: Situation): GroupTarget | null {
+export function plan({ candidates, config, votersMax, votersMin, young }: VoterSituation): GroupTarget | null {
   if (config.outgoing.length > 0) return null
   const known = new Map(candidates.map((candidate) => [candidate.member, candidate]))
-  const order = (a: Candidate, b: Candidate): number =>
+  const order = (a: VoterCandidate, b: VoterCandidate): number =>
     Number(a.sleeps) - Number(b.sleeps) ||
     b.priority - a.priority ||
     b.since - a.since ||
@@ -103,7 +103,7 @@ export function plan({ candidates, config, votersMax, votersMin, young }: Situat
     .filter(({ caughtUp, member, since }) => learners.includes(member) && caughtUp && (young || since >= STABLE))
     .map(({ member }) => member)
   /** Returns whether a connected voter should give up its vote. */
-  const isUnfit = ({ healthy, leaving, member, priority }: Candidate): boolean =>
+  const isUnfit = ({ healthy, leaving, member, priority }: VoterCandidate): boolean =>
     leaving || priority === 0 || (healthy && !isEligible(member))
   const lost = voters.filter((member) => {
     const candidate = known.get(member)
@@ -140,7 +140,11 @@ export function plan({ candidates, config, votersMax, votersMin, young }: Situat
 }
 
 /** Returns the voter that should lead instead: any for a drained leader, otherwise a stable one of higher priority. */
-export function preferred(config: GroupConfig, candidates: readonly Candidate[], leader: MemberId): MemberId | null {
+export function preferred(
+  config: GroupConfig,
+  candidates: readonly VoterCandidate[],
+  leader: MemberId,
+): MemberId | null {
   const own = candidates.find(({ member }) => member === leader)
   const isDrained = own?.leaving && config.voters.includes(leader)
   const [better] = candidates

@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import {
   failed,
   firstChars,
@@ -10,7 +11,6 @@ import {
   TOPIC,
   utf8Length,
 } from '../../common/index.ts'
-import { z } from 'zod'
 import { node, ROLES } from '../membership/index.ts'
 import { count, historyId, member, Rank } from './cluster-history.ts'
 
@@ -191,8 +191,8 @@ export type Tickets = z.infer<typeof tickets>
  * Tombstones up to `stamp` may be collected; `sum` digests what all members held. See
  * `knowledge/garbage-collection.ts`.
  */
-const GcWatermark = z.strictObject({ stamp: count, sum: z.string().max(80) })
-export type GcWatermark = z.infer<typeof GcWatermark>
+const WatermarkCommand = z.strictObject({ stamp: count, sum: z.string().max(80) })
+export type WatermarkCommand = z.infer<typeof WatermarkCommand>
 
 /** The data that one history hands to another in a merge or fork. */
 export const Legacy = z.strictObject({
@@ -202,11 +202,11 @@ export const Legacy = z.strictObject({
   settings: z.record(key, Setting),
   bans: z.array(node).max(10_000),
   tickets: tickets.optional(),
-  horizon: GcWatermark.optional(),
+  horizon: WatermarkCommand.optional(),
 })
 export type Legacy = z.infer<typeof Legacy>
 
-export const Command = z.discriminatedUnion('do', [
+export const LeaderCommand = z.discriminatedUnion('do', [
   /** `floor`: the highest generation that the new member has followed. */
   z.strictObject({ do: z.literal('enrol'), ...Enrolled.shape, floor: count }),
   /** The member left, was removed, or was silent for too long. */
@@ -233,7 +233,7 @@ export const Command = z.discriminatedUnion('do', [
     at: count,
   }),
   /** Advances the watermark: all members held the same data up to this stamp. */
-  z.strictObject({ do: z.literal('horizon'), ...GcWatermark.shape }),
+  z.strictObject({ do: z.literal('horizon'), ...WatermarkCommand.shape }),
   /** Members per topic, best first. */
   z.strictObject({ do: z.literal('specialise'), table: z.record(topic, z.array(node).max(64)) }),
   z.strictObject({ do: z.literal('assign'), job: topic, node: node.nullable() }),
@@ -242,7 +242,7 @@ export const Command = z.discriminatedUnion('do', [
   /** `final`: the other history is frozen, and its members will enrol here. */
   z.strictObject({ do: z.literal('absorb'), legacy: Legacy, final: z.boolean() }),
 ])
-export type Command = z.infer<typeof Command>
+export type LeaderCommand = z.infer<typeof LeaderCommand>
 
 /** Maximum length of an entry's key, UTF-16 units. A peer disconnects the sender of a longer one. */
 export const ENTRY_KEY_MAX = 80
@@ -250,5 +250,5 @@ export const ENTRY_KEY_MAX = 80
 export const shortKey = (key: string): string => key.slice(0, ENTRY_KEY_MAX)
 
 /** True when the other members can read the entry. */
-export const isReadable = (key: string, command: Command): boolean =>
-  key.length > 0 && key.length <= ENTRY_KEY_MAX && Command.safeParse(command).success
+export const isReadable = (key: string, command: LeaderCommand): boolean =>
+  key.length > 0 && key.length <= ENTRY_KEY_MAX && LeaderCommand.safeParse(command).success

@@ -13,21 +13,21 @@ import type { MemberId, RaftFound, RaftRole, RaftState, Timing } from '../raft/i
 import { Absences, COUNT_S } from './absences.ts'
 import { handOverLeadership, electionDelayOf, rankAfter } from './autopilot.ts'
 import { nodeOfMember, serialOf } from './cluster-history.ts'
-import type { Command, Legacy } from './commands.ts'
+import type { LeaderCommand, Legacy } from './commands.ts'
 import { entriesFor } from './decisions.ts'
 import { type ElectionNews, Elections, whyNoLeader, whyNotMember } from './elections.ts'
 import { CHECKPOINT_ID, GroupMember, LogFollower } from './group-member.ts'
 import { LeaderDuties } from './leader-duties.ts'
 import { LeaderRequests } from './leader-requests.ts'
 import type {
-  Ask,
   AskBody,
   CoordinationEffect,
   CoordinationMessage,
-  Decision,
   GroupPosition,
+  LeaderAsk,
+  LeaderDecision,
+  LeaderReply,
   Presence,
-  Reply,
 } from './messages.ts'
 import {
   FORK_AFTER,
@@ -39,15 +39,15 @@ import {
   LeaveProcess,
   type LeaveResult,
   memberMove,
-  type Move,
   ownLog,
-  type RecoveryPoint,
   recoverer,
   recovery,
+  type RecoveryPoint,
+  type VoterMove,
 } from './moves.ts'
 import { isInConfig, leaderOf, Peers, presenceOf, PresenceSender, remoteLeaderView, type Self } from './peers.ts'
 import { changeBy, ID_CHARS, legacyFrom, mayAsk, mayBring, type Rights, Server } from './server.ts'
-import { datedKey, type Outcome, type SwarmState } from './state.ts'
+import { type CommandOutcome, datedKey, type SwarmState } from './state.ts'
 
 /*
  * The coordinator core: decides whether this node founds, joins or leads a Raft group.
@@ -337,7 +337,7 @@ export class Coordinator {
   }
 
   /** Sends a request to the leader, wherever it is. The key makes a repeated write take effect once. */
-  ask(key: string, body: AskBody, done: (result: Result<Reply>) => void): readonly CoordinationEffect[] {
+  ask(key: string, body: AskBody, done: (result: Result<LeaderReply>) => void): readonly CoordinationEffect[] {
     return this.#run(() => this.#request(key, body, done))
   }
 
@@ -605,7 +605,7 @@ export class Coordinator {
     })
   }
 
-  #applied(key: string, command: Command, outcome: Outcome): void {
+  #applied(key: string, command: LeaderCommand, outcome: CommandOutcome): void {
     this.#presenceSender.mark()
     this.#server?.applied(key, outcome)
     this.#audit(key, command, outcome)
@@ -630,7 +630,7 @@ export class Coordinator {
   }
 
   /** Proposes another history's decisions, ahead of its legacy. Returns false if the log takes no entry at present. */
-  #adopt(local: GroupMember, from: NodeId, decisions: readonly Decision[] = []): boolean {
+  #adopt(local: GroupMember, from: NodeId, decisions: readonly LeaderDecision[] = []): boolean {
     const { random, rights, self } = this.#parts
     if (decisions.length === 0 || !mayBring(from, this.#roleOf(from), rights)) return true
     // Includes uncommitted entries, because the sender repeats its message.
@@ -640,7 +640,7 @@ export class Coordinator {
   }
 
   /** Audits changes requested by other nodes; the API audits local requests. */
-  #audit(key: string, command: Command, outcome: Outcome): void {
+  #audit(key: string, command: LeaderCommand, outcome: CommandOutcome): void {
     const state = this.#member?.state
     const change = state && outcome.ok ? changeBy(key, command, state, outcome.index) : null
     if (change && change.by !== this.#parts.self) this.#out.push({ do: 'audit', auditEvent: change.auditEvent })
@@ -688,7 +688,7 @@ export class Coordinator {
     this.#move(memberMove(this.#parts, this.#member, this.#peers, leaderless))
   }
 
-  #move(move: Move | null): void {
+  #move(move: VoterMove | null): void {
     if (move?.kind === 'fork') return this.#fork(`${this.#nameOf(move.gone)}, the only voter, is gone`)
     if (move?.kind === 'join') {
       this.#note('info', `joins part ${move.place.lineage.id.slice(0, 8)} of the swarm`)
@@ -846,7 +846,7 @@ export class Coordinator {
   }
 
   /** Serves a request. One for another history or term gets a null reply, which makes the sender retry. */
-  #serve(from: NodeId, { body, key, lineage, term }: Ask, answer: (reply: Reply | null) => void): void {
+  #serve(from: NodeId, { body, key, lineage, term }: LeaderAsk, answer: (reply: LeaderReply | null) => void): void {
     const local = this.#member
     const server = this.#server
     const isCurrent = local?.lineage === lineage && local.raft.term === term

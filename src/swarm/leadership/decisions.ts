@@ -1,7 +1,7 @@
 import type { NodeId, Random } from '../../common/index.ts'
 import { newMember } from './cluster-history.ts'
-import { type Command, DECISIONS_MAX } from './commands.ts'
-import type { Decision } from './messages.ts'
+import { DECISIONS_MAX, type LeaderCommand } from './commands.ts'
+import type { LeaderDecision } from './messages.ts'
 import { datedKey, type SwarmState } from './state.ts'
 
 /*
@@ -12,7 +12,7 @@ import { datedKey, type SwarmState } from './state.ts'
 const entryOf = ({ roster }: SwarmState, node: NodeId) => Object.values(roster).find((one) => one.node === node)
 
 /** Returns the decisions that a history hands to another. */
-export const decisionsOf = (state: SwarmState): Decision[] =>
+export const decisionsOf = (state: SwarmState): LeaderDecision[] =>
   (state.decided ?? []).map(([node, at]) => {
     const entry = entryOf(state, node)
     if (entry?.draining) return { node, at, drained: { name: entry.name, role: entry.role } }
@@ -21,11 +21,11 @@ export const decisionsOf = (state: SwarmState): Decision[] =>
 
 /** Returns the entries that repeat another history's later decisions. A running node is not removed. */
 export function entriesFor(
-  decisions: readonly Decision[],
+  decisions: readonly LeaderDecision[],
   state: SwarmState,
   isRunning: (node: NodeId) => boolean,
   random: Random,
-): readonly { readonly key: string; readonly command: Command }[] {
+): readonly { readonly key: string; readonly command: LeaderCommand }[] {
   const decided = new Map(state.decided)
   // A full list may have lost the decision that replaced an older one.
   const oldest = decided.size < DECISIONS_MAX ? 0 : Math.min(...decided.values())
@@ -35,7 +35,9 @@ export function entriesFor(
     const member = entry?.member ?? newMember(node, random)
     // A running node's removal becomes a drain that changes only the time, so that it is not repeated later.
     const on = removed ? entry?.draining === true : drained !== undefined
-    const commands: Command[] = [removed && !isRunning(node) ? { do: 'drop', member } : { do: 'drain', node, on }]
+    const commands: LeaderCommand[] = [
+      removed && !isRunning(node) ? { do: 'drop', member } : { do: 'drain', node, on },
+    ]
     // Only a member can be drained. The node's own enrolment replaces this one, and keeps the drain.
     if (drained && !entry) commands.unshift({ do: 'enrol', member, node, ...drained, topics: [], floor: 0 })
     return commands.map((command) => ({ key: datedKey(`${command.do} merged ${node.slice(-16)}`, at), command }))

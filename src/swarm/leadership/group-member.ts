@@ -14,9 +14,9 @@ import {
   type Timing,
 } from '../raft/index.ts'
 import { type HistoryId, nodeOfMember } from './cluster-history.ts'
-import { Command, isReadable, shortKey } from './commands.ts'
+import { isReadable, LeaderCommand, shortKey } from './commands.ts'
 import type { CoordinationEffect, CoordinationMessage } from './messages.ts'
-import { apply, type Outcome, type SwarmState } from './state.ts'
+import { apply, type CommandOutcome, type SwarmState } from './state.ts'
 
 /** The log is compacted after this many applied entries. */
 const COMPACT_ENTRIES = 1000
@@ -46,7 +46,7 @@ interface GroupMemberParts {
   readonly roundTrip?: (member: MemberId) => number
   readonly random: Random
   readonly emit: (effect: CoordinationEffect) => void
-  readonly applied: (key: string, command: Command, outcome: Outcome) => void
+  readonly applied: (key: string, command: LeaderCommand, outcome: CommandOutcome) => void
   /** Called when a vote of this member is being written to disk. */
   readonly voted: (term: number, vote: MemberId) => void
   readonly roleChanged: (role: RaftRole, term: number, leader: MemberId | null) => void
@@ -63,7 +63,7 @@ export class GroupMember {
   readonly #raft: Raft
   /** Members whose enrolment is in the log but not known to be committed; after a restart that may be all of them. */
   readonly #names = new Map<MemberId, string>()
-  readonly #writes = new BoundedMap<string, Outcome>(WRITES_MAX)
+  readonly #writes = new BoundedMap<string, CommandOutcome>(WRITES_MAX)
   #state: SwarmState
   #applied: Position
   /** The checkpoint from before the start, until `#state` has caught up with it. That needs a leader. */
@@ -101,7 +101,7 @@ export class GroupMember {
     }
     for (const { body } of entries) {
       // An entry of a newer version is reported when it is applied.
-      const command = body.kind === 'data' ? Command.safeParse(JSON.parse(body.data)).data : null
+      const command = body.kind === 'data' ? LeaderCommand.safeParse(JSON.parse(body.data)).data : null
       if (command?.do === 'enrol') this.#names.set(command.member, command.name)
     }
     this.#updatePatience()
@@ -112,7 +112,7 @@ export class GroupMember {
   }
 
   /** Returns the outcome of an applied command, if its key is still remembered. */
-  outcomeOf(key: string): Outcome | undefined {
+  outcomeOf(key: string): CommandOutcome | undefined {
     return this.#writes.get(key) ?? this.#state.answered.find(([answered]) => answered === key)?.[1]
   }
 
@@ -220,7 +220,7 @@ export class GroupMember {
   }
 
   /** Returns false when this member does not lead, or when the other members could not read the entry. */
-  propose(key: string, command: Command): boolean {
+  propose(key: string, command: LeaderCommand): boolean {
     if (!isReadable(key, command)) {
       this.#parts.emit({ do: 'note', level: 'warn', text: `"${command.do}" was not written to the log: not valid` })
       return false
@@ -259,7 +259,7 @@ export class GroupMember {
     const known = this.committed.index
     const from = Math.max(known, snapshot.index) + 1
     for (const { body, index, term } of from > last ? [] : this.#raft.log.slice(from, last, last)) {
-      const command = body.kind === 'data' ? Command.safeParse(JSON.parse(body.data)) : undefined
+      const command = body.kind === 'data' ? LeaderCommand.safeParse(JSON.parse(body.data)) : undefined
       if (body.kind === 'data' && command?.success) apply(state, body.key, command.data, { index, term })
     }
     return { state, index: Math.max(known, last) }
@@ -330,7 +330,7 @@ export class GroupMember {
     const { body, index, term } = entry
     if (this.#isStuck) return
     assert(index === this.#applied.index + 1, 'entries are applied in order')
-    const command = body.kind === 'data' ? Command.safeParse(JSON.parse(body.data)) : undefined
+    const command = body.kind === 'data' ? LeaderCommand.safeParse(JSON.parse(body.data)) : undefined
     if (command?.success === false) {
       this.#isStuck = true
       this.#parts.stuck(

@@ -1,6 +1,6 @@
 export { Coordinator, type CoordinatorParts, sleepsAtTimes } from './coordinator.ts'
 export type { LeaveResult, RecoveryPoint } from './moves.ts'
-export { type CoordinationEffect, coordinationMessages, type Reply } from './messages.ts'
+export { type CoordinationEffect, coordinationMessages, type LeaderReply } from './messages.ts'
 export { nodeOfMember } from './cluster-history.ts'
 export type { GroupMember } from './group-member.ts'
 export {

@@ -1,8 +1,8 @@
 import type { NodeId, Random } from '../../common/index.ts'
 import type { MemberId } from '../raft/index.ts'
-import { type Candidate, isFit, plan, preferred, PRIORITY } from './autopilot.ts'
+import { isFit, plan, preferred, PRIORITY, type VoterCandidate } from './autopilot.ts'
 import { compareRanks, nodeOfMember, rankOf, serialOf } from './cluster-history.ts'
-import type { Command } from './commands.ts'
+import type { LeaderCommand } from './commands.ts'
 import { decisionsOf } from './decisions.ts'
 import type { GroupMember } from './group-member.ts'
 import type { CoordinationEffect, Presence } from './messages.ts'
@@ -108,7 +108,7 @@ export class LeaderDuties {
   }
 
   /** Proposes a command, at most once per round for each purpose. */
-  propose(purpose: string, command: Command): void {
+  propose(purpose: string, command: LeaderCommand): void {
     const at = this.#proposed.get(purpose)
     if (at !== undefined && this.#tick - at < ROUND) return
     const { random, local } = this.#parts
@@ -116,7 +116,7 @@ export class LeaderDuties {
     if (local.propose(key, command)) this.#proposed.set(purpose, this.#tick)
   }
 
-  get candidates(): readonly Candidate[] {
+  get candidates(): readonly VoterCandidate[] {
     const { healthy, isGuest, own, peers, local } = this.#parts
     const { roster } = local.state
     // A voter that has left the roster is still needed for the change that replaces it.
@@ -165,7 +165,7 @@ export class LeaderDuties {
     const hasStaleVoter = config.voters.some(
       (member) => !roster[member] && Object.values(roster).some(({ node }) => node === nodeOfMember(member)),
     )
-    const ignoresDrain = ({ member }: Candidate): boolean =>
+    const ignoresDrain = ({ member }: VoterCandidate): boolean =>
       needsDrained || (hasStaleVoter && !config.voters.includes(member))
     const target = plan({
       config,

@@ -1,5 +1,5 @@
 import { failed, ok, type Result, SwarmError } from '../../common/index.ts'
-import type { AskBody, Reply } from './messages.ts'
+import type { AskBody, LeaderReply } from './messages.ts'
 
 /** Time after which an unanswered request is sent again. Like the following, in ticks of 10 ms. */
 const RESEND_TICKS = 30
@@ -10,7 +10,7 @@ const DEADLINE_TICKS = 500
 interface Pending {
   readonly key: string
   readonly body: AskBody
-  readonly done: (result: Result<Reply>) => void
+  readonly done: (result: Result<LeaderReply>) => void
   readonly deadline: number
   next: number
   wait: number
@@ -23,7 +23,7 @@ export class LeaderRequests {
   #tick = 0
   #leader = ''
 
-  start(key: string, body: AskBody, done: (result: Result<Reply>) => void): void {
+  start(key: string, body: AskBody, done: (result: Result<LeaderReply>) => void): void {
     if (this.#pending.has(key))
       return done(
         failed(
@@ -62,7 +62,7 @@ export class LeaderRequests {
     this.#leader = leader
   }
 
-  answered(key: string, reply: Reply | null): void {
+  answered(key: string, reply: LeaderReply | null): void {
     const pending = this.#pending.get(key)
     if (!pending) return
     if (reply === null || (!reply.outcome.ok && reply.outcome.why === 'frozen')) {

@@ -3,7 +3,7 @@ import { type AuditEvent, NODE_NAME, type NodeId } from '../../common/index.ts'
 import { node, ROLES } from '../membership/index.ts'
 import type { RaftBatch, RaftMessage, RaftState } from '../raft/index.ts'
 import { ClusterHistory, count, historyId, member } from './cluster-history.ts'
-import { Command, DECISIONS_MAX, Enrolled, ENTRY_KEY_MAX, Legacy, topic, TOPICS_MAX } from './commands.ts'
+import { DECISIONS_MAX, Enrolled, ENTRY_KEY_MAX, LeaderCommand, Legacy, topic, TOPICS_MAX } from './commands.ts'
 
 const id = z.string().min(1).max(80)
 /** Sum of the limits of settings and roster, plus headroom. UTF-16 units. */
@@ -120,15 +120,15 @@ export type Presence = z.infer<typeof Presence>
 export type GroupPosition = NonNullable<Presence['place']>
 
 /** The last drain or removal of a node. With neither `drained` nor `removed`, it was returned to service. */
-const Decision = z.object({
+const LeaderDecision = z.object({
   node,
   at: count,
   drained: z.object({ name: Enrolled.shape.name, role: Enrolled.shape.role }).optional(),
   removed: flag,
 })
-export type Decision = z.infer<typeof Decision>
+export type LeaderDecision = z.infer<typeof LeaderDecision>
 /** Sent with a legacy. */
-const decisions = z.array(Decision).max(DECISIONS_MAX).optional()
+const decisions = z.array(LeaderDecision).max(DECISIONS_MAX).optional()
 
 /** Asks to be enrolled. `legacy`: the sender's data from a history that has no leader. */
 const Join = z.object({
@@ -161,14 +161,14 @@ const Fetched = z.object({
 })
 
 /** A request to the leader of the given history and term; any other node replies with null. */
-const Ask = z.object({
+const LeaderAsk = z.object({
   kind: z.literal('ask'),
   /** Makes a repeated request take effect once. */
   key: id,
   lineage: historyId,
   term: count,
   body: z.discriminatedUnion('do', [
-    z.object({ do: z.literal('command'), command: Command }),
+    z.object({ do: z.literal('command'), command: LeaderCommand }),
     z.object({ do: z.literal('read'), setting: id }),
     z.object({ do: z.literal('step-down'), to: node.nullable() }),
   ]),
@@ -191,7 +191,7 @@ const Answered = z.object({
     })
     .nullable(),
 })
-export type Reply = NonNullable<z.infer<typeof Answered>['reply']>
+export type LeaderReply = NonNullable<z.infer<typeof Answered>['reply']>
 
 /** Carries a frozen history's data. Its leader repeats this until the receiver's presence lists it as absorbed. */
 const HandOver = z.object({ kind: z.literal('hand-over'), to: historyId, legacy: Legacy, decisions })
@@ -203,14 +203,14 @@ export const coordinationMessages = [
   Joined,
   Fetch,
   Fetched,
-  Ask,
+  LeaderAsk,
   Answered,
   HandOver,
 ] as const
 export type CoordinationMessage = z.infer<(typeof coordinationMessages)[number]>
-export type Ask = z.infer<typeof Ask>
+export type LeaderAsk = z.infer<typeof LeaderAsk>
 /** A request to the leader. */
-export type AskBody = Ask['body']
+export type AskBody = LeaderAsk['body']
 
 /** Effects that the coordinator returns; the engine performs them in this order. */
 export type CoordinationEffect =

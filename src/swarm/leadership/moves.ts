@@ -326,7 +326,7 @@ export function absorberWait({ id }: Rank, { places }: Pick<Peers, 'places'>): n
 }
 
 /** A decision to found, join or fork a history. */
-export type Move =
+export type VoterMove =
   | { readonly kind: 'found' }
   /** `dormant`: the node's old history has no leader that could hand over. */
   | { readonly kind: 'join'; readonly place: GroupPosition; readonly dormant: boolean }
@@ -340,7 +340,7 @@ export function founderMove(
   peers: Peers,
   age: number,
   listenUntil: number,
-): Move | null {
+): VoterMove | null {
   const live = peers.bestLive(null)
   if (live) return { kind: 'join', place: live.place, dormant: false }
   if (PRIORITY[self.role] === 0 || age < orphansWait(self.self, peers)) return null
@@ -352,7 +352,7 @@ export function founderMove(
 }
 
 /** Decides the move of a member whose history has had no leader for `leaderless` ticks (0 if it has one). */
-export function memberMove(self: Self, local: GroupMember, peers: Peers, leaderless: number): Move | null {
+export function memberMove(self: Self, local: GroupMember, peers: Peers, leaderless: number): VoterMove | null {
   const live = peers.bestLive(local.lineage)
   if (live) {
     const { place } = live

@@ -2,11 +2,11 @@ import { type AuditEvent, type NodeId, unreachable } from '../../common/index.ts
 import type { Role } from '../membership/index.ts'
 import { transferTo } from './autopilot.ts'
 import { nodeOfMember, serialOf } from './cluster-history.ts'
-import { type Command, isDocumentKey, isReadable, type Legacy, type Setting } from './commands.ts'
+import { isDocumentKey, isReadable, type LeaderCommand, type Legacy, type Setting } from './commands.ts'
 import type { GroupMember } from './group-member.ts'
-import type { AskBody, CoordinationMessage, Reply } from './messages.ts'
+import type { AskBody, CoordinationMessage, LeaderReply } from './messages.ts'
 import type { Peers } from './peers.ts'
-import { type Outcome, type SwarmState, versionOf } from './state.ts'
+import { type CommandOutcome, type SwarmState, versionOf } from './state.ts'
 
 /** A node's rights, derived from its certificate and guest status. */
 export interface Rights {
@@ -76,7 +76,7 @@ export function legacyFrom(
 /** Returns who requested a change, and its audit event; null for commands that the leader itself initiated. */
 export function changeBy(
   key: string,
-  command: Command,
+  command: LeaderCommand,
   { lineage, roster }: SwarmState,
   index: number,
 ): { readonly by: NodeId; readonly auditEvent: AuditEvent } | null {
@@ -109,7 +109,7 @@ export function changeBy(
 
 const isKeyOf = (node: NodeId, key: string): boolean => key.split(' ')[1] === node.slice(-ID_CHARS)
 
-type Answer = (reply: Reply | null) => void
+type Answer = (reply: LeaderReply | null) => void
 
 /** Serves requests on the leader. Answers once the entry is applied or the read confirmed; with null if it cannot. */
 export class Server {
@@ -132,7 +132,7 @@ export class Server {
     answer({ outcome: done ? { ok: true, index } : { ok: false, why: 'unfit' }, setting: null })
   }
 
-  command(key: string, command: Command, answer: Answer): void {
+  command(key: string, command: LeaderCommand, answer: Answer): void {
     const setting = command.do === 'set' ? command.key : null
     const known = this.#local.outcomeOf(key)
     if (known) return answer(this.#reply(known, setting))
@@ -185,7 +185,7 @@ export class Server {
     answer(null)
   }
 
-  applied(key: string, outcome: Outcome): void {
+  applied(key: string, outcome: CommandOutcome): void {
     const waiting = this.#waiting.get(key)
     this.#waiting.delete(key)
     for (const answer of waiting?.answers ?? []) answer(this.#reply(outcome, waiting?.setting ?? null))
@@ -209,7 +209,7 @@ export class Server {
     for (const answer of open) answer(null)
   }
 
-  #reply(outcome: Outcome, setting: string | null): Reply {
+  #reply(outcome: CommandOutcome, setting: string | null): LeaderReply {
     const { state } = this.#local
     const held = setting !== null && state.settings[setting]
     if (!held) return { outcome, setting: null }

@@ -10,23 +10,23 @@ import {
   type Token,
 } from './cluster-history.ts'
 import {
-  type Command,
   DECISIONS_MAX,
   DOCUMENTS_FRAME_BYTES_MAX,
   DOCUMENTS_GONE_MAX,
   DOCUMENTS_MAX,
   type Enrolled,
   frameBytes,
-  type GcWatermark,
   isDocumentKey,
+  type LeaderCommand,
   type Legacy,
   type Setting,
   SETTINGS_FRAME_BYTES_MAX,
   SETTINGS_MAX,
   SWARM_SETTINGS,
   type Tickets,
+  type WatermarkCommand,
 } from './commands.ts'
-import type { Reply } from './messages.ts'
+import type { LeaderReply } from './messages.ts'
 
 type Settings = Record<string, Setting>
 
@@ -81,7 +81,7 @@ export const ROSTER_MAX = 1_000
 /** Number of former members remembered; the same as in the membership module. */
 export const DROPPED_MAX = 100
 
-export type Outcome = Readonly<Reply['outcome']>
+export type CommandOutcome = Readonly<LeaderReply['outcome']>
 
 /** A setting that two merged histories had both written, with the result. */
 interface Conflict {
@@ -111,13 +111,13 @@ export interface SwarmState {
   /** Uses of join tokens. Missing in states of older versions. */
   tickets?: Tickets
   /** Missing before the first garbage collection. */
-  horizon?: GcWatermark
+  horizon?: WatermarkCommand
   /** Histories whose data this one contains, the newest last. */
   absorbed: readonly HistoryId[]
   conflicts: readonly Conflict[]
   /** Write times of the settings that a fork started with: overwriting one of them is no conflict. */
   readonly inherited: Readonly<Record<string, number>>
-  answered: readonly (readonly [key: string, outcome: Outcome])[]
+  answered: readonly (readonly [key: string, outcome: CommandOutcome])[]
 }
 
 export const genesis = (lineage: ClusterHistory, gen: number, legacy: Legacy | null): SwarmState => ({
@@ -167,9 +167,9 @@ export const legacyOf = ({ bans, gen, horizon, lineage, settings, tickets }: Swa
 export function apply(
   state: SwarmState,
   key: string,
-  command: Command,
+  command: LeaderCommand,
   at: { term: number; index: number },
-): Outcome {
+): CommandOutcome {
   const known = state.answered.find(([answered]) => answered === key)
   if (known) return known[1]
   const outcome = state.frozen ? ({ ok: false, why: 'frozen' } as const) : change(state, command, at)
@@ -183,7 +183,7 @@ export function apply(
 /** Appends the time of a drain or removal to its key, because the fields of a command are fixed. */
 export const datedKey = (key: string, at: number): string => `${key} @${Math.floor(at)}`
 
-function recordDecision(state: SwarmState, key: string, command: Command): void {
+function recordDecision(state: SwarmState, key: string, command: LeaderCommand): void {
   const at = / @(\d{1,15})$/.exec(key)?.[1]
   if (at === undefined || (command.do !== 'drain' && command.do !== 'drop')) return
   const node = command.do === 'drain' ? command.node : nodeOfMember(command.member)
@@ -193,9 +193,13 @@ function recordDecision(state: SwarmState, key: string, command: Command): void 
   state.decided = [...decided].sort(([, a], [, b]) => a - b).slice(-DECISIONS_MAX)
 }
 
-function change(state: SwarmState, command: Command, { index, term }: { term: number; index: number }): Outcome {
-  const done: Outcome = { ok: true, index }
-  const refuse = (why: Extract<Outcome, { ok: false }>['why']): Outcome => ({ ok: false, why })
+function change(
+  state: SwarmState,
+  command: LeaderCommand,
+  { index, term }: { term: number; index: number },
+): CommandOutcome {
+  const done: CommandOutcome = { ok: true, index }
+  const refuse = (why: Extract<CommandOutcome, { ok: false }>['why']): CommandOutcome => ({ ok: false, why })
   switch (command.do) {
     case 'enrol': {
       const { do: _, floor, ...enrolled } = command
@@ -283,9 +287,9 @@ function change(state: SwarmState, command: Command, { index, term }: { term: nu
 /** Counts one use of a token. A repeat by the same node is free, in case its reply was lost. */
 function redeem(
   state: SwarmState,
-  { at, node, ticket, until, uses }: Extract<Command, { do: 'redeem' }>,
+  { at, node, ticket, until, uses }: Extract<LeaderCommand, { do: 'redeem' }>,
   index: number,
-): Outcome {
+): CommandOutcome {
   const live = Object.entries(state.tickets ?? {}).filter(([, entry]) => entry.until > at)
   const nodes = live.find(([id]) => id === ticket)?.[1].nodes ?? []
   const known = nodes.includes(node)
@@ -312,7 +316,10 @@ function contradicts(state: SwarmState, key: string, value: string | null): bool
 /**
  * Merges two watermarks. If they differ, keeps the later stamp with a sum that no node matches, forcing a recheck.
  */
-function laterWatermark(ours: GcWatermark | undefined, theirs: GcWatermark | undefined): GcWatermark | undefined {
+function laterWatermark(
+  ours: WatermarkCommand | undefined,
+  theirs: WatermarkCommand | undefined,
+): WatermarkCommand | undefined {
   if (!ours || !theirs || (ours.stamp === theirs.stamp && ours.sum === theirs.sum)) return ours ?? theirs
   return { stamp: Math.max(ours.stamp, theirs.stamp), sum: 'two lineages' }
 }
@@ -333,7 +340,7 @@ function absorb(
   state: SwarmState,
   { final, legacy }: { readonly final: boolean; readonly legacy: Legacy },
   index: number,
-): Outcome {
+): CommandOutcome {
   for (const [key, theirs] of Object.entries(legacy.settings)) {
     const ours = state.settings[key]
     const wins = !ours || ours.at < theirs.at || (ours.at === theirs.at && ours.lineage < theirs.lineage)

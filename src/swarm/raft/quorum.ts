@@ -1,10 +1,10 @@
 import { assert } from '../../common/index.ts'
 import type { GroupConfig, GroupTarget, MemberId } from './types.ts'
 
-export type Verdict = 'won' | 'lost' | 'open'
+export type QuorumVerdict = 'won' | 'lost' | 'open'
 
 /** The result of a vote in one set. An empty set always agrees. */
-function verdictOf(members: readonly MemberId[], votes: ReadonlyMap<MemberId, boolean>): Verdict {
+function verdictOf(members: readonly MemberId[], votes: ReadonlyMap<MemberId, boolean>): QuorumVerdict {
   const need = Math.floor(members.length / 2) + 1
   if (members.length === 0) return 'won'
   const yes = members.filter((member) => votes.get(member) === true).length
@@ -14,7 +14,7 @@ function verdictOf(members: readonly MemberId[], votes: ReadonlyMap<MemberId, bo
 }
 
 /** Counts votes; in a joint configuration both sets must agree. Votes of non-members are ignored. */
-export function tally({ outgoing, voters }: GroupConfig, votes: ReadonlyMap<MemberId, boolean>): Verdict {
+export function tally({ outgoing, voters }: GroupConfig, votes: ReadonlyMap<MemberId, boolean>): QuorumVerdict {
   const both = [verdictOf(voters, votes), verdictOf(outgoing, votes)]
   if (both.includes('lost')) return 'lost'
   return both.includes('open') ? 'open' : 'won'

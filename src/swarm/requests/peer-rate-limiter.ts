@@ -69,14 +69,14 @@ class Peer {
   }
 }
 
-export type Verdict =
+export type RateVerdict =
   | { readonly is: 'in' }
   /** Above the limit: dropped unread. */
   | { readonly is: 'refused' }
   | { readonly is: 'out'; readonly why: string }
 
-const IN: Verdict = { is: 'in' }
-const REFUSED: Verdict = { is: 'refused' }
+const IN: RateVerdict = { is: 'in' }
+const REFUSED: RateVerdict = { is: 'refused' }
 
 export class PeerRateLimiter {
   readonly #limits: PeerRateLimits
@@ -121,7 +121,7 @@ export class PeerRateLimiter {
   }
 
   /** Takes tokens for a frame of this size. */
-  take(id: NodeId, bytes: number): Verdict {
+  take(id: NodeId, bytes: number): RateVerdict {
     const peer = this.#peer(id)
     if (peer.blockedUntil > this.#tick) return REFUSED
     this.#refill(peer)
@@ -133,7 +133,7 @@ export class PeerRateLimiter {
     return this.#refuse(peer, bytes)
   }
 
-  #refuse(peer: Peer, bytes: number): Verdict {
+  #refuse(peer: Peer, bytes: number): RateVerdict {
     if (this.#tick - peer.refusedAt > CALM_TICKS)
       Object.assign(peer, { floodSince: this.#tick, floodFrames: 0, floodBytes: 0 })
     peer.refusedAt = this.#tick
@@ -148,7 +148,7 @@ export class PeerRateLimiter {
   }
 
   /** Counts an unreadable frame. */
-  unread(id: NodeId, bytes: number): { readonly isLogged: boolean; readonly verdict: Verdict } {
+  unread(id: NodeId, bytes: number): { readonly isLogged: boolean; readonly verdict: RateVerdict } {
     const peer = this.#peer(id)
     if (this.#tick - peer.badSince > this.#limits.badTicks) {
       peer.badSince = this.#tick
@@ -164,7 +164,7 @@ export class PeerRateLimiter {
     return { isLogged, verdict: this.#block(peer, `it sent ${peer.bad} frames in ${seconds} s that cannot be read`) }
   }
 
-  #block(peer: Peer, why: string): Verdict {
+  #block(peer: Peer, why: string): RateVerdict {
     const { outTicks, outTicksMax } = this.#limits
     const ticks = Math.min(outTicksMax, outTicks * 2 ** Math.min(peer.blocks, 20))
     peer.blocks += 1

@@ -21,9 +21,9 @@ import {
   checkSettingKey,
   type Coordinator,
   isDocumentKey,
+  type LeaderReply,
   type LeaveResult,
   type RecoveryPoint,
-  type Reply,
   settingOf,
   type SwarmState,
   versionOf,
@@ -170,7 +170,7 @@ export function sendCommand(
   { coordinate }: RequestContext,
   key: string,
   command: Command,
-  done: Done<Reply> = () => {},
+  done: Done<LeaderReply> = () => {},
 ): void {
   coordinate((coordinator) => coordinator.ask(key, { do: 'command', command }, done))
 }
@@ -179,7 +179,12 @@ const randomKey = ({ random }: RequestContext): string =>
   random.below(0x1_0000_0000).toString(16) + random.below(0x1_0000_0000).toString(16)
 
 /** `key`: an idempotency key; random by default. */
-function askLeader(node: RequestContext, what: string, question: AskBody, key: string | null = null): Steps<Reply> {
+function askLeader(
+  node: RequestContext,
+  what: string,
+  question: AskBody,
+  key: string | null = null,
+): Steps<LeaderReply> {
   const id = key ?? `${what} ${node.self.slice(-8)} ${randomKey(node)}`
   return waitFor((done) => node.coordinate((coordinator) => coordinator.ask(id, question, done)))
 }
@@ -241,7 +246,7 @@ function localSetting({ coordinator: { state } }: RequestContext, key: string): 
   return { key, value: valueIn(value), version: state ? versionOf(state, key) : '0', by, at, local: true }
 }
 
-const viewOf = (key: string, { setting }: Reply): SettingView => ({
+const viewOf = (key: string, { setting }: LeaderReply): SettingView => ({
   key,
   value: valueIn(setting?.value ?? null),
   version: setting?.version ?? '0',

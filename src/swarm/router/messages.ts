@@ -58,16 +58,16 @@ export const WorkReply = z.object({
 export type WorkReply = z.infer<typeof WorkReply>
 
 /** Sent at the start of a connection, and when a node starts or stops draining. */
-export const Load = z.object({
+export const PeerLoad = z.object({
   kind: z.literal('load'),
   ...load,
   draining: z.boolean(),
   modules: z.array(moduleName).max(MODULES_MAX),
 })
-export type Load = z.infer<typeof Load>
+export type PeerLoad = z.infer<typeof PeerLoad>
 
 /** Messages of the router. */
-export const routerMessages = [Work, WorkReply, Load] as const
+export const routerMessages = [Work, WorkReply, PeerLoad] as const
 export type RouterMessage = z.infer<(typeof routerMessages)[number]>
 
 /** Longest text in a question to another node: its frame must stay below 1 MiB in any encoding. */
@@ -123,16 +123,16 @@ const GuideQuestion = z.object({
 export type GuideQuestion = z.infer<typeof GuideQuestion>
 
 /** Questions that one node may ask another. */
-export type Question =
+export type PeerQuestion =
   | { readonly about: 'error'; readonly input: ErrorQuestion }
   | { readonly about: 'guide'; readonly input: GuideQuestion }
 
 /** Validates a question from a peer, which may run another version. */
-export function readQuestion(about: string, input: unknown): Result<Question> {
+export function readQuestion(about: string, input: unknown): Result<PeerQuestion> {
   if (about !== 'error' && about !== 'guide')
     return failed(badInput(`this node cannot answer questions about ${firstChars(about, 40)}`))
   const read = (about === 'error' ? ErrorQuestion : GuideQuestion).safeParse(input)
-  if (read.success) return ok({ about, input: read.data } as Question)
+  if (read.success) return ok({ about, input: read.data } as PeerQuestion)
   const [issue] = read.error.issues
   return failed(badInput(`${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`))
 }

@@ -19,8 +19,8 @@ import { type Outbound, plain, redact, suspicionsIn } from '../../privacy/safety
 import {
   type Finding,
   FINDINGS_MAX,
-  type Load,
-  type Question,
+  type PeerLoad,
+  type PeerQuestion,
   readQuestion,
   REASON_CHARS_MAX,
   REASONS_MAX,
@@ -118,7 +118,7 @@ export interface RouterParts {
   readonly send: (to: NodeId, message: RouterMessage) => void
   readonly warn: (text: string) => void
   /** Searches this node's copy on behalf of a peer. */
-  readonly search: (question: Question, done: Done<readonly Finding[]>) => void
+  readonly search: (question: PeerQuestion, done: Done<readonly Finding[]>) => void
   /** Passes a peer's call to a module of this node. */
   readonly serve: ((call: ModuleCall) => void) | undefined
 }
@@ -202,7 +202,7 @@ export class Router {
   #readViews: () => readonly NodeView[] = () => []
   #cachedViews: ReadonlyMap<NodeId, NodeView> | undefined
   #topics: Readonly<Record<string, readonly NodeId[]>> = {}
-  #load: Load
+  #load: PeerLoad
   /** Questions of other nodes that are being answered. */
   #served = 0
   #attempt = 0
@@ -274,7 +274,7 @@ export class Router {
   }
 
   /** Sets this node's load. A change of `draining` is sent at once; the other figures go with each reply. */
-  report({ draining, late, open }: Pick<Load, 'draining' | 'late' | 'open'>): void {
+  report({ draining, late, open }: Pick<PeerLoad, 'draining' | 'late' | 'open'>): void {
     const isNew = draining !== this.#load.draining
     this.#load = { ...this.#load, draining, late, open }
     if (isNew) for (const { id, isFit } of this.#views.values()) if (isFit) this.#parts.send(id, this.#load)

@@ -8,7 +8,7 @@ const TROUBLE_S = 60
 /** Longest time until the nodes agree, ticks. */
 const AGREE_TICKS_MAX = 600
 
-export interface Verdict {
+export interface StoryVerdict {
   readonly transcript: readonly string[]
   readonly acknowledged: number
   readonly refused: number
@@ -28,7 +28,7 @@ const PROBLEMS = [
  * Runs a swarm with writes on all nodes under the seed's faults, then repairs it. Throws when an acknowledged write
  * is missing on any node, when the nodes do not converge, or when one cannot answer.
  */
-export function story({ nodes, seed }: { readonly seed: number; readonly nodes: number }): Verdict {
+export function story({ nodes, seed }: { readonly seed: number; readonly nodes: number }): StoryVerdict {
   const faults = drawFaults(seededRandom(seed ^ 0x5eed))
   const world = simulate({ seed, nodes, faults })
   const drawn = Object.entries(faults).map(([name, value]) => `${name} ${Number(Number(value).toFixed(3))}`)

@@ -6,10 +6,10 @@ import { test, type TestContext } from 'node:test'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { Capture, History } from '../../../src/capture/index.ts'
-import { repositoryOf } from '../../../src/repository/index.ts'
 import { captureParts } from '../../support/boundary.ts'
 import { longTest } from '../../support/effort.ts'
 import { gatewayBench, HandClock } from '../../support/gateway.ts'
+import { Snapshots } from '../../../src/repository/snapshots/store.ts'
 
 /* From the events of agents to the commands that are shared, in a project whose files do not change. */
 
@@ -26,15 +26,7 @@ function bench(t: TestContext) {
       if (kind === 'share') shared.push(...commands.map(({ run }) => run))
       return { id: 'k_1' }
     }),
-    workspace: {
-      rootOf: repositoryOf,
-      hold: () => new DisposableStack(),
-      snapshot: async () => 'tree',
-      written: async () => [],
-      changed: async () => [],
-      diff: async () => [],
-      unseen: async () => [],
-    } as never,
+    snapshots: new Snapshots(join(root, '.git', 'snapshots')),
     history: new History({ lines: [], append: () => {}, close: async () => {} }),
     clock: new HandClock(),
     modeOf: async () => 'on',

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { DAY_MS } from '../../../src/common/index.ts'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
-import { Capture, type CaptureMode, History, redactedHistoryLine, Workspace } from '../../../src/capture/index.ts'
+import { Capture, type CaptureMode, History, redactedHistoryLine } from '../../../src/capture/index.ts'
 import { openJournal } from '../../../src/common/files/index.ts'
 import type { Answer } from '../../../src/answer/schemas/index.ts'
 import { captureParts } from '../../support/boundary.ts'
@@ -15,6 +15,7 @@ import { until } from '../../support/cli.ts'
 import { HandClock } from '../../support/gateway.ts'
 import { longTest } from '../../support/effort.ts'
 import { scratch } from '../../support/storage.ts'
+import { Snapshots } from '../../../src/repository/snapshots/store.ts'
 
 interface Call {
   readonly kind: string
@@ -50,7 +51,7 @@ function bench(
   const calls: Call[] = []
   const lines: string[] = []
   const journal = { lines, append: (line: string) => void lines.push(line), close: async () => {} }
-  const workspace = new Workspace(join(folder, 'git'))
+  const workspace = new Snapshots(join(folder, 'git'))
   const open = (): Capture =>
     new Capture({
       ...captureParts(async (kind: string, input: Call['input']) => {
@@ -58,7 +59,7 @@ function bench(
         calls.push({ kind, input })
         return { id: ITEM, duplicate: false, visibility: input['visibility'] ?? 'swarm' }
       }),
-      workspace,
+      snapshots: workspace,
       history: new History(journal),
       clock,
       modeOf: async (one) => (one === join(cwd, 'off') ? 'off' : mode),
@@ -110,12 +111,22 @@ test('snapshots end with their failure, whether it passes or is never run again'
   }
 })
 
+test('a snapshot ends with its worktree', async (t) => {
+  const { capture, cwd, ran, write } = bench(t)
+  write('a.js', 'start()\n')
+  await capture.failed(ran('npm test'), 'Error', answer())
+  capture.sweep()
+  assert.equal(snapshotFiles(cwd, '*/[0-9a-f]*').length, 1)
+  rmSync(cwd, { recursive: true })
+  capture.sweep()
+  await until('its copies are gone', async () => snapshotFiles(cwd, '*').length === 0)
+})
+
 test('an open failure keeps its own snapshot, and not those of the failures that ended since', async (t) => {
   const { calls, capture, cwd, ran, shared, write } = bench(t)
   const large = (): number =>
-    snapshotFiles(cwd, '*/objects/??/*').filter(
-      (file) => Number(statSync(file, { throwIfNoEntry: false })?.size) > 20_000,
-    ).length
+    snapshotFiles(cwd, '*/*').filter((file) => Number(statSync(file, { throwIfNoEntry: false })?.size) > 20_000)
+      .length
   write('a.js', 'start()\n')
   await capture.failed(ran('npm test'), 'Error', answer())
   write('a.js', 'begin()\n')
@@ -124,7 +135,7 @@ test('an open failure keeps its own snapshot, and not those of the failures that
     write('data.txt', randomBytes(50_000).toString('hex'))
     await capture.passed(ran('make'))
   }
-  await until('one version of the data is left', async () => large() === 1)
+  await until('no version of the data is left', async () => large() === 0)
   rmSync(join(cwd, 'data.txt'))
   calls.length = 0
   // The end of the second command must not release what the first one compares.
@@ -414,7 +425,7 @@ test('settings and standard imports are shared, source code stays on this machin
   assert.equal((await edited('d.py', 'a\nb\nc\n', 'a\nb\nd\n'))?.['action'], 'Change d.py:3 as in the patch.')
   assert.match(String(source?.['patch']), /^-price = 1\n\+price = 2$/m)
   const secret = await edited('.npmrc', 'a=1\n', 'a=1\n//registry.example.org/:_authToken=abcdefgh12345678abcdefgh\n')
-  assert.equal(secret?.['action'], 'Change .npmrc:2 as in the patch.')
+  assert.equal(secret, undefined)
   const dependency = (name: string): string =>
     `<dependency>\n  <groupId>org.a</groupId>\n  <artifactId>${name}</artifactId>\n  <version>1.2</version>\n</dependency>\n`
   assert.equal(

@@ -5,10 +5,11 @@ import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { SLACK_MS } from '../../../src/capture/failures.ts'
-import { Capture, History, Workspace } from '../../../src/capture/index.ts'
+import { Capture, History } from '../../../src/capture/index.ts'
 import { captureParts } from '../../support/boundary.ts'
 import { scratch } from '../../support/storage.ts'
 import { longTest } from '../../support/effort.ts'
+import { Snapshots } from '../../../src/repository/snapshots/store.ts'
 
 /* Files that commands write are not taken for edits, and the reverse. */
 
@@ -63,7 +64,7 @@ async function actionAfter(
       action ??= input.action ?? input.result
       return { id: 'k_aaaaaaaaaaaaaaaa', fixes: [], trust: { confirmed: true } }
     }),
-    workspace: new Workspace(join(folder, 'git')),
+    snapshots: new Snapshots(join(folder, 'git')),
     history: new History({ lines: [], append: () => {}, close: async () => {} }),
     clock: Date,
     modeOf: () => changedEarly.then(() => 'on'),

@@ -6,12 +6,12 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import { errorFixedBy } from '../../../src/capture/commit-errors.ts'
-import { causeInWords, gitFixes } from '../../../src/capture/index.ts'
+import { causeInWords, readGitFixes } from '../../../src/capture/index.ts'
 
 test('commits that quote an error and change a setting are fixes', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'history-'))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
-  assert.deepEqual(await gitFixes(folder), [], 'no repository')
+  assert.deepEqual(await readGitFixes(folder), [], 'no repository')
   const git = (...args: string[]): string =>
     execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], {
       cwd: folder,
@@ -30,7 +30,7 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
   commit('Fix error handling\n\nErrors were shown twice.', { 'a.json': '[]\n' })
   commit('Fix a crash\n\nTypeError: x is not a function', { 'a.js': '2\n' })
   commit('Upgrade\n\nTypeError: y is not a function', { 'a.json': '{}\n' })
-  const found = (await gitFixes(folder)).map(({ cause, failure }) => [failure.output, causeInWords(cause)])
+  const found = (await readGitFixes(folder)).map(({ cause, failure }) => [failure.output, causeInWords(cause)])
   assert.deepEqual(found, [
     [
       "src/a.ts(1,5): error TS2583: Cannot find name 'Map'.",
@@ -39,7 +39,7 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
   ])
   commit('Fix the tests', { 'a.json': '{\n  "strict": true\n}\n' })
   git('notes', 'add', '-m', 'error TS7006: Parameter implicitly has an any type')
-  assert.match((await gitFixes(folder))[0]?.failure.output ?? '', /TS7006/, 'from the notes of a build')
+  assert.match((await readGitFixes(folder))[0]?.failure.output ?? '', /TS7006/, 'from the notes of a build')
   git('config', 'diff.noprefix', 'true')
   // Git prints a line about any signature, also an invalid one.
   const signature = 'gpgsig -----BEGIN SSH SIGNATURE-----\n x\n -----END SSH SIGNATURE-----'
@@ -48,11 +48,11 @@ test('commits that quote an error and change a setting are fixes', async (t) => 
   git('notes', 'copy', 'HEAD', signed)
   git('reset', '-q', signed)
   git('config', 'log.showSignature', 'true')
-  assert.equal((await gitFixes(folder)).length, 2, "whatever the user's settings for diffs and logs")
+  assert.equal((await readGitFixes(folder)).length, 2, "whatever the user's settings for diffs and logs")
   const pin = (version: string): void =>
     commit('Fix CI\n\nError: the cart is empty', { 'requirements.txt': `cart==${version}\n` })
   const newest = async (): Promise<readonly string[]> =>
-    (await gitFixes(folder)).slice(0, -2).map(({ cause }) => cause.patch.match(/\+cart==\d/)?.[0] ?? '')
+    (await readGitFixes(folder)).slice(0, -2).map(({ cause }) => cause.patch.match(/\+cart==\d/)?.[0] ?? '')
   for (const version of ['1', '2']) pin(version)
   assert.deepEqual(await newest(), ['+cart==2'], 'not an earlier attempt')
   git('revert', '--no-edit', 'HEAD')
@@ -101,7 +101,7 @@ test('a change that was undone soon is no fix', async (t) => {
       ['commit', '-qm', message],
     ])
       execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: folder, env })
-    return (await gitFixes(folder)).length
+    return (await readGitFixes(folder)).length
   }
   await countAfter(1, 1, 'Begin')
   assert.equal(await countAfter(1, 2, `Fix the start\n\n${ERROR}`), 1)
@@ -122,6 +122,6 @@ test('a partial clone downloads nothing, and commits whose files it lacks are sk
   git('add', '.')
   git('commit', '-qm', 'Fix CI\n\nError: the cart is empty')
   git('clone', '-q', '--no-checkout', '--filter=blob:none', pathToFileURL(folder).href, 'partial')
-  assert.equal((await gitFixes(folder)).length, 1)
-  assert.deepEqual(await gitFixes(join(folder, 'partial')), [])
+  assert.equal((await readGitFixes(folder)).length, 1)
+  assert.deepEqual(await readGitFixes(join(folder, 'partial')), [])
 })

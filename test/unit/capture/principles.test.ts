@@ -4,10 +4,11 @@ import { mkdirSync, readFileSync, writeFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Capture, CaptureLog, History, pastFixes, Workspace } from '../../../src/capture/index.ts'
-import { mainFolderOf } from '../../../src/repository/index.ts'
+import { Capture, CaptureLog, History, pastFixes } from '../../../src/capture/index.ts'
+import { findMainFolder } from '../../../src/repository/index.ts'
 import { captureParts } from '../../support/boundary.ts'
 import { scratch } from '../../support/storage.ts'
+import { Snapshots } from '../../../src/repository/snapshots/store.ts'
 
 /* Whose change a fix is, whose fault a failure is, and when the agent is asked: in a real repository, by the real clock. */
 
@@ -43,7 +44,7 @@ async function bench(t: TestContext, session?: string) {
       calls.push({ kind, input })
       return { id: 'k_aaaaaaaaaaaaaaaa', visibility: 'swarm' }
     }),
-    workspace: new Workspace(join(folder, 'git')),
+    snapshots: new Snapshots(join(folder, 'git')),
     history: new History({ ...journal, lines: [], append: () => {} }),
     log: new CaptureLog(journal),
     clock: Date,
@@ -218,7 +219,7 @@ test('the list survives a restart without secrets, and what was open is forgotte
 test('the worktrees of a bare clone are one project', async (t) => {
   const { cwd, shell } = await bench(t)
   shell('git clone -q --bare . ../shop.git && cd ../shop.git && git worktree add ../one && git worktree add ../two')
-  const [one, two] = ['one', 'two'].map((name) => mainFolderOf(join(cwd, '..', name)))
+  const [one, two] = ['one', 'two'].map((name) => findMainFolder(join(cwd, '..', name)))
   assert.equal(one, two)
 })
 

@@ -4,12 +4,13 @@ import { globSync, mkdirSync, mkdtempSync, realpathSync, rmSync, utimesSync, wri
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { Capture, foldersOf, History, subfoldersOf, Workspace } from '../../../src/capture/index.ts'
-import { copiedSubfoldersOf } from '../../../src/capture/subfolders.ts'
-import { modeOf } from '../../../src/node/capture.ts'
+import { Capture, findAffectedFolders, History } from '../../../src/capture/index.ts'
+import { readCaptureMode } from '../../../src/node/capture.ts'
 import { captureParts } from '../../support/boundary.ts'
 import { longTest } from '../../support/effort.ts'
 import { HandClock } from '../../support/gateway.ts'
+import { findCopiedSubfolders, findSubfolders } from '../../../src/repository/snapshots/project-files.ts'
+import { Snapshots } from '../../../src/repository/snapshots/store.ts'
 
 const OFF = 'capture: off\n'
 
@@ -29,15 +30,17 @@ test('project files are found in submodules and in the repository of a worktree,
   for (const folder of ['.', 'libs/acme', 'node_modules/zod']) write(`${folder}/.mcp-swarm.yaml`, OFF)
   write('libs/acme/.git', 'gitdir: ../../.git/modules/acme\n')
   write('../task/.git', `gitdir: ${root}/.git/worktrees/task\n`)
-  assert.deepEqual(await subfoldersOf(root), [join(root, 'libs/acme')])
-  assert.deepEqual(await subfoldersOf(join(top, 'task')), [join(top, 'task/libs/acme')])
+  assert.deepEqual(await findSubfolders(root), [join(root, 'libs/acme')])
+  assert.deepEqual(await findSubfolders(join(top, 'task')), [join(top, 'task/libs/acme')])
 })
 
 test('the setting of a subfolder applies to commands above it, and to fixes that name it', () => {
   const applies = (cwd: string, output: string, cause = {}): boolean =>
-    foldersOf({ command: 'make', cwd, output }, { root: '/shop', subfolders: ['/shop/libs/acme'] }, cause).includes(
-      '/shop/libs/acme',
-    )
+    findAffectedFolders(
+      { command: 'make', cwd, output },
+      { root: '/shop', subfolders: ['/shop/libs/acme'] },
+      cause,
+    ).includes('/shop/libs/acme')
   for (const cwd of ['/shop', '/shop/libs']) assert.ok(applies(cwd, 'Error'), cwd)
   for (const output of ['at ../libs/acme/a.js:1', '@shop/acme:test', '\u001b[96macme/a.ts'])
     assert.ok(applies('/shop/web', output), output)
@@ -62,10 +65,10 @@ longTest('nothing of a subfolder in which capture is off is copied or shared', a
   clock.time = Date.UTC(new Date().getUTCFullYear() + 2, 0)
   const capture = new Capture({
     ...captureParts(async () => ({ id: 'k_1' })),
-    workspace: new Workspace(join(top, 'snapshots')),
+    snapshots: new Snapshots(join(top, 'snapshots')),
     history: new History({ lines: [], append: () => {}, close: async () => {} }),
     clock,
-    modeOf,
+    modeOf: readCaptureMode,
   })
   const isKept = async (folder: string, output: string, between = (): void => {}): Promise<boolean> => {
     const ran = (command: string) => {
@@ -84,7 +87,7 @@ longTest('nothing of a subfolder in which capture is off is copied or shared', a
   assert.equal(await isKept('web', 'Error in ../acme/tariff.js'), false)
   assert.equal(await isKept('web', 'Error in ../data/client/a.csv'), false)
   assert.equal(await isKept('web', 'Error'), true)
-  assert.deepEqual(await copiedSubfoldersOf(root), [join(root, 'acme')], 'a snapshot waits for no ignored folder')
+  assert.deepEqual(await findCopiedSubfolders(root), [join(root, 'acme')], 'a snapshot waits for no ignored folder')
   const edit = (): void => {
     write('acme/tariff.js', 'Initech too\n')
     utimesSync(join(root, 'acme/tariff.js'), 1, clock.now() / 1_000 + 30)
@@ -101,5 +104,5 @@ test('the setting of another project applies to a command that has a path into i
   write('../my acme/.mcp-swarm.yaml', OFF)
   const other = join(top, 'my acme')
   for (const command of ["cd '../my acme'; make", `make -C "${other}"`])
-    assert.deepEqual(foldersOf({ command, cwd: root, output: '' }, { root, subfolders: [] }), [root, other])
+    assert.deepEqual(findAffectedFolders({ command, cwd: root, output: '' }, { root, subfolders: [] }), [root, other])
 })

@@ -9,10 +9,10 @@ import { fixOf } from '../../../src/capture/fix.ts'
 import { Failures } from '../../../src/capture/failures.ts'
 import { bareCommand } from '../../../src/capture/shell-line.ts'
 import { publicLines } from '../../../src/capture/public-lines.ts'
-import { isCheck } from '../../../src/capture/steps.ts'
+import { isCheck, resolveCommandLinks } from '../../../src/capture/steps.ts'
 import { pastFixes } from '../../../src/capture/transcripts.ts'
-import { changesIn, type FileChange, withoutLinks } from '../../../src/capture/workspace.ts'
 import { itemId } from '../../../src/common/index.ts'
+import { type FileChange, parseDiff } from '../../../src/repository/diffs.ts'
 
 /* A captured fix is complete and works in another clone, or it is not shared. */
 
@@ -159,7 +159,10 @@ test('a command that reaches its project through a symbolic link counts for the 
   const [real, link] = [join(folder, 'shop'), join(folder, 'current')]
   mkdirSync(real)
   symlinkSync(real, link)
-  assert.deepEqual(withoutLinks({ command: `sh ${link}/gen.sh`, cwd: link }), { command: 'sh ./gen.sh', cwd: real })
+  assert.deepEqual(resolveCommandLinks({ command: `sh ${link}/gen.sh`, cwd: link }), {
+    command: 'sh ./gen.sh',
+    cwd: real,
+  })
 })
 
 test('a folder that a link leads out of the project still belongs to the project', (t) => {
@@ -168,7 +171,7 @@ test('a folder that a link leads out of the project still belongs to the project
   for (const one of ['shop/.git', 'library']) mkdirSync(join(folder, one), { recursive: true })
   const line = { command: 'make', cwd: join(folder, 'shop', 'vendor') }
   symlinkSync(join(folder, 'library'), line.cwd)
-  assert.deepEqual(withoutLinks(line), line)
+  assert.deepEqual(resolveCommandLinks(line), line)
 })
 
 test('experiments and their removal do not cost the fix', () => {
@@ -274,7 +277,7 @@ test('an edit is that of a known fix only if it has the same lines in the same f
     [patch, 'a.py', '-sum(a)\n+sum(b)', false],
     [patch, 'a.py', '+sum(a)\n-sum(a, b)', false],
   ] as const) {
-    const edits = changesIn(diff(file, lines))
+    const edits = parseDiff(diff(file, lines))
     const cause = { files: [file], places: [], patch: diff(file, lines), lines: publicLines(edits), steps: [] }
     assert.equal(isEditOf(known, cause), isSame, lines)
     assert.equal(isEditOf(known, { ...cause, steps: ['make clean'] }), false)

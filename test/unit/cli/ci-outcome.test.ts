@@ -41,7 +41,7 @@ test('a build that passes again counts for the known fix only with a new line th
   execFileSync('git', ['init', '--quiet'])
   const note = noteOf('make', join(scratch(t), 'cache'))
   for (const [solution, file, text, isReported] of CASES) {
-    keepShown(note, 'r_a', { id: 'k_aaaaaaaaaaaaaaaa', solution } as Fix)
+    await keepShown(note, 'r_a', { id: 'k_aaaaaaaaaaaaaaaa', solution } as Fix)
     writeFileSync(join(cwd, file), `${text}\n`)
     execFileSync('git', ['add', '.'])
     const posted: string[] = []

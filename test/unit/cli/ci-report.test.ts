@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { postTo, reportIssues } from '../../../src/cli/ci-report.ts'
-import { placeOf } from '../../../src/cli/verbs/ci.ts'
+import { locateError } from '../../../src/cli/verbs/ci.ts'
 import { selfSigned } from '../../../src/api/gateway/tls/self-signed.ts'
 
 test('a certificate that a node made leads to NODE_EXTRA_CA_CERTS', async (t) => {
@@ -38,9 +38,9 @@ test('the body limit of a reverse proxy leads to its setting', async (t) => {
 
 test('an issue is at the file of the error, also in colour, and not at that of a warning near it', () => {
   const output = 'README.md:10:3 warning: unused link\nError: sealed\n    at run (\x1b[96mpackage.json\x1b[0m:3:1)'
-  assert.deepEqual(placeOf(output, 'sealed'), { file: 'package.json', line: 3 })
+  assert.deepEqual(locateError(output, 'sealed'), { file: 'package.json', line: 3 })
   const pytest = "package.json:2: in <module>\nE   ModuleNotFoundError: No module named 'a'\n\nREADME.md:40: old api"
-  assert.equal(placeOf(pytest, 'No module named')?.file, 'package.json')
+  assert.equal(locateError(pytest, 'No module named')?.file, 'package.json')
 })
 
 test('a long description in a report has a command whole, or not at all', (t) => {

@@ -7,14 +7,14 @@ import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import {
   call,
-  defaultName,
+  findDefaultName,
+  findRunningNode,
   fromProblem,
   hostName,
   httpCall,
   keepAlive,
-  knownNodes,
+  listKnownNodes,
   pickNode,
-  runningNode,
   textOf,
 } from '../../../src/cli/client.ts'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
@@ -49,7 +49,7 @@ test('without a running node, commands mean the only node of this machine, whate
   assert.equal(pickNode({ stateDir }).name, hostName())
   create('atlas')
   assert.equal(pickNode({ stateDir }).name, 'atlas')
-  await assert.rejects(runningNode({ stateDir }), { code: 'SWARM_NO_NODE', next: /mcp-swarm start --name atlas/ })
+  await assert.rejects(findRunningNode({ stateDir }), { code: 'SWARM_NO_NODE', next: /mcp-swarm start --name atlas/ })
   create('borealis')
   assert.equal(pickNode({ stateDir }).name, hostName())
 })
@@ -59,7 +59,7 @@ test('in a sandbox that hides the node, commands do not advise to start one', as
   const paths = nodePaths(statePaths({}, stateDir), 'atlas')
   makeDirectory(paths.dir)
   writeFileSync(paths.lock, JSON.stringify({ pid: process.pid, namespace: 'pid:[1]' }))
-  await assert.rejects(runningNode({ stateDir, name: 'atlas' }), { code: 'SWARM_NO_NODE', next: /MCP server/ })
+  await assert.rejects(findRunningNode({ stateDir, name: 'atlas' }), { code: 'SWARM_NO_NODE', next: /MCP server/ })
 })
 
 test('the refusal of a running node does not say that no node runs', () => {
@@ -110,7 +110,7 @@ test('commands do not mean a node that another machine runs in a shared home dir
   writeFileSync(paths.identity, '')
   writeFileSync(paths.lock, JSON.stringify({ pid: process.pid, host: 'far-away', boot: 'another' }))
   assert.equal(pickNode({ stateDir }).name, hostName())
-  await assert.rejects(runningNode({ stateDir, name: 'atlas' }), { message: /runs on the machine far-away/ })
+  await assert.rejects(findRunningNode({ stateDir, name: 'atlas' }), { message: /runs on the machine far-away/ })
 })
 
 test('a lock that a removed container left does not count as a hidden node', async () => {
@@ -119,7 +119,7 @@ test('a lock that a removed container left does not count as a hidden node', asy
   makeDirectory(paths.dir)
   writeFileSync(paths.lock, JSON.stringify({ pid: process.pid, namespace: 'pid:[1]' }))
   utimesSync(paths.lock, 1, 1)
-  await assert.rejects(runningNode({ stateDir, name: 'atlas' }), { next: /mcp-swarm start/ })
+  await assert.rejects(findRunningNode({ stateDir, name: 'atlas' }), { next: /mcp-swarm start/ })
 })
 
 test('the default node of an earlier host name yields to a container, and to a node with the name of the host', () => {
@@ -128,12 +128,12 @@ test('the default node of an earlier host name yields to a container, and to a n
   const [former, named] = [nodePaths(state, 'former-host'), nodePaths(state, hostName())]
   for (const { dir } of [former, named]) makeDirectory(dir)
   writeFileSync(former.machine, ownId())
-  assert.equal(defaultName(state, ownId), 'former-host')
+  assert.equal(findDefaultName(state, ownId), 'former-host')
   writeFileSync(former.lock, JSON.stringify({ pid: 1, namespace: 'pid:[1]' }))
-  assert.equal(defaultName(state, ownId), hostName())
+  assert.equal(findDefaultName(state, ownId), hostName())
   rmSync(former.lock)
   writeFileSync(named.identity, '')
-  assert.equal(defaultName(state, ownId), hostName())
+  assert.equal(findDefaultName(state, ownId), hostName())
 })
 
 /** Returns a server in the place of a node, and a request to it. */
@@ -196,5 +196,5 @@ test('the hidden files of macOS are not nodes', () => {
   const state = statePaths({}, scratch())
   makeDirectory(state.nodes)
   for (const name of ['.DS_Store', '._atlas']) writeFileSync(nodePaths(state, name).dir, '')
-  assert.deepEqual(knownNodes(state), [])
+  assert.deepEqual(listKnownNodes(state), [])
 })

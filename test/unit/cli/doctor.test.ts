@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -46,16 +46,9 @@ test('doctor warns of a pgvector that can corrupt its index', async (t) => {
   assert.deepEqual(['0.8.1', '0.8.4', '0.8.10', '1.0.0'].map(resultFor), ['warning', 'ok', 'ok', 'ok'])
 })
 
-test('doctor warns of a fork and an SSH alias until the project is chosen, and names no project', async (t) => {
+test('doctor warns of a fork until the project is chosen, and names no project', async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'mcp-swarm-doctor-'))
-  const path = process.env['PATH']
-  t.after(() => {
-    process.env['PATH'] = path
-    rmSync(dir, { recursive: true })
-  })
-  // SSH has no variable for its settings file, and may not be installed.
-  writeFileSync(join(dir, 'ssh'), '#!/bin/sh\necho hostname github.com\n', { mode: 0o755 })
-  process.env['PATH'] = `${dir}:${path}`
+  t.after(() => rmSync(dir, { recursive: true }))
   const after = async (...args: string[]): Promise<string> => {
     execFileSync('git', ['-C', dir, ...args])
     const text = (await projectChecks(dir)).map(({ detail, next }) => `${detail}: ${next}`).join()
@@ -64,8 +57,6 @@ test('doctor warns of a fork and an SSH alias until the project is chosen, and n
   }
   assert.equal(await after('init', '-q'), '')
   assert.equal(await after('remote', 'add', 'origin', 'git@github.com:ana/shop.git'), '')
-  assert.equal(await after('remote', 'set-url', 'origin', 'git@git.example.org:ana/shop.git'), '')
-  assert.match(await after('remote', 'set-url', 'origin', 'git@github.com-work:ana/shop.git'), /SSH alias/)
   assert.match(await after('remote', 'add', 'upstream', 'https://github.com/acme/shop'), /fork.*project upstream/)
   assert.match(await after('config', 'mcp-swarm.project', 'upstraem'), /neither a remote nor/)
   assert.equal(await after('config', 'mcp-swarm.project', 'upstream'), '')

@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text as readText } from 'node:stream/consumers'
 import { test } from 'node:test'
-import { itemsIn, markdownFiles, pageItems } from '../../../src/cli/line-files.ts'
+import { itemsIn, listMarkdownFiles, readPageItems } from '../../../src/cli/line-files.ts'
 
 const linesOf = async (file: string): Promise<readonly string[]> => (await readText(itemsIn(file))).split('\n')
 const foreignItems = async (file: string): Promise<unknown> =>
-  markdownFiles(file)?.flatMap((page) => pageItems(page)) ??
+  listMarkdownFiles(file)?.flatMap((page) => readPageItems(page)) ??
   (await linesOf(file)).flatMap((line) => (line === '' ? [] : JSON.parse(line)))
 
 test('notes, the memory of an MCP server and units of cq become items', async (t) => {
@@ -82,7 +82,7 @@ test('a binary file that is named like a note is refused by its name', (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'foreign-'))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
   writeFileSync(join(folder, 'scan.md'), Buffer.from(Array.from({ length: 512 }, (_, at) => at % 256)))
-  assert.throws(() => pageItems(join(folder, 'scan.md')), /scan\.md is binary data/)
+  assert.throws(() => readPageItems(join(folder, 'scan.md')), /scan\.md is binary data/)
 })
 
 test('a folder whose name ends in .md is searched, not read', async (t) => {

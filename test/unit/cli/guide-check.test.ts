@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { type Allowed, checkSteps, fittedText } from '../../../src/cli/guide-check.ts'
-import { filesHere } from '../../../src/cli/guide-files.ts'
+import { mapGuideFiles } from '../../../src/cli/guide-files.ts'
 
 function project(t: TestContext, files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'project-'))
@@ -144,7 +144,7 @@ test('files of a guide are found under their names in this project', async (t) =
     '.pre-commit-config.yaml': '',
   })
   execFileSync('git', ['config', 'color.ui', 'always'], { cwd: folder })
-  const place = await filesHere(folder)
+  const place = await mapGuideFiles(folder)
   const places = {
     'package.json': 'package.json',
     'src/server.js': 'server/main.ts',

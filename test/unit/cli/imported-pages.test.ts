@@ -31,7 +31,7 @@ test('the key that other nodes get does not depend on a secret in the section', 
   const keyOf = (password: string, address?: string): string | undefined => {
     const text = `Connect to postgres://app:${password}@db.example/app`
     const item = { kind: 'fix', title: text, error: 'Error: no database', action: text } as const
-    return new PageImport(tmpdir(), import.meta.filename, [item], [], new Map(), address).sections[0]?.sharedKey
+    return new PageImport(tmpdir(), import.meta.filename, [item], [], new Map(), { address }).sections[0]?.sharedKey
   }
   assert.equal(keyOf('hunter2'), keyOf('letmein'))
   assert.equal(keyOf('hunter2', 'app help.md'), keyOf('letmein', 'app help.md'))

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { lastingPath, which } from '../../../src/cli/launcher.ts'
+import { findLastingPath, findProgram } from '../../../src/cli/launcher.ts'
 import { scratch } from '../../support/swarm.ts'
 
 test('a folder on the PATH is not taken for the program of that name', (t) => {
@@ -12,7 +12,7 @@ test('a folder on the PATH is not taken for the program of that name', (t) => {
   const { PATH: before } = process.env
   t.after(() => (process.env['PATH'] = before))
   process.env['PATH'] = [first, second].join(delimiter)
-  assert.equal(which('script'), join(second, 'script'))
+  assert.equal(findProgram('script'), join(second, 'script'))
 })
 
 test('agents and services get a path that outlasts an update by pnpm and a terminal of fnm', () => {
@@ -28,14 +28,14 @@ test('agents and services get a path that outlasts an update by pnpm and a termi
     ['pnpm/bin/mcp-swarm', 'global/v11/662f1370'],
   ] as const) {
     const launcher = write(`pnpm/${folder}/${own}`)
-    assert.equal(lastingPath(launcher), launcher, 'no script starts this version')
+    assert.equal(findLastingPath(launcher), launcher, 'no script starts this version')
     const written = write(script, `exec /bin/sh "$basedir/${folder}/${own}" "$@"`)
-    assert.equal(lastingPath(launcher), written)
+    assert.equal(findLastingPath(launcher), written)
   }
 
   const installed = write(`v24/lib/${own}`)
   mkdirSync(join(top, 'fnm_multishells'))
   for (const link of ['fnm_multishells/1455_1', 'current']) symlinkSync(join(top, 'v24'), join(top, link))
-  assert.equal(lastingPath(join(top, 'fnm_multishells/1455_1/lib', own)), installed)
-  assert.equal(lastingPath(join(top, 'current/lib', own)), join(top, 'current/lib', own))
+  assert.equal(findLastingPath(join(top, 'fnm_multishells/1455_1/lib', own)), installed)
+  assert.equal(findLastingPath(join(top, 'current/lib', own)), join(top, 'current/lib', own))
 })

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { markdownFiles } from '../../../src/cli/line-files.ts'
+import { listMarkdownFiles } from '../../../src/cli/line-files.ts'
 import { itemsOfPage } from '../../../src/repository/markdown/index.ts'
 
 const fenced = (text: string, language = ''): string => `\`\`\`${language}\n${text}\n\`\`\``
@@ -308,10 +308,10 @@ test('the pages of a folder include MDX', (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'pages-'))
   t.after(() => rmSync(folder, { recursive: true }))
   for (const name of ['a.md', 'b.mdx', 'c.txt']) writeFileSync(join(folder, name), 'Welcome.')
-  assert.deepEqual(markdownFiles(folder), [join(folder, 'a.md'), join(folder, 'b.mdx')])
+  assert.deepEqual(listMarkdownFiles(folder), [join(folder, 'a.md'), join(folder, 'b.mdx')])
   symlinkSync('missing.md', join(folder, 'd.md'))
-  assert.equal(markdownFiles(folder)?.length, 2)
-  assert.throws(() => markdownFiles(folder, true), /d\.md cannot be read/)
+  assert.equal(listMarkdownFiles(folder)?.length, 2)
+  assert.throws(() => listMarkdownFiles(folder, true), /d\.md cannot be read/)
 })
 
 test('invisible spaces do not hide front matter or a heading', () => {

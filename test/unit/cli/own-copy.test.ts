@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { addonName, makeCopy, type FileWriter } from '../../../src/cli/own-copy.ts'
+import { type FileWriter, makeCopy, readAddonName } from '../../../src/cli/own-copy.ts'
 
 const put: FileWriter = (file, to) => writeFileSync(to, `content of ${file}`)
 const files = ['chunk.js', 'main.js', 'prebuilds/other-x64.node', 'web/index.html']
@@ -48,8 +48,8 @@ test('a failed copy leaves nothing', (t) => {
 
 test('with musl, a copy is tested with the module for musl', () => {
   const maps = '7f3a1c014000-7f3a1c06b000 r-xp 00014000 00:2a 1051 /lib/ld-musl-x86_64.so.1\n'
-  assert.equal(addonName(maps), `linuxmusl-${process.arch}.node`)
-  assert.equal(addonName(''), `${process.platform}-${process.arch}.node`)
+  assert.equal(readAddonName(maps), `linuxmusl-${process.arch}.node`)
+  assert.equal(readAddonName(''), `${process.platform}-${process.arch}.node`)
 })
 
 test('no copy is removed while another machine runs a node in the state directory', (t) => {

@@ -16,9 +16,9 @@ import { test, type TestContext } from 'node:test'
 import {
   agentState,
   installAgent,
+  type InstalledService,
   plistText,
   removeAgent,
-  type Service,
   unitText,
 } from '../../../src/cli/verbs/service.ts'
 import { Home, LAUNCHER } from '../../support/cli.ts'
@@ -26,7 +26,7 @@ import { longTest } from '../../support/effort.ts'
 import { homeOnDisk, smallDisk } from '../../support/small-disk.ts'
 
 const analyzer = spawnSync('systemd-analyze', ['--version']).status === 0
-const service: Service = {
+const service: InstalledService = {
   name: 'mcp-swarm',
   scope: 'user',
   program: LAUNCHER,
@@ -39,7 +39,7 @@ const service: Service = {
 /** Returns what systemd-analyze prints about a unit in a folder of its own. */
 function analyze(
   t: TestContext,
-  unit: Service,
+  unit: InstalledService,
   ...args: readonly string[]
 ): { readonly code: number | null; readonly text: string } {
   const { dir } = new Home(t)

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { stackHere } from '../../../src/repository/stack/index.ts'
+import { readStack } from '../../../src/repository/stack/index.ts'
 
 const MANY = Array.from({ length: 40 }, (_, at) => `addon${at}`)
 const cases: Readonly<Record<string, readonly [files: Readonly<Record<string, string>>, stack: readonly string[]]>> =
@@ -99,8 +99,8 @@ for (const [name, [files, stack]] of Object.entries(cases))
       mkdirSync(dirname(join(folder, file)), { recursive: true })
       writeFileSync(join(folder, file), text)
     }
-    assert.deepEqual(await stackHere(folder), stack)
+    assert.deepEqual(await readStack(folder), stack)
     const inside = join(folder, 'src', 'deep')
     mkdirSync(inside, { recursive: true })
-    assert.deepEqual(await stackHere(inside), stack, 'from a folder inside')
+    assert.deepEqual(await readStack(inside), stack, 'from a folder inside')
   })

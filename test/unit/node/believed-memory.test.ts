@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { type Memory, renderMemory } from '../../../src/cli/verbs/memory.ts'
+import { renderMemory, type ShownMemory } from '../../../src/cli/verbs/memory.ts'
 import type { Ask } from '../../../src/node/engine/index.ts'
 import type { MemoryPort } from '../../../src/api/operations/index.ts'
 import { type QuestionRecorder, withMemory } from '../../../src/node/reports/question-recorder.ts'
@@ -156,7 +156,7 @@ test('a remembered fix that a pitfall warns against is not found, and has the wa
   await memory.ask({ op: 'store', memory: { ...given, projects: [] } })
   const gateway = realGateway({ behind: { memory } })
   const read = async () =>
-    (await gateway.send('GET', '/get_knowledge/mixer?history=1')).json<Memory & { history: [Memory] }>()
+    (await gateway.send('GET', '/get_knowledge/mixer?history=1')).json<ShownMemory & { history: [ShownMemory] }>()
   assert.equal((await read()).warning, undefined)
   const search = () => memory.ask({ op: 'search', text: 'mixer', mode: 'hybrid', projects: [], limit: 10 })
   assert.equal((await search()).hits.length, 1)

@@ -3,7 +3,7 @@ import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writ
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { isRecorded, modeOf, whyOff } from '../../../src/node/capture.ts'
+import { explainCaptureOff, isRecorded, readCaptureMode } from '../../../src/node/capture.ts'
 
 test('a project can reduce capturing, never extend it', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'capture-mode-'))
@@ -18,7 +18,7 @@ test('a project can reduce capturing, never extend it', async (t) => {
     writeFileSync(config, `capture: ${user}\n`)
     writeFileSync(join(folder, '.mcp-swarm.yaml'), project === '' ? '' : `capture: ${project}\n`)
     process.env['MCP_SWARM_CONFIG'] = config
-    const mode = await modeOf(cwd)
+    const mode = await readCaptureMode(cwd)
     delete process.env['MCP_SWARM_CONFIG']
     return mode
   }
@@ -47,8 +47,9 @@ test('a project file applies to all folders below it, and to the worktrees of it
   writeFileSync(join(top, 'task/.git'), `gitdir: ${top}/shop/.git/worktrees/task\n`)
   symlinkSync(join(top, 'shop/acme/api'), join(top, 'link'))
   for (const folder of ['shop/acme/api', 'shop/acme/lib', 'task/acme', 'plain/api', 'plain/deleted', 'link'])
-    assert.equal(await modeOf(join(top, folder)), 'off', folder)
-  for (const folder of ['shop', 'shop/web', 'task']) assert.equal(await modeOf(join(top, folder)), 'on', folder)
+    assert.equal(await readCaptureMode(join(top, folder)), 'off', folder)
+  for (const folder of ['shop', 'shop/web', 'task'])
+    assert.equal(await readCaptureMode(join(top, folder)), 'on', folder)
 })
 
 test('an invalid file above a folder is named, and ignored if another user left it in a shared folder', async (t) => {
@@ -58,12 +59,12 @@ test('an invalid file above a folder is named, and ignored if another user left 
   chmodSync(top, 0o1777)
   writeFileSync(file, '[]\n')
   const warn = t.mock.fn()
-  assert.equal(await modeOf(join(top, 'shop'), warn), 'off')
+  assert.equal(await readCaptureMode(join(top, 'shop'), warn), 'off')
   assert.equal(warn.mock.callCount(), 1)
   // Only root can give a file away.
   if (process.geteuid?.() !== 0) return
   chownSync(file, 1, 1)
-  assert.equal(await modeOf(join(top, 'shop')), 'on')
+  assert.equal(await readCaptureMode(join(top, 'shop')), 'on')
 })
 
 test('the file that turns capture off is named, below its folder and above it', async (t) => {
@@ -77,10 +78,10 @@ test('the file that turns capture off is named, below its folder and above it', 
   ] as const) {
     writeFileSync(file, text)
     for (const folder of ['acme/api', '.']) {
-      const off = await whyOff(join(top, folder))
+      const off = await explainCaptureOff(join(top, folder))
       assert.deepEqual([off?.why.includes(file), off?.isFault], [true, isFault], folder)
     }
-    assert.equal(await whyOff(join(top, 'web')), undefined)
+    assert.equal(await explainCaptureOff(join(top, 'web')), undefined)
   }
 })
 

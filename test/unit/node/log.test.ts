@@ -3,7 +3,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { newestLines } from '../../../src/common/files/index.ts'
+import { readNewestLines } from '../../../src/common/files/index.ts'
 import { openLog } from '../../../src/node/telemetry/index.ts'
 import { scratch } from '../../support/storage.ts'
 
@@ -23,6 +23,6 @@ test('a full log is rotated, and its newest lines are read from both files', (t)
   const log = openLog({ file, level: 'info', bytesMax: 2_500, node: 'a' })
   for (const n of [1, 2, 3, 4, 5]) log.write('info', 'word '.repeat(200), { n })
   log.close()
-  const numbers = newestLines(file, 9, () => true).map((line) => (JSON.parse(line) as { n: number }).n)
+  const numbers = readNewestLines(file, 9, () => true).map((line) => (JSON.parse(line) as { n: number }).n)
   assert.deepEqual(numbers, [3, 4, 5])
 })

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { makeDirectory, nodePaths, statePaths } from '../../../src/common/files/index.ts'
 import { generateNodeKey } from '../../../src/swarm/network/index.ts'
 import { MEMORY_FILE } from '../../../src/swarm/router/index.ts'
-import { memoryNodeChooser } from '../../../src/node/memory-node.ts'
+import { createMemoryNodeChooser } from '../../../src/node/memory-node.ts'
 import { scratch } from '../../support/swarm.ts'
 
 const FILE = ['memory', MEMORY_FILE]
@@ -26,7 +26,7 @@ function chooser(): (connected: readonly Node[], away?: readonly Node[], applied
       status.members.some(({ id, modules }) => id === asked && modules.includes(module)),
     status: () => status,
   }
-  const choose = memoryNodeChooser(engine as never, { paths, remark: () => {} })
+  const choose = createMemoryNodeChooser(engine as never, { paths, remark: () => {} })
   return (members, away = [], applied = coordination.commit) => {
     status = { coordination: { ...coordination, applied }, members, roster: [...members, ...away] }
     return choose()

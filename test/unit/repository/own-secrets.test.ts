@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { withoutOwnSecrets } from '../../../src/repository/index.ts'
+import { removeOwnSecrets } from '../../../src/repository/index.ts'
 import { scratch } from '../../support/storage.ts'
 
 function folderWith(t: TestContext, files: Readonly<Record<string, string | Buffer>>): string {
@@ -25,7 +25,7 @@ test('a secret is removed wherever it stands, also with escapes', (t) => {
     '.env': `export DB_PASSWORD='tall"giraffe&(9)'\nMAPS_KEY=4f9c2e7a1b8d\nDATABASE_URL=mysql://app:blue%20heron%21@db/shop`,
   })
   const printed = ['xtall"giraffe&(9)y', String.raw`tall\"giraffe\&\(9\)`, 'tall%22giraffe%26(9)', 'blue+heron!']
-  assert.deepEqual(withoutOwnSecrets({ printed, fix: { run: 'maps 4f9c2e7a1b8d' }, code: 1 }, folder), {
+  assert.deepEqual(removeOwnSecrets({ printed, fix: { run: 'maps 4f9c2e7a1b8d' }, code: 1 }, folder), {
     value: { printed: ['x<secret>', '<secret>', '<secret>', '<secret>'], fix: { run: 'maps <secret>' }, code: 1 },
     variables: ['DB_PASSWORD', 'DATABASE_URL', 'MAPS_KEY'],
   })
@@ -34,7 +34,7 @@ test('a secret is removed wherever it stands, also with escapes', (t) => {
 test('a part of a secret is removed, and a key whose variable has any name', (t) => {
   const folder = folderWith(t, { '.env': 'DB_PWD=Fish&Chips4Friday\nMIRROR=a52df27e967923cb62fb850c' })
   assert.equal(
-    withoutOwnSecrets('Chips4Friday: not found; Friday: a52df27e96… is rejected', folder).value,
+    removeOwnSecrets('Chips4Friday: not found; Friday: a52df27e96… is rejected', folder).value,
     '<secret>: not found; Friday: <secret>… is rejected',
   )
 })
@@ -42,7 +42,7 @@ test('a part of a secret is removed, and a key whose variable has any name', (t)
 test('a secret that a program has shortened is removed', (t) => {
   const folder = folderWith(t, { '.env': 'DB_PASSWORD=green-tall-fence-with-gate' })
   assert.equal(
-    withoutOwnSecrets("login('administrator-o...', 'green-tall-fenc...'); 'green-tall...th-gate' == 1", folder).value,
+    removeOwnSecrets("login('administrator-o...', 'green-tall-fenc...'); 'green-tall...th-gate' == 1", folder).value,
     "login('administrator-o...', '<secret>'); '<secret>' == 1",
   )
 })
@@ -55,7 +55,7 @@ test('secrets of npm, of Vault and of the packages of a monorepo are removed', (
     'apps/mail/.env': `VAULT_SECRET_ID=${id}\nAWS_SECRET_ID=prod/mail/smtp`,
   })
   assert.equal(
-    withoutOwnSecrets(`${token} ${id} prod/mail/smtp https://npm.example.org/`, folder).value,
+    removeOwnSecrets(`${token} ${id} prod/mail/smtp https://npm.example.org/`, folder).value,
     '<secret> <secret> prod/mail/smtp https://npm.example.org/',
   )
 })
@@ -73,7 +73,7 @@ test("secrets in a project's settings are removed", (t) => {
     'appsettings.Development.json': `{ "Shop": "Password=${secrets[5]};Server=db;User Id=sa" }`,
   })
   assert.deepEqual(
-    withoutOwnSecrets(secrets, folder).value,
+    removeOwnSecrets(secrets, folder).value,
     secrets.map(() => '<secret>'),
   )
 })
@@ -107,7 +107,7 @@ test('secrets in XML settings and in the files of tools are removed', (t) => {
   t.after(() => void (process.env['HOME'] = HOME))
   process.env['HOME'] = join(folder, 'home')
   const kept = ['b77a5c561934e089', 'enableSSLProxy', '${env.PW}', 'Container', 'Smtp:Password', 'jdbc/shop']
-  assert.deepEqual(withoutOwnSecrets([...secrets, 'otter&river', ...kept], folder).value, [
+  assert.deepEqual(removeOwnSecrets([...secrets, 'otter&river', ...kept], folder).value, [
     ...secrets.map(() => '<secret>'),
     '<secret>',
     ...kept,
@@ -130,7 +130,7 @@ test('ids, labels and names of secrets in settings stay', (t) => {
     'fixtures.json': '{ "password": "Plum42Garden" }',
   })
   const values = [...Object.values(settings), 'Example42Token', '-shop_cache}', 'Plum42Garden']
-  assert.deepEqual(withoutOwnSecrets(values, folder), { value: values, variables: [] })
+  assert.deepEqual(removeOwnSecrets(values, folder), { value: values, variables: [] })
 })
 
 test('values that an error needs stay', (t) => {
@@ -153,7 +153,7 @@ test('values that an error needs stay', (t) => {
     '.env.example': 'JWT_SECRET=dev-only-1234',
   })
   const values = Object.values(variables)
-  assert.deepEqual(withoutOwnSecrets(values, folder), { value: values, variables: [] })
+  assert.deepEqual(removeOwnSecrets(values, folder), { value: values, variables: [] })
 })
 
 test('names, ids and addresses in the variables of builds and projects stay', (t) => {
@@ -183,20 +183,20 @@ test('names, ids and addresses in the variables of builds and projects stay', (t
   }
   const folder = folderWith(t, { '.env': envFile(variables), '.envrc': 'export GH_TOKEN=`gh auth token`' })
   const values = [...Object.values(variables), 'gh auth token']
-  assert.deepEqual(withoutOwnSecrets(values, folder), { value: values, variables: [] })
+  assert.deepEqual(removeOwnSecrets(values, folder), { value: values, variables: [] })
 })
 
 test('fields that identify a project, a session or a call stay', (t) => {
   const name = 'web-shop'
   const folder = folderWith(t, { '.env': `DB_PASSWORD=${name}` })
   const fields = { id: name, project: `github.com/acme/${name}`, cwd: `/${name}`, transcript_path: `/${name}/1` }
-  assert.deepEqual(withoutOwnSecrets({ ...fields, error: name }, folder).value, { ...fields, error: '<secret>' })
+  assert.deepEqual(removeOwnSecrets({ ...fields, error: name }, folder).value, { ...fields, error: '<secret>' })
 })
 
 test('the rest of a longer password is removed too, because patterns stop at the mark', (t) => {
   const folder = folderWith(t, { '.env': 'DATABASE_URL=postgres://app:Summer2024@db/shop?owner=ana@acme' })
   assert.deepEqual(
-    withoutOwnSecrets(['password=Summer2024!Prod9 is wrong', 's3://Summer2024:other@host', '(Summer2024).'], folder)
+    removeOwnSecrets(['password=Summer2024!Prod9 is wrong', 's3://Summer2024:other@host', '(Summer2024).'], folder)
       .value,
     ['password=<secret> is wrong', 's3://<secret>@host', '(<secret>).'],
   )
@@ -206,7 +206,7 @@ test('a secret of many symbols and a word of megabytes do not overflow the stack
   const secret = '密码'.repeat(1_990)
   const word = 'a1'.repeat(4_000_000)
   const folder = folderWith(t, { '.env': `DB_PASSWORD=${secret}` })
-  assert.ok(withoutOwnSecrets(`${secret} ${word}`, folder).value === `<secret> ${word}`)
+  assert.ok(removeOwnSecrets(`${secret} ${word}`, folder).value === `<secret> ${word}`)
 })
 
 test('files are read up to the root of the repository and one folder down, in any encoding', (t) => {
@@ -217,7 +217,7 @@ test('files are read up to the root of the repository and one folder down, in an
     'shop/api/deploy/prod.env': 'C_TOKEN=in-the-root-and-more',
   })
   const values = ['outside-the-clone', 'in-the-root', 'in-the-root-and-more']
-  assert.deepEqual(withoutOwnSecrets(values, join(root, 'shop/api')).value, [values[0], '<secret>', '<secret>'])
+  assert.deepEqual(removeOwnSecrets(values, join(root, 'shop/api')).value, [values[0], '<secret>', '<secret>'])
 })
 
 test('variables of the process count, even if .env is a pipe or a folder', (t) => {
@@ -225,7 +225,7 @@ test('variables of the process count, even if .env is a pipe or a folder', (t) =
   if (process.platform !== 'win32') execFileSync('mkfifo', [join(folder, '.env')])
   process.env['SHOP_API_KEY'] = 'purple-monkey-dishwasher'
   t.after(() => delete process.env['SHOP_API_KEY'])
-  assert.equal(withoutOwnSecrets('got purple-monkey-dishwasher', folder).value, 'got <secret>')
+  assert.equal(removeOwnSecrets('got purple-monkey-dishwasher', folder).value, 'got <secret>')
 })
 
 test("a home folder in an unusual place is replaced if it has the user's name", (t) => {
@@ -233,7 +233,7 @@ test("a home folder in an unusual place is replaced if it has the user's name", 
   t.after(() => void (process.env = env))
   const cleaned = (HOME: string, text: string): string => {
     process.env = { HOME, USER: 'ana' }
-    return withoutOwnSecrets(text, scratch(t)).value
+    return removeOwnSecrets(text, scratch(t)).value
   }
   assert.equal(cleaned('/nfs/u/ana', "open '/nfs/u/ana/a.js' in /nfs/u/ana."), "open '~/a.js' in ~.")
   assert.equal(cleaned('/home/CORP/ana', 'file:///home/CORP/ana/a.js'), 'file://~/a.js')
@@ -248,5 +248,5 @@ test('secrets of charts and of Ansible are removed, also in Base64', (t) => {
     'group_vars/all.yml': 'db_password: pecan-tree',
   })
   const printed = `a:walnut-tree b:pecan-tree db: ${btoa('walnut-tree')}`
-  assert.equal(withoutOwnSecrets(printed, folder).value, 'a:<secret> b:<secret> db: <secret>')
+  assert.equal(removeOwnSecrets(printed, folder).value, 'a:<secret> b:<secret> db: <secret>')
 })

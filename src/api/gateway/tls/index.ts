@@ -9,7 +9,7 @@ import type { Names } from './self-signed.ts'
 const PEM_BYTES_MAX = 256 * 1024
 const WHAT = 'the TLS key'
 
-export interface Certificate {
+export interface TlsCertificate {
   readonly cert: string
   readonly key: string
   /** SHA-256 of the certificate, as browsers show it: `AB:CD:…`. */
@@ -36,12 +36,15 @@ interface CertificateOptions extends Names {
  * Returns the user's certificate, or the node's own, created when first needed. Throws SWARM_BAD_CONFIG,
  * SWARM_STATE_DIR.
  */
-export async function loadCertificate(options: CertificateOptions): Promise<Certificate> {
+export async function loadCertificate(options: CertificateOptions): Promise<TlsCertificate> {
   return userCertificate(options.certFile, options.keyFile) ?? own(options)
 }
 
 /** Reads the user's certificate; undefined if none is set. Throws like `loadCertificate`. */
-export function userCertificate(certFile: string | undefined, keyFile: string | undefined): Certificate | undefined {
+export function userCertificate(
+  certFile: string | undefined,
+  keyFile: string | undefined,
+): TlsCertificate | undefined {
   if (certFile === undefined && keyFile === undefined) return undefined
   if (certFile === undefined || keyFile === undefined)
     throw new SwarmError(
@@ -85,7 +88,7 @@ const notUsable = (file: string, setting: string, why: string): SwarmError =>
     `Correct ${setting}, or unset it to use a certificate made by the node.`,
   )
 
-async function own(options: CertificateOptions): Promise<Certificate> {
+async function own(options: CertificateOptions): Promise<TlsCertificate> {
   const { alsoHosts, clock, hosts, ownCert, ownKey, subject } = options
   const kept = readOwn(ownCert, ownKey)
   const why = kept === undefined ? null : staleness(kept.x509, hosts, clock)

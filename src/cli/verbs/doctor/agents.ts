@@ -1,24 +1,21 @@
-import { spawnSync } from 'node:child_process'
 import { existsSync, realpathSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { CLIENTS, Connections, inspect, isInstalled, placeHere } from '../../../agents/connect/index.ts'
-import { asSwarmError, projectName } from '../../../common/index.ts'
+import { asSwarmError } from '../../../common/index.ts'
 import { isProjectNode } from '../../../common/files/index.ts'
-import { cloneHere, PROJECT_SETTING } from '../../../repository/index.ts'
-import { type Common, knownNodes, type LocalNode, serviceOf, stateOf } from '../../client.ts'
-import { launcherHere, which } from '../../launcher.ts'
+import { isOfOtherUser, PROJECT_SETTING, readClone } from '../../../repository/index.ts'
+import { type Common, listKnownNodes, type LocalNode, serviceOf, stateOf } from '../../client.ts'
+import { findLauncher, findProgram } from '../../launcher.ts'
 import { installAgain, programOf } from '../../units.ts'
 import { type Check, ok, warning } from './check.ts'
 
 /* Checks about the user's agents and the project in this folder. The node works without them, so they only warn. */
 
-const SSH_MS_MAX = 2_000
-
 /** Returns why a saved command does not start this installation, as after a change of the Node.js version with nvm. */
-function programFault(command: string): string | undefined {
-  if (!isAbsolute(command)) return which(command) === undefined ? 'does not exist' : undefined
+function checkProgram(command: string): string | undefined {
+  if (!isAbsolute(command)) return findProgram(command) === undefined ? 'does not exist' : undefined
   if (!existsSync(command)) return 'does not exist'
-  const own = launcherHere()
+  const own = findLauncher()
   // Any other command is the user's own choice, such as a wrapper.
   const isLauncher = existsSync(join(command, '../../dist/main.js'))
   return own && isLauncher && realpathSync(command) !== realpathSync(own) ? 'is another installation' : undefined
@@ -28,7 +25,7 @@ function programFault(command: string): string | undefined {
 export function serviceChecks(node: LocalNode): readonly Check[] {
   const unit = serviceOf(node)
   const program = unit && programOf(unit)
-  const wrong = program && programFault(program)
+  const wrong = program && checkProgram(program)
   if (!wrong) return []
   return [warning('service', `${unit.name} starts ${program}, which ${wrong}`, installAgain(unit))]
 }
@@ -41,10 +38,10 @@ export function agentChecks(node: LocalNode, flags: Common): readonly Check[] {
     // The hooks reach the node of a project through the user's own.
     sockets: [
       node,
-      ...knownNodes(state).filter(({ holder }) => holder),
-      ...(isProjectNode(state.root) ? knownNodes(stateOf({})) : []),
+      ...listKnownNodes(state).filter(({ holder }) => holder),
+      ...(isProjectNode(state.root) ? listKnownNodes(stateOf({})) : []),
     ].map(({ paths }) => paths.socket),
-    faultOf: programFault,
+    faultOf: checkProgram,
   }
   let connections: Connections
   try {
@@ -85,47 +82,33 @@ export function agentChecks(node: LocalNode, flags: Common): readonly Check[] {
  * `bugreport` includes it.
  */
 export async function projectChecks(folder?: string): Promise<readonly Check[]> {
-  const clone = await cloneHere(folder)
+  const clone = await readClone(folder)
   if (clone === undefined) return []
-  const { chosen, project, remotes } = clone
+  const { isChosen, project, upstream } = clone
   const choose = (value: string): string => `git config ${PROJECT_SETTING} ${value}`
-  if (chosen !== '')
+  if (isChosen)
     return project === undefined
       ? [warning('project', `${PROJECT_SETTING} is neither a remote nor the URL of one`, choose('URL'))]
       : []
   if (project === undefined) {
-    const { stderr } = spawnSync('git', ['rev-parse'], { cwd: folder, encoding: 'utf8' })
     const why =
       'Git refuses this clone because it belongs to another user, so the items of its project are not offered'
     const next = 'if you trust it, run in its top folder: git config --global --add safe.directory "$PWD"'
-    return stderr?.includes('safe.directory') ? [warning('project', why, next)] : []
+    return (await isOfOtherUser(folder ?? process.cwd())) ? [warning('project', why, next)] : []
   }
-  const apart = 'so the clones of colleagues count as another project'
-  const upstream = projectName(remotes.get('upstream') ?? '')
-  if (upstream !== undefined && upstream !== project)
-    return [
-      warning('project', `this clone is a fork, ${apart}`, `${choose('upstream')} (or origin, to keep them apart)`),
-    ]
-  const [host = ''] = project.split('/')
-  return isSshAlias(host)
-    ? [warning('project', `the host of the remote is an SSH alias, ${apart}`, choose('URL-WITH-THE-REAL-HOST'))]
+  const why = 'this clone is a fork, so the clones of colleagues count as another project'
+  return upstream !== undefined && upstream !== project
+    ? [warning('project', why, `${choose('upstream')} (or origin, to keep them apart)`)]
     : []
 }
 
 /** Says why capture is off in this folder. Only a file that is not valid is a warning. */
 export async function captureChecks(): Promise<readonly Check[]> {
-  const { whyOff } = await import('../../../node/index.ts')
-  const off = await whyOff(process.cwd())
+  const { explainCaptureOff } = await import('../../../node/index.ts')
+  const off = await explainCaptureOff(process.cwd())
   const next = 'no fix is saved here until that file is valid or removed, even if it is a test fixture in a subfolder'
-  if (!off) return which('git') ? [] : [ok('capture', 'off, because Git is not installed')]
+  if (!off) return findProgram('git') ? [] : [ok('capture', 'off, because Git is not installed')]
   return [
     off.isFault ? warning('capture', off.why, off.why.includes('.mcp-swarm.yaml') && next) : ok('capture', off.why),
   ]
-}
-
-/** True for `work` and `github.com-work` if SSH connects to another host; false for a domain with another address. */
-function isSshAlias(host: string): boolean {
-  const { stdout } = spawnSync('ssh', ['-G', '--', host], { encoding: 'utf8', timeout: SSH_MS_MAX })
-  const real = /^hostname (.+)$/m.exec(stdout ?? '')?.[1] ?? host
-  return real !== host && (!host.includes('.') || host.includes(real))
 }

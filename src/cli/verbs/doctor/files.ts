@@ -1,5 +1,6 @@
 import { accessSync, constants, existsSync, globSync, lstatSync, rmSync, statfsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { readJson, shellWord } from '../../../common/index.ts'
 import {
   fileReason,
   makeDirectory,
@@ -8,17 +9,16 @@ import {
   type StatePaths,
   userId,
 } from '../../../common/files/index.ts'
-import { readJson, shellWord } from '../../../common/index.ts'
 import { type LocalNode, startCommand } from '../../client.ts'
 import { plain } from '../../print.ts'
 import { mebibytes } from '../memory.ts'
-import { waitingRestores } from '../start.ts'
+import { listWaitingRestores } from '../start.ts'
 import { type Check, ok, problem, warning } from './check.ts'
 
 /** Below this a store will soon refuse writes. Bytes. */
 const FREE_BYTES_MIN = 200 * 1024 * 1024
 
-export function folder(root: string): readonly Check[] {
+export function checkFolder(root: string): readonly Check[] {
   const name = 'state directory'
   const unusable = (place: string, why: string): readonly Check[] => [
     problem(name, `${place}: ${why}`, 'make it writable, or choose another with --state-dir'),
@@ -43,7 +43,7 @@ export function folder(root: string): readonly Check[] {
 }
 
 /** Returns a problem if root has left files in this user's node, as a start with sudo does. */
-export function owners({ paths }: LocalNode): readonly Check[] {
+export function checkOwners({ paths }: LocalNode): readonly Check[] {
   const isOfRoot = (file: string): boolean => lstatSync(join(paths.dir, file), { throwIfNoEntry: false })?.uid === 0
   const file = userId() > 0 ? globSync(['*', 'peers/*', 'raft/*/*'], { cwd: paths.dir }).find(isOfRoot) : undefined
   if (file === undefined) return []
@@ -53,12 +53,12 @@ export function owners({ paths }: LocalNode): readonly Check[] {
 
 /** Returns a problem for each key file that a start would refuse. */
 export async function keyFiles({ paths }: LocalNode, state: StatePaths): Promise<readonly Check[]> {
-  const { keyFileFaults } = await import('../../../node/index.ts')
-  return keyFileFaults(state, paths).map(({ next, why }) => problem('keys', why, next))
+  const { checkKeyFiles } = await import('../../../node/index.ts')
+  return checkKeyFiles(state, paths).map(({ next, why }) => problem('keys', why, next))
 }
 
 /** Returns a problem for each file that was removed under a running node, and that a start cannot bring back. */
-export const lostFiles = ({ paths }: LocalNode, state: StatePaths): readonly Check[] =>
+export const checkLostFiles = ({ paths }: LocalNode, state: StatePaths): readonly Check[] =>
   Object.entries({
     [state.swarm]: 'put it back, or the node may leave its swarm at the next start',
     [paths.identity]: 'put it back, or the node gets a new identity at the next start',
@@ -66,7 +66,7 @@ export const lostFiles = ({ paths }: LocalNode, state: StatePaths): readonly Che
   }).flatMap(([file, next]) => (existsSync(file) ? [] : problem('files', `${file} is missing`, next)))
 
 /** Reports the losses that the node has recorded (`node/damage.ts`). Acknowledging names them for the last time. */
-export function damage({ paths }: LocalNode, isAcknowledged = false): readonly Check[] {
+export function checkDamage({ paths }: LocalNode, isAcknowledged = false): readonly Check[] {
   const file = paths.damage
   const lines = readText(file).match(/.+/g) ?? []
   try {
@@ -87,7 +87,7 @@ export function damage({ paths }: LocalNode, isAcknowledged = false): readonly C
 }
 
 /** Reports damage that was found while the file was in use, and is not repaired yet. */
-export function unrepaired(node: LocalNode): readonly Check[] {
+export function checkUnrepaired(node: LocalNode): readonly Check[] {
   const { knowledge } = node.paths
   if (!existsSync(`${knowledge}.suspect`)) return []
   const start = node.holder ? 'mcp-swarm restart' : startCommand(node)
@@ -95,11 +95,11 @@ export function unrepaired(node: LocalNode): readonly Check[] {
 }
 
 /** Warns of backups that were given to `restore`, and are not restored yet. */
-export function restores(node: LocalNode, state: StatePaths): readonly Check[] {
+export function checkRestores(node: LocalNode, state: StatePaths): readonly Check[] {
   const own = node.holder
     ? warning('restore', 'a backup is not completely restored yet', 'if this line stays: mcp-swarm logs')
     : warning('restore', `a backup waits for the start of "${node.name}"`, startCommand(node))
-  const others = waitingRestores(state, node).map(({ next, why }) => warning('restore', why, next))
+  const others = listWaitingRestores(state, node).map(({ next, why }) => warning('restore', why, next))
   const failed = `${node.paths.restore}.failed`
   const again = `mcp-swarm logs says why; restore another backup, then: rm ${shellWord(failed)}`
   if (existsSync(failed))

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { nodeFlags, type StatePaths } from '../../../common/files/index.ts'
 import { asSwarmError } from '../../../common/index.ts'
-import { COMMAND_LINE, misspelt, unreadFiles } from '../../../node/config/index.ts'
+import { nodeFlags, type StatePaths } from '../../../common/files/index.ts'
+import { COMMAND_LINE, findUnreadFiles, misspelt } from '../../../node/config/index.ts'
 import {
   call,
   type Common,
@@ -15,22 +15,30 @@ import {
 } from '../../client.ts'
 import type { Flags } from '../../commands.ts'
 import { counted, paint, plain, show, table } from '../../print.ts'
-import { configHere, nodeToStart, savedSettings, startObstacle } from '../config.ts'
+import { configHere, findNodeToStart, readSavedSettings, startObstacle } from '../config.ts'
 import { waitingDeletions } from '../folders.ts'
 import { memoryOf } from '../memory.ts'
 import { apiWarnings, endpointWarnings } from '../status.ts'
 import { agentChecks, captureChecks, projectChecks, serviceChecks } from './agents.ts'
 import { type Check, ok, problem, warning } from './check.ts'
 import { embeddings } from './embeddings.ts'
-import { damage, folder, keyFiles, lostFiles, owners, restores, unrepaired } from './files.ts'
-import { memoryChecks, peerMemory, separateMemories } from './memory.ts'
-import { exposedChecks, secretChecks } from './secrets.ts'
+import {
+  checkDamage,
+  checkFolder,
+  checkLostFiles,
+  checkOwners,
+  checkRestores,
+  checkUnrepaired,
+  keyFiles,
+} from './files.ts'
+import { checkPeerMemory, memoryChecks, separateMemories } from './memory.ts'
+import { checkSecrets, exposedChecks } from './secrets.ts'
 import { describe, fullMembers } from './swarm.ts'
 
 const EXIT_PROBLEMS = 10
 
 export async function doctor(flags: Flags<'doctor'>): Promise<number> {
-  const node = await nodeToStart(flags)
+  const node = await findNodeToStart(flags)
   const settings = await config(node, flags)
   const checks = [
     // Always passes: with an older version no command would start.
@@ -39,14 +47,14 @@ export async function doctor(flags: Flags<'doctor'>): Promise<number> {
     settings,
     ...(await embeddings()),
     // In a sandbox the state directory is read-only, which is no fault.
-    ...((await runsHidden(node)) ? [] : folder(stateOf(flags).root)),
-    ...owners(node),
+    ...((await runsHidden(node)) ? [] : checkFolder(stateOf(flags).root)),
+    ...checkOwners(node),
     ...(await keyFiles(node, stateOf(flags))),
     ...(await running(node, stateOf(flags))),
-    ...damage(node, flags.acknowledge),
-    ...unrepaired(node),
-    ...restores(node, stateOf(flags)),
-    ...(node.holder ? await secretChecks(node, flags.secrets) : []),
+    ...checkDamage(node, flags.acknowledge),
+    ...checkUnrepaired(node),
+    ...checkRestores(node, stateOf(flags)),
+    ...(node.holder ? await checkSecrets(node, flags.secrets) : []),
     ...(node.holder ? await exposedChecks(node) : []),
     ...serviceChecks(node),
     ...agentChecks(node, flags),
@@ -97,7 +105,7 @@ async function config(node: LocalNode, flags: Common): Promise<Check> {
   try {
     const { origins } = await configHere()
     // A restart keeps these flags, which decide whether the certificate and the memory's address are read.
-    const kept = savedSettings(node)?.settings.filter(
+    const kept = readSavedSettings(node)?.settings.filter(
       ({ from, key }) => from === COMMAND_LINE && ['api.listen', 'with'].includes(key),
     )
     const { config: settings } = await configHere(
@@ -105,7 +113,7 @@ async function config(node: LocalNode, flags: Common): Promise<Check> {
     )
     const lacking = await startObstacle(settings, flags)
     if (lacking) return warning(name, `a start would fail: ${lacking.why}`, lacking.next)
-    const wrong = [...misspelt(process.env), ...unreadFiles(process.env)]
+    const wrong = [...misspelt(process.env), ...findUnreadFiles(process.env)]
     if (wrong.length > 0) return warning(name, wrong.join(', '))
     return ok(name, [...origins].map(([key, from]) => `${key} from ${from}`).join(', ') || 'all defaults')
   } catch (error) {
@@ -131,11 +139,11 @@ async function running(node: LocalNode, state: StatePaths): Promise<readonly Che
       ...describe(status, nodes),
       // A node that was not met since the start may be a full member.
       ...fullMembers(nodes, status.swarm.open && unreached.length === 0),
-      ...lostFiles(node, state),
+      ...checkLostFiles(node, state),
       // The line "configuration" reports an invalid file.
       ...(await changedSettings(node).catch(() => [])),
       ...(await personality(node).catch(() => [])),
-      ...(await sharedFolders(node).catch(() => [])),
+      ...(await checkSharedFolders(node).catch(() => [])),
       ...[...aboutApi, ...endpointWarnings(status)].map(({ name, next, why }) => warning(name, why, next)),
       ...(trouble
         ? [
@@ -146,7 +154,7 @@ async function running(node: LocalNode, state: StatePaths): Promise<readonly Che
             ),
           ]
         : []),
-      ...(memory ? memoryChecks(memory) : await peerMemory(node, status, [...nodes, ...unreached])),
+      ...(memory ? memoryChecks(memory) : await checkPeerMemory(node, status, [...nodes, ...unreached])),
       ...(memory?.facts?.backend === 'sqlite' ? separateMemories(status) : []),
     ]
   } catch (error) {
@@ -169,7 +177,7 @@ async function changedSettings(node: LocalNode): Promise<readonly Check[]> {
   return [warning('settings', `changed since the node started: ${changed.join(', ')}`, 'mcp-swarm restart')]
 }
 
-async function sharedFolders(node: LocalNode): Promise<readonly Check[]> {
+async function checkSharedFolders(node: LocalNode): Promise<readonly Check[]> {
   // The request would create a key for a node that has none.
   if (!existsSync(node.paths.folders)) return []
   const { folders } = await call(node, 'GET /v1/folders')

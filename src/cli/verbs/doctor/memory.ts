@@ -1,7 +1,7 @@
-import { readText } from '../../../common/files/index.ts'
 import { asSwarmError } from '../../../common/index.ts'
+import { readText } from '../../../common/files/index.ts'
 import { call, type LocalNode } from '../../client.ts'
-import { latencyOf, mebibytes, type MemoryStatus, vectorsOf } from '../memory.ts'
+import { latencyOf, mebibytes, type ShownMemoryStatus, vectorsOf } from '../memory.ts'
 import type { Status } from '../status.ts'
 import { type Check, ok, problem, warning } from './check.ts'
 
@@ -22,7 +22,7 @@ export function separateMemories({ routing }: Pick<Status, 'routing'>): readonly
 }
 
 /** Reads from the memory of another node, if one offers it or the member whose memory this node has used is away. */
-export async function peerMemory(
+export async function checkPeerMemory(
   node: LocalNode,
   { routing }: Status,
   members: readonly { readonly id: string; readonly health?: string }[],
@@ -40,7 +40,7 @@ export async function peerMemory(
 }
 
 /** Checks the memory module; returns nothing if it is not enabled. */
-export function memoryChecks(memory: MemoryStatus | null): readonly Check[] {
+export function memoryChecks(memory: ShownMemoryStatus | null): readonly Check[] {
   if (memory === null) return []
   const { code, embeddings: by, facts, latency_ms: latency, lost, queued, reason, state } = memory
   const waiting = `${queued} waiting on disk, ${lost} lost`
@@ -84,7 +84,7 @@ export function memoryChecks(memory: MemoryStatus | null): readonly Check[] {
 /** pgvector 0.8.3 and 0.8.4 fixed the vacuuming of HNSW indexes, which follows each expiry of memories. */
 const PGVECTOR_SOUND = '0.8.4'
 
-function pgvectorChecks({ pgvector, vectors }: NonNullable<MemoryStatus['facts']>): readonly Check[] {
+function pgvectorChecks({ pgvector, vectors }: NonNullable<ShownMemoryStatus['facts']>): readonly Check[] {
   if (vectors !== 'pgvector' || pgvector === undefined) return []
   if (pgvector.localeCompare(PGVECTOR_SOUND, 'en', { numeric: true }) >= 0) return [ok('pgvector', pgvector)]
   return [

@@ -24,7 +24,7 @@ const STORES = {
 } as const
 
 /** Searches the node's items, and its memory: on its server if it uses one. */
-export async function secretChecks(node: LocalNode, isThorough = false): Promise<readonly Check[]> {
+export async function checkSecrets(node: LocalNode, isThorough = false): Promise<readonly Check[]> {
   const status = await call(node, 'GET /v1/status', { timeoutMs: 5_000 }).catch(() => undefined)
   const serverUser = status?.memory?.backend === 'postgresql' ? status.node.id : undefined
   const hasMemory = serverUser !== undefined || existsSync(node.paths.memory)
@@ -43,12 +43,12 @@ async function storedSecrets(
 ): Promise<Check> {
   const { many, name, next, one } = STORES[store]
   try {
-    const { itemsWithSecrets, memoryUrl } = await import('../../../node/index.ts')
+    const { findItemsWithSecrets, memoryUrl } = await import('../../../node/index.ts')
     const server =
       serverUser === undefined ? undefined : { node: serverUser, url: memoryUrl((await configHere()).config) }
     if (server?.url === '')
       return ok(name, 'not searched; to search the server, set MCP_SWARM_MEMORY_URL as for the node')
-    const { isComplete, items, likely, versions } = await itemsWithSecrets(
+    const { isComplete, items, likely, versions } = await findItemsWithSecrets(
       node.paths,
       store,
       isThorough ? Infinity : SECRETS.msMax,

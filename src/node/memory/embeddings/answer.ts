@@ -1,5 +1,5 @@
 import { quantised, readJson, SwarmError } from '../../../common/index.ts'
-import { type Reply, TransientError } from '../../endpoint/index.ts'
+import { type EndpointReply, TransientError } from '../../endpoint/index.ts'
 
 /** Limits of plausible dimensions of a model. */
 const DIMENSIONS_MIN = 8
@@ -72,7 +72,7 @@ function dataOf(body: string): readonly { readonly index?: number; readonly embe
 }
 
 /** Classifies a refusal by its status: whether a retry can help, and whether a text may be the cause. */
-export function classified(refusal: SwarmError, { headers, status }: Reply): SwarmError {
+export function classified(refusal: SwarmError, { headers, status }: EndpointReply): SwarmError {
   const { code, next, why } = refusal
   const afterMs = retryAfter(headers.get('retry-after'), Date.now())
   if (status === 500) return new InternalError(code, why, next, afterMs)

@@ -9,7 +9,7 @@ import {
   SwarmError,
 } from '../../../common/index.ts'
 import { type Embedded, EMBEDDED_MAX, type EmbeddedTexts, type Embedder } from '../../../resolve/index.ts'
-import { Endpoint, type FailingEndpoint, Failures, TransientError } from '../../endpoint/index.ts'
+import { Endpoint, EndpointFailures, type FailingEndpoint, TransientError } from '../../endpoint/index.ts'
 import { PROBE } from '../index.ts'
 import { classified, InternalError, permanentError, vectorsIn } from './answer.ts'
 
@@ -34,9 +34,9 @@ export class EmbeddingEndpoint implements Embedder {
   readonly #endpoint: Endpoint
   /** Questions give up earlier than background work: an endpoint may be too slow for one and not for the other. */
   readonly #circuits: Readonly<Record<Urgency, Circuit>> = { question: new Circuit(), background: new Circuit() }
-  readonly #failures: Readonly<Record<Urgency, Failures>> = {
-    question: new Failures('embeddings'),
-    background: new Failures('embeddings'),
+  readonly #failures: Readonly<Record<Urgency, EndpointFailures>> = {
+    question: new EndpointFailures('embeddings'),
+    background: new EndpointFailures('embeddings'),
   }
   #dimensions: number | undefined
   #outlasting = 0

@@ -16,10 +16,15 @@ export function endpointOf(
   group: 'adviser' | 'embeddings' = 'embeddings',
 ): EndpointOptions | undefined {
   if (url === '' || model === undefined) return undefined
-  return { url, model, timeoutMs, key: (key ?? (keyFile === undefined ? undefined : keyIn(keyFile, group)))?.trim() }
+  return {
+    url,
+    model,
+    timeoutMs,
+    key: (key ?? (keyFile === undefined ? undefined : readKey(keyFile, group)))?.trim(),
+  }
 }
 
-function keyIn(file: string, group: string): string {
+function readKey(file: string, group: string): string {
   let key: string
   try {
     key = decodeConsole(readFileSync(file)).trim()

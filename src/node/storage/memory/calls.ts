@@ -1,9 +1,9 @@
 import type { MemoryStore } from '../../memory/index.ts'
-import type { Call } from '../worker.ts'
+import type { WorkerCall } from '../worker.ts'
 
 /** The methods of one open database. */
 export type MemoryMethods = Omit<MemoryStore, 'close'>
-export type MemoryCall = Call<MemoryMethods>
+export type MemoryCall = WorkerCall<MemoryMethods>
 
 const READS = ['get', 'history', 'search', 'list', 'without', 'walk', 'facts'] as const
 const WRITES = ['put', 'pin', 'forget', 'erase', 'prune', 'keepVectors', 'dropSpace', 'take'] as const

@@ -1,6 +1,6 @@
-import { terms, withBigrams } from '../../../common/index.ts'
 import { type Kysely, type RawBuilder, sql } from 'kysely'
-import type { Audience, MemoryFilter, MemoryVector } from '../../memory/index.ts'
+import { terms, withBigrams } from '../../../common/index.ts'
+import type { MemoryAudience, MemoryFilter, MemoryVector } from '../../memory/index.ts'
 import { type Backend, COLUMNS, type NewVersion, realmsOf, type VersionRow } from './tables.ts'
 
 export type MemoryDb = Kysely<unknown>
@@ -109,7 +109,7 @@ export const askedTerms = (words: readonly string[]): readonly string[] =>
   [...new Set(words.flatMap((word) => terms(word, ASKED_TERMS_MAX)))].slice(0, ASKED_TERMS_MAX)
 
 /** The versions that an audience may see. `table`: name or alias of the table. */
-export function visibleTo(audience: Audience, table = 'memory_versions'): RawBuilder<boolean> {
+export function visibleTo(audience: MemoryAudience, table = 'memory_versions'): RawBuilder<boolean> {
   const of = sql.raw(table)
   const own = audience.onlyOwn ? sql`AND (${of}.realm = '' OR ${of}.node = ${audience.node})` : sql``
   return sql`${of}.realm IN (${sql.join(realmsOf(audience))}) ${own}`
@@ -119,7 +119,7 @@ export function visibleTo(audience: Audience, table = 'memory_versions'): RawBui
  * Selects a version that a caller stored, and that later ones of outsiders do not replace: a private one whatever other
  * nodes store, and a project's whatever other projects store for the swarm. `table`: name or alias of the table.
  */
-export function isOwnAnswer(audience: Audience, table = 'memory_versions'): RawBuilder<boolean> {
+export function isOwnAnswer(audience: MemoryAudience, table = 'memory_versions'): RawBuilder<boolean> {
   const of = sql.raw(table)
   const own = sql.join([audience.node, ...(audience.formerNodes ?? [])])
   const projects = sql.join([sql`${of}.project`, ...audience.projects])
@@ -137,12 +137,12 @@ export const REPLACES = sql`o.rev > v.rev AND (o.forgotten = 0 OR o.created = v.
  * Selects versions `v` whose question has a newest visible version `o` that meets a condition. With OFFSET, PostgreSQL
  * looks up each question; without statistics, as after an import, its join reads all for each.
  */
-const hasOther = (audience: Audience, condition: RawBuilder<unknown>): RawBuilder<boolean> =>
+const hasOther = (audience: MemoryAudience, condition: RawBuilder<unknown>): RawBuilder<boolean> =>
   sql`EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id
     AND o.newest = 1 AND ${visibleTo(audience, 'o')} AND ${condition} LIMIT 1 OFFSET 0)`
 
 /** Selects versions `v` that an earlier own answer hides. Most questions have one version, and need no look-up. */
-export const isBehindOwnAnswer = (audience: Audience): RawBuilder<boolean> =>
+export const isBehindOwnAnswer = (audience: MemoryAudience): RawBuilder<boolean> =>
   sql`(v.rev > 1 AND ${hasOther(audience, sql`o.rev < v.rev AND ${isOwnAnswer(audience, 'o')}`)})`
 
 /** Selects the current version of each question for an audience, unless it is deleted. The table's alias is `v`. */

@@ -1,7 +1,7 @@
 import { renameSync } from 'node:fs'
 import { SwarmError, toPromise } from '../../../common/index.ts'
 import type { MemoryStore } from '../../memory/index.ts'
-import { sizeOf } from '../database-file.ts'
+import { readSize } from '../database-file.ts'
 import { callMethod } from '../database-service.ts'
 import { bytesOf, type FileOptions, WorkerClient, workerEntry } from '../worker.ts'
 import { type MemoryCall, storeOf } from './calls.ts'
@@ -38,9 +38,9 @@ async function openLiteStore(file: string, onNote: (text: string) => void): Prom
     name: 'the memory',
   })
   const now = Date.now()
-  const size = sizeOf(file)
+  const size = readSize(file)
   // SQLite deletes the WAL of an empty database, although it has the only copy of the newest memories.
-  const kept = size === 0 && sizeOf(`${file}-wal`) ? `${file}.damaged-${now}-wal` : undefined
+  const kept = size === 0 && readSize(`${file}-wal`) ? `${file}.damaged-${now}-wal` : undefined
   if (kept) renameSync(`${file}-wal`, kept)
   await worker.open({ file, now })
   if (size === 0)

@@ -1,6 +1,6 @@
 import { type RawBuilder, sql } from 'kysely'
 import { LETTERS, SwarmError } from '../../../common/index.ts'
-import type { Audience, Memory, MemoryFacts, MemoryHit, MemoryStore, MemoryVector } from '../../memory/index.ts'
+import type { Memory, MemoryAudience, MemoryFacts, MemoryHit, MemoryStore, MemoryVector } from '../../memory/index.ts'
 import {
   askedTerms,
   IS_CURRENT,
@@ -141,7 +141,7 @@ export function memoryReads(db: MemoryDb, dialect: Dialect, onSkipped: (why: unk
   }
 }
 
-const versionsOf = (questionId: string, audience: Audience): RawBuilder<unknown> =>
+const versionsOf = (questionId: string, audience: MemoryAudience): RawBuilder<unknown> =>
   sql`SELECT * FROM memory_versions v WHERE question_id = ${questionId} AND ${visibleTo(audience, 'v')}`
 
 const visibleIn = (db: MemoryDb, those: RawBuilder<boolean>): Visible => ({
@@ -207,7 +207,7 @@ export async function countsOf(db: MemoryDb): Promise<Pick<MemoryFacts, 'memorie
 }
 
 /** Selects the versions to export. One that a newer swarm-wide version hides from everyone is left out. */
-const exported = (audience: Audience): RawBuilder<boolean> =>
+const exported = (audience: MemoryAudience): RawBuilder<boolean> =>
   sql`${IS_CURRENT} AND (${visibleTo(audience, 'v')} OR v.node = ${audience.node})
     AND (NOT EXISTS (SELECT 1 FROM memory_versions o WHERE o.question_id = v.question_id AND ${REPLACES}
       AND o.realm = '' LIMIT 1 OFFSET 0) OR ${isOwnAnswer({ ...audience, projects: [] }, 'v')})`

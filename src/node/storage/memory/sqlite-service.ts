@@ -3,9 +3,9 @@ import { Kysely, SqliteDialect } from 'kysely'
 import { SwarmError } from '../../../common/index.ts'
 import type { MemoryFacts } from '../../memory/index.ts'
 import { connect, disconnect, execAtOnce, type Layout } from '../connection.ts'
-import { explain, isDamage, isLocked, makeParentDirectory, replacementCheck, sizeOf } from '../database-file.ts'
+import { explain, isDamage, isLocked, makeParentDirectory, readSize, replacementCheck } from '../database-file.ts'
 import { callMethod, IdleCheckpoint, mergeWords, wordEraser } from '../database-service.ts'
-import { type Service, wireError, type WireResult } from '../worker.ts'
+import { wireError, type WireResult, type WorkerService } from '../worker.ts'
 import { isWrite, type MemoryCall, type MemoryMethods } from './calls.ts'
 import type { MemoryDb } from './dialect.ts'
 import { migrate, MIGRATIONS } from './migrations.ts'
@@ -70,7 +70,7 @@ async function inTransaction<T>(lite: Database.Database, run: () => Promise<T>, 
 export function liteService(
   { db, lite }: OpenedLite,
   file: string,
-): Service<MemoryCall, Promise<readonly WireResult[]>> {
+): WorkerService<MemoryCall, Promise<readonly WireResult[]>> {
   const checkpoint = new IdleCheckpoint(lite, file)
   const eraser = wordEraser(lite, 'memory_words', checkpoint)
   const checkFile = replacementCheck(file, 'memory export FILE', 'memory import FILE')
@@ -82,7 +82,7 @@ export function liteService(
     vectors: 'in-process',
     ...(await countsOf(db)),
     readOnly: false,
-    bytes: (sizeOf(file) ?? 0) + (sizeOf(`${file}-wal`) ?? 0),
+    bytes: (readSize(file) ?? 0) + (readSize(`${file}-wal`) ?? 0),
   })
   const methods: MemoryMethods = { ...memoryReads(db, dialect), ...memoryWrites(db, dialect), facts }
   /** True from a time-out for the write lock until it is free. Writes do not wait then, since reads queue behind them. */

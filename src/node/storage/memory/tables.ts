@@ -1,5 +1,5 @@
 import type { Visibility } from '../../../common/index.ts'
-import type { Audience, Draft, Memory, StoredVersion } from '../../memory/index.ts'
+import type { Memory, MemoryAudience, MemoryDraft, StoredVersion } from '../../memory/index.ts'
 
 export type Backend = 'sqlite' | 'postgresql'
 
@@ -45,18 +45,18 @@ export function realmOf({ node, project, visibility }: Pick<Memory, 'node' | 'pr
   return visibility === 'project' && project !== null ? `p:${project}` : `n:${node}`
 }
 
-export const realmsOf = ({ formerNodes = [], node, projects, seesPrivate }: Audience): readonly string[] => [
+export const realmsOf = ({ formerNodes = [], node, projects, seesPrivate }: MemoryAudience): readonly string[] => [
   '',
   ...projects.map((project) => `p:${project}`),
   ...(seesPrivate ? [node, ...formerNodes].map((id) => `n:${id}`) : []),
 ]
 
 /** The realms that the writer may see, and so may widen or add versions to. */
-export const realmsOfWriter = ({ node, project }: Draft): readonly string[] =>
+export const realmsOfWriter = ({ node, project }: MemoryDraft): readonly string[] =>
   realmsOf({ node, projects: project === null ? [] : [project], seesPrivate: true })
 
 /** The first version of a question. */
-export const rowOfDraft = (draft: Draft): NewVersion => {
+export const rowOfDraft = (draft: MemoryDraft): NewVersion => {
   const { agent = null, at, context = null, model = null, tags = [], tokens = null, ...given } = draft
   const fields = { rev: 1, forgotten: false, pinned: draft.pinned ?? false, created: at, updated: at }
   return { ...rowOfVersion({ ...given, ...fields, agent, context, model, tags, tokens }), newest: 1 }

@@ -1,6 +1,6 @@
-import { MEMORY_LIMITS, reach, type Visibility } from '../../../common/index.ts'
-import type { Draft, Memory, MemoryStore, StoreResult } from '../../memory/index.ts'
 import { type RawBuilder, sql } from 'kysely'
+import { MEMORY_LIMITS, reach, type Visibility } from '../../../common/index.ts'
+import type { Memory, MemoryDraft, MemoryStore, StoreResult } from '../../memory/index.ts'
 import { IS_CURRENT, isBehindOwnAnswer, type MemoryDb, type Dialect, rowsOf, visibleTo } from './dialect.ts'
 import { signsOf } from './near-index.ts'
 import {
@@ -72,7 +72,7 @@ type Version = Omit<VersionRow, 'question' | 'response'>
 const isAnswer = ({ forgotten, source }: Version): boolean => forgotten === 0 && source !== 'request'
 
 /** Returns the version that a draft follows. `known` are those that its writer sees, newest first. */
-function headFor(draft: Draft, row: NewVersion, known: readonly Version[]): Version | undefined {
+function headFor(draft: MemoryDraft, row: NewVersion, known: readonly Version[]): Version | undefined {
   // The writer's own answer, or that of its project, is not replaced by versions of outsiders (`isOwnAnswer`).
   const own = known.find(({ node }) => node === row.node)
   if (draft.visibility === 'private' && own?.realm === row.realm && isAnswer(own)) return own
@@ -81,7 +81,12 @@ function headFor(draft: Draft, row: NewVersion, known: readonly Version[]): Vers
 }
 
 /** Returns the version that makes a draft needless: an equal head, or for a late draft any equal one or the deletion. */
-function repeatedBy(draft: Draft, row: NewVersion, head: Version, known: readonly Version[]): Version | undefined {
+function repeatedBy(
+  draft: MemoryDraft,
+  row: NewVersion,
+  head: Version,
+  known: readonly Version[],
+): Version | undefined {
   const delayMsMax = draft.waited || draft.answered !== undefined ? Infinity : DELAY_MS_MAX
   const isLate = draft.at <= head.updated && head.updated - draft.at < delayMsMax
   if (head.forgotten === 1) return isLate ? head : undefined
@@ -95,7 +100,7 @@ export function memoryWrites(db: MemoryDb, dialect: Dialect): Writes {
   /** Stores an answer to an existing question. An import replaces nothing newer. */
   async function putAgain(
     within: MemoryDb,
-    draft: Draft,
+    draft: MemoryDraft,
     row: NewVersion,
     realms: readonly string[],
   ): Promise<StoreResult> {
@@ -284,7 +289,7 @@ const unchanged = async (db: MemoryDb, id: number): Promise<StoreResult> => ({
 })
 
 /** Adopts a wider visibility and additional tags; never narrows. */
-async function widen(db: MemoryDb, id: number, draft: Draft): Promise<Memory> {
+async function widen(db: MemoryDb, id: number, draft: MemoryDraft): Promise<Memory> {
   const row = await rowWith(db, id)
   const wider = row.forgotten === 1 ? undefined : widened(row, draft)
   if (wider === undefined) return memoryOf(row)
@@ -312,7 +317,7 @@ const finite = (values: Float32Array): Float32Array => values.map((value) => (Nu
 
 function widened(
   row: VersionRow,
-  draft: Draft,
+  draft: MemoryDraft,
 ): Pick<VersionRow, 'visibility' | 'project' | 'realm' | 'tags'> | undefined {
   const old = JSON.parse(row.tags) as readonly string[]
   const tags = [...new Set([...old, ...(draft.tags ?? [])])].slice(0, MEMORY_LIMITS.tags)

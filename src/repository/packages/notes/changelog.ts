@@ -1,10 +1,10 @@
-import { namesIn } from '../../../common/files/index.ts'
+import { listNames } from '../../../common/files/index.ts'
 import { byVersion } from '../versions.ts'
-import { type Package, textIn } from './on-disk.ts'
+import { type Package, readPackageFile } from './on-disk.ts'
 
 /* The entries of a package's changelog and migration notes, in Markdown or reStructuredText. */
 
-export interface Change {
+export interface ChangelogEntry {
   readonly file: string
   /** Missing in migration notes whose headings name none. */
   readonly version: string | undefined
@@ -32,7 +32,7 @@ const plainText = (text: string): string =>
     .replaceAll('``', '`')
     .trim()
 
-function* changesIn(file: string, page: string): Generator<Change> {
+function* changesIn(file: string, page: string): Generator<ChangelogEntry> {
   let headings: { level: number; title: string; version: string | undefined }[] = []
   let items: { depth: number; text: string }[] = []
   const prose = page.replaceAll('\r', '').replaceAll(/^ *```[^]*?^ *```/gm, '')
@@ -57,15 +57,15 @@ function* changesIn(file: string, page: string): Generator<Change> {
 }
 
 /** Returns the entries for the versions after `from`, up to `to`. */
-export function changesOf(installed: Package, from: string, to: string): readonly Change[] {
+export function readChangelog(installed: Package, from: string, to: string): readonly ChangelogEntry[] {
   const { root } = installed
   const pages =
     installed.language === 'python'
       ? [['METADATA', `${installed.info}/METADATA`]]
-      : namesIn(root).flatMap((file) => (PAGE.test(file) ? [[file, file]] : []))
+      : listNames(root).flatMap((file) => (PAGE.test(file) ? [[file, file]] : []))
   return pages
     .slice(0, PAGES_MAX)
-    .flatMap(([file = '', path = '']) => [...changesIn(file, textIn(root, path))])
+    .flatMap(([file = '', path = '']) => [...changesIn(file, readPackageFile(root, path))])
     .filter(({ version }) => version === undefined || (byVersion(version, from) > 0 && byVersion(version, to) <= 0))
     .map((change) => ({ ...change, text: plainText(change.text.replaceAll(/\s+/g, ' ')) }))
     .filter(({ text }) => text.includes(' ') && !text.endsWith(':'))

@@ -1,4 +1,4 @@
-import type { Source } from './sources.ts'
+import type { SourceFile } from './sources.ts'
 
 /* The `@deprecated` comments and the deprecation messages in a package's source. */
 
@@ -33,7 +33,7 @@ function message(source: string, index: number) {
   return text?.includes(' ') ? { text } : undefined
 }
 
-function* deprecationsIn({ file, text: source }: Source): Generator<Deprecation> {
+function* deprecationsIn({ file, text: source }: SourceFile): Generator<Deprecation> {
   for (const { 0: keyword, index } of source.matchAll(KEYWORD)) {
     const found = keyword === TAG ? tagged(source.slice(index, index + CONTEXT_CHARS)) : message(source, index)
     if (found) yield { file, ...found }
@@ -41,5 +41,5 @@ function* deprecationsIn({ file, text: source }: Source): Generator<Deprecation>
 }
 
 /** The texts are cloned, since a slice would keep its whole file in memory. */
-export const deprecationsOf = (sources: Iterable<Source>): readonly Deprecation[] =>
+export const deprecationsOf = (sources: Iterable<SourceFile>): readonly Deprecation[] =>
   structuredClone([...sources].flatMap((source) => [...deprecationsIn(source)]))

@@ -1,11 +1,11 @@
 import { satisfies } from 'semver'
 import { fields } from '../../../common/index.ts'
-import type { Failure } from './names.ts'
+import type { FailureText } from './names.ts'
 import { mainEntryOf, reachedFrom, subpathsOf, targetsOf } from './sources.ts'
 
 /* The fields of a `package.json` that explain an error. */
 
-interface Question extends Failure {
+interface Question extends FailureText {
   readonly root: string
   readonly manifest: Readonly<Record<string, unknown>>
   readonly name: string

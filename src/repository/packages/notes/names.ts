@@ -1,6 +1,6 @@
 /* The names that an error is about, and whether a text mentions them. */
 
-export interface Failure {
+export interface FailureText {
   readonly message: string
   readonly output: string
 }
@@ -54,7 +54,7 @@ function namesInMessage(message: string): readonly string[] {
 }
 
 /** Returns the names that the message blames, or else those that the failed line uses. */
-export function namesOf({ message, output }: Failure): readonly string[] {
+export function namesOf({ message, output }: FailureText): readonly string[] {
   const line = sourceLine(output)
   const specific = (names: readonly string[]): string[] =>
     [...new Set(names)].filter((name) => /^-*[a-z_$].+/i.test(name) && !COMMON.test(name)).slice(0, NAMES_MAX)

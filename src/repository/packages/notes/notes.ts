@@ -1,10 +1,10 @@
 import { stripVTControlCharacters } from 'node:util'
 import { firstChars, lastChars, orUndefined, RecentMap } from '../../../common/index.ts'
 import { inbound } from '../../../privacy/safety/index.ts'
-import { type Change, changesOf } from './changelog.ts'
+import { type ChangelogEntry, readChangelog } from './changelog.ts'
 import { type Deprecation, deprecationsOf } from './deprecations.ts'
 import { manifestNotes } from './manifest.ts'
-import { type Failure, mentioning, namesOf } from './names.ts'
+import { type FailureText, mentioning, namesOf } from './names.ts'
 import { findPackage, type Package } from './on-disk.ts'
 import { sourcesOf } from './sources.ts'
 
@@ -26,7 +26,7 @@ const PACKAGES_MAX = 30
 /** An error that is a deprecation message needs no other, and those of the replacement that it names would mislead. */
 const EXPLAINED = /deprecated|removed|renamed|moved to|no longer/
 
-const knownChanges = new RecentMap<string, readonly Change[]>(PACKAGES_MAX)
+const knownChanges = new RecentMap<string, readonly ChangelogEntry[]>(PACKAGES_MAX)
 const knownDeprecations = new RecentMap<string, readonly Deprecation[]>(PACKAGES_MAX)
 
 function cached<T>(cache: RecentMap<string, T>, key: string, read: () => T): T {
@@ -36,23 +36,24 @@ function cached<T>(cache: RecentMap<string, T>, key: string, read: () => T): T {
 }
 
 /** Returns the changes that mention a name. If some begin with it, the others only refer to it and are left out. */
-function about(changes: readonly Change[], mentions: (text: string) => boolean): readonly Change[] {
+function about(changes: readonly ChangelogEntry[], mentions: (text: string) => boolean): readonly ChangelogEntry[] {
   const named = changes.filter(({ text }) => mentions(text))
   const leading = named.filter(({ text }) => mentions(/^[^`]*`[^` ]*`?/.exec(text)?.[0] ?? text))
   return leading.length > 0 ? leading : named
 }
 
-const changeNote = ({ file, text, version }: Change): string => `${file}${version ? ` ${version}` : ''}: ${text}`
+const changeNote = ({ file, text, version }: ChangelogEntry): string =>
+  `${file}${version ? ` ${version}` : ''}: ${text}`
 
 const deprecationNote = ({ file, name, text }: Deprecation): string =>
   `${file}: ${name ? `\`${name}\` is deprecated. ${text}` : text}`
 
 /** Returns the notes that explain the error, the best first. */
-function candidates(installed: Package, { from, name, to }: Upgrade, failure: Failure): readonly string[] {
+function candidates(installed: Package, { from, name, to }: Upgrade, failure: FailureText): readonly string[] {
   const names = namesOf(failure)
   const mentions = mentioning(names)
   const key = [installed.root, name, from, to].join('\n')
-  const changes = cached(knownChanges, key, () => changesOf(installed, from, to))
+  const changes = cached(knownChanges, key, () => readChangelog(installed, from, to))
   const breaking = changes.filter(({ isBreaking }) => isBreaking)
   const notes = [
     ...about(breaking, mentions).map(changeNote),
@@ -81,7 +82,7 @@ function shown(note: string): readonly string[] {
   return [line.length > NOTE_CHARS_MAX ? `${firstChars(line, NOTE_CHARS_MAX - 1)}…` : line]
 }
 
-function notesOn(folder: string, upgrade: Upgrade, error: Failure): readonly string[] {
+function notesOn(folder: string, upgrade: Upgrade, error: FailureText): readonly string[] {
   const failure = {
     message: firstChars(error.message, MESSAGE_CHARS_MAX),
     output: stripVTControlCharacters(lastChars(error.output, OUTPUT_CHARS_MAX)).replaceAll('\r', ''),
@@ -95,5 +96,5 @@ function notesOn(folder: string, upgrade: Upgrade, error: Failure): readonly str
  * Returns at most three lines of the installed package on an error, each beginning with its source. They are foreign
  * text, for the caller to mark. Never throws: the notes are a hint.
  */
-export const packageNotes = (folder: string, change: Upgrade, error: Failure): Promise<readonly string[]> =>
+export const readPackageNotes = (folder: string, change: Upgrade, error: FailureText): Promise<readonly string[]> =>
   Promise.resolve(orUndefined(() => notesOn(folder, change, error)) ?? [])

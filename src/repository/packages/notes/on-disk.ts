@@ -1,8 +1,8 @@
 import { closeSync, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { fields, orUndefined, readJson } from '../../../common/index.ts'
-import { namesIn, upFrom } from '../../../common/files/index.ts'
-import { distributionsIn, pythonName, sitePackagesIn } from '../python.ts'
+import { listAncestors, listNames } from '../../../common/files/index.ts'
+import { findSitePackages, listDistributions, pythonName, sitePackagesNamed } from '../python.ts'
 
 /* Finds an installed package, and reads its files within limits. */
 
@@ -14,7 +14,7 @@ const WORKSPACES_MAX = 300
 const NAME = /^(?:@\w[\w.-]*\/)?\w[\w.-]*$/
 
 /** Returns the text of a file. Empty if it is missing or, after links are resolved, outside the real path `root`. */
-export function textIn(root: string, file: string): string {
+export function readPackageFile(root: string, file: string): string {
   const read = (): string => {
     const path = realpathSync.native(join(root, file))
     const found = statSync(path)
@@ -35,42 +35,39 @@ export type Package =
   /** `root` is `site-packages`, and `info` the package's `.dist-info` in it. */
   | { readonly language: 'python'; readonly root: string; readonly info: string }
 
-const foldersIn = (folder: string): readonly string[] =>
-  namesIn(folder)
+const listFolders = (folder: string): readonly string[] =>
+  listNames(folder)
     .filter((name) => /^(?!node_modules$)[^.]+$/.test(name))
     .slice(0, WORKSPACES_MAX)
     .map((name) => join(folder, name))
 
 /** Yields the folders whose `node_modules` may hold a package: as Node.js looks, in pnpm's store, in workspaces. */
-function* owners(folder: string, name: string, version: string): Generator<string> {
-  const above = upFrom(folder)
+function* listOwners(folder: string, name: string, version: string): Generator<string> {
+  const above = listAncestors(folder)
   yield* above
   const stored = `${name.replace('/', '+')}@${version}`
   for (const store of above.map((one) => join(one, 'node_modules', '.pnpm')))
-    for (const entry of namesIn(store)) if (entry.startsWith(stored)) yield join(store, entry)
-  const children = foldersIn(folder)
+    for (const entry of listNames(store)) if (entry.startsWith(stored)) yield join(store, entry)
+  const children = listFolders(folder)
   yield* children
-  yield* children.values().flatMap(foldersIn).take(WORKSPACES_MAX)
+  yield* children.values().flatMap(listFolders).take(WORKSPACES_MAX)
 }
 
-function nodePackage(folder: string, name: string, version: string): Package | undefined {
-  for (const owner of owners(folder, name, version)) {
+function findNodePackage(folder: string, name: string, version: string): Package | undefined {
+  for (const owner of listOwners(folder, name, version)) {
     const place = join(owner, 'node_modules', name)
     if (!existsSync(place)) continue
     const root = realpathSync.native(place)
-    const manifest = fields(readJson(textIn(root, 'package.json')))
+    const manifest = fields(readJson(readPackageFile(root, 'package.json')))
     if (manifest['version'] === version) return { language: 'javascript', root, manifest }
   }
   return undefined
 }
 
-/** Poetry and conda keep environments outside the project; a traceback shows where. Network shares are left out. */
-const TRACEBACK_SITE = /File "((?:\/(?![/\\])|[A-Z]:\\)[^"\n]*?site-packages)[/\\]/
-
-function pythonPackage(folder: string, name: string, version: string, output: string): Package | undefined {
-  for (const site of [...upFrom(folder).map(sitePackagesIn), TRACEBACK_SITE.exec(output)?.[1]]) {
+function findPythonPackage(folder: string, name: string, version: string, output: string): Package | undefined {
+  for (const site of [...listAncestors(folder).map(findSitePackages), sitePackagesNamed(output)]) {
     if (site === undefined) continue
-    const found = distributionsIn(site).find((one) => one.name === pythonName(name) && one.version === version)
+    const found = listDistributions(site).find((one) => one.name === pythonName(name) && one.version === version)
     if (found) return { language: 'python', root: realpathSync.native(site), info: found.folder }
   }
   return undefined
@@ -78,4 +75,6 @@ function pythonPackage(folder: string, name: string, version: string, output: st
 
 /** Returns the package if exactly this version is installed for `folder`. */
 export const findPackage = (folder: string, name: string, version: string, output: string): Package | undefined =>
-  NAME.test(name) ? (pythonPackage(folder, name, version, output) ?? nodePackage(folder, name, version)) : undefined
+  NAME.test(name)
+    ? (findPythonPackage(folder, name, version, output) ?? findNodePackage(folder, name, version))
+    : undefined

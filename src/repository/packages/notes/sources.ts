@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { fields, isObject } from '../../../common/index.ts'
-import { type Package, textIn } from './on-disk.ts'
+import { type Package, readPackageFile } from './on-disk.ts'
 
 /* The source files that a user of a package reaches, the nearest to its entry first. */
 
-export interface Source {
+export interface SourceFile {
   readonly file: string
   readonly text: string
 }
@@ -40,12 +40,12 @@ function resolve(root: string, path: string): string | undefined {
 }
 
 /** Reads `files`, which may grow meanwhile, up to the limits. */
-function* within(root: string, files: Iterable<string | undefined>): Generator<Source> {
+function* within(root: string, files: Iterable<string | undefined>): Generator<SourceFile> {
   let [count, chars] = [0, 0]
   for (const file of files) {
     if (file === undefined) continue
     if (++count > FILES_MAX || chars > CHARS_MAX) return
-    const text = textIn(root, file)
+    const text = readPackageFile(root, file)
     chars += text.length
     yield { file, text }
   }
@@ -54,7 +54,7 @@ function* within(root: string, files: Iterable<string | undefined>): Generator<S
 const IMPORT = /(?:from |require\()['"](\.[^'"\n]*)['"]/g
 
 /** Yields an entry and the files that it imports. Old versions that a package ships beside its own are not reached. */
-export function* reachedFrom(root: string, entry: string, imports = IMPORT): Generator<Source> {
+export function* reachedFrom(root: string, entry: string, imports = IMPORT): Generator<SourceFile> {
   const files = new Set([resolve(root, entry)])
   for (const source of within(root, files)) {
     yield source
@@ -69,9 +69,9 @@ export function mainEntryOf(manifest: Readonly<Record<string, unknown>>): string
   return entries.flatMap(targetsOf)[0] ?? 'index'
 }
 
-export function sourcesOf(installed: Package): Iterable<Source> {
+export function sourcesOf(installed: Package): Iterable<SourceFile> {
   if (installed.language === 'javascript') return reachedFrom(installed.root, mainEntryOf(installed.manifest))
-  const files = textIn(installed.root, `${installed.info}/RECORD`).match(/^\w[^,\n]*\.py(?=,)/gm) ?? []
+  const files = readPackageFile(installed.root, `${installed.info}/RECORD`).match(/^\w[^,\n]*\.py(?=,)/gm) ?? []
   const depth = (file: string): number => file.split('/').length + Number(/\/_[^_]/.test(file))
   // A folder such as `v1` holds an old version.
   return within(

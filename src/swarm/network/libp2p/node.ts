@@ -53,7 +53,7 @@ interface Listeners {
   getAddrs(): Multiaddr[]
 }
 
-export interface NodeParts {
+export interface Libp2pParts {
   readonly options: Libp2pTransportOptions
   readonly secrets: SwarmSecrets
   readonly listening: ListenAddresses
@@ -73,7 +73,7 @@ export interface NodeParts {
 }
 
 /** Each option is here because its default failed a swarm on a LAN in measurements; see `DESIGN.md`. */
-export async function createNode(parts: NodeParts): Promise<Node> {
+export async function createNode(parts: Libp2pParts): Promise<Node> {
   const { gate, options, listening, store } = parts
   const guard = limitHandshakes(parts)
   // Loaded only when needed: 6 MB of code each.
@@ -215,12 +215,12 @@ const gossipOptions: Parameters<typeof gossipsub>[0] = {
   },
 }
 
-function mdnsOf(parts: NodeParts): ReturnType<typeof mdnsService> {
+function mdnsOf(parts: Libp2pParts): ReturnType<typeof mdnsService> {
   const service = mdnsService(parts.secrets.tag, { ...parts, random: parts.options.random })
   return (components) => forwardPeers(parts, 'mdns', service(components))
 }
 
-function dhtOf(parts: NodeParts, kad: typeof Kad, components: KadDHTComponents): KadDHT {
+function dhtOf(parts: Libp2pParts, kad: typeof Kad, components: KadDHTComponents): KadDHT {
   const dht = kad.kadDHT({
     protocol: `/${PREFIX}/kad/1.0.0`,
     clientMode: false,
@@ -233,7 +233,7 @@ function dhtOf(parts: NodeParts, kad: typeof Kad, components: KadDHTComponents):
   return dht
 }
 
-function forwardPeers(parts: NodeParts, source: 'mdns' | 'dht', discovery: PeerDiscovery): PeerDiscovery {
+function forwardPeers(parts: Libp2pParts, source: 'mdns' | 'dht', discovery: PeerDiscovery): PeerDiscovery {
   const known = new RecentMap<string, string>(PEERS_KNOWN_MAX)
   discovery.addEventListener('peer', (event) => {
     const { id, multiaddrs } = event.detail
@@ -260,7 +260,7 @@ function bestFirst(addresses: readonly Multiaddr[]): string[] {
 }
 
 /** Counts unfinished handshakes by address, and refuses connections before one begins. */
-function limitHandshakes({ limiter, refused, reserved }: NodeParts): {
+function limitHandshakes({ limiter, refused, reserved }: Libp2pParts): {
   gater: ConnectionGater
   events: HandshakeEvents
 } {

@@ -39,7 +39,7 @@ const Heads = z.object({ kind: z.literal('errand-heads'), heads: z.array(TaskHea
 const Lack = z.object({ kind: z.literal('errand-lack'), ids: z.array(taskId).max(HEADS_MAX) })
 
 /** A query on behalf of one of the sender's callers. */
-const Ask = z.object({
+const TaskAsk = z.object({
   kind: z.literal('errand-ask'),
   token,
   what: z.discriminatedUnion('do', [
@@ -56,7 +56,7 @@ const Ask = z.object({
     }),
   ]),
 })
-export type Ask = z.infer<typeof Ask>
+export type TaskAsk = z.infer<typeof TaskAsk>
 
 /** A task as a caller sees it. */
 export const TaskView = Task.omit({ others: true }).extend({
@@ -73,5 +73,5 @@ const TaskAnswer = z.object({
   views: z.array(TaskView).max(LIST_MAX),
 })
 
-export const taskMessages = [Keep, CopyStored, Heads, Lack, Ask, TaskAnswer] as const
+export const taskMessages = [Keep, CopyStored, Heads, Lack, TaskAsk, TaskAnswer] as const
 export type TaskMessage = z.infer<(typeof taskMessages)[number]>

@@ -28,7 +28,7 @@ interface OutboxParts {
 }
 
 /** Outgoing messages by peer. Changes are coalesced: a task is sent once, in its latest state. */
-export class Outbox {
+export class TaskOutbox {
   readonly #boxes = new Map<NodeId, Box>()
 
   to(peer: NodeId): Box {

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../common/index.ts'
-import type { Ask, TaskMessage } from './messages.ts'
+import type { TaskAsk, TaskMessage } from './messages.ts'
 
 /** Default time-out of a query. Ticks of 100 ms. */
 const ANSWER_TICKS = 10
@@ -25,7 +25,7 @@ export class PeerQueries {
     this.#send = send
   }
 
-  ask(nodes: readonly NodeId[], what: Ask['what'], done: (answers: Answers) => void, ticks = ANSWER_TICKS): void {
+  ask(nodes: readonly NodeId[], what: TaskAsk['what'], done: (answers: Answers) => void, ticks = ANSWER_TICKS): void {
     if (nodes.length === 0) return done(new Map())
     this.#token += 1
     const token = this.#token

@@ -1,9 +1,9 @@
 import { type NodeId, ok, shortHash, type Steps, SwarmError, waitFor } from '../../../common/index.ts'
 import type { Outbound } from '../../../privacy/safety/index.ts'
-import { type Ask, LIST_MAX, type TaskMessage, type TaskView } from './messages.ts'
+import { LIST_MAX, type TaskAsk, type TaskMessage, type TaskView } from './messages.ts'
 import type { TaskAnswer } from './peer-queries.ts'
 import { beats, INPUT_BYTES_MAX, isOver, isSame, type TaskHead, type TaskKind } from './task.ts'
-import { type Entry, headOf, isPlaced, mergeViews } from './task-index.ts'
+import { headOf, isPlaced, mergeViews, type TaskEntry } from './task-index.ts'
 import { NO_SECOND, quotedBytes, Tasks } from './tasks.ts'
 
 /** Polling intervals in ticks: for a task on another node, and for a local one, whose changes also end the wait. */
@@ -61,7 +61,7 @@ interface Found {
   readonly view: TaskView
   readonly isPlaced: boolean
   /** Absent for a task of another node. */
-  readonly entry?: Entry
+  readonly entry?: TaskEntry
 }
 
 /** Accepts, shows, lists and cancels tasks, wherever they are. */
@@ -160,7 +160,7 @@ export class TaskService extends Tasks {
       all: asker.all,
       before: before && [...before],
       limit,
-    } satisfies Ask['what']
+    } satisfies TaskAsk['what']
     const own = this.#page(what)
     const answers = yield* this.#ask(this.parts.peers.here(), what)
     return mergeViews([...own, ...[...answers.values()].flatMap(({ views }) => views)], limit)
@@ -183,7 +183,7 @@ export class TaskService extends Tasks {
   }
 
   /** Answers a query that a peer sends on behalf of its caller. */
-  #answer(from: NodeId, { token, what }: Ask): void {
+  #answer(from: NodeId, { token, what }: TaskAsk): void {
     const { index, parts } = this
     const reply = (heads: readonly TaskHead[], views: readonly TaskView[]): void =>
       parts.send(from, { kind: 'errand-told', token, heads: [...heads], views: [...views] })
@@ -236,7 +236,7 @@ export class TaskService extends Tasks {
     return entry && { entry, view: this.view(entry), isPlaced: isPlaced(entry, parts.self) }
   }
 
-  #ask(nodes: readonly NodeId[], what: Ask['what'], ticks?: number): Steps<ReadonlyMap<NodeId, TaskAnswer>> {
+  #ask(nodes: readonly NodeId[], what: TaskAsk['what'], ticks?: number): Steps<ReadonlyMap<NodeId, TaskAnswer>> {
     return waitFor((done) => this.queries.ask(nodes, what, (answers) => done(ok(answers)), ticks))
   }
 
@@ -255,8 +255,8 @@ export class TaskService extends Tasks {
     for (const { resume } of waiting) resume()
   }
 
-  #page(what: Extract<Ask['what'], { do: 'list' }>): readonly TaskView[] {
-    const isShown = ({ task: { asker } }: Entry): boolean =>
+  #page(what: Extract<TaskAsk['what'], { do: 'list' }>): readonly TaskView[] {
+    const isShown = ({ task: { asker } }: TaskEntry): boolean =>
       what.all ? asker.startsWith(`${what.asker}:`) : isSameCaller(what.asker, asker)
     const page = this.index.list(isShown, what.before, Math.min(what.limit, LIST_MAX))
     return page.map((entry) => this.view(entry))

@@ -3,7 +3,7 @@ import type { TaskView } from './messages.ts'
 import { beats, isOver, type StoredTask, Task, type TaskHead } from './task.ts'
 
 /** A task on this node: one that it owns, or the copy of another node's. Ticks are 100 ms. */
-export class Entry {
+export class TaskEntry {
   task: Task
   /** The question as JSON text; null once the task has finished. */
   input: string | null
@@ -36,13 +36,13 @@ export class Entry {
 }
 
 /** Returns whether the holder has acknowledged the current step, or there is no holder. */
-export const isCopied = ({ copied, task }: Entry): boolean => task.holder === null || copied === task.step
+export const isCopied = ({ copied, task }: TaskEntry): boolean => task.holder === null || copied === task.step
 
 /** Returns whether the current step is on as many disks as it should be. */
-export const isPlaced = (entry: Entry, self: NodeId): boolean =>
+export const isPlaced = (entry: TaskEntry, self: NodeId): boolean =>
   entry.disk === entry.task.step && (entry.task.owner !== self || isCopied(entry) || entry.task.sealed)
 
-export function headOf(entry: Entry, self: NodeId): TaskHead {
+export function headOf(entry: TaskEntry, self: NodeId): TaskHead {
   const { epoch, holder, id, owner, sealed, seen, state, step } = entry.task
   const placed = isPlaced(entry, self)
   const settled = owner === self && placed && sealed
@@ -50,7 +50,7 @@ export function headOf(entry: Entry, self: NodeId): TaskHead {
 }
 
 /** Returns the task as a caller sees it: `working` until its result is sealed. */
-export function viewOf(entry: Entry, self: NodeId, answer: string | null, isOwnerGone: boolean): TaskView {
+export function viewOf(entry: TaskEntry, self: NodeId, answer: string | null, isOwnerGone: boolean): TaskView {
   const { others: _others, ...task } = entry.task
   const isHidden = isOver(task) && !task.sealed
   const hasSecond =
@@ -76,24 +76,24 @@ const KEPT_MS = DAY_MS
 
 /** All tasks and copies of this node, by id. */
 export class TaskIndex {
-  readonly #entries = new Map<string, Entry>()
+  readonly #entries = new Map<string, TaskEntry>()
   /** Ids of finished tasks, in the order in which they finished. */
   readonly #over = new Set<string>()
   readonly #open = new Map<string, number>()
   #units = 0
 
   /** Reads tasks from the disk. Unreadable ones are left out. */
-  load(found: readonly StoredTask[]): readonly Entry[] {
+  load(found: readonly StoredTask[]): readonly TaskEntry[] {
     const read = found.flatMap(({ input, meta }) => {
       const { data: task } = Task.safeParse(readJson(meta))
       if (!task) return []
-      return [Object.assign(new Entry(task, input, 0), { disk: task.step, copied: task.sealed ? task.step : -1 })]
+      return [Object.assign(new TaskEntry(task, input, 0), { disk: task.step, copied: task.sealed ? task.step : -1 })]
     })
     for (const entry of read.sort((a, b) => (a.task.ended ?? 0) - (b.task.ended ?? 0))) this.put(entry)
     return read
   }
 
-  get(id: string): Entry | undefined {
+  get(id: string): TaskEntry | undefined {
     return this.#entries.get(id)
   }
   get size(): number {
@@ -109,7 +109,7 @@ export class TaskIndex {
   }
 
   /** Adds a task, or updates the counts after it changed. */
-  put(entry: Entry): void {
+  put(entry: TaskEntry): void {
     const { id } = entry.task
     this.#entries.set(id, entry)
     this.#units -= this.#open.get(id) ?? 0
@@ -145,10 +145,10 @@ export class TaskIndex {
 
   /** Lists tasks for which `isShown` holds, newest first, from `before` on. */
   list(
-    isShown: (entry: Entry) => boolean,
+    isShown: (entry: TaskEntry) => boolean,
     before: readonly [number, string] | null,
     limit: number,
-  ): readonly Entry[] {
+  ): readonly TaskEntry[] {
     return [...this.#entries.values()]
       .filter((entry) => isShown(entry) && (before === null || isLater(before, [entry.task.at, entry.task.id])))
       .sort((a, b) => (isLater([a.task.at, a.task.id], [b.task.at, b.task.id]) ? -1 : 1))

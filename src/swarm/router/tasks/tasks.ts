@@ -1,7 +1,7 @@
 import { type Done, errorTable, type NodeId, ok, type Random, SwarmError, utf8Length } from '../../../common/index.ts'
 import type { Outbound } from '../../../privacy/safety/index.ts'
 import type { Copy, TaskMessage, TaskView } from './messages.ts'
-import { Outbox } from './outbox.ts'
+import { TaskOutbox } from './outbox.ts'
 import { PeerQueries } from './peer-queries.ts'
 import {
   ANSWER_BYTES_MAX,
@@ -17,7 +17,7 @@ import {
   type TaskStore,
   type TaskTexts,
 } from './task.ts'
-import { Entry, headOf, isCopied, TaskIndex, viewOf } from './task-index.ts'
+import { headOf, isCopied, TaskEntry, TaskIndex, viewOf } from './task-index.ts'
 
 /** Tasks that one node works on at a time: more would only wait for each other. */
 const RUNS_MAX = 16
@@ -81,7 +81,7 @@ export abstract class Tasks {
   readonly index = new TaskIndex()
   readonly parts: TaskParts
   readonly queries: PeerQueries
-  readonly #outbox = new Outbox()
+  readonly #outbox = new TaskOutbox()
   /** Ids of tasks that need further steps: open ones, and finished ones that are not sealed. */
   readonly #live = new Set<string>()
   readonly #running = new Set<string>()
@@ -123,27 +123,27 @@ export abstract class Tasks {
    * Idempotency-Key, or if owner and holder lost each other and both went on. A short outage closes no connection, but
    * changes the owner or the holder.
    */
-  mayHaveDiverged({ since, task }: Entry): boolean {
+  mayHaveDiverged({ since, task }: TaskEntry): boolean {
     return task.named || (isOver(task) && (hasMoved(task) || since <= this.#peersChangedAt))
   }
 
   /** Accepts a task; `done` is called when it is on two disks, or on one if there is no other node. */
   add(task: Omit<Task, 'attempts' | 'holder' | 'node' | 'state'>, input: string, done: Done<TaskView>): void {
     const holder = this.#pick(null)
-    const entry = new Entry({ ...task, holder, state: 'accepted', attempts: 0, node: null }, input, this.#tick)
+    const entry = new TaskEntry({ ...task, holder, state: 'accepted', attempts: 0, node: null }, input, this.#tick)
     entry.callers = [done]
     // Taking a free slot at once saves one write.
     const begun = this.#running.size < RUNS_MAX ? this.#claimSlot(entry) : {}
     this.#change(entry, begun, { input })
   }
 
-  cancelEntry(entry: Entry, done: Done<TaskView>): void {
+  cancelEntry(entry: TaskEntry, done: Done<TaskView>): void {
     if (isOver(entry.task) && entry.task.sealed) return done(ok(this.view(entry)))
     entry.callers = [...entry.callers, done]
     if (!isOver(entry.task)) this.#end(entry, 'cancelled', null, null)
   }
 
-  view(entry: Entry, answer: string | null = null): TaskView {
+  view(entry: TaskEntry, answer: string | null = null): TaskView {
     return viewOf(entry, this.parts.self, answer, this.#isGone(entry.task.owner))
   }
 
@@ -151,7 +151,7 @@ export abstract class Tasks {
    * Returns a task with its answer; undefined if this version was replaced or could not be stored meanwhile. Stores
    * `seen` first, because an answer that a caller has seen must win.
    */
-  show(entry: Entry, done: Done<TaskView | undefined>): void {
+  show(entry: TaskEntry, done: Done<TaskView | undefined>): void {
     const { task } = entry
     if (!isOver(task) || !task.sealed) return done(ok(this.view(entry)))
     this.#texts(entry, (texts) => {
@@ -175,7 +175,7 @@ export abstract class Tasks {
   }
 
   /** Deletes this node's version, because another one wins. */
-  forget(entry: Entry): void {
+  forget(entry: TaskEntry): void {
     const { callers, task } = entry
     entry.run = 0
     entry.callers = []
@@ -252,7 +252,7 @@ export abstract class Tasks {
   /* Tasks that this node owns. */
 
   /** Takes the next step of a task that this node owns. */
-  #advance(entry: Entry): void {
+  #advance(entry: TaskEntry): void {
     const { task } = entry
     const { now, peers } = this.parts
     if (entry.isResumed) return
@@ -267,7 +267,7 @@ export abstract class Tasks {
   }
 
   /** Writes the next step of a task; the holder gets it when it is on this disk. */
-  #change(entry: Entry, fields: Partial<Task>, texts = unwrittenTexts(entry)): void {
+  #change(entry: TaskEntry, fields: Partial<Task>, texts = unwrittenTexts(entry)): void {
     const task = { ...entry.task, ...fields, step: entry.task.step + 1 }
     entry.task = task
     entry.changed = this.#tick
@@ -283,13 +283,13 @@ export abstract class Tasks {
   }
 
   /** Takes a run slot, and returns the fields that mark the task as started. */
-  #claimSlot(entry: Entry): Partial<Task> {
+  #claimSlot(entry: TaskEntry): Partial<Task> {
     this.#running.add(entry.task.id)
     entry.attempt = entry.task.attempts + 1
     return { state: 'working', attempts: entry.attempt, node: this.parts.self }
   }
 
-  #start(entry: Entry): void {
+  #start(entry: TaskEntry): void {
     this.#run += 1
     const token = this.#run
     entry.run = token
@@ -318,7 +318,7 @@ export abstract class Tasks {
   }
 
   /** Queues a task again after its node died, or fails it when that has happened too often. */
-  #recover(entry: Entry, fields: Partial<Task> = {}): void {
+  #recover(entry: TaskEntry, fields: Partial<Task> = {}): void {
     const deaths = entry.task.deaths + (entry.task.state === 'working' ? 1 : 0)
     if (deaths < CRASHES_MAX) return this.#change(entry, { ...fields, deaths, state: 'accepted', node: null })
     entry.task = { ...entry.task, ...fields, deaths }
@@ -332,12 +332,12 @@ export abstract class Tasks {
     )
   }
 
-  #fail(entry: Entry, { code, next, why }: SwarmError): void {
+  #fail(entry: TaskEntry, { code, next, why }: SwarmError): void {
     const reason = JSON.stringify({ code, why, ...(next === undefined ? {} : { next }) })
     this.#end(entry, 'failed', reason, entry.task.node)
   }
 
-  #end(entry: Entry, state: TaskState, answer: string | null, node: NodeId | null): void {
+  #end(entry: TaskEntry, state: TaskState, answer: string | null, node: NodeId | null): void {
     entry.run = 0
     entry.input = null
     entry.answer = answer
@@ -346,7 +346,7 @@ export abstract class Tasks {
   }
 
   /** Marks a result as final, once it is on two disks. */
-  #seal(entry: Entry): void {
+  #seal(entry: TaskEntry): void {
     entry.task = { ...entry.task, sealed: true }
     this.#write(entry, {}, () => {})
     this.#changed(entry)
@@ -355,7 +355,7 @@ export abstract class Tasks {
     this.#live.delete(entry.task.id)
   }
 
-  #watchOwn(entry: Entry): void {
+  #watchOwn(entry: TaskEntry): void {
     const { holder, id, step } = entry.task
     if (entry.isResumed) return this.#resume(entry)
     if (entry.disk < 0 && this.#tick % RESEND_TICKS === 0) {
@@ -373,7 +373,7 @@ export abstract class Tasks {
   }
 
   /** Resumes a task loaded from disk, unless a peer has taken it over. */
-  #resume(entry: Entry): void {
+  #resume(entry: TaskEntry): void {
     const { holder } = entry.task
     const isHolderBack = holder !== null && this.parts.peers.here().includes(holder)
     if (!isHolderBack && this.#tick < STARTUP_TICKS) return
@@ -385,7 +385,7 @@ export abstract class Tasks {
   }
 
   /** Chooses another holder, or none when there is no other node. */
-  #moveCopy(entry: Entry): void {
+  #moveCopy(entry: TaskEntry): void {
     const { holder, others } = entry.task
     const next = this.#pick(holder)
     if (holder !== null)
@@ -406,7 +406,7 @@ export abstract class Tasks {
     if (entry?.task.holder === from && !isCopied(entry)) this.#moveCopy(entry)
   }
 
-  #answerCallers(entry: Entry): void {
+  #answerCallers(entry: TaskEntry): void {
     const { callers } = entry
     entry.callers = []
     for (const done of callers) done(ok(this.view(entry, entry.answer)))
@@ -416,7 +416,7 @@ export abstract class Tasks {
    * Fails the waiting callers. A task with an Idempotency-Key continues, because a retry on any node may have been
    * accepted. A task without one is cancelled, because no client knows its id.
    */
-  #refuseCallers(entry: Entry, error: SwarmError): void {
+  #refuseCallers(entry: TaskEntry, error: SwarmError): void {
     const { callers } = entry
     entry.callers = []
     for (const done of callers) done({ ok: false, error })
@@ -426,7 +426,7 @@ export abstract class Tasks {
   /* Copies of other nodes' tasks, and conflicts between versions. */
 
   /** Watches the owner of a copy: takes over if it is gone, and otherwise checks that it still has the task. */
-  #watchCopy(entry: Entry): void {
+  #watchCopy(entry: TaskEntry): void {
     const { owner, step } = entry.task
     if (entry.disk !== step) return
     if (this.#isGone(owner)) this.#compare(entry, () => this.#takeOver(entry))
@@ -437,7 +437,7 @@ export abstract class Tasks {
    * Asks all peers for their versions. Deletes the local one if a better one is on two disks; calls `go` if none is
    * better.
    */
-  #compare(entry: Entry, go: () => void): void {
+  #compare(entry: TaskEntry, go: () => void): void {
     if (entry.isAsking) return
     entry.isAsking = true
     const { task } = entry
@@ -451,7 +451,7 @@ export abstract class Tasks {
     })
   }
 
-  #takeOver(entry: Entry): void {
+  #takeOver(entry: TaskEntry): void {
     const { epoch, owner } = entry.task
     entry.rest = 0
     entry.isResumed = false
@@ -476,7 +476,7 @@ export abstract class Tasks {
     if (mine?.task.owner === this.parts.self) this.forget(mine)
     // The owner wrote it first, so this write makes it two disks.
     const kept = over ? { ...task, sealed: true } : task
-    const entry = new Entry(kept, text, this.#tick)
+    const entry = new TaskEntry(kept, text, this.#tick)
     entry.since = mine?.since ?? this.#tick
     if (over) this.#live.delete(id)
     else this.#live.add(id)
@@ -492,7 +492,7 @@ export abstract class Tasks {
    * Gives up a copy that could not be stored; the owner sends it again, or finds another holder. An earlier copy of
    * the open task stays, since it may be the only one besides the owner's.
    */
-  #revertCopy(entry: Entry, earlier: Entry | undefined): void {
+  #revertCopy(entry: TaskEntry, earlier: TaskEntry | undefined): void {
     if (
       !earlier ||
       earlier.task.owner === this.parts.self ||
@@ -544,7 +544,7 @@ export abstract class Tasks {
   }
 
   /** Adopts a peer's `seen` and `sealed` flags. */
-  #mergeFlags(entry: Entry, { sealed, seen }: Pick<TaskHead, 'sealed' | 'seen'>): void {
+  #mergeFlags(entry: TaskEntry, { sealed, seen }: Pick<TaskHead, 'sealed' | 'seen'>): void {
     const { task } = entry
     if (!isOver(task) || ((!seen || task.seen) && (!sealed || task.sealed))) return
     entry.task = { ...task, seen: seen || task.seen, sealed: sealed || task.sealed }
@@ -553,12 +553,12 @@ export abstract class Tasks {
 
   /* Helpers for both roles. */
 
-  #own(id: string): Entry | undefined {
+  #own(id: string): TaskEntry | undefined {
     const entry = this.index.get(id)
     return entry?.task.owner === this.parts.self ? entry : undefined
   }
 
-  *#entries(): Generator<Entry, void> {
+  *#entries(): Generator<TaskEntry, void> {
     for (const id of this.#live) {
       const entry = this.index.get(id)
       if (entry) yield entry
@@ -577,7 +577,7 @@ export abstract class Tasks {
     return nodes.length === 0 ? null : (nodes[this.parts.random.below(nodes.length)] ?? null)
   }
 
-  #write(entry: Entry, texts: Partial<TaskTexts>, done: Done<void>): void {
+  #write(entry: TaskEntry, texts: Partial<TaskTexts>, done: Done<void>): void {
     this.index.put(entry)
     const row = { id: entry.task.id, meta: JSON.stringify(entry.task), ...texts }
     this.parts.store.put([row], (result) => {
@@ -586,12 +586,12 @@ export abstract class Tasks {
     })
   }
 
-  #texts({ answer, task: { id } }: Entry, done: Done<TaskTexts | null>): void {
+  #texts({ answer, task: { id } }: TaskEntry, done: Done<TaskTexts | null>): void {
     if (answer === null) this.parts.store.texts(id, done)
     else done(ok({ input: null, answer }))
   }
 
-  #changed({ answer, task }: Pick<Entry, 'answer' | 'task'>): void {
+  #changed({ answer, task }: Pick<TaskEntry, 'answer' | 'task'>): void {
     const { asker, id, node, sealed, state } = task
     this.onChange(id)
     if (!isOver(task) || sealed)
@@ -619,7 +619,7 @@ const hasMoved = ({ epoch, others }: Task): boolean => epoch > 1 || others.lengt
  * Returns the texts that the disk may lack, because the write of the current step failed or is pending. An answer that
  * is not in memory is left as it is on the disk.
  */
-const unwrittenTexts = ({ answer, disk, input, task }: Entry): Partial<TaskTexts> =>
+const unwrittenTexts = ({ answer, disk, input, task }: TaskEntry): Partial<TaskTexts> =>
   disk === task.step ? {} : { input, ...(answer === null ? {} : { answer }) }
 
 /** Returns the size of a text as a JSON string, UTF-8 bytes. */

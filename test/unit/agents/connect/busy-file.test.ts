@@ -6,11 +6,11 @@ import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import {
   carryOut,
-  type Change,
+  type ClientPlace,
   clientsNamed,
-  connecting,
   Connections,
-  type Place,
+  planConnect,
+  type SettingsChange,
 } from '../../../../src/agents/connect/index.ts'
 import { Home } from '../../../support/cli.ts'
 
@@ -20,21 +20,21 @@ test('what an agent writes while it is connected or disconnected stays', async (
   const { dir } = new Home(t)
   const [claude] = clientsNamed(['claude'])
   assert.ok(claude)
-  const place: Place = { home: dir, project: dir, env: {}, platform: 'linux' }
+  const place: ClientPlace = { home: dir, project: dir, env: {}, platform: 'linux' }
   const file = join(dir, '.claude.json')
   const read = () => JSON.parse(readFileSync(file, 'utf8')) as { starts: number; mcpServers?: object }
   writeFileSync(file, '{ "starts": 0 }')
   /** Returns a plan after whose first two calls the agent writes its settings. */
   const disturbed =
-    (plan: () => readonly Change[], calls = 0) =>
-    (): readonly Change[] => {
+    (plan: () => readonly SettingsChange[], calls = 0) =>
+    (): readonly SettingsChange[] => {
       const changes = plan()
       if (calls++ < 2) writeFileSync(file, JSON.stringify({ ...read(), starts: read().starts + 1 }))
       return changes
     }
   const connections = new Connections(dir)
   await carryOut(
-    disturbed(() => connecting(claude, 'user', place, SERVER)),
+    disturbed(() => planConnect(claude, 'user', place, SERVER)),
     (change) => connections.apply(change),
   )
   assert.deepEqual([read().starts, Object.keys(read().mcpServers ?? {})], [2, ['mcp-swarm']])
@@ -47,7 +47,7 @@ test('what an agent writes while it is connected or disconnected stays', async (
   // The agent writes back what it had read before our change.
   let isUndone = false
   await carryOut(
-    () => connecting(claude, 'user', place, SERVER),
+    () => planConnect(claude, 'user', place, SERVER),
     (change) => {
       connections.apply(change)
       if (change.file !== file || isUndone) return
@@ -62,7 +62,7 @@ test('what an agent writes while it is connected or disconnected stays', async (
     writeFileSync(file, start)
     await using agent = await open(file, 'a')
     const connected = carryOut(
-      () => connecting(claude, 'user', place, SERVER),
+      () => planConnect(claude, 'user', place, SERVER),
       (change) => connections.apply(change),
     )
     await setImmediate()

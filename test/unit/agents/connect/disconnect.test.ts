@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { globSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { clientsNamed, connecting, Connections } from '../../../../src/agents/connect/index.ts'
+import { clientsNamed, Connections, planConnect } from '../../../../src/agents/connect/index.ts'
 import { scratch } from '../../../support/swarm.ts'
 
 const server = { command: '/opt/mcp-swarm', args: ['mcp'], env: {}, hook: () => 'curl http://localhost/v1/hooks' }
@@ -13,7 +13,7 @@ function newUser() {
   const connect = (...names: readonly string[]): void => {
     const connections = new Connections(home)
     for (const client of clientsNamed(names))
-      for (const change of connecting(client, 'user', place, server)) connections.apply(change)
+      for (const change of planConnect(client, 'user', place, server)) connections.apply(change)
   }
   const disconnect = (...names: readonly string[]): void => {
     const connections = new Connections(home)
@@ -66,7 +66,7 @@ test('without a record, the entry of another state directory stays, and so does 
   const other = scratch()
   const connections = new Connections(other)
   for (const client of clients)
-    for (const change of connecting(client, 'user', place, { ...server, env: { MCP_SWARM_STATE_DIR: other } }))
+    for (const change of planConnect(client, 'user', place, { ...server, env: { MCP_SWARM_STATE_DIR: other } }))
       connections.apply(change)
   assert.equal(changes(), 0)
   rmSync(join(other, 'connections.json'))

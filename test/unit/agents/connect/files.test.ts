@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Connections } from '../../../../src/agents/connect/files.ts'
-import { which } from '../../../../src/cli/launcher.ts'
+import { findProgram } from '../../../../src/cli/launcher.ts'
 import { Home } from '../../../support/cli.ts'
 
 test('disconnect removes the entry from an edited opencode.jsonc of a project', async (t) => {
@@ -71,7 +71,7 @@ test('without curl, the hook names the node that was connected, and does not fai
   const bin = join(home.dir, 'bin')
   mkdirSync(bin)
   symlinkSync(process.execPath, join(bin, 'node'))
-  for (const name of ['find', 'uname']) symlinkSync(which(name) ?? '', join(bin, name))
+  for (const name of ['find', 'uname']) symlinkSync(findProgram(name) ?? '', join(bin, name))
   await home.cli(['connect', 'cline', '--name', 'atlas', '--no-test'], { env: { HOME: home.dir, PATH: bin } })
   const script = readFileSync(join(home.dir, '.cline/hooks/PreToolUse'), 'utf8')
   assert.ok(script.endsWith(` hook --client cline --state-dir ${home.dir} --name atlas || true\n`), script)

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import {
+  type ClientScope,
   clientsNamed,
-  connecting,
   Connections,
   inspect,
   isConnected,
-  type Scope,
+  planConnect,
 } from '../../../../src/agents/connect/index.ts'
 
 const RULES = 'Never push to main.\n'
@@ -35,8 +35,8 @@ function homeWith(t: TestContext, files: Readonly<Record<string, string>>, agent
     has: (name: string) => existsSync(join(home, name)),
     isConnected: () => isConnected(client, place),
     read: (name: string) => (existsSync(join(home, name)) ? readFileSync(join(home, name), 'utf8') : undefined),
-    connect(scope: Scope) {
-      const changes = connecting(client, scope, place, SERVER)
+    connect(scope: ClientScope) {
+      const changes = planConnect(client, scope, place, SERVER)
       for (const change of changes) connections.apply(change)
       return changes.flatMap(({ next }) => next?.replaceAll(`${home}/`, '') ?? [])
     },

@@ -6,10 +6,10 @@ import { test, type TestContext } from 'node:test'
 import {
   type Client,
   CLIENTS,
-  connecting,
+  type ClientScope,
   Connections,
   inspect,
-  type Scope,
+  planConnect,
 } from '../../../../src/agents/connect/index.ts'
 import { HOOK_MEDIA_TYPE, shellWord } from '../../../../src/common/index.ts'
 
@@ -18,7 +18,7 @@ const SOCKET = "/home/o'brien/api.sock"
 const AGENTS = CLIENTS.filter(({ programs }) => programs.length > 0)
 
 /** Connects an agent in a new home. `faults`: the reasons that an inspection finds, if these things work. */
-function connected(t: TestContext, client: Client, scope: Scope) {
+function connected(t: TestContext, client: Client, scope: ClientScope) {
   const home = mkdtempSync(join(tmpdir(), 'mcp-swarm-agents-'))
   t.after(() => rmSync(home, { recursive: true }))
   const place = { home, project: join(home, 'shop'), env: {}, platform: 'linux' } as const
@@ -26,7 +26,7 @@ function connected(t: TestContext, client: Client, scope: Scope) {
     `curl --unix-socket ${shellWord(SOCKET)} -H 'content-type: ${HOOK_MEDIA_TYPE}' http://localhost/v1/hooks`
   const server = { command: PROGRAM, args: ['mcp'], env: {}, hook }
   const connections = new Connections(home)
-  for (const change of connecting(client, scope, place, server)) connections.apply(change)
+  for (const change of planConnect(client, scope, place, server)) connections.apply(change)
   const faults = ({ program = PROGRAM, socket = SOCKET } = {}): string =>
     inspect(client, place, connections.filesOf(client), {
       sockets: [socket],

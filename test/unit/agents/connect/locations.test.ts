@@ -3,7 +3,7 @@ import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { clientsNamed, connecting, Connections, inspect } from '../../../../src/agents/connect/index.ts'
+import { clientsNamed, Connections, inspect, planConnect } from '../../../../src/agents/connect/index.ts'
 
 const SERVER = { command: '/bin/mcp-swarm', args: ['mcp'], env: {}, hook: undefined }
 
@@ -27,7 +27,7 @@ test('VS Code is connected in each of its builds and profiles, and disconnected 
   const [client] = clientsNamed(['vscode'])
   assert.ok(client)
   const connections = new Connections(home)
-  for (const change of connecting(client, 'user', place, SERVER)) connections.apply(change)
+  for (const change of planConnect(client, 'user', place, SERVER)) connections.apply(change)
   const expected = folders.map((folder) => join(folder, 'mcp.json'))
   assert.deepEqual(globSync('.*/**/mcp.json', { cwd: home }).sort(), expected)
   const cleaned = new Connections(join(home, 'other')).disconnecting(client, place)
@@ -56,7 +56,7 @@ test('a profile of VS Code counts as settings of the user, also one that was cop
   const [client] = clientsNamed(['vscode'])
   assert.ok(client)
   const connections = new Connections(home)
-  for (const change of connecting(client, 'user', place, SERVER)) connections.apply(change)
+  for (const change of planConnect(client, 'user', place, SERVER)) connections.apply(change)
   const { faults } = inspect(client, place, connections.filesOf(client), { sockets: [], faultOf: () => 'is gone' })
   assert.deepEqual(
     faults.map(({ isUserScope }) => isUserScope),

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { CLIENTS } from '../../../../src/agents/clients/index.ts'
 import { entryTarget, hookTargets } from '../../../../src/agents/connect/clients.ts'
-import { agentSettings } from '../../../../src/agents/folders/agent-settings.ts'
+import { readAgentSettings } from '../../../../src/agents/folders/agent-settings.ts'
 import { AGENT_HOMES } from '../../../support/cli.ts'
 import { scratch } from '../../../support/storage.ts'
 
@@ -16,7 +16,7 @@ test('every file with a server or a hook of a supported agent is a setting, and 
     for (const platform of ['darwin', 'linux', 'win32'] as const)
       for (const scope of ['project', 'user'] as const)
         for (const client of CLIENTS) {
-          const isSetting = agentSettings(home, env)
+          const isSetting = readAgentSettings(home, env)
           const place = { home, project: join(home, 'shop'), env, platform }
           for (const target of [entryTarget(client, scope, place), ...hookTargets(client, scope, place)])
             if (target) assert.ok(isSetting(target.file), target.file)
@@ -32,7 +32,7 @@ test('credentials and permissions are settings, also behind links; notes and fil
   writeFileSync(join(home, 'dotfiles/claude.json'), '{}')
   symlinkSync(join(home, 'dotfiles/codex'), join(home, '.codex'))
   symlinkSync(join(home, 'dotfiles/claude.json'), join(home, '.claude/settings.json'))
-  const isSetting = agentSettings(home, {})
+  const isSetting = readAgentSettings(home, {})
   const settings = `.claude/.credentials.json .claude-work/settings.json .Claude/Settings.json .claude.json.backup
     .gemini/oauth_creds.json .gemini/.env .local/share/opencode/auth.json .cline/data/secrets.json
     .claude/skills/a/.claude/settings.json dotfiles/claude.json dotfiles/codex/auth.json dotfiles/codex/rules/default.rules`

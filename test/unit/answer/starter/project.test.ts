@@ -276,7 +276,7 @@ test('a linked package of the workspace that failed is built', () => {
 test('only a Node.js that is older than the project asks for is named', () => {
   const text = 'TypeError: Object.groupBy is not a function\n\nNode.js v18.20.5'
   assert.match(actionFor(text, project({ '.nvmrc': 'v22.1\n' })), /^Node\.js 18 ran this/)
-  assert.equal(actionFor(text, project({ '.nvmrc': '22'.padEnd(300_000) })), actionFor(text))
+  assert.equal(actionFor(text, project({ '.nvmrc': '22'.padEnd(600_000) })), actionFor(text))
   for (const node of ['^22 || ^18', '<22', '*'])
     assert.equal(actionFor(text, project({ 'package.json': JSON.stringify({ engines: { node } }) })), actionFor(text))
 })

@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { constants, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
-import { type Captured, type CommandRun, savedOutput } from '../../../../src/capture/index.ts'
+import { type Captured, type CommandRun, readSavedOutput } from '../../../../src/capture/index.ts'
 import { TEST_AGENT } from '../../../../src/common/index.ts'
 import type { ResolveInput } from '../../../../src/answer/schemas/index.ts'
 import { until } from '../../../support/cli.ts'
@@ -207,17 +205,13 @@ test('the first event of a session warms the node up with uncounted questions, a
 test("the start of a session reads the project's lockfiles, before a failure waits for them", async (t) => {
   const cwd = mkdtempSync(join(tmpdir(), 'mcp-swarm-hooks-'))
   t.after(() => rmSync(cwd, { recursive: true }))
-  const lockfile = join(cwd, 'yarn.lock')
-  execFileSync('mkfifo', [lockfile])
+  const lockfile = '{"packages":{"node_modules/preloaded":{"version":"1.0.0"}}}'
+  writeFileSync(join(cwd, 'package-lock.json'), lockfile)
+  const { mock } = t.mock.method(JSON, 'parse')
   const { app } = gatewayBench({ kind: 'socket' }).app
   t.after(() => app.close())
   await app.inject({ method: 'POST', url: '/v1/hooks', payload: { hook_event_name: 'SessionStart', cwd } })
-  // A named pipe opens like this only while it has a reader.
-  const isRead = (): Promise<boolean> =>
-    writeFile(lockfile, '', { flag: constants.O_WRONLY | constants.O_NONBLOCK }).then(
-      () => true,
-      () => false,
-    )
+  const isRead = async (): Promise<boolean> => mock.calls.some((call) => call.arguments[0] === lockfile)
   await until('the lockfile is read', isRead, 10_000)
 })
 
@@ -582,7 +576,7 @@ test('only as much of a saved output is read as can be answered before the hook 
   const persistedOutputPath = join(folder, 'b1.txt')
   const output = 'compiling\n'.repeat(30_000) + ERROR
   writeFileSync(persistedOutputPath, output)
-  const { tool_response: read } = await savedOutput({ tool_response: { persistedOutputPath } })
+  const { tool_response: read } = await readSavedOutput({ tool_response: { persistedOutputPath } })
   assert.ok((read as { stdout: string }).stdout === output.slice(-64 * 1024))
 })
 

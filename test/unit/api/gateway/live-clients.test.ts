@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import {
-  type Client,
   type Connection,
-  type Frame,
   Live,
+  type LiveClient,
+  type LiveFrame,
   type Subscription,
 } from '../../../../src/api/gateway/live.ts'
 import { HandClock } from '../../../support/gateway.ts'
@@ -33,7 +33,7 @@ class Reader implements Connection {
   isSlow = false
   outs: (() => void)[] = []
 
-  send({ text }: Frame, out: () => void): void {
+  send({ text }: LiveFrame, out: () => void): void {
     this.notified.push(JSON.parse(text) as Reported)
     this.outs.push(out)
   }
@@ -81,7 +81,7 @@ class Room {
     t?.mock.timers.enable({ apis: ['setInterval'] })
   }
 
-  async enter(wish: Subscription, who = USER): Promise<Reader & { client: Client }> {
+  async enter(wish: Subscription, who = USER): Promise<Reader & { client: LiveClient }> {
     const reader = new Reader()
     const client = this.live.connect(reader, who)
     await this.live.subscribe(client, wish)

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { factsOf, plainCommand, runKeyOf, Runs } from '../../../../src/capture/runs/index.ts'
+import { plainCommand, readAllFacts, readRunKey, Runs } from '../../../../src/capture/runs/index.ts'
 
 test('keeps the newest failure and success of each command', () => {
   const lines: string[] = []
@@ -49,7 +49,7 @@ test('an environment has versions, hashes and names, but no values of variables'
     path: process.env['PATH'] ?? '',
     variables: ['CI', 'SHLVL', 'a b'],
   }
-  const facts = await factsOf(place)
+  const facts = await readAllFacts(place)
   assert.equal(facts['runtime node'], process.versions.node)
   assert.equal(facts['package a'], '1.0.0')
   assert.match(facts['file tsconfig.json'] ?? '', /^[a-z2-7]{8}$/)
@@ -58,7 +58,7 @@ test('an environment has versions, hashes and names, but no values of variables'
     ['variable CI', 'variable DATABASE_URL'],
   )
   assert.doesNotMatch(JSON.stringify(facts), /hunter2|postgres/)
-  assert.notDeepEqual(await runKeyOf(place), await runKeyOf({ ...place, command: 'npm run build' }))
+  assert.notDeepEqual(await readRunKey(place), await readRunKey({ ...place, command: 'npm run build' }))
 })
 
 test('agents and people run the same command in different words', () => {
@@ -84,7 +84,7 @@ test('a .env that is a named pipe, as password managers create, is not opened', 
   const folder = mkdtempSync(join(tmpdir(), 'facts-'))
   t.after(() => rmSync(folder, { recursive: true }))
   execFileSync('mkfifo', [join(folder, '.env')])
-  const facts = await factsOf({ command: 'zork', cwd: folder, path: '', variables: ['CI'] })
+  const facts = await readAllFacts({ command: 'zork', cwd: folder, path: '', variables: ['CI'] })
   assert.equal(facts['variable CI'], 'set')
 })
 
@@ -93,7 +93,7 @@ test('a line of a key in .env is not taken for the name of a variable', async (t
   t.after(() => rmSync(folder, { recursive: true }))
   const lines = ['QUOTED="first', 'SECRET=x', 'last"', 'BARE=first', 'c2VjcmV0bGluZQ==', 'EMPTY=', 'export LAST=1']
   writeFileSync(join(folder, '.env'), lines.join('\n'))
-  const facts = await factsOf({ command: 'zork', cwd: folder, path: '', variables: [] })
+  const facts = await readAllFacts({ command: 'zork', cwd: folder, path: '', variables: [] })
   const names = Object.keys(facts).flatMap((fact) => /^variable (.*)/.exec(fact)?.[1] ?? [])
   assert.deepEqual(names.toSorted(), ['BARE', 'EMPTY', 'LAST', 'QUOTED'])
 })

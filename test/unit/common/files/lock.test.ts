@@ -19,7 +19,7 @@ import { createServer } from 'node:net'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { holderOf, takeLock } from '../../../../src/common/files/index.ts'
+import { readHolder, takeLock } from '../../../../src/common/files/index.ts'
 import { lockNode } from '../../../../src/node/lock.ts'
 import { lockInKernel } from '../../../../src/node/storage/index.ts'
 import { until } from '../../../support/cli.ts'
@@ -37,7 +37,7 @@ test('a lock of a living process is refused with its pid and a next step', async
   t.after(() => other.kill())
   await once(other, 'spawn')
   writeFileSync(file, JSON.stringify({ pid: other.pid }))
-  assert.equal(holderOf(file)?.pid, other.pid)
+  assert.equal(readHolder(file)?.pid, other.pid)
   assert.throws(() => takeLock(file, 'atlas'), {
     code: 'SWARM_ALREADY_RUNNING',
     message: new RegExp(`process ${other.pid}`),
@@ -51,7 +51,7 @@ test('on macOS a lock is stale if another program has its pid', (t) => {
   const holderSince = (since?: string): number | undefined => {
     writeFileSync(file, JSON.stringify({ pid: process.ppid, since }))
     utimesSync(file, 1, 1)
-    return holderOf(file)?.pid
+    return readHolder(file)?.pid
   }
   const since = String(execFileSync('/bin/ps', ['-o', 'lstart=', '-p', `${process.ppid}`], { env: { TZ: 'UTC' } }))
   assert.deepEqual([holderSince(since.trim()), holderSince()], [process.ppid, process.ppid])
@@ -63,7 +63,7 @@ test('a lock of an ended process is taken over', async (t) => {
   const other = spawn(process.execPath, ['-e', ''])
   await once(other, 'close')
   writeFileSync(file, JSON.stringify({ pid: other.pid, started: '1' }))
-  assert.equal(holderOf(file), undefined)
+  assert.equal(readHolder(file), undefined)
   takeLock(file, 'atlas')()
   assert.equal(existsSync(file), false, 'released')
 })
@@ -74,7 +74,7 @@ test(
   (t) => {
     const file = lockFile(t)
     writeFileSync(file, JSON.stringify({ pid: process.ppid, started: '1' }))
-    assert.equal(holderOf(file), undefined)
+    assert.equal(readHolder(file), undefined)
   },
 )
 
@@ -161,14 +161,14 @@ test('the lock in a copy of a folder holds nothing, unlike that in a linked or m
   const own = JSON.parse(readFileSync(lockIn(''), 'utf8')) as object
   writeFileSync(lockIn(''), JSON.stringify({ ...own, pid: process.ppid, started: '' }))
   cpSync(dir, `${dir}-copy`, { recursive: true })
-  assert.equal(holderOf(lockIn('-copy')), undefined)
+  assert.equal(readHolder(lockIn('-copy')), undefined)
   takeLock(lockIn('-copy'), 'atlas')()
 
   symlinkSync(dir, `${dir}-link`)
-  assert.equal(holderOf(lockIn('-link'))?.pid, process.ppid)
+  assert.equal(readHolder(lockIn('-link'))?.pid, process.ppid)
   renameSync(dir, `${dir}-moved`)
   t.after(takeLock(lockIn(''), 'atlas'))
-  assert.equal(holderOf(lockIn('-moved'))?.pid, process.ppid)
+  assert.equal(readHolder(lockIn('-moved'))?.pid, process.ppid)
 })
 
 test('a lock on another device holds in a second mount of its folder, but not in a copy', (t) => {
@@ -177,10 +177,10 @@ test('a lock on another device holds in a second mount of its folder, but not in
   for (const folder of ['node', 'empty', 'mount']) mkdirSync(join(disk, folder))
   const [path, copy] = [join(disk, 'node/lock'), lockFile(t)]
   for (const file of [path, copy]) writeFileSync(file, JSON.stringify({ pid: process.ppid, path }))
-  assert.equal(holderOf(copy), undefined)
+  assert.equal(readHolder(copy), undefined)
   assert.deepEqual(readdirSync(join(disk, 'node')), ['lock'])
   const layers = `lowerdir=${disk}/node:${disk}/empty`
   if (spawnSync('mount', ['-t', 'overlay', '-o', layers, 'overlay', join(disk, 'mount')]).status !== 0)
     return t.skip('needs overlayfs')
-  assert.equal(holderOf(join(disk, 'mount/lock'))?.pid, process.ppid)
+  assert.equal(readHolder(join(disk, 'mount/lock'))?.pid, process.ppid)
 })

@@ -6,11 +6,11 @@ import { type TestContext, test } from 'node:test'
 import { DAY_MS, FRAME_BYTES_MAX, HOUR_MS, nodeId, type Result, SwarmError } from '../../../../src/common/index.ts'
 import { OutboxFile } from '../../../../src/common/files/index.ts'
 import {
-  type Asker,
-  type Draft,
   type GivenMemory,
-  MemoryService,
+  type MemoryAsker,
+  type MemoryDraft,
   type MemoryEmbedder,
+  MemoryService,
   type MemoryStore,
   questionIdOf,
 } from '../../../../src/node/memory/index.ts'
@@ -34,7 +34,7 @@ interface Bench {
   readonly service: MemoryService
   /** As other nodes reach it. */
   readonly store: MemoryStore
-  readonly outbox: OutboxFile<Draft>
+  readonly outbox: OutboxFile<MemoryDraft>
   readonly notes: string[]
   /** True while its server cannot be reached. */
   isAway: boolean
@@ -51,11 +51,11 @@ async function bench(
 ): Promise<Bench> {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-memory-'))
   const store = await openMemoryHere(join(folder, 'memory.db'))
-  const outbox = await OutboxFile.open<Draft>({
+  const outbox = await OutboxFile.open<MemoryDraft>({
     file: join(folder, 'waits.jsonl'),
     entriesMax,
     bytesMax: 1_000_000,
-    read: (value) => value as Draft,
+    read: (value) => value as MemoryDraft,
   })
   const notes: string[] = []
   const world = { isAway: false, pauses: 0, now: 1_800_000_000_000 }
@@ -204,7 +204,7 @@ test('a slow search for missing vectors is not repeated every second', async (t)
 
 longTest('a long queue is stored in a few batches, since each rewrites its file', async (t) => {
   const { outbox, service, store } = await bench(t, undefined, Infinity)
-  const waiting = Array.from({ length: 640 }, (_, at) => draft({ question: `q${at}` }) as Draft)
+  const waiting = Array.from({ length: 640 }, (_, at) => draft({ question: `q${at}` }) as MemoryDraft)
   await Promise.all(waiting.map((one) => outbox.add(one)))
   const drop = t.mock.method(outbox, 'drop')
   await service.tick()
@@ -301,12 +301,12 @@ test('another node reads and forgets its own project memories, and a guest repla
   const { service } = await bench(t)
   const guest = { node: 'a-guest-of-somebody', isOwn: false, isGuest: true }
   const projects = ['p_1']
-  const store = (questionId: string, by: Asker) =>
+  const store = (questionId: string, by: MemoryAsker) =>
     service.answer(
       { op: 'store', memory: given(questionId, by.node, { questionId, projects, visibility: 'project' }) },
       by,
     )
-  const listed = async (by: Asker, keys = projects) =>
+  const listed = async (by: MemoryAsker, keys = projects) =>
     (await service.answer({ op: 'list', projects: keys, limit: 10 }, by)).memories.map((one) => one.question_id)
   await store('ours', OWN)
   await store('theirs', OTHER)
@@ -332,7 +332,7 @@ test('a search in one project finds what was stored under its key in an earlier 
 test("members change memories of others; a guest's change is kept beside them", async (t) => {
   const { service } = await bench(t)
   const guest = { node: 'a-guest-of-somebody', isOwn: false, isGuest: true }
-  const store = (response: string, by: Asker) =>
+  const store = (response: string, by: MemoryAsker) =>
     service.answer({ op: 'store', memory: given('How is it done?', response, { questionId: 'how' }) }, by)
   const present = async (): Promise<string | undefined> =>
     (await service.answer({ op: 'get', questionId: 'how', projects: [] }, OWN)).memory?.response
@@ -394,12 +394,12 @@ test('an imported memory keeps its pin while it waits for the store', async (t) 
 
 test('a private memory stays private when it is answered again after another node has used its id', async (t) => {
   const { service } = await bench(t)
-  const store = (response: string, more: Partial<GivenMemory>, asker: Asker) =>
+  const store = (response: string, more: Partial<GivenMemory>, asker: MemoryAsker) =>
     service.answer({ op: 'store', memory: given('Port?', response, { questionId: 'port', ...more }) }, asker)
   await store('mine', { visibility: 'private' }, OWN)
   await store('theirs', {}, OTHER)
   await store('mine again', { inherits: true }, OWN)
-  const seenBy = async (asker: Asker) =>
+  const seenBy = async (asker: MemoryAsker) =>
     (await service.answer({ op: 'get', questionId: 'port', projects: [] }, asker)).memory?.response
   assert.deepEqual([await seenBy(OWN), await seenBy(OTHER)], ['mine again', 'theirs'])
 })
@@ -426,7 +426,7 @@ test('a waiting answer does not replace one that another node stored meanwhile',
   made.isAway = true
   await made.service.answer({ op: 'store', memory: given('which port', 'the old one') }, OWN)
   const newer = draft({ question: 'which port', response: 'the new one', at: made.now + 1 })
-  await made.store.put(newer as Draft)
+  await made.store.put(newer as MemoryDraft)
   made.isAway = false
   made.now += 60_000
   await made.service.tick()

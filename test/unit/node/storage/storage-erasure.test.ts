@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import Database from 'better-sqlite3'
 import { itemId } from '../../../../src/common/index.ts'
-import type { Draft } from '../../../../src/node/memory/index.ts'
+import type { MemoryDraft } from '../../../../src/node/memory/index.ts'
 import { connect } from '../../../../src/node/storage/connection.ts'
 import { knowledgeLayout } from '../../../../src/node/storage/knowledge-schema.ts'
 import { knowledgeService } from '../../../../src/node/storage/knowledge-service.ts'
@@ -56,7 +56,7 @@ test('no word of a forgotten memory is in the file once the store is idle or clo
   const words = ['swordfish', 'quokka', 'zebra']
   const first = await openMemoryHere(file)
   for (const word of [...words, 'kept'])
-    await first.put(draft({ questionId: `${word.length}`, question: word }) as Draft)
+    await first.put(draft({ questionId: `${word.length}`, question: word }) as MemoryDraft)
   await first.close()
   // The later words are in an index of one segment.
   for (const word of words) {

@@ -104,7 +104,7 @@ suite('storage worker: end', () => {
 
 suite('storage: as a bundle', () => {
   test("the worker's entry is a source file beside sources, and a bundle beside bundles", () => {
-    assert.match(workerEntry('search-worker').href, /src\/storage\/search-worker\.ts$/)
+    assert.match(workerEntry('search-worker').href, /src\/node\/storage\/search-worker\.ts$/)
     assert.equal(workerEntry('search-worker', 'file:///opt/dist/main.js').href, 'file:///opt/dist/search-worker.js')
   })
 

@@ -10,6 +10,7 @@ import type { ItemId } from '../../../../src/common/index.ts'
 import type { NewItem } from '../../../../src/answer/schemas/index.ts'
 import { HandClock } from '../../../support/gateway.ts'
 import { asker, realGateway } from '../../../support/real-gateway.ts'
+import { isOffered, Scopes, SWARM_WIDE } from '../../../../src/knowledge/items/scopes.ts'
 
 const SHOP = 'git.example.com/acme/shop'
 
@@ -27,7 +28,6 @@ function projectsOf({ disk = { text: '' }, guests = new Set<string>(), patterns 
     file: 'projects.json',
     stored: disk.text,
     write: (text) => (disk.text = text),
-    clock: new HandClock(),
     swarm: 'swarm',
     patterns: () => patterns,
     isGuest: (node) => guests.has(node),
@@ -70,6 +70,33 @@ test('two people make a team project, and exchange neither its name nor their ad
   assert.doesNotMatch(sent.join(), /acme|shop|example/)
   guests.add('n1')
   assert.equal(projects[0].isTeam(SHOP), false, 'a guest does not count')
+})
+
+test("a decision under a mirror's name holds under the project's own, whose questions get the items of both", async (t) => {
+  const mirror = 'mirror.example.net/acme/shop'
+  const disk = { text: JSON.stringify({ v: 1, projects: [{ name: mirror, decision: 'keep' }] }) }
+  const projects = projectsOf({ disk, patterns: ['git.example.com/acme/*'] })
+  const root = clone(t, 'one@example.com')
+  execFileSync('git', ['config', 'url.https://mirror.example.net/.insteadOf', 'https://git.example.com/'], {
+    cwd: root,
+  })
+  assert.equal(await projects.nameOf(root), SHOP)
+  assert.deepEqual([projects.names(), projects.view(SHOP).reason], [[SHOP], 'kept'])
+  const scopes = new Scopes({ ...SWARM_WIDE, otherNames: (name) => projectsOf({ disk }).otherNamesOf(name) })
+  const saved = { scope: new Scopes(SWARM_WIDE).of({ project: mirror, visibility: 'project' }) }
+  assert.ok(isOffered(saved, scopes.audience({ project: SHOP })))
+})
+
+test('a clone behind a proxy gets the items of the one project with its path, and is no team project', async (t) => {
+  const projects = projectsOf({ patterns: ['git.example.com/acme/*'] })
+  const [root, other] = [clone(t, 'one@example.com'), clone(t, 'one@example.com')]
+  execFileSync('git', ['remote', 'set-url', 'origin', 'http://proxy@127.0.0.1:4100/git/acme/shop'], { cwd: root })
+  const name = (await projects.visit(root)) ?? assert.fail()
+  assert.deepEqual([projects.otherNamesOf(name), projects.isTeam(name), projects.comparable()], [[SHOP], false, []])
+  assert.deepEqual(projectsOf().otherNamesOf(name), ['github.com/acme/shop'])
+  execFileSync('git', ['remote', 'set-url', 'origin', 'https://other.example.com/acme/shop'], { cwd: other })
+  await projects.visit(other)
+  assert.deepEqual(projects.otherNamesOf(name), [])
 })
 
 test('machines with one address, or without one, are one person', async (t) => {

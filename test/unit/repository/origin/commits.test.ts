@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { Pushes, withOrigins } from '../../../../src/repository/origin/index.ts'
+import { addOrigins, Pushes } from '../../../../src/repository/origin/index.ts'
 import { Boundary } from '../../../../src/privacy/projects/index.ts'
 import type { Answer, ResolveInput } from '../../../../src/answer/schemas/index.ts'
 import { fixForHook } from '../../../../src/answer/render/index.ts'
@@ -50,7 +50,7 @@ async function team(t: TestContext) {
   const answerOn = async (node: string, place: ResolveInput): Promise<Answer> => {
     world.run(2_000)
     const input = { text: ERROR, isLocal: true, ...place }
-    return withOrigins(await asker(world, node)('resolve', input), input, () => ({ name: SHOP, folder: colleague }))
+    return addOrigins(await asker(world, node)('resolve', input), input, () => ({ name: SHOP, folder: colleague }))
   }
   const originOn = async () => (await answerOn('b', { project: SHOP, folder: colleague })).fixes[0]?.origin ?? {}
   const stored = async (): Promise<string> => JSON.stringify(await asker(world, 'b')('list', { limit: 9 }))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { differenceFromDefault, hasGround, stalenessIn } from '../../../../src/repository/origin/index.ts'
+import { describeDistanceFromDefault, findStaleness, hasGround } from '../../../../src/repository/origin/index.ts'
 import { folderWith, shell } from '../../../support/clones.ts'
 
 const running = (run: string) => ({ solution: { commands: [{ run }] } })
@@ -25,22 +25,22 @@ test('only a commit of the branch shows that a script or a path is past', async 
     ['npm run later', 'no script later'],
     ['sh ../outside.sh', 'no file ../outside.sh'],
   ] as const)
-    assert.deepEqual(await stalenessIn(root, running(run)), [{ text, isPast: text.includes(id) }])
+    assert.deepEqual(await findStaleness(root, running(run)), [{ text, isPast: text.includes(id) }])
   assert.deepEqual([hasGround(running('make all'), root), hasGround(running('make seed'), root)], [true, false])
 })
 
 test('a checkout says how it differs from the default branch', async (t) => {
   const root = folderWith(t, { a: '' })
   shell(root, 'git init -q; git add -A; git commit -qm 1; git commit -q --allow-empty -m 2')
-  assert.equal(await differenceFromDefault(root), 'has fetched no default branch to compare with')
+  assert.equal(await describeDistanceFromDefault(root), 'has fetched no default branch to compare with')
   shell(
     root,
     'git update-ref refs/remotes/hub/trunk HEAD; git symbolic-ref refs/remotes/hub/HEAD refs/remotes/hub/trunk; touch untracked',
   )
-  assert.equal(await differenceFromDefault(root), undefined)
+  assert.equal(await describeDistanceFromDefault(root), undefined)
   shell(root, 'git reset -q --hard HEAD^; git commit -q --allow-empty -m 3; echo b > a')
   assert.equal(
-    await differenceFromDefault(root),
+    await describeDistanceFromDefault(root),
     'lacks 1 commit of hub/trunk and has 1 commit that hub/trunk lacks and has uncommitted changes',
   )
 })

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import {
-  environmentOf,
-  installedIn,
-  lockedPackages,
-  packagesAround,
+  parseLockfile,
+  readEnvironment,
+  readPackages,
+  readVersions,
 } from '../../../../src/repository/packages/index.ts'
 import { projectWith, writeFiles } from './project.ts'
 
@@ -66,23 +66,23 @@ test('package versions are read from the lockfiles in a folder and above it', as
   }
   for (const [file, [text, name, version]] of Object.entries(LOCKFILES)) {
     write(`${file}.d/${file}`, text)
-    assert.equal((await installedIn(join(folder, `${file}.d`)))[name], version, file)
+    assert.equal(readVersions(join(folder, `${file}.d`))[name], version, file)
   }
   write(
     'shop/package-lock.json',
     '{"packages":{"node_modules/a":{"version":"1.0.0"},"node_modules/b":{"version":"1.0.0"}}}',
   )
   write('shop/web/package-lock.json', '{"lockfileVersion":1,"dependencies":{"a":{"version":"2.0.0"}}}')
-  assert.deepEqual(await installedIn(join(folder, 'shop/web')), { a: '2.0.0', b: '1.0.0' }, 'the nearest counts')
+  assert.deepEqual(readVersions(join(folder, 'shop/web')), { a: '2.0.0', b: '1.0.0' }, 'the nearest counts')
 
   write('yarn/package.json', '{"dependencies":{"c":"*"}}')
   write('yarn/node_modules/c/package.json', '{"version":"3.1.0"}')
   write('yarn/package-lock.json', '{ torn')
-  assert.deepEqual(await installedIn(join(folder, 'yarn')), { c: '3.1.0' }, 'without a lockfile that can be read')
+  assert.deepEqual(readVersions(join(folder, 'yarn')), { c: '3.1.0' }, 'without a lockfile that can be read')
 
   const many = Object.fromEntries(Array.from({ length: 900 }, (_, n) => [`node_modules/p${n}`, { version: '1.0.0' }]))
   write('many/package-lock.json', JSON.stringify({ packages: many }))
-  const { packages = {} } = await environmentOf(join(folder, 'many'), "Cannot find 'p899'")
+  const { packages = {} } = await readEnvironment(join(folder, 'many'), "Cannot find 'p899'")
   assert.equal(packages['p899'], '1.0.0', 'what the text names goes along')
   assert.ok(Object.keys(packages).length <= 300)
 })
@@ -94,7 +94,7 @@ test('direct dependencies come before indirect ones, also those of another langu
   writeFileSync(join(folder, 'yarn.lock'), names.map((name) => `${name}@*:\n  version "1.0.0"\n`).join(''))
   writeFileSync(join(folder, 'package.json'), '{"dependencies":{"zod":"*"}}')
   writeFileSync(join(folder, 'requirements.txt'), 'redis==5.0.0\n')
-  const { packages = {} } = await environmentOf(folder, '')
+  const { packages = {} } = await readEnvironment(folder, '')
   assert.deepEqual([packages['zod'], packages['redis']], ['1.0.0', '5.0.0'])
 })
 
@@ -132,7 +132,7 @@ test("of several versions in a lockfile, the project's own comes first, else the
     ['Gemfile.lock', '    a (1.16.0-arm64-darwin)\n    a (1.16.0-x86_64-linux)\n', '1.16.0'],
   ] as const)
     for (const end of ['\n', '\r\n'])
-      assert.equal(lockedPackages(file, text.replaceAll('\n', end)).versions.get('a')?.join(), versions, file)
+      assert.equal(parseLockfile(file, text.replaceAll('\n', end)).versions.get('a')?.join(), versions, file)
 })
 
 test('a project has the versions that it runs with, and knows which packages are indirect', async (t) => {
@@ -148,9 +148,7 @@ test('a project has the versions that it runs with, and knows which packages are
   }
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
   assert.deepEqual(
-    [...(await packagesAround(folder))].map(
-      ([name, one]) => `${name} ${one.version}${one.isIndirect ? ' indirect' : ''}`,
-    ),
+    [...readPackages(folder)].map(([name, one]) => `${name} ${one.version}${one.isIndirect ? ' indirect' : ''}`),
     ['g:b 2.0', 'e 1.0', 'c.io 1.0.0 indirect', 'd 1.0.0 indirect'],
   )
 })
@@ -161,15 +159,15 @@ test('a lockfile is parsed once, even for concurrent requests or if it is malfor
   const { mock } = t.mock.method(JSON, 'parse')
   for (const text of ['{"packages":', '{"packages":{}}']) {
     writeFileSync(join(folder, 'package-lock.json'), text)
-    await Promise.all([installedIn(folder), installedIn(folder)])
-    await installedIn(folder)
+    readVersions(folder)
+    readVersions(folder)
     assert.equal(mock.calls.filter((call) => call.arguments[0] === text).length, 1, text)
   }
 })
 
 test('the importers of pnpm are read in any style of YAML, but not with a merge conflict', () => {
   const versionIn = (entry: string) =>
-    lockedPackages('pnpm-lock.yaml', `importers:\n  x: {}\n\n  .:\n    dependencies:\n      ${entry}\n`).versions.get(
+    parseLockfile('pnpm-lock.yaml', `importers:\n  x: {}\n\n  .:\n    dependencies:\n      ${entry}\n`).versions.get(
       '@a/b',
     )
   for (const entry of [`'@a/b':\n        version: 1.0.0`, `"@a/b": "1.0.0"`, `'@a/b': {version: 1.0.0}`])
@@ -181,8 +179,8 @@ test('a virtual environment has the last word on Python packages, also on those 
   const locked = (version: string): string => `[[package]]\nname = "numpy"\nversion = "${version}"\n`
   const lock = locked('2.0.2') + locked('2.3.4')
   const folder = projectWith(t, { 'uv.lock': lock, 'requirements.txt': 'Flask_Login==0.5\nrich>=13\n' })
-  assert.deepEqual(await installedIn(folder), { Flask_Login: '0.5' }, 'the lockfile does not say which numpy')
-  assert.deepEqual(lockedPackages('uv.lock', lock).versions.get('numpy'), ['2.3.4', '2.0.2'])
+  assert.deepEqual(readVersions(folder), { Flask_Login: '0.5' }, 'the lockfile does not say which numpy')
+  assert.deepEqual(parseLockfile('uv.lock', lock).versions.get('numpy'), ['2.3.4', '2.0.2'])
 
   const site = '.venv/lib/python3.14/site-packages'
   writeFiles(folder, {
@@ -191,8 +189,8 @@ test('a virtual environment has the last word on Python packages, also on those 
     [`${site}/numpy-2.0.2.dist-info/REQUESTED`]: '',
     [`${site}/mdurl-0.1.dist-info/METADATA`]: '',
   })
-  assert.deepEqual(await installedIn(folder), { Flask_Login: '0.6', numpy: '2.0.2', mdurl: '0.1' })
-  assert.equal((await packagesAround(folder)).get('mdurl')?.isIndirect, true)
+  assert.deepEqual(readVersions(folder), { Flask_Login: '0.6', numpy: '2.0.2', mdurl: '0.1' })
+  assert.equal(readPackages(folder).get('mdurl')?.isIndirect, true)
 })
 
 test('what is in node_modules wins over a lockfile, and the result is kept until a file changes', async (t) => {
@@ -204,9 +202,9 @@ test('what is in node_modules wins over a lockfile, and the result is kept until
     'web/node_modules/a/package.json': '{"version":"1.0.0"}',
   })
   const web = join(root, 'web')
-  assert.deepEqual(await installedIn(web), { a: '1.0.0', b: '2.0.0' })
-  assert.equal(await installedIn(web), await installedIn(web))
+  assert.deepEqual(readVersions(web), { a: '1.0.0', b: '2.0.0' })
+  assert.equal(readVersions(web), readVersions(web))
   writeFiles(web, { 'node_modules/a/package.json': '{"version":"1.10.0"}' })
   rmSync(join(root, 'node_modules'), { recursive: true })
-  assert.deepEqual(await installedIn(web), { a: '1.10.0', b: '3.0.0' })
+  assert.deepEqual(readVersions(web), { a: '1.10.0', b: '3.0.0' })
 })

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { packageNotes } from '../../../../src/repository/packages/index.ts'
+import { readPackageNotes } from '../../../../src/repository/packages/index.ts'
 import { projectWith, writeFiles } from './project.ts'
 
 const UPGRADE = { name: 'tally', from: '3.2.0', to: '4.1.0' }
@@ -21,7 +21,7 @@ const tally = (files: Record<string, string>, manifest = {}, place = 'node_modul
   )
 
 const notesOn = (folder: string, message = 'TypeError: tally.sum is not a function', output = message) =>
-  packageNotes(folder, UPGRADE, { message, output })
+  readPackageNotes(folder, UPGRADE, { message, output })
 
 /** Returns the notes on the error that Node.js prints for a program. */
 function notesOnProgram(folder: string, program: string) {
@@ -123,5 +123,5 @@ test('instructions are dropped, lines are few and short, and nothing outside the
   const folder = projectWith(t, { ...tally({}), ...tally({ 'CHANGELOG.md': MOVED }, {}, 'outside') })
   symlinkSync(join(folder, 'outside/CHANGELOG.md'), join(folder, 'node_modules/tally/CHANGELOG.md'))
   for (const name of ['tally', '../outside', '\0'])
-    assert.deepEqual(await packageNotes(folder, { ...UPGRADE, name }, { message: "'sum'", output: '' }), [], name)
+    assert.deepEqual(await readPackageNotes(folder, { ...UPGRADE, name }, { message: "'sum'", output: '' }), [], name)
 })

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
 import type { Answer } from '../../../../src/answer/schemas/index.ts'
 import { resolveAlone } from '../../../../src/answer/items/index.ts'
-import { pageFor, withPageFixes } from '../../../../src/repository/pages/index.ts'
+import { addPageFixes, findPage } from '../../../../src/repository/pages/index.ts'
 import { answerForAgent, fixForHook } from '../../../../src/answer/render/index.ts'
 
 const base = mkdtempSync(join(tmpdir(), 'pages-'))
@@ -24,7 +24,7 @@ const LOCKED = 'Error: ledger is locked by the nightly job'
 const troubleshooting = (advice: string): string => `# Troubleshooting\n\n## \`${LOCKED}\`\n\n${advice}\n`
 
 const resolve = (folder: string | undefined, text = LOCKED): Promise<Answer> =>
-  withPageFixes(resolveAlone({ builtIn: () => undefined }, { text }), { text, folder })
+  addPageFixes(resolveAlone({ builtIn: () => undefined }, { text }), { text, folder })
 
 test('a page answers its error from any folder of the checkout, as it is now, and without a receipt', async () => {
   const root = checkout({ 'docs/help.md': troubleshooting('Run `make unlock`.'), 'src/a.js': '' })
@@ -64,8 +64,8 @@ test('the commands of a page are rated, and a page that gives orders is never sa
   assert.equal(answer.fixes[0]?.destructive.length, 1)
   assert.doesNotMatch(fixForHook(answer), /rm -rf/)
   assert.equal(fixForHook(await resolve(checkout({ 'TROUBLESHOOTING.md': troubleshooting(order) }))), '')
-  assert.equal((await pageFor({ folder, goal: 'add an endpoint' }))?.fits, false)
-  assert.deepEqual((await pageFor({ folder, goal: 'add a migration' }))?.destructive, ['git reset --hard'])
+  assert.equal((await findPage({ folder, goal: 'add an endpoint' }))?.fits, false)
+  assert.deepEqual((await findPage({ folder, goal: 'add a migration' }))?.destructive, ['git reset --hard'])
 })
 
 test('a goal gets the section that is about it, and none that only shares a word or is outdated', async () => {
@@ -88,5 +88,5 @@ test('a goal gets the section that is about it, and none that only shares a word
     'add dark mode': undefined,
   }
   for (const [goal, title] of Object.entries(titles))
-    assert.equal((await pageFor({ folder, goal }))?.title, title, goal)
+    assert.equal((await findPage({ folder, goal }))?.title, title, goal)
 })

@@ -42,8 +42,9 @@ function shop(t: TestContext) {
 
 test('a repeated pattern gives its files, a new file by analogy, and the check that passed', async (t) => {
   const { precedents, root, sh } = shop(t)
-  precedents.passed({ command: 'npm test -- routes', cwd: root }, sh('git rev-parse HEAD^'))
-  precedents.passed({ command: 'npm run deploy', cwd: root }, sh('git rev-parse HEAD^'))
+  sh('git checkout -q HEAD^')
+  for (const command of ['npm test -- routes', 'npm run deploy']) await precedents.passed({ command, cwd: root })
+  sh('git checkout -q -')
   const found = (await precedents.here(root, GOAL)) ?? assert.fail()
   assert.deepEqual([found.strong, found.times, found.commits[0]?.subject], [true, 3, 'Add endpoint for refunds'])
   assert.deepEqual(precedentRows(found, false).split('\n').toSorted(), [

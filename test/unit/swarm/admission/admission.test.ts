@@ -4,11 +4,11 @@ import * as fc from 'fast-check'
 import {
   Admission,
   type AdmissionEffect,
-  type JoinRequest,
   type JoinReply,
+  type JoinRequest,
   proveTicket,
+  type SearchSituation,
   SwarmSearch,
-  type Situation,
   words,
 } from '../../../../src/swarm/admission/index.ts'
 import { failed, type NodeId, ok, type Result, SwarmError } from '../../../../src/common/index.ts'
@@ -407,7 +407,7 @@ test('after a new swarm key, members get new certificates automatically', () => 
   assert.ok(first.authority.judge(beta.self, there.certificate).ok)
 })
 
-const situation: Situation = {
+const situation: SearchSituation = {
   tag: 'bbbb',
   founded: 50,
   alone: true,
@@ -474,7 +474,7 @@ test('the addresses of a token and of the user are asked however many nodes are 
 })
 
 test('the younger of two single nodes asks the older one', async () => {
-  const of = (own: Situation, other: Situation): number => {
+  const of = (own: SearchSituation, other: SearchSituation): number => {
     const seeking = new SwarmSearch()
     seeking.heard(heard(other.tag, { alone: true, founded: other.founded }), 0)
     return seeking.plan(own, 0).targets.length

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Result } from '../../../../src/common/index.ts'
 import { LeaderRequests } from '../../../../src/swarm/leadership/leader-requests.ts'
-import type { Reply } from '../../../../src/swarm/leadership/messages.ts'
+import type { LeaderReply } from '../../../../src/swarm/leadership/messages.ts'
 
-const DONE: Reply = { outcome: { ok: true, index: 1 }, setting: null }
+const DONE: LeaderReply = { outcome: { ok: true, index: 1 }, setting: null }
 const read = { do: 'read', setting: 'x.a' } as const
 
 /** One question, and how often it was sent. */
-function asked(): { asks: LeaderRequests; put: () => number; results: Result<Reply>[] } {
+function asked(): { asks: LeaderRequests; put: () => number; results: Result<LeaderReply>[] } {
   const asks = new LeaderRequests()
-  const results: Result<Reply>[] = []
+  const results: Result<LeaderReply>[] = []
   asks.start('k', read, (result) => results.push(result))
   let puts = 0
   return {

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type Candidate, plan, preferred, type Situation } from '../../../../src/swarm/leadership/autopilot.ts'
+import {
+  plan,
+  preferred,
+  type VoterCandidate,
+  type VoterSituation,
+} from '../../../../src/swarm/leadership/autopilot.ts'
 import { seededRandom } from '../../../../src/common/index.ts'
 import type { GroupConfig, MemberId } from '../../../../src/swarm/raft/index.ts'
 
@@ -18,7 +23,7 @@ const group = (voters: string, learners = ''): GroupConfig => ({
  * `a` is healthy; `a!` has been away for this many ticks; `a-` is about to leave. At the end `w` means a worker, `s`
  * a machine that sleeps at night.
  */
-function candidate(text: string): Candidate {
+function candidate(text: string): VoterCandidate {
   const [, name = '', mark = '', ticks = ''] = /^([a-z])([!\-sw]?)(\d*)$/.exec(text) ?? []
   return {
     member: id(name),
@@ -31,7 +36,7 @@ function candidate(text: string): Candidate {
   }
 }
 
-const situation = (config: GroupConfig, nodes: string, rest: Partial<Situation> = {}): Situation => ({
+const situation = (config: GroupConfig, nodes: string, rest: Partial<VoterSituation> = {}): VoterSituation => ({
   config,
   candidates: nodes.split(' ').map(candidate),
   votersMax: 5,

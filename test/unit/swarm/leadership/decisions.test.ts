@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { newHistory, newMember } from '../../../../src/swarm/leadership/cluster-history.ts'
-import { type Command, DECISIONS_MAX } from '../../../../src/swarm/leadership/commands.ts'
+import { DECISIONS_MAX, type LeaderCommand } from '../../../../src/swarm/leadership/commands.ts'
 import { entriesFor } from '../../../../src/swarm/leadership/decisions.ts'
-import type { Decision } from '../../../../src/swarm/leadership/messages.ts'
+import type { LeaderDecision } from '../../../../src/swarm/leadership/messages.ts'
 import { apply, datedKey, genesis } from '../../../../src/swarm/leadership/state.ts'
 import { nodeId, seededRandom } from '../../../../src/common/index.ts'
 
@@ -14,8 +14,8 @@ const random = seededRandom(1)
 function history(on: boolean) {
   const state = genesis(newHistory(node, null, random), 1, null)
   const member = newMember(node, random)
-  const run = (key: string, command: Command) => apply(state, key, command, { term: 1, index: 1 })
-  const merge = (decision: Decision, isRunning: boolean): void => {
+  const run = (key: string, command: LeaderCommand) => apply(state, key, command, { term: 1, index: 1 })
+  const merge = (decision: LeaderDecision, isRunning: boolean): void => {
     for (const { command, key } of entriesFor([decision], state, () => isRunning, random)) run(key, command)
   }
   run('enrol', { do: 'enrol', member, node, name: 'laptop', role: 'auto', topics: [], floor: 0 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { z } from 'zod'
 import { isNodeId, nodeId, seededRandom } from '../../../../src/common/index.ts'
-import type { Command } from '../../../../src/swarm/leadership/commands.ts'
+import type { LeaderCommand } from '../../../../src/swarm/leadership/commands.ts'
 import { LeaderDuties } from '../../../../src/swarm/leadership/leader-duties.ts'
 import type { CoordinationEffect } from '../../../../src/swarm/leadership/messages.ts'
 import { foundingState } from '../../../../src/swarm/leadership/moves.ts'
@@ -88,7 +88,7 @@ const home = newHistory(a, null, random)
 const self = { self: a, name: 'a', role: 'auto', topics: [] } as const
 
 /** One command of each kind, with every field it may have. */
-const commands: { readonly [Kind in Command['do']]: Extract<Command, { do: Kind }> } = {
+const commands: { readonly [Kind in LeaderCommand['do']]: Extract<LeaderCommand, { do: Kind }> } = {
   enrol: {
     do: 'enrol',
     member: newMember(b, random),
@@ -172,7 +172,7 @@ test('an entry that a released node cannot read is not proposed', () => {
   const { seat, written } = leading()
   const before = written.length
   assert.equal(seat.propose('k'.repeat(KEY_MAX + 1), commands.mature), false)
-  assert.equal(seat.propose('k', { ...commands.mature, since: 1 } as Command), false)
+  assert.equal(seat.propose('k', { ...commands.mature, since: 1 } as LeaderCommand), false)
   assert.equal(written.length, before)
 })
 

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { seededRandom } from '../../../../src/common/index.ts'
 import { LeaderRequests } from '../../../../src/swarm/leadership/leader-requests.ts'
 import { LeaveProcess, type LeaveResult } from '../../../../src/swarm/leadership/moves.ts'
-import type { Reply } from '../../../../src/swarm/leadership/messages.ts'
+import type { LeaderReply } from '../../../../src/swarm/leadership/messages.ts'
 import type { GroupMember } from '../../../../src/swarm/leadership/group-member.ts'
 import type { MemberId } from '../../../../src/swarm/raft/index.ts'
 
@@ -53,7 +53,7 @@ class Departure {
     return this
   }
 
-  answer(outcome: Reply['outcome']): this {
+  answer(outcome: LeaderReply['outcome']): this {
     this.asks.answered(this.#key, { outcome, setting: null })
     return this
   }

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodeId, seededRandom } from '../../../../src/common/index.ts'
 import { GroupMember } from '../../../../src/swarm/leadership/group-member.ts'
-import type { Reply } from '../../../../src/swarm/leadership/messages.ts'
+import type { LeaderReply } from '../../../../src/swarm/leadership/messages.ts'
 import { foundingState } from '../../../../src/swarm/leadership/moves.ts'
 import { Server } from '../../../../src/swarm/leadership/server.ts'
 import { timings } from '../../../../src/swarm/raft/index.ts'
 
 /** Returns a function that writes a setting through an only voter, whose disk confirms at once. */
-function loneLeader(): (key: string, value: string) => Reply | null {
+function loneLeader(): (key: string, value: string) => LeaderReply | null {
   const [by, random] = [nodeId('a'), seededRandom(1)]
   const nothing = (): void => {}
   const unsaved: number[] = []
@@ -34,7 +34,7 @@ function loneLeader(): (key: string, value: string) => Reply | null {
   member.campaign()
   save()
   return (key, value) => {
-    let reply: Reply | null = null
+    let reply: LeaderReply | null = null
     server.command(key, { do: 'set', key: 'x.mode', value, expect: null, at: 0, by }, (given) => (reply = given))
     save()
     return reply

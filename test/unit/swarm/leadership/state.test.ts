@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nodeId, seededRandom } from '../../../../src/common/index.ts'
-import type { Command } from '../../../../src/swarm/leadership/commands.ts'
+import type { LeaderCommand } from '../../../../src/swarm/leadership/commands.ts'
 import {
   compareRanks,
   type HistoryId,
@@ -16,9 +16,9 @@ const random = seededRandom(1)
 const born = (): SwarmState => genesis(newHistory(nodeId('a'), null, random), 1, null)
 
 let keys = 0
-const run = (state: SwarmState, command: Command, index: number, key = `k${keys++}`) =>
+const run = (state: SwarmState, command: LeaderCommand, index: number, key = `k${keys++}`) =>
   apply(state, key, command, { index, term: 1 })
-const set = (key: string, value: unknown, rest: { at?: number; expect?: string | null } = {}): Command => ({
+const set = (key: string, value: unknown, rest: { at?: number; expect?: string | null } = {}): LeaderCommand => ({
   do: 'set',
   key,
   value: value === undefined ? null : JSON.stringify(value),
@@ -26,7 +26,7 @@ const set = (key: string, value: unknown, rest: { at?: number; expect?: string |
   at: rest.at ?? 1_000,
   by: nodeId('a'),
 })
-const enrol = (node: string, floor = 0): Extract<Command, { do: 'enrol' }> => ({
+const enrol = (node: string, floor = 0): Extract<LeaderCommand, { do: 'enrol' }> => ({
   do: 'enrol',
   member: newMember(nodeId(node), random),
   node: nodeId(node),
@@ -97,7 +97,7 @@ test('merging keeps the later value of each setting, names the other, and raises
   run(theirs, set('x.late', 'theirs', { at: 9_000 }), 3)
   run(theirs, set('x.theirs', 1), 4)
   theirs.gen = 6
-  const absorb: Command = { do: 'absorb', legacy: legacyOf(theirs, 4), final: true }
+  const absorb: LeaderCommand = { do: 'absorb', legacy: legacyOf(theirs, 4), final: true }
   run(ours, absorb, 5)
   assert.equal(ours.gen, 7)
   assert.deepEqual(ours.absorbed, [theirs.lineage.id])
@@ -165,7 +165,7 @@ test('ranks are a total order, and a fork is below its parent', () => {
   assert.ok(compareRanks(rankOf(child), rankOf(parent)) < 0)
 })
 
-const redeem = (ticket: string, node: string, uses: number, at = 1_000, until = 2_000): Command => ({
+const redeem = (ticket: string, node: string, uses: number, at = 1_000, until = 2_000): LeaderCommand => ({
   do: 'redeem',
   ticket,
   node: nodeId(node),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import type { GroupConfig, MemberId } from '../../../../src/swarm/raft/index.ts'
-import { reached, tally, type Verdict } from '../../../../src/swarm/raft/quorum.ts'
+import { type QuorumVerdict, reached, tally } from '../../../../src/swarm/raft/quorum.ts'
 
 const members = ['a', 'b', 'c', 'd', 'e', 'f', 'g'] as MemberId[]
 
@@ -28,7 +28,7 @@ const decides = (part: readonly MemberId[], { outgoing, voters }: GroupConfig): 
   isMajority(part, voters) && (outgoing.length === 0 || isMajority(part, outgoing))
 
 /** Won if those who agreed suffice; lost if they would not even with all who are silent. */
-function tallySlowly(config: GroupConfig, votes: ReadonlyMap<MemberId, boolean>): Verdict {
+function tallySlowly(config: GroupConfig, votes: ReadonlyMap<MemberId, boolean>): QuorumVerdict {
   const yes = members.filter((member) => votes.get(member) === true)
   const notNo = members.filter((member) => votes.get(member) !== false)
   if (decides(yes, config)) return 'won'

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import * as fc from 'fast-check'
-import { type Certificate, loadCertificate } from '../../../../../src/api/gateway/tls/index.ts'
+import { loadCertificate, type TlsCertificate } from '../../../../../src/api/gateway/tls/index.ts'
 import { selfSigned } from '../../../../../src/api/gateway/tls/self-signed.ts'
 import { HandClock } from '../../../../support/gateway.ts'
 
@@ -19,7 +19,7 @@ function folder(t: TestContext): string {
   return dir
 }
 
-const load = (dir: string, clock: HandClock, more: object = {}): Promise<Certificate> =>
+const load = (dir: string, clock: HandClock, more: object = {}): Promise<TlsCertificate> =>
   loadCertificate({
     subject: 'mcp-swarm alpha',
     hosts: HOSTS,

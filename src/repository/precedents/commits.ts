@@ -1,33 +1,33 @@
 import { randomUUID } from 'node:crypto'
 import { firstChars } from '../../common/index.ts'
-import { runGit } from '../index.ts'
+import { runGit } from '../git.ts'
 import { type Terms, termsOf } from './terms.ts'
 
 /* Reads commits and files from Git. Nothing is downloaded: a shallow or partial clone gives what it has. */
 
-export interface Change {
+export interface CommitChange {
   readonly path: string
   readonly status: 'added' | 'changed' | 'deleted'
   /** The earlier path of a renamed file. */
   readonly from?: string
 }
 
-export interface Commit {
+export interface IndexedCommit {
   readonly id: string
   /** Milliseconds since 1970. */
   readonly at: number
   readonly subject: string
   readonly terms: Terms
   /** Of a mass change, only the renamed files. */
-  readonly changes: readonly Change[]
+  readonly changes: readonly CommitChange[]
   /** It changed so many files that it says nothing about any of them, or it is the first commit. */
   readonly isMass: boolean
   /** The start of the id of the commit that it reverts. */
   readonly reverts?: string | undefined
 }
 
-const GIT_MS_MAX = 60_000
-const OUTPUT_BYTES_MAX = 256 * 1024 * 1024
+/** The index of a large repository is read once, in the background. */
+const LIMITS = { msMax: 60_000, bytesMax: 256 * 1024 * 1024 } as const
 const CHANGES_MAX = 30
 const BODY_CHARS = 500
 const SUBJECT_CHARS = 200
@@ -35,36 +35,24 @@ const SUBJECT_CHARS = 200
 const FILE_BYTES_MAX = 200_000
 /** Files that tools write with every change. */
 const NOISE = /(?:^|\/)(?:[\w-]+[-.]lock(?:\.json|\.yaml|b)?|npm-shrinkwrap\.json|go\.sum|CHANGELOG[^/]*)$/i
-const STATUSES: Readonly<Record<string, Change['status']>> = { A: 'added', D: 'deleted' }
+const STATUSES: Readonly<Record<string, CommitChange['status']>> = { A: 'added', D: 'deleted' }
 
-export function git(root: string, args: readonly string[], input?: string): Promise<string> {
-  const unset = { GIT_DIR: undefined, GIT_COMMON_DIR: undefined, GIT_INDEX_FILE: undefined }
-  const env = { ...process.env, ...unset, GIT_NO_LAZY_FETCH: '1', GIT_ALLOW_PROTOCOL: '' }
-  const plain = [
-    '--literal-pathspecs',
-    '-c',
-    'log.showSignature=false',
-    '-c',
-    'log.follow=false',
-    '-c',
-    'diff.relative=false',
-  ]
-  return runGit(root, [...plain, ...args], { env, timeout: GIT_MS_MAX, maxBuffer: OUTPUT_BYTES_MAX }, input)
-}
-
-export async function readCommits(root: string, ids: readonly string[]): Promise<readonly Commit[]> {
+export async function readCommits(root: string, ids: readonly string[]): Promise<readonly IndexedCommit[]> {
   const format = '--format=%x01%H%x02%P%x02%ct%x02%s%x02%b%x03'
   const log = (renames: string): Promise<string> =>
-    git(root, ['log', '--no-walk=unsorted', '--stdin', '--raw', '-z', renames, '-l200', format], ids.join('\n'))
+    runGit(root, ['log', '--no-walk=unsorted', '--stdin', '--raw', '-z', renames, '-l200', format], {
+      ...LIMITS,
+      input: ids.join('\n'),
+    })
   // A renamed file that also changed is found by its content, which a partial clone may lack.
   return (await log('-M').catch(() => log('-M100%'))).split('\x01').slice(1).map(commitIn)
 }
 
-function commitIn(entry: string): Commit {
+function commitIn(entry: string): IndexedCommit {
   const [head = '', raw = ''] = entry.split('\x03')
   const [id = '', parents, seconds, subject = '', body = ''] = head.split('\x02')
   const all = [...raw.matchAll(/:\d+ \d+ \w+ \w+ (?:R\d*\0([^\0]+)|(\w))\0([^\0]+)\0/g)].flatMap(
-    ([, from, letter = '', path = '']): Change[] =>
+    ([, from, letter = '', path = '']): CommitChange[] =>
       NOISE.test(path) ? [] : [{ path, status: STATUSES[letter] ?? 'changed', ...(from && { from }) }],
   )
   const isMass = all.length > CHANGES_MAX || parents === ''
@@ -83,16 +71,18 @@ function commitIn(entry: string): Commit {
 
 /** Returns the files of a commit, each with the id of its content. */
 export async function readTree(root: string, commit: string): Promise<ReadonlyMap<string, string>> {
-  const entries = (await git(root, ['ls-tree', '-r', '-z', '--full-tree', commit])).matchAll(
+  const entries = (await runGit(root, ['ls-tree', '-r', '-z', '--full-tree', commit], LIMITS)).matchAll(
     /100\d+ blob (\w+)\t([^\0]+)\0/g,
   )
   return new Map(entries.flatMap(([, id = '', path = '']) => (NOISE.test(path) ? [] : [[path, id] as const])))
 }
 
 /** Returns the ids of the contents that this clone has, and that are small enough to be read. */
-export async function readable(root: string, ids: readonly string[]): Promise<readonly string[]> {
+export async function findReadable(root: string, ids: readonly string[]): Promise<readonly string[]> {
   // Before 2.45, Git stops at the first object that a partial clone lacks.
-  const sizes = await git(root, ['cat-file', '--batch-check'], `${ids.join('\n')}\n`).catch(() => '')
+  const sizes = await runGit(root, ['cat-file', '--batch-check'], { ...LIMITS, input: `${ids.join('\n')}\n` }).catch(
+    () => '',
+  )
   return [...sizes.matchAll(/^(\w+) blob (\d+)$/gm)].flatMap(([, id = '', size]) =>
     Number(size) <= FILE_BYTES_MAX ? id : [],
   )
@@ -101,7 +91,10 @@ export async function readable(root: string, ids: readonly string[]): Promise<re
 /** Returns the texts of some contents by their id; a binary one is left out. */
 export async function readTexts(root: string, ids: readonly string[]): Promise<ReadonlyMap<string, string>> {
   const mark = randomUUID()
-  const output = await git(root, ['cat-file', `--batch=${mark}%(objectname)`], `${ids.join('\n')}\n`)
+  const output = await runGit(root, ['cat-file', `--batch=${mark}%(objectname)`], {
+    ...LIMITS,
+    input: `${ids.join('\n')}\n`,
+  })
   const texts = output
     .split(mark)
     .slice(1)
