@@ -7,11 +7,9 @@ import { findMainFolder, findProject, findRoot, readConfiguration, readHead } fr
 import {
   findActiveSitePackages,
   programOfTool,
-  readMemberVersions,
-  readPackages,
   readRuntimes,
   readSystem,
-  readVersions,
+  readWorkspace,
   type Versions,
 } from '../../repository/packages/index.ts'
 import { bareCommand, isTrivial } from '../index.ts'
@@ -91,32 +89,24 @@ export function readFacts(
   versionsMsMax = VERSION_CACHE_MS,
 ): { readonly files: Promise<unknown>; readonly facts: Promise<Facts> } {
   const { command, cwd, path } = place
-  const site = findActiveSitePackages(command, path)
-  const readAll = async (version: string | undefined) =>
-    [readVersions(cwd, { site, version }), await readMemberVersions(cwd, { site, version })] as const
   const runtimes = readRuntimes(place, versionsMsMax)
-  const files = setImmediate().then(async () => ({ ...readConfiguration(cwd), packages: await readAll(undefined) }))
-  const facts = Promise.all([runtimes, files]).then(async ([versions, read]) => {
-    // Markers of requirements choose by the version of Python.
-    const python = versions['python'] ?? versions['python3']
-    const [own, members] = python === undefined ? read.packages : await readAll(python)
-    const ofMembers = [...members].flatMap(([member, some]) =>
-      Object.entries(some).map(([name, version]) => [`${name}>${member}`, version] as const),
-    )
+  // An answer that is ready goes first.
+  const files = setImmediate().then(async () => ({
+    ...readConfiguration(cwd),
+    workspace: await readWorkspace(cwd, findActiveSitePackages(command, path)),
+  }))
+  const facts = Promise.all([runtimes, files]).then(([versions, read]) => {
+    const { differing, packages } = read.workspace(versions['python'] ?? versions['python3'])
     // A tool that was asked for its version may not have the one that a file asks for.
-    const packages = readPackages(cwd, { site, version: python })
-    const isMeasured = (name: string): boolean =>
-      packages.get(name)?.language === 'tool' && programOfTool(name) in versions
+    const own = packages
+      .entries()
+      .filter(([name, { language }]) => language !== 'tool' || !Object.hasOwn(versions, programOfTool(name)))
+      .map(([name, { version }]) => [name, version] as const)
+    const ofMembers = differing.map(({ member, name, version }) => [`${name}>${member}`, version] as const)
     return {
       ...named('system', Object.entries(readSystem())),
       ...named('runtime', Object.entries(versions)),
-      ...named(
-        'package',
-        Object.entries(own)
-          .filter(([name]) => !isMeasured(name))
-          .slice(0, PACKAGES_MAX),
-      ),
-      ...named('package', ofMembers.slice(0, PACKAGES_MAX)),
+      ...named('package', [...own.take(PACKAGES_MAX), ...ofMembers.slice(0, PACKAGES_MAX)]),
       ...named('file', Object.entries(read.hashes)),
       ...named('variable', setIn([...place.variables, ...read.variables])),
     }

@@ -5,9 +5,9 @@ export {
   LOCKFILE_BYTES_MAX,
   readEnvironment,
   readFailedPackages,
-  readMemberVersions,
   readPackages,
   readVersions,
+  readWorkspace,
   type Versions,
 } from './installed.ts'
 export { compareWithDefaultBranch, hasUpgraded, type LockfileChange, readLockfileChanges } from './changes.ts'

@@ -37,13 +37,6 @@ const RELEVANT_MAX = 250
 /** Characters at the end of the output, where failures are, that are searched for package names and paths. */
 const TEXT_CHARS = 20_000
 
-/** The Python that a command uses, as far as it is known. */
-export interface Python {
-  readonly version?: string | undefined
-  /** Its `site-packages`, if that is not the project's own virtual environment. */
-  readonly site?: string | undefined
-}
-
 /** A package of a project. */
 interface Installed {
   readonly version: string
@@ -85,7 +78,8 @@ class SourceReader {
     )
   }
 
-  read(cwd: string, python: Python) {
+  /** `active`: the `site-packages` that a command uses, if that is not the project's own. */
+  read(cwd: string, active?: string) {
     const [around, inRepository] = [listAncestors(cwd).slice(0, DEPTH_MAX), listAncestors(cwd, '.git')]
     const home =
       inRepository.find((one) => ['package.json', 'Cargo.toml'].some((name) => isFile(join(one, name)))) ?? cwd
@@ -102,12 +96,11 @@ class SourceReader {
       )
     const lockfiles = around.flatMap((one) => this.#readLockfiles(one))
     const isPython = lockfiles.some(({ language }) => language === 'python') || isFile(join(cwd, 'pyproject.toml'))
-    const site = (isPython && python.site) || inRepository.values().map(findSitePackages).find(Boolean)
+    const site = (isPython && active) || inRepository.values().map(findSitePackages).find(Boolean)
     const environment = site && parsed.get([site], () => readSitePackages(site))
-    const version =
-      /python(\d\.\d+)/.exec(site ?? '')?.[1] ?? python.version ?? readPinnedPython(inRepository, lockfiles)
+    const python = /python(\d\.\d+)/.exec(site ?? '')?.[1] ?? readPinnedPython(inRepository, lockfiles)
     const top = readManifest(findRoot(cwd))
-    return { home, name: readMemberName(home), manifest, top, modules, lockfiles, environment, python: version }
+    return { home, name: readMemberName(home), manifest, top, modules, lockfiles, environment, python }
   }
 }
 type Sources = ReturnType<SourceReader['read']>
@@ -190,53 +183,59 @@ const [ofFolders, ofMembers] = [
 ]
 
 /** Merges the sources of a folder again only if one has changed. */
-function readMerged(folder: string, python: Python, asMember?: SourceReader): Merged {
-  const sources = { ...(asMember ?? new SourceReader()).read(folder, python), ...(asMember && { home: folder }) }
+function mergeOnce(folder: string, sources: Sources, isMember = false): Merged {
   const { lockfiles, modules, ...rest } = sources
   const parts = [...Object.values(rest), ...modules, ...lockfiles.map(({ entries }) => entries)]
-  const cache = asMember ? ofMembers : ofFolders
-  const known = cache.get(folder)
+  const [cache, key] = [isMember ? ofMembers : ofFolders, `${folder}\n${sources.python}`]
+  const known = cache.get(key)
   if (known?.parts.length === parts.length && known.parts.every((part, at) => part === parts[at])) return known
-  const packages = merge(sources, asMember !== undefined)
-  const made = {
-    parts,
-    packages,
-    versions: Object.fromEntries(packages.entries().map(([name, { version }]) => [name, version])),
-  }
-  cache.set(folder, made)
-  return made
+  const packages = merge(sources, isMember)
+  const versions = Object.fromEntries(packages.entries().map(([name, { version }]) => [name, version]))
+  cache.set(key, { parts, packages, versions })
+  return { parts, packages, versions }
 }
 
 /**
  * Returns the packages that code in `folder` uses. What is installed wins over a lockfile, and the nearest lockfile over
  * those above it. Those of `package.json` come first and indirect ones last, so that a limit drops the least important.
  */
-export const readPackages = (folder: string, python: Python = {}): ReadonlyMap<string, Installed> =>
-  readMerged(folder, python).packages
+export const readPackages = (folder: string, site?: string): ReadonlyMap<string, Installed> =>
+  mergeOnce(folder, new SourceReader().read(folder, site)).packages
 
 /** Returns the versions of `readPackages` by name, in the same order. */
-export const readVersions = (folder: string, python: Python = {}): Versions => readMerged(folder, python).versions
+export const readVersions = (folder: string): Versions => mergeOnce(folder, new SourceReader().read(folder)).versions
 
-/** Returns the versions in which the members below a folder differ from it, by the member's path from the root. */
-export async function readMemberVersions(folder: string, python: Python): Promise<ReadonlyMap<string, Versions>> {
-  const [root, usual, reader] = [findRoot(folder), readVersions(folder, python), new SourceReader()]
-  const found = new Map<string, Versions>()
+/** Returns the version of Python that a folder's virtual environment has, or that its files ask for. */
+export const readPython = (folder: string): string | undefined => new SourceReader().read(folder).python
+
+/**
+ * Reads a folder and the members below it. The result gives the folder's packages, and the versions in which each member
+ * differs, by its path from the root. It reads no more files, and takes the version of Python that is on the PATH.
+ */
+export async function readWorkspace(folder: string, site: string | undefined) {
+  const [root, reader] = [findRoot(folder), new SourceReader()]
+  const [own, members] = [reader.read(folder, site), [] as Sources[]]
   for (const member of await listMembers(folder)) {
     await setImmediate()
-    const own = Object.entries(readMerged(member, python, reader).versions)
-    found.set(
-      relativePath(root, member),
-      Object.fromEntries(own.filter(([name, version]) => usual[name] !== version)),
-    )
+    members.push({ ...reader.read(member, site), home: member })
   }
-  return found
+  return (onPath: string | undefined) => {
+    const withPython = (sources: Sources): Sources => ({ ...sources, python: sources.python ?? onPath })
+    const { packages, versions } = mergeOnce(folder, withPython(own))
+    const differing = members.flatMap((sources) =>
+      Object.entries(mergeOnce(sources.home, withPython(sources), true).versions).flatMap(([name, version]) =>
+        versions[name] === version ? [] : { member: relativePath(root, sources.home), name, version },
+      ),
+    )
+    return { packages, differing }
+  }
 }
 
 /** Returns the packages of the member of a workspace in which a command has failed, or else those of its folder. */
 export async function readFailedPackages(folder: string, output: string): Promise<Versions> {
   const end = lastChars(output, TEXT_CHARS)
   const { member = folder } = await locatePaths(folder, end)
-  const packages = readPackages(member, { site: sitePackagesNamed(end) })
+  const packages = readPackages(member, sitePackagesNamed(end))
   return Object.fromEntries(
     packages.entries().flatMap(([name, one]) => (one.isAmbiguous ? [] : [[name, one.version]])),
   )
@@ -258,6 +257,3 @@ export async function readEnvironment(folder: string, text: string) {
     ...(relevant.length > 0 ? { packages: Object.fromEntries(relevant) } : {}),
   }
 }
-
-/** Returns the version of Python that a folder's virtual environment has, or that its files ask for. */
-export const readPython = (folder: string): string | undefined => new SourceReader().read(folder, {}).python

@@ -4,8 +4,8 @@ import { test } from 'node:test'
 import { readVersions } from '../../../../src/repository/packages/index.ts'
 import { createRepository } from '../../../support/repository.ts'
 import { locatePaths } from '../../../../src/repository/packages/workspaces.ts'
-import { readFailedPackages } from '../../../../src/repository/packages/installed.ts'
-import { comparableFacts, readAllFacts, readRunKey } from '../../../../src/capture/runs/facts.ts'
+import { readFailedPackages, readWorkspace } from '../../../../src/repository/packages/installed.ts'
+import { comparableFacts, readAllFacts, readFacts, readRunKey } from '../../../../src/capture/runs/facts.ts'
 import { differencesBetween, differenceText } from '../../../../src/capture/runs/suspects.ts'
 import { describeBranchChanges } from '../../../../src/capture/runs/changed.ts'
 
@@ -93,7 +93,7 @@ test('what the runtime loads wins: node_modules above a worktree, and the active
   assert.deepEqual([await versionFor('pytest'), await versionFor('uv run pytest')], ['3.2.0', '4.0.0'])
 })
 
-test('requirements with markers, catalogs of Gradle, Maven and the files of version managers are read', (t) => {
+test('requirements with markers, catalogs of Gradle, Maven and the files of version managers are read', async (t) => {
   const pin = (name: string, version: string): string =>
     `<dependency><groupId>org.a</groupId><artifactId>${name}</artifactId><version>${version}</version></dependency>`
   const { root } = createRepository(t, {
@@ -114,7 +114,8 @@ ktor = { group = "io.ktor", name = "ktor-core", version.ref = "ktor" }\nrich = {
     epoch: '2.0',
   }
   assert.deepEqual(readVersions(root), { ...others, protoc: '33.0', prettier: '3.6.0', java: '21.0.2' })
-  const numpy = ['3.9.18', '3.13.1'].map((version) => readVersions(root, { version })['numpy'])
+  const withPython = await readWorkspace(root, undefined)
+  const numpy = ['3.9.18', '3.13.1'].map((version) => withPython(version).packages.get('numpy')?.version)
   assert.deepEqual(numpy, ['2.0.2', '2.3.4'])
 })
 
@@ -153,6 +154,19 @@ test('a module whose path has changed with its major version is one upgrade', as
   assert.deepEqual((await describeBranchChanges(failed)).differences, [
     'github.com/golang-jwt/jwt/v5 4.0.0 → 5.0.0 (named in the message)',
   ])
+})
+
+test('facts are those of the moment in which the files were read, however late a runtime answers', async (t) => {
+  const { root, write } = createRepository(t, { 'requirements.txt': 'tally==3.2.0\n' })
+  const { facts, files } = readFacts({
+    command: 'node test.js',
+    cwd: root,
+    path: process.env['PATH'] ?? '',
+    variables: [],
+  })
+  await files
+  write({ 'requirements.txt': 'tally==4.0.0\n' })
+  assert.equal((await facts)['package tally'], '3.2.0')
 })
 
 test('a line that switches the runtime is not recorded under the one on its PATH', async (t) => {
