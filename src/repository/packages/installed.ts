@@ -49,6 +49,9 @@ interface Installed {
 
 const parsed = new FileCache<readonly LockEntry[]>(FILES_MAX)
 
+/** Files of requirements for a project's tools. They may repeat a package of the program in an older version. */
+const OF_TOOLS = /dev|test|doc|lint|local/
+
 /** Returns the lockfiles of a folder, in the order of the table. */
 export function listLockfiles(folder: string): readonly { readonly file: string; readonly format: LockFormat }[] {
   const names = new Map<string, readonly string[]>()
@@ -57,7 +60,8 @@ export function listLockfiles(folder: string): readonly { readonly file: string;
     const files = format.pattern.includes('*')
       ? names.getOrInsertComputed(inner, listNames).filter((name) => format.ending.test(`${format.folder}/${name}`))
       : [format.pattern.replace(/.*\//, '')]
-    return files.flatMap((name) => (isFile(join(inner, name)) ? { file: join(inner, name), format } : []))
+    const ordered = files.toSorted((a, b) => Number(OF_TOOLS.test(a)) - Number(OF_TOOLS.test(b)))
+    return ordered.flatMap((name) => (isFile(join(inner, name)) ? { file: join(inner, name), format } : []))
   })
   return found.filter(({ file }, at) => found.findIndex((one) => one.file === file) === at)
 }

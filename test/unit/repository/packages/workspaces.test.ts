@@ -100,6 +100,7 @@ test('requirements with markers, catalogs of Gradle, Maven and the files of vers
     'requirements/main.txt': `numpy==2.0.2 ; python_version < "3.10" \\\r\n    --hash=sha256:00\r
 numpy==2.3.4 ; python_full_version >= '3.10' and (os_name == "posix" or os_name == 'nt')  # via pandas\r
 appnope==0.1.4 ; sys_platform == "plan9"\r\nepoch==1!2.0\r\n`,
+    'requirements/dev.txt': 'epoch==1.0\n',
     'gradle/libs.versions.toml': `[versions]\nktor = "3.1.0"\n[libraries]\nshort = "org.b:short:1.0"
 ktor = { group = "io.ktor", name = "ktor-core", version.ref = "ktor" }\nrich = { module = "org.b:rich", version = { strictly = "2.0" } }\n`,
     'pom.xml': `<dependencyManagement>${pin('b', '1.0')}</dependencyManagement><dependencies>${pin('b', '2.0')}</dependencies>`,
