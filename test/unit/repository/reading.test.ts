@@ -144,7 +144,8 @@ test('a pull is told from an own commit, with a reflog and without one', async (
     git('checkout', 'main')
     if (!hasReflog) {
       git('config', 'core.logAllRefUpdates', 'false')
-      rmSync(join(root, '.git', 'logs'), { recursive: true })
+      git('reflog', 'expire', '--expire=all', '--all')
+      rmSync(join(root, '.git', 'logs'), { recursive: true, force: true })
     }
     const start = (await readMoves(root)).at(-1)
     git('merge', 'theirs')
