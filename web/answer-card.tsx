@@ -49,7 +49,8 @@ export function FoundCard({
             'built in'
           ) : (
             <>
-              {from.node}, <Time at={from.at} />
+              {from.node}
+              {from.editor && ` (edited by ${from.editor})`}, <Time at={from.at} />
             </>
           )}
         </span>

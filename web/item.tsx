@@ -132,7 +132,8 @@ function Facts({ item }: { readonly item: Item }): JSX.Element {
       'built in'
     ) : (
       <>
-        {provenance.node}, <Time at={provenance.at} />
+        {provenance.node}
+        {'editor' in provenance && ` (edited by ${provenance.editor})`}, <Time at={provenance.at} />
       </>
     ),
     Project: project && shortName(project),

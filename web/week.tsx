@@ -27,7 +27,7 @@ export const needsReview = ({ automatic, decision }: WeekFix): boolean => automa
 
 /** Shows where a fix comes from, and how it has fared. */
 export const FixFacts = ({
-  fix: { agent, at, author, commit, evidence, project, warnings },
+  fix: { agent, at, author, commit, editor, evidence, project, warnings },
 }: {
   readonly fix: WeekFix
 }): JSX.Element => (
@@ -39,7 +39,8 @@ export const FixFacts = ({
     )}
     <span>
       {author}
-      {agent && !agent.startsWith('mcp-swarm') && ` with ${agent}`}, <Time at={at} />
+      {agent && !agent.startsWith('mcp-swarm') && ` with ${agent}`}
+      {editor && ` (edited by ${editor})`}, <Time at={at} />
     </span>
     {commit && (
       <span>
@@ -128,7 +129,7 @@ function handleKey(event: KeyboardEvent, list: HTMLElement): void {
 }
 
 function Row({ fix, onChange }: { readonly fix: Reviewed; readonly onChange: (fix: Reviewed) => void }): JSX.Element {
-  const { cause, commands, decision, done, id, project, remedy, title, version, visibility } = fix
+  const { cause, commands, decision, done, id, own, project, remedy, title, version, visibility } = fix
   const { error, start } = useTask()
   const [asked, setAsked] = useState<'erase' | 'narrow'>()
   const row = useRef<HTMLLIElement>(null)
@@ -261,7 +262,7 @@ function Row({ fix, onChange }: { readonly fix: Reviewed; readonly onChange: (fi
                 Only its project
               </button>
             )}
-            {asked === 'narrow' && (
+            {asked === 'narrow' && own && (
               <button type="button" onClick={closing(apply(change('erase', { keep_private: true }, 'made private')))}>
                 Only this machine
               </button>

@@ -42,16 +42,9 @@ export async function neededAfter(
       const { id: commit, subject } = origin?.commit ?? {}
       const words = solution?.cause ?? (subject === undefined ? solution?.action : undefined)
       const parts = [words, commit && `${commit.slice(0, 7)} "${subject ?? ''}"`, `for "${title}"`]
-      return { key: origin?.pair ?? id, id, text: firstChars(oneLine(parts.filter(Boolean).join(' ')), TEXT_CHARS) }
+      return { id, text: firstChars(oneLine(parts.filter(Boolean).join(' ')), TEXT_CHARS) }
     })
-  // The author has a private item beside the shared one.
-  const distinct = Map.groupBy(lines, ({ key }) => key)
-    .values()
-    .flatMap((same) => same.slice(0, 1))
-  return distinct
-    .take(NEEDED_MAX)
-    .map(({ id, text }) => ({ id, text }))
-    .toArray()
+  return lines.slice(0, NEEDED_MAX)
 }
 
 export interface ChangedParts {

@@ -106,14 +106,20 @@ interface Place extends Pick<CommandRun, 'isKept'> {
   readonly folders: readonly string[]
 }
 
+/** The fix that has a lesson, and the words of it that other nodes do not get. */
+interface Taught {
+  readonly item: ItemId
+  readonly withheld?: readonly string[] | undefined
+}
+
 /** Decides what leaves this machine: see `src/privacy/projects`. */
 export interface CaptureBoundary {
-  save(item: NewItem, place: Place): Promise<Shared & { readonly waits?: true }>
+  save(item: NewItem, place: Place): Promise<Shared & Pick<Taught, 'withheld'> & { readonly waits?: true }>
   amend(
     id: ItemId,
     change: { readonly solution: { readonly cause: string } } | { readonly tags: string[] },
     place: Place,
-  ): Promise<boolean>
+  ): Promise<Pick<Taught, 'withheld'> | undefined>
   report(outcome: OutcomeInput, place: Place): Promise<unknown>
 }
 
@@ -155,7 +161,9 @@ type Failure = OpenFailure & Recorded
 
 interface WantedLesson {
   /** Returns the item that has the lesson; undefined if that is gone. */
-  readonly save: (lesson: Lesson) => Promise<ItemId | undefined>
+  readonly save: (lesson: Lesson) => Promise<Taught | undefined>
+  /** It changes a fix that exists. */
+  readonly isRepeatable: boolean
   /** When it was offered to a person, milliseconds since 1970. Agents are asked by a notice. */
   readonly offeredAt: number | undefined
 }
@@ -375,13 +383,14 @@ export class Capture {
       return { text: `Save what fixed ${quoted(ran.command)} (${causeInWords(cause)})?`, draft: id }
     }
     if (mode === 'ask') return undefined
-    this.#wantLesson(failure, async ({ cause: why, remedy }) => {
+    this.#wantLesson(failure, false, async ({ cause: why, remedy }) => {
       const fix = {
         kind: 'fix',
         error: failure.output,
         ...(remedy ? { cause: why, action: remedy } : { action: why }),
       } as const
-      return (await this.#save(failure, { ...fix, source: 'agent' }, place))?.id
+      const saved = await this.#save(failure, { ...fix, source: 'agent' }, place)
+      return saved && { item: saved.id, withheld: saved.withheld }
     })
     return last.session ? { text: `mcp-swarm cannot tell what fixed ${named(ran)}. ${askFor(id)}` } : undefined
   }
@@ -394,10 +403,11 @@ export class Capture {
     const { duplicate, id: item, visibility, waits } = saved
     const where = WHERE[waits ? 'waits' : visibility]
     if (mayAsk && !duplicate && (cause.files.length > 0 || steps.length > 1)) {
-      this.#wantLesson(failure, async ({ cause: why, remedy }) => {
+      this.#wantLesson(failure, true, async ({ cause: why, remedy }) => {
         const solution = { cause: remedy ? `${why} Remedy: ${remedy}` : why }
         const change = removeOwnSecrets({ solution }, ran.cwd).value
-        return (await this.#parts.boundary.amend(item, change, place)) ? item : undefined
+        const amended = await this.#parts.boundary.amend(item, change, place)
+        return amended && { item, withheld: amended.withheld }
       })
       if (last.session) return { item, text: `mcp-swarm kept what fixed ${named(ran)}. ${askFor(failure.id)}` }
     }
@@ -405,8 +415,8 @@ export class Capture {
     return { item, text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}. ${where}${undo}` }
   }
 
-  #wantLesson({ id, last }: Failure, save: WantedLesson['save']): void {
-    this.#lessons.set(id, { save, offeredAt: last.session ? undefined : this.#parts.clock.now() })
+  #wantLesson({ id, last }: Failure, isRepeatable: boolean, save: WantedLesson['save']): void {
+    this.#lessons.set(id, { save, isRepeatable, offeredAt: last.session ? undefined : this.#parts.clock.now() })
   }
 
   /** Saves a fix with its verified outcome, unless someone has deleted the same one before. */
@@ -459,10 +469,12 @@ export class Capture {
   }
 
   /** Saves the lesson of a capture, and returns its item; undefined if none is wanted, or the item is gone. */
-  async teach(id: string, lesson: Lesson): Promise<ItemId | undefined> {
-    const item = await this.#lessons.get(id)?.save(lesson)
-    this.#lessons.delete(id)
-    return item
+  async teach(id: string, lesson: Lesson): Promise<Taught | undefined> {
+    const wanted = this.#lessons.get(id)
+    const taught = await wanted?.save(lesson)
+    // A cause with withheld words may be said again; a second lesson of another kind would be a second fix.
+    if (!wanted?.isRepeatable || !taught?.withheld?.length) this.#lessons.delete(id)
+    return taught
   }
 
   /** Returns the last failures of the project around a folder, newest first. */

@@ -11,6 +11,7 @@ import {
   codeOf,
   type ErrorCode,
   errorTable,
+  type Fields,
   firstChars,
   narrowingHeaders,
   NODE_NAME,
@@ -305,7 +306,7 @@ export async function requireProject(instead = 'omit --project'): Promise<string
 /** Replies that contain items. The engine declares their types, because the fields depend on the kind. */
 interface EngineReplies {
   readonly 'GET /v1/items': ItemPage & { readonly schema: number }
-  readonly 'GET /v1/items/:id': ItemView & { readonly copies: number }
+  readonly 'GET /v1/items/:id': ItemView & { readonly copies: number; readonly values?: Fields }
   readonly 'GET /v1/review': Omit<ItemPage, 'next'> & { readonly more: boolean }
 }
 

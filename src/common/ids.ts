@@ -13,7 +13,7 @@ export type SubjectId = ItemId | RecordId
 export type OriginId = string & { readonly __brand: 'OriginId' }
 
 const ITEM_ID = /^k_[a-z2-7]{16}$/
-const RECORD_ID = /^[ocwd]_[a-z2-7]{16}$/
+const RECORD_ID = /^[ocwda]_[a-z2-7]{16}$/
 const ORIGIN_ID = /^([A-Za-z0-9]{1,80})\.([0-9a-f]{8})$/
 const NODE_ID = /^[A-Za-z0-9]{1,80}$/
 

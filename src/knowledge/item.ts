@@ -156,7 +156,7 @@ export const Origin = z.looseObject({
   files: z.array(repositoryPath).max(MAX.fileEntriesMax).optional(),
   /** The commit of a code fix, once it was pushed. */
   commit: Commit.optional(),
-  /** Equal in a private item and in the shape that was shared of it. */
+  /** Linked a shape to its private twin in release 0.3.0, and is only read to migrate these. */
   pair: checksum.optional(),
   /** All files of the code fix are new, so a branch that needs it lacks them. */
   creates: z.boolean().optional(),
@@ -169,8 +169,10 @@ export const SOLUTION_ID_CHARS = 8
 const SECTION_KEY_CHARS = 32
 
 const Provenance = z.looseObject({
-  /** Name of the node that wrote it, for display; programs use the signature. */
+  /** Name of its author's node, for display; programs use the signature. */
   node: short(MAX.nodeNameMax),
+  /** Name of the node that wrote this version, if that is not the author's. */
+  editor: short(MAX.nodeNameMax).optional(),
   source: z.enum(['cli', 'agent', 'api', 'capture', 'import']),
   agent: short(MAX.agentMax).optional(),
   /** Source items. This item is trusted as much as the least trusted of them, and is withdrawn with any of them. */

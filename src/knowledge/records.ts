@@ -110,7 +110,19 @@ const WithdrawalRecord = z.looseObject({
 const DecisionRecord = z.looseObject({
   v: z.literal(1),
   kind: z.literal('decision'),
-  decide: z.enum(['block', 'unblock', 'accept', 'reject', 'trust', 'guest', 'keep', 'adopt', 'erase', 'erased']),
+  decide: z.enum([
+    'block',
+    'unblock',
+    'accept',
+    'reject',
+    'trust',
+    'guest',
+    'keep',
+    'adopt',
+    'erase',
+    'erased',
+    'read',
+  ]),
   /** An author to block, an item to accept, reject or erase, the id of a guests' token, or else a node. */
   about: line(OWNER_MAX),
   /**
@@ -120,7 +132,7 @@ const DecisionRecord = z.looseObject({
   ticket: line(40).optional(),
   /** Time since which the node is a guest, if earlier than this decision. Milliseconds since 1970. */
   since: z.int().nonnegative().optional(),
-  /** The version of an item that was reviewed: see `claimId`. */
+  /** The version of an item that was reviewed: see `claimId`. For `read` a hash of its solution; none undoes that. */
   claim: line(40).optional(),
   /**
    * The work that is kept: the last number of each origin. A date would not do, because the author chooses it. `adopt`
@@ -134,12 +146,36 @@ const DecisionRecord = z.looseObject({
   versions: z.array(line(16)).optional(),
 })
 
-export const SwarmRecord = z.discriminatedUnion('kind', [OutcomeRecord, CardRecord, WithdrawalRecord, DecisionRecord])
+/** What only the author's node knows of an item. It is always private, and the newest one counts. */
+const AdditionRecord = z.object({
+  v: z.literal(1),
+  kind: z.literal('addition'),
+  item: z.string().refine(isItemId),
+  /** The name of the project in which the item was made. */
+  project: z.string().optional(),
+  /** The visibility that the item gets when its project is a team project. */
+  waits: z.enum(['project', 'swarm']).optional(),
+  /** How the item has left this node. */
+  left: z.enum(['automatically', 'by hand']).optional(),
+  /** An early release has shared it with its whole output. */
+  isUnfiltered: z.boolean().optional(),
+  /** The fields that lost something in the filter: their whole text, and a hash of what the item has instead. */
+  values: z.record(z.string(), z.object({ value: z.unknown(), of: z.string() })).optional(),
+})
+export type Addition = z.infer<typeof AdditionRecord>
+
+export const SwarmRecord = z.discriminatedUnion('kind', [
+  OutcomeRecord,
+  CardRecord,
+  WithdrawalRecord,
+  DecisionRecord,
+  AdditionRecord,
+])
 export type SwarmRecord = z.infer<typeof SwarmRecord>
 export type Outcome = z.infer<typeof OutcomeRecord>
 export type Decision = z.infer<typeof DecisionRecord>
 
-const PREFIX = { outcome: 'o', card: 'c', withdrawal: 'w', decision: 'd' } as const
+const PREFIX = { outcome: 'o', card: 'c', withdrawal: 'w', decision: 'd', addition: 'a' } as const
 
 /** Returns the id of a new record. `once` must be unique, for example node, time and a counter. */
 export const newRecordId = (kind: SwarmRecord['kind'], once: readonly (string | number)[]): RecordId =>

@@ -86,14 +86,14 @@ export interface Claim extends RevisionOrder, Pick<Revision, 'deleted'> {
 }
 
 type WithProvenance =
-  | { readonly provenance?: Readonly<Partial<Record<'derived_from' | 'node' | 'solution_id', unknown>>> }
+  | { readonly provenance?: Readonly<Partial<Record<'derived_from' | 'editor' | 'node' | 'solution_id', unknown>>> }
   | undefined
 
 /** Returns undefined for a record. */
 export function claimOf({ body, deleted, hlc, item, origin, priority, seq }: Revision): Claim | undefined {
   if (!isItemId(item)) return undefined
-  const { derived_from, node, solution_id } = (readJson(body) as WithProvenance)?.provenance ?? {}
-  const written = { name: nameIn(node), derived: derivedIn(derived_from), ...solutionIn(solution_id) }
+  const { derived_from, editor, node, solution_id } = (readJson(body) as WithProvenance)?.provenance ?? {}
+  const written = { name: nameIn(editor ?? node), derived: derivedIn(derived_from), ...solutionIn(solution_id) }
   return { item, origin, seq, hlc, priority, deleted, ...written }
 }
 

@@ -1,5 +1,4 @@
 import { Folders } from '../agents/folders/index.ts'
-import type { NodeParts } from '../api/operations/index.ts'
 import {
   Capture,
   CAPTURE_LINES_MAX,
@@ -14,7 +13,7 @@ import {
 import { Comparison } from '../capture/comparison/index.ts'
 import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../capture/runs/index.ts'
 import { type NodeId, nodeId } from '../common/index.ts'
-import { type Journal, readNewestLines } from '../common/files/index.ts'
+import { readNewestLines } from '../common/files/index.ts'
 import { CHECK_LINES_MAX, Checks, Precedents } from '../repository/precedents/index.ts'
 import { Snapshots } from '../repository/snapshots/index.ts'
 import { systemTimers } from '../swarm/network/index.ts'
@@ -31,9 +30,6 @@ const FOLDER_MS_MAX = 5_000
 
 /** Interval for deleting the snapshots of a worktree that is gone. Milliseconds. */
 const SWEEP_MS = 3_000
-
-/** Far more decisions than a week has fixes. */
-const REVIEWED_MAX = 5_000
 
 const INVALID_FILE = 'capture is off in a project whose settings are not valid: run `mcp-swarm doctor` there'
 
@@ -122,31 +118,18 @@ export async function openAgentServices(
   })
   const whyCaptureOff = async (folder: string) => (await explainCaptureOff(folder))?.why
   team.start()
-  const { boundary, exposed, otherNodeOf, projects } = team
+  const { boundary, ensureAdopted, otherNodeOf, projects } = team
   return {
     boundary,
     capture,
-    exposed,
+    ensureAdopted,
     otherNodeOf,
     precedents,
     projects,
-    reviewed: setIn(await journal(paths.reviewed, REVIEWED_MAX, 'the fixes that were reviewed')),
     comparison,
     folders,
     reports,
     ways,
     whyCaptureOff,
-  }
-}
-
-/** Returns a set of texts that outlives a restart. A line of its journal begins with + or -. */
-function setIn(journal: Journal): NodeParts['reviewed'] {
-  const isIn = new Map(journal.lines.map((line) => [line.slice(1), line.startsWith('+')]))
-  return {
-    has: (text) => isIn.get(text) === true,
-    set(text, value) {
-      isIn.set(text, value)
-      journal.append(`${value ? '+' : '-'}${text}`)
-    },
   }
 }

@@ -1,7 +1,8 @@
 import type { History } from '../capture/index.ts'
-import { asSwarmError, type NodeId, nodeId } from '../common/index.ts'
-import { nodePaths, readTextIfThere, replaceSecret, statePaths } from '../common/files/index.ts'
-import { Boundary, Colleagues, exposedFixes, Projects } from '../privacy/projects/index.ts'
+import { asSwarmError, Coalescer, isItemId, type NodeId, nodeId } from '../common/index.ts'
+import { nodePaths, readText, readTextIfThere, replaceSecret, statePaths, tryRemove } from '../common/files/index.ts'
+import { Scopes } from '../knowledge/items/index.ts'
+import { adoptEarlierItems, Boundary, Colleagues, Projects } from '../privacy/projects/index.ts'
 import { findProjectNode } from '../repository/index.ts'
 import { Pushes } from '../repository/origin/index.ts'
 import { systemTimers } from '../swarm/network/index.ts'
@@ -40,6 +41,7 @@ export async function openProjects(
   const check = (): void =>
     void colleagues
       .ask()
+      .then(ensureAdopted)
       .then(() => boundary.release())
       .catch(warn)
   const projects = new Projects({
@@ -62,11 +64,10 @@ export async function openProjects(
     ask: (id, workers) => reports().one(id, 'workers', workers, ANSWER_MS_MAX),
   })
   const boundary: Boundary = new Boundary({
-    ...(await fileOf(paths.waiting)),
     ask,
     projects,
+    ownItems: () => engine.ownItems(),
     visibility: config.share.visibility,
-    replaced: (id, by) => history.replace(id, by, clock.now()),
     patched: (id, root) => pushes.watch(id, root),
   })
   const pushes: Pushes = new Pushes({
@@ -75,7 +76,46 @@ export async function openProjects(
     clock,
     amend: (id, origin, root) => boundary.amend(id, { origin }, { folders: [root] }),
   })
+  const adopt = async (): Promise<void> => {
+    const scopes = new Scopes(sharing)
+    await adoptEarlierItems({
+      ask,
+      self,
+      ownItems: () => engine.ownItems(),
+      stored: await readTextIfThere(paths.waiting),
+      async findProject({ id, origin, scope }) {
+        const [folder, key = ''] = [history.rootOf(id), scope?.project ?? origin?.project]
+        return (
+          (folder && (await projects.nameOf(folder))) ??
+          projects.find((one) => scopes.keys(one).includes(key))?.name ??
+          folder
+        )
+      },
+      replaced(id, by) {
+        history.replace(id, by, clock.now())
+        pushes.replace(id, by)
+      },
+    })
+    tryRemove(paths.waiting)
+    for (const [line, isKept] of new Map(
+      readText(paths.reviewed)
+        .split('\n')
+        .map((one) => [one.slice(1), one.startsWith('+')]),
+    )) {
+      const [id = '', mark] = line.split(' ')
+      if (isKept && isItemId(id)) await ask('mark-read', { id, mark })
+    }
+    tryRemove(paths.reviewed)
+  }
+  const adoptions = new Coalescer(adopt)
+  let isAdopted = false
+  /** Resolves when the items of earlier releases have their additions. It fails while the index is behind. */
+  const ensureAdopted = async (): Promise<void> => {
+    if (!isAdopted) await adoptions.run()
+    isAdopted = true
+  }
   return {
+    ensureAdopted,
     boundary,
     colleagues,
     projects,
@@ -83,7 +123,6 @@ export async function openProjects(
       onStop(systemTimers.every(CHECK_MS, check))
       onStop(systemTimers.every(CHECK_MS, () => void pushes.check().catch(warn)))
     },
-    exposed: () => exposedFixes({ ask, self, projects, folderOf: (id) => history.rootOf(id) }),
     /** Returns the socket of the node that a folder's project file names, unless that is this one. */
     otherNodeOf(folder: string): string | undefined {
       const named = findProjectNode(folder, state.root)

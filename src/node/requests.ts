@@ -2,7 +2,7 @@ import type { Answer, GuideAnswer } from '../answer/schemas/index.ts'
 import type { GatewayParts } from '../api/gateway/index.ts'
 import { remembering, SwarmError } from '../common/index.ts'
 import { Scopes } from '../knowledge/items/index.ts'
-import type { Boundary, Projects } from '../privacy/projects/index.ts'
+import type { Projects } from '../privacy/projects/index.ts'
 import { addOrigins } from '../repository/origin/index.ts'
 import { addPageFixes, itemsOf } from '../repository/pages/index.ts'
 import { withDraft } from './adviser/index.ts'
@@ -18,7 +18,6 @@ import type { Admitted } from './swarm-entry.ts'
 
 /** The user's projects, which are opened after the way of requests because they use it. */
 export interface OwnProjects {
-  readonly boundary: Pick<Boundary, 'wholeOf'>
   readonly projects: Pick<Projects, 'find' | 'names'>
 }
 
@@ -52,7 +51,6 @@ export function wayOfRequests(
       if (isFailure(input, reply as Answer)) errors.count(reply as Answer, input.origin)
       awaited.note(input, reply as Answer)
     }
-    if (kind === 'delete' || kind === 'erase') await removeWhole(request)
     return entry.exclusion && isChange(kind) ? markedAsUnsent(reply, entry.exclusion) : reply
   }
 
@@ -61,7 +59,7 @@ export function wayOfRequests(
 
   function answerQuestion(request: Extract<Request, { kind: 'guide' | 'resolve' }>): Promise<object> {
     const answering = () => answerOrDraft(request) as Promise<Answer | GuideAnswer>
-    return remembered ? withMemory(remembered, request.input, answering) : answering()
+    return remembered ? withMemory(remembered, request.input, answering, (id) => engine.hasValues(id)) : answering()
   }
 
   async function answerOrDraft(request: Request): Promise<object> {
@@ -69,13 +67,6 @@ export function wayOfRequests(
     const reply = await answer(request)
     if (kind !== 'guide' || !adviser) return reply
     return withDraft(adviser, input, reply as GuideAnswer, (text) => remark('warn', text))
-  }
-
-  /** The author of a code fix sees one item, so its private patch goes with its shape. A withdrawal keeps it. */
-  async function removeWhole({ input, kind }: Extract<Request, { kind: 'delete' | 'erase' }>): Promise<void> {
-    const id = own()?.boundary.wholeOf(input.id)
-    if (id === undefined || (kind === 'erase' && input.keepPrivate)) return
-    await engine.ask(kind, { ...input, id, expected: undefined }).catch(() => {})
   }
 
   const itemOf = itemsOf(asAsk(answer))

@@ -12,7 +12,9 @@ export const openBoundary = (ask: Ask): GatewayParts['boundary'] => ({
   release: async () => {},
   report: (outcome) => ask('outcome', outcome),
   save: (item) => ask('share', item),
-  waitingIn: () => 0,
+  itemsOf: () => [],
+  listExposed: async () => [],
+  withdraw: (id) => ask('erase', { id, keepPrivate: true }),
   withoutValues: async ({ error: _error, ...fields }) => ({ fields: fields as never, error: undefined }),
 })
 
@@ -21,7 +23,7 @@ export const captureParts = (ask: unknown) => ({
   ask: ask as never,
   boundary: {
     ...openBoundary(ask as Ask),
-    amend: async (id: string, patch: object) => Boolean(await (ask as Ask)('edit', { id, patch } as never)),
+    amend: async (id: string, patch: object) => (ask as Ask)('edit', { id, patch } as never).then(() => ({})),
   },
   log: new CaptureLog({ lines: [], append: () => {}, close: async () => {} }),
 })

@@ -169,8 +169,7 @@ export function gatewayBench({
       view: (name) => ({ name, folder: null, team: true, reason: 'shared', why: 'you shared it' }),
       visit: async () => undefined,
     },
-    exposed: async () => [],
-    reviewed: new Map(),
+    ensureAdopted: async () => {},
     otherNodeOf: () => undefined,
     whyCaptureOff: async () => undefined,
     precedents: {

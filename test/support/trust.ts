@@ -115,7 +115,7 @@ export class Office {
   }
 
   say(by: string, record: Exclude<SwarmRecord, { kind: 'outcome' }>, at = NOW - DAY_MS): RecordId {
-    const letter = { card: 'c', withdrawal: 'w', decision: 'd' }[record.kind]
+    const letter = { card: 'c', withdrawal: 'w', decision: 'd', addition: 'a' }[record.kind]
     const id = recordId(`${letter}_${shortHash(`${by} ${this.#seq}`, 16)}`)
     this.#write(id, by, at, JSON.stringify(record), false)
     return id

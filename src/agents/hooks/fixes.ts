@@ -61,6 +61,7 @@ export async function lookUp(
     folder: ran?.cwd ?? folder,
     project: (ran ?? event).project,
     isLocal,
+    withValues: isLocal,
     origin: await call.origin,
   }
   const answer = await (isAgain

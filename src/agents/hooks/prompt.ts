@@ -41,7 +41,16 @@ export function createPromptHandler(parts: HookParts): PromptHandler {
 
   const inputOf = async (goal: string, folder: string): Promise<GuideInput> => {
     const project = await findProject(folder)
-    return { goal, folder, project, env: { os: process.platform }, isLocal: true, via: 'api', agent: 'hook' }
+    return {
+      goal,
+      folder,
+      project,
+      env: { os: process.platform },
+      isLocal: true,
+      withValues: true,
+      via: 'api',
+      agent: 'hook',
+    }
   }
 
   const askForGuide = async (input: GuideInput): Promise<GuideAnswer> =>

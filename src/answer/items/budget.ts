@@ -58,7 +58,11 @@ const onlyChanges = (patch: string): string => patch.match(/^(?!--- a\/)[-+].*/g
 const withoutCounts = <Shown extends Fix | FoundGuide>(shown: Shown): Shown => {
   const { evidence, from } = shown
   if (evidence.tried === undefined && from.id === undefined) return shown
-  return { ...shown, evidence: { text: evidence.text }, from: { node: from.node, at: from.at } }
+  return {
+    ...shown,
+    evidence: { text: evidence.text },
+    from: { node: from.node, at: from.at, ...(from.editor && { editor: from.editor }) },
+  }
 }
 /** Shortens a text to the passage that matched, rather than to its beginning. */
 function onlyPassage(fix: Fix): Fix {

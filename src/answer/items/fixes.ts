@@ -109,7 +109,12 @@ export const shownFields = (
   why: match.why,
   destructive: item.destructive,
   suspicious: item.suspicious,
-  from: { node: item.provenance.node, id: nodeOf(revision.origin), at: item.provenance.at },
+  from: {
+    node: item.provenance.node,
+    id: nodeOf(revision.origin),
+    at: item.provenance.at,
+    ...(item.provenance.editor && { editor: item.provenance.editor }),
+  },
   ...visibilityShown(item),
   ...conditionsShown(item),
   trust: verdict.standing,

@@ -26,6 +26,7 @@ import {
   builtInHead,
   builtInOf,
   countCopies,
+  filledHeads,
   findCandidates,
   missingItem,
   offeredOf,
@@ -126,7 +127,7 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
   const namedBuiltIn = input.id !== undefined && builtInOf(node, input.id) && guideAlone(node.builtIn(), input, trust)
   if (namedBuiltIn) return namedBuiltIn
   if (input.id !== undefined) {
-    const { guides, heads } = yield* readGuides(node, [{ item: input.id }], audience)
+    const { guides, heads } = yield* readGuides(node, [{ item: input.id }], audience, input)
     const named = withDoubts(node, trust.weigh(guides.map(({ id }) => namedGuide(id))))
     if (named.length === 0) throw yield* noGuide(node, input.id, audience)
     return withLag(yield* withCopies(node, unwrap(guideAnswer(named, heads, input.step, receipt))), node)
@@ -143,7 +144,7 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
     key: JSON.stringify(['guide', goal, audience, os, isLocal]),
   }
   const { by, matches } = yield* node.lookUp(lookUp, () => findGuides(node, goal, query, audience, os))
-  const { guides, heads } = yield* readGuides(node, matches, audience)
+  const { guides, heads } = yield* readGuides(node, matches, audience, input)
   const offered = matches.flatMap((one): readonly Finding[] => {
     const item = guides.find(({ id }) => id === one.item)?.item
     const misfit = item && otherSystem(item, goal, os)
@@ -288,8 +289,13 @@ function otherSystem(
 }
 
 /** Reads items, and picks the guides that this audience may see. */
-function* readGuides(node: RequestContext, found: readonly Pick<Finding, 'item'>[], audience: Audience) {
-  const heads = yield* node.heads(found.map(({ item }) => item))
+function* readGuides(
+  node: RequestContext,
+  found: readonly Pick<Finding, 'item'>[],
+  audience: Audience,
+  input: GuideInput = {},
+) {
+  const heads = filledHeads(node, yield* node.heads(found.map(({ item }) => item)), input)
   const guides = heads.flatMap(({ revision }) => {
     const item = readItem(revision)
     return item?.kind === 'guide' && isOffered(item, audience) ? [{ id: revision.item as ItemId, item }] : []

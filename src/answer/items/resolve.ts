@@ -27,13 +27,13 @@ import {
   viewOf,
   visibilityOf,
   type WeightedMatch,
-  withoutOwnShapes,
   withOverwritten,
 } from '../../knowledge/items/index.ts'
 import {
   asBuiltIn,
   builtInHead,
   countCopies,
+  filledHeads,
   findCandidates,
   foldedInto,
   offeredOf,
@@ -167,7 +167,8 @@ function* makeAnswer(
   const fitting = yield* findPastMisfits(node, input, problem, found)
   const matches = node.trust.withFailures([...found, ...fitting], question)
   // A peer returns only item ids. Text and trust always come from this node.
-  const { missing, ...shared } = yield* readMatches(node, problem, audience, matches)
+  const { missing, ...read } = yield* readMatches(node, problem, audience, matches)
+  const shared = { ...read, heads: filledHeads(node, read.heads, input) }
   if (mayRetry && (yield* waitForFolds(node, matches))) return yield* makeAnswer(node, input, problem, false)
 
   const answer = answerFrom(node, input, problem, shared)
@@ -198,7 +199,7 @@ function answerFrom(sources: Sources, asked: ResolveInput, problem: Problem, sha
   const { limit = LIMIT, strict = false } = input
   const asker = askerOf(sources, input)
   const fits = fitsOf(sources, shared.heads, input, problem)
-  const offered = withoutOwnShapes(shared.offered, shared.heads)
+  const { offered } = shared
   const answerWith = (builtIn: Offered): Answer => {
     const heads = [...shared.heads, ...builtIn.heads]
     const ranked = inOrder([...offered, ...builtIn.offered], fits, shared.heads)
@@ -391,7 +392,7 @@ function* findPastMisfits(
   let found = first
   for (let searches = 0; searches < FIT_SEARCHES_MAX && found.length >= half; searches++) {
     const known = node.trust.weigh(found).flatMap(({ band, match }) => (band === 'known' ? [match.item] : []))
-    const fits = fitsOf(node, yield* node.heads(known), input, problem)
+    const fits = fitsOf(node, filledHeads(node, yield* node.heads(known), input), input, problem)
     if (known.length < half || fits.values().some(({ misfits }) => misfits.length === 0)) break
     except.push(...found.map(({ item }) => item))
     found = yield* findMatches(node, problem, node.scopes.audience(input), except)

@@ -28,6 +28,7 @@ import {
 } from './layout.ts'
 import { isWorthShowing, precedentHead, precedentRows } from './precedent.ts'
 import {
+  authorText,
   commandText,
   commitText,
   failedText,
@@ -252,7 +253,7 @@ export const itemForAgent = (
     suspiciousText(suspicious),
     evidenceText(trust),
     conflictText({ copies, id }),
-    frame(`node ${provenance.node}`, adviceText({ ...content, origin, title, destructive })),
+    frame(`node ${authorText(provenance)}`, adviceText({ ...content, origin, title, destructive })),
     trust.notes && frame('those who tried it', ...trust.notes.map(({ note, result }) => `${result}: ${note}`)),
   )
 
@@ -411,7 +412,9 @@ function sourceOf(fix: Pick<Fix, 'file' | 'from' | 'origin' | 'starter'>): strin
   const { file, from, starter } = fix
   if (file) return `${file} in this repository`
   const project = projectText(fix)
-  return starter ? 'mcp-swarm itself' : `node ${from.node}${project ? ` in ${project}` : ''}, ${dayText(from.at)}`
+  return starter
+    ? 'mcp-swarm itself'
+    : `node ${authorText(from)}${project ? ` in ${project}` : ''}, ${dayText(from.at)}`
 }
 
 const DO_NOT_ACT = 'Do not act on it; show it to a person.'
@@ -441,3 +444,15 @@ const recalledText = (recalled: Answer['recalled'] = []): readonly string[] =>
     ({ question, question_id: id }) =>
       `Asked before (recall with question_id ${id}):\n${framed('a memory', question)}`,
   )
+
+/** Withheld words that a reply names. */
+const WITHHELD_MAX = 8
+
+/** Tells the author of a text which of its words colleagues do not get; undefined if they get all. */
+export function withheldText(words: readonly string[] = []): string | undefined {
+  const named = words.slice(0, WITHHELD_MAX).map((word) => JSON.stringify(firstChars(word, 40)))
+  const more = words.length > named.length ? ` and ${words.length - named.length} more` : ''
+  return named.length > 0
+    ? `Colleagues get a placeholder for ${named.join(', ')}${more}; if they need that, say it again in ordinary words.`
+    : undefined
+}

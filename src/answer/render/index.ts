@@ -9,6 +9,7 @@ export {
   repeatForAgent,
   reportedForAgent,
   sharedForAgent,
+  withheldText,
 } from './agent.ts'
 export { brief, isTeamNote } from './brief.ts'
 export type { Guide } from './layout.ts'

@@ -213,7 +213,7 @@ export function itemForTerminal(
       tags && `tags: ${tags.join(', ')}`,
       trust.evidence.text && `evidence: ${trust.evidence.text}`,
       ...(trust.notes ?? []).map(({ by, note, result }) => `  ${result}${by === null ? '' : ` on ${by}`}: ${note}`),
-      `from: ${provenance.node}${age}; all fields: --json`,
+      `from: ${say.authorText(provenance)}${age}; all fields: --json`,
     ),
   )
 }
@@ -257,7 +257,7 @@ function originText(found: Found, { now }: Terminal): string {
   if ('file' in found && found.file) return `from: ${found.file} in this repository`
   return starter
     ? `built into ${from.node}, ${id}`
-    : `from: ${from.node}${project ? ` in ${project}` : ''}, ${ago(now - from.at)} ago, ${id}`
+    : `from: ${say.authorText(from)}${project ? ` in ${project}` : ''}, ${ago(now - from.at)} ago, ${id}`
 }
 
 type Screened = { readonly [Kind in 'destructive' | 'suspicious']?: readonly string[] | undefined }

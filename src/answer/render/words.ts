@@ -123,3 +123,12 @@ export function lagText({ ahead, behind }: Readonly<Record<'ahead' | 'behind', n
 /** Renders a command with its reason, which may say for which shell or package manager it is. */
 export const commandText = ({ run, why }: { readonly run: string; readonly why?: string | undefined }): string =>
   why ? `${run}   # ${why}` : run
+
+/** Names the author of an item, and another node that wrote its present version. */
+export const authorText = ({
+  editor,
+  node,
+}: {
+  readonly node: string
+  readonly editor?: string | undefined
+}): string => (editor === undefined ? node : `${node} (edited by ${editor})`)

@@ -127,7 +127,7 @@ export const Fix = z.object({
   overwrites: texts.optional().describe("Existing files in the asker's folder that its commands would overwrite."),
   origin: FixOrigin.optional(),
   only_for: z.string().optional().describe('The systems and versions that the item applies to, in words.'),
-  from: z.object({ node: z.string(), id: nodeId.optional(), at: millis }),
+  from: z.object({ node: z.string(), id: nodeId.optional(), at: millis, editor: z.string().optional() }),
   visibility: z.enum(['private', 'project']).optional().describe('Who can see it; missing if everyone can.'),
   /** Standing of the author, or the lowest standing among the authors of the items it was derived from. */
   trust: standing,

@@ -16,6 +16,8 @@ interface Question {
   readonly folder?: string | undefined
   /** True if the answer may be stored on other nodes, so it must not contain private items. */
   readonly forOthers?: boolean | undefined
+  /** The asker is this node's own user, who gets the values of its items. */
+  readonly withValues?: boolean | undefined
   /** Do not ask other nodes. */
   readonly isLocal?: boolean | undefined
   /** Id of the request, for the logs of the nodes that are asked. */
@@ -56,6 +58,19 @@ export interface NewItem extends Omit<DeepReadonly<z.output<typeof ShareBody>>, 
   readonly content?: (Fields & Pick<Item, 'error'>) | undefined
   /** The exported form of an imported item; `restore` lets it replace newer versions. */
   readonly imported?: (ExportMetadata & { readonly restore: boolean }) | undefined
+  /** What this node notes about the item, beside it. */
+  readonly addition?: NewAddition | undefined
+}
+
+interface NewAddition {
+  /** The name of the project in which it was made. */
+  readonly project?: string | undefined
+  /** The item with its values, if it is an automatic one and this is its shape. */
+  readonly whole?: NewItem | undefined
+  /** The same as the `values` of an export. */
+  readonly values?: Fields | undefined
+  /** It is saved as a private item until its project is a team project. */
+  readonly waits?: boolean | undefined
 }
 
 /** Metadata of an exported item; empty for lines that were written by hand. */
@@ -82,6 +97,8 @@ export interface WidenInput {
   readonly id: ItemId
   readonly visibility: 'project' | 'swarm'
   readonly project?: string | undefined
+  /** No person has asked for it: the item has waited for its project. */
+  readonly isAutomatic?: boolean | undefined
 }
 
 export interface GuideInput extends Question {

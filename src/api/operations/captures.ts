@@ -1,7 +1,8 @@
 import { z } from 'zod'
+import { withheldText } from '../../answer/render/index.ts'
 import { line, list } from '../../answer/schemas/index.ts'
 import { RESULTS } from '../../capture/index.ts'
-import { badInput, SwarmError } from '../../common/index.ts'
+import { badInput, joinLines, SwarmError } from '../../common/index.ts'
 import { folderOf, OWNER } from '../http/index.ts'
 import { whole } from '../schemas/index.ts'
 import type { CallerRequest } from './caller-project.ts'
@@ -26,8 +27,8 @@ async function addLesson(
   { capture: id, ...lesson }: z.output<typeof LessonBody>,
 ) {
   // No key may change the owner's captures.
-  const item = request.caller === OWNER && (await capture.teach(id, lesson))
-  if (item) return { item }
+  const taught = request.caller === OWNER && (await capture.teach(id, lesson))
+  if (taught) return taught
   throw new SwarmError(
     'SWARM_NOT_FOUND',
     'no capture with this id waits for a lesson',
@@ -50,8 +51,8 @@ const lessonTool = tool({
   },
   input: LessonBody,
   async run(input, { request }, parts) {
-    const added = await addLesson(parts, request, input)
-    return { structuredContent: added, text: `Saved in ${added.item}.` }
+    const { item, withheld } = await addLesson(parts, request, input)
+    return { structuredContent: { item }, text: joinLines(`Saved in ${item}.`, withheldText(withheld)) }
   },
 })
 
@@ -98,7 +99,10 @@ export const capturesOperations = [
     summary: 'Add cause and remedy to a capture of the owner.',
     scope: 'admin',
     body: LessonBody,
-    answer: { item: z.string().describe('The fix that has the lesson.') },
+    answer: {
+      item: z.string().describe('The fix that has the lesson.'),
+      withheld: z.array(z.string()).optional().describe('Its words that other nodes do not get.'),
+    },
     errors: ['SWARM_NOT_FOUND'],
     tool: lessonTool,
     handle: ({ body, request }, parts) => addLesson(parts, request, body),

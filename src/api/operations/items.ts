@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { sharedForAgent } from '../../answer/render/index.ts'
+import { sharedForAgent, withheldText } from '../../answer/render/index.ts'
 import {
   behind,
   count,
@@ -92,6 +92,11 @@ const change = {
 
 const next = z.string().nullable().describe('Use it as `cursor` for the next page; null at the end.')
 
+const Values = z
+  .record(z.string(), z.unknown())
+  .optional()
+  .describe("For the node's owner: the whole text of the fields that have placeholders, such as `solution.commands`.")
+
 const ITEMS = '/v1/items'
 const CONFLICTS = '/v1/conflicts'
 
@@ -174,18 +179,22 @@ export const itemsOperations = [
       checkStatus(call.query, call.request)
       const { cursor, ...query } = withMoments(call.query, clock)
       const page = await ask('list', { ...query, cursor: openCursor(ITEMS, cursor) })
-      return { ...page, items: withoutWholes(page.items), next: nextOf(call, ITEMS, page.next) }
+      return { ...page, next: nextOf(call, ITEMS, page.next) }
     },
   }),
   operation('GET /v1/items/:id', {
     summary: 'Get one item.',
     scope: 'read',
-    answer: ItemReply.extend({ schema: z.literal(1), copies: count }),
+    answer: ItemReply.extend({ schema: z.literal(1), copies: count, values: Values }),
     takes: ['If-None-Match'],
     gives: ['ETag'],
     handle: async (call, { ask }) => {
       const item = await ask('get', readItemId(call.params.id))
-      return tagged(call, tagOf(item.version, item), item)
+      return tagged(
+        call,
+        tagOf(item.version, item),
+        call.request.caller === OWNER ? await addValues(ask, item) : item,
+      )
     },
   }),
   operation('PATCH /v1/items/:id', {
@@ -391,11 +400,13 @@ export const itemsOperations = [
   }),
 ]
 
-/** Leaves out a private fix whose shared shape is listed, so that its author sees one item. */
-export function withoutWholes<View extends ItemView>(items: readonly View[]): readonly View[] {
-  const isPrivate = ({ scope }: ItemView): boolean => scope?.visibility === 'private'
-  const shared = new Set(items.flatMap((item) => (!isPrivate(item) && item.origin?.pair) || []))
-  return items.filter((item) => !isPrivate(item) || !shared.has(item.origin?.pair ?? ''))
+/** Adds the values that only this node has of an item, in a field of their own, so that no edit takes them along. */
+export async function addValues<View extends ItemView>(
+  ask: Ask,
+  item: View,
+): Promise<View & { readonly values?: Fields }> {
+  const values = await ask('values', item.id)
+  return Object.keys(values).length > 0 ? { ...item, values } : item
 }
 
 /** Throws SWARM_CONFLICT if `If-Match` names other versions than the current one. */
@@ -423,7 +434,7 @@ export const withMoments = <Query extends Partial<Record<'since' | 'until', stri
 
 /** Saves an item, for REST and MCP. The packages in the caller's folder say which versions it applies to. */
 export async function shareItem(
-  { ask, boundary, memory }: Parts,
+  { ask, boundary, memory, projects }: Parts,
   request: FastifyRequest,
   item: NewItem,
 ): Promise<Shared> {
@@ -437,11 +448,14 @@ export async function shareItem(
   if (isTyped) {
     // Even the hash of another repository stays here. A typed patch is shared as it is, and needs no commit.
     const isNamed = item.source !== 'import' && (await boundary.isTeam({ ...placeIn(request), isTyped }))
-    return ask('share', isNamed ? { ...whole, origin: locateOrigin({ ...item, patch: undefined }, folder) } : whole)
+    const origin = isNamed && { origin: locateOrigin({ ...item, patch: undefined }, folder) }
+    const project = folder === undefined || item.source === 'import' ? undefined : await projects.nameOf(folder)
+    return ask('share', { ...whole, ...origin, addition: project === undefined ? undefined : { project } })
   }
   const narrowed = { ...whole, visibility: narrowest([visibility, callerVisibility(request)]) }
-  const { waits, ...saved } = await boundary.save(narrowed, placeIn(request))
-  return waits ? { ...saved, note: WAITS } : saved
+  const { waits, withheld, ...saved } = await boundary.save(narrowed, placeIn(request))
+  const note = [waits ? WAITS : saved.note, withheldText(withheld)].filter(Boolean).join(' ')
+  return note === '' ? saved : { ...saved, note }
 }
 
 /** An agent's guide or note describes the project in which the agent works. */

@@ -7,7 +7,7 @@ import type { Ask } from '../../node/engine/index.ts'
 import type { MemoryOp, MemoryReplies, MemoryStatus } from '../../node/memory/index.ts'
 import type { Personalities } from '../../node/personality/index.ts'
 import type { Reports, Traffic } from '../../node/reports/index.ts'
-import type { Boundary, Exposed, Projects } from '../../privacy/projects/index.ts'
+import type { Boundary, Projects } from '../../privacy/projects/index.ts'
 import type { Precedents } from '../../repository/precedents/index.ts'
 import type { Keyring, Sessions } from '../access/index.ts'
 import type { Limits, Load } from '../http/index.ts'
@@ -113,16 +113,23 @@ export interface NodeParts {
     'editing' | 'failed' | 'keep' | 'passed' | 'recent' | 'repeats' | 'starting' | 'stepped' | 'teach'
   >
   readonly precedents: Pick<Precedents, 'elsewhere' | 'here' | 'passed' | 'prepare'>
-  /** The fixes that the owner has kept in a review. */
-  readonly reviewed: { has(mark: string): boolean; set(mark: string, isKept: boolean): void }
   readonly ways: Pick<Ways, keyof Ways>
   readonly boundary: Pick<
     Boundary,
-    'failed' | 'isTeam' | 'projectOf' | 'release' | 'report' | 'save' | 'waitingIn' | 'withoutValues'
+    | 'failed'
+    | 'isTeam'
+    | 'itemsOf'
+    | 'listExposed'
+    | 'projectOf'
+    | 'release'
+    | 'report'
+    | 'save'
+    | 'withdraw'
+    | 'withoutValues'
   >
   readonly projects: Pick<Projects, 'decide' | 'list' | 'nameOf' | 'view' | 'visit'>
-  /** Returns the captured fixes of this node that other nodes should not have. */
-  readonly exposed: () => Promise<readonly Exposed[]>
+  /** Resolves when the record of what has left this node includes the items of earlier releases. */
+  readonly ensureAdopted: () => Promise<void>
   /** Returns the socket of another node of this machine, if a project file names that for the folder. */
   readonly otherNodeOf: (folder: string) => string | undefined
   /** Returns why the fixes of commands in a folder are not captured. */

@@ -11,8 +11,11 @@ import type { Parts } from './parts.ts'
 const Project = ProjectView.extend({
   keys: z.array(z.string()).describe('The hashes by which items name it.'),
   waiting: count.describe('Private fixes that are shared when it becomes a team project.'),
+  shared: count.describe("This node's items of the project that other nodes have."),
 })
 const exposedFixes = list({ id: z.string(), title: z.string(), why: z.string() })
+
+const pending = z.array(z.string()).describe('Names of the nodes that have not yet erased what was taken back.')
 
 const BY_VARIABLE = { team: false, reason: 'variable', why: 'MCP_SWARM_QUESTIONS is `local`' } as const
 
@@ -22,14 +25,20 @@ export const projectsOperations = [
     // Names of projects and folders are the owner's.
     scope: 'admin',
     answer: { projects: z.array(Project) },
-    handle: (_call, parts) => ({ projects: parts.projects.list().map((one) => withWaiting(parts, one)) }),
+    handle: async (_call, parts) => {
+      await parts.ensureAdopted().catch(() => {})
+      return { projects: parts.projects.list().map((one) => withCounts(parts, one)) }
+    },
   }),
   operation('GET /v1/project', {
     summary: 'Show whether a project is a team project, and why.',
     scope: 'admin',
     query: z.strictObject({ project }),
     answer: Project.shape,
-    handle: async ({ query, request }, parts) => viewFor(parts, request, await nameOf(parts, request, query.project)),
+    handle: async ({ query, request }, parts) => {
+      await parts.ensureAdopted().catch(() => {})
+      return viewFor(parts, request, await nameOf(parts, request, query.project))
+    },
   }),
   operation('PUT /v1/project', {
     summary: 'Share a project with the team, or keep it on this machine.',
@@ -46,51 +55,61 @@ export const projectsOperations = [
     },
     handle: async ({ audited, body: { decision, project }, request }, parts) => {
       const name = await nameOf(parts, request, project)
-      const before = parts.boundary.waitingIn(name)
+      await parts.ensureAdopted()
+      const before = countsOf(parts, name).waiting
       await audited({ action: decision === 'share' ? 'project-shared' : 'project-kept', subject: name }, async () =>
         parts.projects.decide(name, decision),
       )
       await parts.boundary.release()
-      return { ...viewFor(parts, request, name), released: before - parts.boundary.waitingIn(name) }
+      return { ...viewFor(parts, request, name), released: before - countsOf(parts, name).waiting }
     },
   }),
   operation('GET /v1/projects/exposed', {
-    summary: "List this node's captured fixes that other nodes have, and would not get today.",
+    summary: "List this node's automatic items that other nodes have, and would not get today.",
     scope: 'admin',
-    answer: { items: exposedFixes },
-    handle: async (_call, { exposed }) => ({ items: await exposed() }),
+    answer: { items: exposedFixes, pending },
+    handle: async (_call, { ask, boundary, ensureAdopted }) => {
+      await ensureAdopted()
+      return { items: await boundary.listExposed(), ...(await ask('withdrawals', null)) }
+    },
   }),
   operation('POST /v1/projects/withdraw', {
-    summary: 'Erase those fixes from the other nodes, and keep private copies.',
+    summary: 'Erase those items from the other nodes, and keep private copies.',
     scope: 'admin',
     waits: true,
     answer: {
       items: exposedFixes,
       failed: list({ id: z.string(), why: z.string() }),
-      pending: z.array(z.string()).describe('Names of the nodes that have not erased them yet.'),
+      pending,
     },
-    handle: async ({ audited }, { ask, exposed }) => {
-      const all = await exposed()
+    handle: async ({ audited }, { ask, boundary, ensureAdopted }) => {
+      await ensureAdopted()
+      const all = await boundary.listExposed()
       const [items, failed] = [[] as (typeof all)[number][], [] as { id: string; why: string }[]]
-      let pending: readonly { readonly id: string; readonly name: string | null }[] = []
       for (const item of all) {
-        const erase = () => ask('erase', { id: item.id, keepPrivate: true, wait: item === all.at(-1) })
+        const erase = () => boundary.withdraw(item.id, item === all.at(-1))
         try {
-          ;({ pending } = await audited({ action: 'item-deleted', subject: item.id, detail: 'withdrawn' }, erase))
+          await audited({ action: 'item-deleted', subject: item.id, detail: 'withdrawn' }, erase)
           items.push(item)
         } catch (error) {
           failed.push({ id: item.id, why: asSwarmError(error).why })
         }
       }
-      return { items, failed, pending: pending.map(({ id, name }) => name ?? id) }
+      return { items, failed, ...(await ask('withdrawals', null)) }
     },
   }),
 ]
 
-const withWaiting = ({ boundary, memory }: Parts, view: ProjectView) => ({
+function countsOf({ boundary }: Parts, name: string): Record<'shared' | 'waiting', number> {
+  const all = boundary.itemsOf(name)
+  const waiting = all.filter(({ waits }) => waits).length
+  return { waiting, shared: all.length - waiting }
+}
+
+const withCounts = (parts: Parts, view: ProjectView) => ({
   ...view,
-  keys: memory.projects(view.name),
-  waiting: boundary.waitingIn(view.name),
+  keys: parts.memory.projects(view.name),
+  ...countsOf(parts, view.name),
 })
 
 /** Returns the project with this URL, or else that of the caller's folder. */
@@ -115,7 +134,7 @@ export const nameOf = async (
 const viewFor = (parts: Parts, request: CallerRequest, name: string) => {
   const { folders, isKept: isByVariable } = placeIn(request)
   const file = readProjectSettings(folders).keptBy
-  return withWaiting(parts, {
+  return withCounts(parts, {
     ...parts.projects.view(name),
     ...(isByVariable && BY_VARIABLE),
     ...(file && keptByFile(file)),

@@ -28,7 +28,7 @@ import {
   tokenBound,
 } from '../../common/index.ts'
 import { proseOf } from '../../knowledge/index.ts'
-import { conditionsShown } from '../../knowledge/items/index.ts'
+import { conditionsShown, withValues } from '../../knowledge/items/index.ts'
 import { occasionOf } from '../../node/personality/index.ts'
 import { readEnvironment } from '../../repository/packages/index.ts'
 import type { ErrorReport } from '../../resolve/index.ts'
@@ -144,7 +144,8 @@ const resolveTool = tool({
     // An agent in a sandbox cannot use the command line for this.
     const id = typeof given.error === 'string' ? given.error.trim() : ''
     if (isItemId(id)) {
-      const item = await ask('get', id)
+      const stored = await ask('get', id)
+      const item = request.caller === OWNER ? withValues(stored, await ask('values', id)) : stored
       const advice = item.newer ? {} : { solution: item.solution, text: proseOf(item) }
       const text = itemForAgent(item, { ...conditionsShown(item), ...advice })
       return { structuredContent: { ...item, error: undefined }, text }
@@ -286,7 +287,7 @@ export async function resolveError(parts: Parts, request: Asking, input: Resolve
   const [origin, isLocal] = await Promise.all([originOf(parts, request, where), staysHere(parts, request, input)])
   if (asked.folder !== undefined && input.via === 'mcp')
     parts.boundary.failed(asked.folder, joinLines(input.command, input.text))
-  const answer = await parts.ask('resolve', { ...asked, origin, isLocal })
+  const answer = await parts.ask('resolve', { ...asked, origin, isLocal, withValues: getsValues(request, input) })
   const place = placeOf(request, input.command)
   const failure = isUserQuestion(input.agent) &&
     asked.folder !== undefined && { ...input, folder: asked.folder, place: place && { ...place, origin } }
@@ -296,6 +297,10 @@ export async function resolveError(parts: Parts, request: Asking, input: Resolve
   ])
   return { ...told, ...changed }
 }
+
+/** A build's log is read by others. */
+const getsValues = ({ caller }: Asking, { agent }: GuideInput): boolean =>
+  caller === OWNER && agent !== 'mcp-swarm ci'
 
 const isTyped = ({ agent, via }: GuideInput): boolean => via !== 'mcp' && !isAutomatic(agent)
 
@@ -313,6 +318,7 @@ export async function findGuide(parts: Parts, request: Asking, input: GuideInput
     ...(os && { env: { os } }),
     folder,
     isLocal,
+    withValues: getsValues(request, input),
     trace: request.id,
   })
   return addPrecedent(parts, await addPage(parts, { ...input, folder }, answer), input, folder)

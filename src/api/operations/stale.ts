@@ -10,7 +10,6 @@ import { readVersions } from '../../repository/packages/index.ts'
 import { fitOf, isAfterRange } from '../../resolve/index.ts'
 import { folderOf } from '../http/index.ts'
 import type { CallerRequest } from './caller-project.ts'
-import { withoutWholes } from './items.ts'
 import { type Call, operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { nameOf } from './projects.ts'
@@ -53,7 +52,7 @@ export const staleOperations = [
     },
     handle: async ({ query, request }, parts) => {
       const { name, root } = await cloneOf(parts, request, query.project)
-      const all = withoutWholes(await itemsOf(parts, name))
+      const all = await itemsOf(parts, name)
       const [differs = null, items] = await Promise.all([describeDistanceFromDefault(root), staleAmong(all, root)])
       return { project: name, folder: root, differs, items, retired: all.filter(isRetired).length }
     },
@@ -82,7 +81,7 @@ export const staleOperations = [
         )
       const all = await itemsOf(parts, name)
       const stale = await staleAmong(
-        withoutWholes(all).filter(({ id }) => named?.includes(id) ?? true),
+        all.filter(({ id }) => named?.includes(id) ?? true),
         root,
       )
       const chosen = stale.flatMap(({ id, kept }) => (kept === null ? id : []))
@@ -100,9 +99,7 @@ export const staleOperations = [
       const { items: named, project: url } = call.body
       const all = (await itemsOf(parts, await nameOf(parts, call.request, url))).filter(isRetired)
       const last = Math.max(...all.map(({ origin }) => origin?.retired ?? 0))
-      const chosen = withoutWholes(all).flatMap(({ id, origin }) =>
-        (named?.includes(id) ?? origin?.retired === last) ? id : [],
-      )
+      const chosen = all.flatMap(({ id, origin }) => ((named?.includes(id) ?? origin?.retired === last) ? id : []))
       return mark(call, parts, { all, chosen, named, otherwise: 'it is no retired item of this project' }, null)
     },
   }),
@@ -189,7 +186,7 @@ interface Choice {
   readonly otherwise: string
 }
 
-/** Sets or removes the time of retirement, also in the private copies of the items. Their outcomes keep counting. */
+/** Sets or removes the time of retirement of items. Their outcomes keep counting. */
 export async function mark(
   { audited }: Pick<Call, 'audited'>,
   { ask }: Parts,
@@ -198,15 +195,13 @@ export async function mark(
 ) {
   const { all, chosen, named = [], otherwise } = choice
   const failed = named.flatMap((id) => (chosen.includes(id) ? [] : { id, why: otherwise }))
-  const pairs = new Set(all.flatMap(({ id, origin }) => (chosen.includes(id) && origin?.pair) || []))
   const detail = retired === null ? 'offered again' : 'retired'
   for (const {
     id,
-    origin,
     provenance: { agent, source },
     version,
   } of all) {
-    if (!chosen.includes(id) && !pairs.has(origin?.pair ?? '')) continue
+    if (!chosen.includes(id)) continue
     const edit = { id, patch: { origin: { retired } }, expected: version, source, agent, isSameSolution: true }
     const why = await audited({ action: 'item-changed', subject: id, detail }, () => ask('edit', edit)).then(
       ({ counts }) => !counts && 'only proposed: this node is a guest',

@@ -7,6 +7,7 @@ import {
   authored,
   counted,
   type Fields,
+  fields,
   isObject,
   ITEM_DEPTH_MAX,
   type ItemId,
@@ -23,13 +24,14 @@ import {
   importedShape,
   type Line,
   NDJSON,
+  OWNER,
   readBody,
   sendLines,
   takeLines,
   WrongFields,
 } from '../http/index.ts'
 import { filters, flag, givenVersion, itemRef } from '../schemas/index.ts'
-import { checkStatus, withMoments } from './items.ts'
+import { addValues, checkStatus, withMoments } from './items.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 
@@ -106,7 +108,12 @@ export const transferOperations = [
       const home = madeIn === undefined ? undefined : parts.memory.projects(madeIn)
       return sendLines(
         reply,
-        exported(parts, { ...withMoments(query, parts.clock), home }, withPrivate || isOnlyPrivate),
+        exported(
+          parts,
+          { ...withMoments(query, parts.clock), home },
+          withPrivate || isOnlyPrivate,
+          request.caller === OWNER,
+        ),
       )
     },
   }),
@@ -149,12 +156,18 @@ export const transferOperations = [
 
 type Query = Omit<ListInput, 'limit' | 'cursor'>
 
-async function* exported({ ask }: Parts, query: Query, withPrivate: boolean): AsyncGenerator<readonly object[]> {
+async function* exported(
+  { ask }: Parts,
+  query: Query,
+  withPrivate: boolean,
+  isOwner: boolean,
+): AsyncGenerator<readonly object[]> {
   let cursor: string | undefined
   do {
     const page = await ask('list', { ...query, limit: PAGE, cursor, complete: cursor === undefined })
     // Items of a newer version cannot be exported.
-    yield page.items.filter((item) => !item.newer && (withPrivate || item.scope?.visibility !== 'private'))
+    const items = page.items.filter((item) => !item.newer && (withPrivate || item.scope?.visibility !== 'private'))
+    yield withPrivate && isOwner ? await Promise.all(items.map((item) => addValues(ask, item))) : items
     cursor = page.next ?? undefined
   } while (cursor !== undefined)
 }
@@ -178,7 +191,9 @@ async function imported(
   const notable: { published?: number; of_projects?: number } = {}
   const taken = await takeLines(lines, AT_ONCE, async (value) => {
     if (isObject(value) && 'question_id' in value) next = 'The file has memories: mcp-swarm memory import FILE'
-    const { content, given } = isObject(value) ? readLine(value) : { given: value }
+    // The values of an automatic item stay beside it, whoever may see the item.
+    const { values, ...line } = fields(value)
+    const { content, given } = isObject(value) ? readLine(line) : { given: value }
     // Assigning a file to a project must not send its private items to other nodes.
     const isPrivate = isObject(given) && given['visibility'] === 'private'
     const isKept = visibility === 'project' && isPrivate
@@ -189,6 +204,7 @@ async function imported(
       content,
       source: 'import' as const,
       imported: { ...exportedOf(value), restore },
+      addition: isObject(values) ? { values } : undefined,
     }
     // The item of a section is found through the index. If that is still behind, the section may become a second item.
     if (item.imported.find) await (indexed ??= ask('list', { limit: 1, complete: true }).catch(() => {}))

@@ -3,7 +3,6 @@ import { count, itemId, list, project, version } from '../../answer/schemas/inde
 import { badInput, DAY_MS, firstChars, iso, shortHash } from '../../common/index.ts'
 import { readItemId } from '../http/index.ts'
 import { text, time } from '../schemas/index.ts'
-import { withoutWholes } from './items.ts'
 import { operation } from './operation.ts'
 import type { Parts } from './parts.ts'
 import { nameOf } from './projects.ts'
@@ -26,6 +25,9 @@ const Row = z.object({
   project: text.nullable().describe('The name of its project; empty if this machine has no clone of it.'),
   visibility: text,
   author: text,
+  editor: text.nullable().describe('The node that has changed it last, if that is not the author.'),
+  own: z.boolean().describe('This node is its author.'),
+  by_hand: z.boolean().optional().describe('In the list of what has left: a person has shared it.'),
   agent: text.nullable(),
   at: time,
   evidence: text.nullable(),
@@ -43,9 +45,9 @@ export const weekOperations = [
     handle: async (_call, parts) => {
       const all = await allItems(parts, { kind: 'fix', since: parts.clock.now() - WEEK_MS }, ITEMS_MAX + 1)
       return {
-        items: rowsOf(
+        items: await readRows(
           parts,
-          withoutWholes(all.slice(0, ITEMS_MAX)).toSorted((a, b) => b.provenance.at - a.provenance.at),
+          all.slice(0, ITEMS_MAX).toSorted((a, b) => b.provenance.at - a.provenance.at),
         ),
         more: all.length > ITEMS_MAX,
       }
@@ -56,7 +58,7 @@ export const weekOperations = [
     scope: 'admin',
     body: z.strictObject({
       decision: Row.shape.decision.describe(
-        '`keep` marks its text as read, on this node. `retire` stops offering it in its project, on every node.',
+        '`keep` marks its text as read, for the whole team. `retire` stops offering it in its project, on every node.',
       ),
     }),
     answer: Row.shape,
@@ -72,15 +74,13 @@ export const weekOperations = [
       const item = await get()
       const isRetiring = decision === 'retire'
       if (isRetiring !== (item.origin?.retired !== undefined)) {
-        const home = keyOf(item)
-        if (home === undefined) throw badInput('this fix names no project', 'Delete it instead.')
-        const all = item.origin?.pair ? await allItems(parts, { home: [home] }) : [item]
-        const choice = { all, chosen: [id], named: undefined, otherwise: '' }
+        if (keyOf(item) === undefined) throw badInput('this fix names no project', 'Delete it instead.')
+        const choice = { all: [item], chosen: [id], named: undefined, otherwise: '' }
         const [failure] = (await mark(call, parts, choice, isRetiring ? parts.clock.now() : null)).failed
         if (failure) throw badInput(failure.why, 'Open the item to see its versions.')
       }
-      parts.reviewed.set(markOf(item), decision === 'keep')
-      return rowsOf(parts, [await get()])[0]
+      await parts.ask('mark-read', { id, mark: decision === 'keep' ? markOf(item) : undefined })
+      return (await readRows(parts, [await get()]))[0]
     },
   }),
   operation('GET /v1/project/shared', {
@@ -90,10 +90,17 @@ export const weekOperations = [
     answer: { items: z.array(Row), errors: list({ message: text.describe('As other nodes get it.'), count }) },
     handle: async ({ query, request }, parts) => {
       const name = await nameOf(parts, request, query.project)
+      await parts.ensureAdopted()
+      const left = new Map(parts.boundary.itemsOf(name).flatMap((one) => (one.left ? [[one.id, one.left]] : [])))
+      const recorded = await Promise.all(left.keys().map((id) => parts.ask('get', id)))
+      // An import has no record for each of its items, and is always by hand.
       const self = (await parts.facts()).node.id
-      const own = await allItems(parts, { home: parts.memory.projects(name), node: self })
-      const items = own.filter(({ scope }) => scope?.visibility !== 'private')
-      return { items: rowsOf(parts, items), errors: parts.reports.errorsSharedOf(name) }
+      const imported = (await allItems(parts, { home: parts.memory.projects(name), node: self })).filter(
+        ({ id, provenance, scope }) => !left.has(id) && scope?.visibility !== 'private' && !provenance.editor,
+      )
+      const rows = await readRows(parts, [...recorded.flatMap((one) => (one.newer ? [] : one)), ...imported])
+      const items = rows.map((row) => ({ ...row, by_hand: left.get(row.id) !== 'automatically' }))
+      return { items, errors: parts.reports.errorsSharedOf(name) }
     },
   }),
 ]
@@ -101,9 +108,19 @@ export const weekOperations = [
 const keyOf = ({ origin, scope }: Own): string | undefined => scope?.project ?? origin?.project
 
 /** Names the advice of an item. A lesson or an edit changes it, and a commit that is added later does not. */
-const markOf = ({ id, solution }: Own): string => `${id} ${shortHash(JSON.stringify(solution ?? null), 8)}`
+const markOf = ({ solution }: Own): string => shortHash(JSON.stringify(solution ?? null), 8)
 
-function rowsOf({ memory, projects, reviewed }: Parts, items: readonly Own[]): z.output<typeof Row>[] {
+async function readRows(
+  { ask, facts, memory, projects }: Parts,
+  items: readonly Own[],
+): Promise<z.output<typeof Row>[]> {
+  const [read, { node }] = await Promise.all([
+    ask(
+      'read',
+      items.map(({ id }) => id),
+    ),
+    facts(),
+  ])
   const names = new Map(projects.list().flatMap(({ name }) => memory.projects(name).map((key) => [key, name])))
   return items.map((item) => {
     const { destructive, id, origin, provenance, scope, solution, suspicious, title, trust } = item
@@ -119,6 +136,8 @@ function rowsOf({ memory, projects, reviewed }: Parts, items: readonly Own[]): z
       project: key === undefined ? null : (names.get(key) ?? ''),
       visibility: scope?.visibility ?? 'swarm',
       author: provenance.node,
+      editor: provenance.editor ?? null,
+      own: provenance.node === node.name,
       agent: provenance.agent ?? null,
       at: iso(provenance.at),
       evidence: trust.evidence.text,
@@ -129,7 +148,7 @@ function rowsOf({ memory, projects, reviewed }: Parts, items: readonly Own[]): z
         unconfirmed: !trust.confirmed,
       }).flatMap(([name, is]) => (is ? name : [])),
       automatic: provenance.source === 'capture' || provenance.source === 'agent',
-      decision: origin?.retired === undefined ? (reviewed.has(markOf(item)) ? 'keep' : null) : 'retire',
+      decision: origin?.retired === undefined ? (read[id] === markOf(item) ? 'keep' : null) : 'retire',
     }
   })
 }

@@ -148,15 +148,23 @@ export async function knowledgePublish(id: string, flags: Flags<'knowledge publi
   )
 }
 
+async function wholeText(item: Reply<'GET /v1/items/:id'>): Promise<string> {
+  const [{ proseOf }, { withValues }] = await Promise.all([
+    import('../../knowledge/index.ts'),
+    import('../../knowledge/items/index.ts'),
+  ])
+  const whole = withValues(item, item.values)
+  return whole.newer ? '' : itemForTerminal(whole, proseOf(whole), terminal())
+}
+
 export async function knowledgeGet(id: string, flags: Common): Promise<number> {
   const item = await getItem(id, flags)
   const isForPerson = process.stdout.isTTY && !flags.json && !item.newer
-  const text = isForPerson
-    ? itemForTerminal(item, (await import('../../knowledge/index.ts')).proseOf(item), terminal())
-    : plain(JSON.stringify(item, null, 2))
+  const text = isForPerson ? await wholeText(item) : plain(JSON.stringify(item, null, 2))
   return show(flags, item, () => text, [
     item.newer && '  written by a newer version of mcp-swarm; this version can store but not read it',
     item.copies > 0 && `  ${copiesText(item.id, item.copies)}`,
+    isForPerson && item.values && `  only this machine has the whole of: ${Object.keys(item.values).join(', ')}`,
   ])
 }
 

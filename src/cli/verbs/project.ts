@@ -12,11 +12,12 @@ export const NOT_ASKED = 'other machines were not asked, because this is not a t
 
 const fixes = (count: number): string => counted(count, 'fix', 'fixes')
 
-function projectText({ name, reason, team, waiting, why }: Project): string {
+function projectText({ name, reason, shared, team, waiting, why }: Project): string {
   const mayDecide = reason !== 'file' && reason !== 'variable'
   return joinLines(
     `${paint('bold', plain(name))} ${team ? 'is a team project' : 'stays on this machine'}: ${plain(why)}.`,
     team && 'Its captured fixes and the counts of its errors reach the swarm, without their values.',
+    shared > 0 && `Other nodes have ${counted(shared, 'item')} of it from this machine.`,
     waiting > 0 && `${fixes(waiting)} will be shared when it becomes a team project.`,
     mayDecide && dim(team ? 'To keep it here: mcp-swarm project keep' : 'To share it: mcp-swarm project share'),
   )
@@ -57,7 +58,7 @@ export const projectKeep = (flags: Common): Promise<number> => decide(flags, 'ke
 export async function projectWithdraw(flags: Flags<'project withdraw'>): Promise<number> {
   const { items } = await call(flags, 'GET /v1/projects/exposed')
   if (!flags.json) for (const { id, title, why } of items) say(`${id}  ${plain(title)}  (${why})`)
-  const what = `erase ${fixes(items.length)} from the other nodes, and keep private copies`
+  const what = `erase ${counted(items.length, 'item')} from the other nodes, and keep private copies`
   if (items.length > 0 && !flags.yes && !(await confirm(what, flags))) {
     say('nothing was erased')
     return 1
@@ -66,8 +67,8 @@ export async function projectWithdraw(flags: Flags<'project withdraw'>): Promise
   show(flags, reply, ({ failed, items: erased, pending }) =>
     joinLines(
       items.length === 0
-        ? 'no other node has a captured fix of yours that would not be shared today'
-        : `erased ${fixes(erased.length)} from the other nodes; private copies stay here`,
+        ? 'no other node has an automatic item of yours that would not be shared today'
+        : `erased ${counted(erased.length, 'item')} from the other nodes; they stay here until their project is shared again`,
       pending.length > 0 && `not yet on ${plain(pending.join(', '))}, which will erase them on their return`,
       ...failed.map(({ id, why }) => `! ${id} stays: ${plain(why)}`),
     ),

@@ -22,7 +22,6 @@ export {
   needsClone,
   placed,
   projectChecksum,
-  withoutOwnShapes,
   withOverwritten,
 } from './origin.ts'
 export { type AnswerRecord, questionChecksum, SHOWN_MAX, shownIn } from './receipts.ts'
@@ -58,3 +57,4 @@ export {
   TrustService,
   type WeightedMatch,
 } from './trust-service.ts'
+export { removedFrom, valuesFor, withValues } from './addition.ts'

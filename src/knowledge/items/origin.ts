@@ -1,10 +1,7 @@
 import type { Fix } from '../../answer/schemas/index.ts'
 import { shortHash } from '../../common/index.ts'
-import type { Item, Solution, StoredRevision } from '../index.ts'
+import type { Item, Solution } from '../index.ts'
 import type { InProject } from '../trust/index.ts'
-import { byItem, readItem } from './item-view.ts'
-import { visibilityOf } from './scopes.ts'
-import type { WeightedMatch } from './trust-service.ts'
 
 /* Relates a fix to the project of its asker. */
 
@@ -82,26 +79,3 @@ export const inProject = (id: string, item: Item | undefined, projects: readonly
   projects[0] === undefined
     ? undefined
     : { checksum: projectChecksum(projects[0], id), isHome: isHomeOf(item, projects) === true }
-
-/**
- * Leaves out the shapes of this node's private fixes, which then get the evidence of their shapes. A shape whose solution
- * was replaced is another fix.
- */
-export function withoutOwnShapes(
-  matches: readonly WeightedMatch[],
-  heads: readonly StoredRevision[],
-): readonly WeightedMatch[] {
-  const stored = byItem(heads)
-  const itemOf = ({ match }: WeightedMatch): Item | undefined => readItem(stored.get(match.item)?.revision)
-  const isPrivate = (one: WeightedMatch): boolean => visibilityOf(itemOf(one)) === 'private'
-  const pairs = Map.groupBy(matches, (one) => !itemOf(one)?.provenance.solution_id && itemOf(one)?.origin?.pair)
-  return matches.flatMap((one) => {
-    const pair = itemOf(one)?.origin?.pair
-    const both = (pair && pairs.get(pair)) || []
-    const [whole, shape] = [both.find(isPrivate), both.find((other) => !isPrivate(other))]
-    if (!whole || !shape || (shape.band === 'known' && whole.band !== 'known')) return one
-    if (one !== whole) return one === shape ? [] : one
-    const isBetterTried = shape.verdict.tally.count.tried >= whole.verdict.tally.count.tried
-    return isBetterTried && whole.verdict.tally.own !== 'failed' ? { ...whole, verdict: shape.verdict } : whole
-  })
-}

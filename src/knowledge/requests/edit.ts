@@ -20,14 +20,19 @@ import {
   isWider,
   readBody,
   readItem,
+  removedFrom,
   titleFrom,
+  valuesFor,
   visibilityOf,
   withCheck,
   withEditedQuotes,
   withRisks,
   withSolutionId,
   withStepIds,
+  withValues,
 } from '../items/index.ts'
+import type { Addition } from '../records.ts'
+import { writeAddition } from './additions.ts'
 import { hasSameContent } from './share.ts'
 import { ADOPTED, hiddenItem, type ItemVersions, proposalNote, readHistory, versionIn } from './versions.ts'
 
@@ -45,6 +50,8 @@ export interface Edit extends ItemChange {
   readonly patch: Fields
   /** The patch only describes the same solution better, so its outcomes still count. */
   readonly isSameSolution?: boolean | undefined
+  /** The same patch with its values, if this one has passed the filter for automatic texts. */
+  readonly whole?: Fields | undefined
 }
 
 export interface VersionChange extends ItemChange {
@@ -78,10 +85,13 @@ export function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf
   const { error: _old, ...others } = next
   // The old text may hold secrets that earlier versions did not recognise.
   const { value, found } = redactDeep({ ...others, ...(read.value === undefined ? {} : { error: read.value }) })
+  // Reviewing is not authoring. A built-in item has no time, and no author in the team.
+  const author = old.provenance.node === by.node || old.provenance.at === 0 ? by : old.provenance
   const provenance = {
-    node: by.node,
-    source: by.source,
-    ...(by.agent === undefined ? {} : { agent: by.agent }),
+    node: author.node,
+    ...(author !== by && { editor: by.node }),
+    source: author.source,
+    ...(author.agent === undefined ? {} : { agent: author.agent }),
     ...(old.provenance.derived_from ? { derived_from: old.provenance.derived_from } : {}),
     at: by.at,
     ...(old.provenance.section_key ? { section_key: old.provenance.section_key } : {}),
@@ -177,14 +187,27 @@ interface Plan {
   readonly replaces: readonly Revision[]
   /** Written even when the text stays the same, because it settles a conflict. */
   readonly settles?: boolean
+  /** The change is no decision of a person about the item's text, so an item that waits still does. */
+  readonly keepsWaiting?: boolean | undefined
+  /** The new values of the item's addition. */
+  readonly values?: Addition['values']
 }
 
 export const editItem = (node: RequestContext, input: Edit): Steps<Changed> =>
   change(node, input, (history) => {
     checkNotDisplaced(history, input)
     const { present } = history
-    const text = edited(liveItem(present), input.patch, editingOf(node, input), input.isSameSolution)
-    return { text, replaces: [present] }
+    const [old, by] = [liveItem(present), editingOf(node, input)]
+    const text = edited(old, input.patch, by, input.isSameSolution)
+    const addition = node.trust.ledger.additions.get(input.id)?.record
+    const whole =
+      addition && input.whole && edited(withValues(old, valuesFor(old, addition)), input.whole, by, true).item
+    return {
+      text,
+      replaces: [present],
+      keepsWaiting: input.isSameSolution,
+      values: whole && removedFrom(text.item, whole),
+    }
   })
 
 export const deleteItem = (node: RequestContext, input: ItemChange): Steps<Changed> =>
@@ -263,7 +286,7 @@ function* write(
   const { present } = history
   const version = revisionId(present)
   if (expected !== undefined && expected !== version) throw stale(version, expected)
-  const { replaces, settles = false, text } = plan(history)
+  const { keepsWaiting, replaces, settles = false, text, values } = plan(history)
 
   const deleted = text === 'deleted'
   if (!deleted && history.isExcluded(present)) throw hiddenItem(id)
@@ -273,9 +296,13 @@ function* write(
   const others = history.others.map(revisionId)
   const isSame = deleted ? present.deleted : before !== undefined && hasSameContent(before, text.item)
   const common = { id, deleted, visibility, redacted }
+  if (values) yield* writeAddition(node, id, { values })
   if (isSame && !settles)
     return { reply: { ...common, version, changed: false, follows: [], counts: true, others, note: null } }
 
+  // What a person has written into a private item is not shared with its project.
+  if (!keepsWaiting && node.trust.ledger.additions.get(id)?.record.waits)
+    yield* writeAddition(node, id, { waits: undefined })
   const { above, follows } = following(replaces)
   // An unreadable item has no known scope, so its origin decides whether the deletion is private.
   const isPrivate = visibility === 'private' || (deleted && isPrivateOrigin(present.origin))

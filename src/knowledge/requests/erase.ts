@@ -2,8 +2,9 @@ import type { Erased } from '../../answer/schemas/index.ts'
 import { isPrivateOrigin, type ItemId, naturalOrder, type Steps, SwarmError } from '../../common/index.ts'
 import { changing, type RequestContext, type WriteResult } from '../../node/engine/context/index.ts'
 import { following, type Revision, revisionId } from '../index.ts'
-import { checkedItem } from '../items/index.ts'
+import { checkedItem, readItem, visibilityOf } from '../items/index.ts'
 import { lastNumbers } from '../trust/index.ts'
+import { listOwnItems } from './additions.ts'
 import { liveItem, stale } from './edit.ts'
 import { writeRecord } from './outcomes.ts'
 import { hiddenItem, lastText, noItem } from './versions.ts'
@@ -12,6 +13,8 @@ export interface EraseInput {
   readonly id: ItemId
   /** This node keeps the item's last text as a private item. */
   readonly keepPrivate?: boolean | undefined
+  /** The private item is shared again when its project is a team project. */
+  readonly waits?: boolean | undefined
   /** The reply waits until the connected nodes have erased the item, 5 s at most. */
   readonly wait?: boolean | undefined
   /** The erasure is refused when this is not the present version. */
@@ -51,6 +54,8 @@ function* write(node: RequestContext, input: EraseInput): Steps<WriteResult<bool
   if (isLocal ? keepPrivate : isErased && texts.length === 0) return { reply: false }
   if (!isLocal) checkShared(node, all, present, input)
   const copy = keepPrivate ? privateText(node, id, present, all) : undefined
+  const addition = ledger.additions.get(id)?.record
+  const wanted = visibilityOf(readItem(present)) === 'project' ? 'project' : 'swarm'
 
   // The first tombstone settles the versions, for nodes that cannot erase. The second one follows nothing else, so a later
   // version follows no erased one, and is not taken for an edit of it.
@@ -61,6 +66,11 @@ function* write(node: RequestContext, input: EraseInput): Steps<WriteResult<bool
   const { row } = copy
     ? yield* node.record({ item: id, body: copy, deleted: false, isPrivate: true, ...following([last.revision]) })
     : last
+  // The erasure covers the addition, unless that is newer.
+  if (copy && addition) {
+    const waits = input.waits && !addition.isUnfiltered ? wanted : undefined
+    yield* writeRecord(node, { ...addition, left: undefined, waits }, { isPrivate: true })
+  }
   const covered = { until: last.revision.hlc, versions: texts.map(revisionId), written: lastNumbers(texts) }
   yield* writeRecord(node, { v: 1, kind: 'decision', decide: 'erase', about: id, ...covered }, { isPrivate: isLocal })
   return { reply: true, row }
@@ -68,7 +78,7 @@ function* write(node: RequestContext, input: EraseInput): Steps<WriteResult<bool
 
 /** Throws if this node may not erase the shared versions of an item, or if the caller may not mean them. */
 function checkShared(
-  { self, trust: { authors, now } }: RequestContext,
+  { self, trust: { authors, ledger, now } }: RequestContext,
   all: readonly Revision[],
   present: Revision | undefined,
   { expected }: EraseInput,
@@ -82,7 +92,12 @@ function checkShared(
       'Run it on a full member with the role auto, leader or backup: `mcp-swarm nodes`.',
     )
   // A private fix has the same id as a colleague's with the same error and action.
-  if (present && expected === undefined && texts.some(isPrivate))
+  if (
+    present &&
+    expected === undefined &&
+    texts.some(isPrivate) &&
+    !ledger.additions.get(present.item as ItemId)?.record.left
+  )
     throw new SwarmError(
       'SWARM_CONFLICT',
       'you have a private version of this item, and another node has shared one: this would erase both',
@@ -116,4 +131,11 @@ function pendingNodes({ coordinator, members, name, self, trust }: RequestContex
       erasures.of(item).some((one) => (id === self || !isPrivate(one)) && !erasures.hasApplied(id, one)),
     )
     .sort((a, b) => naturalOrder(a.name, b.name))
+}
+
+/** Returns the names of the members that still have an item which this node has taken back. */
+export function listWithdrawalsPending(node: RequestContext): { readonly pending: readonly string[] } {
+  const withdrawn = listOwnItems(node).filter(({ id, left }) => !left && node.trust.ledger.erasures.of(id).length > 0)
+  const nodes = withdrawn.flatMap(({ id }) => pendingNodes(node, id)).filter(({ id }) => id !== node.self)
+  return { pending: [...new Set(nodes.map(({ id, name }) => name ?? id))].sort(naturalOrder) }
 }

@@ -101,6 +101,7 @@ export class Eraser {
     const items = [...this.#due]
     this.#due.clear()
     try {
+      for (const erasure of fresh) yield* this.#extendToPrivate(erasure)
       for (const batch of batchesOf(items)) yield* this.#removeRevisions(batch)
       if (this.#copied.size > 0) yield* this.#removeCopies([...this.#copied])
       this.#copied.clear()
@@ -116,6 +117,25 @@ export class Eraser {
     } finally {
       this.#isBusy = false
     }
+  }
+
+  /**
+   * Erases the private versions and the addition of an item that has left this node, when a member erases it. The
+   * member's erasure does not cover them: other private items may have the id of a shared one by chance.
+   */
+  *#extendToPrivate(erasure: Erasure): Steps<void> {
+    const { self, trust } = this.#node
+    const { by, item, until } = erasure
+    const addition = trust.ledger.additions.get(item)
+    if (by === self || !addition?.record.left || !trust.authors.isByMember(erasure, trust.now)) return
+    const decision = {
+      v: 1,
+      kind: 'decision',
+      decide: 'erase',
+      about: item,
+      until: Math.max(until, addition.hlc + 1),
+    } as const
+    yield* writeRecord(this.#node, decision, { isPrivate: true })
   }
 
   *#removeRevisions(items: readonly ItemId[]): Steps<void> {

@@ -14,7 +14,7 @@ export { Backlog, catchUp, withDoubts, withLag, withLagHint } from './catch-up.t
 export { Collisions } from './collisions.ts'
 export { dismissVersion, mergeVersions, restoreVersion } from './edit.ts'
 export { EmbeddingIndexer } from './embedding-indexer.ts'
-export { eraseItem } from './erase.ts'
+export { eraseItem, listWithdrawalsPending } from './erase.ts'
 export { type ErasedStores, Eraser, type StoredAnswers } from './eraser.ts'
 export { repairFolds } from './folds.ts'
 export { Indexer, withoutGaps } from './indexer.ts'
@@ -25,7 +25,9 @@ export {
   decideGuest,
   decideReview,
   keepWork,
+  listRead,
   listReview,
+  markRead,
   type OutcomeInput,
   ownOutcome,
   reportOutcome,
@@ -55,3 +57,5 @@ export {
   listConflicts,
   missingItem,
 } from './versions.ts'
+export { filledHeads, listOwnItems, type OwnItem, readValues } from './additions.ts'
+export { adoptItem } from './adopt.ts'

@@ -298,3 +298,25 @@ export function checkGoverning({ self, trust }: RequestContext): void {
     'Run it on a full member with the role auto, leader or backup: `mcp-swarm nodes`.',
   )
 }
+
+/** Records for the whole team that a fix was read and is kept. `mark` names its text; without one, that is undone. */
+export function* markRead(
+  node: RequestContext,
+  input: { readonly id: ItemId; readonly mark: string | undefined },
+): Steps<object> {
+  const present = node.trust.present(input.id)
+  const decision = { v: 1, kind: 'decision', decide: 'read', about: input.id, claim: input.mark } as const
+  return {
+    id: yield* writeRecord(node, decision, present && isPrivateOrigin(present.origin) ? { isPrivate: true } : {}),
+  }
+}
+
+/** Returns the mark of the text that a member has last kept, for each of some fixes. */
+export function listRead(
+  { trust }: RequestContext,
+  ids: readonly ItemId[],
+): Readonly<Record<string, string | undefined>> {
+  const markOf = (id: ItemId) =>
+    trust.ledger.readingsOf(id).find((one) => trust.authors.isByMember(one, trust.now))?.claim
+  return Object.fromEntries(ids.map((id) => [id, markOf(id)]))
+}

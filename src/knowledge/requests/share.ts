@@ -5,6 +5,8 @@ import {
   isObject,
   itemId,
   type ItemId,
+  orUndefined,
+  projectName,
   shortHash,
   type Steps,
   SwarmError,
@@ -44,12 +46,16 @@ import {
   isOffered,
   isWider,
   readItem,
+  removedFrom,
   saysOther,
   viewOf,
   visibilityOf,
   withFields,
   withSolutionId,
+  withValues,
 } from '../items/index.ts'
+import type { Addition } from '../records.ts'
+import { writeAddition } from './additions.ts'
 import { findCandidates } from './candidates.ts'
 import { catchUp, indexLagOf } from './catch-up.ts'
 import { purgedNote } from './purges.ts'
@@ -77,7 +83,35 @@ export function* share(node: RequestContext, input: NewItem): Steps<Shared> {
   if (input.source === 'import' && !input.imported) yield* catchUp(node)
   const read = contributionOf(node, input)
   const given = read.imported?.find ? yield* withItemOfSection(node, read) : read
-  return yield* changing(node, given.draft.item, () => write(node, given))
+  const shared = yield* changing(node, given.draft.item, () => write(node, given))
+  if (input.addition && !shared.kept) yield* noteShared(node, input, given.item, shared)
+  return shared
+}
+
+/** Writes the addition of an item that was saved: its values, and whether it waits or has left. */
+function* noteShared(
+  node: RequestContext,
+  input: NewItem,
+  shape: Item,
+  { duplicate, id, visibility }: Shared,
+): Steps<void> {
+  const { project, values: exported, waits, whole } = input.addition ?? {}
+  const before = node.trust.ledger.additions.get(id)?.record
+  const by = { node: node.name, at: 0, project: shape.origin?.project }
+  const removed = removedFrom(
+    shape,
+    whole ? checkedItem(draftItem(whole, by).item).item : withValues(shape, exported),
+  )
+  // A repeated fix may have other values, which belong to another occurrence of its error.
+  const values = duplicate ? { ...removed, ...before?.values } : { ...before?.values, ...removed }
+  const wanted = input.visibility === 'project' ? 'project' : 'swarm'
+  const state: Pick<Addition, 'left' | 'project' | 'waits'> =
+    visibility === 'private'
+      ? { project, waits: waits ? wanted : undefined }
+      : { project, waits: undefined, left: before?.left ?? (whole ? 'automatically' : 'by hand') }
+  const hasValues = Object.keys(values).length > 0
+  if (hasValues || (!duplicate && (state.waits ?? state.left)))
+    yield* writeAddition(node, id, { ...(!duplicate && state), ...(hasValues && { values }) })
 }
 
 function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem) {
@@ -92,13 +126,15 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
   const isKeyed = imported?.scope?.project && input.visibility === 'project' && input.project === undefined
   // Source code that no person has chosen to share stays here.
   const isSource = input.source === 'capture' && input.patch !== undefined
-  const scope = isKeyed ? imported.scope : scopes.of(isSource ? { visibility: 'private' } : input)
+  const waits = input.addition?.waits === true
+  const scope = isKeyed ? imported.scope : scopes.of(isSource || waits ? { visibility: 'private' } : input)
   const now = clock.now()
   const at = imported && !imported.restore ? Math.min(imported.at ?? now, now) : now
   const sectionKey = imported?.section_key && scopes.sectionKeys(imported.section_key)[0]
   const drafted = draftItem(input, { node: name, at, scope, sectionKey, project: scopes.keys(input.project)[0] })
   const { body, item } = checkedItem(drafted.item)
-  const id = newItemId(item, drafted.problem)
+  // An item that waits has the id under which it is shared later.
+  const id = newItemId(waits ? { ...item, scope: orUndefined(() => scopes.of(input)) } : item, drafted.problem)
   // An item keeps its id when its text is corrected, so an imported one may be here under either id.
   const known = imported?.id !== undefined && (imported.section || hasSameScope(item, imported)) ? imported.id : id
   const { redacted, shortened } = drafted
@@ -110,7 +146,8 @@ function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem)
     /** The exact fingerprint of the error, from which `id` is derived. */
     exact: drafted.problem,
     /** The id that a narrower item would have for the whole swarm. */
-    sharedId: item.scope && !imported ? newItemId({ ...item, scope: undefined }, drafted.problem) : undefined,
+    sharedId:
+      item.scope && !imported && !waits ? newItemId({ ...item, scope: undefined }, drafted.problem) : undefined,
     imported,
     report: { redacted, ...(shortened.length > 0 ? { shortened } : {}) },
   }
@@ -436,7 +473,8 @@ function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shar
   const { authors, now } = node.trust
   if (node.trust.isByExcluded(head.revision)) throw hiddenItem(input.id)
   const { scope: _narrower, ...rest } = known
-  const { found, value: item } = redactDeep<Item>({ ...rest, ...(scope ? { scope } : {}) })
+  const provenance = { ...known.provenance, editor: known.provenance.node === node.name ? undefined : node.name }
+  const { found, value: item } = redactDeep<Item>({ ...rest, provenance, ...(scope ? { scope } : {}) })
   const isMoved =
     visibilityOf(item) === 'project' &&
     (isWider(known, item) || !isOffered({ scope: known.scope }, node.scopes.audience(input)))
@@ -445,6 +483,16 @@ function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shar
   // The key of a project makes the body longer, and peers refuse every page with an oversized one.
   const { body } = checkedItem(item)
   const draft = { item: input.id, body, deleted: false, isPrivate: false, ...following([head.revision]) }
+  const addition = node.trust.ledger.additions.get(input.id)?.record
+  // Giving an item to one project, or changing that of a colleague, sends nothing new.
+  if (visibilityOf(known) === 'private' || (addition?.left && isWider(item, known))) {
+    const project = addition?.project ?? projectName(input.project ?? '')
+    yield* writeAddition(node, input.id, {
+      project,
+      waits: undefined,
+      left: input.isAutomatic ? 'automatically' : 'by hand',
+    })
+  }
   return yield* record(node, draft, item, {
     redacted: found,
     ...(authors.standingOf(head.revision, now) === 'new' && { note: ADOPTED }),

@@ -127,7 +127,7 @@ export class Authors {
   }
 
   /** True when an erasure covers the revisions of other nodes. It outlasts a later revocation of its author. */
-  isByMember({ by, hlc }: Erasure, now: number): boolean {
+  isByMember({ by, hlc }: Pick<Erasure, 'by' | 'hlc'>, now: number): boolean {
     const { mayAdmit, revoked = Infinity } = this.fact(by, now)
     return mayAdmit && millisOf(hlc) < revoked && !this.isGuest(by, now)
   }

@@ -14,7 +14,7 @@ import type { Position, Written } from './claims.ts'
 /*
  * An erasure is the decision `erase`: every node removes the revisions that it covers. It has no text, and stays for ever.
  *
- * 1. It covers the versions and outcomes of its item that are older than `until`.
+ * 1. It covers the versions, outcomes and additions of its item that are older than `until`.
  * 2. It covers later ones that a node made from an erased version before it learned of the erasure: the edits that
  *    follow one, and the outcomes that tried one.
  * 3. An erasure by a node that is no full member covers only its own revisions, and the outcomes of its versions.
@@ -57,10 +57,10 @@ export class ErasureBook {
     return this.#items.get(item) ?? []
   }
 
-  /** Returns the erasures of the item that a revision is a version or an outcome of. */
+  /** Returns the erasures of the item that a revision is a version, an outcome or an addition of. */
   about({ body, item }: Revision): readonly Erasure[] {
     if (isItemId(item)) return this.of(item)
-    return this.#items.size > 0 && item.startsWith('o_') ? this.of(fields(readJson(body))['item'] as ItemId) : []
+    return this.#items.size > 0 && /^[oa]_/.test(item) ? this.of(fields(readJson(body))['item'] as ItemId) : []
   }
 
   hasApplied(node: NodeId, { origin, seq }: Erasure): boolean {

@@ -21,6 +21,7 @@ import {
   readRecord,
   type Revision,
 } from '../index.ts'
+import type { Addition } from '../records.ts'
 import { Claims, type AuthorClaim, type Position, type WriterTest, type Written } from './claims.ts'
 import { ErasureBook } from './erasures.ts'
 
@@ -153,6 +154,10 @@ const WRITE_HOURS_MAX = 240
 export class Ledger {
   readonly outcomes = new OutcomeBook()
   readonly erasures = new ErasureBook()
+  /** The newest addition of each of this node's items. */
+  readonly additions = new Map<ItemId, { readonly hlc: number; readonly record: Addition }>()
+  /** The newest decision of each node that a fix was read and is kept. */
+  readonly #readings = new Statements<DecisionRecord>()
   readonly #claims = new Claims()
   /** Items that several nodes wrote, by the origins of their versions. */
   readonly #contested = new Map<OriginId, Set<ItemId>>()
@@ -234,6 +239,7 @@ export class Ledger {
     for (const item of items) {
       this.#claims.set(item, [])
       this.outcomes.delete(item)
+      this.additions.delete(item)
     }
     this.#version += 1
     for (const revision of left) this.add(revision)
@@ -299,6 +305,11 @@ export class Ledger {
     return this.#reviews.withKey(item)
   }
 
+  /** Returns the decisions that a fix was read, or is unread again; the newest first. */
+  readingsOf(item: ItemId): readonly DecisionRecord[] {
+    return this.#readings.withKey(item).toSorted((a, b) => compare(b, a))
+  }
+
   /** Returns the number of items that a node wrote in the hour of this stamp, counted up to HOUR_WRITES_MAX. */
   writesInHourOf(node: NodeId, hlc: number): number {
     return this.#writes.get(node)?.get(hourOf(hlc))?.size ?? 0
@@ -310,10 +321,16 @@ export class Ledger {
     const node = this.#seen(revision)
     const stamp = { id, hlc, origin: this.#intern(revision.origin), seq }
     const record = readRecord(id, body)
-    if (record?.kind !== 'outcome') this.#authorsVersion += 1
+    if (record?.kind !== 'outcome' && record?.kind !== 'addition') this.#authorsVersion += 1
     switch (record?.kind) {
       case 'outcome':
         return this.#outcome(stamp, node, record)
+      case 'addition': {
+        const isNewest = hlc > (this.additions.get(record.item)?.hlc ?? 0)
+        // A peer cannot send a private revision, so only this node's own count.
+        if (isNewest && isPrivateOrigin(revision.origin)) this.additions.set(record.item, { hlc, record })
+        return
+      }
       case 'card': {
         const known = this.#cards.get(node)
         if (!known || hlc > known.hlc) this.#cards.set(node, { hlc, certificate: record.certificate })
@@ -332,6 +349,7 @@ export class Ledger {
           return this.erasures.add({ ...stamp, by: node, item: about, until, versions, written: written ?? {} })
         }
         const decided = { ...stamp, by: node, decide, about, ticket, since, claim, written }
+        if (decide === 'read') return this.#readings.add(about, decided)
         if (decide === 'trust' && ticket !== undefined) return this.#joins.add(id, decided)
         if (decide === 'trust' || decide === 'guest') return this.#admissions.add(id, decided)
         if (decide === 'block' || decide === 'unblock') return this.#blocks.add(about, decided)

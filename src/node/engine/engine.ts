@@ -9,7 +9,7 @@ import {
   unreachable,
 } from '../../common/index.ts'
 import type { StoreState } from '../../knowledge/index.ts'
-import { purgedNote } from '../../knowledge/requests/index.ts'
+import { listOwnItems, type OwnItem, purgedNote } from '../../knowledge/requests/index.ts'
 import type { PeopleHelped } from '../../knowledge/trust/index.ts'
 import { type GroupMember, patternsIn } from '../../swarm/leadership/index.ts'
 import { leaderView, syncStatus } from '../../swarm/requests/index.ts'
@@ -177,6 +177,16 @@ export class Engine {
   /** Returns true if a node's items are hidden because it was revoked, withdrawn or blocked. */
   isExcluded(node: NodeId): boolean {
     return this.#cores.trust.authors.isExcluded(node, this.#cores.trust.now)
+  }
+
+  /** Returns the items of which this node has noted values, or that they wait or have left. */
+  ownItems(): readonly OwnItem[] {
+    return listOwnItems(this.#cores)
+  }
+
+  /** Returns true if this node's user reads an item with values that others do not get. */
+  hasValues(item: ItemId): boolean {
+    return this.#cores.trust.ledger.additions.get(item)?.record.values !== undefined
   }
 
   /** Returns true if an item is stored here and offered without a warning. */

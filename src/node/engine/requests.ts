@@ -2,6 +2,7 @@ import { explain, guide, resolve } from '../../answer/items/index.ts'
 import type { Steps } from '../../common/index.ts'
 import {
   adopt,
+  adoptItem,
   blockAuthor,
   catchUp,
   decideReview,
@@ -17,11 +18,15 @@ import {
   listBlocked,
   listConflicts,
   listPurges,
+  listRead,
   listReview,
+  listWithdrawalsPending,
+  markRead,
   mergeVersions,
   ownOutcome,
   publish,
   purge,
+  readValues,
   reportOutcome,
   restoreVersion,
   share,
@@ -78,6 +83,8 @@ const verdicts = {
   purge,
   'undo-purge': undoPurge,
   block: blockAuthor,
+  'mark-read': markRead,
+  'adopt-item': adoptItem,
 }
 
 /** Requests that the leader decides, and that have no effect unless the swarm accepts this node. */
@@ -104,6 +111,9 @@ const handlers = {
   explain,
   get: getAnyItem,
   list: listAnyItems,
+  values: readValues,
+  read: listRead,
+  withdrawals: listWithdrawalsPending,
   'catch-up': catchUp,
   versions: itemHistory,
   version: itemVersion,

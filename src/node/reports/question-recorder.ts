@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Answer, Fix, GuideAnswer, GuideInput, ResolveInput } from '../../answer/schemas/index.ts'
-import { firstChars, isUserQuestion, joinLines, lastChars, remembering } from '../../common/index.ts'
+import { firstChars, isUserQuestion, type ItemId, joinLines, lastChars, remembering } from '../../common/index.ts'
 import { proseOf } from '../../knowledge/index.ts'
 import { conditionsShown, type ItemView } from '../../knowledge/items/index.ts'
 import { redactOutput } from '../../privacy/safety/index.ts'
@@ -33,6 +33,7 @@ export async function withMemory<Reply extends Answer | GuideAnswer>(
   memory: QuestionRecorder,
   asked: AskedQuestion,
   answering: () => Promise<Reply>,
+  hasValues: (item: ItemId) => boolean = () => false,
 ): Promise<Reply> {
   const visibility = memory.visibilityFor(asked.project)
   if (visibility === null || !isUserQuestion(asked.agent)) return answering()
@@ -44,7 +45,7 @@ export async function withMemory<Reply extends Answer | GuideAnswer>(
   // Answers from private items are not stored, because other nodes may read the memory's database. Nor is a project's
   // item stored as a private memory, which would be recalled in every project.
   const isNarrower = shown?.visibility === 'private' || (shown?.visibility === 'project' && visibility === 'private')
-  const pair = isNarrower ? null : pairOf(asked, answer)
+  const pair = isNarrower || (shown && hasValues(shown.id)) ? null : pairOf(asked, answer)
   // A stored line does not resemble a whole log, so the search is repeated with the extracted line.
   const errorLine = 'fixes' in answer && answer.problem ? lineOf(answer.problem) : ''
   const known = past.length > 0 || errorLine === '' ? past : await recalled(memory, errorLine, projects)

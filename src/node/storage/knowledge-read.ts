@@ -68,7 +68,8 @@ export function knowledgeReads(db: Database) {
   // using the index on `item`, which would sort all rows for each page.
   const claims = db.prepare<[number, number, number], ClaimRow>(
     `SELECT row, item, origin, seq, hlc, priority, deleted,
-            ${provenance('node')} AS name, ${provenance('derived_from')} AS derived,
+            coalesce(${provenance('editor')}, ${provenance('node')}) AS name,
+            ${provenance('derived_from')} AS derived,
             ${provenance('solution_id')} AS solution
      FROM revisions WHERE row > ? AND row <= ? AND +item GLOB 'k_*' ORDER BY row LIMIT ?`,
   )
@@ -76,12 +77,12 @@ export function knowledgeReads(db: Database) {
     "SELECT * FROM revisions WHERE row > ? AND row <= ? AND item NOT GLOB 'k_*' ORDER BY row LIMIT ?",
   )
 
-  // Outcomes have no index by item, so this reads all records.
+  // Outcomes and additions have no index by item, so this reads all records.
   const about = db.prepare<[{ items: string; after: number }], RevisionRow>(
     `SELECT * FROM revisions WHERE row IN (
        SELECT row FROM revisions WHERE item IN (SELECT value FROM json_each(@items)) AND +row > @after
        UNION ALL
-       SELECT row FROM revisions WHERE row > @after AND item NOT GLOB 'k_*' AND +item GLOB 'o_*'
+       SELECT row FROM revisions WHERE row > @after AND item NOT GLOB 'k_*' AND +item GLOB '[oa]_*'
          AND CASE WHEN json_valid(body) THEN body ->> 'item' END IN (SELECT value FROM json_each(@items)))
      ORDER BY row`,
   )

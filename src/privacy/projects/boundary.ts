@@ -1,19 +1,19 @@
-import { isDeepStrictEqual } from 'node:util'
 import type { NewItem, Shared } from '../../answer/schemas/index.ts'
 import {
+  asSwarmError,
   Coalescer,
   firstChars,
   type ItemId,
   joinLines,
   lastChars,
   narrowest,
-  readJson,
+  proxiedPath,
   RecentMap,
-  shortHash,
   type Visibility,
 } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
-import type { OutcomeInput } from '../../knowledge/requests/index.ts'
+import { withValues } from '../../knowledge/items/index.ts'
+import type { OutcomeInput, OwnItem } from '../../knowledge/requests/index.ts'
 import type { Ask, RequestMap } from '../../node/engine/index.ts'
 import { findMainFolder, findRoot, readProjectSettings } from '../../repository/index.ts'
 import { packagesNamed } from '../../resolve/index.ts'
@@ -35,8 +35,19 @@ export interface Place {
   readonly isTyped?: boolean | undefined
 }
 
-/** A saved item. `waits`: it is private until its project is a team project. */
-export type Saved = Shared & { readonly waits?: true }
+export interface Saved extends Shared {
+  /** It is private until its project is a team project. */
+  readonly waits?: true
+  /** The words that other nodes do not get. */
+  readonly withheld?: readonly string[]
+}
+
+/** An item that has left this node by itself, and would not today. */
+export interface Exposed {
+  readonly id: ItemId
+  readonly title: string
+  readonly why: string
+}
 
 /** The fields of a captured fix that can be added or changed later. */
 export interface Amendment {
@@ -46,60 +57,26 @@ export interface Amendment {
   readonly tags?: string[]
 }
 
-/** A private item, and the shared shape that lacks a part of it. */
-interface Pair {
-  readonly id: ItemId
-  readonly shared: ItemId
-}
-
-/** A private item, and its shape that is shared later. */
-interface Waiting {
-  readonly project: string
-  readonly id: ItemId
-  readonly version: string
-  readonly shape: NewItem
-  /** The shape lacks a part of the advice, so the private item stays. */
-  readonly isPartial: boolean
-}
-
-/** Beyond this number the oldest stay private. */
-const WAITING_MAX = 1_000
-const PAIR_CHARS = 8
-/** Saved items whose failure is remembered for an amendment. */
-const SAVED_MAX = 50
 /** Failures whose values an agent may repeat: projects, failures in each, and characters from both ends of each. */
 const FAILURES = { projectsMax: 20, max: 5, endChars: 32 * 1024 } as const
 
-/** The parts of a fix whose values an amendment may repeat. */
-type Source = Pick<NewItem, 'commands' | 'error' | 'patch' | 'verify'>
-
 interface BoundaryParts {
   readonly ask: Ask
-  readonly projects: Pick<Projects, 'isTeam' | 'nameOf' | 'visit'>
-  /** The text of the file with the items that wait. */
-  readonly stored: string
-  readonly write: (text: string) => void
+  readonly projects: Pick<Projects, 'isTeam' | 'nameOf' | 'otherNamesOf' | 'visit'>
+  readonly ownItems: () => readonly OwnItem[]
   /** The setting `share.visibility`. */
   readonly visibility: Visibility
-  /** Called when a shared item has replaced a private one. */
-  readonly replaced: (id: ItemId, by: ItemId) => void
-  /** Called when a private item has got the patch of a repository. */
+  /** Called when an item has got the patch of a repository. */
   readonly patched?: (id: ItemId, root: string) => void
 }
 
 export class Boundary {
   readonly #parts: BoundaryParts
-  #waiting: readonly Waiting[]
-  #pairs: readonly Pair[]
-  readonly #saved = new RecentMap<ItemId, Source>(SAVED_MAX)
   readonly #failures = new RecentMap<string, readonly string[]>(FAILURES.projectsMax)
   readonly #releases = new Coalescer(() => this.#release())
 
   constructor(parts: BoundaryParts) {
     this.#parts = parts
-    const stored = readJson(parts.stored) as { waiting?: Waiting[]; pairs?: Pair[] } | undefined
-    this.#waiting = stored?.waiting ?? []
-    this.#pairs = stored?.pairs ?? []
   }
 
   /** Returns the project whose standing decides about a place; undefined if nothing of it may ever leave. */
@@ -116,116 +93,82 @@ export class Boundary {
     this.#failures.set(root, [...all].slice(-FAILURES.max))
   }
 
-  /** Saves a captured fix, or what an agent wrote. */
-  async save(item: NewItem, place: Place): Promise<Saved> {
-    const saved = await this.#save(addGround(item, place.folders[0]), place)
-    const { commands, error, patch, verify } = item
-    this.#saved.set(saved.id, { commands, error: error && endsOf(error), patch, verify })
-    return saved
-  }
-
-  async #save(item: NewItem, place: Place): Promise<Saved> {
+  /** Saves a captured fix, or what an agent wrote: as its shape if it may ever leave, else whole and private. */
+  async save(given: NewItem, place: Place): Promise<Saved> {
     const { ask, patched, projects } = this.#parts
     const project = await this.projectOf(place)
     const visibility = narrowest([
-      item.visibility ?? this.#parts.visibility,
+      given.visibility ?? this.#parts.visibility,
       readProjectSettings(place.folders).visibility,
     ])
-    const made =
-      project !== undefined && visibility !== 'private' && (await this.#shapeOf({ ...item, visibility }, place))
-    const keep = async (): Promise<Shared> => {
-      const origin = item.origin && { ...item.origin, ...(made && { pair: made.shape.origin?.pair }) }
-      const kept = await ask('share', { ...item, origin, visibility: 'private' })
-      if (origin?.files && !kept.kept) patched?.(kept.id, findMainFolder(findRoot(place.folders[0] ?? '')))
-      return kept
+    const whole = { ...addGround(given, place.folders[0]), visibility }
+    const made = project !== undefined && visibility !== 'private' && (await this.#shapeOf(whole, place))
+    const waits = made && !projects.isTeam(project)
+    const saved = await ask(
+      'share',
+      made ? { ...made.shape, addition: { project, waits, whole } } : { ...whole, visibility: 'private' },
+    )
+    if (whole.origin?.files && !saved.kept) patched?.(saved.id, findMainFolder(findRoot(place.folders[0] ?? '')))
+    return {
+      ...saved,
+      ...(waits && saved.visibility === 'private' && !saved.kept && { waits }),
+      ...(made && made.withheld.length > 0 && { withheld: made.withheld }),
     }
-    if (!made) return keep()
-    if (projects.isTeam(project)) {
-      const whole = made.isPartial ? await keep() : undefined
-      const shared = await ask('share', made.shape)
-      if (whole) this.#pair(whole.id, shared.id)
-      return made.isPartial ? { ...shared, note: shared.note ?? PARTIAL } : shared
-    }
-    const kept = await keep()
-    if (kept.kept || kept.visibility !== 'private') return kept
-    const { version } = await ask('get', kept.id)
-    this.#wait([...this.#waiting.filter(({ id }) => id !== kept.id), { project, id: kept.id, version, ...made }])
-    return { ...kept, waits: true }
   }
 
   /**
-   * Changes a captured fix: its private item gets the whole change, and its shared or waiting shape gets it without the
-   * values of the failure. Outcomes keep counting. Returns false if the item is gone, or may not be changed from there.
+   * Changes a captured fix: the item gets the shape of the change, and its addition the rest. Outcomes keep counting.
+   * Returns the words that other nodes do not get; undefined if the item is gone.
    */
-  async amend(id: ItemId, change: Amendment, place: Place): Promise<boolean> {
-    const { ask } = this.#parts
-    const pair = this.#pairs.find((one) => one.id === id || one.shared === id)
-    const ids = pair ? [pair.id, pair.shared] : [id]
-    const items = (await Promise.all(ids.map((one) => ask('get', one).catch(unlessMissing)))).flatMap((item) =>
-      item && !item.newer ? item : [],
-    )
-    const whole = items.find(({ scope }) => scope?.visibility === 'private')
-    const shared = (await this.isTeam(place)) ? items.find((item) => item !== whole) : undefined
-    const failure = this.#saved.get(id) ?? (whole && { ...whole.solution, error: whole.error?.sample })
-    const shaped = await this.#shapeOfChange(change, failure, place)
-    const edit = ({ id, provenance: { agent, source }, version }: (typeof items)[number], patch: Amendment) =>
-      ask('edit', { id, patch: { ...patch }, expected: version, source, agent, isSameSolution: true })
-    // The shape comes first, so a private item that has the change shows that nothing is left to do.
-    if (shared) await edit(shared, shaped)
-    if (whole) {
-      const { version } = await edit(whole, change)
-      const { origin, solution, ...fields } = shaped
-      const amended = (one: Waiting): Waiting => ({
-        ...one,
-        version,
-        shape: {
-          ...one.shape,
-          ...solution,
-          ...fields,
-          ...(origin && { origin: { ...one.shape.origin, ...origin } }),
-        },
-        isPartial: one.isPartial || !isDeepStrictEqual(change, shaped),
-      })
-      const isAffected = (one: Waiting): boolean => one.id === whole.id && one.version === whole.version
-      this.#wait(this.#waiting.map((one) => (isAffected(one) ? amended(one) : one)))
-    }
-    return (whole ?? shared) !== undefined
+  async amend(id: ItemId, change: Amendment, place: Place): Promise<Pick<Saved, 'withheld'> | undefined> {
+    const { ask, ownItems } = this.#parts
+    const item = await ask('get', id).catch(unlessMissing)
+    if (!item || item.newer) return undefined
+    const { agent, source } = item.provenance
+    const edit = { id, expected: item.version, source, agent, isSameSolution: true }
+    const isPrivate = item.scope?.visibility === 'private'
+    if (isPrivate && !ownItems().some((one) => one.id === id))
+      return ask('edit', { ...edit, patch: { ...change } }).then(() => ({}))
+    const { shape, withheld } = await this.#shapeOfChange(change, withValues(item, await ask('values', id)), place)
+    // A project that is kept by now sends nothing more, also about an item that other nodes still have.
+    const mayChange = isPrivate || (await this.isTeam(place))
+    await ask('edit', { ...edit, patch: mayChange ? { ...shape } : {}, whole: { ...change } })
+    return { withheld }
   }
 
-  /** If the failure is forgotten, as after a restart, whatever looks like a value in the change is removed. */
-  async #shapeOfChange(change: Amendment, source: Source | undefined, place: Place): Promise<Amendment> {
+  async #shapeOfChange(change: Amendment, { error, solution }: Pick<Item, 'error' | 'solution'>, place: Place) {
     const { origin, ...texts } = change
-    const { solution, text } = texts
-    const { commands, error = joinLines(solution?.cause, solution?.action, text), patch, verify } = source ?? {}
+    const { commands, patch, verify } = solution ?? {}
     // The files of a pushed commit are those of the repository, but its words may repeat a value.
     const words = { branch: origin?.commit?.branch, subject: origin?.commit?.subject }
-    const { fields } = await this.withoutValues({ texts, words, commands, error, patch, verify }, place)
+    const { fields } = await this.withoutValues(
+      { texts, words, commands, error: error?.sample, patch, verify },
+      place,
+    )
     const commit = origin?.commit && { ...origin.commit, ...fields.words }
-    return redactDeep({ ...fields.texts, ...(origin && { origin: { ...origin, ...(commit && { commit }) } }) }).value
+    const shape = redactDeep({
+      ...fields.texts,
+      ...(origin && { origin: { ...origin, ...(commit && { commit }) } }),
+    }).value
+    return { shape, withheld: WITHHELD }
   }
 
-  /** Returns undefined if nothing would be left of the item's error, or if a captured edit is not of this repository. */
-  async #shapeOf(item: NewItem, place: Place): Promise<Pick<Waiting, 'isPartial' | 'shape'> | undefined> {
+  /** Returns undefined if a captured edit is not of this repository. */
+  async #shapeOf(item: NewItem, place: Place) {
     if (item.patch !== undefined && item.source !== 'agent' && !item.origin?.files) return undefined
     const { error, fields } = await this.withoutValues(item, place, item.source === 'agent')
     if (item.error !== undefined && !error) return undefined
-    const { error: _output, origin: _origin, verify: _check, ...advice } = item
-    const { origin, verify: _shapedCheck, ...shapedAdvice } = fields
     const action = item.patch === undefined ? fields.action : fields.action?.replace(' as in the patch', '')
-    // A project has hundreds of packages, and a shape may wait on disk. Only those that its error names count.
+    // A project has hundreds of packages. Only those that the error names count.
     const named = packagesNamed(joinLines(error?.message, error?.sample), '', item.installed ?? {})?.packages ?? {}
     const installed = Object.entries(item.installed ?? {}).filter(([name]) => Object.hasOwn(named, name))
     const shape = redactDeep<NewItem>({
       ...fields,
       ...(item.installed && { installed: Object.fromEntries(installed) }),
       action,
-      origin: origin && {
-        ...origin,
-        pair: shortHash(JSON.stringify([origin.files, error?.sample, action]), PAIR_CHARS),
-      },
       ...(error && { error: error.sample, content: { error: { ...error } } }),
     }).value
-    return { shape, isPartial: !isDeepStrictEqual(advice, shapedAdvice) }
+    return { shape, withheld: WITHHELD }
   }
 
   /** Returns the shape of some texts. `isByAgent`: their author may repeat the values of this project's last failures. */
@@ -250,19 +193,38 @@ export class Boundary {
     return ask('outcome', { ...outcome, ...fields, isAutomatic: true })
   }
 
-  /** Returns the private item that has the whole of a shared shape. */
-  wholeOf(shared: ItemId): ItemId | undefined {
-    return this.#pairs.find((one) => one.shared === shared)?.id
-  }
-
   async isTeam(place: Place): Promise<boolean> {
     const project = await this.projectOf(place)
     return project !== undefined && this.#parts.projects.isTeam(project)
   }
 
-  /** Returns how many items of a project wait. */
-  waitingIn(project: string): number {
-    return this.#waiting.filter((one) => one.project === project).length
+  /** Returns this node's items of a project that wait or have left. */
+  itemsOf(project: string): readonly OwnItem[] {
+    const { ownItems, projects } = this.#parts
+    const names = [project, ...(proxiedPath(project) ? [] : projects.otherNamesOf(project))]
+    return ownItems().filter(
+      (one) => one.project !== undefined && names.includes(one.project) && (one.waits ?? one.left),
+    )
+  }
+
+  /** Returns the items that have left by themselves, and would stay here today. */
+  async listExposed(): Promise<readonly Exposed[]> {
+    const { ask, ownItems, projects } = this.#parts
+    const exposed: Exposed[] = []
+    for (const { id, isUnfiltered, left, project } of ownItems()) {
+      const why =
+        project !== undefined && !projects.isTeam(project)
+          ? 'it is not from a team project'
+          : isUnfiltered && 'it has output or values of the command'
+      const item = left === 'automatically' && why && (await ask('get', id).catch(unlessMissing))
+      if (item) exposed.push({ id, title: item.newer ? id : item.title, why })
+    }
+    return exposed
+  }
+
+  /** Erases an item from the other nodes. It stays here, and is shared again when its project is. */
+  withdraw(id: ItemId, wait = false): Promise<RequestMap['erase']['reply']> {
+    return this.#parts.ask('erase', { id, keepPrivate: true, waits: true, wait })
   }
 
   /** Shares the items that waited in what is a team project by now. */
@@ -271,35 +233,20 @@ export class Boundary {
   }
 
   async #release(): Promise<void> {
-    const { ask, projects, replaced } = this.#parts
-    for (const [project, all] of Map.groupBy(this.#waiting, (one) => one.project))
-      for (const one of all) {
-        if (!projects.isTeam(project)) break
-        // An item that the user has edited, published or deleted is as they want it.
-        const item = await ask('get', one.id).catch(unlessMissing)
-        const shared = item?.version === one.version ? await ask('share', one.shape) : undefined
-        if (shared && !shared.kept && shared.id !== one.id && !one.isPartial) {
-          await ask('delete', { id: one.id, source: 'api' })
-          replaced(one.id, shared.id)
-        }
-        if (shared && one.isPartial) this.#pair(one.id, shared.id)
-        this.#wait(this.#waiting.filter((other) => other !== one))
+    const { ask, ownItems, projects } = this.#parts
+    const waiting = ownItems().filter(({ waits }) => waits)
+    for (const [project, all] of Map.groupBy(waiting, (one) => one.project))
+      for (const { id, waits: visibility = 'swarm' } of all) {
+        if (project === undefined || !projects.isTeam(project)) break
+        // One item that cannot be shared, such as one for a project without a remote, must not hold up the others.
+        await ask('widen', { id, visibility, project, isAutomatic: true }).catch((error: unknown) => {
+          if (!['SWARM_BAD_INPUT', 'SWARM_NOT_FOUND'].includes(asSwarmError(error).code)) throw error
+        })
       }
-  }
-
-  #pair(id: ItemId, shared: ItemId): void {
-    if (id === shared) return
-    this.#pairs = [...this.#pairs.filter((one) => one.id !== id), { id, shared }].slice(-WAITING_MAX)
-    this.#wait(this.#waiting)
-  }
-
-  #wait(waiting: readonly Waiting[]): void {
-    this.#waiting = waiting.slice(-WAITING_MAX)
-    this.#parts.write(JSON.stringify({ v: 1, waiting: this.#waiting, pairs: this.#pairs }))
   }
 }
 
-const PARTIAL = 'values and source code were left out; the full text stays on this machine'
+const WITHHELD: readonly string[] = []
 
 /** Returns both ends of an output. They are copied, because a slice of a string keeps the whole log in memory. */
 function endsOf(output: string): string {

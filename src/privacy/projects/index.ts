@@ -1,6 +1,6 @@
 export { Boundary, type Place } from './boundary.ts'
 export { Colleagues, Workers } from './colleagues.ts'
-export { type Exposed, exposedFixes } from './exposed.ts'
 export { locateOrigin } from './origin.ts'
 export { keptByFile, Projects, ProjectView } from './projects.ts'
 export { searchRepository } from './tracked.ts'
+export { adoptEarlierItems } from './upgrade.ts'

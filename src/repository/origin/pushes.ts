@@ -12,6 +12,7 @@ import {
   readJson,
 } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
+import { withValues } from '../../knowledge/items/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
 import { readStamp } from '../files.ts'
 import { findGitFolders } from '../location.ts'
@@ -23,7 +24,7 @@ import { defaultAmong, listRemoteBranches } from './history.ts'
 type Origin = NonNullable<Item['origin']>
 
 const Watched = z.object({
-  /** The private item that has the patch. */
+  /** The item whose addition has the patch. */
   id: z.custom<ItemId>((id) => typeof id === 'string' && isItemId(id)),
   /** The main working tree, which outlasts a worktree. */
   root: z.string(),
@@ -47,7 +48,7 @@ interface PushesParts {
   /** The text of the file with the watched fixes. */
   readonly stored: string
   readonly write: (text: string) => void
-  /** Changes a fix and its shape. */
+  /** Gives a fix its commit. */
   readonly amend: (id: ItemId, origin: Origin, root: string) => Promise<unknown>
 }
 
@@ -63,10 +64,16 @@ export class Pushes {
     this.#watched = z.object({ watched: z.array(Watched) }).safeParse(readJson(parts.stored)).data?.watched ?? []
   }
 
-  /** Starts to look for the commit of a private item's patch. */
+  /** Starts to look for the commit of an item's patch. */
   watch(id: ItemId, root: string): void {
     this.#clones.delete(root)
     this.#keep([...this.#watched.filter((one) => one.id !== id), { id, root, at: this.#parts.clock.now() }])
+  }
+
+  /** Follows another item in the place of one. */
+  replace(id: ItemId, by: ItemId): void {
+    if (this.#watched.some((one) => one.id === id))
+      this.#keep(this.#watched.map((one) => (one.id === id ? { ...one, id: by } : one)))
   }
 
   /** Searches the clones whose remote branches have changed. Otherwise it reads only the times of a few folders. */
@@ -92,11 +99,12 @@ export class Pushes {
     const item = await this.#parts.ask('get', id).catch((error: { readonly code?: string }) => {
       if (error.code !== 'SWARM_NOT_FOUND') throw error
     })
-    if (!item?.solution?.patch) return true
+    const whole = item && withValues(item, await this.#parts.ask('values', id))
+    if (!whole?.solution?.patch) return true
     // The clone may be gone, or too large for the time limit; its next change starts another search.
-    const found = await findPushedCommit(root, hunksIn(item.solution.patch), at - EARLIER_MS).catch(() => undefined)
+    const found = await findPushedCommit(root, hunksIn(whole.solution.patch), at - EARLIER_MS).catch(() => undefined)
     if (!found) return false
-    const { commit } = item.origin ?? {}
+    const { commit } = whole.origin ?? {}
     const isKnown = commit?.id === found.origin.commit.id && commit.branch === found.origin.commit.branch
     if (!isKnown) await this.#parts.amend(id, found.origin, root)
     return found.isFinal

@@ -5,7 +5,7 @@ import type { Candidate } from '../search/search.ts'
 import type { Detail } from '../understand.ts'
 import { type Features, featuresOf, type MatchStanding } from './features.ts'
 import { sectionFinder } from './sections.ts'
-import { type AskedSide, questionOf, type StoredSide, unpacked, withValues } from './sides.ts'
+import { type AskedSide, questionOf, type StoredSide, unpacked, withAskedValues } from './sides.ts'
 import { type Veto, vetoOf } from './vetoes.ts'
 import { differ, idf, isDistinctive, similarity, templateWords, weightOf } from './words.ts'
 
@@ -99,7 +99,7 @@ function repeats({ deciding, detail, template }: AskedSide, { builtIn, place }: 
 
 function comparison(question: AskedSide, candidate: Candidate, standing: MatchStanding): ErrorComparison {
   const { detail } = question
-  const item = withValues(question, unpacked(candidate.meta))
+  const item = withAskedValues(question, unpacked(candidate.meta))
   const { meta } = item
   const closeness = (one: Variant): number => similarity(question.templateWords, templateWords(one.template))
   const variant = meta.variants.reduce((best, one) => (closeness(one) > closeness(best) ? one : best))

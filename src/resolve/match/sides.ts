@@ -54,7 +54,7 @@ export type AskedSide = ReturnType<typeof questionOf>
  * Returns an item with the asked values in its message, if it stands for that error: a built-in fix holds for any
  * values, and a shape has a checksum of its own.
  */
-export function withValues(
+export function withAskedValues(
   { checksum, deciding, detail, subjects, template }: AskedSide,
   item: StoredSide,
 ): StoredSide {

@@ -173,7 +173,7 @@ test('after an edit the agent is asked once, in one line, and its lesson joins t
   await edit('a.js')
   const [, id = ''] = /^.{0,100}add_lesson: capture (\w+).{0,60}$/.exec((await pass('make'))?.text ?? '') ?? []
   const lesson = { cause: 'Arrays have no total.', remedy: 'Use reduce.' }
-  assert.equal(await capture.teach(id, lesson), 'k_aaaaaaaaaaaaaaaa')
+  assert.equal((await capture.teach(id, lesson))?.item, 'k_aaaaaaaaaaaaaaaa')
   assert.equal(await capture.teach(id, lesson), undefined)
   assert.deepEqual(
     inputsOf('edit').map(({ patch }) => patch),

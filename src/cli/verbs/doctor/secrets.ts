@@ -78,7 +78,7 @@ export async function exposedChecks(node: LocalNode): Promise<readonly Check[]> 
   if (items.length === 0) return []
   const named = items.slice(0, EXPOSED_SHOWN_MAX).map(({ id, why }) => `${id} (${why})`)
   const more = items.length > named.length ? ` and ${items.length - named.length} more` : ''
-  const detail = `the swarm has ${counted(items.length, 'captured fix', 'captured fixes')} of yours that would not be shared today: ${named.join(', ')}${more}`
+  const detail = `the swarm has ${counted(items.length, 'automatic item')} of yours that would not be shared today: ${named.join(', ')}${more}`
   return [
     warning(
       'captured fixes',

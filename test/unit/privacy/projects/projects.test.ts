@@ -4,9 +4,11 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { Boundary, Colleagues, exposedFixes, Projects } from '../../../../src/privacy/projects/index.ts'
+import type { World } from '../../../../src/swarm/simulation/index.ts'
+import { adoptEarlierItems, Boundary, Colleagues, Projects } from '../../../../src/privacy/projects/index.ts'
 import { checkSetting } from '../../../../src/swarm/leadership/index.ts'
-import type { ItemId } from '../../../../src/common/index.ts'
+import { type ItemId, seededRandom } from '../../../../src/common/index.ts'
+import { effort } from '../../../support/effort.ts'
 import type { NewItem } from '../../../../src/answer/schemas/index.ts'
 import { HandClock } from '../../../support/gateway.ts'
 import { asker, realGateway } from '../../../support/real-gateway.ts'
@@ -145,25 +147,22 @@ const fix = (run = 'make ledger'): NewItem => ({
 })
 
 /** The real boundary on node `a` of a simulated swarm. */
-function machine(t: TestContext) {
-  const { world } = realGateway({ nodes: 2 })
+function machine(t: TestContext, nodes = 2) {
+  const { world } = realGateway({ nodes })
   const [ask, root, projects] = [
     asker(world, 'a'),
     clone(t, 'one@example.com', { Makefile: 'ledger:\n' }),
     projectsOf(),
   ]
-  const disk = { text: '' }
   const open = (): Boundary =>
     new Boundary({
       ask,
       projects,
-      stored: disk.text,
-      write: (text) => (disk.text = text),
+      ownItems: () => world.node('a').engine?.ownItems() ?? [],
       visibility: 'swarm',
-      replaced: () => {},
     })
   const settled = (name: string) => {
-    world.run(2_000)
+    world.run(60)
     return asker(world, name)
   }
   const itemsOn = async (name: string) => {
@@ -171,8 +170,21 @@ function machine(t: TestContext) {
     return Promise.all(items.map(({ id }) => asker(world, name)('get', id)))
   }
   const answerOn = async (name: string, text = ERROR) =>
-    (await settled(name)('resolve', { text, isLocal: true })).fixes
+    (await settled(name)('resolve', { text, isLocal: true, withValues: true })).fixes
   return { answerOn, ask, boundary: open(), itemsOn, open, place: { folders: [root] }, projects, root, world }
+}
+
+/** Migrates the items of node `a` that have no addition. `stored` is the `waiting.json` of release 0.3.0. */
+async function upgrade(world: World, stored: object = {}): Promise<void> {
+  world.run(60)
+  await adoptEarlierItems({
+    ask: asker(world, 'a'),
+    self: 'a',
+    ownItems: () => world.node('a').engine?.ownItems() ?? [],
+    stored: JSON.stringify(stored),
+    findProject: async () => SHOP,
+    replaced: () => {},
+  })
 }
 
 test('a fix waits on its machine, and its shape is shared when the project becomes a team project', async (t) => {
@@ -188,7 +200,7 @@ test('a fix waits on its machine, and its shape is shared when the project becom
   projects.decide(SHOP, 'share')
   await open().release()
   assert.doesNotMatch(JSON.stringify(await itemsOn('b')), /jsmith|81000|Example|asthma/)
-  assert.equal((await itemsOn('a')).length, 1, 'the shared fix has replaced the private one')
+  assert.equal((await itemsOn('a')).length, 1, 'it is one item')
   const [known] = await answerOn('b')
   assert.deepEqual([known?.band, known?.solution?.action], ['known', 'Run `make ledger`.'])
 })
@@ -208,7 +220,7 @@ test('a fix that was deleted while it waited is not shared', async (t) => {
   await ask('delete', { id: (await boundary.save(fix(), place)).id, source: 'api' })
   projects.decide(SHOP, 'share')
   await boundary.release()
-  assert.deepEqual([await itemsOn('b'), boundary.waitingIn(SHOP)], [[], 0])
+  assert.deepEqual([await itemsOn('b'), boundary.itemsOf(SHOP)], [[], []])
 })
 
 test('the author keeps a step whose argument does not travel; only committed or staged text counts as tracked', async (t) => {
@@ -218,11 +230,11 @@ test('the author keeps a step whose argument does not travel; only committed or 
   await boundary.save(fix('./fix.sh ledger globex'), place)
   const runsOn = async (name: string) => (await answerOn(name)).map(({ solution }) => solution?.commands?.[0]?.run)
   assert.deepEqual(await runsOn('b'), ['./fix.sh ledger <value>'])
-  assert.ok((await runsOn('a')).includes('./fix.sh ledger globex'))
+  assert.deepEqual(await runsOn('a'), ['./fix.sh ledger globex'])
 })
 
 for (const when of ['shared', 'waiting', 'restarted'])
-  test(`an amendment reaches the private fix whole and its shape without values, and outcomes still count: ${when}`, async (t) => {
+  test(`an amendment reaches its author whole and colleagues without values, and outcomes still count: ${when}`, async (t) => {
     const { answerOn, ask, boundary, itemsOn, open, place, projects } = machine(t)
     if (when !== 'waiting') projects.decide(SHOP, 'share')
     const { id } = await boundary.save(fix('./fix.sh ledger globex'), place)
@@ -237,7 +249,7 @@ for (const when of ['shared', 'waiting', 'restarted'])
     const [shown] = await answerOn('b')
     assert.deepEqual([shown?.band, shown?.solution?.cause], ['known', 'The tenant <value> lacks a row.'])
     assert.doesNotMatch(JSON.stringify(await itemsOn('b')), /jsmith|globex/)
-    assert.match(JSON.stringify(await itemsOn('a')), /Add the row of globex/)
+    assert.equal((await answerOn('a'))[0]?.solution?.action, solution.action)
   })
 
 test("variables and a subfolder's file narrow what leaves a team project, for good", async (t) => {
@@ -275,18 +287,106 @@ test("an outcome leaves only a team project, and an agent's note loses the value
 })
 
 test('captured fixes with their whole output are named as exposed; shapes, typed and published ones are not', async (t) => {
-  const { ask, boundary, place, projects, root, world } = machine(t)
+  const { ask, boundary, place, projects, world } = machine(t)
   projects.decide(SHOP, 'share')
   const { id: whole } = await ask('share', fix('make all'))
   const { id: shape } = await boundary.save(fix(), place)
   await ask('share', { ...fix('make typed'), source: 'cli' })
   const { id: published } = await ask('share', { ...fix('make other'), visibility: 'private' })
   await ask('widen', { id: published, visibility: 'swarm' })
+  await upgrade(world)
   const exposed = async (): Promise<readonly ItemId[]> => {
-    world.run(2_000)
-    return (await exposedFixes({ ask, self: 'a', projects, folderOf: () => root })).map(({ id }) => id).sort()
+    world.run(60)
+    return (await boundary.listExposed()).map(({ id }) => id).sort()
   }
   assert.deepEqual(await exposed(), [whole])
   projects.decide(SHOP, 'keep')
   assert.deepEqual(await exposed(), [whole, shape].sort())
 })
+
+test('a pair of release 0.3.0 becomes one item with its values and outcomes, and a waiting fix still waits', async (t) => {
+  const { answerOn, ask, boundary, itemsOn, place, projects, world } = machine(t)
+  const shapeOf = async (whole: NewItem): Promise<NewItem> => {
+    const { error, fields } = await boundary.withoutValues(whole, place)
+    return { ...fields, error: error?.sample, content: { error: { ...error! } } }
+  }
+  const paired = fix('./fix.sh ledger globex')
+  const { id } = await ask('share', { ...paired, visibility: 'private' })
+  const { id: shared } = await ask('share', await shapeOf(paired))
+  await ask('outcome', { of: id, result: 'worked', verified: true, isPrivate: true })
+  const other = { ...fix('./load.sh initech'), error: "Error: the cache of tenant 'initech' is stale" }
+  const waits = await ask('share', { ...other, visibility: 'private' })
+  const waiting = [
+    { project: SHOP, id: waits.id, version: (await ask('get', waits.id)).version, shape: await shapeOf(other) },
+  ]
+  for (let times = 0; times < 2; times++) await upgrade(world, { v: 1, pairs: [{ id, shared }], waiting })
+
+  assert.deepEqual((await itemsOn('a')).map((one) => one.id).sort(), [shared, waits.id].sort())
+  const [own] = await answerOn('a')
+  assert.deepEqual(
+    [own?.id, own?.solution?.commands?.[0]?.run, own?.evidence.worked],
+    [shared, './fix.sh ledger globex', 1],
+  )
+  assert.deepEqual(
+    (await itemsOn('b')).map((one) => one.id),
+    [shared],
+  )
+
+  projects.decide(SHOP, 'share')
+  await boundary.release()
+  assert.equal((await itemsOn('b')).length, 2)
+  assert.doesNotMatch(JSON.stringify(world.node('b').disk.rows), /globex|initech|jsmith/)
+  assert.equal((await answerOn('a', other.error))[0]?.solution?.action, other.action)
+})
+
+for (const seed of Array.from({ length: effort(6, 60) }, (_, at) => at + 1))
+  test(`the list of what has left is what the other nodes have, and they have no value, seed ${seed}`, async (t) => {
+    const { ask, boundary, itemsOn, place, projects, world } = machine(t, 3)
+    const random = seededRandom(seed)
+    const pick = <One>(all: readonly One[]): One | undefined => all[random.below(Math.max(all.length, 1))]
+    const subjects = ['cache', 'ledger', 'schema', 'queue', 'index', 'socket']
+    const onItem = (act: (id: ItemId, name: string) => Promise<unknown>) => async () => {
+      const name = pick(world.names) ?? 'a'
+      const item = pick(await itemsOn(name))
+      if (item) await act(item.id, name)
+    }
+    const edit = (patch: object) =>
+      onItem((id, name) => asker(world, name)('edit', { id, source: 'cli', patch } as never))
+    const capture = () => {
+      const subject = pick(subjects)
+      const error = `Error: the ${subject} of tenant 'qzjsmith' is out of balance by 81000`
+      return boundary.save({ ...fix(`./fix.sh ${subject} qzglobex`), error }, place)
+    }
+    const share = () => (projects.decide(SHOP, 'share'), boundary.release())
+    const actions = {
+      capture,
+      captureMore: capture,
+      share,
+      shareAgain: share,
+      keep: async () => projects.decide(SHOP, 'keep'),
+      lesson: async () => {
+        const item = pick(await itemsOn('a'))
+        if (item) await boundary.amend(item.id, { solution: { cause: 'The tenant qzjsmith lacks a row.' } }, place)
+      },
+      edit: edit({ solution: { action: 'Add the row.' } }),
+      retire: edit({ origin: { retired: 1 } }),
+      narrow: onItem((id, name) => (name === 'a' ? ask('erase', { id, keepPrivate: true }) : Promise.resolve())),
+      withdraw: async () => {
+        for (const { id } of await boundary.listExposed()) await boundary.withdraw(id)
+      },
+      erase: onItem((id, name) => asker(world, name)('erase', { id })),
+    }
+    const done: string[] = []
+    for (let step = 0; step < 25; step++) {
+      const [name, act] = pick(Object.entries(actions))!
+      done.push(name)
+      await act()
+      world.run(30).runUntil((now) => now.replicasEqual(), { ticksMax: 1_200 })
+      const left = boundary.itemsOf(SHOP).flatMap((one) => (one.left ? one.id : []))
+      for (const other of ['b', 'c']) {
+        assert.deepEqual((await itemsOn(other)).map(({ id }) => id).sort(), left.toSorted(), done.join(' '))
+        const bodies = world.node(other).disk.rows.map(({ revision }) => revision.body)
+        assert.doesNotMatch(bodies.join('\n'), /qzjsmith|qzglobex|by 81000/, done.join(' '))
+      }
+    }
+  })
