@@ -38,18 +38,16 @@ async function team(t: TestContext) {
   const pushes = restarted()
   const boundary = new Boundary({
     ask,
-    projects: { isTeam: () => true, nameOf: async () => SHOP, visit: async () => SHOP },
-    stored: '',
-    write: () => {},
+    projects: { isTeam: () => true, nameOf: async () => SHOP, otherNamesOf: () => [], visit: async () => SHOP },
+    ownItems: () => world.node('a').engine?.ownItems() ?? [],
     visibility: 'swarm',
-    replaced: () => {},
     patched: (id, root) => pushes.watch(id, root),
   })
   const fix = { error: ERROR, action: 'Change sum.js:5 as in the patch.', patch: shell(author, 'git diff') }
   const { id } = await boundary.save({ ...fix, source: 'capture', project: SHOP }, { folders: [author] })
   const answerOn = async (node: string, place: ResolveInput): Promise<Answer> => {
     world.run(2_000)
-    const input = { text: ERROR, isLocal: true, ...place }
+    const input = { text: ERROR, isLocal: true, withValues: true, ...place }
     return addOrigins(await asker(world, node)('resolve', input), input, () => ({ name: SHOP, folder: colleague }))
   }
   const originOn = async () => (await answerOn('b', { project: SHOP, folder: colleague })).fixes[0]?.origin ?? {}
