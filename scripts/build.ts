@@ -64,6 +64,7 @@ const usedBuiltins: Plugin = {
     }))
   },
 }
+const YAML_MODULE = './yaml.cjs'
 const forNode = {
   absWorkingDir: root,
   outdir: 'dist',
@@ -79,7 +80,7 @@ const forNode = {
   minifyWhitespace: true,
   legalComments: 'none',
   external: ['pg-native'],
-  define: { STARTER_SHA256: JSON.stringify(starter.hash) },
+  define: { STARTER_SHA256: JSON.stringify(starter.hash), YAML_MODULE: JSON.stringify(YAML_MODULE) },
   // The CommonJS build of jsonc-parser loads its parts in a way that no bundler follows.
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
   // CommonJS inside the bundle asks for node's own modules by require. Native modules are looked for relative to
@@ -121,6 +122,15 @@ const program = await build({
   plugins: [englishOnly, usedBuiltins],
 })
 const dist = fileURLToPath(outdir)
+// `src/repository/project-file.ts` loads it without waiting, and only in a project that has a file.
+await build({
+  ...forNode,
+  entryPoints: { [basename(YAML_MODULE, '.cjs')]: 'yaml' },
+  outExtension: { '.js': '.cjs' },
+  format: 'cjs',
+  banner: {},
+  minify: true,
+})
 
 /** Builds a script of `src/cli/frequent.ts`. `isLeftOut` gets the path of each import on demand. */
 const buildScript = (name: string, entry: string, isLeftOut: (path: string) => boolean): Promise<unknown> =>

@@ -12,7 +12,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'common/files': {},
   'privacy/shown': { pure: true },
   'privacy/safety': { packages: ['unbash'], pure: true },
-  repository: {},
+  repository: { packages: ['yaml'] },
   'repository/packages': { packages: ['jsonc-parser', 'semver', 'smol-toml', 'yaml'] },
   'swarm/raft': { pure: true },
   'swarm/membership': { packages: ['zod'], pure: true },

@@ -1,17 +1,14 @@
 import { type CaptureMode, findAffectedFolders } from '../capture/index.ts'
-import { asSwarmError } from '../common/index.ts'
-import { findProjectFolders, findRoot } from '../repository/index.ts'
+import { asSwarmError, CAPTURE_MODES } from '../common/index.ts'
+import { findRoot, projectFileError, readSettingsFiles } from '../repository/index.ts'
 import { findCopiedSubfolders, findSubfolders } from '../repository/snapshots/index.ts'
 import { loadConfig, readSources } from './config/index.ts'
-
-/** Ordered from the least to the most that is kept. */
-const MODES: readonly CaptureMode[] = ['off', 'ask', 'on']
 
 /** Returns the capture mode for a folder. Unreadable settings disable capture, and `warn` is called. */
 export async function readCaptureMode(folder: string, warn?: () => void): Promise<CaptureMode> {
   try {
-    const settings = await loadSettings(folder)
-    return MODES.find((mode) => settings.some(({ config }) => config.capture === mode)) ?? 'off'
+    const all = await readModes(folder)
+    return CAPTURE_MODES.find((wanted) => all.some(({ mode }) => mode === wanted)) ?? 'off'
   } catch {
     warn?.()
     return 'off'
@@ -50,7 +47,7 @@ export async function explainCaptureOff(
     const root = findRoot(folder)
     const subfolders = await findSubfolders(root)
     for (const one of findAffectedFolders({ command: '', cwd: folder, output: '' }, { root, subfolders })) {
-      const by = (await loadSettings(one)).find(({ config }) => config.capture === 'off')?.origins.get('capture')
+      const by = (await readModes(one)).find(({ mode }) => mode === 'off')?.by
       if (by !== undefined)
         return {
           why: `capture is turned off by ${by}${one === folder ? '' : ', also for commands above its folder'}`,
@@ -63,16 +60,15 @@ export async function explainCaptureOff(
 }
 
 /**
- * Returns the user's settings, and those of each project file in a folder or above it. The strictest counts, because
- * others write these files.
+ * Returns the user's mode, and that of each project file in a folder or above it. The strictest counts, because others
+ * write these files. Throws SWARM_BAD_CONFIG.
  */
-async function loadSettings(folder: string): Promise<readonly ReturnType<typeof loadConfig>[]> {
-  const settings = []
-  for (const one of new Set([folder, ...findProjectFolders(folder)])) {
-    const sources = await readSources({}, process.env, one)
-    const own = sources.filter(({ origin }) => origin !== 'project')
-    const project = sources.filter(({ origin }) => origin === 'project')
-    settings.push(loadConfig(own), loadConfig([...project, ...own]))
-  }
-  return settings
+async function readModes(folder: string): Promise<readonly { mode: unknown; by: string | undefined }[]> {
+  const sources = await readSources({}, process.env, folder)
+  const { config, origins } = loadConfig(sources.filter(({ origin }) => origin !== 'project'))
+  const ofProjects = readSettingsFiles([folder]).map(({ entries, fault, path }) => {
+    if (fault) throw projectFileError(fault)
+    return { mode: entries.get('capture')?.value, by: path }
+  })
+  return [{ mode: config.capture, by: origins.get('capture') }, ...ofProjects]
 }

@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { NODE_NAME, NODE_NAME_RULE, SwarmError } from '../common/index.ts'
+import { NODE_NAME } from '../common/index.ts'
 import { isProjectNode, listStateDirsElsewhere, nodePaths, PROJECT_NODES, statePaths } from '../common/files/index.ts'
-import { PROJECT_FILE, readProjectSettings } from './project-settings.ts'
+import { projectFileError } from './project-file.ts'
+import { readProjectSettings, readSettingsFiles } from './project-settings.ts'
 
 /**
  * Returns the node that a project file names for a folder. A node that does not exist yet gets a state directory of its
@@ -15,10 +16,10 @@ export function findProjectNode(
   const { name } = readProjectSettings([folder])
   if (name === undefined) return undefined
   if (!NODE_NAME.test(name))
-    throw new SwarmError(
-      'SWARM_BAD_CONFIG',
-      `the name in ${PROJECT_FILE} is not valid: ${NODE_NAME_RULE}`,
-      'Correct it.',
+    throw projectFileError(
+      readSettingsFiles([folder])
+        .flatMap(({ fault }) => fault ?? [])
+        .join('; '),
     )
   const own = isProjectNode(root) ? join(root, '..', name) : join(root, PROJECT_NODES, name)
   const hasNode = (stateDir: string): boolean => existsSync(nodePaths(statePaths({}, stateDir), name).identity)

@@ -3,6 +3,7 @@ import { devNull, homedir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { decodeText, isObject, issueText, nearest, SwarmError, withUrlHost } from '../../common/index.ts'
 import { expandHome, listNames } from '../../common/files/index.ts'
+import { projectFileError, readSettingsIn } from '../../repository/index.ts'
 import { Config } from './schema.ts'
 
 /** Sources of a value; the first one that sets it wins. */
@@ -16,6 +17,8 @@ export interface SettingsSource {
   /** Name for error messages: the file, `the command line`, the variable. */
   readonly name: string
   readonly settings: Settings
+  /** The fault of a project's file. It is thrown only if the source is used. */
+  readonly fault?: string | undefined
 }
 
 export interface LoadedConfig {
@@ -103,18 +106,15 @@ const isOfOwnSwarm = (key: string, { origin }: SettingsSource): boolean =>
 export function loadConfig(sources: readonly SettingsSource[]): LoadedConfig {
   const merged: Record<string, unknown> = {}
   const origins = new Map<string, string>()
+  const fault = sources.find((source) => source.fault)?.fault
+  if (fault) throw projectFileError(fault)
   for (const source of sources)
     for (const [key, given] of leavesIn(source)) {
-      if (source.origin === 'project' && NARROWING_KEYS.test(key)) {
-        loadConfig([{ origin: 'user', name: source.name, settings: settingOf(key, given) }])
-        continue
-      }
       if (sources.includes(PROJECT_NODE_SOURCE) && isOfOwnSwarm(key, source)) continue
       if (origins.has(key) || (sources.includes(DEV_SOURCE) && isIgnoredInDev(key, source))) continue
       const value = FILE_SETTING.test(key) && typeof given === 'string' ? findPath(given) : given
       origins.set(key, source.name)
-      const [group = '', leaf] = key.split('.')
-      merged[group] = leaf === undefined ? value : { ...(merged[group] as Settings), [leaf]: value }
+      putSetting(merged, key, value)
     }
   const parsed = Config.safeParse(merged)
   if (!parsed.success) {
@@ -150,7 +150,6 @@ export async function readSources(
   const named = env['MCP_SWARM_CONFIG']
   const folder = env['CONFIGURATION_DIRECTORY']
   const files: [SettingOrigin, string][] = [
-    ['project', join(cwd, '.mcp-swarm.yaml')],
     ['user', userSettingsFile(env)],
     ['system', folder ? join(folder, 'config.yaml') : SYSTEM_SETTINGS],
   ]
@@ -162,16 +161,34 @@ export async function readSources(
     )
   const sources: SettingsSource[] = [{ origin: 'flag', name: COMMAND_LINE, settings: flags }, ...fromEnvironment(env)]
   if (env[DEV_VARIABLE]) sources.push(DEV_SOURCE)
+  sources.push(...readProjectSource(cwd))
   for (const [origin, file] of files)
     if (existsSync(file)) sources.push({ origin, name: file, settings: await parseYaml(file, readSettings(file)) })
   return sources
+}
+
+/** Settings that only narrow what leaves a project, and are no settings of a node that starts there. */
+const NARROWING_KEYS: ReadonlySet<string> = new Set(['questions', 'share.visibility'])
+
+/** Returns the project file of a folder as a source; none without a file. */
+function readProjectSource(folder: string): readonly SettingsSource[] {
+  const file = readSettingsIn(folder)
+  if (!file) return []
+  const settings: Record<string, unknown> = {}
+  for (const [key, { value }] of file.entries) if (!NARROWING_KEYS.has(key)) putSetting(settings, key, value)
+  return [{ origin: 'project', name: file.path, settings, fault: file.fault }]
+}
+
+function putSetting(settings: Record<string, unknown>, key: string, value: unknown): void {
+  const [group = '', leaf] = key.split('.')
+  settings[group] = leaf === undefined ? value : { ...(settings[group] as Settings), [leaf]: value }
 }
 
 /** Returns the text of a settings file, in any encoding that editors save. Throws SWARM_BAD_CONFIG. */
 export function readSettings(file: string): string {
   let bytes: Buffer
   try {
-    // A committed project file may be a link to a device that never ends. A pipe is the user's choice: `<(…)`.
+    // A device may never end. A pipe is the user's choice: `<(…)`.
     if (statSync(file).isCharacterDevice() && realpathSync(file) !== devNull)
       throw Object.assign(new Error(), { code: 'a device' })
     bytes = readFileSync(file)
@@ -289,11 +306,6 @@ export function readValue(key: string, text: string): unknown {
   return type === 'number' && /^\d+$/.test(text) ? Number(text) : text
 }
 
-/** Settings that a project file may set. They exclude admission and listeners, because others write that file. */
-const PROJECT_KEYS = /^(?:name|role|capture|log\..*|questions|share\.visibility)$/
-/** Those that only narrow what leaves of that project (`projectSettingsOf`), and are no setting of a node that starts there. */
-const NARROWING_KEYS = /^(?:questions|share\.visibility)$/
-
 /** Returns a source's settings by their dotted names. Throws SWARM_BAD_CONFIG for an unknown key. */
 function leavesIn({ name, origin, settings }: SettingsSource): readonly (readonly [key: string, value: unknown])[] {
   const wrong = (why: string, next: string): SwarmError => new SwarmError('SWARM_BAD_CONFIG', `${name}: ${why}`, next)
@@ -303,11 +315,6 @@ function leavesIn({ name, origin, settings }: SettingsSource): readonly (readonl
       : [[key, value] as const],
   )
   for (const [key, value] of leaves) {
-    if (origin === 'project' && LEAVES.has(key) && !PROJECT_KEYS.test(key))
-      throw wrong(
-        `a project's file may not set \`${key}\``,
-        'Set it in your own file, by a variable or by a flag; a project may set name, role, capture, log, questions and share.visibility.',
-      )
     const [group, leaf] = key.split('.')
     if (LEAVES.has(key) && leaf !== undefined && key in settings && origin !== 'flag')
       throw wrong(

@@ -1,7 +1,17 @@
 import { isIP, isIPv4 } from 'node:net'
 import { z } from 'zod'
-import { LOG_LEVELS, NODE_NAME, NODE_NAME_RULE, TOPIC, VISIBILITIES, withUrlHost } from '../../common/index.ts'
-import { ROLES } from '../../swarm/membership/index.ts'
+import {
+  CAPTURE_MODES,
+  LOG_BYTES_MIN,
+  LOG_LEVELS,
+  NODE_NAME,
+  NODE_NAME_RULE,
+  QUESTION_MODES,
+  ROLES,
+  TOPIC,
+  VISIBILITIES,
+  withUrlHost,
+} from '../../common/index.ts'
 
 /** Default port of the API for other machines; the local API uses 7700. */
 const PORT = 7743
@@ -232,12 +242,12 @@ export const Config = z.strictObject({
     }),
   }),
   questions: choice(
-    ['redacted', 'local'],
+    QUESTION_MODES,
     'redacted',
     'Questions that you type or send with an API key, if this node cannot answer them: `redacted` sends them to other nodes without secrets; `local` keeps them on this node. In `.mcp-swarm.yaml`, `local` keeps everything of that project on the machine.',
   ).register(form, { label: 'Unanswered questions' }),
   capture: choice(
-    ['off', 'ask', 'on'],
+    CAPTURE_MODES,
     'on',
     "Save fixes that were seen to work: a command that failed under `mcp-swarm run` or an agent's hooks, and succeeds after a change. `on` saves them, `ask` asks at the terminal or through the agent, `off` disables it. `.mcp-swarm.yaml` can set it for one project.",
   ).register(form, { label: 'Capturing fixes' }),
@@ -347,7 +357,7 @@ export const Config = z.strictObject({
     }),
     bytesMax: z
       .int()
-      .min(65_536)
+      .min(LOG_BYTES_MIN)
       .default(10_485_760)
       .describe('Size of the log file in bytes at which it is renamed to node.log.1, replacing the previous one.')
       .register(form, { label: 'Size of the log file', unit: 'bytes' }),

@@ -2,7 +2,14 @@ import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { projectName, proxiedPath, readJson, sha256, SwarmError } from '../../common/index.ts'
 import { restore } from '../../common/files/index.ts'
-import { findMainFolder, findRoot, isProject, readClone, readProjectSettings } from '../../repository/index.ts'
+import {
+  findMainFolder,
+  findRoot,
+  isProject,
+  readClone,
+  readProjectSettings,
+  readSettingsFile,
+} from '../../repository/index.ts'
 
 /* The repositories in which this user has worked, and which of them are team projects. */
 
@@ -196,11 +203,14 @@ export class Projects {
   }
 }
 
-export const keptByFile = (file: string): Verdict => ({
-  team: false,
-  reason: 'file',
-  why: `${file} says \`questions: local\``,
-})
+/** Returns the verdict on a project whose file says `questions: local`, or has a fault. */
+export function keptByFile(file: string): Verdict {
+  const { entries, fault } = readSettingsFile(file)
+  const why = fault
+    ? `its settings have a fault (${fault})`
+    : `${file} says \`questions: local\` in line ${entries.get('questions')?.line}`
+  return { team: false, reason: 'file', why }
+}
 
 function whyAlone(lacksRemote: boolean, person: string | undefined): string {
   if (lacksRemote) return 'it has no remote by which the clones of colleagues could be recognised'

@@ -1,8 +1,7 @@
 import { z } from 'zod'
-import { isNodeId } from '../../common/index.ts'
+import { isNodeId, ROLES } from '../../common/index.ts'
 
-/** Roles a node can be started with. The leader is elected; `leader` is a preference. */
-export const ROLES = ['auto', 'leader', 'backup', 'worker', 'gateway'] as const
+export { ROLES }
 export type Role = (typeof ROLES)[number]
 
 /** `left`: shut down gracefully. `dead`: failed. `suspect`: may have failed, but can still refute that. */

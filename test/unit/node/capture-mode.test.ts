@@ -13,10 +13,13 @@ test('a project can reduce capturing, never extend it', async (t) => {
     if (before === undefined) delete process.env['MCP_SWARM_CAPTURE']
     else process.env['MCP_SWARM_CAPTURE'] = before
   })
+  let writes = 0
   const set = async (user: string, project: string, cwd = folder): Promise<string> => {
     const config = join(folder, 'config.yaml')
     writeFileSync(config, `capture: ${user}\n`)
-    writeFileSync(join(folder, '.mcp-swarm.yaml'), project === '' ? '' : `capture: ${project}\n`)
+    // Each text has another size, because two writes may get the same time.
+    const padding = '\n'.repeat(++writes * 20)
+    writeFileSync(join(folder, '.mcp-swarm.yaml'), project === '' ? padding : `capture: ${project}${padding}`)
     process.env['MCP_SWARM_CONFIG'] = config
     const mode = await readCaptureMode(cwd)
     delete process.env['MCP_SWARM_CONFIG']

@@ -130,7 +130,7 @@ test('a link is followed inside the project only, and never to a device or a pip
     symlinkSync('/dev/zero', join(root, name))
   execFileSync('mkfifo', [join(root, 'go.mod')])
   assert.deepEqual(readVersions(root), { tally: '3.2.0' })
-  assert.equal(readProjectSettings([root]).visibility, 'swarm')
+  assert.equal(readProjectSettings([root]).visibility, 'private')
   assert.equal(await readCaptureMode(root), 'off')
   assert.equal(removeOwnSecrets('text', root).value, 'text')
   await Promise.all([readStack(root), readEverything(root, top)])

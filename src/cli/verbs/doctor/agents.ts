@@ -106,7 +106,8 @@ export async function projectChecks(folder?: string): Promise<readonly Check[]> 
 export async function captureChecks(): Promise<readonly Check[]> {
   const { explainCaptureOff } = await import('../../../node/index.ts')
   const off = await explainCaptureOff(process.cwd())
-  const next = 'no fix is saved here until that file is valid or removed, even if it is a test fixture in a subfolder'
+  const next =
+    'correct or remove that file, even if it is a test fixture in a subfolder; until then no fix is saved here, and nothing of its folder is shared automatically'
   if (!off) return findProgram('git') ? [] : [ok('capture', 'off, because Git is not installed')]
   return [
     off.isFault ? warning('capture', off.why, off.why.includes('.mcp-swarm.yaml') && next) : ok('capture', off.why),

@@ -74,9 +74,9 @@ test('lists in variables are separated by commas', async (t) => {
 
 test('an unknown key names its file and the nearest known one', async (t) => {
   const dir = folder(t)
-  const file = join(dir, '.mcp-swarm.yaml')
+  const file = join(dir, 'mine.yaml')
   writeFileSync(file, 'discovery:\n  mdsn: false\n')
-  const sources = await readSources({}, env(dir), dir)
+  const sources = await readSources({}, env(dir, { MCP_SWARM_CONFIG: file }), dir)
   assert.throws(() => loadConfig(sources), {
     ...bad,
     message: new RegExp(`${file}: there is no setting .discovery.mdsn.; did you mean .discovery.mdns.`),
@@ -94,10 +94,15 @@ test('an invalid value names the key, the limit and the source', async (t) => {
 
 test('invalid YAML names the file', async (t) => {
   const dir = folder(t)
-  writeFileSync(join(dir, '.mcp-swarm.yaml'), 'role: [worker\n')
-  await assert.rejects(readSources({}, env(dir), dir), { ...bad, message: /\.mcp-swarm\.yaml/ })
-  writeFileSync(join(dir, '.mcp-swarm.yaml'), '- a\n')
-  await assert.rejects(readSources({}, env(dir), dir), { ...bad, message: /does not contain settings/ })
+  for (const name of ['mine.yaml', '.mcp-swarm.yaml']) {
+    const file = join(dir, name)
+    const load = async () =>
+      loadConfig(await readSources({}, env(dir, name === 'mine.yaml' ? { MCP_SWARM_CONFIG: file } : {}), dir))
+    writeFileSync(file, 'role: [worker\n')
+    await assert.rejects(load(), { ...bad, message: new RegExp(name) })
+    writeFileSync(file, '- a\n')
+    await assert.rejects(load(), { ...bad, message: /does not contain settings/ })
+  }
 })
 
 test('other encodings are read or refused, and a dotted name gets its nested form', async (t) => {
