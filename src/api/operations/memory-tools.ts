@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { memoriesForAgent } from '../../answer/render/index.ts'
 import { line, project } from '../../answer/schemas/index.ts'
-import { badInput, firstChars, joinParagraphs, MEMORY_LIMITS, MEMORY_SAME } from '../../common/index.ts'
+import { badInput, firstChars, joinParagraphs, MEMORY_LIMITS, MEMORY_SAME, SwarmError } from '../../common/index.ts'
 import { type GivenMemory, type MemoryView, questionId } from '../../node/memory/index.ts'
 import { inbound } from '../../privacy/safety/index.ts'
 import { OWNER } from '../http/index.ts'
@@ -26,6 +26,22 @@ const ForgetInput = z.strictObject({ question_id: questionId, project })
 const RECALLED = 3
 const SHORT_CHARS = 600
 
+const NOT_ASKED = 'the memory is on another node, which is asked only from a team project'
+const NOT_ASKED_BY_SETTING = 'the memory is on another node, and this node has the setting `questions: local`'
+
+/** Returns true if an agent's words would reach another node from outside a team project. With a key they have left already. */
+const isOutOfReach = async ({ boundary, memory }: Parts, request: FastifyRequest): Promise<boolean> =>
+  request.caller === OWNER && !(await boundary.isTeam(placeIn(request))) && !(await memory.status())
+
+async function requireReach(parts: Parts, request: FastifyRequest): Promise<void> {
+  if (await isOutOfReach(parts, request))
+    throw new SwarmError(
+      'SWARM_NO_NODE',
+      NOT_ASKED,
+      'See `mcp-swarm project`, or start this node with --with memory.',
+    )
+}
+
 export const recallTool = tool({
   name: 'recall',
   definition: {
@@ -36,7 +52,13 @@ export const recallTool = tool({
   },
   input: RecallInput,
   needsMemory: true,
-  async run({ limit = RECALLED, query, question_id: questionId, tag, ...given }, { project }, { memory }) {
+  async run({ limit = RECALLED, query, question_id: questionId, tag, ...given }, { project, request }, parts) {
+    const { facts, memory } = parts
+    const isLocal = (await facts()).questions === 'local' && !(await memory.status())
+    if (isLocal || (await isOutOfReach(parts, request))) {
+      const note = isLocal ? NOT_ASKED_BY_SETTING : NOT_ASKED
+      return { structuredContent: { memories: [], note }, text: `Nothing was searched: ${note}.` }
+    }
     const projects = memory.projects(given.project ?? project)
     if (questionId !== undefined) {
       const { memory: known } = await memory.ask({ op: 'get', questionId, projects })
@@ -66,6 +88,7 @@ export const rememberTool = tool({
   needsMemory: true,
   async run(given, { project, request }, parts) {
     const { memory } = parts
+    await requireReach(parts, request)
     const asked = await givenOf(memory, request, { ...given, project: given.project ?? project }, 'mcp')
     const kept = request.caller === OWNER ? await withinBoundary(parts, request, asked) : asked
     const stored = await memory.ask({ op: 'store', memory: kept })
@@ -89,10 +112,12 @@ export const forgetTool = tool({
   },
   input: ForgetInput,
   needsMemory: true,
-  async run({ question_id: questionId, ...given }, { project, request: { caller } }, { audit, memory }) {
+  async run({ question_id: questionId, ...given }, { project, request }, parts) {
+    const { audit, memory } = parts
+    await requireReach(parts, request)
     const projects = memory.projects(given.project ?? project)
     const { done } = await memory.ask({ op: 'forget', questionId, projects })
-    if (done) await audit.record({ action: 'memory-forgotten', subject: questionId, actor: caller.actor })
+    if (done) await audit.record({ action: 'memory-forgotten', subject: questionId, actor: request.caller.actor })
     const text = done ? `Forgotten: ${questionId}.` : `There is no ${questionId}.`
     return { structuredContent: { question_id: questionId, forgotten: done }, text }
   },
