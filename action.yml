@@ -12,7 +12,7 @@ inputs:
     description: The address of your team's node. Without it, the checkout's pages and the built-in fixes are searched.
     default: ''
   key:
-    description: An API key of that node, with the scope `contribute`.
+    description: An API key of that node, with the scope `contribute`. The command does not get it.
     default: ''
 
 # Inputs reach the shell only through `env`: inside a script, they would be code.
@@ -85,7 +85,7 @@ runs:
       run: |
         : "${SWARM_CI_RUN:?set the input run to your build command}"
         words=(bash -eo pipefail -c "$SWARM_CI_RUN")
-        [ -x "$SWARM_CI_PROGRAM/bin/mcp-swarm" ] || exec "${words[@]}"
+        [ -x "$SWARM_CI_PROGRAM/bin/mcp-swarm" ] || exec env -u SWARM_API_KEY "${words[@]}"
         # The launcher takes this Node.js, and the command keeps the one on its PATH.
         mkdir -p "$SWARM_CI_PROGRAM/node_modules/.runtime"
         ln -sf "$SWARM_CI_RUNTIME" "$SWARM_CI_PROGRAM/node_modules/.runtime/node"

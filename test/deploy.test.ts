@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
@@ -39,6 +39,18 @@ test('the GitHub Action has no expression in a script, where an input would be c
   const scripts = runs.steps.flatMap(({ run }) => run ?? [])
   assert.ok(scripts.length > 0)
   for (const script of scripts) assert.doesNotMatch(script, /\$\{\{/)
+})
+
+test('the GitHub Action keeps its key from a build that runs without mcp-swarm', () => {
+  const { runs } = parse(readFileSync('action.yml', 'utf8')) as { runs: { steps: { id?: string; run?: string }[] } }
+  const script = runs.steps.find(({ id }) => id === 'run')?.run ?? ''
+  const env = {
+    PATH: process.env['PATH'],
+    SWARM_CI_RUN: 'echo "${SWARM_API_KEY-none}"',
+    SWARM_CI_PROGRAM: '/nonexistent',
+    SWARM_API_KEY: 'mcps_1',
+  }
+  assert.equal(execFileSync('bash', ['-c', script], { env, encoding: 'utf8' }), 'none\n')
 })
 
 test('every YAML file parses', () => {

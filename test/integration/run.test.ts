@@ -184,6 +184,24 @@ test('ci works without a node, and annotates the failure with a built-in fix', a
   await assert.rejects(home.status(), /no node runs/)
 })
 
+test('ci keeps its key from the build, and sends it to the node', async (t) => {
+  const home = new Home(t)
+  const keys: unknown[] = []
+  const server = createServer(({ headers }, reply) => {
+    keys.push(headers.authorization)
+    reply.writeHead(503).end()
+  }).listen(0, '127.0.0.1')
+  t.after(() => server.close())
+  await once(server, 'listening')
+  const address = `http://127.0.0.1:${(server.address() as { port: number }).port}`
+  const { stdout } = await home.cli(['ci', '--node', address, '--', 'sh', '-c', 'env; exit 3'], {
+    env: { SWARM_API_KEY: 'mcps_withheld', STAGE: 'test' },
+  })
+  assert.match(stdout, /^STAGE=test$/m)
+  assert.doesNotMatch(stdout, /mcps_withheld|_MCP_SWARM_ENV_/)
+  assert.deepEqual(keys, ['Bearer mcps_withheld'])
+})
+
 longTest('ci names the variable of a missing key, and not the password of the address', async (t) => {
   const home = new Home(t)
   const { url } = (await home.start('alpha')).api

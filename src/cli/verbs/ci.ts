@@ -13,12 +13,13 @@ import { forgetShown, keepShown, noteOf, reportSuccess } from '../ci-outcome.ts'
 import { annotate, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
 import { fromProblem, projectHeader, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
+import { restoreEnvironment } from '../environment.ts'
 import { explained, say, terminal, withNext } from '../print.ts'
 import { runBare } from './run.ts'
 
 /** Runs a build command, and annotates its failure with the known fix. It never starts a node. */
 export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<number> {
-  const { code, isStopped, printed } = await runBare(words, { pty: false })
+  const { code, isStopped, printed } = await runWithoutKey(words)
   // A build server masks its secrets in its log, but not in the output that this process reads.
   const [command, output] = removeOwnSecrets([words.join(' '), code === 0 ? '' : printed()] as const).value
   const issues: Issue[] = []
@@ -52,6 +53,19 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
     }
   }
   return code
+}
+
+/** Runs the build without the API key, with which its tests and install scripts could write to the team's knowledge. */
+async function runWithoutKey(words: readonly string[]): ReturnType<typeof runBare> {
+  // The launcher's copy of the environment has the key too, and this removes that copy.
+  restoreEnvironment()
+  const key = process.env['SWARM_API_KEY']
+  delete process.env['SWARM_API_KEY']
+  try {
+    return await runBare(words, { pty: false })
+  } finally {
+    if (key !== undefined) process.env['SWARM_API_KEY'] = key
+  }
 }
 
 /** Like `postTo`, but a wrong address fails like a node that does not answer, so the checkout is searched. */
