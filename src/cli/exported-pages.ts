@@ -151,10 +151,26 @@ export async function exportPages(query: Query, flags: Flags<'export'>): Promise
     say(
       `  left out ${counted(unnamed.length, 'item')} without a project; add --all, or: mcp-swarm knowledge publish ID --project`,
     )
+  for (const file of [pages, skills].flatMap((one) => (one ? [...one.written, ...one.unchanged, ...one.edited] : [])))
+    sayPlaceholder(file)
   if (pages) sayUnread([...pages.written, ...pages.unchanged])
   return show(flags, { schema: 1, pages, skills }, () =>
     joinLines(pages && resultText(pages, 'page'), skills && resultText(skills, 'skill')),
   )
+}
+
+/** A block of shell commands, which is indented in a list. */
+const COMMANDS = /^ *(`{3,})(?:sh|bash|shell)\r?\n(.*?)^ *\1/gms
+/** A placeholder that the filter or redaction has left, such as `<value>`. */
+const PLACEHOLDER = /<[a-z][a-z-]*>/
+
+/** Warns of a command that cannot be run as it is. The file is read, so that the warning ends when a user has filled it in. */
+function sayPlaceholder(file: string): void {
+  for (const [, , commands = ''] of readPage(file).matchAll(COMMANDS)) {
+    const [found] = PLACEHOLDER.exec(commands.replaceAll(/^ *#.*/gm, '')) ?? []
+    if (found)
+      return say(`  ! ${plain(file)} has a command with the placeholder ${found}; edit the page before you commit it`)
+  }
 }
 
 function sayUnread(files: readonly string[]): void {

@@ -80,3 +80,24 @@ test('exported pages are one with their items, keep edits, and answer without a 
   for (const answer of [ran, built])
     assert.deepEqual([answer?.code, /live knowledge is missing[^]*Ask first/.test(answer?.stderr ?? '')], [3, true])
 })
+
+test('export names each page whose command has a placeholder, until it is filled in', async (t) => {
+  const home = new Home(t)
+  const cwd = cloneOf('shop', home)
+  await home.start('a')
+  for (const body of [
+    { error: LOCKED, action: 'Release the lock', commands: [{ run: 'unlock-ledger --tenant <value>' }] },
+    { error: 'Error: no theme for <name>', action: 'Pick <name>', commands: [{ run: 'pick <themes >theme' }] },
+    { title: 'Add a mirror', guide: { steps: [{ do: 'List it', verify: { run: 'ping <host>' } }] } },
+  ])
+    await home.ask('/v1/items', { body: { project: 'https://git.example/team/shop.git', ...body } })
+  const warned = async () =>
+    (await home.cli(['export', '--markdown', 'docs'], { cwd })).stderr
+      .match(/\S+ has a command with the placeholder <\w+>/g)
+      ?.toSorted()
+  const [mirror, ledger] = ['docs/add-a-mirror.md', 'docs/ledger-is-locked-by-the-nightly-job.md']
+  const ofMirror = `${mirror} has a command with the placeholder <host>`
+  assert.deepEqual(await warned(), [ofMirror, `${ledger} has a command with the placeholder <value>`])
+  writeFileSync(join(cwd, ledger), readFileSync(join(cwd, ledger), 'utf8').replace('<value>', '"$TENANT"'))
+  assert.deepEqual(await warned(), [ofMirror])
+})
