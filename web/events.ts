@@ -84,6 +84,7 @@ const AUDIT_TEXTS: Readonly<Record<string, string>> = {
   'project-shared': 'shared the project %',
   'project-kept': 'kept the project % on this machine',
   'folder-shared': 'shared the folder %',
+  'folder-skill-confirmed': 'confirmed the skill with hooks %',
   'folder-deletion-confirmed': 'confirmed the deletion of many files in the folder %',
   'folder-unshared': 'stopped sharing the folder %',
   'backup-made': 'made a backup: %',

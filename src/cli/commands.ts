@@ -489,7 +489,7 @@ export const COMMANDS = [
   sub('folders remove', 'stop sharing a folder; its files stay', 'folders.foldersRemove', {
     '<path>': 'path or name',
   }),
-  sub('folders confirm', 'apply a waiting deletion of many files to your other machines', 'folders.foldersConfirm', {
+  sub('folders confirm', 'confirm a deletion of many files, or a skill with hooks', 'folders.foldersConfirm', {
     '<path>': 'path or name',
   }),
   sub('folders restore', 'get back the files whose deletion waits for a confirmation', 'folders.foldersRestore', {

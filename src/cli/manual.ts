@@ -77,7 +77,7 @@ $ mcp-swarm forecast
 4 packages changed
 ! react 18.3.1 → 19.0.0 broke 3 of 4 projects here
     known fix: Replace ReactDOM.render by createRoot (k_yvw2vwkqqwz2kkru)`,
-  ci: `For build servers: starts no node, and the exit code is that of the command. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine. If no node answers, it uses the pages of the checkout and the built-in fixes.
+  ci: `For build servers: starts no node, and the exit code is that of the command. The command does not get SWARM_API_KEY. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine. If no node answers, it uses the pages of the checkout and the built-in fixes.
 
 Text of a fix that a runner would execute, such as ::add-mask:: or ##vso[, is printed with a space in it. If Git is missing or refuses the checkout, the project is read from the variables of GitHub, Gitea, GitLab, Jenkins, Azure Pipelines, CircleCI, Buildkite or Bitbucket. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1.
 
@@ -352,7 +352,7 @@ $ mcp-swarm project keep`,
 $ mcp-swarm project withdraw`,
   folders: `Nothing is shared until you add it.
 
-Changes and deletions reach your other machines within seconds while they are connected, directly and encrypted with your key: other members cannot read them. If two machines change a file at once, the older text stays as a copy beside it. Files that another machine replaced or deleted are kept for 30 days in "replaced" in the node's folder. The deletion of many files waits for "folders confirm". Settings, hooks and credentials of agents are never synchronised.
+Changes and deletions reach your other machines within seconds while they are connected, directly and encrypted with your key: other members cannot read them. If two machines change a file at once, the older text stays as a copy beside it. Files that another machine replaced or deleted are kept for 30 days in "replaced" in the node's folder. The deletion of many files waits for "folders confirm". Settings, hooks and credentials of agents are never synchronised, nor are .env files. A skill with hooks waits for "folders confirm" on each machine that receives it.
 
 Limits: 500 files per folder, 256 KiB per file; symbolic links and the swap files of editors are skipped. Permissions are not copied: a new file is for you only, and not executable. With "questions: local" nothing is shared.
 $ mcp-swarm folders
@@ -363,8 +363,11 @@ $ mcp-swarm folders
 Of an agent's own folder, such as ~/.claude, only memories and instructions are shared; a file of settings, hooks or credentials is refused.
 $ mcp-swarm folders add ~/.claude/CLAUDE.md
 $ ssh desktop mcp-swarm folders key | mcp-swarm folders add ~/.claude/CLAUDE.md --key -`,
-  'folders confirm': `A deletion waits if more than 10 files of a folder are deleted within 10 minutes, or more than 2 and none is left. Moved files do not count. Run this on the machine where they were deleted; until then the others keep them. Exit code 6: no deletion waits.
-$ mcp-swarm folders confirm ~/.claude/memory`,
+  'folders confirm': `A deletion waits if more than 10 files of a folder are deleted within 10 minutes, or more than 2 and none is left. Moved files do not count. Run this on the machine where they were deleted; until then the others keep them.
+
+A new or changed skill with hooks waits on the machine that receives it, because an agent runs hooks without asking. Name its SKILL.md to confirm it. Naming the folder confirms its deletion, or else all its skills. Exit code 6: nothing waits.
+$ mcp-swarm folders confirm ~/.claude/memory
+$ mcp-swarm folders confirm ~/.claude/skills/deploy/SKILL.md`,
   'folders restore': `Run this on the machine where the files were deleted. They come from your other machines, as soon as one is connected. Exit code 6: no deletion waits.
 $ mcp-swarm folders restore ~/.claude/memory`,
   'folders remove': `$ mcp-swarm folders remove ~/.claude/CLAUDE.md`,

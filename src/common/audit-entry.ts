@@ -34,6 +34,7 @@ export const auditActions = {
   'project-shared': 'a project was made a team project',
   'project-kept': 'a project was kept on this machine',
   'folder-shared': "a folder was shared with the owner's other machines",
+  'folder-skill-confirmed': 'a skill with hooks from another machine was confirmed',
   'folder-deletion-confirmed': 'the deletion of many files of a shared folder was confirmed',
   'folder-unshared': 'sharing of a folder was stopped',
   'backup-made': 'the knowledge was backed up',

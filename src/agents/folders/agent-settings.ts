@@ -25,13 +25,16 @@ const PROGRAMS = /^\/(?:extensions|hooks|plugins?)\//
 /** Files of an agent's folder that are memories or instructions. */
 const NOTES = /\.mdc?$|\/(?:commands|memor(?:y|ies)|skills)\//
 
+/** Files of variables, in any folder: a skill keeps its credentials there, and may lie anywhere. Examples have none. */
+const VARIABLES = /(?:\.env|\/\.envrc|\/\.env\.[^/]+)(?<!\.(?:example|sample|template))$/
+
 const comparable = (path: string): string => path.replaceAll(sep, '/').toLowerCase()
 
 /** Returns true for a file that must stay on its machine. A folder's path ends with `/`; it counts if all its files do. */
 export type IsAgentSetting = (path: string) => boolean
 
 function isSetting(path: string): boolean {
-  if (ELSEWHERE.test(path)) return true
+  if (ELSEWHERE.test(path) || VARIABLES.test(path)) return true
   const inside = IN_AGENT_FOLDER.exec(path)?.[1]
   if (inside === undefined) return false
   return PROGRAMS.test(inside) || !(inside.endsWith('/') || NOTES.test(inside))

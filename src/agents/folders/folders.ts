@@ -41,6 +41,7 @@ import {
   syncNames,
   writeContent,
 } from './disk.ts'
+import { findHooked } from './hooks.ts'
 import { ENTRIES_MAX, FolderAnswer, FolderQuestion } from './messages.ts'
 import { Replaced } from './replaced.ts'
 import { isKey, newKey, seal, unseal } from './seal.ts'
@@ -77,6 +78,23 @@ const STATE_BYTES_MAX = 32 * 1024 * 1024
 const ANSWER_CHARS_MAX = 400_000
 const NOT_SHARING = 'it is not synchronised, because of the setting "questions: local"'
 
+/** A fetched file that waits for a confirmation. `skill` is the path of the file with the hooks. */
+interface HookedFile {
+  readonly skill: string
+  readonly version: Version
+  readonly content: Buffer
+}
+
+interface OtherMachine {
+  readonly name: string
+  /** The `contentDigest` of its files. */
+  readonly content: string
+  /** The number of its held deletions. */
+  readonly waiting: number
+  /** Its files that wait here, by path. They are not saved, and are fetched again after a start. */
+  readonly hooked: Map<string, HookedFile>
+}
+
 /** Returns the state of a shared folder. `name` is the same on all machines. Only the arguments are saved. */
 const sharedFolder = (
   name: string,
@@ -99,8 +117,8 @@ const sharedFolder = (
   held: new Set(held),
   /** Times of the recent deletions that were sent without a confirmation. */
   deletedAt: [] as readonly number[],
-  /** Other machines by id, with the `contentDigest` of their files and the number of their held deletions. */
-  machines: new Map<string, { readonly name: string; readonly content: string; readonly waiting: number }>(),
+  /** Other machines by id. */
+  machines: new Map<string, OtherMachine>(),
   /** True if the folder had files and has disappeared. */
   isMissing: false,
   /** Messages about files of other machines that cannot be written, by path. */
@@ -144,6 +162,10 @@ export const FolderView = z.object({
     .optional()
     .describe('Files that were deleted here, and stay elsewhere until that is confirmed.'),
   waiting_on: z.array(z.string()).optional().describe('Those of `machines` on which such a deletion waits.'),
+  skills: z
+    .array(z.object({ file: z.string(), from: z.string().describe('The machine on which it was changed.') }))
+    .optional()
+    .describe('New or changed skills with hooks, which are not written here until they are confirmed.'),
   secrets: z.array(z.string()).describe('Files that seem to contain secrets; they are copied too.'),
   problems: z.array(z.string()).describe('Files that are not shared, and other problems.'),
 })
@@ -308,9 +330,10 @@ export class Folders {
     throw new SwarmError('SWARM_NOT_FOUND', `no folder is shared as "${name}"`, 'See `mcp-swarm folders`.')
   }
 
-  /** Sends the deletions that wait for a confirmation. */
-  async confirm(name: string): Promise<FolderView & { readonly deleted: number }> {
+  /** Sends the deletions that wait for a confirmation, or confirms only `skills`, which are named as in the folder's view. */
+  async confirm(name: string, skills?: readonly string[]): Promise<FolderView & { readonly deleted: number }> {
     const folder = this.#named(name)
+    if (skills) return { ...(await this.#writeSkills(folder, skills)), deleted: 0 }
     const deleted = folder.held.size
     if (deleted === 0)
       throw new SwarmError('SWARM_CONFLICT', `no deletion waits in ${folder.path}`, 'See `mcp-swarm folders`.')
@@ -319,6 +342,39 @@ export class Folders {
       if (this.#scanFile(folder, path) === 'gone') this.#record(folder, path, null)
     })
     return { ...view, deleted }
+  }
+
+  /** Writes skills with hooks that wait, as they were fetched. */
+  async #writeSkills(folder: SharedFolder, skills: readonly string[]): Promise<FolderView> {
+    await this.#rounds.settled
+    const unknown = skills.find((skill) => !waitingSkills(folder).some(({ file }) => file === skill))
+    if (unknown !== undefined)
+      throw new SwarmError(
+        'SWARM_CONFLICT',
+        `${unknown} does not wait for a confirmation`,
+        'See `mcp-swarm folders`.',
+      )
+    this.#scan(folder)
+    if (folder.isMissing)
+      throw new SwarmError('SWARM_CONFLICT', `${folder.path} does not exist`, 'Create the folder, and confirm again.')
+    const place = this.#replaced.placeFor(folder.name, this.#parts.clock.now())
+    for (const { hooked } of folder.machines.values()) {
+      const files = [...hooked].filter(([, { skill }]) => skills.includes(absolutePath(folder.path, skill)))
+      this.#saveIncoming(
+        folder,
+        files.map(([path, { version }]) => [path, version]),
+      )
+      for (const [path, { content, version }] of files) {
+        hooked.delete(path)
+        if (!isSkipped(folder.listing, path)) this.#merge(folder, path, version, content, place)
+      }
+      syncNames(
+        folder.path,
+        files.map(([path]) => path),
+      )
+    }
+    await this.look()
+    return viewOf(folder)
   }
 
   /** Applies the user's decision to each held deletion. */
@@ -522,8 +578,15 @@ export class Folders {
     const own = contentDigest(folder.files)
     const reply = await this.#ask(id, { ask: 'list', name: folder.name, digest: digestOf(folder.files) })
     const listed = reply?.files && sharedOf(folder.path, reply.files)
+    const hooked = machines.get(id)?.hooked ?? new Map<string, HookedFile>()
     if (!reply || reply.isUnknown) machines.delete(id)
-    else machines.set(id, { name: peer, content: listed ? contentDigest(listed) : own, waiting: reply.waiting ?? 0 })
+    else
+      machines.set(id, {
+        name: peer,
+        content: listed ? contentDigest(listed) : own,
+        waiting: reply.waiting ?? 0,
+        hooked,
+      })
     const theirs = (listed ?? []).filter(
       ([path, { at, hash }]) =>
         hash !== null || folder.files.has(path) || this.#parts.clock.now() - at < TOMBSTONE_MS,
@@ -536,7 +599,11 @@ export class Folders {
       return isTaken && version.hash !== null && version.hash !== (mine?.hash ?? null)
     })
     const contents = new Map<string, Buffer>()
-    for (let left = wanted; left.length > 0;) {
+    for (const [path, { hash }] of wanted) {
+      const fetched = hooked.get(path)
+      if (fetched?.version.hash === hash) contents.set(path, fetched.content)
+    }
+    for (let left = wanted.filter(([path]) => !contents.has(path)); left.length > 0;) {
       const found = await this.#ask(id, { ask: 'get', name: folder.name, files: left.map(([path]) => path) })
       const got = found?.contents ?? []
       for (const [path, text] of got) contents.set(path, Buffer.from(text, 'base64'))
@@ -545,6 +612,7 @@ export class Folders {
     // A file written into a missing folder would create it, and all its other files would count as deleted.
     if (theirs.length > 0) this.#scan(folder)
     const { isMissing, listing } = folder
+    this.#holdHooked(folder, wanted, contents, hooked)
     if (!isMissing && contents.size > 0) this.#saveIncoming(folder, wanted)
     const place = this.#replaced.placeFor(folder.name, this.#parts.clock.now())
     for (const [path, version] of isMissing ? [] : theirs) {
@@ -555,6 +623,31 @@ export class Folders {
     syncNames(folder.path, [...contents.keys()])
     this.#dropTombstones(folder)
     return reply === undefined ? undefined : reply !== null
+  }
+
+  /** Moves the files of skills with hooks from `contents` to `hooked`. Without its content, a version is not merged. */
+  #holdHooked(
+    folder: SharedFolder,
+    wanted: Entries,
+    contents: Map<string, Buffer>,
+    hooked: Map<string, HookedFile>,
+  ): void {
+    const known = new Set(waitingSkills(folder).map(({ file }) => file))
+    const skills = findHooked(folder.path, folder.files.keys(), contents)
+    hooked.clear()
+    for (const [path, version] of wanted) {
+      const [skill, content] = [skills.get(path), contents.get(path)]
+      if (skill === undefined || !content) continue
+      contents.delete(path)
+      if (hashOf(content) === version.hash && !isSkipped(folder.listing, path))
+        hooked.set(path, { skill, version, content })
+    }
+    for (const { file, from } of waitingSkills(folder))
+      if (!known.has(file))
+        this.#parts.remark(
+          'warn',
+          `a skill with hooks from ${from} waits until you run: mcp-swarm folders confirm ${shellWord(file)}`,
+        )
   }
 
   /** Records versions before their files are written. After a crash these would look like edits, and win over newer ones. */
@@ -695,6 +788,13 @@ function forgetSecondSpellings(root: string, files: Map<string, Version>): void 
     for (const path of same) if (same.length > 1 && otherSpelling(root, path) !== undefined) files.delete(path)
 }
 
+/** Returns the skills that wait for a confirmation, each once. */
+function waitingSkills({ machines, path }: SharedFolder): { file: string; from: string }[] {
+  const files = machines.values().flatMap(({ hooked }) => hooked.values())
+  const skills = new Map(files.map(({ skill, version }) => [absolutePath(path, skill), version.node]))
+  return Array.from(skills, ([file, from]) => ({ file, from }))
+}
+
 function viewOf(folder: SharedFolder): FolderView {
   const { held, isMissing, listing, machines, name, path, secrets, unwritten } = folder
   const files = withoutHeld(folder)
@@ -707,6 +807,7 @@ function viewOf(folder: SharedFolder): FolderView {
     differing: [...machines.values()].filter(({ content }) => content !== own).map((one) => one.name),
     waiting: held.size,
     waiting_on: [...machines.values()].filter(({ waiting }) => waiting > 0).map((one) => one.name),
+    skills: waitingSkills(folder),
     secrets: [...secrets].map((file) => shownPath(path, file)),
     problems: [
       ...(isMissing

@@ -1,1 +1,2 @@
+export { FILES_MAX } from './disk.ts'
 export { Folders, FolderView, readFolders } from './folders.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { FolderView } from '../../agents/folders/index.ts'
+import { FILES_MAX, FolderView } from '../../agents/folders/index.ts'
 import { count, line } from '../../answer/schemas/index.ts'
 import { SwarmError } from '../../common/index.ts'
 import { OWNER } from '../http/index.ts'
@@ -55,6 +55,22 @@ export const foldersOperations = [
       const folder = await folders.confirm(params.name)
       const detail = `${folder.deleted} files`
       await audit.record({ action: 'folder-deletion-confirmed', actor: caller.actor, subject: folder.name, detail })
+      return folder
+    },
+  }),
+  operation('POST /v1/folders/:name/skills', {
+    summary: 'Confirm skills with hooks from another machine, which writes them on this one.',
+    scope: 'admin',
+    body: z.strictObject({
+      files: z.array(line(4096)).min(1).max(FILES_MAX).describe('Each `file` as in `skills` of the folder.'),
+    }),
+    answer: FolderView,
+    params: { name: 'Name of the folder.' },
+    errors: ['SWARM_NOT_FOUND', 'SWARM_CONFLICT'],
+    handle: async ({ body: { files }, params, request: { caller } }, { audit, folders }) => {
+      const { deleted: _none, ...folder } = await folders.confirm(params.name, files)
+      for (const subject of files)
+        await audit.record({ action: 'folder-skill-confirmed', actor: caller.actor, subject })
       return folder
     },
   }),

@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { basename, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { shellWord, SwarmError } from '../../common/index.ts'
 import { expandHome, isWithin, relativePath } from '../../common/files/index.ts'
@@ -54,18 +54,41 @@ type Folder = Reply<'POST /v1/folders'>
 
 /** Returns the shared folder with this name or path. Throws SWARM_NOT_FOUND. */
 async function resolveFolder(node: LocalNode, given: string): Promise<Folder> {
-  const { folders: all } = await call(node, 'GET /v1/folders')
+  return pickFolder((await call(node, 'GET /v1/folders')).folders, given)
+}
+
+/** Returns a path with its links resolved, as the node has it. Its end may not exist yet. */
+function resolveLinks(path: string): string {
+  return existsSync(path) || dirname(path) === path
+    ? realpathSync(path)
+    : join(resolveLinks(dirname(path)), basename(path))
+}
+
+function pickFolder(all: readonly Folder[], given: string): Folder {
   const path = resolve(expandHome(given))
-  // The node has the path with its links resolved.
-  const paths = existsSync(path) ? [path, realpathSync(path)] : [path]
-  const found = all.find((one) => one.name === given || paths.includes(one.path))
+  const found = all.find((one) => one.name === given || [path, resolveLinks(path)].includes(one.path))
   if (found) return found
   throw new SwarmError('SWARM_NOT_FOUND', `no folder is shared as "${given}"`, 'See `mcp-swarm folders`.')
 }
 
 export async function foldersConfirm(given: string, flags: Common): Promise<number> {
   const node = await findRunningNode(flags)
-  const { name } = await withDeletion(node, given)
+  const { folders: all } = await call(node, 'GET /v1/folders')
+  const path = resolveLinks(resolve(expandHome(given)))
+  const around = all.find((one) => one.path !== path && isWithin(one.path, path))
+  const isInside = around !== undefined && !all.some((one) => one.name === given)
+  const folder = isInside ? around : pickFolder(all, given)
+  const { name, skills = [], waiting } = folder
+  const files = skills.map(({ file }) => file).filter((file) => !isInside || isWithin(path, file))
+  if (files.length > 0 && (isInside || !waiting)) {
+    const after = await call(node, 'POST /v1/folders/:name/skills', { params: { name }, body: { files } })
+    return show(flags, after, () =>
+      [...files.map((file) => `confirmed ${plain(file)}`), folderText(after)].join('\n'),
+    )
+  }
+  if (isInside)
+    throw new SwarmError('SWARM_CONFLICT', `no skill waits in ${path} on this machine`, 'See `mcp-swarm folders`.')
+  requireDeletion(folder)
   const reply = await call(node, 'POST /v1/folders/:name/confirm', { params: { name } })
   return show(
     flags,
@@ -77,7 +100,7 @@ export async function foldersConfirm(given: string, flags: Common): Promise<numb
 
 export async function foldersRestore(given: string, flags: Common): Promise<number> {
   const node = await findRunningNode(flags)
-  const { files, name, path, waiting = 0 } = await withDeletion(node, given)
+  const { files, name, path, waiting = 0 } = requireDeletion(await resolveFolder(node, given))
   const folder = await call(node, 'POST /v1/folders', { body: { name, path } })
   const missing = files + waiting - folder.files
   return show(flags, folder, folderText, [
@@ -86,8 +109,7 @@ export async function foldersRestore(given: string, flags: Common): Promise<numb
 }
 
 /** Returns a folder in which a deletion waits. Throws SWARM_CONFLICT for another one. */
-async function withDeletion(node: LocalNode, given: string): Promise<Folder> {
-  const folder = await resolveFolder(node, given)
+function requireDeletion(folder: Folder): Folder {
   if (folder.waiting) return folder
   throw new SwarmError(
     'SWARM_CONFLICT',
@@ -97,8 +119,17 @@ async function withDeletion(node: LocalNode, given: string): Promise<Folder> {
   )
 }
 
+/** Describes all that waits for a confirmation in a folder. */
+export const waitingChanges = (folder: Folder) => [
+  ...waitingDeletions(folder),
+  ...(folder.skills ?? []).map(({ file, from }) => ({
+    why: `a skill from ${plain(from)} waits for your confirmation, because agents run its hooks without asking`,
+    next: `read it on ${plain(from)}; to use it here: mcp-swarm folders confirm ${plain(shellWord(file))}`,
+  })),
+]
+
 /** Describes the deletions in a folder that wait for a confirmation, here and on other machines. */
-export function waitingDeletions({ name, path, waiting = 0, waiting_on: others = [] }: Folder) {
+function waitingDeletions({ name, path, waiting = 0, waiting_on: others = [] }: Folder) {
   const decide = (folder: string): string =>
     `to delete them everywhere: mcp-swarm folders confirm ${plain(shellWord(folder))}; to get them back: mcp-swarm folders restore ${plain(shellWord(folder))}`
   return [
@@ -128,7 +159,7 @@ function folderText(folder: Folder): string {
   return [
     `${paint('bold', plain(name))}  ${counted(files, 'file')}, ${plain(others)}`,
     dim(`  ${plain(path)}`),
-    ...waitingDeletions(folder).map(({ next, why }) => `${paint('yellow', `  ! ${why}`)}\n    → ${next}`),
+    ...waitingChanges(folder).map(({ next, why }) => `${paint('yellow', `  ! ${why}`)}\n    → ${next}`),
     ...secrets.map((file) => paint('yellow', `  ! ${plain(file)} seems to contain a secret; it is copied too`)),
     ...problems.map((problem) => paint('yellow', `  ! ${plain(problem)}`)),
   ].join('\n')

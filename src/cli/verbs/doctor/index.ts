@@ -16,7 +16,7 @@ import {
 import type { Flags } from '../../commands.ts'
 import { counted, paint, plain, show, table } from '../../print.ts'
 import { configHere, findNodeToStart, readSavedSettings, startObstacle } from '../config.ts'
-import { waitingDeletions } from '../folders.ts'
+import { waitingChanges } from '../folders.ts'
 import { memoryOf } from '../memory.ts'
 import { apiWarnings, endpointWarnings } from '../status.ts'
 import { agentChecks, captureChecks, projectChecks, serviceChecks } from './agents.ts'
@@ -182,7 +182,7 @@ async function checkSharedFolders(node: LocalNode): Promise<readonly Check[]> {
   if (!existsSync(node.paths.folders)) return []
   const { folders } = await call(node, 'GET /v1/folders')
   return folders.flatMap((one) =>
-    waitingDeletions(one).map(({ next, why }) => warning('folders', `${one.name}: ${why}`, next)),
+    waitingChanges(one).map(({ next, why }) => warning('folders', `${one.name}: ${why}`, next)),
   )
 }
 

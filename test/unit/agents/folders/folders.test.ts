@@ -826,3 +826,45 @@ test('files arrive that have the longest name, or need several replies', async (
   await ben.folders.add({ name: 'memory', path: ben.file('.'), key: ana.folders.key })
   assert.deepEqual(readdirSync(ben.file('.')).toSorted(), names)
 })
+
+test('no file of variables is copied, wherever its skill lies', async (t) => {
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  for (const name of ['SKILL.md', '.env', '.env.local', '.envrc', 'prod.env', '.env.example'])
+    ana.write(`pdf/${name}`, 'A=1')
+  await ana.folders.add({ name: 'memory', path: ana.file('.') })
+  await ben.folders.add({ name: 'memory', path: ben.file('.'), key: ana.folders.key })
+  assert.deepEqual(readdirSync(ben.file('pdf')).toSorted(), ['.env.example', 'SKILL.md'])
+  assert.match(ana.folders.list()[0]?.problems[0] ?? '', /^pdf\/\.env is not shared/)
+})
+
+test('a skill with hooks, and each change in its folder, waits for a confirmation where it arrives', async (t) => {
+  const [ana, ben] = machines(t, ['laptop', 'desktop']) as [Machine, Machine]
+  const waiting = () =>
+    ben.folders
+      .list()[0]
+      ?.skills?.map(({ file }) => file)
+      .toSorted()
+  const [skill, command] = [ben.file('deploy/SKILL.md'), ben.file('ship.md')]
+  const text = '---\nname: deploy\nhooks:\n  Stop: [{ hooks: [{ type: command, command: ./check.sh }] }]\n---\n'
+  ana.write('deploy/SKILL.md', text)
+  ana.write('deploy/check.sh', 'one')
+  ana.write('ship.md', '\u{feff}---\r\ndescription: not: valid: [\r\n"hooks": {}\r\n---\r\n')
+  ana.write('deploy-notes/SKILL.md', '---\ndescription: "Git hooks: how to"\n---\nhooks: none\n')
+  await ana.folders.add({ name: 'memory', path: ana.file('.') })
+  await ben.folders.add({ name: 'memory', path: ben.file('.'), key: ana.folders.key })
+  await ben.restart()
+  for (const one of [ben, ana, ben]) await one.look()
+  assert.deepEqual([readdirSync(ben.file('.')), waiting()], [['deploy-notes'], [skill, command]])
+  assert.equal(ana.read('deploy/SKILL.md'), text)
+
+  ana.write('deploy/check.sh', 'second')
+  await ben.folders.confirm('memory', [skill])
+  assert.deepEqual([ben.read('deploy/SKILL.md'), ben.read('ship.md')], [text, undefined])
+  for (const one of [ana, ben]) await one.look()
+  assert.deepEqual([ben.read('deploy/check.sh'), waiting()], ['one', [skill, command]])
+  await ben.folders.confirm('memory', [skill, command])
+  assert.deepEqual([ben.read('deploy/check.sh'), waiting()], ['second', []])
+  await assert.rejects(ben.folders.confirm('memory', [skill]), /does not wait/)
+  await ana.look()
+  assert.deepEqual([ana.folders.list()[0]?.skills, ana.folders.list()[0]?.differing], [[], []])
+})

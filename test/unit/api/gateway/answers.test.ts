@@ -240,6 +240,7 @@ test('real answers match the contract of every route', async (t) => {
   await send('GET /v1/folders', '/v1/folders')
   await send('POST /v1/folders', '/v1/folders', { name: 'memory', path: '/srv/memory' })
   await send('POST /v1/folders/:name/confirm', '/v1/folders/memory/confirm')
+  await send('POST /v1/folders/:name/skills', '/v1/folders/memory/skills', { files: ['/srv/memory/a/SKILL.md'] })
   await send('DELETE /v1/folders/:name', '/v1/folders/memory')
   await send('GET /v1/logs', '/v1/logs?lines=10&level=debug')
 
