@@ -50,7 +50,7 @@ test('the GitHub Action keeps its key from a build that runs without mcp-swarm',
     SWARM_CI_PROGRAM: '/nonexistent',
     SWARM_API_KEY: 'mcps_1',
   }
-  assert.equal(execFileSync('bash', ['-c', script], { env, encoding: 'utf8' }), 'none\n')
+  assert.equal(execFileSync('bash', ['--norc', '-c', script], { env, encoding: 'utf8' }), 'none\n')
 })
 
 test('every YAML file parses', () => {

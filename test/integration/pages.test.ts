@@ -90,7 +90,9 @@ test('export names each page whose command has a placeholder, until it is filled
     { error: 'Error: no theme for <name>', action: 'Pick <name>', commands: [{ run: 'pick <themes >theme' }] },
     { title: 'Add a mirror', guide: { steps: [{ do: 'List it', verify: { run: 'ping <host>' } }] } },
   ])
-    await home.ask('/v1/items', { body: { project: 'https://git.example/team/shop.git', ...body } })
+    await home.ask('/v1/items', {
+      body: { visibility: 'project', project: 'https://git.example/team/shop.git', ...body },
+    })
   const warned = async () =>
     (await home.cli(['export', '--markdown', 'docs'], { cwd })).stderr
       .match(/\S+ has a command with the placeholder <\w+>/g)
