@@ -1,16 +1,20 @@
 /** Collects the words of the built-in fixes for `src/privacy/shape`. They are public, so a message may carry them to other nodes. */
 import { join } from 'node:path'
 import { readEntries } from '../src/answer/starter/index.ts'
+import { HOST } from '../src/privacy/shape/words.ts'
+import { NPM_PACKAGES, PYTHON_MODULES } from '../src/resolve/well-known-packages.ts'
 
 /** Quoted text, paths and addresses in a sample error, which are examples of values. */
 const EXAMPLES = /'[^'\n]*'|"[^"\n]*"|\S*[/\\@=]\S*/g
 const WORD = /[A-Za-z][A-Za-z\d]*/g
+/** A status, a port or a size. */
+const NUMBER = /(?<![\w.-])\d{3,5}(?![\w-]|\.\d)/g
 /** A fixed argument. Capitals mark a placeholder. */
 const ARGUMENT = /^[a-z.][\w.:-]*$/
 
 const sorted = (words: Iterable<string>): string[] => [...new Set(words)].sort()
 
-/** Returns `words`: those of messages and advice, and `arguments`: the fixed arguments of each program. */
+/** Returns `words`: those of messages, advice and well-known packages, and `arguments`: the fixed arguments of each program. */
 export function vocabularyJson(): string {
   const entries = readEntries(join(import.meta.dirname, '../knowledge'))
   const texts = entries.flatMap(({ avoid = '', cause = '', errors, fix, title }) => [
@@ -30,7 +34,13 @@ export function vocabularyJson(): string {
     sorted(
       byProgram.get(program)?.flatMap((words) => words.slice(1).filter((word) => ARGUMENT.test(word))) ?? [],
     ).join(' ')
-  const words = Map.groupBy(sorted(texts.flatMap((text) => text.match(WORD) ?? [])), (word) => word.charAt(0))
+  const advice = entries.map(({ cause = '', fix, title }) => [title, cause, fix].join('\n')).join('\n')
+  const names = [...NPM_PACKAGES, ...[...PYTHON_MODULES].flat(), ...byProgram.keys()]
+  const all = [
+    ...[...texts, ...names].flatMap((text) => text.match(WORD) ?? []),
+    ...[HOST, NUMBER].flatMap((pattern) => advice.match(pattern) ?? []),
+  ]
+  const words = Map.groupBy(sorted(all), (word) => word.charAt(0))
   const vocabulary = {
     words: [...words.values()].map((some) => some.join(' ')),
     arguments: Object.fromEntries(sorted(byProgram.keys()).map((program) => [program, argumentsOf(program)])),

@@ -20,14 +20,17 @@ let lastSearch: Promise<unknown> = Promise.resolve()
  * counts, because the working tree may have a value that was pasted to try something.
  */
 export async function findTrackedTexts(root: string, texts: readonly string[]): Promise<ReadonlySet<string>> {
-  const grep = ['grep', '--cached', '-IhowF', ...texts.flatMap((text) => ['-e', text])]
+  // Git reads the files once for each pattern, so one pattern is several times faster than many texts.
+  const input = texts.map((text) => text.replaceAll(/[$()*+.?[\\^{|]/g, String.raw`\$&`)).join('|')
+  const grep = ['grep', '--cached', '-IhowE', '-f', '-']
   const search = lastSearch.then(() =>
-    runGit(root, grep, { msMax: SEARCH_MS_MAX }).catch(({ stdout = '' }: { readonly stdout?: Buffer | string }) =>
+    runGit(root, grep, { input, msMax: SEARCH_MS_MAX }).catch(({ stdout = '' }: { readonly stdout?: Buffer | string }) =>
       String(stdout).replace(/[^\n]*$/, ''),
     ),
   )
   lastSearch = search.then(() => {})
-  const found = new Set((await search).split('\n'))
+  // Git prints only the longest text at a place.
+  const found = new Set([...new Set((await search).split('\n'))].flatMap((text) => [text, ...text.split(/[^\w-]/)]))
   const paths = (await readIndex(root)).paths.replaceAll('\0', '/\0/')
   // A module is named without its extension.
   const isPath = (text: string): boolean => paths.includes(`/${text}/`) || paths.includes(`/${text}.`)

@@ -2,7 +2,7 @@ export { type Adapted, adapted, withoutOtherNames } from './adapt.ts'
 export { bareDocument, BUILT_IN, toDocument } from './search/document.ts'
 export { withoutGuessedCommands, withoutGuesses } from './installs.ts'
 export { PYTHON_MODULES } from './well-known-packages.ts'
-export { checksumsOf } from './match/checksums.ts'
+export { checksumsOfShape } from './match/checksums.ts'
 export { clusters } from './match/drain.ts'
 export {
   endsOf,

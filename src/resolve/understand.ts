@@ -11,6 +11,7 @@ import {
   TEXT_CHARS_MAX,
 } from './limits.ts'
 import { causeOf, causeTerms, type ErrorCause } from './match/causes.ts'
+import { sparseKeyOf } from './match/checksums.ts'
 import { hasManyCauses } from './match/generic.ts'
 import { hashesOf, hashOf, stableWords } from './match/words.ts'
 import { type Occurrence, WEIGHT } from './occurrence.ts'
@@ -199,7 +200,7 @@ function problemOf(input: ProblemInput, reading: Reading, margin: number): Omit<
   const summaries = occurrences.slice(0, SUMMARIES_MAX).map((one) => summary(one, origins))
   return {
     query: {
-      fingerprints: [...prints.keys()],
+      fingerprints: [...prints.keys(), ...(primary ? [sparseKeyOf(primary)] : [])],
       terms: [...new Set(terms)].slice(0, QUERY_TERMS_MAX),
       typed: typed.map(({ word }) => word),
       limit: CANDIDATES,

@@ -1,10 +1,9 @@
-import { firstChars, lastChars, WAY_TAG } from '../../common/index.ts'
+import { firstChars, isObject, ITEM_LIMITS, lastChars, shortHash, WAY_TAG } from '../../common/index.ts'
 import { understand } from '../../resolve/index.ts'
-import { shapeOfCommand } from './command.ts'
+import { packagesInstalledBy, shapeOfCommand } from './command.ts'
 import { type ErrorShape, shapeOfError } from './error.ts'
-import { Filter, NO_REPOSITORY, type Repository, VALUE } from './filter.ts'
-import { shapeOfMessage } from './message.ts'
-import { isBasic, isTechnicalName } from './words.ts'
+import { Filter, NO_REPOSITORY, type Repository, VALUE, withPackages } from './filter.ts'
+import { shapeOfMessage, shapeOfProse } from './message.ts'
 
 /** The fields of an item that are not prose. */
 export interface Shapeable {
@@ -16,6 +15,7 @@ export interface Shapeable {
   readonly avoid?: readonly { readonly tried: string }[] | undefined
   readonly patch?: string | undefined
   readonly origin?: Origin | undefined
+  readonly installed?: Readonly<Record<string, string>> | undefined
 }
 
 interface Origin {
@@ -26,48 +26,62 @@ interface Origin {
 export interface ItemShape<Item> {
   /** The item without its error and its patch. */
   readonly fields: Omit<Item, 'error' | 'patch'>
+  /** Present whenever the item has an error. */
   readonly error: ErrorShape | undefined
+  /** The distinct words and values that its prose and commands have lost. */
+  readonly withheld: readonly string[]
 }
 
-/** Fields that are not text for a reader, and must keep their form. */
+/** Fields that are not text for a reader, and must keep their form; by their name, or by the end of their path. */
 const FIXED =
-  /^(?:kind|risk|source|visibility|project|receipt|item|result|id|slug|applies|installed|derived_from|origin)$/
-/** Such a short value is in any text by chance. */
-const BY_CHANCE = /^(?:\P{L}{0,2}|.)$/u
+  /(?:^|\.)(?:kind|risk|source|agent|model|visibility|project|receipt|item|of|result|(?<!steps\.)id|applies|installed|derived_from|env\.(?:os|arch)|origin\.(?!commit$)\w+|commit\.(?:added|removed))$/
+const SHELL_LINE = /(?:^|\.)(?:run|verify)$/
+/** Names that identify a guide or a step, and cannot have a placeholder. */
+const SLUG = /(?:^|\.)(?:slug|steps\.id)$/
+/** Limits of short fields, which a placeholder could exceed. */
+const CHARS_MAX: ReadonlyMap<string, number> = new Map([
+  ['title', ITEM_LIMITS.titleMax],
+  ['tags', ITEM_LIMITS.tagMax],
+  ['subject', ITEM_LIMITS.subjectMax],
+  ['branch', ITEM_LIMITS.branchMax],
+  ['cause', ITEM_LIMITS.causeMax],
+])
 /** Part of a failure that is searched for values: its start and its end. Characters. */
 const FAILURE_CHARS = 32 * 1024
 const LINE_CHARS_MAX = 2_000
 
 /**
- * Returns what may leave the machine of an item. `failures`: outputs that the author of its prose has read, whose values
- * it may repeat.
+ * Returns what may leave the machine of an item, or of any other object of texts. `failures`: outputs that the author of
+ * its prose has read, whose values it may repeat.
  */
 export function shapeOfItem<Item extends Shapeable>(
   { error: output, patch = '', ...given }: Item,
-  repository: Repository,
+  project: Repository,
   failures: readonly string[] = [],
 ): ItemShape<Item> {
-  const filter = new Filter(repository)
-  const error = output === undefined ? undefined : shapeOfError(understand({ text: output }), filter)
-  const item = given.origin ? { ...given, origin: shapeOfOrigin(given.origin, filter) } : given
-  const { commands = [], verify } = item
   // What a way avoids is a command too.
-  const avoided = item.tags?.includes(WAY_TAG) ? (item.avoid ?? []).map(({ tried }) => tried) : []
-  const lines = [...commands, ...avoided, verify ?? ''].map((one) => (typeof one === 'string' ? one : one.run))
-  const shapes = new Map(lines.map((line) => [line, shapeOfCommand(line, filter)]))
-  const [prose, allowed] = [JSON.stringify(item).toLowerCase(), [error?.sample, ...shapes.values()].join('\n')]
-  const repeated = valuesIn(failures).filter((value) =>
-    prose.includes(JSON.stringify(value).slice(1, -1).toLowerCase()),
-  )
-  const values = [...filter.removed, ...repeated.filter((value) => !repository.tracks(value))]
-    .flatMap((value) => [value, ...privateWordsOf(value, repository)])
-    .filter((value) => !BY_CHANCE.test(value) && !isBasic(value) && !patternOf([value]).test(allowed))
-  const withoutValues = (text: string): string =>
-    values.length > 0 ? text.replaceAll(patternOf(values), VALUE) : text
+  const avoided = given.tags?.includes(WAY_TAG) ? (given.avoid ?? []).map(({ tried }) => tried) : []
+  const lines = [...textsOf(given, SHELL_LINE), ...avoided]
+  const repository = withPackages(project, [
+    ...Object.keys(given.installed ?? {}),
+    ...lines.flatMap(packagesInstalledBy),
+  ])
+  const [ofError, ofCommands] = [new Filter(repository), new Filter(repository)]
+  const error = output === undefined ? undefined : shapeOfError(understand({ text: output }), ofError)
+  const item = given.origin ? { ...given, origin: shapeOfOrigin(given.origin, ofError) } : given
+  const shapes = new Map(lines.map((line) => [line, shapeOfCommand(line, ofCommands)]))
+  const ofProse = new Filter(repository, [...ofError.removed, ...ofCommands.removed, ...valuesIn(failures)])
+  // A step that prose quotes has the same shape there.
   const inProse = (text: string): string =>
-    shapes.get(text) ??
-    withoutValues(withoutSource(text, patch).replaceAll(/(?<=`)[^`]+(?=`)/g, (code) => shapes.get(code) ?? code))
-  return { fields: mapTexts(item, inProse) as ItemShape<Item>['fields'], error }
+    withoutSource(text, patch, ofProse)
+      .split(new RegExp(`(?<=\`)(${lines.map((line) => RegExp.escape(line)).join('|') || '(?!)'})(?=\`)`))
+      .map((part) => shapes.get(part) ?? shapeOfProse(part, ofProse))
+      .join('')
+  const fields = mapTexts(item, (text, path) => {
+    if (SLUG.test(path)) return shapeOfSlug(text, ofProse)
+    return firstChars(shapes.get(text) ?? inProse(text), CHARS_MAX.get(path.replace(/.*\./, '')) ?? Infinity)
+  }) as ItemShape<Item>['fields']
+  return { fields, error, withheld: [...ofCommands.removed.union(ofProse.removed)] }
 }
 
 /** Leaves out the paths that the repository does not have. They count as values. */
@@ -81,11 +95,17 @@ function shapeOfOrigin({ files, folder, ...rest }: Origin, filter: Filter): Orig
   }
 }
 
+/** Ten bits keep two names apart, and are too few to reveal one. */
+const SLUG_CHECKSUM_CHARS = 2
+
+const shapeOfSlug = (slug: string, filter: Filter): string =>
+  slug.replaceAll(/[\p{L}\p{N}\p{M}]+/gu, (word) => filter.name(word, 'text', shortHash(word, SLUG_CHECKSUM_CHARS)))
+
 /** Shortest quotation of a patch that counts as source code. A name or a short call may travel. Characters. */
 const SOURCE_CHARS_MIN = 24
 
 /** Removes the passages of a text that quote code of a patch. */
-function withoutSource(text: string, patch: string): string {
+function withoutSource(text: string, patch: string, filter: Filter): string {
   if (patch === '') return text
   let shape = ''
   for (let at = 0; at < text.length;) {
@@ -93,38 +113,37 @@ function withoutSource(text: string, patch: string): string {
     while (end < text.length && text[end] !== '`' && patch.includes(text.slice(at, end + 1))) end += 1
     const passage = text.slice(at, end).trimEnd()
     const isSource = passage.length >= SOURCE_CHARS_MIN && /^[^\s`].*[=(){};]/s.test(passage)
-    shape += isSource ? VALUE : text.charAt(at)
+    shape += isSource ? filter.remove(passage, VALUE) : text.charAt(at)
     at += isSource ? passage.length : 1
   }
   return shape
 }
 
 /** Returns the values in all lines of some outputs. */
-function valuesIn(outputs: readonly string[]): readonly string[] {
+function valuesIn(outputs: readonly string[]): ReadonlySet<string> {
   const filter = new Filter(NO_REPOSITORY)
   const lines = outputs.flatMap((text) =>
     `${firstChars(text, FAILURE_CHARS)}\n${lastChars(text, FAILURE_CHARS)}`.split('\n'),
   )
   for (const line of new Set(lines)) shapeOfMessage(firstChars(line, LINE_CHARS_MAX), filter)
-  return [...filter.removed].flatMap((value) => [value, ...privateWordsOf(value, NO_REPOSITORY)])
+  return filter.removed
 }
 
-/** Returns the parts of a value that may be repeated alone: a field of a row, the customer in a path. */
-const privateWordsOf = (value: string, { tracks }: Repository): readonly string[] =>
-  [...value.split(/[,;|:={}()[\]'"]/), ...value.split(/[^\p{L}\p{N}]/u)]
-    .map((part) => part.trim())
-    .filter((part) => !isTechnicalName(part) && !tracks(part))
-
-/** Matches the values as whole words in any case, the longest first. */
-function patternOf(values: readonly string[]): RegExp {
-  const all = values.toSorted((a, b) => b.length - a.length).map((value) => RegExp.escape(value))
-  return new RegExp(String.raw`(?<![\p{L}\p{N}])(?:${all.join('|')})(?![\p{L}\p{N}])`, 'giu')
+/** Returns the texts of the fields whose path matches. */
+function textsOf(value: unknown, pattern: RegExp): readonly string[] {
+  const texts: string[] = []
+  mapTexts(value, (text, path) => {
+    if (pattern.test(path)) texts.push(text)
+    return text
+  })
+  return texts
 }
 
-function mapTexts(value: unknown, change: (text: string) => string): unknown {
-  if (typeof value === 'string') return change(value)
-  if (Array.isArray(value)) return value.map((one) => mapTexts(one, change))
-  if (typeof value !== 'object' || value === null) return value
-  const entries = Object.entries(value).map(([key, one]) => [key, FIXED.test(key) ? one : mapTexts(one, change)])
-  return Object.fromEntries(entries)
+/** Changes all texts outside the fixed fields. A path has the keys that lead to a text: `guide.steps.do`. */
+function mapTexts(value: unknown, change: (text: string, path: string) => string, path = ''): unknown {
+  if (FIXED.test(path)) return value
+  if (typeof value === 'string') return change(value, path)
+  if (Array.isArray(value)) return value.map((one) => mapTexts(one, change, path))
+  if (!isObject(value)) return value
+  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, mapTexts(one, change, `${path}.${key}`)]))
 }

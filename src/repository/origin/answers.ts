@@ -90,9 +90,12 @@ async function completeOrigin(
   const isRewritten = found !== undefined && found.id !== id
   return {
     ...named,
-    commit: isRewritten
-      ? { id: firstChars(found.id, ID_CHARS), subject: screened(found.subject) ?? subject }
-      : { id: firstChars(id, ID_CHARS), subject, branch },
+    // The item's subject may have placeholders.
+    commit: {
+      id: firstChars(found?.id ?? id, ID_CHARS),
+      subject: (found && screened(found.subject)) ?? subject,
+      ...(!isRewritten && { branch }),
+    },
     ...(state && { applied: state === 'applied' }),
     ...(changes && { changes }),
   }

@@ -1,10 +1,10 @@
 import { lazily, remembering } from '../../common/index.ts'
 import { sampleHash } from '../search/confirmed-sample.ts'
-import { type Meta, unpackMeta } from '../search/meta.ts'
+import { type Meta, type Sample, unpackMeta } from '../search/meta.ts'
 import type { Detail } from '../understand.ts'
-import { checksumsOf, haveSameMessage } from './checksums.ts'
+import { checksumsOf, haveSameMessage, sparseKeyIn, sparseKeyOf } from './checksums.ts'
 import { decidingNames, namesChecksum, subjectsOf } from './names.ts'
-import { areSameTemplate, shareIn, templateWords, unpackWords } from './words.ts'
+import { areSameTemplate, templateWords, unpackWords } from './words.ts'
 
 /* The two sides of a comparison: the asked error, and a stored item. */
 
@@ -50,22 +50,27 @@ export function questionOf(detail: Detail) {
 }
 export type AskedSide = ReturnType<typeof questionOf>
 
+/** Returns whether the checksums of a shape are those of the asked message. */
+export function isShapeOf({ checksum, detail: { primary } }: AskedSide, { checksum: own = '' }: Sample): boolean {
+  const key = sparseKeyIn(own)
+  return key === undefined ? haveSameMessage(own, checksum().value) : primary !== null && key === sparseKeyOf(primary)
+}
+
 /**
  * Returns an item with the asked values in its message, if it stands for that error: a built-in fix holds for any
  * values, and a shape has a checksum of its own.
  */
-export function withValues(
-  { checksum, deciding, detail, subjects, template }: AskedSide,
-  item: StoredSide,
-): StoredSide {
+export function withValues(question: AskedSide, item: StoredSide): StoredSide {
+  const { checksum, deciding, detail, subjects, template } = question
   const { sample, variants } = item.meta
   if (!sample || !detail.primary) return item
   const fits = sample.checksum
-    ? haveSameMessage(sample.checksum, checksum().value) && shareIn(item.message ?? [], detail.vocabulary) === 1
+    ? isShapeOf(question, sample) && (item.message ?? []).every((word) => detail.vocabulary.has(word))
     : sample.builtIn && areSameTemplate(template, variants[0].template)
   if (!fits) return item
   const { library, place, primary, test } = detail
-  const isWhole = sample.checksum !== undefined && sample.checksum === checksum().value
+  // The same program stands for the surroundings of a sparse shape.
+  const isWhole = sample.checksum?.startsWith(checksum().value) || sample.program === detail.program.name
   const meta: Meta = {
     ...item.meta,
     variants: [
@@ -79,5 +84,6 @@ export function withValues(
     sample: { ...sample, names: deciding, ...(isWhole && { library, place, test }) },
   }
   const words = item.words.union(new Set(isWhole ? detail.words : detail.message))
-  return { ...item, meta, subjects, words, around: isWhole ? detail.around : item.around }
+  const message = sparseKeyIn(sample.checksum) ? detail.message : item.message
+  return { ...item, meta, message, subjects, words, around: isWhole ? detail.around : item.around }
 }

@@ -1,7 +1,8 @@
 import { isOneLine } from '../plain.ts'
 import type { Conditions, Meta, Sample } from '../search/meta.ts'
+import { sparseKeyIn } from './checksums.ts'
 import type { Features } from './features.ts'
-import type { AskedSide } from './sides.ts'
+import { type AskedSide, isShapeOf } from './sides.ts'
 import { differ, hasWord } from './words.ts'
 
 /** A reason why an item is not known, however well it scores. Another system is judged later, by `fit.ts`. */
@@ -32,7 +33,7 @@ export function vetoOf(question: AskedSide, meta: Meta, features: Features, hasH
 /** Returns what shows that an item is for another problem. A report that it helped overrules this. */
 function otherProblem(question: AskedSide, sample: Sample | undefined, features: Features): Veto | undefined {
   const saved = sample?.builtIn ? undefined : sample
-  if (saved && hasOtherName(saved, question)) return { is: 'name' }
+  if (saved && (hasOtherName(saved, question) || isOtherShape(saved, question))) return { is: 'name' }
   if (features.otherDetails >= OTHER_DETAILS_MIN) return { is: 'details' }
   if (features.otherCode && !features.otherTool && !features.template) return { is: 'code' }
   if (saved && mayHaveOtherCause(question, saved, features)) return { is: 'generic' }
@@ -71,6 +72,12 @@ function holds({ names, near, signs }: Conditions, { detail, text }: AskedSide, 
 /** Returns whether the text lacks a name of the item's problem, and has one of its own in that place. */
 const hasOtherName = ({ names }: Sample, { deciding, text }: AskedSide): boolean =>
   names.some((name) => !hasWord(text, name)) && deciding.some((name) => !names.includes(name))
+
+/** Returns whether an item is the shape of another message. A remote hook asks with a shape, and compares by itself. */
+const isOtherShape = (sample: Sample, question: AskedSide): boolean =>
+  sparseKeyIn(sample.checksum) !== undefined &&
+  !isShapeOf(question, sample) &&
+  !/<[a-z]+>/.test(question.detail.primary?.message ?? '')
 
 /** Returns whether two errors arose in the same library, or in the same project: in one place, or with the same output. */
 function hasSameOrigin({ detail }: AskedSide, sample: Sample, features: Features): boolean {

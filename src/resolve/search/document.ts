@@ -13,11 +13,13 @@ import { fingerprints, type Level, levelOf } from '../fingerprint.ts'
 import { COLUMN_TERMS_MAX, TEXT_CHARS_MAX } from '../limits.ts'
 import { mask } from '../mask.ts'
 import { causeTerms } from '../match/causes.ts'
+import { sparseKeyIn } from '../match/checksums.ts'
 import { isClosingLine, isStockPhrase } from '../match/generic.ts'
 import { decidingNames, namesChecksum } from '../match/names.ts'
 import { packSections } from '../match/sections.ts'
 import { hashesOf, packWords } from '../match/words.ts'
 import type { Occurrence } from '../occurrence.ts'
+import { programOf } from '../parse/all.ts'
 import { isOneLine } from '../plain.ts'
 import { type Detail, type ProblemInput, understand } from '../understand.ts'
 import { boundTo } from './bound.ts'
@@ -62,6 +64,7 @@ export function toDocument(item: Item, id: ItemId, row: number, facts: ItemFacts
     ...(error.fingerprints ?? []).filter((one) => levelOf(one) !== undefined),
     ...[...quotes, ...helped.map(({ template }) => template)].flatMap(messagePrint),
     ...helped.flatMap(currentFingerprints),
+    ...[sparseKeyIn(error.checksum) ?? []].flat(),
   ]
   const prose = joined([...subject, ...remedy])
   const parsed = primary ? [...causeTerms(detail.cause), primary.message, primary.type, primary.code] : []
@@ -244,6 +247,7 @@ function sampleOf(item: Item, detail: Detail, said: string, builtIn: Conditions 
     isVague: isVague || undefined,
     isOfProject: item.scope?.project !== undefined || undefined,
     checksum,
+    program: (sparseKeyIn(checksum) && programOf(item.solution?.verify?.run).name) || undefined,
     builtIn,
   }
 }

@@ -69,12 +69,14 @@ export interface Sample {
   readonly isOfProject?: true | undefined
   /** Present if the sample is the shape of an error: see `match/checksums.ts`. */
   readonly checksum?: string | undefined
+  /** The program that failed, if the sample is a sparse shape. */
+  readonly program?: string | undefined
   /** Present for a built-in fix. */
   readonly builtIn?: Conditions | undefined
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.98`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.99`
 
 const EMPTY: Meta = { v: 4, variants: [{ template: '', tool: '', params: [] }], words: '' }
 
