@@ -35,7 +35,10 @@ export async function fixByShape(
   const error = redactDeep(shape.error.sample).value
   const found = await node.resolve({ ...asked, error, strict: false, max_fixes: CANDIDATES_MAX })
   const items = await Promise.all(found.fixes.filter(({ starter }) => !starter).map(({ id }) => node.item(id)))
-  const item = knownOf(problemOf(failure), items)
+  const own = new Set(found.fixes.flatMap(({ id, origin }) => (origin?.here ? id : [])))
+  const projects = items.flatMap((one) => (!one.newer && own.has(one.id) && one.origin?.project) || [])
+  const problem = problemOf(failure)
+  const item = knownOf({ ...problem, query: { ...problem.query, projects } }, items)
   if (item?.error?.sample === undefined) return undefined
   // Only the node knows whether it trusts the item, and it has the item's error anyway.
   const answer = await node.resolve({ ...asked, error: item.error.sample, max_fixes: CANDIDATES_MAX })

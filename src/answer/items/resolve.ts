@@ -357,6 +357,9 @@ export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Ste
 
 const isEmpty = ({ query }: Problem): boolean => query.fingerprints.length === 0 && query.terms.length === 0
 
+/** Returns a problem with the keys of the asker's project. */
+const askedBy = (problem: Problem, { projects }: Audience): Problem => ({ ...problem, query: { ...problem.query, projects } })
+
 /** Searches this node's index, and ranks the candidates by comparing their errors with the problem. */
 function* findMatches(
   node: RequestContext,
@@ -364,12 +367,9 @@ function* findMatches(
   audience: Audience,
   except: readonly ItemId[] = [],
 ): Steps<readonly Finding[]> {
-  const candidates = yield* findCandidates(
-    node,
-    { ...problem.query, projects: audience.projects, except },
-    askedText(problem),
-  )
-  return rankGroups(problem, trustGroups(node, offeredOf(node, candidates, audience), candidates))
+  const asked = askedBy(problem, audience)
+  const candidates = yield* findCandidates(node, { ...asked.query, except }, askedText(problem))
+  return rankGroups(asked, trustGroups(node, offeredOf(node, candidates, audience), candidates))
 }
 
 /** Returns all matches: the best ones may be hidden, so they are cut only after their items were judged. */
@@ -507,9 +507,9 @@ const EXPLAINED_MAX = 30
 
 /** Shows how an error was parsed and how each candidate was judged, including those that are not offered. */
 export function* explain(node: RequestContext, input: ResolveInput): Steps<Explanation> {
-  const problem = problemOf(input)
-  const audience = node.scopes.audience(input)
-  const query = { ...problem.query, limit: EXPLAINED_MAX }
+  const [given, audience] = [problemOf(input), node.scopes.audience(input)]
+  const problem = askedBy(given, audience)
+  const query = { ...given.query, limit: EXPLAINED_MAX }
   const own = yield* findCandidates(node, { ...query, projects: audience.projects }, askedText(problem))
   // Items of other projects are listed too, with the reason why they are not offered.
   const others = (yield* node.find(query)).filter(({ item }) => !own.some((one) => one.item === item))

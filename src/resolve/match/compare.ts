@@ -5,7 +5,7 @@ import type { Candidate } from '../search/search.ts'
 import type { Detail } from '../understand.ts'
 import { type Features, featuresOf, type MatchStanding } from './features.ts'
 import { sectionFinder } from './sections.ts'
-import { type AskedSide, questionOf, type StoredSide, unpacked, withValues } from './sides.ts'
+import { type AskedSide, isFromElsewhere, questionOf, type StoredSide, unpacked, withValues } from './sides.ts'
 import { type Veto, vetoOf } from './vetoes.ts'
 import { differ, idf, isDistinctive, similarity, templateWords, weightOf } from './words.ts'
 
@@ -41,8 +41,9 @@ export function compared(
   detail: Detail,
   candidates: readonly Candidate[],
   isTrusted: boolean,
+  projects: readonly string[] = [],
 ): readonly ErrorComparison[] {
-  const question = questionOf(detail)
+  const question = questionOf(detail, projects)
   const items = candidates.map(({ meta }) => unpacked(meta))
   const best = Math.max(...candidates.map(({ score }) => score), Number.EPSILON)
   const coverage = coverages(detail.message, items)
@@ -108,7 +109,9 @@ function comparison(question: AskedSide, candidate: Candidate, standing: MatchSt
   const hasHelped = meta.helped?.includes(question.hash) === true
   const isSecondary = hits.some(({ at }) => at > 0)
   const features = featuresOf(question, { ...standing, item, variant, candidate, isSecondary })
-  const isRepeat = meta.sample ? repeats(question, meta.sample, features) : levels.has('exact')
+  const isRepeat = meta.sample
+    ? repeats(question, meta.sample, features) && !isFromElsewhere(question, meta.sample)
+    : levels.has('exact')
   const veto = vetoOf(question, meta, features, hasHelped)
   return {
     candidate,

@@ -29,12 +29,13 @@ export const unpacked = remembering(
 )
 export type StoredSide = ReturnType<typeof unpacked>
 
-/** Prepares the facts of an error that are the same for all candidates. */
-export function questionOf(detail: Detail) {
+/** Prepares the facts of an error that are the same for all candidates. `projects`: the keys of the asker's. */
+export function questionOf(detail: Detail, projects: readonly string[]) {
   const { params = [], template = '' } = detail.primary ?? {}
   const names = namesChecksum(params)
   return {
     detail,
+    projects,
     template,
     templateWords: templateWords(template),
     names,
@@ -56,6 +57,14 @@ export function isShapeOf({ checksum, detail: { primary } }: AskedSide, { checks
   return key === undefined ? haveSameMessage(own, checksum().value) : primary !== null && key === sparseKeyOf(primary)
 }
 
+const isFromProject = ({ projects }: AskedSide, { project = '' }: Sample): boolean => projects.includes(project)
+
+/** Returns whether an item is a shape from another project, whose error had other lines around it. */
+export const isFromElsewhere = (question: AskedSide, sample: Sample | undefined): boolean =>
+  sample?.checksum !== undefined &&
+  !isFromProject(question, sample) &&
+  !sample.checksum.startsWith(question.checksum().value)
+
 /**
  * Returns an item with the asked values in its message, if it stands for that error: a built-in fix holds for any
  * values, and a shape has a checksum of its own.
@@ -69,8 +78,9 @@ export function withValues(question: AskedSide, item: StoredSide): StoredSide {
     : sample.builtIn && areSameTemplate(template, variants[0].template)
   if (!fits) return item
   const { library, place, primary, test } = detail
-  // The same program stands for the surroundings of a sparse shape.
-  const isWhole = sample.checksum?.startsWith(checksum().value) || sample.program === detail.program.name
+  // Project and program stand for the surroundings of a sparse shape.
+  const isSameRun = sample.program === detail.program.name && isFromProject(question, sample)
+  const isWhole = isSameRun || sample.checksum?.startsWith(checksum().value)
   const meta: Meta = {
     ...item.meta,
     variants: [

@@ -2,7 +2,7 @@ import { isOneLine } from '../plain.ts'
 import type { Conditions, Meta, Sample } from '../search/meta.ts'
 import { sparseKeyIn } from './checksums.ts'
 import type { Features } from './features.ts'
-import { type AskedSide, isShapeOf } from './sides.ts'
+import { type AskedSide, isFromElsewhere, isShapeOf } from './sides.ts'
 import { differ, hasWord } from './words.ts'
 
 /** A reason why an item is not known, however well it scores. Another system is judged later, by `fit.ts`. */
@@ -35,6 +35,7 @@ function otherProblem(question: AskedSide, sample: Sample | undefined, features:
   const saved = sample?.builtIn ? undefined : sample
   if (saved && (hasOtherName(saved, question) || isOtherShape(saved, question))) return { is: 'name' }
   if (features.otherDetails >= OTHER_DETAILS_MIN) return { is: 'details' }
+  if (saved?.libraries && features.libraries === 0 && isFromElsewhere(question, saved)) return { is: 'details' }
   if (features.otherCode && !features.otherTool && !features.template) return { is: 'code' }
   if (saved && mayHaveOtherCause(question, saved, features)) return { is: 'generic' }
   return isIdentified(sample, features) ? undefined : { is: 'words' }

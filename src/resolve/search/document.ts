@@ -247,6 +247,7 @@ function sampleOf(item: Item, detail: Detail, said: string, builtIn: Conditions 
     isVague: isVague || undefined,
     isOfProject: item.scope?.project !== undefined || undefined,
     checksum,
+    project: checksum && (item.scope?.project ?? item.origin?.project),
     program: (sparseKeyIn(checksum) && programOf(item.solution?.verify?.run).name) || undefined,
     builtIn,
   }

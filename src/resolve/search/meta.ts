@@ -69,6 +69,8 @@ export interface Sample {
   readonly isOfProject?: true | undefined
   /** Present if the sample is the shape of an error: see `match/checksums.ts`. */
   readonly checksum?: string | undefined
+  /** The key of the project that a shape comes from. */
+  readonly project?: string | undefined
   /** The program that failed, if the sample is a sparse shape. */
   readonly program?: string | undefined
   /** Present for a built-in fix. */
