@@ -38,7 +38,8 @@ export function vocabularyJson(): string {
   const names = [...NPM_PACKAGES, ...[...PYTHON_MODULES].flat(), ...byProgram.keys()]
   const all = [
     ...[...texts, ...names].flatMap((text) => text.match(WORD) ?? []),
-    ...[HOST, NUMBER].flatMap((pattern) => advice.match(pattern) ?? []),
+    ...[HOST, NUMBER].flatMap((pattern) => [advice, ...names].join('\n').match(pattern) ?? []),
+    ...Array.from({ length: 10 }, (_, power) => String(128 << power)),
   ]
   const words = Map.groupBy(sorted(all), (word) => word.charAt(0))
   const vocabulary = {

@@ -60,7 +60,7 @@ export class Filter {
     if (this.#isOrdinary(name, position) || this.tracks(name)) return true
     if (position === 'start' && CAPITAL.test(name)) return this.tracks(name.toLowerCase())
     // A qualified name is seldom written out. All parts are asked for, because one search answers for all.
-    const parts = name.split(/::|[./@]/).filter((part) => part !== '')
+    const parts = name.split(position === 'data' ? /::|[./@]/ : /::|[./@-]/).filter((part) => part !== '')
     const allowed = parts.map((part) => this.#isOrdinary(part, position) || this.tracks(part))
     return parts.length > 1 && !/\d\W\d/.test(name) && allowed.every(Boolean)
   }

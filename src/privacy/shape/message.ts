@@ -9,7 +9,7 @@ import { consistsOf, HOST, isBasic, isTechnical, isWritten } from './words.ts'
 const WORD = anyOf(
   [
     /<[a-z-]+>/u,
-    /\d+(?:(?:\)? |,)\d+){1,12}(?![\p{L}\p{N}_]|\.\d)/u,
+    /\$?\d+(?:(?:\)? |,)\d+){1,12}(?![\p{L}\p{N}_]|\.\d)/u,
     /[\p{L}\p{N}_$][\p{L}\p{M}\p{N}_$]*(?:(?:[-.@/]|::)[\p{L}\p{M}\p{N}_$]+)*(?:['’](?:t|s|d|m|re|ve|ll)\b)?/u,
   ],
   { flags: 'gu' },
@@ -33,7 +33,7 @@ const BEFORE_NUMBER = anyOf([
 const ENDS_BEFORE_NUMBER = new RegExp(String.raw`(?:${BEFORE_NUMBER.source})[\d.,]{1,7}$`)
 /** An amount in prose, with its unit. */
 const SHORT_NUMBER = /^(\d{1,3}|[1-9]\d?0{2,4}(?=[a-z]))([A-Za-z]{0,3}|-[a-z]+)$/
-const THIS_MACHINE = /^(?:\w+:\/\/)?(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1?\]?|<host>)(?::\d+)?\/?$/
+const THIS_MACHINE = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1?\]?|<host>)(?::\d+)?$/
 const ENDS_SENTENCE = /(?:^|\n|[.:!?\]-] )[^\p{L}\p{N}]*$/u
 /** Characters around a part that say what it is. */
 const CONTEXT_CHARS = 40
@@ -122,7 +122,7 @@ function shapeOfPhrase(words: readonly Part[], filter: Filter): string {
 }
 
 const placeholderOf = (word: string): string =>
-  /^\d[\d\W]*$/.test(word) ? '<n>' : word.match(HOST)?.[0] === word ? '<host>' : VALUE
+  /^\$?\d[\d\W]*$/.test(word) ? '<n>' : word.match(HOST)?.[0] === word ? '<host>' : VALUE
 
 function isAllowedWord({ before, position, text }: Part, filter: Filter): boolean {
   const word = text.replace(/n['’]t$|['’]\w+$/, '')
@@ -167,9 +167,16 @@ function shapeOfPart(rule: VariablePart['rule'], part: Part, filter: Filter): st
       return keptIf(/^\d$/.test(text) ? position !== 'data' : ENDS_BEFORE_NUMBER.test(before + text), '<n>')
     case 'host':
       return keptIf(THIS_MACHINE.test(text) || filter.tracks(text), `<host>${/^[^:]+(:\d+)$/.exec(text)?.[1] ?? ''}`)
+    case 'url':
+      return keptIf(isAllowedUrl(text, filter), '<url>')
     default:
-      return keptIf(THIS_MACHINE.test(text) || filter.tracks(text), `<${rule}>`)
+      return keptIf(filter.tracks(text), `<${rule}>`)
   }
+}
+
+function isAllowedUrl(url: string, filter: Filter): boolean {
+  const [, host = '', path = ''] = /^https?:\/\/([^/]+)(.*)$/.exec(url) ?? []
+  return (THIS_MACHINE.test(host) && consistsOf(path)) || filter.tracks(url)
 }
 
 /** Returns whether a text is an allowed name with a version: `react@18.2.0`, `numpy==2.1`. */
@@ -183,6 +190,6 @@ function shapeOfQuoted(text: string, filter: Filter): string {
   const kind = kindOf(text)
   if (/^<[a-z-]+>$/.test(text) || isVersion(text)) return text
   if (kind === 'path') return filter.path(text) ?? filter.remove(text, '<path>')
-  if (kind === 'url') return filter.tracks(text) ? text : filter.remove(text, '<url>')
+  if (kind === 'url') return isAllowedUrl(text, filter) ? text : filter.remove(text, '<url>')
   return filter.name(text, 'data')
 }

@@ -74,4 +74,4 @@ export function consistsOf(name: string, isWord: (part: string) => boolean = () 
 
 /** The name of a machine. Other endings are also those of files and attributes. */
 export const HOST =
-  /(?<![\w.-])(?:[a-z\d][a-z\d-]{0,62}\.){1,8}(?:com|net|org|io|co|ai|app|dev|cloud|tech|biz|gov|edu|eu|us|uk|de|fr|nl|ch|se|es|ca|au|jp|cn|br|ru|internal|intra(?:net)?|local|lan|corp|home|svc|example)(?![\w-]|\.\w)/g
+  /(?<![\w.-])(?!(?:env|self|this|process)\.)(?:[a-z\d][a-z\d-]{0,62}\.){1,8}(?:com|net|org|io|co|ai|app|dev|cloud|tech|biz|gov|edu|eu|us|uk|de|fr|nl|ch|se|es|ca|au|jp|cn|br|ru|internal|intra(?:net)?|local|lan|corp|home|svc|example)(?![\w-]|\.\w)/g
