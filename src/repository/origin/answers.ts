@@ -82,9 +82,9 @@ async function completeOrigin(
   // A repository without a remote has no name, so any clone may be one of it.
   const own = folder !== undefined && project === undefined && findDotGit(folder) ? findRoot(folder) : undefined
   const root = own ?? clone?.folder
-  const search = root !== undefined && files && !fix.solution?.patch && searchCommit(root, commit, files, fix.from.at)
+  const search = root !== undefined && files && searchCommit(root, commit, files, fix.from.at)
   const found = search ? await resultOf(search, waitOf(agent)) : undefined
-  const changes = found && changesText(found.hunks)
+  const changes = found && !fix.solution?.patch && changesText(found.hunks)
   const { branch, id, subject } = commit
   const state = own !== undefined && files && checkChange(own, files, commit)
   const isRewritten = found !== undefined && found.id !== id

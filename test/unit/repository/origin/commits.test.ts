@@ -79,6 +79,7 @@ test('a code fix travels as its pushed commit, and only a clone that has it show
   const lines =
     'sum.js:\n-console.log(rates.total())\n+console.log(\n+  rates.reduce((subtotal, rate) => subtotal + rate),\n+);'
   assert.equal((await originOn()).changes, lines)
+  assert.equal((await originOn()).commit?.subject, 'Add the rates of jsmith up')
   assert.doesNotMatch(await stored(), /subtotal|jsmith/)
   assert.equal((await answerOn('b', { project: SHOP })).fixes[0]?.origin?.changes, undefined, 'a remote caller')
 
