@@ -24,8 +24,8 @@ export async function findTrackedTexts(root: string, texts: readonly string[]): 
   const input = texts.map((text) => text.replaceAll(/[$()*+.?[\\^{|]/g, String.raw`\$&`)).join('|')
   const grep = ['grep', '--cached', '-IhowE', '-f', '-']
   const search = lastSearch.then(() =>
-    runGit(root, grep, { input, msMax: SEARCH_MS_MAX }).catch(({ stdout = '' }: { readonly stdout?: Buffer | string }) =>
-      String(stdout).replace(/[^\n]*$/, ''),
+    runGit(root, grep, { input, msMax: SEARCH_MS_MAX }).catch(
+      ({ stdout = '' }: { readonly stdout?: Buffer | string }) => String(stdout).replace(/[^\n]*$/, ''),
     ),
   )
   lastSearch = search.then(() => {})

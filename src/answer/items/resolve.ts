@@ -358,7 +358,10 @@ export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Ste
 const isEmpty = ({ query }: Problem): boolean => query.fingerprints.length === 0 && query.terms.length === 0
 
 /** Returns a problem with the keys of the asker's project. */
-const askedBy = (problem: Problem, { projects }: Audience): Problem => ({ ...problem, query: { ...problem.query, projects } })
+const askedBy = (problem: Problem, { projects }: Audience): Problem => ({
+  ...problem,
+  query: { ...problem.query, projects },
+})
 
 /** Searches this node's index, and ranks the candidates by comparing their errors with the problem. */
 function* findMatches(

@@ -17,7 +17,8 @@ export async function searchRepository<Made>(root: string, make: (repository: Re
   const asked = new Set<string>()
   const first = make({ root, tracks: (text) => dependencies.tracks(text) || (asked.add(text) && false) })
   const texts = [...asked].filter(
-    (text) => text.length <= TEXT_CHARS_MAX && !/[\r\n\0]/.test(text) && (!BY_CHANCE.test(text) || /\p{L}/u.test(text)),
+    (text) =>
+      text.length <= TEXT_CHARS_MAX && !/[\r\n\0]/.test(text) && (!BY_CHANCE.test(text) || /\p{L}/u.test(text)),
   )
   if (texts.length === 0) return first
   const tracked = await findTrackedTexts(root, texts.slice(0, TEXTS_MAX))

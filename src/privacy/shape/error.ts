@@ -59,7 +59,10 @@ export function shapeOfError({ detail }: Problem, filter: Filter): ErrorShape {
     /(?:modules|packages)\//.test(name) ||
     isPackageVersion(name, filter) ||
     name.split(':').every((part) => filter.allows(part, 'text'))
-  const around = [...new Set(context.match(CODE_NAME))].filter((name) => !bare.includes(name)).slice(0, NAMES_MAX).filter(isAllowed)
+  const around = [...new Set(context.match(CODE_NAME))]
+    .filter((name) => !bare.includes(name))
+    .slice(0, NAMES_MAX)
+    .filter(isAllowed)
   const named = `${bare}\n\n${around.join(' ')}`
   const sample = around.length > 0 && isReadAlike(named) ? named : bare
   const checksum = checksumsOfShape(detail, [type, code, message].join(' '))

@@ -128,9 +128,10 @@ function isAllowedWord({ before, position, text }: Part, filter: Filter): boolea
   const word = text.replace(/n['’]t$|['’]\w+$/, '')
   if (word.startsWith('<') || /^(?:ca|wo)$/i.test(word)) return true
   const [, digits, unit = ''] = SHORT_NUMBER.exec(word) ?? []
-  if (digits !== undefined && consistsOf(unit)) return digits.length < 3 || isWritten(digits) || !filter.isData(digits)
+  if (digits !== undefined && consistsOf(unit))
+    return digits.length < 3 || isWritten(digits) || !filter.isData(digits)
   // A version may be joined to a name: `react@18.2.0`, `python3.12`.
-  const [, name = '', version] = /^(.*?)[@-]?(v?\d+\.\d.*)$/.exec(word) ?? []
+  const [, name = '', version] = /^(.*?)[@-]?(v?\d{1,2}\.\d.*)$/.exec(word) ?? []
   if (version !== undefined && isVersion(version) && !/[\d./]$/.test(name)) return filter.allows(name, position)
   return ENDS_BEFORE_NUMBER.test(before + word) || filter.allows(word, position)
 }

@@ -56,8 +56,11 @@ function bounded(
 }
 
 /** Returns all candidates, best first, also those that are not shown. */
-export const judged = ({ detail, query }: Problem, candidates: readonly Candidate[], isTrusted = true): readonly Judged[] =>
-  judge(compared(detail, candidates, isTrusted, query.projects), WEIGHTS)
+export const judged = (
+  { detail, query }: Problem,
+  candidates: readonly Candidate[],
+  isTrusted = true,
+): readonly Judged[] => judge(compared(detail, candidates, isTrusted, query.projects), WEIGHTS)
 
 /** Returns whether a match is strong enough to be shown. The frames and totals of all errors of a tool have the same words. */
 export const isShown = ({ confidence, features }: Judged, { detail }: Problem): boolean =>

@@ -11,7 +11,11 @@ const shapeIn = (root: string, text: string) =>
 
 test('a word travels if a tracked file has it or a dependency is named so, but not from another file', async (t) => {
   const { root, write } = createRepository(t, { 'rates.js': 'zorblat.quux(frob$)', '.gitignore': '.venv\n' })
-  write({ '.venv/lib/python3.12/site-packages/quokka_lib-1.0.dist-info/METADATA': '', 'notes.txt': 'globex' })
+  write({
+    '.venv/lib/python3.12/site-packages/quokka_lib-1.0.dist-info/METADATA': '',
+    '.venv/pyvenv.cfg': '',
+    'notes.txt': 'globex',
+  })
   const text = 'Call zorblat.quux, zorblat and frob$ of quokka_lib for'
   const { fields, withheld } = await shapeIn(root, `${text} globex.`)
   assert.deepEqual([fields.text, withheld], [`${text} <value>.`, ['globex']])

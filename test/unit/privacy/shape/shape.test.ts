@@ -11,8 +11,7 @@ const tracking = (...texts: readonly string[]): Repository => ({
   tracks: (text) => texts.includes(text),
 })
 const sampleOf = (error: string, repository = NO_REPOSITORY) => shapeOfItem({ error }, repository).error?.sample
-const proseOf = (text: string, repository = NO_REPOSITORY) =>
-  shapeOfItem({ text, tags: [] }, repository).fields.text
+const proseOf = (text: string, repository = NO_REPOSITORY) => shapeOfItem({ text, tags: [] }, repository).fields.text
 const commandOf = (run: string, repository = NO_REPOSITORY) =>
   shapeOfItem({ commands: [{ run }] }, repository).fields.commands[0]?.run
 
