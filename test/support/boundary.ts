@@ -13,7 +13,11 @@ export const openBoundary = (ask: Ask): GatewayParts['boundary'] => ({
   report: (outcome) => ask('outcome', outcome),
   save: (item) => ask('share', item),
   waitingIn: () => 0,
-  withoutValues: async ({ error: _error, ...fields }) => ({ fields: fields as never, error: undefined }),
+  withoutValues: async ({ error: _error, ...fields }) => ({
+    fields: fields as never,
+    error: undefined,
+    withheld: [],
+  }),
 })
 
 /** Returns the parts of a `Capture` that lead to a node. */

@@ -85,21 +85,21 @@ async function completeOrigin(
   const search = root !== undefined && files && searchCommit(root, commit, files, fix.from.at)
   const found = search ? await resultOf(search, waitOf(agent)) : undefined
   const changes = found && !fix.solution?.patch && changesText(found.hunks)
-  const { branch, id, subject } = commit
   const state = own !== undefined && files && checkChange(own, files, commit)
-  const isRewritten = found !== undefined && found.id !== id
   return {
     ...named,
-    // The item's subject may have placeholders.
-    commit: {
-      id: firstChars(found?.id ?? id, ID_CHARS),
-      subject: (found && screened(found.subject)) ?? subject,
-      ...(!isRewritten && { branch }),
-    },
+    commit: shownCommit(commit, found),
     ...(state && { applied: state === 'applied' }),
     ...(changes && { changes }),
   }
 }
+
+/** Returns a fix's commit as the clone has it, because the item's subject may have placeholders. */
+const shownCommit = ({ branch, id, subject }: Commit, found: LoggedCommit | undefined): Commit => ({
+  id: firstChars(found?.id ?? id, ID_CHARS),
+  subject: (found && screened(found.subject)) ?? subject,
+  ...((!found || found.id === id) && { branch }),
+})
 
 /** Questions during one search share its time limit, because a hook may ask twice. */
 const resultOf = ({ found, startedAt }: Search, msMax: number): Search['found'] =>

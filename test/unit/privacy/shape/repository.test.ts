@@ -22,7 +22,7 @@ test('a word travels if a tracked file has it or a dependency is named so, but n
 })
 
 test('a long text keeps hundreds of tracked names', async (t) => {
-  const letters = [...'bcdfghjklmnpqrstvwxz']
+  const letters = 'bcdfghjklmnpqrstvwxz'.split('')
   const text = letters.flatMap((first) => letters.map((second) => `zq${first}${second}`)).join(' ')
   assert.deepEqual((await shapeIn(createRepository(t, { 'names.txt': text }).root, text)).withheld, [])
 })
