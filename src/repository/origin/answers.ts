@@ -82,21 +82,24 @@ async function completeOrigin(
   // A repository without a remote has no name, so any clone may be one of it.
   const own = folder !== undefined && project === undefined && findDotGit(folder) ? findRoot(folder) : undefined
   const root = own ?? clone?.folder
-  const search = root !== undefined && files && !fix.solution?.patch && searchCommit(root, commit, files, fix.from.at)
+  const search = root !== undefined && files && searchCommit(root, commit, files, fix.from.at)
   const found = search ? await resultOf(search, waitOf(agent)) : undefined
-  const changes = found && changesText(found.hunks)
-  const { branch, id, subject } = commit
+  const changes = found && !fix.solution?.patch && changesText(found.hunks)
   const state = own !== undefined && files && checkChange(own, files, commit)
-  const isRewritten = found !== undefined && found.id !== id
   return {
     ...named,
-    commit: isRewritten
-      ? { id: firstChars(found.id, ID_CHARS), subject: screened(found.subject) ?? subject }
-      : { id: firstChars(id, ID_CHARS), subject, branch },
+    commit: shownCommit(commit, found),
     ...(state && { applied: state === 'applied' }),
     ...(changes && { changes }),
   }
 }
+
+/** Returns a fix's commit as the clone has it, because the item's subject may have placeholders. */
+const shownCommit = ({ branch, id, subject }: Commit, found: LoggedCommit | undefined): Commit => ({
+  id: firstChars(found?.id ?? id, ID_CHARS),
+  subject: (found && screened(found.subject)) ?? subject,
+  ...((!found || found.id === id) && { branch }),
+})
 
 /** Questions during one search share its time limit, because a hook may ask twice. */
 const resultOf = ({ found, startedAt }: Search, msMax: number): Search['found'] =>
