@@ -478,9 +478,14 @@ export const COMMANDS = [
   sub('project list', 'list your repositories, and which are team projects', 'project.projectList'),
   sub('project share', 'make this repository a team project, and share its waiting fixes', 'project.projectShare'),
   sub('project keep', 'keep everything of this repository on this machine', 'project.projectKeep'),
-  sub('project withdraw', 'erase your captured fixes that should not be on other nodes', 'project.projectWithdraw', {
-    '--yes': 'do not ask',
-  }),
+  sub(
+    'project withdraw',
+    'take back your automatic items that should not be on other nodes',
+    'project.projectWithdraw',
+    {
+      '--yes': 'do not ask',
+    },
+  ),
   memoryCommand('folders', "keep agents' memories and instructions equal on your machines", 'folders.folders'),
   sub('folders add <path>', 'share a folder or file with your other machines', 'folders.foldersAdd', {
     '--as <name>': 'its name on all machines (default: the path in your home directory)',

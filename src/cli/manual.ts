@@ -348,7 +348,7 @@ $ mcp-swarm project`,
 $ mcp-swarm project share`,
   'project keep': `It stays here even if colleagues work in it, until you run "project share". What you type with "share" or "import" is still shared.
 $ mcp-swarm project keep`,
-  'project withdraw': `Lists the fixes that this node captured outside a team project, or with the output and the values of their command, and asks before it erases them. The private copies have no outcomes. Exit code 1: a fix could not be erased, or you said no.
+  'project withdraw': `Lists the captured fixes, agents' items and lessons that have left this node from what is no team project now, or with their values, and asks before it erases them on the other nodes. You keep them without their outcomes, and they are shared again when their project is. Exit code 1: an item could not be erased, or you said no.
 $ mcp-swarm project withdraw`,
   folders: `Nothing is shared until you add it.
 

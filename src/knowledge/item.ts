@@ -281,6 +281,12 @@ export function newItemId(item: Item, problem?: string): ItemId {
   return itemId(`k_${shortHash(JSON.stringify(key), 16)}`)
 }
 
+/** Returns what tells apart two errors of one shape: its checksums, without the middle one for the surroundings. */
+export const valuesMarkOf = ({ error }: Item): readonly string[] =>
+  error?.checksum && /<[a-z]+>/.test(error.message ?? '')
+    ? [error.checksum.slice(0, 2) + error.checksum.slice(5)]
+    : []
+
 /**
  * Returns the text that the id is derived from: the error and its fix, so that two fixes of one error are two items
  * and outcomes can compare them; a guide's name; a question's words; all of a note.
@@ -291,7 +297,7 @@ function keyOf(item: Item, problem: string | undefined): readonly string[] {
   switch (kind) {
     case 'fix':
     case 'pitfall':
-      return [kind, problem ?? folded(problemText), folded(solution?.action ?? text)]
+      return [kind, problem ?? folded(problemText), folded(solution?.action ?? text), ...valuesMarkOf(item)]
     case 'guide':
       return [kind, item.slug ?? slugOf(title)]
     case 'qa':

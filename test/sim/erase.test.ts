@@ -126,7 +126,7 @@ test('the outcomes of an item that garbage collection has removed are erased', (
   assert.deepEqual(holders(world), [])
 })
 
-test("a private item is erased without a trace on other nodes, and a colleague's erasure leaves it", () => {
+test("a private item is erased without a trace on other nodes, and a colleague's erasure covers it only if it was published", () => {
   const world = swarm(5)
   const { id } = world.share('b', { ...FIX, text: 'zebra, private', visibility: 'private' })
   assert.deepEqual(world.wait('b', 'erase', { id, wait: true }).pending, [])
@@ -135,7 +135,13 @@ test("a private item is erased without a trace on other nodes, and a colleague's
   world.share('b', { ...FIX, text: 'zebra, private', visibility: 'private' })
   settle(world).wait('b', 'widen', { id, visibility: 'swarm' })
   settle(world).wait('a', 'erase', { id, wait: true })
-  assert.deepEqual(holders(world), ['b'])
+  assert.deepEqual(holders(settle(world)), [])
+
+  const other = { ...FIX, action: 'Buy a disk' }
+  const { id: same } = world.share('b', { ...other, text: 'zebra, private', visibility: 'private' })
+  assert.equal(world.share('a', other).id, same)
+  settle(world).wait('a', 'erase', { id: same, wait: true })
+  assert.deepEqual(holders(settle(world)), ['b'])
 })
 
 test("a guest erases its own item with its outcomes, but no other node's", () => {

@@ -171,7 +171,11 @@ test('an item that was published stays public when its private version is restor
   const { id } = world.run(30).share('a', { error: ERROR, action: 'rotate the logs', visibility: 'private' })
   world.wait('a', 'widen', { id, visibility: 'swarm' })
   const revisions = world.node('a').disk.rows.map(({ revision }) => revision)
-  assert.equal(world.run(30).wait('b', 'restore', { revisions, first: true, isOwn: true }).added, 1)
+  assert.equal(
+    world.run(30).wait('b', 'restore', { revisions, first: true, isOwn: true }).added,
+    2,
+    'with its addition',
+  )
   const outcome = world.wait('b', 'outcome', { of: id, result: 'worked', verified: true })
   const { rows } = world.run(30).node('a').disk
   assert.ok(rows.some(({ revision }) => revision.item === outcome.id))

@@ -15,7 +15,11 @@ export const openBoundary = (ask: Ask): GatewayParts['boundary'] => ({
   itemsOf: () => [],
   listExposed: async () => [],
   withdraw: (id) => ask('erase', { id, keepPrivate: true }),
-  withoutValues: async ({ error: _error, ...fields }) => ({ fields: fields as never, error: undefined, withheld: [] }),
+  withoutValues: async ({ error: _error, ...fields }) => ({
+    fields: fields as never,
+    error: undefined,
+    withheld: [],
+  }),
 })
 
 /** Returns the parts of a `Capture` that lead to a node. */

@@ -36,6 +36,7 @@ import {
   type Revision,
   revisionId,
 } from '../index.ts'
+import { valuesMarkOf } from '../item.ts'
 import {
   addedFields,
   checkedItem,
@@ -549,6 +550,7 @@ export function isSameFix(a: Item, b: Item): boolean {
   return (
     !hasOtherAction(a, b) &&
     folded(x.message) === folded(y.message) &&
+    agree(valuesMarkOf(a)[0], valuesMarkOf(b)[0]) &&
     agree(x.tool, y.tool) &&
     agree(x.type, y.type) &&
     agree(x.code, y.code) &&

@@ -141,7 +141,7 @@ export class Boundary {
     const { commands, patch, verify } = solution ?? {}
     // The files of a pushed commit are those of the repository, but its words may repeat a value.
     const words = { branch: origin?.commit?.branch, subject: origin?.commit?.subject }
-    const { fields } = await this.withoutValues(
+    const { fields, withheld } = await this.withoutValues(
       { texts, words, commands, error: error?.sample, patch, verify },
       place,
     )
@@ -150,14 +150,15 @@ export class Boundary {
       ...fields.texts,
       ...(origin && { origin: { ...origin, ...(commit && { commit }) } }),
     }).value
-    return { shape, withheld: WITHHELD }
+    // The steps of the fix have values too, but the author of this change can reword only its own.
+    const said = JSON.stringify(texts)
+    return { shape, withheld: withheld.filter((word) => said.includes(word)) }
   }
 
   /** Returns undefined if a captured edit is not of this repository. */
   async #shapeOf(item: NewItem, place: Place) {
     if (item.patch !== undefined && item.source !== 'agent' && !item.origin?.files) return undefined
-    const { error, fields } = await this.withoutValues(item, place, item.source === 'agent')
-    if (item.error !== undefined && !error) return undefined
+    const { error, fields, withheld } = await this.withoutValues(item, place, item.source === 'agent')
     const action = item.patch === undefined ? fields.action : fields.action?.replace(' as in the patch', '')
     // A project has hundreds of packages. Only those that the error names count.
     const named = packagesNamed(joinLines(error?.message, error?.sample), '', item.installed ?? {})?.packages ?? {}
@@ -168,7 +169,7 @@ export class Boundary {
       action,
       ...(error && { error: error.sample, content: { error: { ...error } } }),
     }).value
-    return { shape, withheld: WITHHELD }
+    return { shape, withheld }
   }
 
   /** Returns the shape of some texts. `isByAgent`: their author may repeat the values of this project's last failures. */
@@ -245,8 +246,6 @@ export class Boundary {
       }
   }
 }
-
-const WITHHELD: readonly string[] = []
 
 /** Returns both ends of an output. They are copied, because a slice of a string keeps the whole log in memory. */
 function endsOf(output: string): string {

@@ -21,15 +21,18 @@ function team(t: TestContext) {
   const machine = (name: string) => {
     const ask = asker(world, name)
     const lines: string[] = []
-    const projects = { isTeam: () => true, nameOf: async () => 'lib', visit: async () => 'lib' }
+    const projects = {
+      isTeam: () => true,
+      nameOf: async () => 'lib',
+      otherNamesOf: () => [],
+      visit: async () => 'lib',
+    }
     const boundary = new Boundary({
       ask,
       projects,
-      stored: '',
-      write() {},
+      ownItems: () => world.node(name).engine?.ownItems() ?? [],
       visibility: 'swarm',
-      replaced() {},
-    } as never)
+    })
     const open = () =>
       new Ways({
         ask,

@@ -213,6 +213,8 @@ test('a shape is known for its own error, and only similar for one with other na
   await boundary.save({ ...fix(), error: error('jsmith') }, place)
   const bands = async (key: string) => (await answerOn('b', error(key))).map(({ band }) => band)
   assert.deepEqual([await bands('jsmith'), await bands('mgarcia')], [['known'], ['similar']])
+  await boundary.save({ ...fix(), error: error('mgarcia') }, place)
+  assert.deepEqual([await bands('jsmith'), await bands('mgarcia')], [['known'], ['known']], 'one shape, two items')
 })
 
 test('a fix that was deleted while it waited is not shared', async (t) => {
