@@ -133,7 +133,8 @@ function Facts({ item }: { readonly item: Item }): JSX.Element {
     ) : (
       <>
         {provenance.node}
-        {'editor' in provenance && ` (edited by ${provenance.editor})`}, <Time at={provenance.at} />
+        {'editor' in provenance && typeof provenance.editor === 'string' && ` (edited by ${provenance.editor})`},{' '}
+        <Time at={provenance.at} />
       </>
     ),
     Project: project && shortName(project),

@@ -9,7 +9,12 @@ import type { Addition } from '../records.ts'
 
 /** The fields that the filter may change. One with a dot is a field of another. */
 const FILTERED = [
-  ...['title', 'tags', 'text', 'error', 'guide', 'qa'],
+  'title',
+  'tags',
+  'text',
+  'error',
+  'guide',
+  'qa',
   ...['cause', 'action', 'patch', 'commands', 'verify', 'avoid'].map((name) => `solution.${name}`),
   ...['folder', 'files', 'commit'].map((name) => `origin.${name}`),
 ]

@@ -115,13 +115,17 @@ function* noteShared(
     yield* writeAddition(node, id, { ...(!duplicate && state), ...(hasValues && { values }) })
 }
 
-function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem) {
+function checkAdvice(input: NewItem): void {
   if (!input.action?.trim() && !input.text?.trim() && !input.guide && !input.qa && !input.content)
     throw new SwarmError(
       'SWARM_EMPTY_INPUT',
       'an action, text, guide or answer is missing',
       'Add what helped: --action "…", or "action" in the JSON.',
     )
+}
+
+function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem) {
+  checkAdvice(input)
   const { imported } = input
   // Exported items have the key of their project. A caller that names a project or another visibility overrides it.
   const isKeyed = imported?.scope?.project && input.visibility === 'project' && input.project === undefined

@@ -21,8 +21,8 @@ import {
   readRecord,
   type Revision,
 } from '../index.ts'
-import type { Addition } from '../records.ts'
-import { Claims, type AuthorClaim, type Position, type WriterTest, type Written } from './claims.ts'
+import { type Addition, SwarmRecord } from '../records.ts'
+import { type AuthorClaim, Claims, type Position, type WriterTest, type Written } from './claims.ts'
 import { ErasureBook } from './erasures.ts'
 
 /** One counted report. */
@@ -340,24 +340,28 @@ export class Ledger {
         const { author, reason, undoes } = record
         return this.#withdrawals.add(id, { ...stamp, by: node, author, undoes, reason })
       }
-      case 'decision': {
-        const { about, claim, decide, since = millisOf(hlc), ticket, written } = record
-        if (decide === 'erased') return this.erasures.addApplied(node, written ?? {})
-        if (decide === 'erase') {
-          const { until = 0, versions = [] } = record
-          if (!isItemId(about)) return
-          return this.erasures.add({ ...stamp, by: node, item: about, until, versions, written: written ?? {} })
-        }
-        const decided = { ...stamp, by: node, decide, about, ticket, since, claim, written }
-        if (decide === 'read') return this.#readings.add(about, decided)
-        if (decide === 'trust' && ticket !== undefined) return this.#joins.add(id, decided)
-        if (decide === 'trust' || decide === 'guest') return this.#admissions.add(id, decided)
-        if (decide === 'block' || decide === 'unblock') return this.#blocks.add(about, decided)
-        if (decide === 'keep' || decide === 'adopt') return this.#keeps.add(`${decide} ${about}`, decided)
-        return this.#reviews.add(about, decided)
-      }
+      case 'decision':
+        return this.#decision(stamp, node, record)
       case undefined:
     }
+  }
+
+  #decision(stamp: RecordStamp, node: NodeId, record: Extract<SwarmRecord, { kind: 'decision' }>): void {
+    const { hlc, id } = stamp
+    const { about, claim, decide, since = millisOf(hlc), ticket, written } = record
+    if (decide === 'erased') return this.erasures.addApplied(node, written ?? {})
+    if (decide === 'erase') {
+      const { until = 0, versions = [] } = record
+      if (!isItemId(about)) return
+      return this.erasures.add({ ...stamp, by: node, item: about, until, versions, written: written ?? {} })
+    }
+    const decided = { ...stamp, by: node, decide, about, ticket, since, claim, written }
+    if (decide === 'read') return this.#readings.add(about, decided)
+    if (decide === 'trust' && ticket !== undefined) return this.#joins.add(id, decided)
+    if (decide === 'trust' || decide === 'guest') return this.#admissions.add(id, decided)
+    if (decide === 'block' || decide === 'unblock') return this.#blocks.add(about, decided)
+    if (decide === 'keep' || decide === 'adopt') return this.#keeps.add(`${decide} ${about}`, decided)
+    return this.#reviews.add(about, decided)
   }
 
   #outcome(
