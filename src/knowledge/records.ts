@@ -159,6 +159,8 @@ const AdditionRecord = z.object({
   left: z.enum(['automatically', 'by hand']).optional(),
   /** An early release has shared it with its whole output. */
   isUnfiltered: z.boolean().optional(),
+  /** Release 0.3.0 stored an item that waits with its values. This body replaces that version before it leaves. */
+  shape: z.object({ body: z.string(), of: z.string() }).optional(),
   /** The fields that lost something in the filter: their whole text, and a hash of what the item has instead. */
   values: z.record(z.string(), z.object({ value: z.unknown(), of: z.string() })).optional(),
 })

@@ -83,8 +83,8 @@ test('what leaves a machine', async (t) => {
       assert.doesNotMatch(await settled('second-mark'), /Jo Example/)
 
       await ana.cli(['project', 'keep'], { cwd })
-      assert.match((await ana.cli(['doctor'])).stdout, /1 captured fix of yours .*\n.*mcp-swarm project withdraw/)
-      assert.match((await ana.cli(['project', 'withdraw', '--yes'])).stdout, /^erased 1 fix/)
+      assert.match((await ana.cli(['doctor'])).stdout, /1 automatic item of yours .*\n.*mcp-swarm project withdraw/)
+      assert.match((await ana.cli(['project', 'withdraw', '--yes'])).stdout, /^erased 1 item/)
       assert.doesNotMatch(await run(ben, theirs, './check.sh'), /setup\.sh/)
       rmSync(join(cwd, 'build'), { recursive: true })
       assert.match(await run(ana, cwd, './check.sh'), /known fix[^]*\.\/setup\.sh/)

@@ -15,7 +15,14 @@ type AdditionFields = Omit<Addition, 'item' | 'kind' | 'v'>
 /** Writes a new version of an item's addition, with some fields replaced. */
 export function* writeAddition(node: RequestContext, item: ItemId, change: AdditionFields): Steps<void> {
   const before = node.trust.ledger.additions.get(item)?.record
-  const record: Addition = { v: 1, kind: 'addition', item, ...before, ...change }
+  const record: Addition = {
+    v: 1,
+    kind: 'addition',
+    item,
+    ...before,
+    ...change,
+    ...(change.left && { shape: undefined }),
+  }
   if (JSON.stringify(record) !== JSON.stringify(before)) yield* writeRecord(node, record, { isPrivate: true })
 }
 

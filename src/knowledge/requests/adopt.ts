@@ -1,7 +1,7 @@
 import type { NewItem } from '../../answer/schemas/index.ts'
 import { isPrivateOrigin, type ItemId, nodeOf, type Steps } from '../../common/index.ts'
 import { changing, type RequestContext, type WriteResult } from '../../node/engine/context/index.ts'
-import { following, type Item, readRecord } from '../index.ts'
+import { following, type Item, readRecord, revisionId } from '../index.ts'
 import { checkedItem, draftItem, readItem, removedFrom } from '../items/index.ts'
 import type { Addition } from '../records.ts'
 import { writeAddition } from './additions.ts'
@@ -44,18 +44,10 @@ function* write(
       scope: present.scope,
       project: present.origin?.project,
     })
-    const { body, item } = checkedItem({ ...drafted.item, provenance: present.provenance })
+    const { body } = checkedItem({ ...drafted.item, provenance: present.provenance })
     const waits = shape.visibility === 'project' ? 'project' : 'swarm'
-    // The addition comes first, so that no crash loses the values.
-    yield* writeAddition(node, id, { project, waits, values: removedFrom(item, present) })
-    const { row } = yield* node.record({
-      item: id,
-      body,
-      deleted: false,
-      isPrivate: true,
-      ...following([head.revision]),
-    })
-    return { reply: true, row }
+    yield* writeAddition(node, id, { project, waits, shape: { body, of: revisionId(head.revision) } })
+    return { reply: true }
   }
   if (isPrivateOrigin(head.revision.origin)) return { reply: false }
   const own = versions.filter(({ origin }) => nodeOf(origin) === node.self)
@@ -75,6 +67,33 @@ function* write(
   })
   return { reply: true }
 }
+
+/**
+ * Replaces an item that has waited since release 0.3.0 by its shape. One that its user has edited is as they want it, and
+ * waits no longer. Does nothing for any other item.
+ */
+export const reshapeItem = (node: RequestContext, id: ItemId): Steps<object> =>
+  changing(node, id, function* (): Steps<WriteResult<object>> {
+    const { shape } = node.trust.ledger.additions.get(id)?.record ?? {}
+    const head = shape && (yield* node.heads([id]))[0]?.revision
+    if (!shape || !head) return { reply: {} }
+    const [whole, shaped] = [readItem(head), readItem({ ...head, body: shape.body })]
+    if (!whole || !shaped || revisionId(head) !== shape.of) {
+      // After a crash between the two writes below, the item has its shape already.
+      yield* writeAddition(node, id, { shape: undefined, ...(head.body !== shape.body && { waits: undefined }) })
+      return { reply: {} }
+    }
+    yield* writeAddition(node, id, { values: removedFrom(shaped, whole) })
+    const { row } = yield* node.record({
+      item: id,
+      body: shape.body,
+      deleted: false,
+      isPrivate: true,
+      ...following([head]),
+    })
+    yield* writeAddition(node, id, { shape: undefined })
+    return { reply: {}, row }
+  })
 
 /** Deletes the private twin of a shape, whose outcomes count for the shape from then on. Its versions stay readable. */
 function* retireWhole(node: RequestContext, whole: ItemId, id: ItemId): Steps<void> {

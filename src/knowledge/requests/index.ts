@@ -58,4 +58,4 @@ export {
   missingItem,
 } from './versions.ts'
 export { filledHeads, listOwnItems, type OwnItem, readValues } from './additions.ts'
-export { adoptItem } from './adopt.ts'
+export { adoptItem, reshapeItem } from './adopt.ts'

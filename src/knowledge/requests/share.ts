@@ -475,20 +475,22 @@ function* widen(node: RequestContext, input: WidenInput): Steps<WriteResult<Shar
   const scope = node.scopes.of(input)
   const known = readItem(head?.revision)
   if (!head || !known) throw noItem(node, input.id)
-  const { authors, now } = node.trust
+  const { authors, ledger, now } = node.trust
   if (node.trust.isByExcluded(head.revision)) throw hiddenItem(input.id)
+  const addition = ledger.additions.get(input.id)?.record
+  const unchanged = { reply: { id: input.id, duplicate: true, visibility: visibilityOf(known), redacted: [] } }
+  // Only a shape that waits may leave by itself.
+  if (input.isAutomatic && (!addition?.waits || addition.shape)) return unchanged
   const { scope: _narrower, ...rest } = known
   const provenance = { ...known.provenance, editor: known.provenance.node === node.name ? undefined : node.name }
   const { found, value: item } = redactDeep<Item>({ ...rest, provenance, ...(scope ? { scope } : {}) })
   const isMoved =
     visibilityOf(item) === 'project' &&
     (isWider(known, item) || !isOffered({ scope: known.scope }, node.scopes.audience(input)))
-  if (!isWider(item, known) && !isMoved)
-    return { reply: { id: input.id, duplicate: true, visibility: visibilityOf(known), redacted: [] } }
+  if (!isWider(item, known) && !isMoved) return unchanged
   // The key of a project makes the body longer, and peers refuse every page with an oversized one.
   const { body } = checkedItem(item)
   const draft = { item: input.id, body, deleted: false, isPrivate: false, ...following([head.revision]) }
-  const addition = node.trust.ledger.additions.get(input.id)?.record
   // Giving an item to one project, or changing that of a colleague, sends nothing new.
   if (visibilityOf(known) === 'private' || (addition?.left && isWider(item, known))) {
     const project = addition?.project ?? projectName(input.project ?? '')

@@ -346,7 +346,11 @@ export class Ledger {
     }
   }
 
-  #decision(stamp: RecordStamp, node: NodeId, record: Extract<SwarmRecord, { kind: 'decision' }>): void {
+  #decision(
+    stamp: Pick<Report, 'hlc' | 'id' | 'origin' | 'seq'>,
+    node: NodeId,
+    record: Extract<SwarmRecord, { kind: 'decision' }>,
+  ): void {
     const { hlc, id } = stamp
     const { about, claim, decide, since = millisOf(hlc), ticket, written } = record
     if (decide === 'erased') return this.erasures.addApplied(node, written ?? {})

@@ -28,6 +28,7 @@ import {
   purge,
   readValues,
   reportOutcome,
+  reshapeItem,
   restoreVersion,
   share,
   undoOutcome,
@@ -85,6 +86,7 @@ const verdicts = {
   block: blockAuthor,
   'mark-read': markRead,
   'adopt-item': adoptItem,
+  reshape: reshapeItem,
 }
 
 /** Requests that the leader decides, and that have no effect unless the swarm accepts this node. */

@@ -122,6 +122,7 @@ export class Boundary {
    */
   async amend(id: ItemId, change: Amendment, place: Place): Promise<Pick<Saved, 'withheld'> | undefined> {
     const { ask, ownItems } = this.#parts
+    await ask('reshape', id)
     const item = await ask('get', id).catch(unlessMissing)
     if (!item || item.newer) return undefined
     const { agent, source } = item.provenance
@@ -239,6 +240,7 @@ export class Boundary {
     for (const [project, all] of Map.groupBy(waiting, (one) => one.project))
       for (const { id, waits: visibility = 'swarm' } of all) {
         if (project === undefined || !projects.isTeam(project)) break
+        await ask('reshape', id)
         // One item that cannot be shared, such as one for a project without a remote, must not hold up the others.
         await ask('widen', { id, visibility, project, isAutomatic: true }).catch((error: unknown) => {
           if (!['SWARM_BAD_INPUT', 'SWARM_NOT_FOUND'].includes(asSwarmError(error).code)) throw error

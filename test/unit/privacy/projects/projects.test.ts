@@ -324,6 +324,7 @@ test('a pair of release 0.3.0 becomes one item with its values and outcomes, and
   for (let times = 0; times < 2; times++) await upgrade(world, { v: 1, pairs: [{ id, shared }], waiting })
 
   assert.deepEqual((await itemsOn('a')).map((one) => one.id).sort(), [shared, waits.id].sort())
+  assert.equal((await ask('get', waits.id)).version, waiting[0]?.version)
   const [own] = await answerOn('a')
   assert.deepEqual(
     [own?.id, own?.solution?.commands?.[0]?.run, own?.evidence.worked],
@@ -392,3 +393,14 @@ for (const seed of Array.from({ length: effort(6, 60) }, (_, at) => at + 1))
       }
     }
   })
+
+test('a fix of release 0.3.0 that was edited while it waited is not shared', async (t) => {
+  const { ask, boundary, itemsOn, projects, world } = machine(t)
+  const { id } = await ask('share', { ...fix(), visibility: 'private' })
+  const shape = { ...fix(), error: 'Error: the ledger is out of balance' }
+  await upgrade(world, { v: 1, waiting: [{ project: SHOP, id, version: (await ask('get', id)).version, shape }] })
+  await ask('edit', { id, source: 'cli', patch: { text: 'Ask jsmith.' } })
+  projects.decide(SHOP, 'share')
+  await boundary.release()
+  assert.deepEqual([await itemsOn('b'), boundary.itemsOf(SHOP)], [[], []])
+})
