@@ -166,7 +166,7 @@ export const itemsOperations = [
       limit: whole(1, 100).default(20),
     }),
     answer: {
-      items: z.array(ItemReply),
+      items: z.array(ItemReply.extend({ values: Values.describe("For the node's owner: the whole `title`.") })),
       next,
       total: count.optional().describe('Matches on all pages; with `sort` or `starter`.'),
       behind,
@@ -179,7 +179,9 @@ export const itemsOperations = [
       checkStatus(call.query, call.request)
       const { cursor, ...query } = withMoments(call.query, clock)
       const page = await ask('list', { ...query, cursor: openCursor(ITEMS, cursor) })
-      return { ...page, next: nextOf(call, ITEMS, page.next) }
+      const items =
+        call.request.caller === OWNER ? await Promise.all(page.items.map((one) => addTitle(ask, one))) : page.items
+      return { ...page, items, next: nextOf(call, ITEMS, page.next) }
     },
   }),
   operation('GET /v1/items/:id', {
@@ -407,6 +409,11 @@ export async function addValues<View extends ItemView>(
 ): Promise<View & { readonly values?: Fields }> {
   const values = await ask('values', item.id)
   return Object.keys(values).length > 0 ? { ...item, values } : item
+}
+
+async function addTitle(ask: Ask, item: ItemView): Promise<ItemView & { readonly values?: Fields }> {
+  const { title } = await ask('values', item.id)
+  return title === undefined ? item : { ...item, values: { title } }
 }
 
 /** Throws SWARM_CONFLICT if `If-Match` names other versions than the current one. */

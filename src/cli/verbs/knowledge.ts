@@ -128,8 +128,8 @@ const rowOf = (item: ItemView): string[] => [
   titleOf(item),
 ]
 
-const titleOf = (item: ItemView): string =>
-  `${item.origin?.retired ? dim('[retired] ') : ''}${itemMarks(item, terminal())}${firstChars(plain(item.title), 100)}`
+const titleOf = (item: ItemView & { readonly values?: { readonly title?: string } }): string =>
+  `${item.origin?.retired ? dim('[retired] ') : ''}${itemMarks(item, terminal())}${firstChars(plain(item.values?.title ?? item.title), 100)}`
 
 export async function knowledgePublish(id: string, flags: Flags<'knowledge publish'>): Promise<number> {
   const project = flags.project ? await findProject() : undefined

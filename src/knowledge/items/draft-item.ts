@@ -29,7 +29,7 @@ export function draftItem(
     readonly project?: string | undefined
   },
 ) {
-  const { installed = {}, project: _project, source, visibility: _visibility, ...fields } = input
+  const { addition: _addition, installed = {}, project: _project, source, visibility: _visibility, ...fields } = input
   // Everything is redacted first, so that no derived field can contain a secret.
   const { clean, found, read } = redacted(fields)
   const { qa, slug, tags, text } = clean

@@ -217,6 +217,13 @@ test('a shape is known for its own error, and only similar for one with other na
   assert.deepEqual([await bands('jsmith'), await bands('mgarcia')], [['known'], ['known']], 'one shape, two items')
 })
 
+test('the reply to a shape names its withheld words, and no redaction of what stays here', async (t) => {
+  const { boundary, place } = machine(t)
+  const item = { ...fix(), source: 'agent', cause: 'It lacks qzglobex.', installed: { token: '1.0.0' } } as const
+  const { redacted, withheld } = await boundary.save(item, place)
+  assert.deepEqual([redacted, withheld], [[], ['qzglobex']])
+})
+
 test('a fix that was deleted while it waited is not shared', async (t) => {
   const { ask, boundary, itemsOn, place, projects } = machine(t)
   await ask('delete', { id: (await boundary.save(fix(), place)).id, source: 'api' })
