@@ -1,6 +1,6 @@
 import { shortHash } from '../../common/index.ts'
 import type { Occurrence } from '../occurrence.ts'
-import type { Detail } from '../understand.ts'
+import type { Thrower } from '../parse/place.ts'
 import { fileName, namesChecksum } from './names.ts'
 import { stableWords } from './words.ts'
 
@@ -16,6 +16,13 @@ const CONTEXT_CHARS = 3
 const VALUES_CHARS = 2
 /** A shape with fewer words is sparse: they neither find it, nor tell it from another error. */
 const WORDS_MIN = 3
+
+/** The part of a problem's detail that the checksums cover. */
+interface Covered {
+  readonly context: string
+  readonly primary: Occurrence | null
+  readonly thrower?: Thrower | undefined
+}
 
 type Summed = Pick<Occurrence, 'params' | 'template'>
 const NO_ERROR: Summed = { params: [], template: '' }
@@ -34,14 +41,14 @@ function ofValues({ params, template }: Summed): string {
 }
 
 /** Returns the checksum of an error's message, followed by that of its place and the words around it. */
-export function checksumsOf({ context, primary, thrower }: Detail): string {
+export function checksumsOf({ context, primary, thrower }: Covered): string {
   const said = new Set(stableWords(primary?.message ?? ''))
   const around = stableWords(context).filter((word) => !said.has(word))
   return ofMessage(primary ?? NO_ERROR) + shortHash(JSON.stringify([thrower, around]), CONTEXT_CHARS)
 }
 
 /** Returns the checksums that a shape carries. `kept`: what remains of the message. */
-export function checksumsOfShape(detail: Detail, kept: string): string {
+export function checksumsOfShape(detail: Covered, kept: string): string {
   const words = kept.replaceAll(/<[a-z-]+>/g, ' ').match(/\p{L}{2,}/gu) ?? []
   const isCut = !kept.includes(detail.primary?.message ?? '')
   return checksumsOf(detail) + (isCut && words.length < WORDS_MIN ? ofValues(detail.primary ?? NO_ERROR) : '')
